@@ -26,8 +26,8 @@ async function partsOfRelease(load) {
     ...(await load('libs/raft-node/dist/index.js')),
     ...(await load('libs/raft-node/dist/group/envelope.js')),
     partsOf: (await load('libs/raft-node/dist/group/assembly.js')).partsOf,
-    ...(await load('apps/coordinator/dist/agreed-state.js')),
-    ...(await load('apps/coordinator/dist/log/state-codec.js')),
+    ...(await load('apps/coordinator/dist/agreement/agreed-state.js', 'apps/coordinator/dist/agreed-state.js')),
+    ...(await load('apps/coordinator/dist/agreement/state-codec.js', 'apps/coordinator/dist/log/state-codec.js')),
     ...(await load('apps/coordinator/dist/http/saved-document.js')),
     Membership: (await load('libs/membership/dist/index.js')).Membership,
   };

@@ -26,7 +26,10 @@ export async function recordsOf(load) {
 
 async function history(load, { MEMBER_STATUSES, BRAKE_STEPS }) {
   const { Membership } = await load('libs/membership/dist/index.js');
-  const { clusterEvent } = await load('apps/coordinator/dist/publishing/cluster-events.js');
+  const { clusterEvent } = await load(
+    'libs/registry/dist/told/cluster-events.js',
+    'apps/coordinator/dist/publishing/cluster-events.js',
+  );
   const membership = new Membership(RULES);
   let index = 0;
   const proposer = new Proposer((command) => membership.apply({ index: (index += 1), term: 2, command }));

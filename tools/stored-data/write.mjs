@@ -35,7 +35,11 @@ const target = resolve(folder);
 const work = mkdtempSync(join(tmpdir(), 'muster-stored-data-'));
 const place = {
   release,
-  load: (file) => import(pathToFileURL(join(release, file)).href),
+  /** Imports a file of the release. A file that has moved is named by all its paths, the newest first. */
+  load: (...files) => {
+    const paths = files.map((file) => join(release, file));
+    return import(pathToFileURL(paths.find((path) => existsSync(path)) ?? paths[0]).href);
+  },
   work,
   folder: join(work, 'out'),
 };

@@ -21,12 +21,12 @@ import { HeartbeatsConsumer } from './beats/heartbeats.consumer.js';
 import type { CoordinatorConfig } from './config.js';
 import { Coordinator, type CoordinatorParts } from './coordinator.js';
 import { Detection } from './detection/detection.js';
-import { GroupCredentials, requireNamed } from './group-credentials.js';
+import { GroupCredentials, requireNamed } from './connections/group-credentials.js';
 import { roleFor } from './http/access.js';
 import { coordinatorHttp } from './http/coordinator-http.js';
 import { Operators } from './http/operators.js';
 import { keepRawBodies } from './http/raw-bodies.js';
-import { whyNoPart } from './log/log-status.js';
+import { whyNoPart } from './agreement/log-status.js';
 
 const STORE_ERRORS: readonly string[] = ['StoreDamaged', 'StoreUnusable', 'StateTooNew'];
 

@@ -11,7 +11,7 @@ await runService({
   schema: coordinatorSchema,
   build: (config, host) => AppModule.forRoot(config, host),
   describeApi: async (document) => {
-    const { describeCoordinatorApi } = await import('./api-description.js');
+    const { describeCoordinatorApi } = await import('./http/api/api-description.js');
     describeCoordinatorApi(document);
   },
   configure: (app, config, host) => AppModule.listenTo(app, config, app.get(MESSAGE_BUS), host),

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { clusterStatusSchema, FORWARDED_HEADER, operatorResultSchema, READ_HEADERS } from '@muster/contracts';
 import { eventually } from '@muster/testing';
-import { passOn } from '../src/http/leader-client.js';
+import { passOn } from '../src/connections/leader-client.js';
 import { raftUnavailable } from '../testing/fake-group.js';
 import { endFleet, fleet } from '../testing/http-fleet.js';
 

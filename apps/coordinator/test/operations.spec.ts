@@ -12,7 +12,7 @@ import {
 } from '@muster/contracts';
 import { RaftGroup } from '@muster/raft-node';
 import { eventually } from '@muster/testing';
-import { Cluster } from '../src/cluster.js';
+import { Cluster } from '../src/agreement/cluster.js';
 import { beating, endAll, overBus, start, stream } from '../testing/coordinator-app.js';
 
 afterEach(endAll);

@@ -10,9 +10,9 @@ import { type ClusterEvent, decodeClusterEvent, EVENTS_TOPIC } from '@muster/con
 import { type Change, Membership, membershipRules } from '@muster/membership';
 import { type Directory, GroupMachine, openEntry, RaftStore } from '@muster/raft-node';
 import { eventually, expectedOf, storedFile, unpackStored } from '@muster/testing';
-import { AgreedState } from '../src/agreed-state.js';
-import { RaftLog } from '../src/log/raft-log.js';
-import { decodeState } from '../src/log/state-codec.js';
+import { AgreedState } from '../src/agreement/agreed-state.js';
+import { RaftLog } from '../src/agreement/raft-log.js';
+import { decodeState } from '../src/agreement/state-codec.js';
 import { endAll, start } from '../testing/coordinator-app.js';
 import { quiet } from '../testing/lone-cluster.js';
 import { MemoryBus } from '../testing/memory-bus.js';

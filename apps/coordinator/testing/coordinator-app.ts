@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { type Beat, type ClusterStatus, clusterStatusSchema, encodeBeat, HEARTBEATS_TOPIC } from '@muster/contracts';
 import { type RunningService, startService } from '@muster/observability';
 import { eventually, freePort } from '@muster/testing';
-import { describeCoordinatorApi } from '../src/api-description.js';
+import { describeCoordinatorApi } from '../src/http/api/api-description.js';
 import { AppModule } from '../src/app.module.js';
 import { coordinatorSchema } from '../src/config.js';
 import { beat } from './beats.js';

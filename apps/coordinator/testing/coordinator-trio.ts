@@ -17,7 +17,7 @@ import { type RunningService, startService } from '@muster/observability';
 import { RaftGroup } from '@muster/raft-node';
 import { eventually, freePort, until } from '@muster/testing';
 import { AppModule } from '../src/app.module.js';
-import { Cluster } from '../src/cluster.js';
+import { Cluster } from '../src/agreement/cluster.js';
 import { coordinatorSchema } from '../src/config.js';
 import { MemoryBus } from './memory-bus.js';
 

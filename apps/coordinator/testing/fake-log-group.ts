@@ -1,7 +1,7 @@
 /** A Raft group that does what a test says: nothing is agreed, read or handed over before. */
 import type { RaftStatus } from '@muster/contracts';
 import { type Applied, RaftUnavailable, type Role, type StateMachine } from '@muster/raft-node';
-import type { LogGroup } from '../src/log/log-group.js';
+import type { LogGroup } from '../src/agreement/log-group.js';
 
 const STORE = '11111111-1111-4111-8111-111111111111';
 export const peerOf = (nodeId: string, voter = true): RaftStatus['peers'][number] => ({

@@ -6,7 +6,7 @@ import type { MemberCommand } from '@muster/membership';
 import { type RunningService, startService } from '@muster/observability';
 import type { DynamicModule } from '@nestjs/common';
 import type { AtLeaderOptions } from '../src/http/at-leader.js';
-import { describeCoordinatorApi } from '../src/api-description.js';
+import { describeCoordinatorApi } from '../src/http/api/api-description.js';
 import { systemClock } from '../src/clock.js';
 import { coordinatorSchema } from '../src/config.js';
 import { coordinatorHttp } from '../src/http/coordinator-http.js';
@@ -14,7 +14,7 @@ import { Orders } from '../src/http/orders.js';
 import { Operators } from '../src/http/operators.js';
 import { keepRawBodies } from '../src/http/raw-bodies.js';
 import { Streams } from '../src/http/streams.js';
-import { Views } from '../src/views.js';
+import { Views } from '../src/http/views.js';
 import { FakeWorld } from './fake-group.js';
 import { loneCluster } from './lone-cluster.js';
 

@@ -7,7 +7,7 @@ import type {
   ProposeOptions,
   ReplicatedLog,
   StateMachine,
-} from '../src/log/replicated-log.js';
+} from '../src/agreement/replicated-log.js';
 
 export class LoneLog<C, O> implements ReplicatedLog<C, O> {
   index = 0;

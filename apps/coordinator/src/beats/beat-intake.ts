@@ -7,7 +7,7 @@
 import { type Beat, type BeatResult, decodeBeat, decodeBeatJson, type Decoded } from '@muster/contracts';
 import { type Lane, type NewestBeat, newestBeats } from '@muster/evidence';
 import type { Detection } from '../detection/detection.js';
-import type { CoordinatorMetrics } from '../metrics.js';
+import type { CoordinatorMetrics } from '../metrics/metrics.js';
 import type { Canary } from './canary.js';
 import type { Vouched } from './vouched.js';
 

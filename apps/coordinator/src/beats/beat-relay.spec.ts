@@ -1,6 +1,6 @@
 import type { BeatResult } from '@muster/contracts';
 import { Registry } from 'prom-client';
-import type { Passed, PassedOn } from '../http/leader-client.js';
+import type { Passed, PassedOn } from '../connections/leader-client.js';
 import { BeatRelay } from './beat-relay.js';
 
 const became = (outcome: BeatResult['outcome']): BeatResult => ({ nodeId: 'n', outcome, knownIncarnation: 1 });

@@ -8,7 +8,7 @@
  */
 import { type BeatResult, FORWARDED_HEADER, type RaftPeer } from '@muster/contracts';
 import { Counter, type Registry } from 'prom-client';
-import { passOn } from '../http/leader-client.js';
+import { passOn } from '../connections/leader-client.js';
 
 export interface BeatRelayOptions {
   readonly nodeId: string;

@@ -7,8 +7,8 @@ import type { Change, Outcome, SingleCommand } from '@muster/membership';
 import { beat } from '../../testing/beats.js';
 import { SimClock, turns } from '../../testing/sim-clock.js';
 import type { HelperAnswer } from '@muster/agent';
-import type { AgreedCommand } from '../agreed-state.js';
-import type { Proposed, ProposeOptions } from '../log/replicated-log.js';
+import type { AgreedCommand } from '../agreement/agreed-state.js';
+import type { Proposed, ProposeOptions } from '../agreement/replicated-log.js';
 import { Detection } from './detection.js';
 
 const logger = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };

@@ -19,8 +19,8 @@ import {
 } from '@muster/evidence';
 import type { Command, SingleCommand } from '@muster/membership';
 import type { Clock } from '../clock.js';
-import type { Cluster } from '../cluster.js';
-import type { Mandate } from '../log/replicated-log.js';
+import type { Cluster } from '../agreement/cluster.js';
+import type { Mandate } from '../agreement/replicated-log.js';
 import { DetectionLog } from './detection-log.js';
 import type { DetectionMetrics } from './detection-metrics.js';
 import { Lateness } from './lateness.js';

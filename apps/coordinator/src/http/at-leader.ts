@@ -9,7 +9,7 @@ import { FORWARDED_HEADER, NONCE_HEADER, READ_HEADERS, SIGNATURE_HEADER, SPEAKS_
 import { AppError } from '@muster/observability';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { Asked } from './asked.js';
-import { passOn, type Passed } from './leader-client.js';
+import { passOn, type Passed } from '../connections/leader-client.js';
 import { type LeaderAddress, type RaftControl, unavailability } from './raft-control.js';
 
 /**

@@ -23,8 +23,8 @@ import {
 } from '@muster/observability';
 import { clusterEvent, unknownMember } from '@muster/registry';
 import { Controller, Get, Headers, Param, Query, Res } from '@nestjs/common';
-import { Cluster } from '../cluster.js';
-import { Views } from '../views.js';
+import { Cluster } from '../agreement/cluster.js';
+import { Views } from './views.js';
 import type { Asked } from './asked.js';
 import { Ask } from './asked.js';
 import { Reads } from './reads.js';

@@ -4,9 +4,9 @@ import { describeRejection, type Outcome } from '@muster/membership';
 import { AppError } from '@muster/observability';
 import { isCarriedOut, ORDERED, orderReason, stillBeats, unknownMember } from '@muster/registry';
 import type { Clock } from '../clock.js';
-import type { Cluster } from '../cluster.js';
-import type { Proposed } from '../log/replicated-log.js';
-import type { Views } from '../views.js';
+import type { Cluster } from '../agreement/cluster.js';
+import type { Proposed } from '../agreement/replicated-log.js';
+import type { Views } from './views.js';
 import { NotNow } from './at-leader.js';
 
 export class Orders {

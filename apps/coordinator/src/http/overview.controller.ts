@@ -4,7 +4,7 @@ import type { Change } from '@muster/membership';
 import { coordinatorsOf, historyOf, minutesAsked, type Turn } from '@muster/observability';
 import { Controller, Get, Inject } from '@nestjs/common';
 import { CLOCK, type Clock } from '../clock.js';
-import { Cluster } from '../cluster.js';
+import { Cluster } from '../agreement/cluster.js';
 import type { Asked } from './asked.js';
 import { Ask, queryOf } from './asked.js';
 import { GroupOrders } from './group-orders.js';

@@ -4,8 +4,8 @@ import { type MemberCommand, type MembershipRules, membershipRules } from '@must
 import { EventStream, frame } from '@muster/observability';
 import { eventually } from '@muster/testing';
 import { loneCluster } from '../../testing/lone-cluster.js';
-import type { Cluster } from '../cluster.js';
-import type { Views } from '../views.js';
+import type { Cluster } from '../agreement/cluster.js';
+import type { Views } from './views.js';
 import { Streams } from './streams.js';
 
 const closers: (() => unknown)[] = [];

@@ -13,8 +13,8 @@ import {
 } from '@muster/observability';
 import { clusterEvent } from '@muster/registry';
 import type { OnModuleDestroy } from '@nestjs/common';
-import type { Cluster } from '../cluster.js';
-import type { Views } from '../views.js';
+import type { Cluster } from '../agreement/cluster.js';
+import type { Views } from './views.js';
 import type { Stamp } from './reads.js';
 
 const PULSE_MS = 1000;

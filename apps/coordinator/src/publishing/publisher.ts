@@ -14,8 +14,8 @@ import {
 } from '@muster/contracts';
 import { type Change, Publishing, type PublishingTask } from '@muster/membership';
 import type { Clock } from '../clock.js';
-import type { Cluster } from '../cluster.js';
-import type { CoordinatorMetrics } from '../metrics.js';
+import type { Cluster } from '../agreement/cluster.js';
+import type { CoordinatorMetrics } from '../metrics/metrics.js';
 import { clusterEvent } from '@muster/registry';
 
 /** Member records in one publish. Count. */

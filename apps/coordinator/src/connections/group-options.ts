@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type ClientTls, tlsFault } from '@muster/agent';
 import type { Logger } from '@muster/contracts';
 import type { Credentials, GroupOptions } from '@muster/raft-node';
-import type { CoordinatorConfig } from './config.js';
+import type { CoordinatorConfig } from '../config.js';
 
 /** Around a state in the command that restores it. Bytes. */
 const AROUND_STATE_BYTES = 64 * 1024;

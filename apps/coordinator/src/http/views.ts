@@ -12,10 +12,10 @@ import {
 import type { Next, ObservedPulse } from '@muster/evidence';
 import { accountOf, type Change } from '@muster/membership';
 import type { LiveChange } from '@muster/observability';
-import type { Vouched } from './beats/vouched.js';
-import type { Clock } from './clock.js';
-import type { Cluster } from './cluster.js';
-import type { Stamp } from './http/reads.js';
+import type { Vouched } from '../beats/vouched.js';
+import type { Clock } from '../clock.js';
+import type { Cluster } from '../agreement/cluster.js';
+import type { Stamp } from './reads.js';
 
 /** What this coordinator sees of members, beside what is agreed. */
 export interface Sight {

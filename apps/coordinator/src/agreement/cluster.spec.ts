@@ -8,7 +8,7 @@ import {
   type MembershipSnapshot,
 } from '@muster/membership';
 import { STATE_VERSION_MAX } from '@muster/raft-node';
-import { loneCluster, quiet } from '../testing/lone-cluster.js';
+import { loneCluster, quiet } from '../../testing/lone-cluster.js';
 import type { Cluster } from './cluster.js';
 
 function open(

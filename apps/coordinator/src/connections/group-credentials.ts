@@ -6,7 +6,7 @@ import { randomBytes, X509Certificate } from 'node:crypto';
 import { clusterSecrets, ConfigError, type TlsFiles, tlsFilesOf, type TlsTexts } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import type { Credentials, RaftGroup, TlsOptions } from '@muster/raft-node';
-import type { CoordinatorConfig } from './config.js';
+import type { CoordinatorConfig } from '../config.js';
 
 /** Bytes of a secret that nobody else has: a coordinator without one forms its group alone, and nobody can join it. */
 const SECRET_BYTES = 32;

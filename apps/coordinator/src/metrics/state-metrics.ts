@@ -1,7 +1,7 @@
 /** What Prometheus sees of the coordinator's state. It is read when it is scraped, so it is never old. */
 import { isLive, MEMBER_STATUSES } from '@muster/contracts';
 import { Gauge, type Registry } from 'prom-client';
-import type { Cluster } from './cluster.js';
+import type { Cluster } from '../agreement/cluster.js';
 import { observeRaft, type RaftSource } from './raft-metrics.js';
 
 export interface StateSources {

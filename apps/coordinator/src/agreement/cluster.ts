@@ -13,7 +13,7 @@ import {
   rulesIn,
 } from '@muster/membership';
 import type { AgreedCommand, AgreedState, ChangesListener } from './agreed-state.js';
-import type { LogStatus, Mandate, Proposed, ProposeOptions, ReplicatedLog } from './log/replicated-log.js';
+import type { LogStatus, Mandate, Proposed, ProposeOptions, ReplicatedLog } from './replicated-log.js';
 
 export interface ClusterOptions {
   readonly name: string;

@@ -2,7 +2,7 @@
 import type { Lane } from '@muster/evidence';
 import { LaneMetrics } from '@muster/observability';
 import { Counter, type Registry } from 'prom-client';
-import { DetectionMetrics } from './detection/detection-metrics.js';
+import { DetectionMetrics } from '../detection/detection-metrics.js';
 
 export class CoordinatorMetrics {
   readonly detection: DetectionMetrics;

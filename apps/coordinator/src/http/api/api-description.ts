@@ -1,7 +1,7 @@
 /** What Nest cannot know of the coordinator's API, for `/docs`. Loaded when the document is first asked for. */
 import type { ApiDocument } from '@muster/observability';
-import { clusterPaths } from './api/cluster-paths.js';
-import { raftPaths } from './api/raft-paths.js';
+import { clusterPaths } from './cluster-paths.js';
+import { raftPaths } from './raft-paths.js';
 
 export function describeCoordinatorApi(document: ApiDocument): void {
   document.components = {

@@ -6,7 +6,7 @@
  */
 import type { Logger } from '@muster/contracts';
 import { type Applied, RaftUnavailable, type Role, type Application as ByteMachine } from '@muster/raft-node';
-import { canAgree } from '../agreeing.js';
+import { canAgree } from './agreeing.js';
 import { decodeState, encodePieces, encodeState } from './state-codec.js';
 import type { LogGroup } from './log-group.js';
 import { logStatus } from './log-status.js';

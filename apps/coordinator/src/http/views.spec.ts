@@ -1,6 +1,6 @@
 import type { MemberMark, MemberRecord } from '@muster/contracts';
 import type { Change } from '@muster/membership';
-import type { Cluster } from './cluster.js';
+import type { Cluster } from '../agreement/cluster.js';
 import { Views } from './views.js';
 
 const record = (marks: readonly MemberMark[], nodeId = 'a'): MemberRecord => ({
