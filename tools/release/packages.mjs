@@ -17,12 +17,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { npmPack } from './npm-pack.mjs';
 import { statedVersion } from './version.mjs';
 
 const PACKAGES = ['contracts', 'agent'];
+/** A private library: a package that uses it gets a copy in `dist/base`. */
+const BASE = '@muster/base';
 const OF_THE_WORKSPACE = ['private', 'files', 'devDependencies', 'nx'];
 
 /** Resolves with what npm says of each package: its file name, size and files. */
@@ -47,21 +49,30 @@ function draft(root, name, folder, version) {
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifestFor(manifest, version), null, 2)}\n`);
   copyFileSync(join(source, 'README.md'), join(folder, 'README.md'));
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
+  const base = join(folder, 'dist', 'base');
+  copyCompiled(source, join(folder, 'dist'), base);
+  if (BASE in manifest.dependencies) copyCompiled(join(root, 'libs', 'base'), base, base);
+}
+
+function copyCompiled(source, folder, base) {
   for (const file of compiledFiles(source)) {
-    mkdirSync(dirname(join(folder, file)), { recursive: true });
-    // Source maps lead to sources that are not in the package.
-    const text = readFileSync(join(source, file), 'utf8').replace(/\n\/\/# sourceMappingURL=\S+\s*$/, '\n');
-    writeFileSync(join(folder, file), text);
+    const target = join(folder, file);
+    const pathToBase = relative(dirname(target), base).replaceAll(sep, '/');
+    const text = readFileSync(join(source, 'dist', file), 'utf8')
+      // Source maps lead to sources that are not in the package.
+      .replace(/\n\/\/# sourceMappingURL=\S+\s*$/, '\n')
+      .replaceAll(`'${BASE}'`, `'./${pathToBase}/index.js'`);
+    mkdirSync(dirname(target), { recursive: true });
+    writeFileSync(target, text);
   }
 }
 
 function manifestFor(manifest, version) {
   const kept = Object.entries(manifest).filter(([key]) => !OF_THE_WORKSPACE.includes(key));
   const { types, default: main } = manifest.exports['.'];
-  const dependencies = Object.entries(manifest.dependencies).map(([name, range]) => [
-    name,
-    name.startsWith('@muster/') ? version : range,
-  ]);
+  const dependencies = Object.entries(manifest.dependencies)
+    .filter(([name]) => name !== BASE)
+    .map(([name, range]) => [name, name.startsWith('@muster/') ? version : range]);
   return {
     ...Object.fromEntries(kept),
     version,
@@ -76,7 +87,6 @@ function compiledFiles(source) {
   return readdirSync(join(source, 'dist'), { recursive: true })
     .filter((file) => /\.(js|d\.ts)$/.test(file))
     .filter((file) => existsSync(join(source, 'src', file.replace(/\.(js|d\.ts)$/, '.ts'))))
-    .map((file) => join('dist', file))
     .toSorted();
 }
 

@@ -3,6 +3,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Agent } from '@muster/agent';
+import { type BackOff, backOffMs } from '@muster/base';
 import { LOGS_TOPIC, type MessageBus } from '@muster/contracts';
 import { whyRefused } from '@muster/messaging';
 import type { ServiceHost } from '@muster/observability';
@@ -20,8 +21,7 @@ export interface ProducerLifecycleParts {
   readonly agent: Agent;
 }
 
-const RETRY_MS_MIN = 100;
-const RETRY_MS_MAX = 5000;
+const RETRY: BackOff = { pauseMsMin: 100, pauseMsMax: 5000 };
 const FLUSH_MS_MAX = 3000;
 const FLUSH_LOOK_MS = 20;
 
@@ -77,9 +77,7 @@ export class ProducerLifecycle implements OnApplicationBootstrap, OnModuleDestro
         if (fault !== this.topicsFault)
           this.parts.host.logger.warn({ err: error }, 'the topic for logs cannot be made ready; trying again');
         this.topicsFault = fault.slice(0, 200);
-        await pause(Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** Math.min(attempt, 10)), undefined, { signal }).catch(
-          () => undefined,
-        );
+        await pause(backOffMs(RETRY, attempt), undefined, { signal }).catch(() => undefined);
       }
     }
   }

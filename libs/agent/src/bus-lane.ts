@@ -1,4 +1,5 @@
 /** The lane through the message bus: one record per beat, keyed by node, under a time limit. */
+import { withinMsOrThrow } from '@muster/base';
 import { type Beat, encodeBeat, HEARTBEATS_TOPIC, type MessageBus } from '@muster/contracts';
 
 /** Publishes that may be under way; beyond it the bus is taken for stuck. */
@@ -16,15 +17,8 @@ export class BusLane {
   /** Resolves when the bus has the beat; rejects when it does not take it in time. */
   async sendBeat(beat: Beat): Promise<void> {
     if (this.underway >= UNDERWAY_MAX) throw new Error(`${this.underway} beats wait for the bus already`);
-    let limit: NodeJS.Timeout | undefined;
-    const late = new Promise<never>((_, reject) => {
-      limit = setTimeout(() => reject(new Error(`the bus took longer than ${this.timeLimitMs} ms`)), this.timeLimitMs);
-    });
-    try {
-      await Promise.race([this.publish(beat), late]);
-    } finally {
-      clearTimeout(limit);
-    }
+    const late = (): Error => new Error(`the bus took longer than ${this.timeLimitMs} ms`);
+    await withinMsOrThrow(this.publish(beat), this.timeLimitMs, late);
   }
 
   /** Whatever goes wrong, a beat that cannot be written included, the place it took is free again. */

@@ -3,10 +3,10 @@
  * names in it may get other addresses. An answer that is empty, late or an error changes nothing: the last good one
  * holds.
  */
+import { withinMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import { monoMs } from './engine/mono-clock.js';
 import { coordinatorUrl } from './options.js';
-import { withinMs } from './within-ms.js';
 
 export type CoordinatorSource = readonly string[] | (() => Promise<readonly string[]>);
 

@@ -2,9 +2,9 @@
  * Where an agent says what it meets: to the logger of its host, whichever of the usual kinds that is, or to standard
  * error. Nothing that concerns people is lost because nobody thought of a logger.
  */
+import { LogThrottle } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import { monoMs } from './engine/mono-clock.js';
-import { ToldRarely } from './engine/told-rarely.js';
 
 /** Takes texts alone, as NestJS' own `Logger` does. */
 export interface TextLogger {
@@ -14,8 +14,6 @@ export interface TextLogger {
   debug?(message: string): void;
 }
 
-/** Texts that differ, remembered so that they are not repeated. Count. */
-const TEXTS_MAX = 200;
 const LINE_LENGTH_MAX = 2000;
 /** Others are for programs. */
 const TOLD_FACTS: ReadonlySet<string> = new Set(['reason', 'err', 'error', 'coordinator', 'host']);
@@ -44,17 +42,14 @@ function textLogger(to: TextLogger): Logger {
 
 /** Warnings and errors, each text once a minute at most. */
 function stderrLogger(nodeId: () => string, writeLine: (line: string) => void): Logger {
-  let rarely = new ToldRarely<string>();
-  let texts = new Set<string>();
+  const throttle = new LogThrottle();
   const say =
     (level: 'warning' | 'error') =>
     (facts: object, message: string): void => {
       // Numbers in a text, such as how long something took, make no other text of it.
       const text = message.replaceAll(/\d+/g, '0');
-      if (texts.size >= TEXTS_MAX) [rarely, texts] = [new ToldRarely(), new Set()];
-      texts.add(text);
-      const untold = rarely.happened(text, monoMs());
-      if (untold === null) return;
+      const untold = throttle.admit(text, monoMs())?.suppressed;
+      if (untold === undefined) return;
       const often = untold === 0 ? '' : ` (and ${untold} times since this was last told)`;
       writeLine(`muster agent ${nodeId()}: ${level}: ${inWords(facts, message)}${often}`);
     };

@@ -1,4 +1,3 @@
-export { backOffMs, type BackOffConfig } from './back-off.js';
 export { type Candidate, type Tier, tierOf, TIERS, weightOf } from './candidate.js';
 export { type Random, ROUTING_DEFAULTS, type RoutingConfig } from './config.js';
 export { type Outcome } from './member-record.js';

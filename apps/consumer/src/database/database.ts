@@ -6,6 +6,7 @@
  * regularly, so that an outage is known while nothing is being written; only a write ends one.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { type BackOff, backOffMs, withinMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import { AppError } from '@muster/observability';
 import { Debts } from './debts.js';
@@ -28,8 +29,7 @@ export interface UseOptions {
   readonly writer?: string;
 }
 
-const OPEN_RETRY_MS_MIN = 200;
-const OPEN_RETRY_MS_MAX = 2000;
+const OPEN_RETRY: BackOff = { pauseMsMin: 200, pauseMsMax: 2000 };
 /** What was lost sooner after its opening counts as an attempt that failed. Milliseconds. */
 const PROVED_AFTER_MS = 10_000;
 const LOOK_EVERY_MS = 2000;
@@ -89,10 +89,7 @@ export class Database {
   async stop(): Promise<void> {
     this.stopping.abort();
     this.closed ??= this.close();
-    const limitMs = this.opened === null ? STOP_OPENING_MS_MAX : STOP_OPEN_MS_MAX;
-    const over = new AbortController();
-    const limit = pause(limitMs, undefined, { signal: over.signal }).catch(() => undefined);
-    await Promise.race([this.closed, limit]).finally(() => over.abort());
+    await withinMs(this.closed, this.opened === null ? STOP_OPENING_MS_MAX : STOP_OPEN_MS_MAX);
   }
 
   /**
@@ -189,17 +186,13 @@ export class Database {
     const { signal } = this.stopping;
     while (!signal.aborted) {
       if (this.opened === null) {
-        if (this.failures > 0) await this.pause(this.retryMs());
+        if (this.failures > 0) await this.pause(backOffMs(OPEN_RETRY, this.failures - 1));
         if (!signal.aborted) await this.open();
       } else {
         await this.pause(LOOK_EVERY_MS);
         if (!signal.aborted) await this.lookAt();
       }
     }
-  }
-
-  private retryMs(): number {
-    return Math.min(OPEN_RETRY_MS_MAX, OPEN_RETRY_MS_MIN * 2 ** Math.min(this.failures - 1, 10));
   }
 
   /** Ends early when the database is lost, or has to stop. */

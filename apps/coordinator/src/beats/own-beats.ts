@@ -6,6 +6,7 @@
  * told to the agent where there are other coordinators, which are then reached by direct lanes; one that is alone has
  * nobody else to tell.
  */
+import { withinMsOrThrow } from '@muster/base';
 import { type Logger, type MessageBus, type OutgoingRecord } from '@muster/contracts';
 import type { BeatIntake } from './beat-intake.js';
 import type { HeartbeatPartitions } from './heartbeat-partitions.js';
@@ -62,14 +63,6 @@ function anyOf(sent: readonly Promise<void>[]): Promise<void> {
   });
 }
 
-async function takenInTime(sent: Promise<void>, limitMs: number): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`the bus took none of our beats within ${limitMs} ms`)), limitMs);
-  });
-  try {
-    await Promise.race([sent, late]);
-  } finally {
-    clearTimeout(timer);
-  }
+function takenInTime(sent: Promise<void>, limitMs: number): Promise<void> {
+  return withinMsOrThrow(sent, limitMs, () => new Error(`the bus took none of our beats within ${limitMs} ms`));
 }

@@ -3,8 +3,9 @@
  * reads slowly holds the other back; one side may end while the other still speaks.
  */
 import { randomBytes } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
+import { withinMs } from '@muster/base';
 import type { MemberStatusView } from '@muster/contracts';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { closeFrame } from './web-socket-close.js';
@@ -137,12 +138,9 @@ export class Tunnels {
     this.isEnding = true;
     const isEmpty = new Promise<void>((resolve) => (this.onEmpty = resolve));
     if (this.open.size === 0) return;
-    const waiting = new AbortController();
-    const { signal } = waiting;
-    await Promise.race([isEmpty, pause(this.limits.upgradeDrainMs, undefined, { signal })]);
+    await withinMs(isEmpty, this.limits.upgradeDrainMs);
     for (const end of this.open.values()) end('ending');
     if (this.open.size > 0) await isEmpty;
-    waiting.abort();
   }
 }
 

@@ -5,11 +5,12 @@
  * Which one is better is decided by `isPreferred`; what is followed is passed on in the order in which it was said.
  */
 import type { ClientTls } from '@muster/agent';
+import { type BackOff, jitteredBackOffMs } from '@muster/base';
 import type { Logger, WatchMessage } from '@muster/contracts';
-import { backOffMs, type BackOffConfig, isContent, isPreferred } from '@muster/routing';
+import { isContent, isPreferred } from '@muster/routing';
 import { Following } from './following.js';
 
-const BACK_OFF: BackOffConfig = { ms: 200, msMax: 5000 };
+const BACK_OFF: BackOff = { pauseMsMin: 200, pauseMsMax: 5000 };
 /** A stream that lasted this long was a good one. Milliseconds. */
 const STEADY_MS = 1000;
 /** How often time alone is looked at. Milliseconds. */
@@ -178,7 +179,7 @@ export class Watcher {
   private noteFailure(nowMs: number): void {
     this.failedInARow += 1;
     const isRoundOver = this.failedInARow % this.candidateCount === 0;
-    this.nextTryMs = nowMs + (isRoundOver ? backOffMs(BACK_OFF, this.failedRounds - 1, Math.random()) : 0);
+    this.nextTryMs = nowMs + (isRoundOver ? jitteredBackOffMs(BACK_OFF, this.failedRounds - 1) : 0);
   }
 
   /** One that lags behind and is sound is given the time that `isPreferred` gives it. */

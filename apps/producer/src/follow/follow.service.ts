@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { TextDecoder } from 'node:util';
+import { type BackOff, backOffMs } from '@muster/base';
 import { BusError, type Logger, type LogRecord } from '@muster/contracts';
 import { Gauge, type Registry } from 'prom-client';
 import type { LogPublisher } from '../publish/log-publisher.js';
@@ -26,8 +27,7 @@ export interface FollowServiceOptions {
   readonly logger: Logger;
 }
 
-const RETRY_MS_MIN = 100;
-const RETRY_MS_MAX = 5000;
+const RETRY: BackOff = { pauseMsMin: 100, pauseMsMax: 5000 };
 
 export class FollowService {
   private readonly path: string | null;
@@ -98,7 +98,7 @@ export class FollowService {
           return;
         }
         if (attempt === 0) this.options.logger.warn({ err: error }, 'the bus does not take records: the file waits');
-        await pause(Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** Math.min(attempt, 10)), undefined, { signal });
+        await pause(backOffMs(RETRY, attempt), undefined, { signal });
       }
     }
   }

@@ -4,6 +4,7 @@
  * Runs in a thread of its own, so that it goes on while the main loop stands still, or in the main thread where that is
  * not wanted. Decides nothing about health, and knows the bus only as "the main thread said it was published".
  */
+import { LogThrottle, withinMs } from '@muster/base';
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
 import { type Deferred, deferred } from '../deferred.js';
 import { incarnationAfter, incarnationBeyond } from '../incarnation.js';
@@ -20,9 +21,7 @@ import { LANE_CODES, LaneNote } from './lane-note.js';
 import { MainWatch } from './main-watch.js';
 import type { EngineSetup, FromEngine, LogLevel, MainFacts, ToEngine } from './messages.js';
 import { monoMs } from './mono-clock.js';
-import { withinMs } from '../within-ms.js';
 import { SharedCounters } from './shared-counters.js';
-import { ToldRarely } from './told-rarely.js';
 
 /** How often the main loop, the lanes and our own lateness are looked at. Milliseconds. */
 export const LOOK_MS = 50;
@@ -62,7 +61,7 @@ export class Engine {
   private readonly lanes: DirectLanes;
   private readonly desk: BeatDesk;
   private readonly duty: ProbeDuty;
-  private readonly rarely = new ToldRarely<'pause' | 'stall'>();
+  private readonly warnings = new LogThrottle<'pause' | 'stall'>();
   private readonly welcomed = deferred();
   private readonly words = new Map<number, Word>();
   /** Coordinators that told what they hold; null: this engine goes on for another one that asked them. */
@@ -378,11 +377,10 @@ export class Engine {
     });
   }
 
-  /** A main loop that stands still takes nothing: lines beyond the limit are left out. */
   /** What a busy machine does to us is told once a minute, not each time. */
   private warnRarely(kind: 'pause' | 'stall', facts: object, nowMs: number, message: string): void {
-    const untold = this.rarely.happened(kind, nowMs);
-    if (untold !== null)
+    const untold = this.warnings.admit(kind, nowMs)?.suppressed;
+    if (untold !== undefined)
       this.log(
         'warn',
         { ...facts, untold },
@@ -390,6 +388,7 @@ export class Engine {
       );
   }
 
+  /** A main loop that stands still takes nothing: lines beyond the limit are left out. */
   private log(level: LogLevel, facts: object, message: string): void {
     if (this.logsPosted - this.shared.get('logsTaken') >= LOGS_WAITING_MAX) return;
     this.logsPosted += 1;

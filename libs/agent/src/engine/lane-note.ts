@@ -2,8 +2,8 @@
  * Says which lane takes beats: one line in the log per change, not per beat; a slow answer to an earlier beat changes
  * nothing any more. A lane that comes and goes is told once a minute; one that stays lost is told then.
  */
+import { LogThrottle } from '@muster/base';
 import type { LogLevel } from './messages.js';
-import { QUIET_MS } from './told-rarely.js';
 
 export const LANE_CODES = { none: 0, bus: 1, direct: 2 } as const;
 export type LaneInUse = keyof typeof LANE_CODES;
@@ -18,7 +18,7 @@ export class LaneNote {
   private told: LaneInUse | 'unknown' = 'unknown';
   private hasBus = false;
   private notedMonoMs = Number.NEGATIVE_INFINITY;
-  private readonly warnedMonoMs = new Map<LaneInUse, number>();
+  private readonly warnings = new LogThrottle<LaneInUse>();
 
   constructor(private readonly options: LaneNoteOptions) {}
 
@@ -35,8 +35,7 @@ export class LaneNote {
   private tell(lane: LaneInUse, reason: string, nowMonoMs: number): void {
     if (lane === this.told) return;
     const isWarning = lane === 'none' || (lane === 'direct' && this.hasBus);
-    if (isWarning && nowMonoMs - (this.warnedMonoMs.get(lane) ?? Number.NEGATIVE_INFINITY) < QUIET_MS) return;
-    if (isWarning) this.warnedMonoMs.set(lane, nowMonoMs);
+    if (isWarning && this.warnings.admit(lane, nowMonoMs) === null) return;
     const facts = { lane, before: this.told, reason };
     const { log } = this.options;
     this.told = lane;

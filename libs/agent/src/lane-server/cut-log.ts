@@ -2,6 +2,7 @@
  * Says in the log which lanes were cut off, and why: a line per reason now and then, however many there are. Each one
  * is counted elsewhere.
  */
+import { LogThrottle } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import type { CutReason } from './lane.js';
 
@@ -9,7 +10,7 @@ import type { CutReason } from './lane.js';
 const QUIET_MS = 10_000;
 
 export class CutLog {
-  private readonly said = new Map<CutReason, { atMs: number; untold: number }>();
+  private readonly throttle = new LogThrottle<CutReason>(QUIET_MS);
 
   constructor(private readonly logger: Pick<Logger, 'warn'>) {}
 
@@ -17,12 +18,8 @@ export class CutLog {
   note(cut: CutReason, member: string | undefined, nowMs: number): void {
     // What is part of an orderly life.
     if (cut === 'ending' || cut === 'replaced' || cut === 'idle') return;
-    const before = this.said.get(cut);
-    if (before !== undefined && nowMs - before.atMs < QUIET_MS) {
-      before.untold += 1;
-      return;
-    }
-    this.said.set(cut, { atMs: nowMs, untold: 0 });
-    this.logger.warn({ member, cut, untold: before?.untold ?? 0 }, `a direct lane was cut off: ${cut}`);
+    const line = this.throttle.admit(cut, nowMs);
+    if (line === null) return;
+    this.logger.warn({ member, cut, untold: line.suppressed }, `a direct lane was cut off: ${cut}`);
   }
 }

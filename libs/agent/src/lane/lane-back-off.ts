@@ -1,23 +1,17 @@
 /** How long a lane waits before it tries its coordinator again. Pure: the caller waits and rolls the dice. */
+import { type BackOff, jitteredBackOffMs } from '@muster/base';
 
-/**
- * A lane that was open for less counts as one that failed: otherwise a door that is slammed each time is run against
- * without a pause.
- */
+/** A lane that was open for less counts as a failure, so that one that is always closed at once is retried slowly. */
 const STABLE_MS = 5000;
-const BACK_OFF_MS_MIN = 100;
-const BACK_OFF_MS_MAX = 5000;
+const BACK_OFF: BackOff = { pauseMsMin: 100, pauseMsMax: 5000 };
 
 export class LaneBackOff {
   private failures = 0;
 
-  /**
-   * 0 at first, then between half of a growing pause and all of it, so that agents do not come in step. `random` is 0
-   * <= x < 1.
-   */
+  /** 0 for the first attempt. 0 ≤ `random` < 1. */
   delayMs(random: number): number {
     if (this.failures === 0) return 0;
-    return Math.min(BACK_OFF_MS_MAX, BACK_OFF_MS_MIN * 2 ** Math.min(this.failures - 1, 16)) * (0.5 + random / 2);
+    return jitteredBackOffMs(BACK_OFF, this.failures - 1, random);
   }
 
   /** The lane ended after it was open for `openMs`; 0 when it never was. */

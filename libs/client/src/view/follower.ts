@@ -4,15 +4,16 @@
  *
  * What was known last stays known, however long nobody can be reached. Who else tells is learnt from the view.
  */
+import { type BackOff, jitteredBackOffMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
-import { backOffMs, type BackOffConfig, isPreferred } from '@muster/routing';
+import { isPreferred } from '@muster/routing';
 import type { Settings } from '../options.js';
 import type { Tls } from '../tls.js';
 import { ClusterView } from './cluster-view.js';
 import type { News } from './read-news.js';
 import { readWatchStream } from './watch-stream.js';
 
-const BACK_OFF: BackOffConfig = { ms: 200, msMax: 5000 };
+const BACK_OFF: BackOff = { pauseMsMin: 200, pauseMsMax: 5000 };
 /** A stream that lasted this long was a good one. Milliseconds. */
 const STEADY_MS = 1000;
 /** How long one without a quorum is followed before others are asked; doubles while none has one. Milliseconds. */
@@ -66,7 +67,7 @@ export class Follower {
       failedRounds = isGood ? 0 : failedRounds + 1;
       if (isGood || this.stopping.signal.aborted) continue;
       this.tellLoss();
-      await this.pause(backOffMs(BACK_OFF, failedRounds - 1, Math.random()));
+      await this.pause(jitteredBackOffMs(BACK_OFF, failedRounds - 1));
     }
   }
 

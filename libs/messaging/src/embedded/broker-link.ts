@@ -5,8 +5,8 @@
  * When the connection goes, whatever waits is rejected with `BUS_DOWN`: nobody can tell whether it was done.
  */
 import { connect, type Socket } from 'node:net';
+import { type BackOff, jitteredBackOffMs } from '@muster/base';
 import { BusError, type BusErrorCode, type BusStatus } from '@muster/contracts';
-import { type BackOff, pauseMs } from '../shared/back-off.js';
 import type { BusSettings } from '../shared/options.js';
 import { Signal } from '../shared/signal.js';
 import { encodeFrame, type Frame, FrameReader } from './frames.js';
@@ -139,7 +139,7 @@ export class BrokerLink {
       if (this.#socket !== socket || this.#isClosed) return;
       this.#socket = null;
       this.#lost(reason);
-      this.#reconnect = setTimeout(() => this.#connect(), pauseMs(RECONNECT, this.#failures++));
+      this.#reconnect = setTimeout(() => this.#connect(), jitteredBackOffMs(RECONNECT, this.#failures++));
     });
   }
 

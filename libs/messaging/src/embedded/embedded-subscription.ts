@@ -4,6 +4,7 @@
  * One reader per partition, each a loop of fetch, handle, commit; a fetch waits at the broker until there is something.
  * What happens when a handler fails is decided in `batch-handling`; who gets which partition, by the broker.
  */
+import { jitteredBackOffMs } from '@muster/base';
 import {
   type BusRecord,
   partitionKey,
@@ -12,7 +13,6 @@ import {
   type Subscription,
   type TopicPartition,
 } from '@muster/contracts';
-import { pauseMs } from '../shared/back-off.js';
 import { handleBatch, type HandlingRules } from '../shared/batch-handling.js';
 import type { BusMetrics } from '../shared/bus-metrics.js';
 import type { BusSettings } from '../shared/options.js';
@@ -148,7 +148,7 @@ export class EmbeddedSubscription implements Subscription {
             { group, topics, error: String(error) },
             'a subscription could not begin, it is tried again',
           );
-        await this.#changed.wait(pauseMs({ pauseMsMin: 100, pauseMsMax: 2000 }, failures));
+        await this.#changed.wait(jitteredBackOffMs({ pauseMsMin: 100, pauseMsMax: 2000 }, failures));
       }
     }
   }
@@ -211,7 +211,7 @@ export class EmbeddedSubscription implements Subscription {
             'stored positions cannot be read, they are asked for again',
           );
       }
-      await this.#changed.wait(pauseMs(this.#pauses(), failures));
+      await this.#changed.wait(jitteredBackOffMs(this.#pauses(), failures));
     }
   }
 
@@ -267,7 +267,7 @@ export class EmbeddedSubscription implements Subscription {
         { ...this.#at(held), error: String(error) },
         'the embedded bus refused a reader, it is tried again',
       );
-      await this.#changed.wait(pauseMs(this.#pauses(), failures));
+      await this.#changed.wait(jitteredBackOffMs(this.#pauses(), failures));
       return false;
     }
   }

@@ -5,9 +5,9 @@
  * Reads only from positions it was told, hands out batches, commits what was handled, and vouches for a handler in the
  * group while that takes its time. A consumer that shows no sign of life is declared crashed.
  */
+import { jitteredBackOffMs, withinMsOrThrow } from '@muster/base';
 import type { SubscribeOptions } from '@muster/contracts';
 import type { Consumer, EachBatchPayload } from 'kafkajs';
-import { pauseMs } from '../shared/back-off.js';
 import type { LostRecords } from '../shared/lost-records.js';
 import { deferred, Signal } from '../shared/signal.js';
 import type { FencedClient } from './fenced-client.js';
@@ -15,7 +15,6 @@ import { byTopic, type HeldPartition, type HeldPartitions } from './held-partiti
 import { isExpelled } from './kafka-errors.js';
 import type { KafkaLink } from './kafka-link.js';
 import { startPositions } from './start-positions.js';
-import { within } from './within.js';
 
 export interface RunContext {
   readonly link: KafkaLink;
@@ -140,7 +139,7 @@ export class ConsumerRun {
   async stop(): Promise<void> {
     const disconnected = this.#consumer.disconnect().catch(() => undefined);
     await this.context.untilIdle(this.context.held.all());
-    await within(
+    await withinMsOrThrow(
       disconnected,
       Math.min(LEAVE_MS_MAX, this.context.link.settings.requestTimeoutMs),
       () => new Error('the consumer did not leave in time'),
@@ -214,7 +213,7 @@ export class ConsumerRun {
             'start positions cannot be read, they are asked for again',
           );
       }
-      await changed.wait(pauseMs({ pauseMsMin: link.settings.retryPauseMsMin, pauseMsMax: 5000 }, failures));
+      await changed.wait(jitteredBackOffMs({ pauseMsMin: link.settings.retryPauseMsMin, pauseMsMax: 5000 }, failures));
     }
   }
 
@@ -225,7 +224,7 @@ export class ConsumerRun {
     const commit = this.#consumer.commitOffsets(
       positions.map(({ topic, partition, position }) => ({ topic, partition, offset: String(position) })),
     );
-    await within(
+    await withinMsOrThrow(
       commit,
       link.settings.requestTimeoutMs,
       () => new Error('the first positions could not be committed in time'),

@@ -4,9 +4,9 @@
  *
  * Owns the administrative client; producers and consumers get clients of their own from here.
  */
+import { type BackOff, jitteredBackOffMs, withinMsOrThrow } from '@muster/base';
 import { BusError, type BusStatus } from '@muster/contracts';
 import type { Admin, KafkaConfig } from 'kafkajs';
-import { type BackOff, pauseMs } from '../shared/back-off.js';
 import type { BusSettings } from '../shared/options.js';
 import { Refusals } from '../shared/refusals.js';
 import { Signal } from '../shared/signal.js';
@@ -17,7 +17,6 @@ import { quickenFetches } from './records/quicken-fetches.js';
 import { logInOf } from './security/log-in.js';
 import { type OpenSocket, seedOf, socketOpener } from './security/sockets.js';
 import type { BrokerFacts } from './topics/wanted-topic.js';
-import { within } from './within.js';
 
 const PROBE_EVERY_MS = 3000;
 const PROBE_TIMEOUT_MS_MAX = 3000;
@@ -138,7 +137,7 @@ export class KafkaLink {
     const current = this.#admin;
     if (current === null) throw this.downError();
     try {
-      return await within(
+      return await withinMsOrThrow(
         work(current.admin),
         this.settings.requestTimeoutMs,
         () => new BusError('BUS_TIMEOUT', true, `${doing}: no answer within ${this.settings.requestTimeoutMs} ms`),
@@ -174,7 +173,7 @@ export class KafkaLink {
         this.#set('down', withRemedy(fault.message));
         back = fault.code === 'BUS_FAILED' ? RETURN_REFUSED : RETURN;
       }
-      await this.#suspicion.wait(failures === 0 ? PROBE_EVERY_MS : pauseMs(back, failures - 1));
+      await this.#suspicion.wait(failures === 0 ? PROBE_EVERY_MS : jitteredBackOffMs(back, failures - 1));
     }
   }
 
@@ -189,7 +188,7 @@ export class KafkaLink {
       });
       const opened = { client, admin: client.kafka.admin() };
       try {
-        await within(opened.admin.connect(), timeoutMs, late);
+        await withinMsOrThrow(opened.admin.connect(), timeoutMs, late);
       } catch (error) {
         client.retire();
         throw error;
@@ -199,7 +198,7 @@ export class KafkaLink {
     }
     const admin = this.#admin?.admin;
     if (admin === undefined) return;
-    const { brokers } = await within(admin.describeCluster(), timeoutMs, late);
+    const { brokers } = await withinMsOrThrow(admin.describeCluster(), timeoutMs, late);
     this.#brokerCount = brokers.length;
   }
 

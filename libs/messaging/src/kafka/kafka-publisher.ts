@@ -11,6 +11,7 @@
  * Topics share no producer: one that is gone or hangs would take its producer, and with it the requests of the others,
  * down; and beats would wait in line behind logs.
  */
+import { withinMsOrThrow } from '@muster/base';
 import { BusError, type OutgoingRecord } from '@muster/contracts';
 import type { Message, Producer } from 'kafkajs';
 import type { BusMetrics } from '../shared/bus-metrics.js';
@@ -24,7 +25,6 @@ import { busErrorOf, isForbidden, rootFault } from './kafka-errors.js';
 import type { KafkaLink } from './kafka-link.js';
 import { PartitionCounts } from './topics/partition-counts.js';
 import { codecOf } from './records/codecs.js';
-import { within } from './within.js';
 
 /** Records of one call for one partition, or a part of them. */
 interface Part {
@@ -132,7 +132,9 @@ export class KafkaPublisher {
   async #end(generation: Generation): Promise<void> {
     generation.isRetired = true;
     const closed = generation.producer.then((producer) => producer.disconnect());
-    await within(closed, CLOSE_MS_MAX, () => new Error('the producer did not close in time')).catch(() => undefined);
+    await withinMsOrThrow(closed, CLOSE_MS_MAX, () => new Error('the producer did not close in time')).catch(
+      () => undefined,
+    );
     generation.fence();
   }
 
@@ -222,7 +224,7 @@ export class KafkaPublisher {
           messages: this.#messagesOf(topic, batch),
         }),
       );
-      const [stored] = await within(sent, leftMs, () => {
+      const [stored] = await withinMsOrThrow(sent, leftMs, () => {
         isLate = true;
         return new BusError(
           'BUS_TIMEOUT',

@@ -5,6 +5,7 @@
  * Turns what the library fetched into batches, sees to it that a partition is handled by one call at a time even across
  * consumers, and commits. What happens when a handler fails is decided in `batch-handling`.
  */
+import { type BackOff, jitteredBackOffMs } from '@muster/base';
 import {
   type BusRecord,
   partitionKey,
@@ -14,7 +15,6 @@ import {
   type TopicPartition,
 } from '@muster/contracts';
 import type { EachBatchPayload, KafkaMessage } from 'kafkajs';
-import { type BackOff, pauseMs } from '../shared/back-off.js';
 import { handleBatch, type HandlingRules, putAside } from '../shared/batch-handling.js';
 import type { BusMetrics } from '../shared/bus-metrics.js';
 import { LostRecords } from '../shared/lost-records.js';
@@ -123,7 +123,7 @@ export class KafkaSubscription implements Subscription {
         );
         this.context.link.suspect();
       }
-      if (!this.#isClosing) await this.#changed.wait(pauseMs(RESTART, failures));
+      if (!this.#isClosing) await this.#changed.wait(jitteredBackOffMs(RESTART, failures));
     }
   }
 

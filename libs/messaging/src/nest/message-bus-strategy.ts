@@ -9,6 +9,7 @@
  * may come again with the next, so handlers must bear repetition. There is no request and reply. Nest is named here by
  * type only: programs that use the bus alone do not load it.
  */
+import { jitteredBackOffMs } from '@muster/base';
 import {
   type Logger,
   type MessageBus,
@@ -19,7 +20,6 @@ import {
   type TopicSpec,
 } from '@muster/contracts';
 import type { CustomTransportStrategy, MessageHandler } from '@nestjs/microservices';
-import { pauseMs } from '../shared/back-off.js';
 import { Signal } from '../shared/signal.js';
 import { BusContext } from './bus-context.js';
 import { isMasked } from './bus-errors.js';
@@ -129,7 +129,7 @@ export class MessageBusStrategy implements CustomTransportStrategy {
             'the subscription cannot begin yet, it is tried again',
           );
       }
-      await this.#changed.wait(pauseMs(ENSURE_PAUSES, failures));
+      await this.#changed.wait(jitteredBackOffMs(ENSURE_PAUSES, failures));
     }
   }
 

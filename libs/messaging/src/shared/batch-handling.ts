@@ -3,8 +3,8 @@
  *
  * Decides the order of attempts for one batch; fetching, committing and the group belong to the adapters.
  */
+import { type BackOff, jitteredBackOffMs } from '@muster/base';
 import { type BusRecord, type Logger, type RecordBatch, RetryLater } from '@muster/contracts';
-import { type BackOff, pauseMs } from './back-off.js';
 
 export interface HandlingRules extends BackOff {
   /** Tries of the whole batch before its records are tried one by one. Count, >= 1. */
@@ -47,7 +47,7 @@ export async function handleBatch(batch: RecordBatch, onBatch: OnBatch, rules: H
     rules.logger.warn(facts, 'a handler failed on a batch');
     if (failures >= rules.attemptsMax) return handleOneByOne(batch, onBatch, rules, attempt.error);
     rules.onRetry('failed');
-    await rules.pause(pauseMs(rules, failures - 1));
+    await rules.pause(jitteredBackOffMs(rules, failures - 1));
   }
 }
 
@@ -84,7 +84,7 @@ async function attemptPatiently(batch: RecordBatch, onBatch: OnBatch, rules: Han
           'a handler asked to be called again later',
         );
     }
-    await rules.pause(pauseMs(rules, waits));
+    await rules.pause(jitteredBackOffMs(rules, waits));
   }
 }
 
@@ -105,7 +105,7 @@ export async function putAside(
         'a dead letter could not be sent, it is tried again',
       );
     }
-    await rules.pause(pauseMs(rules, tries));
+    await rules.pause(jitteredBackOffMs(rules, tries));
   }
   return false;
 }

@@ -1,4 +1,5 @@
 /** Tells in the log and in a metric how long the certificates of a service hold, and when their files were changed. */
+import { LogThrottle } from '@muster/base';
 import type { TlsFiles, Validity } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import { Gauge, type Registry } from 'prom-client';
@@ -43,13 +44,12 @@ export function watchCertificates(
     },
   });
   // Once a day for each file.
-  const toldAtMs = new Map<string, number>();
+  let warnings = new LogThrottle(DAY_MS);
   const look = (): void => {
     for (const validity of files.current.validities) {
       const { file, toUnixMs } = validity;
       const nowUnixMs = Date.now();
-      if (!endsSoon(validity, nowUnixMs) || performance.now() - (toldAtMs.get(file) ?? -Infinity) < DAY_MS) continue;
-      toldAtMs.set(file, performance.now());
+      if (!endsSoon(validity, nowUnixMs) || warnings.admit(file, performance.now()) === null) continue;
       const until = new Date(toUnixMs).toISOString();
       if (toUnixMs > nowUnixMs)
         logger.warn(
@@ -71,7 +71,7 @@ export function watchCertificates(
         { files: validities.map(({ file }) => file) },
         'the certificates were read anew: new connections use them',
       );
-      toldAtMs.clear();
+      warnings = new LogThrottle(DAY_MS);
       look();
     },
     onFault: (reason) =>

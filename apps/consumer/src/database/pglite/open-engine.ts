@@ -10,10 +10,10 @@ import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
+import { withinMs } from '@muster/base';
 import type { PGlite } from '@electric-sql/pglite';
 import { AppError } from '@muster/observability';
 import { diagnose, setAside } from './damage.js';
@@ -94,12 +94,9 @@ async function create(folder: string, signal?: AbortSignal): Promise<PGlite> {
 
 /** An engine that broke down may not come to an end; the folder is free all the same. */
 async function closeBoth(pglite: PGlite, lock: DirectoryLock): Promise<void> {
-  const over = new AbortController();
-  const limit = pause(CLOSE_MS_MAX, undefined, { signal: over.signal }).catch(() => undefined);
   try {
-    await Promise.race([pglite.close(), limit]);
+    await withinMs(pglite.close(), CLOSE_MS_MAX);
   } finally {
-    over.abort();
     lock.release();
   }
 }
