@@ -32,7 +32,16 @@ test('a follower counts on its leader while it is connected, whoever else is sil
   expect(canAgree(group('ABcde', 'follower', 'b'))).toBe(true);
   expect(canAgree(group('AbCDE', 'follower', 'b'))).toBe(false);
   expect(canAgree(group('ABC', 'follower', 'b', false))).toBe(false);
-  expect(canAgree(group('ABC', 'candidate', null, false))).toBe(false);
+});
+
+test('during an election a coordinator stays as long as a majority talks', () => {
+  const electing = group('ABc', 'candidate', null, false);
+  expect(isNeeded(electing)).toBe(true);
+  expect(isNeeded(group('ABc', 'follower', null, false))).toBe(true);
+  expect(canAgree(group('AbcL', 'candidate', null, false))).toBe(false);
+  expect(canAgree(group('ABC', 'shutdown', null, false))).toBe(false);
+  const cutOff = electing.peers.map((peer) => (peer.nodeId === 'b' ? { ...peer, silentMs: 5000 } : peer));
+  expect(canAgree({ ...electing, peers: cutOff })).toBe(false);
 });
 
 test('who goes is needed while the others are too few without it, and not once they are too few with it', () => {

@@ -6,9 +6,13 @@ import type { RaftPeer, RaftStatus } from '@muster/contracts';
 
 type Seen = Pick<RaftStatus, 'state' | 'nodeId' | 'leaderId' | 'hasQuorum' | 'peers'>;
 
+/** A voter that was silent for longer takes no part in an election. Milliseconds. */
+const ELECTING_SILENT_MS_MAX = 2000;
+
 /** Sooner than the group itself finds out: a connection that was closed tells at once that nobody is there. */
 export function canAgree(status: Seen): boolean {
   if (status.state === 'leader') return votersInTouch(status) >= majorityOf(status);
+  if (status.leaderId === null) return isElecting(status);
   // Followers may have nothing to say to each other; their leader knows who is there.
   return status.hasQuorum && status.peers.some((peer) => peer.nodeId === status.leaderId && isInTouch(peer));
 }
@@ -16,6 +20,15 @@ export function canAgree(status: Seen): boolean {
 /** Whether, as far as we see, those who stay could agree on nothing more without us. */
 export function isNeeded(status: Seen): boolean {
   return canAgree(status) && votersInTouch(status) - 1 < majorityOf(status);
+}
+
+/** No leader is known for a moment of every handover. A majority that talks will have one again at once. */
+function isElecting(status: Seen): boolean {
+  if (status.state !== 'candidate' && status.state !== 'follower') return false;
+  const talking = status.peers.filter(
+    ({ voter, silentMs }) => voter && silentMs !== null && silentMs <= ELECTING_SILENT_MS_MAX,
+  );
+  return talking.length >= majorityOf(status);
 }
 
 function votersInTouch({ peers }: Seen): number {
