@@ -20,7 +20,7 @@ const isLong = process.env.MUSTER_TEST_LONG === '1';
  * test/.
  */
 export default {
-  testEnvironment: 'node',
+  testEnvironment: fileURLToPath(new URL('tools/jest-environment.mjs', import.meta.url)),
   extensionsToTreatAsEsm: ['.ts'],
   // `ts` first: a stray .js beside a source file would otherwise be what jest runs.
   moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json', 'node'],
