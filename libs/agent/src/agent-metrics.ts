@@ -15,6 +15,8 @@ export interface AgentMetrics {
 /** What the engine counts is read when somebody asks: the engine runs in another thread. */
 export function agentMetrics(registry: Registry | undefined, shared: SharedCounters): AgentMetrics {
   if (registry === undefined) return { sentByBus: () => {}, failedByBus: () => {}, workerDied: () => {} };
+  if (registry.getSingleMetric('cluster_heartbeats_sent_total') !== undefined)
+    throw new Error('the option metrics is already used by another agent: give each agent a Registry of its own');
   const prom = createRequire(import.meta.url)('prom-client') as Prom;
   const registers = [registry];
   const sent = byLane(prom, registers, {

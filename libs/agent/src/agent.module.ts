@@ -26,7 +26,7 @@ export class AgentModule {
 
 function explainMissingNest(error: unknown): never {
   const text = String(error);
-  if (!/Cannot find (module|package) '@nestjs\/(common|core)'/.test(text)) throw error;
+  if (!/(Cannot find (module|package)|Dynamic require of) ['"]@nestjs\/(common|core)['"]/.test(text)) throw error;
   throw new Error('AgentModule needs NestJS 11 or 12: install @nestjs/common and @nestjs/core, or use `new Agent(…)`', {
     cause: error,
   });

@@ -15,7 +15,9 @@ import {
   LANE_PATH,
   LANE_PROTOCOL,
   type Logger,
+  readBeat,
   type Unreached,
+  urlSchema,
 } from '@muster/contracts';
 import { agentMetrics, type AgentMetrics } from './agent-metrics.js';
 import { BusLane } from './bus-lane.js';
@@ -30,7 +32,8 @@ import { defaultNodeId, incarnationAt, incarnationBeyond } from './incarnation.j
 import { type HeldNodeId, heldOrGiven } from './held-node-id.js';
 import { loggerOf } from './logger.js';
 import { MainFactsSource } from './main-facts.js';
-import { type AgentOptions, type DrainListener, intervalMsOf, probeHostsOf, requireOptions } from './options.js';
+import { type AgentOptions, type DrainListener, intervalMsOf, probeHostsOf } from './options.js';
+import { requireOptions } from './require-options.js';
 import type { CheckFunction } from './vitals/checks.js';
 import { HostLimits } from './vitals/host-limits.js';
 import { ClientTls } from './tls/client-tls.js';
@@ -68,10 +71,12 @@ export class Agent {
     requireOptions(options);
     this.intervalMs = intervalMsOf(options);
     if (options.bus === undefined && typeof options.coordinators !== 'function' && options.coordinators.length === 0)
-      throw new Error('an agent needs a bus or at least one coordinator: set cluster.coordinators');
+      throw new Error(
+        'an agent needs a bus or at least one coordinator: list them in the option coordinators (setting cluster.coordinators)',
+      );
     requireTls(options);
     this.currentIncarnation = incarnationAt(Date.now(), Math.random());
-    this.logger = loggerOf(options.logger, () => this.nodeId);
+    this.logger = loggerOf(options.logger ?? undefined, () => this.nodeId);
     this.coordinators = new CoordinatorList({
       source: options.coordinators,
       isShort: () => this.shared.get('lanesOpen') < this.shared.get('lanesWanted'),
@@ -99,7 +104,7 @@ export class Agent {
       onDeath: () => this.metrics.workerDied(),
     });
     // Last: an agent that cannot be made holds no id.
-    this.id = heldOrGiven(options.nodeId, options.service);
+    this.id = heldOrGiven(options.nodeId ?? undefined, options.service);
     this.nodeId = this.id.nodeId;
     this.latest = { ...draft, nodeId: this.nodeId };
   }
@@ -360,6 +365,9 @@ function requireTls({ tls }: AgentOptions): void {
 
 /** A beat that nobody could read is refused here, with the field named, and not by every coordinator. */
 function requireValid(beat: Beat): void {
+  if (readBeat(beat) !== null) return;
+  if (beat.httpUrl !== null && !urlSchema.safeParse(beat.httpUrl).success)
+    throw new Error(`httpUrl is '${beat.httpUrl}': write it as http://host:port`);
   const parsed = beatSchema.safeParse(beat);
   if (!parsed.success) throw new Error(`this node cannot be a member: ${describeIssues(parsed.error)}`);
 }

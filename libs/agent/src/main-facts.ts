@@ -2,7 +2,7 @@
  * What the main thread knows of the service for a beat: its address, how late its loop runs, its operations and its
  * checks.
  */
-import { type Logger, type Unreached, UNREACHED_MAX, urlSchema } from '@muster/contracts';
+import { isPlainUrl, type Logger, type Unreached, UNREACHED_MAX, urlSchema } from '@muster/contracts';
 import type { MainFacts } from './engine/messages.js';
 import { Checks } from './vitals/checks.js';
 import { LoopDelay } from './vitals/loop-delay.js';
@@ -57,11 +57,11 @@ export class MainFactsSource {
     this.delay.close();
   }
 
-  /** A host that fails to tell it must not end the beats. */
+  /** A host that fails to tell it must not end the beats. A token read from a file ends with a line break. */
   private tokenNow(): string | undefined {
-    if (typeof this.token !== 'function') return this.token;
+    if (typeof this.token !== 'function') return this.token?.trim();
     try {
-      return this.token();
+      return this.token()?.trim();
     } catch {
       return undefined;
     }
@@ -77,7 +77,7 @@ export class MainFactsSource {
     } catch {
       return null;
     }
-    if (url === undefined || urlSchema.safeParse(url).success) return url ?? null;
+    if (url === undefined || isPlainUrl(url) || urlSchema.safeParse(url).success) return url ?? null;
     // No coordinator reads a beat with it: better a member that gets no requests than one that is taken for dead.
     if (!this.isUrlReported)
       this.logger.error(

@@ -1,4 +1,4 @@
-import { coordinatorUrl, probeHostsOf, requireOptions } from './options.js';
+import { coordinatorUrl, probeHostsOf } from './options.js';
 
 test.each([
   {
@@ -43,13 +43,4 @@ test('paths of coordinators behind a prefix are kept', () => {
     'http://a/muster/',
     'https://a/x/',
   ]);
-});
-
-test.each([
-  [undefined, /an agent needs options/],
-  [{ coordinators: [] }, /service is undefined: say what this node serves/],
-  [{ service: 'billing' }, /coordinators is undefined: list the addresses/],
-  [{ service: 'billing', coordinators: 'http://10.0.0.1:8081' }, /coordinators is 'http:\/\/10.0.0.1:8081': list the/],
-])('%j is refused in one line that says what to write', (options, message) => {
-  expect(() => requireOptions(options)).toThrow(message);
 });

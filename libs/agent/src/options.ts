@@ -76,19 +76,6 @@ export interface AgentOptions {
   readonly logger?: Logger | TextLogger | false | undefined;
 }
 
-const EXAMPLE = "['http://10.0.0.1:8081', 'http://10.0.0.2:8081', 'http://10.0.0.3:8081']";
-
-/** For programs that no compiler checks, and for values read from the environment. */
-export function requireOptions(options: unknown): asserts options is AgentOptions {
-  if (typeof options !== 'object' || options === null)
-    throw new Error(`an agent needs options: { service: 'billing', coordinators: ${EXAMPLE} }`);
-  const { service, coordinators } = options as Partial<Record<string, unknown>>;
-  if (typeof service !== 'string')
-    throw new Error(`service is ${inspect(service)}: say what this node serves, such as 'billing'`);
-  if (!Array.isArray(coordinators) && typeof coordinators !== 'function')
-    throw new Error(`coordinators is ${inspect(coordinators)}: list the addresses of all of them, such as ${EXAMPLE}`);
-}
-
 export const INTERVAL_MS_DEFAULT = 1000;
 const INTERVAL_MS_MIN = 10;
 const INTERVAL_MS_MAX = 60_000;
@@ -97,7 +84,7 @@ export function intervalMsOf(options: AgentOptions): number {
   const intervalMs = options.heartbeat?.intervalMs ?? INTERVAL_MS_DEFAULT;
   if (Number.isInteger(intervalMs) && intervalMs >= INTERVAL_MS_MIN && intervalMs <= INTERVAL_MS_MAX) return intervalMs;
   throw new Error(
-    `heartbeat.intervalMs is ${intervalMs}: give it a whole number from ${INTERVAL_MS_MIN} to ${INTERVAL_MS_MAX}`,
+    `heartbeat.intervalMs is ${inspect(intervalMs)}: give it a whole number from ${INTERVAL_MS_MIN} to ${INTERVAL_MS_MAX}`,
   );
 }
 

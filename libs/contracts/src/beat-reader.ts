@@ -7,7 +7,8 @@
  * property test holds it to that.
  */
 import type { Beat, CheckResult, Vitals } from './beat.js';
-import { NODE_ID, PROBE_URL, type Resources, SERVICE } from './identity.js';
+import type { Resources } from './identity.js';
+import { NODE_ID, PROBE_URL, SERVICE } from './patterns.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -21,6 +22,9 @@ const URL_LENGTH_MAX = 512;
 const PLAIN_URL =
   /^https?:\/\/(?:(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)\.){3}(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)|(?:(?!0x|xn--)\d*[a-z][a-z0-9-]*\.)*(?!0x|xn--)\d*[a-z][a-z0-9-]*)(?::(?:[1-5]?\d{1,4}|6[0-4]\d{3}))?(?:\/[A-Za-z0-9._~/-]*)?$/;
 
+/** True for a URL that `urlSchema` obviously takes; about any other, ask the schema. */
+export const isPlainUrl = (value: unknown): value is string => isUrl(value, PLAIN_URL);
+
 /** The beat that `json` is; null when that is not obvious. */
 export function readBeat(json: unknown): Beat | null {
   // Few say that, and not for long: the schema reads it.
@@ -32,7 +36,7 @@ export function readBeat(json: unknown): Beat | null {
   if (!isAmount(sentMonoMs) || !isCount(sentUnixMs, 0) || !isCount(intervalMs, 10) || intervalMs > 60_000) return null;
   if (state !== 'running' && state !== 'leaving' && state !== 'left') return null;
   if (!isText(service, SERVICE) || !isShort(zone, 1, 64) || !isAmount(mainLagMs)) return null;
-  if (httpUrl !== null && !isUrl(httpUrl, PLAIN_URL)) return null;
+  if (httpUrl !== null && !isPlainUrl(httpUrl)) return null;
   if (probeUrl !== null && !isUrl(probeUrl, PROBE_URL)) return null;
   const tags = readTags(json.tags);
   const resources = readResources(json.resources);

@@ -1,9 +1,6 @@
 /** Names and numbers that identify a member, shared by every format. */
 import { z } from 'zod';
-
-export const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
-export const SERVICE = /^[a-z][a-z0-9-]{0,62}$/;
-export const PROBE_URL = /^tcp:\/\/(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/;
+import { NODE_ID, PROBE_URL, SERVICE } from './patterns.js';
 
 /** Chosen by the operator, or made from host name and role; stable over restarts. */
 export const nodeIdSchema = z

@@ -77,6 +77,7 @@ export {
   type Vitals,
   vitalsSchema,
 } from './beat.js';
+export { isPlainUrl, readBeat } from './beat-reader.js';
 export {
   decodeMember,
   encodeMember,

@@ -5,7 +5,7 @@
  * Says only "this is a log record" or "ask the schema", and gives what the schema would give: a property test holds it
  * to that.
  */
-import { SERVICE } from './identity.js';
+import { SERVICE } from './patterns.js';
 import type { LogLevel, LogRecord } from './log-record.js';
 
 const LEVELS: Readonly<Record<LogLevel, true>> = {

@@ -110,7 +110,7 @@ export class Engine {
       onHeard: (beat, result) => this.heard(beat, result),
       onAnswered: (beat) => this.words.get(beat.seq)?.answered.resolve(),
       onRefused: (coordinator, reason) =>
-        this.log('warn', { coordinator, reason }, `a coordinator refuses the direct lane of this node: ${reason}`),
+        this.log('warn', { coordinator, reason }, `${coordinator} refuses the direct lane of this node: ${reason}`),
       onProbe: (message, answer) => this.probe(message, answer),
       onDrain: (isDraining, reason) => this.drain(isDraining, reason),
     });

@@ -3,11 +3,20 @@ import type { AddressInfo, Socket } from 'node:net';
 import { type CoordinatorMessage, LANE_LINE_BYTES_MAX, LANE_PATH, LANE_PROTOCOL } from '@muster/contracts';
 import { until } from '@muster/testing';
 import { sampleBeat } from '../../testing/sample-beat.js';
-import { LaneConnection } from './lane-connection.js';
+import { type ConnectionOptions, LaneConnection } from './lane-connection.js';
 
 const closers: (() => void)[] = [];
 afterEach(() => {
   for (const close of closers.splice(0).toReversed()) close();
+});
+
+const optionsFor = (server: Server): ConnectionOptions => ({
+  url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+  wire: { path: LANE_PATH, protocol: LANE_PROTOCOL, lineBytesMax: LANE_LINE_BYTES_MAX },
+  hello: { v: 1, kind: 'hello', nodeId: 'n', incarnation: 7 },
+  onMessage: () => undefined,
+  onUnread: () => undefined,
+  onEnd: () => undefined,
 });
 
 /** A connection to a server that answers the upgrade with 101 and `more` in one piece, and then does not read. */
@@ -25,12 +34,8 @@ async function connected(more: string) {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   closers.push(() => void server.close());
   const connection = new LaneConnection({
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
-    wire: { path: LANE_PATH, protocol: LANE_PROTOCOL, lineBytesMax: LANE_LINE_BYTES_MAX },
-    hello: { v: 1, kind: 'hello', nodeId: 'n', incarnation: 7 },
+    ...optionsFor(server),
     onMessage: (message) => void heard.push(message),
-    onUnread: () => undefined,
-    onEnd: () => undefined,
   });
   closers.push(() => connection.close('the test ended'));
   await until('it is open', () => isOpen);
@@ -53,4 +58,18 @@ test('a coordinator that does not read gets no more than it can hold: what would
   while (sent < 1000 && connection.send({ v: 1, kind: 'beat', beat })) sent += 1;
   expect(sent).toBeGreaterThan(0);
   expect(sent).toBeLessThan(1000);
+});
+
+test.each([
+  { status: 404, token: undefined, remedy: /list the coordinators themselves .* not a gateway/ },
+  { status: 401, token: 'two\nlines', remedy: /the token contains a line break/ },
+])('a refusal with $status says what to change', async ({ status, token, remedy }) => {
+  const server = createServer((_, response) => response.writeHead(status).end());
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  closers.push(() => void server.close());
+  const reason = await new Promise<string>((onRefused) => {
+    const connection = new LaneConnection({ ...optionsFor(server), token, onRefused });
+    closers.push(() => connection.close('the test ended'));
+  });
+  expect(reason).toMatch(remedy);
 });

@@ -22,7 +22,7 @@ export interface ConnectionOptions {
   readonly onMessage: (message: CoordinatorMessage) => void;
   /** A line that this version does not read; it is passed over. */
   readonly onUnread: () => void;
-  /** Our token or a certificate is not good for it; the end follows. */
+  /** The address, our token or a certificate has to be changed; the end follows. */
   readonly onRefused?: (reason: string) => void;
   /** Once, whatever the cause. */
   readonly onEnd: (reason: string) => void;
@@ -35,6 +35,8 @@ const UNSENT_BYTES_MAX = 64 * 1024;
 const KEEP_ALIVE_MS = 5000;
 /** How a coordinator words a 403 to those who showed no certificate, or a bad one. */
 const CERTIFICATE_REQUIRED = 'Certificate Required';
+/** What Node allows in a header; it throws on anything else. */
+const SENDABLE = /^[\t\x20-\x7e\x80-\xff]*$/;
 
 export class LaneConnection {
   private socket: Socket | null = null;
@@ -52,7 +54,7 @@ export class LaneConnection {
       headers: {
         connection: 'Upgrade',
         upgrade: wire.protocol,
-        ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+        ...(token === undefined || !SENDABLE.test(token) ? {} : { authorization: `Bearer ${token}` }),
       },
     });
     this.openLimit = setTimeout(() => this.close(`no welcome within ${OPEN_MS_MAX} ms`), OPEN_MS_MAX);
@@ -86,17 +88,10 @@ export class LaneConnection {
     this.close(reason ?? error.message);
   }
 
-  private refused({ statusCode, statusMessage }: IncomingMessage): void {
-    const reason =
-      statusCode === 401
-        ? `it wants a token with the role agent, and ${this.options.token === undefined ? 'none is set' : 'does not know ours'} (401)`
-        : statusCode === 403
-          ? statusMessage === CERTIFICATE_REQUIRED
-            ? 'it wants to see a certificate of an authority that it trusts: set tls.certFile and tls.keyFile, or the option tls of the agent'
-            : 'our token is not good for that (403)'
-          : null;
+  private refused(response: IncomingMessage): void {
+    const reason = whyRefused(response, this.options.token);
     if (reason !== null) this.options.onRefused?.(reason);
-    this.close(reason ?? `no lane there: it answered ${statusCode}`);
+    this.close(reason ?? `no lane there: it answered ${response.statusCode}`);
   }
 
   private opened(response: IncomingMessage, socket: Socket, head: Buffer): void {
@@ -128,6 +123,25 @@ export class LaneConnection {
     this.isWelcomed = true;
     clearTimeout(this.openLimit);
     this.options.onMessage(message);
+  }
+}
+
+/** What the user has to change; null for answers that may pass, such as 503. */
+function whyRefused({ statusCode, statusMessage }: IncomingMessage, token: string | undefined): string | null {
+  switch (statusCode ?? 0) {
+    case 200:
+    case 404:
+      return `this address takes no agents (${statusCode}): list the coordinators themselves (port 8081 by default), not a gateway or proxy`;
+    case 401:
+      if (token !== undefined && !SENDABLE.test(token))
+        return 'the token contains a line break or another character that HTTP does not allow (401)';
+      return `it wants a token with the role agent, and ${token === undefined ? 'none is set' : 'does not know ours'} (401)`;
+    case 403:
+      return statusMessage === CERTIFICATE_REQUIRED
+        ? 'it wants to see a certificate of an authority that it trusts: set tls.certFile and tls.keyFile, or the option tls of the agent'
+        : 'our token is not good for that (403)';
+    default:
+      return null;
   }
 }
 

@@ -1,0 +1,67 @@
+/** Refuses mistaken options in one line each: for programs that no compiler checks, and values from the environment. */
+import { inspect } from 'node:util';
+import type { AgentOptions } from './options.js';
+
+type Fields = Readonly<Partial<Record<string, unknown>>>;
+type Rule = readonly [fits: (value: unknown) => boolean, remedy: string];
+
+const EXAMPLE = "['http://10.0.0.1:8081', 'http://10.0.0.2:8081', 'http://10.0.0.3:8081']";
+
+const isText = (value: unknown): boolean => typeof value === 'string';
+const isFunction = (value: unknown): boolean => typeof value === 'function';
+const isTextOrFunction = (value: unknown): boolean => isText(value) || isFunction(value);
+const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+const hasMethod = (value: unknown, name: string): boolean => isFunction((Object(value) as Fields)[name]);
+
+const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
+  service: [isText, "say what this node serves, such as 'billing'"],
+  coordinators: [
+    (value) => Array.isArray(value) || isFunction(value),
+    `list the addresses of all of them, such as ${EXAMPLE}`,
+  ],
+  nodeId: [isText, "give it a string, such as 'billing-1'"],
+  zone: [isText, "give it a string, such as 'zone-a'"],
+  tags: [isFields, "give it an object of strings, such as { version: '1.4' }"],
+  resources: [isFields, 'write it as { cores: 2, memoryBytes: 2 ** 30 }'],
+  httpUrl: [isTextOrFunction, "give it a string such as 'http://10.0.0.7:9000', or a function that returns one"],
+  bus: [(value) => hasMethod(value, 'publish'), 'give it a MessageBus, or leave it out'],
+  token: [isTextOrFunction, 'give it a string, or a function that returns one'],
+  tls: [isFields, "write it as { caFile: '/etc/muster/ca.crt' }"],
+  heartbeat: [isFields, 'write it as { intervalMs: 1000 }'],
+  probe: [(value) => value === false || isFields(value), "write it as { host: '0.0.0.0' }, or false"],
+  worker: [(value) => typeof value === 'boolean', 'give it true or false'],
+  metrics: [(value) => hasMethod(value, 'registerMetric'), 'give it a Registry of prom-client'],
+  logger: [
+    (value) => value === false || hasMethod(value, 'warn'),
+    "give it a logger such as pino() or Nest's new Logger('muster'), or false",
+  ],
+  knownIncarnation: [isFunction, 'give it a function'],
+  onIncarnation: [isFunction, 'give it a function'],
+  onDrain: [isFunction, 'give it a function'],
+};
+const REQUIRED = new Set(['service', 'coordinators']);
+/** Null has always meant "not given" for these. */
+const NULLABLE = new Set('nodeId zone tags resources httpUrl heartbeat probe worker logger onIncarnation'.split(' '));
+/** Their values stay out of messages. */
+const SECRET = new Set(['token', 'tls', 'bus']);
+
+/** Unknown names are allowed unless they are a misspelt option: one object may also configure a client. */
+export function requireOptions(options: unknown): asserts options is AgentOptions {
+  if (!isFields(options)) throw new Error(`an agent needs options: { service: 'billing', coordinators: ${EXAMPLE} }`);
+  for (const [name, [fits, remedy]] of Object.entries(RULES)) {
+    const value = options[name];
+    const misspelt = name in options ? undefined : Object.keys(options).find((key) => stemOf(key) === stemOf(name));
+    if (misspelt !== undefined) throw new Error(`the agent has no option ${misspelt}: write ${name}`);
+    const isLeftOut = value === undefined ? !REQUIRED.has(name) : value === null && NULLABLE.has(name);
+    if (!isLeftOut && !fits(value)) throw new Error(`${name} is ${describe(name, value)}: ${remedy}`);
+  }
+}
+
+const stemOf = (name: string): string => name.toLowerCase().replaceAll(/[-_]|s$/g, '');
+
+function describe(name: string, value: unknown): string {
+  if (typeof value === 'object' && value !== null) return `of type ${value.constructor?.name ?? 'Object'}`;
+  if (SECRET.has(name) && value !== null) return `of type ${typeof value}`;
+  return inspect(value, { breakLength: Number.POSITIVE_INFINITY, maxStringLength: 200 });
+}
