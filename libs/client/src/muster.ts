@@ -28,7 +28,7 @@ const SERVICE = /^[a-z][a-z0-9-]{0,62}$/;
 
 export class Muster {
   private readonly services = new Map<string, Service>();
-  private readonly changes = new Changes();
+  private readonly changes: Changes;
   private readonly follower: Follower;
   private readonly caller: Caller;
   private readonly connections: Connections;
@@ -38,13 +38,15 @@ export class Muster {
   constructor(options: ClientOptions = {}, env: NodeJS.ProcessEnv = process.env) {
     const settings = settingsOf(options, env);
     const tls = new Tls(settings.tls);
+    const logger = clientLogger(options.logger);
+    this.changes = new Changes((err) => logger.warn({ err }, `a listener of watch() threw: ${String(err)}`));
     this.timeoutMs = settings.timeoutMs;
     this.connections = new Connections(tls);
     this.follower = new Follower({
       addresses: settings.addresses,
       token: settings.token,
       tls,
-      logger: clientLogger(options.logger),
+      logger,
       onChange: () => {
         this.caller.update(this.follower.view);
         this.changes.tell();
@@ -97,5 +99,6 @@ export class Muster {
   }
 }
 
-/** Without options it finds the cluster by the environment, as a service of Muster does. */
-export const connect = (options: ClientOptions = {}): Muster => new Muster(options);
+/** A string is the option `url`. Without options it finds the cluster by the environment, as a service of Muster does. */
+export const connect = (options: ClientOptions | string = {}): Muster =>
+  new Muster(typeof options === 'string' ? { url: options } : options);

@@ -30,3 +30,15 @@ test('the environment says where the cluster is, as people write it there', asyn
   expect(await addressesBy({ MUSTER_URL: ' ' })).toEqual(['http://127.0.0.1:8080/', 'http://127.0.0.1:8081/']);
   expect(settingsOf({}, { MUSTER_TOKEN: "'secret'" }).token()).toBe('secret');
 });
+
+test.each([
+  [['http://127.0.0.1:1'], /takes an object of options/],
+  [{ baseURL: 'http://127.0.0.1:1' }, /has no option baseURL: write url/],
+  [{ logger: true }, /logger has no method warn/],
+])('%j is refused, not ignored', (options, message) => {
+  expect(() => settingsOf(options as object, {})).toThrow(message);
+});
+
+test('a token read from a file loses its line break', () => {
+  expect(settingsOf({ token: 'secret\n' }, {}).token()).toBe('secret');
+});

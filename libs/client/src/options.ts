@@ -61,22 +61,36 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Where a gateway and the first coordinator listen by default. */
 const LOCAL = ['http://127.0.0.1:8080', 'http://127.0.0.1:8081'];
+const MEANT_AS_URL = /^((base|gateway)?_?ur[li]s?|gateways?|coordinator|address(es)?|hosts?)$/i;
 const TIMEOUT_MS_DEFAULT = 30_000;
 const WAIT_MS_DEFAULT = 5000;
 const DURATION_MS_MAX = 2 ** 31 - 1;
 
 /** Throws with one line that says what to change. */
 export function settingsOf(options: ClientOptions, env: Environment): Settings {
+  requireShape(options);
   const { url, coordinators, token = plain(env['MUSTER_TOKEN']), zone = plain(env['MUSTER_NODE_ZONE']) } = options;
   const given = url === undefined ? coordinators : typeof url === 'string' ? [url] : url;
   return {
     addresses: typeof given === 'function' ? async () => usable(await given()) : fixed(addressesOf(given, env)),
-    token: typeof token === 'function' ? token : () => token,
+    token: () => (typeof token === 'function' ? token() : token)?.trim(),
     tls: options.tls ?? tlsIn(env),
     zone: zone ?? null,
     timeoutMs: duration('timeoutMs', options.timeoutMs ?? TIMEOUT_MS_DEFAULT, 1),
     waitMs: duration('waitMs', options.waitMs ?? WAIT_MS_DEFAULT, 0),
   };
+}
+
+/** An address in the wrong place would be ignored, and the client would follow the default cluster instead. */
+function requireShape(options: unknown): void {
+  if (typeof options !== 'object' || options === null || Array.isArray(options) || options instanceof URL)
+    throw new TypeError("a client takes an object of options, such as { url: 'http://10.0.0.1:8080' }");
+  const { url, coordinators, logger = false } = options as ClientOptions;
+  const misnamed = Object.keys(options).find((name) => name !== 'url' && MEANT_AS_URL.test(name));
+  if (misnamed !== undefined && url === undefined && coordinators === undefined)
+    throw new TypeError(`the client has no option ${misnamed}: write url`);
+  if (logger !== false && typeof logger?.warn !== 'function')
+    throw new TypeError("logger has no method warn: give it pino() or Nest's new Logger('muster'), or false");
 }
 
 /** With a slash at its end. */

@@ -17,6 +17,9 @@ export class Changes {
   private holding: NodeJS.Timeout | undefined;
   private isClosed = false;
 
+  /** `onThrow` gets what a listener throws, which must not end the stream that brought the news. */
+  constructor(private readonly onThrow: (error: unknown) => void) {}
+
   /** Until what it returns is called. Throws when the client is closed. */
   listen(onChange: () => void, onClose?: () => void): () => void {
     this.check();
@@ -48,7 +51,13 @@ export class Changes {
   }
 
   tell(): void {
-    for (const { onChange } of this.listeners) onChange();
+    for (const { onChange } of this.listeners) {
+      try {
+        onChange();
+      } catch (error) {
+        this.onThrow(error);
+      }
+    }
   }
 
   close(): void {
