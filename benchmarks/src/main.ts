@@ -57,6 +57,25 @@ program
   );
 
 program
+  .command('agent-idle')
+  .description('CPU and memory of an idle agent; the bare process and an empty worker thread beside')
+  .option('--seconds <n>', 'how long to measure', count, 60)
+  .option('--json', 'machine-readable')
+  .action(async (options: { seconds: number; json?: boolean }) =>
+    print(await (await import('./embedded/agent-idle.js')).agentIdle(options), options.json),
+  );
+
+program
+  .command('client-killed')
+  .description('requests through the client while an instance is killed with -9; plain fetch beside')
+  .option('--rate <n>', 'requests a second', count, 1000)
+  .option('--seconds <n>', 'of each case', count, 10)
+  .option('--json', 'machine-readable')
+  .action(async (options: { rate: number; seconds: number; json?: boolean }) =>
+    print(await (await import('./embedded/client-killed.js')).clientKilled(options), options.json),
+  );
+
+program
   .command('pipeline')
   .description(
     'log records through real Kafka into PostgreSQL, the consumer killed with -9 meanwhile; counts must match',

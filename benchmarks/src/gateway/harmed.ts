@@ -166,7 +166,7 @@ class Backends {
   }
 }
 
-function rowsOf(case_: string, answers: readonly Answered[], harmAtMs: number): BenchResult[] {
+export function rowsOf(case_: string, answers: readonly Answered[], harmAtMs: number): BenchResult[] {
   const waits = (part: readonly Answered[]): readonly number[] => part.map(({ waitedMs }) => waitedMs);
   const before = answers.filter(({ atMs }) => atMs < harmAtMs - MARGIN_MS);
   const after = answers.filter(({ atMs }) => atMs >= harmAtMs - MARGIN_MS);

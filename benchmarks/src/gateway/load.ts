@@ -15,20 +15,29 @@ export const PATIENCE_MS = 20_000;
 /** GETs, which may be repeated by whoever is between. */
 export async function load(url: string, perSecond: number, seconds: number): Promise<readonly Answered[]> {
   const agent = new Agent({ keepAlive: true, maxSockets: 2000 });
+  const answers = await steadily((startedMs) => ask(url, agent, startedMs), perSecond, seconds);
+  agent.destroy();
+  return answers;
+}
+
+/** `send` is told when the load began. */
+export async function steadily(
+  send: (startedMs: number) => Promise<Answered>,
+  perSecond: number,
+  seconds: number,
+): Promise<readonly Answered[]> {
   const startedMs = performance.now();
   const all: Promise<Answered>[] = [];
   await new Promise<void>((resolve) => {
     const timer = setInterval(() => {
       const due = Math.min(perSecond * seconds, ((performance.now() - startedMs) / 1000) * perSecond);
-      while (all.length < due) all.push(ask(url, agent, startedMs));
+      while (all.length < due) all.push(send(startedMs));
       if (all.length < perSecond * seconds) return;
       clearInterval(timer);
       resolve();
     }, 2);
   });
-  const answers = await Promise.all(all);
-  agent.destroy();
-  return answers;
+  return Promise.all(all);
 }
 
 function ask(url: string, agent: Agent, startedMs: number): Promise<Answered> {
