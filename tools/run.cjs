@@ -390,6 +390,11 @@ function apps() {
   });
 }
 
+/** What the two packages are made of. */
+function packed() {
+  return apps().concat(path.join('libs', 'client'));
+}
+
 var wanted = process.argv[2];
 var rest = process.argv.slice(3);
 switch (wanted) {
@@ -442,7 +447,7 @@ switch (wanted) {
     });
     break;
   case '--pack':
-    prepare(apps(), function () {
+    prepare(packed(), function () {
       preparePage(function () {
         run(path.join('tools', 'release', 'pack.mjs'), rest);
       });
@@ -451,7 +456,7 @@ switch (wanted) {
   case '--prepare':
     // npm runs it after each installation, too, and says only to those that it packs where they come from.
     if (process.env.npm_package_resolved === undefined) break;
-    compile(apps(), function () {
+    compile(packed(), function () {
       preparePage(function () {
         run(path.join('tools', 'release', 'prepare.mjs'), rest);
       });

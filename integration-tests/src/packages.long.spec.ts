@@ -1,118 +1,224 @@
 /**
- * What `npm run pack` writes, installed into empty folders: the command starts a cluster, and a service that embeds the
- * agent is a member of it, on the oldest Node that is promised and on this one.
+ * Both packages, installed into empty folders from tarballs and from a git URL. The programs that use them are the
+ * examples of the README and of the package's own README.
  */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
-import { until } from '@muster/test-cluster';
-import { freeOffset } from '../testing/free-offset.js';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { InstalledCluster, waitFor } from '../testing/installed-cluster.js';
+import { example, UserProject } from '../testing/user-project.js';
 import { repositoryFile } from './repository.js';
 
-const OLD_NODE = `node-${process.platform}-${process.arch}`;
-const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
-const HEALTHY_MS_MAX = 120_000;
+const MS_MAX = 600_000;
+const NEST = example('README.md', 'billing.ts');
+const NEST_ON_FASTIFY = `import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { Logger } from '@nestjs/common';
+${NEST.replace('create(Billing', '$&, new FastifyAdapter()').replace('forRoot({', "$& logger: new Logger('muster'),")}`;
+const PLAIN = example('tools/release/muster-agent.md', 'billing.mjs');
+const served = () => ({ caller: "{ id: '7' }\n", service: expect.not.stringContaining('the thread that beats') });
+const TSC = ['--strict', '--experimentalDecorators', '--target', 'es2022', '--types', 'node'];
+const NODE_TYPES = '@types/node@24.10.1';
+/** What NestJS itself loads only if it is installed. */
+const OPTIONAL_TO_NEST = ['@nestjs/microservices', '@nestjs/websockets', 'class-validator', 'class-transformer'];
 
 const root = mkdtempSync(join(tmpdir(), 'muster-packages-'));
-const folderOf = (name: string): string => join(root, name);
-const nodes = { old: join(folderOf('old'), 'node_modules', OLD_NODE, 'bin', 'node'), current: process.execPath };
+const project = (name: string): UserProject => new UserProject(join(root, name));
+const tool = (path: string): string => join(root, 'tools', 'node_modules', path);
+const node = (major: number): string => (major === 24 ? process.execPath : tool(`node${major}/bin/node`));
+const filesIn = (name: string): string[] => readdirSync(join(root, name)).map((file) => join(root, name, file));
+const agentTarball = (): string[] => filesIn('packed').filter((file) => file.includes('muster-agent-'));
 
-/** As a person has it who never saw the checkout: nothing of npm's surroundings here, and that Node first. */
-const shell = (node: string): NodeJS.ProcessEnv => ({
-  HOME: process.env['HOME'],
-  PATH: [dirname(node), process.env['PATH']].join(delimiter),
-  NO_COLOR: '1',
-});
+const compile = (user: UserProject, ...args: string[]): Promise<string> =>
+  user.run('node', repositoryFile('node_modules/ts7/bin/tsc'), ...TSC, '--module', 'nodenext', ...args);
+/** TypeScript 7 no longer has the old resolution. */
+const compileAsOfOld = (user: UserProject, ...args: string[]): Promise<string> =>
+  user.run('node', tool('typescript/bin/tsc'), ...TSC, '--esModuleInterop', '--module', 'commonjs', ...args);
 
-function install(name: string, ...packages: string[]): void {
-  mkdirSync(folderOf(name), { recursive: true });
-  writeFileSync(join(folderOf(name), 'package.json'), '{"name":"somebody","private":true}');
-  execFileSync('npm', [...INSTALL, ...packages], { cwd: folderOf(name), env: shell(process.execPath) });
-}
-
-let up: ChildProcess;
-let offset: number;
-let printed = '';
+/** Each writes into a folder without node_modules. */
+const BUNDLERS = {
+  esbuild: (user: UserProject, entry: string, to: UserProject, file: string) =>
+    user.run(
+      tool('esbuild/bin/esbuild'),
+      entry,
+      '--bundle',
+      '--minify',
+      '--platform=node',
+      `--format=${file.endsWith('.mjs') ? 'esm' : 'cjs'}`,
+      `--outfile=${join(to.folder, file)}`,
+      ...OPTIONAL_TO_NEST.map((name) => `--external:${name}`),
+    ),
+  webpack: (user: UserProject, entry: string, to: UserProject, file: string) =>
+    user.run(
+      'node',
+      '--eval',
+      `require('${tool('webpack')}')({ mode: 'production', optimization: { minimize: false }, target: 'node',
+         entry: './${entry}', output: { path: '${to.folder}', filename: '${file}' },
+         externalsType: 'commonjs', externals: new RegExp('^(${OPTIONAL_TO_NEST.join('|')})') },
+       (error, stats) => { if (error || stats.hasErrors()) throw error ?? stats.toString('errors-only'); })`,
+    ),
+};
 
 beforeAll(async () => {
-  execFileSync(process.execPath, [repositoryFile('tools/run.cjs'), '--pack', folderOf('packed')]);
-  const packed = readdirSync(folderOf('packed')).map((file) => join(folderOf('packed'), file));
-  const named = (name: string): string => packed.find((file) => file.includes(name)) ?? name;
-  install('old', `${OLD_NODE}@20`);
-  install('cluster', named('muster-cluster-'));
-  install('service', named('muster-agent-'));
-  offset = await freeOffset();
-  up = spawn('npx', ['--no-install', 'muster', 'up', '--port-offset', String(offset), '--producers', '0'], {
-    cwd: folderOf('cluster'),
-    env: shell(nodes.old),
-    detached: true,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  for (const stream of [up.stdout, up.stderr]) stream?.on('data', (text: Buffer) => (printed += text.toString()));
-  await until('all members are HEALTHY', HEALTHY_MS_MAX, async () =>
-    /all HEALTHY/.test(printed) ? true : undefined,
-  ).catch((error: unknown) => {
-    throw new Error(`${String(error)}; it said:\n${printed}`);
-  });
-}, 600_000);
+  execFileSync(process.execPath, [repositoryFile('tools/run.cjs'), '--pack', join(root, 'packed')]);
+  const nodes = [18, 20, 22].map((major) => `node${major}@npm:node-${process.platform}-${process.arch}@${major}`);
+  await project('tools').install('--no-bin-links', 'esbuild@0.28.2', 'webpack@5.114.1', 'typescript@5.9.3', ...nodes);
+}, MS_MAX);
+afterAll(() => rmSync(root, { recursive: true, force: true }), MS_MAX);
 
-afterAll(async () => {
-  if (up?.pid !== undefined && up.exitCode === null) {
-    const ended = new Promise((resolve) => up.once('close', resolve));
-    process.kill(-up.pid, 'SIGINT');
-    await ended;
-  }
-  rmSync(root, { recursive: true, force: true });
-}, 60_000);
+const nestPackages = (major: number): string[] =>
+  ['common', 'core', 'platform-express', 'platform-fastify'].map((name) => `@nestjs/${name}@${major}`);
 
-test('what it prints names commands that work where it is installed', () => {
-  expect(printed).toContain('npx --no-install muster');
-  expect(printed).not.toMatch(/npm start|npm run muster|npx muster/);
-});
-
-test('the gateway serves the web page', async () => {
-  const page = await fetch(`http://127.0.0.1:${8080 + offset}/ui/`);
-  expect({ status: page.status, text: await page.text() }).toEqual({
-    status: 200,
-    text: expect.stringMatching(/<html/),
-  });
-});
-
-const SERVICE = `
-const agent = new Agent({ service: 'billing', nodeId: process.argv[2], coordinators: process.argv.slice(3) });
-agent.start().then(() => console.log('beats'));
-process.once('SIGTERM', () => void agent.leave().then(() => process.exit(0)));
-`;
+/** Git installs what is committed, not the working tree. */
+const SOURCES = {
+  tarballs: () => filesIn('packed'),
+  git: () => [`muster-agent@git+${pathToFileURL(repositoryFile('')).href.replace(/\/$/, '')}`],
+};
 
 test.each([
-  ['old', 'service.cjs', `const { Agent } = require('muster-agent');`],
-  ['old', 'service.mjs', `import { Agent } from 'muster-agent';`],
-  ['current', 'service.cjs', `const { Agent } = require('muster-agent');`],
-  ['current', 'service.mjs', `import { Agent } from 'muster-agent';`],
+  ['tarballs', 24],
+  ['git', 20],
+  ['git', 24],
 ] as const)(
-  'a service on the %s Node is a member (%s)',
-  async (version, file, head) => {
-    writeFileSync(join(folderOf('service'), file), head + SERVICE);
-    const nodeId = `billing-${version}-${file.slice(-3)}`;
-    const coordinators = [8081, 8181, 8281].map((port) => `http://127.0.0.1:${port + offset}`);
-    const service = spawn(nodes[version], [file, nodeId, ...coordinators], {
-      cwd: folderOf('service'),
-      stdio: ['ignore', 'ignore', 'inherit'],
-    });
-    const statusOf = async (): Promise<unknown> => {
-      const answer = await fetch(`${coordinators[0]}/cluster/members/${nodeId}`);
-      return answer.ok ? ((await answer.json()) as { status: unknown }).status : undefined;
-    };
+  'from %s on Node %d, a cluster starts and the examples of the README work',
+  async (source, major) => {
+    const user = project(`${source}-${major}`).on(node(major));
+    await user.install(...SOURCES[source](), ...nestPackages(11), NODE_TYPES);
+    user.write('billing.ts', NEST);
+    await (major === 20 ? compileAsOfOld : compile)(user, '--skipLibCheck', 'billing.ts');
+    const cluster = await InstalledCluster.start(user);
     try {
-      await until(`${nodeId} is HEALTHY`, HEALTHY_MS_MAX, async () =>
-        (await statusOf()) === 'HEALTHY' ? true : undefined,
-      );
-      service.kill('SIGTERM');
-      await until(`${nodeId} has left`, HEALTHY_MS_MAX, async () => ((await statusOf()) === 'LEFT' ? true : undefined));
+      expect(await cluster.serve(user, 'billing.js')).toEqual(served());
     } finally {
-      service.kill('SIGKILL');
+      await cluster.up.stop('SIGINT');
     }
   },
-  300_000,
+  MS_MAX,
 );
+
+let cluster: InstalledCluster;
+const plain = project('tarballs-20');
+
+describe('with a cluster from tarballs on Node 20', () => {
+  beforeAll(async () => {
+    cluster = await InstalledCluster.start(await plain.on(node(20)).install(...SOURCES.tarballs(), NODE_TYPES));
+    plain.write('billing.mjs', PLAIN);
+    plain.write('billing.cjs', PLAIN.replaceAll(/import (.*) from (.*);/g, 'const $1 = require($2);'));
+  }, MS_MAX);
+  afterAll(() => cluster?.up.stop('SIGINT'), MS_MAX);
+
+  test('what it prints names commands that work where it is installed', () => {
+    expect(cluster.up.output()).toContain('npx --no-install muster');
+    expect(cluster.up.output()).not.toMatch(/npm start|npm run muster|npx muster/);
+  });
+
+  test('the gateway serves the web page', async () => {
+    const page = await fetch(`${cluster.gatewayUrl}/ui/`);
+    expect([page.status, await page.text()]).toEqual([200, expect.stringMatching(/<html/)]);
+  });
+
+  describe('without a framework', () => {
+    withoutFramework();
+  });
+  describe.each([11, 12])('NestJS %d', (nest) => {
+    withNest(nest);
+  });
+  describe('one line says what to change', () => {
+    mistakes();
+  });
+});
+
+function withoutFramework(): void {
+  test.concurrent.each([20, 22, 24].flatMap((major) => ['cjs', 'mjs'].map((kind) => [major, kind] as const)))(
+    'a service on Node %d joins, is called and leaves (%s)',
+    async (major, kind) => expect(await cluster.serve(plain.on(node(major)), `billing.${kind}`)).toEqual(served()),
+    MS_MAX,
+  );
+
+  test.concurrent.each([
+    ['esbuild', 'out.cjs'],
+    ['esbuild', 'out.mjs'],
+    ['webpack', 'out.cjs'],
+  ] as const)(
+    'bundled by %s as %s, it keeps its worker thread',
+    async (bundler, file) => {
+      const to = project(`plain-${bundler}`).on(node(20));
+      await BUNDLERS[bundler](plain, 'billing.mjs', to, file);
+      expect(await cluster.serve(to, file)).toEqual(served());
+    },
+    MS_MAX,
+  );
+
+  test.concurrent.each([
+    ['old', compileAsOfOld, 'old.ts'],
+    ['new', compile, 'new.mts'],
+  ] as const)(
+    'the types are complete under the %s module resolution',
+    async (_name, check, file) => {
+      plain.write(
+        file,
+        `${PLAIN}
+        import { connect } from 'muster-agent/client';
+        import type { MemberStatus } from 'muster-agent/contracts';
+        export const status: Promise<MemberStatus> = connect().service('a').pick().then((one) => one.status);
+        // @ts-expect-error
+        agent.operation('yes');`,
+      );
+      expect(await check(plain, '--noEmit', file)).toBe('');
+    },
+    MS_MAX,
+  );
+}
+
+function withNest(nest: number): void {
+  const user = project(`nest-${nest}`);
+  const files = ['express.cts', 'express.mts', 'fastify.cts', 'fastify.mts'];
+  beforeAll(async () => {
+    await user.install(...agentTarball(), ...nestPackages(nest), NODE_TYPES);
+    for (const file of files) user.write(file, file.startsWith('express') ? NEST : NEST_ON_FASTIFY);
+    await compile(user, '--skipLibCheck', ...files);
+  }, MS_MAX);
+
+  test.concurrent.each([20, 24].flatMap((major) => files.map((file) => [file.replace(/ts$/, 'js'), major] as const)))(
+    '%s on Node %d joins, is called and leaves',
+    async (file, major) => {
+      const printed = await cluster.serve(user.on(node(major)), file);
+      expect(printed).toEqual(served());
+      expect(printed.service.includes('[muster] left the cluster')).toBe(file.startsWith('fastify'));
+    },
+    MS_MAX,
+  );
+
+  test.concurrent.each(['esbuild', 'webpack'] as const)(
+    'bundled by %s, it keeps its worker thread',
+    async (bundler) => {
+      const to = project(`nest-${nest}-${bundler}`);
+      await BUNDLERS[bundler](user, 'express.cjs', to, 'out.cjs');
+      expect(await cluster.serve(to, 'out.cjs')).toEqual(served());
+    },
+    MS_MAX,
+  );
+}
+
+function mistakes(): void {
+  test('on an old Node', async () => {
+    await expect(plain.on(node(18)).run('node', 'billing.mjs')).rejects.toThrow(
+      /needs Node 20 or later; this is Node 18/,
+    );
+  });
+
+  test('without NestJS for AgentModule', async () => {
+    await expect(plain.run('node', '--eval', "require('muster-agent').AgentModule.forRoot({})")).rejects.toThrow(
+      'Error: AgentModule needs NestJS 11 or 12: install',
+    );
+  });
+
+  test('with a gateway in place of the coordinators', async () => {
+    const options = JSON.stringify({ service: 'lost', coordinators: [cluster.gatewayUrl] });
+    const lost = plain.start('node', ['--eval', `new (require('muster-agent').Agent)(${options}).start()`]);
+    await waitFor(lost, 'a warning about the address', () => lost.output().includes('takes no agents'));
+    await lost.stop('SIGKILL');
+    expect(lost.output()).toMatch(/list the coordinators themselves .* not a gateway/);
+  });
+}

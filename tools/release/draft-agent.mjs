@@ -1,88 +1,49 @@
 /**
- * Lays out `muster-agent`: `@muster/agent` and `@muster/contracts` as one package for any project. CommonJS with a thin
- * ES module around it, so that a process that uses both has one agent class; types for old and new resolution.
+ * Lays out `muster-agent`: agent, client and contracts as one package for any project. CommonJS with a thin ES module
+ * around it, so that a process that uses both has one agent class; types for old and new resolution.
  */
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
-import { rolldown } from 'rolldown';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { bundleAgent } from './agent-bundle.mjs';
 
-const ENTRIES = { index: 'libs/agent/dist/index.js', contracts: 'libs/contracts/dist/index.js' };
-const TYPES = { index: 'agent', contracts: 'contracts' };
-const WORKER = 'libs/agent/dist/engine/worker-entry.js';
+/** The libraries that each entry of the package exports. */
+const ENTRIES = { index: ['agent', 'client'], client: ['client'], contracts: ['contracts'] };
+const LIBRARIES = [...new Set(Object.values(ENTRIES).flat())];
 const NODE_MAJOR_MIN = 20;
-/** Before anything that an old Node could not read or lacks. */
-const GUARD = `if (Number(process.versions.node.split('.')[0]) < ${NODE_MAJOR_MIN}) throw new Error('muster-agent needs Node ${NODE_MAJOR_MIN} or later; this is Node ' + process.versions.node);`;
+/** Runs before anything is loaded that an old Node could not parse. */
+const GUARD = `if (parseInt(process.versions.node, 10) < ${NODE_MAJOR_MIN}) throw new Error('muster-agent needs Node ${NODE_MAJOR_MIN} or later; this is Node ' + process.versions.node);`;
 
 export async function draftAgent(root, folder, version) {
-  mkdirSync(folder, { recursive: true });
-  const names = await bundle(root, folder);
-  for (const [entry, exported] of Object.entries(names)) {
-    const list = exported.toSorted().join(', ');
-    writeFileSync(join(folder, `${entry}.mjs`), `import all from './${entry}.cjs';\nexport const { ${list} } = all;\n`);
-    for (const kind of ['d.ts', 'd.mts'])
-      writeFileSync(join(folder, `${entry}.${kind}`), `export * from './types/${TYPES[entry]}/index.js';\n`);
+  const names = await bundleAgent(root, join(folder, 'lib'), LIBRARIES);
+  const write = (file, lines) => writeFileSync(join(folder, file), `${lines.join('\n')}\n`);
+  for (const [entry, libraries] of Object.entries(ENTRIES)) {
+    const exported = libraries.flatMap((name) => names[name]).join(', ');
+    const types = libraries.map((name) => `export * from './types/${name}/index.js';`);
+    write(`${entry}.cjs`, [GUARD, ...libraries.map((name) => `Object.assign(exports, require('./lib/${name}.cjs'));`)]);
+    write(`${entry}.mjs`, [`import all from './${entry}.cjs';`, `export const { ${exported} } = all;`]);
+    write(`${entry}.d.ts`, types);
+    write(`${entry}.d.mts`, types);
   }
-  for (const name of Object.values(TYPES)) copyTypes(join(root, 'libs', name, 'dist'), join(folder, 'types'), name);
-  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifestOf(root, version), null, 2)}\n`);
+  for (const name of LIBRARIES) copyTypes(root, join(folder, 'types'), `${name}/index`);
+  write('package.json', [JSON.stringify(manifestOf(root, version), null, 2)]);
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
   copyFileSync(join(import.meta.dirname, 'muster-agent.md'), join(folder, 'README.md'));
   return folder;
 }
 
-/** Resolves with what each entry exports. */
-async function bundle(root, folder) {
-  const worker = await build({ input: join(root, WORKER) }, { codeSplitting: false });
-  const program = {
-    name: 'worker-as-text',
-    load: {
-      filter: { id: /worker-program\.js$/ },
-      handler: () =>
-        `export const RUNS_FROM_SOURCE = false; export const IS_PROGRAM_TEXT = true; export const WORKER_PROGRAM = ${JSON.stringify(worker[0].code)};`,
-    },
-  };
-  const requires = {
-    name: 'requires',
-    transform: (code) => ({ code: code.replace(/createRequire\(import\.meta\.url\)\(/g, 'require('), map: null }),
-  };
-  const input = Object.fromEntries(Object.entries(ENTRIES).map(([name, file]) => [name, join(root, file)]));
-  const output = await build({ input, plugins: [program, requires] }, { dir: folder, banner: GUARD });
-  const entries = output.filter((chunk) => chunk.isEntry);
-  return Object.fromEntries(entries.map((chunk) => [chunk.name, chunk.exports]));
-}
-
-async function build(input, output) {
-  const made = await rolldown({
-    platform: 'node',
-    external: [/^@nestjs\//, 'prom-client', 'zod'],
-    onLog(_level, log) {
-      throw new Error(log.message);
-    },
-    ...input,
-  });
-  const options = {
-    format: 'cjs',
-    comments: false,
-    entryFileNames: '[name].cjs',
-    chunkFileNames: '[name]-[hash].cjs',
-    ...output,
-  };
-  const { output: files } = await (output.dir === undefined ? made.generate(options) : made.write(options));
-  await made.close();
-  return files;
-}
-
-/** Declarations name the other library by its package, which is not there any more. */
-function copyTypes(from, to, name) {
-  const files = readdirSync(from, { recursive: true }).filter((file) => file.endsWith('.d.ts'));
-  for (const file of files) {
-    const target = join(to, name, file);
-    const contracts = relative(dirname(target), join(to, 'contracts', 'index.js'))
-      .split(sep)
-      .join('/');
-    const text = readFileSync(join(from, file), 'utf8').replaceAll(/(['"])@muster\/contracts\1/g, `'${contracts}'`);
-    mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, text);
-  }
+/** Copies the declarations of `module` (LIBRARY/PATH) and all they import; other libraries become relative paths. */
+function copyTypes(root, to, module) {
+  const target = join(to, `${module}.d.ts`);
+  if (existsSync(target)) return;
+  const from = posix.dirname(module);
+  const text = readFileSync(join(root, 'libs', `${module.replace('/', '/dist/')}.d.ts`), 'utf8')
+    .replaceAll(/['"]@muster\/([\w-]+)['"]/g, (_, name) => `'${posix.relative(from, name)}/index.js'`)
+    .replaceAll(/^import .* from '@nestjs\//gm, '// @ts-ignore NestJS is optional\n$&')
+    .replace(/^\/\/# sourceMappingURL=.*/m, '');
+  mkdirSync(dirname(target), { recursive: true });
+  writeFileSync(target, text);
+  for (const [, path] of text.matchAll(/(?:from |import\()['"](\.[^'"]*)\.js['"]/g))
+    copyTypes(root, to, posix.join(from, path));
 }
 
 function manifestOf(root, version) {
@@ -95,11 +56,16 @@ function manifestOf(root, version) {
   return {
     name: 'muster-agent',
     version,
-    description: 'Makes a service a member of a Muster cluster: heartbeats, vitals, checks, and a clean leave.',
+    description: 'Makes a service a member of a Muster cluster, and calls healthy instances of other services.',
     license: 'Apache-2.0',
     main: './index.cjs',
     types: './index.d.ts',
-    exports: { '.': entry('index'), './contracts': entry('contracts'), './package.json': './package.json' },
+    exports: {
+      '.': entry('index'),
+      './client': entry('client'),
+      './contracts': entry('contracts'),
+      './package.json': './package.json',
+    },
     engines: { node: `>=${NODE_MAJOR_MIN}` },
     dependencies: { 'prom-client': read('agent')['prom-client'], zod: read('contracts').zod },
     peerDependencies: Object.fromEntries(nest.map((name) => [name, '^11.0.0 || ^12.0.0'])),

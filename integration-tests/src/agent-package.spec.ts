@@ -1,0 +1,47 @@
+/** `muster-agent` as it is packed. `packages.long.spec.ts` installs it and runs it against a cluster. */
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { UserProject } from '../testing/user-project.js';
+import { repositoryFile } from './repository.js';
+
+const OPTIONS =
+  "{ service: 'packed', httpUrl: () => 'http://127.0.0.1:2', coordinators: ['http://127.0.0.1:1'], logger: false }";
+const user = new UserProject(mkdtempSync(join(tmpdir(), 'muster-agent-')));
+const installed = (name: string): string => join(user.folder, 'node_modules', name);
+const run = (code: string): Promise<string> => user.run('node', '--eval', `(async () => { ${code} })()`);
+
+beforeAll(async () => {
+  await run(`const { draftAgent } = await import('${pathToFileURL(repositoryFile('tools/release/draft-agent.mjs')).href}');
+    await draftAgent(...${JSON.stringify([repositoryFile(''), installed('muster-agent'), '1.0.0'])});`);
+  symlinkSync(repositoryFile('node_modules/zod'), installed('zod'));
+}, 120_000);
+afterAll(() => rmSync(user.folder, { recursive: true, force: true }));
+
+test('require and import give the same agent and the same client', async () => {
+  const printed = await run(`const all = require('muster-agent');
+    const [{ Agent }, { connect }] = [await import('muster-agent'), await import('muster-agent/client')];
+    console.log(all.Agent === Agent, all.connect === connect, Agent.name, connect('http://127.0.0.1:1').status().source);`);
+  expect(printed).toBe('true true Agent null\n');
+});
+
+test('zod is loaded only to explain an invalid option', async () => {
+  const printed = await run(`const { Agent } = require('muster-agent');
+    const agent = new Agent(${OPTIONS});
+    await agent.start();
+    agent.stop();
+    console.log(require.resolve('zod') in require.cache);
+    try { new Agent({ ...${OPTIONS}, service: 'Billing' }); } catch (error) { console.log(error.message); }`);
+  expect(printed).toMatch(/^false\nthis node cannot be a member: service: must be 1-63 lower-case.*\n$/);
+});
+
+test('two copies in one process run side by side, each under its own node id', async () => {
+  cpSync(installed('muster-agent'), installed('other-agent'), { recursive: true });
+  const printed =
+    await run(`const agents = ['muster-agent', 'other-agent'].map((name) => new (require(name).Agent)(${OPTIONS}));
+    for (const agent of agents) await agent.start();
+    console.log(new Set(agents.map(({ nodeId }) => nodeId)).size);
+    for (const agent of agents) agent.stop();`);
+  expect(printed).toBe('2\n');
+});

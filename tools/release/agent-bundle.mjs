@@ -1,0 +1,91 @@
+/** Bundles the code of `muster-agent` as CommonJS that stays light and survives the bundlers of its users. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { rolldown } from 'rolldown';
+
+const LAZY_CONTRACTS = './lazy-contracts.cjs';
+const BEAT_READER = 'beat-reader';
+
+/** Resolves with the names that each library exports. */
+export async function bundleAgent(root, folder, libraries) {
+  const compiled = (library, file = 'index') => join(root, 'libs', library, 'dist', `${file}.js`);
+  // The text stays in memory, once in each thread.
+  const [worker] = await build(
+    { input: compiled('agent', 'engine/worker-entry'), plugins: [plainRequires] },
+    { codeSplitting: false, minify: { mangle: false } },
+  );
+  const input = Object.fromEntries(libraries.map((name) => [name, compiled(name)]));
+  const output = await build(
+    {
+      input: { ...input, [BEAT_READER]: compiled('contracts', BEAT_READER) },
+      plugins: [workerAsText(worker.code), plainRequires, forBundlers],
+    },
+    { dir: folder, paths: { '@muster/contracts': LAZY_CONTRACTS } },
+  );
+  const names = Object.fromEntries(output.filter(({ isEntry }) => isEntry).map((one) => [one.name, one.exports]));
+  const contracts = await import(pathToFileURL(compiled('contracts')).href);
+  writeFileSync(join(folder, LAZY_CONTRACTS), lazyContracts(contracts, names[BEAT_READER]));
+  return names;
+}
+
+/**
+ * The contracts as the agent sees them. zod and the schemas take more memory than the rest of an agent, which needs
+ * them only for a bus or to explain an invalid option, so they are loaded at their first use.
+ */
+function lazyContracts(contracts, ofBeatReader) {
+  const properties = Object.entries(contracts).map(([name, value]) => {
+    if (['string', 'number'].includes(typeof value)) return `${name}: ${JSON.stringify(value)}`;
+    return `get ${name}() { return require('./${ofBeatReader.includes(name) ? BEAT_READER : 'contracts'}.cjs').${name}; }`;
+  });
+  return `module.exports = {\n  ${properties.join(',\n  ')},\n};\n`;
+}
+
+/** A file beside the package would be left behind by the user's bundler. */
+const workerAsText = (code) => ({
+  name: 'worker-as-text',
+  load: {
+    filter: { id: /worker-program\.js$/ },
+    handler: () =>
+      `export const RUNS_FROM_SOURCE = false; export const IS_PROGRAM_TEXT = true; export const WORKER_PROGRAM = ${JSON.stringify(code)};`,
+  },
+});
+
+/** No bundler follows `createRequire`. */
+const plainRequires = {
+  name: 'plain-requires',
+  transform: (code) => ({ code: code.replaceAll('createRequire(import.meta.url)(', 'require('), map: null }),
+};
+
+/**
+ * Bundlers accept a missing package only inside `try`, and NestJS is optional. An ES module written by esbuild has no
+ * `require` for Node's own modules.
+ */
+const forBundlers = {
+  name: 'for-bundlers',
+  renderChunk: (code) =>
+    code
+      .replaceAll(/require\("@nestjs\/\w+"\)/g, '(() => { try { return $&; } catch (error) { throw error; } })()')
+      .replaceAll(/require\(("node:\w+")\)/g, '(process.getBuiltinModule?.($1) ?? $&)'),
+};
+
+async function build(input, output) {
+  const made = await rolldown({
+    platform: 'node',
+    external: [/^@nestjs\//, '@muster/contracts', 'prom-client', 'zod'],
+    onLog(_level, log) {
+      throw new Error(log.message);
+    },
+    ...input,
+  });
+  const options = {
+    format: 'cjs',
+    comments: false,
+    entryFileNames: '[name].cjs',
+    chunkFileNames: '[name]-[hash].cjs',
+    ...output,
+  };
+  const { output: files } = await (output.dir === undefined ? made.generate(options) : made.write(options));
+  await made.close();
+  return files;
+}
