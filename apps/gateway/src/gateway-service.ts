@@ -58,7 +58,7 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
       proxy = createProxy({ config, host, ways }, source.view, { callers: signIn.callers, routes });
       return GatewayModule.forRoot({ config, host, source, checks, proxy, ways, signIn, discovery });
     },
-    configure: (app, config) => {
+    configure: async (app, config) => {
       if (built === null) return;
       const { access, source, signIn, discovery } = built;
       takeConsulTokens(app);
@@ -67,6 +67,7 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
       serveOrders(app, signIn, source.reads);
       servePage(app);
       discovery.serve(app);
+      await discovery.listen();
     },
     describeApi,
     // Offered requests before the view is there are answered with 503 and a hint, not parked.

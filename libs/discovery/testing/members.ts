@@ -1,4 +1,5 @@
 import type { MemberStatusView } from '@muster/contracts';
+import { addressOf, type Health, type Instance } from '../src/instance.js';
 
 export const memberOf = (nodeId: string, facts: Partial<MemberStatusView> = {}): MemberStatusView => ({
   nodeId,
@@ -22,3 +23,8 @@ export const memberOf = (nodeId: string, facts: Partial<MemberStatusView> = {}):
   vitals: null,
   ...facts,
 });
+
+export function instanceOf(nodeId: string, health: Health, facts: Partial<MemberStatusView> = {}): Instance {
+  const member = memberOf(nodeId, facts);
+  return { member, health, address: addressOf(member.httpUrl), weight: member.healthScore };
+}

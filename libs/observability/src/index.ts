@@ -23,3 +23,4 @@ export { createMetrics, METRICS, type MetricsLabels } from './metrics.js';
 export { type ProcessPort, runService } from './run-service.js';
 export { type HostedConfig, isLoopback, SERVICE_HOST, type ServiceHost } from './service-host.js';
 export { type RunningService, type ServiceDefinition, startService } from './start-service.js';
+export { listenFailure } from './start-failure.js';

@@ -105,6 +105,8 @@ function gatewaySeed({ home }: ClusterPlanOptions, at: number): MemberSeed {
       MUSTER_ACCOUNTS_USERS_FILE: join(home, 'users'),
       // Who is signed in at one is so at all.
       MUSTER_SESSIONS_DB_PATH: join(home, 'data', 'gateway-1', 'sessions.db'),
+      // All gateways get the same settings, and only one can have these ports.
+      ...(at === 0 ? {} : { MUSTER_DISCOVERY_DNS_PORT: '0', MUSTER_DISCOVERY_AGENT_CHECK_PORT: '0' }),
     },
   };
 }

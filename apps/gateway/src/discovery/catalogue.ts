@@ -44,6 +44,11 @@ export class Catalogue {
     return this.listing().instances;
   }
 
+  /** Null while nothing is known. */
+  known(): readonly Instance[] | null {
+    return this.kept === null && this.view.status() === null ? null : this.instances();
+  }
+
   /** Throws like `listing`. */
   vouched(): Vouched {
     const nowMs = performance.now();

@@ -4,6 +4,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { GatewayConfig } from '../config.js';
 import type { MembershipView } from '../view/membership-view.js';
 import { Catalogue } from './catalogue.js';
+import { openPorts } from './open-ports.js';
 import { serveConsul } from './serve-consul.js';
 import { serveTargets } from './serve-targets.js';
 import { Waiting } from './waiting.js';
@@ -11,6 +12,7 @@ import { Waiting } from './waiting.js';
 export class Discovery {
   private readonly catalogue: Catalogue;
   private readonly waiting: Waiting;
+  private readonly closing = new AbortController();
 
   constructor(
     private readonly config: Pick<GatewayConfig, 'cluster' | 'discovery' | 'node'>,
@@ -33,8 +35,20 @@ export class Discovery {
     });
   }
 
+  /** Opens the ports for DNS and the agent check, where they are configured. */
+  async listen(): Promise<void> {
+    const { catalogue, config, host, closing } = this;
+    try {
+      await openPorts(config.discovery, { catalogue, host, signal: closing.signal });
+    } catch (error) {
+      closing.abort();
+      throw error;
+    }
+  }
+
   /** Lets all who wait go, while the server still answers. */
   close(): void {
     this.waiting.close();
+    this.closing.abort();
   }
 }

@@ -1,0 +1,88 @@
+/** A name server for the members, on UDP and TCP. It answers for its own domain and forwards nothing. */
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { isIPv6 } from 'node:net';
+import { pipeline } from 'node:stream/promises';
+import { dnsReply, type DnsZone, instancesNamed, nameWithin } from '@muster/discovery';
+import type { ServiceHost } from '@muster/observability';
+import type { Catalogue } from './catalogue.js';
+import { answerMessage, type Resolve, type Transport } from './dns-messages.js';
+import { HostAddresses } from './host-addresses.js';
+import { type Listening, listenTcp } from './listen-tcp.js';
+
+export interface DnsParts {
+  readonly catalogue: Catalogue;
+  readonly zone: DnsZone;
+  readonly logger: ServiceHost['logger'];
+}
+
+type Answer = (message: Buffer, transport: Transport) => Promise<Buffer | null>;
+
+/** Over TCP, each message follows its length. */
+const LENGTH_BYTES = 2;
+
+export async function serveDns(listening: Listening, parts: DnsParts): Promise<void> {
+  const resolve = resolverOf(parts);
+  const answer: Answer = async (message, transport) => {
+    const reply = await answerMessage(message, transport, resolve);
+    listening.count(reply?.rcode.toLowerCase() ?? 'dropped');
+    return reply?.bytes ?? null;
+  };
+  await listenUdp(listening, answer);
+  await listenTcp(listening, (socket) => {
+    const chunks = socket.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
+    pipeline(repliesTo(chunks, answer), socket).catch(() => socket.destroy());
+  });
+}
+
+function resolverOf({ catalogue, zone, logger }: DnsParts): Resolve {
+  const hosts = new HostAddresses(
+    async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
+    (host) => logger.warn({ host }, 'the host name of a member does not resolve here: DNS answers may lack the member'),
+  );
+  return async ({ name, type }) => {
+    const relative = nameWithin(name, zone.domain);
+    if (relative === null) return { rcode: 'REFUSED' };
+    const instances = catalogue.known();
+    if (instances === null) return { rcode: 'SERVFAIL' };
+    const nowMs = performance.now();
+    const located = instancesNamed(relative, instances)?.map(async (one) => ({
+      ...one,
+      ips: await hosts.of(one.address.host, nowMs),
+    }));
+    return dnsReply(
+      { name, type, draw: Math.random() },
+      located === undefined ? null : await Promise.all(located),
+      zone,
+    );
+  };
+}
+
+async function listenUdp({ host, port, signal, count }: Listening, answer: Answer): Promise<void> {
+  const socket = createSocket({ type: isIPv6(host) ? 'udp6' : 'udp4', signal }, (message, from) => {
+    answer(message, 'udp')
+      .then((reply) => reply !== null && socket.send(reply, from.port, from.address))
+      .catch(() => count('dropped'));
+  });
+  socket.on('error', () => count('dropped'));
+  const bound = once(socket, 'listening');
+  socket.bind(port, host);
+  await bound;
+}
+
+async function* repliesTo(chunks: AsyncIterable<Buffer>, answer: Answer): AsyncGenerator<Buffer> {
+  let unread = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    unread = Buffer.concat([unread, chunk]);
+    while (unread.length >= LENGTH_BYTES && unread.length >= LENGTH_BYTES + unread.readUInt16BE()) {
+      const end = LENGTH_BYTES + unread.readUInt16BE();
+      const reply = await answer(unread.subarray(LENGTH_BYTES, end), 'tcp');
+      if (reply === null) return;
+      unread = unread.subarray(end);
+      const length = Buffer.alloc(LENGTH_BYTES);
+      length.writeUInt16BE(reply.length);
+      yield Buffer.concat([length, reply]);
+    }
+  }
+}

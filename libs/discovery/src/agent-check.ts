@@ -1,0 +1,31 @@
+/** Replies to the `agent-check` of HAProxy, which asks about one server per connection. */
+import { hostPort, type Instance } from './instance.js';
+
+/**
+ * `asked` is a node id or `host:port`. The reply is one line, without its line feed.
+ *
+ * A draining member gets weight 0 instead of the word `drain`. Only `ready` ends that word's effect, and `ready` would
+ * also cancel a maintenance that an operator set in HAProxy.
+ */
+export function agentCheckReply(asked: string, instances: readonly Instance[]): string {
+  if (asked === '') return 'down #agent-send must name a member';
+  const instance = instanceCalled(asked, instances);
+  if (instance === undefined) return 'down #Muster knows no such member';
+  if (instance.health === 'passing') return `up ${instance.weight}%`;
+  const { status, marks } = instance.member;
+  const hasFailed = status === 'DOWN' || (status === 'SUSPECT' && instance.health === 'critical');
+  return `${hasFailed ? 'down' : 'up 0%'} #${[status, ...marks].join(' ')}`;
+}
+
+/** A dead member may still be listed with the address that its successor has now. */
+function instanceCalled(asked: string, instances: readonly Instance[]): Instance | undefined {
+  const called = instances.filter(
+    ({ member, address }) =>
+      member.nodeId === asked || (address !== null && hostPort(address).toLowerCase() === asked.toLowerCase()),
+  );
+  return (
+    called.find(({ health }) => health === 'passing') ??
+    called.find(({ member }) => member.status !== 'DOWN') ??
+    called[0]
+  );
+}
