@@ -1,0 +1,108 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: muster-gateway
+spec:
+  replicas: 2
+  minReadySeconds: 10
+  strategy:
+    rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
+  selector:
+    matchLabels: { app.kubernetes.io/name: muster-gateway }
+  template:
+    metadata:
+      labels: { app.kubernetes.io/name: muster-gateway }
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        fsGroup: 1000
+        seccompProfile: { type: RuntimeDefault }
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: muster-gateway }
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: muster-gateway }
+      containers:
+        - name: gateway
+          image: muster
+          args: [apps/gateway/dist/main.js]
+          ports:
+            - { name: http, containerPort: 8080 }
+          envFrom:
+            - configMapRef: { name: muster }
+          env:
+            - name: MUSTER_NODE_ID
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: MUSTER_NODE_ADVERTISE_HOST
+              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+            - name: MUSTER_NODE_ZONE
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
+            - name: NODE_NAME
+              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+            - { name: MUSTER_NODE_TAGS, value: 'host=$(NODE_NAME)' }
+            - { name: MUSTER_ACCESS_TOKEN_FILE, value: /etc/muster/gateway-token }
+            - { name: MUSTER_ACCESS_ROLES_FILE, value: /etc/muster/roles }
+            - { name: MUSTER_ACCOUNTS_USERS_FILE, value: /etc/muster/users }
+            - name: REDIS_URL
+              valueFrom: { secretKeyRef: { name: muster, key: redis-url } }
+          startupProbe:
+            httpGet: { path: /health/live, port: http }
+            periodSeconds: 2
+            failureThreshold: 90
+          livenessProbe:
+            httpGet: { path: /health/live, port: http }
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: { path: /api/cluster/health, port: http }
+            periodSeconds: 3
+            timeoutSeconds: 3
+          # Requests still arrive while the Service learns that the pod is stopping.
+          lifecycle:
+            preStop: { exec: { command: [sleep, '5'] } }
+          resources:
+            requests: { cpu: 250m, memory: 256Mi }
+            limits: { memory: 512Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/muster }
+            - { name: secrets, mountPath: /etc/muster }
+      volumes:
+        - { name: data, emptyDir: {} }
+        - name: secrets
+          secret:
+            secretName: muster
+            items:
+              - { key: gateway-token, path: gateway-token }
+              - { key: roles, path: roles }
+              - { key: users, path: users }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: muster-gateway
+spec:
+  selector: { app.kubernetes.io/name: muster-gateway }
+  ports:
+    - { name: http, port: 8080, targetPort: http }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: muster-gateway
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: muster-gateway }

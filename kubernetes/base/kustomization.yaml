@@ -1,0 +1,8 @@
+# Three coordinators and two gateways. docs/kubernetes.md says how to create the Secret `muster` that they need.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources: [coordinators.yaml, gateways.yaml]
+configMapGenerator:
+  - name: muster
+    literals:
+      - MUSTER_CLUSTER_COORDINATORS=http://muster-coordinator-0.muster-coordinator:8081,http://muster-coordinator-1.muster-coordinator:8081,http://muster-coordinator-2.muster-coordinator:8081

@@ -1,0 +1,26 @@
+// A member that greets. It runs in Muster's own image; a service of yours imports from 'muster-agent' instead.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { isIPv6 } from 'node:net';
+import { Agent } from '@muster/agent';
+
+const { env } = process;
+const host = env.MUSTER_NODE_ADVERTISE_HOST;
+const server = createServer((request, response) => response.end(`Hello from ${env.MUSTER_NODE_ID}\n`));
+await once(server.listen(9000, host), 'listening');
+
+const agent = new Agent({
+  service: 'hello',
+  nodeId: env.MUSTER_NODE_ID,
+  zone: env.MUSTER_NODE_ZONE || undefined,
+  tags: { expose: 'true', host: env.NODE_NAME },
+  httpUrl: `http://${isIPv6(host) ? `[${host}]` : host}:9000`,
+  coordinators: env.MUSTER_CLUSTER_COORDINATORS.split(','),
+  token: env.MUSTER_TOKEN,
+});
+await agent.start();
+
+process.once('SIGTERM', async () => {
+  await agent.leave();
+  server.close();
+});
