@@ -38,12 +38,14 @@ export class Visit {
     this.cleanUps.push(cleanUp);
   }
 
-  /** Answers requests in JSON until the test is over. Says where. */
-  async serve(answer: (asked: Asked) => readonly [code: number, body: object]): Promise<string> {
+  /** Answers requests in JSON, or with the text given, until the test is over. Says where. */
+  async serve(answer: (asked: Asked) => readonly [code: number, body: object | string]): Promise<string> {
     const server = createServer((request, response) => {
       void json(request).then((body) => {
         const [code, answered] = answer({ method: request.method ?? '', path: request.url ?? '', body });
-        response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(answered));
+        response
+          .writeHead(code, { 'content-type': 'application/json' })
+          .end(typeof answered === 'string' ? answered : JSON.stringify(answered));
       });
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

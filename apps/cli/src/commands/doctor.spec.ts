@@ -1,9 +1,14 @@
 /** `muster doctor`, as it is typed. */
+import { freePort } from '@muster/testing';
 import { FakeRaft } from '../../testing/fake-raft.js';
 import { Visit } from '../../testing/visit.js';
 import { EXIT } from '../exit-codes.js';
 
 const visit = new Visit();
+const METRICS = `muster_service_info{node_version="v24.0.0",version="0.2.0"} 1
+raft_disk_free_bytes 5e10
+coordinator_canary_age_seconds{partition="0"} 0.4
+`;
 
 /** A coordinator of three, with one member behind the same address. */
 async function cluster(facts: {
@@ -14,6 +19,9 @@ async function cluster(facts: {
   readonly readyStatus?: number;
   readonly isExposed?: boolean;
   readonly lag?: number;
+  /** Beside those of a service that is well. */
+  readonly metrics?: string;
+  readonly probeUrl?: string;
 }) {
   const raft = await FakeRaft.start();
   visit.afterwards(() => raft.stop());
@@ -26,12 +34,14 @@ async function cluster(facts: {
         { status: 'ready', checks: [{ name: 'database', ok: isReady, detail: 'no answer from it' }] },
       ];
     if (path === '/stats') return [200, { lag }];
+    if (path === '/metrics') return [200, METRICS + (facts.metrics ?? '')];
     const member = {
       nodeId: 'consumer-1',
       service: 'consumer',
       status,
       marks,
       httpUrl: url,
+      probeUrl: facts.probeUrl ?? null,
       reason: 'silent',
       healthTerms: [],
       vitals: null,
@@ -54,9 +64,13 @@ test('a cluster that is well gets a line for each thing that was looked at', asy
       .map((line) => line.trim().split(/ +/).slice(0, 2)),
   ).toEqual([
     ['✓', 'coordinators'],
+    ['✓', 'release'],
     ['✓', 'members'],
     ['✓', 'services'],
+    ['✓', 'ports'],
     ['✓', 'clocks'],
+    ['✓', 'disk'],
+    ['✓', 'topics'],
     ['✓', 'records'],
     ['✓', 'access'],
   ]);
@@ -67,11 +81,22 @@ test.each([
   [{ status: 'SUSPECT' }, /✗ members +consumer-1 is SUSPECT: .*`muster why consumer-1 --url http/],
   [{ isReady: false }, /✗ services +consumer-1 is not ready: database: no answer from it/],
   [{ lag: 50_000 }, /✗ records +consumer-1 has 50000 still to store {2}→ start more consumers/],
+  [{ metrics: 'muster_service_info{version="0.1.0"} 1' }, /✗ release +0.2.0 on .*; 0.1.0 on .*→ finish the upgrade/],
+  [{ metrics: 'raft_disk_free_bytes 90000000' }, /✗ disk .* only 90 MB free {2}→ free space/],
+  [{ metrics: 'coordinator_canary_age_seconds{partition="1"} +Inf' }, /✗ topics +1 of 2 heartbeat .*→ check brokers/],
   [{ isExposed: true }, /✗ access .*→ set tokens/],
 ])('%j is told with what to do', async (facts, line) => {
   expect(await visit.muster(['doctor', ...(await cluster(facts))])).toMatchObject({
     code: EXIT.unhealthy,
     out: expect.stringMatching(line),
+  });
+});
+
+test('an announced port on which nothing listens is named', async () => {
+  const probeUrl = `tcp://127.0.0.1:${await freePort()}`;
+  expect(await visit.muster(['doctor', ...(await cluster({ probeUrl }))])).toMatchObject({
+    code: EXIT.unhealthy,
+    out: expect.stringContaining(`consumer-1 announces ${probeUrl}, which refuses connections`),
   });
 });
 

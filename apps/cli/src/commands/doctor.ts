@@ -2,6 +2,7 @@
 import type { MemberStatusView } from '@muster/contracts';
 import { readStatus } from '../cluster-client/cluster-client.js';
 import { getText, type TextAnswer } from '../cluster-client/http-json.js';
+import { tryPort } from '../cluster-client/port-trial.js';
 import { readRaft } from '../cluster-client/raft-client.js';
 import type { CliContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
@@ -13,6 +14,7 @@ import { tokenFor } from './credentials.js';
 const ANSWER_MS_MAX = 2_000;
 /** Members that are asked about themselves; of more than that the first ones tell enough. Count. */
 const ASKED_MAX = 100;
+const OWN_SERVICES = ['coordinator', 'gateway', 'producer', 'consumer'];
 const TOPIC_WIDTH = 'coordinators'.length;
 
 export async function runDoctor(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
@@ -20,9 +22,10 @@ export async function runDoctor(context: CliContext, options: ClusterOptions): P
   const token = tokenFor(context, options);
   const { status } = await readStatus(urls.toReversed(), token);
   const living = Object.values(status.membership).filter((one) => one.status !== 'DOWN' && one.status !== 'LEFT');
+  const ownFirst = [...living.filter(isOwn), ...living.filter((member) => !isOwn(member))];
   const [raft, reports] = await Promise.all([
     readRaft(urls, token).catch(() => null),
-    Promise.all(living.slice(0, ASKED_MAX).map((member) => reportOf(context, member))),
+    Promise.all(ownFirst.slice(0, ASKED_MAX).map((member) => reportOf(context, member))),
   ]);
   const findings = diagnose(status, raft, reports, context.nowUnixMs());
   const { terminal } = context;
@@ -39,16 +42,30 @@ export async function runDoctor(context: CliContext, options: ClusterOptions): P
   return findings.some(({ state }) => state === 'wrong') ? EXIT.unhealthy : EXIT.ok;
 }
 
+const isOwn = ({ service }: MemberStatusView): boolean => OWN_SERVICES.includes(service);
+
 /** Health is told to everybody: no token leaves this machine. */
 async function reportOf(context: CliContext, member: MemberStatusView): Promise<SelfReport> {
-  const none: SelfReport = { member, failing: null, aheadMs: null, lag: null };
+  const { httpUrl, probeUrl } = member;
+  const [readiness, metrics, ports] = await Promise.all([
+    readinessOf(context, member),
+    httpUrl !== null && isOwn(member) ? getText(`${httpUrl}/metrics`, ANSWER_MS_MAX).catch(() => null) : null,
+    Promise.all([httpUrl, probeUrl].filter((url) => typeof url === 'string').map((url) => tryPort(url, ANSWER_MS_MAX))),
+  ]);
+  return { member, ...readiness, metrics: metrics?.text ?? '', ports };
+}
+
+async function readinessOf(
+  context: CliContext,
+  member: MemberStatusView,
+): Promise<Pick<SelfReport, 'failing' | 'aheadMs' | 'lag'>> {
+  const none = { failing: null, aheadMs: null, lag: null };
   if (member.httpUrl === null) return none;
   const askedUnixMs = context.nowUnixMs();
   try {
     const answer = await getText(`${member.httpUrl}/health/ready`, ANSWER_MS_MAX);
     const hereUnixMs = (askedUnixMs + context.nowUnixMs()) / 2;
     return {
-      member,
       failing: failingIn(answer),
       // The second that was told has begun somewhere before.
       aheadMs: answer.clockUnixMs === null ? null : answer.clockUnixMs + 500 - hereUnixMs,

@@ -1,4 +1,5 @@
 /** What gateways tell of requests: how many are under way, and how many failed. Pure. */
+import { samplesOf } from '../cluster-client/metric-samples.js';
 import type { Tally } from './judge.js';
 
 /** Under way at one process. Counts. */
@@ -32,15 +33,7 @@ export const tallyOf = (metrics: string): Tally => ({
 });
 
 function sumOf(metrics: string, name: string, isMeant: (labels: string) => boolean = () => true): number {
-  let sum = 0;
-  for (const line of metrics.split('\n')) {
-    if (!line.startsWith(name)) continue;
-    const [, labels = '', value] = /^\w+(\{.*\})? (\S+)/.exec(line) ?? [];
-    // A longer name that begins in the same way.
-    if (line[name.length] !== '{' && line[name.length] !== ' ') continue;
-    if (isMeant(labels)) sum += Number(value);
-  }
-  return sum;
+  return samplesOf(metrics, name).reduce((sum, { labels, value }) => (isMeant(labels) ? sum + value : sum), 0);
 }
 
 /**

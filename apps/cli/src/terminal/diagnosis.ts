@@ -1,7 +1,10 @@
 /** What is wrong with a cluster, and what to do about it, from what it says of itself. Pure. */
 import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { briefly, spellDuration } from '@muster/explain';
+import { samplesOf } from '../cluster-client/metric-samples.js';
+import type { PortTrial } from '../cluster-client/port-trial.js';
 import type { RaftView } from '../cluster-client/raft-client.js';
+import { spellBytes } from './layout.js';
 import { troubles } from './raft-table.js';
 import { stateVersionsOf, upgradeAdvice } from './state-version.js';
 
@@ -23,11 +26,18 @@ export interface SelfReport {
   readonly aheadMs: number | null;
   /** Records that a consumer has still to store; null for others. */
   readonly lag: number | null;
+  /** Its answer to `GET /metrics`, if it is one of Muster's own services. */
+  readonly metrics: string;
+  readonly ports: readonly PortTrial[];
 }
 
 /** Clocks are compared to a second. Milliseconds. */
 const CLOCK_MS_MAX = 3000;
 const LAG_MAX = 10_000;
+/** Well above the 64 MiB at which a leader hands over. */
+const DISK_FREE_BYTES_MIN = 250_000_000;
+/** As in the alert `MusterBusAway`. */
+const CANARY_SECONDS_MAX = 10;
 /** Members that are named in one line. */
 const NAMES_MAX = 3;
 
@@ -41,9 +51,13 @@ export function diagnose(
     ...(raft === null && hasNoCoordinators(status)
       ? ok('coordinators', 'none are needed: gateways keep the members')
       : ofCoordinators(raft)),
+    ...ofReleases(reports),
     ...ofMembers(Object.values(status.membership), nowUnixMs),
     ...ofServices(reports),
+    ...ofPorts(reports),
     ...ofClocks(reports),
+    ...ofDisks(reports),
+    ...ofTopics(reports),
     ...ofLag(reports),
     ...ofAccess(status),
   ];
@@ -115,6 +129,80 @@ function ofClocks(reports: readonly SelfReport[]): Finding[] {
       'let both hosts follow a time server (NTP)',
     ),
   );
+}
+
+const samplesIn = (reports: readonly SelfReport[], name: string) =>
+  reports.flatMap(({ member: { nodeId }, metrics }) =>
+    samplesOf(metrics, name).map((sample) => ({ nodeId, ...sample })),
+  );
+const nodesOf = (all: readonly { readonly nodeId: string }[]): string =>
+  someOf([...new Set(all.map(({ nodeId }) => nodeId))]);
+
+function ofReleases(reports: readonly SelfReport[]): Finding[] {
+  const releases = Map.groupBy(
+    samplesIn(reports, 'muster_service_info'),
+    ({ labels }) => /\bversion="([^"]*)"/.exec(labels)?.[1],
+  );
+  if (releases.size <= 1)
+    return [...releases.keys()].flatMap((release) => ok('release', `Muster's services run ${release}`));
+  const each = [...releases].map(([release, nodes]) => `${release} on ${nodesOf(nodes)}`);
+  return [wrong('release', each.join('; '), 'finish the upgrade: docs/upgrades.md')];
+}
+
+/** This machine may be outside the network of the members, so only a refusal among open ports is a fault. */
+function ofPorts(reports: readonly SelfReport[]): Finding[] {
+  const trials = reports.flatMap(({ member: { nodeId }, ports }) => ports.map((trial) => ({ nodeId, ...trial })));
+  const { open = [], refused = [], unreached = [] } = Object.groupBy(trials, ({ result }) => result);
+  if (trials.length === 0) return [];
+  if (open.length === 0) return unknown('ports', 'none can be reached from here: run this where the members run');
+  if (open.length === trials.length) return ok('ports', `all ${open.length} that members announce are open`);
+  return [
+    ...refused.map(({ nodeId, url }) =>
+      wrong(
+        'ports',
+        `${nodeId} announces ${url}, which refuses connections`,
+        'make it announce the address that it listens on (httpUrl, or node.advertiseHost)',
+      ),
+    ),
+    ...(unreached.length === 0
+      ? []
+      : unknown(
+          'ports',
+          `cannot reach ${someOf(unreached.map(({ url }) => url))} from here: check names and firewalls`,
+        )),
+  ];
+}
+
+function ofDisks(reports: readonly SelfReport[]): Finding[] {
+  const disks = samplesIn(reports, 'raft_disk_free_bytes');
+  const full = disks.filter(({ value }) => value < DISK_FREE_BYTES_MIN);
+  if (disks.length === 0) return [];
+  if (full.length === 0)
+    return ok('disk', `coordinators have at least ${spellBytes(Math.min(...disks.map(({ value }) => value)))} free`);
+  return full.map(({ nodeId, value }) =>
+    wrong(
+      'disk',
+      `${nodeId} has only ${spellBytes(value)} free`,
+      'free space in its node.dataDir: it stops when the disk is full',
+    ),
+  );
+}
+
+/** Coordinators send a heartbeat of their own through every partition, and report when it last came back. */
+function ofTopics(reports: readonly SelfReport[]): Finding[] {
+  const canaries = samplesIn(reports, 'coordinator_canary_age_seconds');
+  const late = canaries.filter(({ value }) => value > CANARY_SECONDS_MAX);
+  const [all, silent] = [canaries, late].map(
+    (some) => new Set(some.map(({ labels }) => /partition="\d+"/.exec(labels)?.[0])).size,
+  );
+  const refused = reports
+    .filter(({ failing }) => failing?.some((text) => text.startsWith('bus:')))
+    .map(({ member }) => member);
+  const remedy = 'check brokers, topics and rights: docs/kafka.md';
+  if (late.length > 0)
+    return [wrong('topics', `${silent} of ${all} heartbeat partitions deliver nothing to ${nodesOf(late)}`, remedy)];
+  if (refused.length > 0) return [wrong('topics', `cannot be used by ${nodesOf(refused)}`, remedy)];
+  return all === 0 ? [] : ok('topics', `heartbeats pass through all ${all} partitions`);
 }
 
 function ofLag(reports: readonly SelfReport[]): Finding[] {
