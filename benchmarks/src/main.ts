@@ -89,6 +89,15 @@ program
   );
 
 program
+  .command('cli')
+  .description('commands of muster from start to exit, as packaged; Node with an empty program beside')
+  .option('--runs <n>', 'of each command', count, 20)
+  .option('--json', 'machine-readable')
+  .action(async (options: { runs: number; json?: boolean }) =>
+    print(await (await import('./cli.js')).cli(options), options.json),
+  );
+
+program
   .command('intake')
   .description('what a log record costs the producer, from a file and posted; a past release beside')
   .option('--records <n>', 'of each case', count, 200_000)

@@ -1,5 +1,5 @@
 /** How the answer to "why" is laid out on a terminal: a sentence, then the facts, then what would change it. */
-import { type Evidence, isLive, type ProbeResult, type Why } from '@muster/contracts';
+import type { Evidence, ProbeResult, Why } from '@muster/contracts';
 import {
   EVIDENCE_WORDS,
   isVerdictAgreed,
@@ -74,7 +74,7 @@ function factsOf(why: Why, nowUnixMs: number): Fact[] {
     ...(doubled === null ? [] : [['node id', spellDoubled(doubled, nowUnixMs)] as const]),
     ...(now === null
       ? [['seen now', 'nothing: this coordinator does not watch it'] as const]
-      : isLive(why.status)
+      : why.status !== 'DOWN' && why.status !== 'LEFT'
         ? evidenceFacts(now)
         : goneFacts(now)),
     ['observer', spellObserver(why)],
