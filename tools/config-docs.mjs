@@ -1,5 +1,6 @@
 /**
- * Writes docs/configuration.md from the schemas that the services parse; `--check` fails when it is not up to date.
+ * Writes docs/configuration.md, and the settings that `muster init` explains, from the schemas that the services parse.
+ * `--check` fails when either is not up to date.
  *
  * Also fails when a setting is not documented, when a service has a section that other services would not skip, or when
  * two services mean different things by one name. Needs a build.
@@ -9,7 +10,6 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
-const target = join(root, 'docs', 'configuration.md');
 const load = (path) => import(pathToFileURL(join(root, path)).href);
 
 const { describeConfig, KNOWN_SECTIONS } = await load('libs/config/dist/index.js');
@@ -111,6 +111,7 @@ const text = `<!-- Written by tools/config-docs.mjs from the schemas; change tho
 
 A setting comes from its environment variable, else from the YAML file that \`MUSTER_CONFIG\` names, else from its default.
 One file may serve all services: each reads its own sections and skips those of the others. What nobody knows is an error.
+\`muster init\` writes such a file, with every setting explained.
 
 \`\`\`yaml
 heartbeat:
@@ -139,13 +140,36 @@ if (problems.length > 0) {
   console.error([...new Set(problems)].join('\n'));
   process.exit(1);
 }
-if (process.argv.includes('--check')) {
-  if (!existsSync(target) || readFileSync(target, 'utf8') !== text) {
-    console.error('docs/configuration.md is not what the schemas say: run npm run docs:config and commit it');
-    process.exit(1);
+const files = { 'docs/configuration.md': text, 'apps/cli/src/init/settings.generated.ts': settingsModule() };
+for (const [name, content] of Object.entries(files)) {
+  const target = join(root, name);
+  if (existsSync(target) && readFileSync(target, 'utf8') === content) console.log(`${name} is up to date`);
+  else if (process.argv.includes('--check')) {
+    console.error(`${name} is not what the schemas say: run npm run docs:config and commit it`);
+    process.exitCode = 1;
+  } else {
+    writeFileSync(target, content);
+    console.log(`${name}: ${all.length} services, ${order.length} sections`);
   }
-  console.log('docs/configuration.md is up to date');
-} else {
-  writeFileSync(target, text);
-  console.log(`docs/configuration.md: ${all.length} services, ${order.length} sections`);
+}
+
+/** For `muster init`: the command line may not import the services that own the schemas. */
+function settingsModule() {
+  const lines = order
+    .flatMap((name) => [...sections.get(name).values()])
+    .map((entry) => {
+      const { key, env, meta, defaultValue } = entry.setting;
+      const { doc, unit, range, raising } = meta;
+      const defaultText = defaultOf(entry);
+      const byDefault = defaultText === written(defaultValue) ? { defaultValue } : { defaultText };
+      const services = entry.byService.size === all.length ? undefined : [...entry.byService.keys()];
+      return `  ${JSON.stringify({ key, env, services, ...byDefault, doc, unit, range, raising })},`;
+    });
+  return `// Written by tools/config-docs.mjs from the schemas; change those, then run: npm run docs:config
+import type { Setting } from './starting-config.js';
+
+export const SETTINGS: readonly Setting[] = [
+${lines.join('\n')}
+];
+`;
 }

@@ -45,7 +45,7 @@ export function declareObserving(program: Command, context: CliContext, done: (c
       .option('--node <node...>', 'of these members')
       .option('--service <service...>', 'of members of these services')
       .option('--zone <zone...>', 'in these zones')
-      .option('--state <state...>', `only changes to these: ${STATES.join(', ')}`, state),
+      .addOption(new Option('--state <state...>', 'only changes to these').choices(STATES).argParser(state)),
   ).action(async ({ node = [], service = [], zone = [], state: states = [], last, follow, ...flags }: EventsFlags) => {
     const { runEvents } = await import('./commands/events.js');
     const filter = { nodes: node, services: service, zones: zone, states };

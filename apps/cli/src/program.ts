@@ -18,6 +18,7 @@ import { declareObserving } from './observe-program.js';
 import { declarePeers } from './peer-program.js';
 import { declareRaft } from './raft-program.js';
 import { declareRollout } from './rollout-program.js';
+import { declareSetup } from './setup-program.js';
 import { tokenOption } from './token-option.js';
 import { declareUser } from './user-program.js';
 
@@ -100,6 +101,7 @@ function declare(context: CliContext, done: (code: ExitCode) => void): Command {
   declareRaft(program, context, done);
   declarePeers(program, context, done);
   declareUser(program, context, done);
+  declareSetup(program, context, done);
   declareRoles(program, context, done);
   return program;
 }
