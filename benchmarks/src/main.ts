@@ -98,6 +98,16 @@ program
   );
 
 program
+  .command('sizes')
+  .description('CPU and memory of a coordinator and a gateway, by the number of members')
+  .option('--members <n,n>', 'sizes of the cluster', counts, [100, 1000, 3000])
+  .option('--seconds <n>', 'how long each is watched', count, 15)
+  .option('--json', 'machine-readable')
+  .action(async (options: { members: number[]; seconds: number; json?: boolean }) =>
+    print(await (await import('./sizes.js')).sizes(options), options.json),
+  );
+
+program
   .command('intake')
   .description('what a log record costs the producer, from a file and posted; a past release beside')
   .option('--records <n>', 'of each case', count, 200_000)

@@ -66,7 +66,7 @@ export async function watchers({ members, readers, seconds }: WatchersOptions): 
   return { bench: 'watchers', conditions, results };
 }
 
-async function watched(pid: number, seconds: number): Promise<{ core: number; mebibytes: number }> {
+export async function watched(pid: number, seconds: number): Promise<{ core: number; mebibytes: number }> {
   const before = ticksOf(pid);
   const startedMs = performance.now();
   await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
@@ -119,7 +119,7 @@ class Readers {
 }
 
 /** Members that only beat, by HTTP. */
-class Beats {
+export class Beats {
   private seq = 0;
   private readonly startedUnixMs = Date.now();
 
