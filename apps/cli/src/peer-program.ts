@@ -39,15 +39,15 @@ export function declarePeers(program: Command, context: CliContext, done: (code:
     new Option(flags, description).argParser(duration).default(defaultMs, `${defaultMs / 1000}s`);
   program
     .command('peer <name>')
-    .description('one of several equal nodes that watch each other and need nothing else')
-    .option('--port <number>', 'for gossip and HTTP', port, PORT)
-    .option('--join <address...>', 'of any other peer or serf agent; without a port, 7946')
-    .option('--host <address>', 'to listen on; 0.0.0.0 for all networks', '127.0.0.1')
-    .option('--advertise <address>', 'where others reach it, if that is another address')
-    .option('--tag <name=value...>', 'shown to all others')
-    .option('--keyring-file <file>', "encrypt, with keys as in serf's file of that name; the first one seals")
-    .addOption(time('--check <time>', 'within which each other peer is checked once', 2000))
-    .addOption(time('--down <time>', 'without an answer after which a peer is down', 5000))
+    .description('run a peer: a node that monitors other peers, without coordinators or Kafka')
+    .option('--port <number>', 'port for gossip and HTTP', port, PORT)
+    .option('--join <address...>', 'address of any other peer or serf agent; the default port is 7946')
+    .option('--host <address>', 'address to listen on; 0.0.0.0 for all networks', '127.0.0.1')
+    .option('--advertise <address>', 'address at which others reach this peer, if it differs')
+    .option('--tag <name=value...>', 'label that other peers can see')
+    .option('--keyring-file <file>', 'encrypt gossip with a serf keyring file; its first key is used for sending')
+    .addOption(time('--check <time>', 'time within which every other peer is checked once', 2000))
+    .addOption(time('--down <time>', 'time without an answer after which a peer is down', 5000))
     .addOption(dataOption())
     .addOption(jsonOption())
     .addHelpText('after', PEER_HELP)
@@ -60,8 +60,8 @@ export function declarePeers(program: Command, context: CliContext, done: (code:
   peers
     .command('up')
     .description('start several peers that watch each other, until Ctrl-C')
-    .option('--count <number>', `peers, at most ${PEERS_MAX}`, count, 3)
-    .option('--port <number>', 'of the first one; the others follow', port, PORT)
+    .option('--count <number>', `number of peers, at most ${PEERS_MAX}`, count, 3)
+    .option('--port <number>', 'port of the first peer; the others use the following ports', port, PORT)
     .addOption(dataOption())
     .action(async (flags: { readonly count: number; readonly port: number; readonly data?: string }) =>
       done(await (await import('./commands/peers.js')).runPeersUp(context, flags)),
@@ -76,7 +76,7 @@ export function declarePeers(program: Command, context: CliContext, done: (code:
     );
   peers
     .command('status', { isDefault: true })
-    .description('whom the peers see, and how')
+    .description('show the members as each peer sees them')
     .addOption(dataOption())
     .addOption(jsonOption())
     .action(async ({ data, json = false }: { readonly data?: string; readonly json?: boolean }) =>

@@ -29,35 +29,35 @@ const optionsOf = ({ url = [], data, json, secretFile, tokenFile, yes }: RaftFla
 export function declareRaft(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
   const raft = program
     .command('raft')
-    .description('the group of coordinators: who leads, who belongs, snapshots, recovery')
+    .description('manage the coordinators: leader, members, snapshots, recovery')
     .addHelpText('after', SECRET_HELP);
   const load = () => import('./commands/raft.js');
-  asking(raft.command('status').description('who leads, and how every coordinator is')).action(
+  asking(raft.command('status').description('show the leader and the state of every coordinator')).action(
     async (flags: RaftFlags) => done(await (await load()).runRaftStatus(context, optionsOf(flags))),
   );
   changing(
     raft
       .command('transfer [node]')
-      .description('hand leadership over, by default to the voter that is furthest')
-      .option('--to <node>', 'the same as naming it'),
+      .description('transfer leadership, by default to the most up-to-date voter')
+      .option('--to <node>', 'the new leader, as an alternative to the argument'),
   ).action(async (node: string | undefined, flags: RaftFlags & { to?: string }) =>
     done(await (await load()).runTransfer(context, { ...optionsOf(flags), to: flags.to ?? node })),
   );
   asked(
     raft
       .command('upgrade')
-      .description('let new commands and rules hold, once all coordinators run the new release')
-      .option('--dry-run', 'say who reads what, and change nothing'),
+      .description('raise the state version, once all coordinators run the new release')
+      .option('--dry-run', 'show which versions each coordinator supports, and change nothing'),
   ).action(async (flags: RaftFlags & { dryRun?: boolean }) => {
     const { runUpgrade } = await import('./commands/raft-upgrade.js');
     done(await runUpgrade(context, { ...optionsOf(flags), dryRun: flags.dryRun === true }));
   });
   declarePeers(raft.command('peers').description('the members of the group'), context, done);
-  declareSnapshots(raft.command('snapshot').description('the agreed state as a file'), context, done);
+  declareSnapshots(raft.command('snapshot').description('save, restore or inspect the agreed state'), context, done);
   raft
     .command('recover')
-    .description('after most coordinators are lost for good: make one of them a group of its own, offline')
-    .requiredOption('--data-dir <folder>', 'data folder of the coordinator (node.dataDir); it must not run')
+    .description('after the permanent loss of a majority: start a new group from one coordinator, offline')
+    .requiredOption('--data-dir <folder>', 'data folder of the coordinator (node.dataDir), which must be stopped')
     .requiredOption('--node-id <node>', 'its node id')
     .option('--dry-run', 'say what would be done, and change nothing')
     .option('--yes', 'do not ask first')
@@ -90,18 +90,18 @@ function declarePeers(peers: Command, context: CliContext, done: (code: ExitCode
     async (flags: RaftFlags) => done(await (await load()).runPeersList(context, optionsOf(flags))),
   );
   changing(
-    peers.command('add <address>').description('take in the coordinator that answers there, such as http://HOST:8081'),
+    peers.command('add <address>').description('add the coordinator at this address, such as http://HOST:8081'),
   ).action(async (newcomer: string, flags: RaftFlags) =>
     done(await (await load()).runPeersAdd(context, { ...optionsOf(flags), newcomer })),
   );
-  asked(peers.command('remove <node>').description('remove a coordinator for good')).action(
+  asked(peers.command('remove <node>').description('remove a coordinator permanently')).action(
     async (node: string, flags: RaftFlags) =>
       done(await (await load()).runPeersRemove(context, { ...optionsOf(flags), node })),
   );
   asked(
     peers
       .command('replace <node> <address>')
-      .description('put the coordinator that answers there in the place of another, in one step'),
+      .description('replace a coordinator with the one at this address, in one step'),
   ).action(async (node: string, newcomer: string, flags: RaftFlags) =>
     done(await (await load()).runPeersReplace(context, { ...optionsOf(flags), node, newcomer })),
   );
@@ -113,21 +113,21 @@ function declareSnapshots(snapshot: Command, context: CliContext, done: (code: E
     snapshot
       .command('save <file>')
       .description('write the agreed state to a file; - for standard output')
-      .option('--stale', 'also from a coordinator that is cut off: what it knew last'),
+      .option('--stale', 'accept the last known state of a coordinator that has no quorum'),
   ).action(async (file: string, flags: RaftFlags & { stale?: boolean }) =>
     done(await (await load()).runSnapshotSave(context, { ...optionsOf(flags), file, stale: flags.stale === true })),
   );
   changing(
     snapshot
       .command('restore <file>')
-      .description('put a saved state in place of what is agreed')
+      .description('replace the agreed state with a saved one')
       .option('--confirm <cluster>', 'name of the cluster, instead of being asked for it'),
   ).action(async (file: string, flags: RaftFlags & { confirm?: string }) =>
     done(await (await load()).runSnapshotRestore(context, { ...optionsOf(flags), file, confirm: flags.confirm })),
   );
   snapshot
     .command('inspect <file>')
-    .description('what a saved state, or the raft.sqlite of a coordinator that does not run, holds')
+    .description('describe a saved state, or the raft.sqlite of a stopped coordinator')
     .addOption(jsonOption())
     .action(async (file: string, flags: { readonly json?: boolean }) =>
       done(await (await load()).runSnapshotInspect(context, { file, json: flags.json === true })),

@@ -33,11 +33,13 @@ export function declareRollout(program: Command, context: CliContext, done: (cod
     .description('restart processes one after the other, so that no request fails')
     .option('--dry-run', 'say what would be restarted, in which order, and what pauses')
     .option('--yes', 'do not ask first where a service has one process only')
-    .option('--recreate', 'with docker compose: new containers, from the image and settings there are now')
-    .option('--compose', 'the containers of docker compose, also where a local cluster runs')
+    .option('--recreate', 'with docker compose: recreate containers from the current image and settings')
+    .option('--compose', 'restart the containers of docker compose, even if a local cluster runs')
     .addOption(time('--finish <time>', 'how long requests and WebSockets may go on before a process stops', 30_000))
     .addOption(time('--back <time>', 'how long a process may take to be HEALTHY again', 90_000))
-    .addOption(time('--balancer <time>', 'how long load balancers take to notice who comes and goes', 5_000))
+    .addOption(
+      time('--balancer <time>', 'how long load balancers need to notice that a process left or returned', 5_000),
+    )
     .addOption(new Option('--url <url...>', 'gateways or coordinators to ask (default: as for `status`)'))
     .addOption(tokenOption())
     .addOption(new Option('--data <folder>', 'folder of the cluster (default: the nearest .muster)'))

@@ -2,4 +2,4 @@
 import { Option } from 'commander';
 
 export const tokenOption = (): Option =>
-  new Option('--token-file <file>', 'file with the token to bring (default: MUSTER_TOKEN)');
+  new Option('--token-file <file>', 'file with the access token (default: MUSTER_TOKEN)');

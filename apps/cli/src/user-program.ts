@@ -19,7 +19,10 @@ The file of users is --file, else MUSTER_ACCOUNTS_USERS_FILE, else "users" in MU
 the local cluster. A password is typed without echo, or piped in: it is never an argument, which others could read.`;
 
 export function declareUser(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
-  const user = program.command('user').description('who may sign in at the gateways').addHelpText('after', HELP);
+  const user = program
+    .command('user')
+    .description('manage the users who may sign in at the gateways')
+    .addHelpText('after', HELP);
   const load = () => import('./commands/user.js');
   const command = (name: string, description: string): Command =>
     user
@@ -29,16 +32,16 @@ export function declareUser(program: Command, context: CliContext, done: (code: 
       .addOption(new Option('--data <folder>', 'folder of the cluster (default: the nearest .muster)'));
   const withPassword = (made: Command): Command =>
     made
-      .option('--generate', 'draw a password and show it')
-      .option('--password-to <file>', 'draw a password and write it to a file that only its owner reads');
-  withPassword(command('add <name>', 'let somebody sign in'))
+      .option('--generate', 'generate a password and show it')
+      .option('--password-to <file>', 'generate a password and write it to a file that only its owner can read');
+  withPassword(command('add <name>', 'add a user'))
     .addOption(
-      new Option('--role <role>', 'viewer reads, operator gives orders too')
+      new Option('--role <role>', 'a viewer can read; an operator can also change members')
         .choices(['viewer', 'operator'])
         .default('viewer'),
     )
-    .option('--api-key', 'a program, which brings a key instead')
-    .option('--if-none', 'only when there is nobody yet, as for the first start')
+    .option('--api-key', 'create an API key for a program, instead of a password')
+    .option('--if-none', 'add the user only if there are no users yet')
     .action(async (name: string, flags: UserFlags) =>
       done(await (await load()).runUserAdd(context, { ...flags, name })),
     );
@@ -47,10 +50,10 @@ export function declareUser(program: Command, context: CliContext, done: (code: 
     .action(async (flags: UserFlags) =>
       done(await (await load()).runUserList(context, { ...flags, json: flags.json === true })),
     );
-  command('remove <name>', 'take somebody out, and end his sessions').action(async (name: string, flags: UserFlags) =>
+  command('remove <name>', 'remove a user and end their sessions').action(async (name: string, flags: UserFlags) =>
     done(await (await load()).runUserRemove(context, { ...flags, name })),
   );
-  withPassword(command('password <name>', 'give somebody a new password, and end his sessions')).action(
+  withPassword(command('password <name>', 'set a new password for a user and end their sessions')).action(
     async (name: string, flags: UserFlags) => done(await (await load()).runUserPassword(context, { ...flags, name })),
   );
 }

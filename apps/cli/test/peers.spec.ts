@@ -140,10 +140,10 @@ serfTest('a peer joins an agent of serf, and each lists the other', async () => 
 });
 
 test.each([
-  { args: ['peer', 'a b'], code: 2, reason: 'is no name for a peer' },
+  { args: ['peer', 'a b'], code: 2, reason: 'is not a valid peer name' },
   { args: ['peer', 'a', '--port', '0'], code: 2, reason: 'Give it a whole number from 1 to 65535' },
   { args: ['peer', 'a', '--join', 'here:there'], code: 2, reason: "cannot join 'here:there'" },
-  { args: ['peer', 'a', '--tag', 'web'], code: 2, reason: "'web' is no tag" },
+  { args: ['peer', 'a', '--tag', 'web'], code: 2, reason: "'web' is not a tag" },
   { args: ['peer', 'a', '--keyring-file', 'none.json'], code: 2, reason: 'cannot read the keys in none.json' },
   { args: ['peers', 'kill', 'z'], code: 3, reason: 'no peer called z runs here' },
   { args: ['peers'], code: 3, reason: 'no peer runs here' },

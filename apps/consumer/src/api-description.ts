@@ -51,8 +51,8 @@ const get = (
     parameters,
     responses: {
       200: answerOf('found', answer),
-      400: { description: 'A parameter makes no sense; it is named with its value.' },
-      503: { description: 'The database is away, or the query took too long.' },
+      400: { description: 'A parameter is invalid; the message names it and its value.' },
+      503: { description: 'The database is unavailable, or the query took too long.' },
     },
   },
 });

@@ -24,8 +24,8 @@ function openWatched(url: string): { database: Database; told: string[]; looks: 
   database.start();
   return { database, told, looks: () => looks };
 }
-const THERE = 'the database is there';
-const AWAY = 'the database is away; trying again';
+const THERE = 'the database is available';
+const AWAY = 'the database is unavailable; trying again';
 
 const described = DATABASE_KINDS.includes('postgres') ? describe : describe.skip;
 described('a PostgreSQL server', () => {

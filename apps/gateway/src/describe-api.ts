@@ -13,9 +13,9 @@ import { signInPaths } from './sign-in/sign-in-paths.js';
 import { clusterPaths } from './status/cluster-paths.js';
 
 const REFUSALS = {
-  502: { description: 'the member broke off before it answered; it may have acted' },
+  502: { description: 'the member closed the connection before it answered; it may have carried out the request' },
   503: { description: 'nobody can take the request now; Retry-After says when to come back' },
-  504: { description: 'the member did not answer in time; it may have acted' },
+  504: { description: 'the member did not answer in time; it may have carried out the request' },
 };
 
 export function describeApi(document: ApiDocument): void {

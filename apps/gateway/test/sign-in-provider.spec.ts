@@ -104,6 +104,6 @@ test('whom the provider knows and nobody let in is told so', async () => {
   const start = locationOf(await browser.get('/login/oidc'), browser.base);
   const answer = await browser.get(await throughProvider(start, 'eve'));
   expect(answer.status).toBe(403);
-  expect(await answer.text()).toContain('nobody has let you in');
+  expect(await answer.text()).toContain('have no role here');
   expect(browser.cookies.size).toBe(0);
 });

@@ -41,7 +41,7 @@ export function describeProducerApi(document: ApiDocument): void {
   document.paths['/logs'] = {
     post: {
       operationId: 'sendLogs',
-      summary: 'Take log records in.',
+      summary: 'Accepts log records.',
       description: RULES,
       parameters: [
         {
@@ -59,8 +59,8 @@ export function describeProducerApi(document: ApiDocument): void {
       responses: {
         202: answerOf('The bus has every record; `ids` in the order of the request.', logsAcceptedSchema),
         400: { description: 'A record is at fault, named by index, field and value; nothing was accepted.' },
-        413: { description: 'The body, packed or unpacked, or a record is too large.' },
-        415: { description: 'The body is no JSON by its type, or its encoding is not known.' },
+        413: { description: 'A record is too large, or the body is, before or after decompression.' },
+        415: { description: 'The content type is not JSON, or the encoding is unknown.' },
         503: { description: 'The bus is away or full: nothing was stored; try again after Retry-After.' },
         504: {
           description:

@@ -96,7 +96,7 @@ export class CoordinatorList {
     if (!this.isReported)
       this.options.logger.warn(
         { err: error },
-        'the list of coordinators cannot be had, or has no addresses in it: going on with those that are known',
+        'the list of coordinators is unavailable or empty: the known ones stay in use',
       );
     this.isReported = true;
   }

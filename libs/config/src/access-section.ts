@@ -7,10 +7,10 @@ const TOKEN_CHARACTERS_MIN = 16;
 
 export const access = z.strictObject({
   rolesFile: z.string().min(1).optional().meta({
-    doc: 'File with the tokens that are accepted, a role and a token per line; read anew when it changes. Without it nobody needs a token. Coordinators use it, and gateways where `access.openReads` is false. See [security](security.md).',
+    doc: 'File of accepted tokens, with a role and a token per line; reloaded when it changes. Without it no token is required. Coordinators use it, and so do gateways if `access.openReads` is false. See [security](security.md).',
   }),
   openReads: z.boolean().default(true).meta({
-    doc: 'Whether coordinators and gateways tell what the cluster is like without a token. False needs `access.rolesFile`.',
+    doc: 'Whether the state of the cluster can be read without a token. False requires `access.rolesFile`.',
   }),
   token: z
     .string()
@@ -19,12 +19,12 @@ export const access = z.strictObject({
     .max(512)
     .optional()
     .meta({
-      doc: 'Token that this service brings to coordinators.',
+      doc: 'Token that this service sends to coordinators.',
       range: '16 to 512 characters',
       env: 'MUSTER_TOKEN',
     }),
   tokenFile: z.string().min(1).optional().meta({
-    doc: 'File with that token instead; read anew when it changes.',
+    doc: 'File that contains the token instead; reloaded when it changes.',
   }),
 });
 

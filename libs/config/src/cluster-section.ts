@@ -18,18 +18,18 @@ const fields = z.strictObject({
     .max(16)
     .default(['http://127.0.0.1:8081'])
     .meta({
-      doc: 'Where coordinators answer HTTP: all of them, or those to begin with. `dns+http://name:port` stands for every address that the name has.',
+      doc: 'HTTP addresses of the coordinators: all of them, or some to start with. `dns+http://name:port` stands for every address that the name resolves to.',
       range: '1 to 16 URLs',
     }),
   secret: z.string().min(16, 'must be at least 16 characters').max(256).optional().meta({
-    doc: 'Known to all coordinators and to nobody else: proves that they belong together. Needed when there is more than one. Operators give it to change the Raft group.',
+    doc: 'Shared secret with which coordinators authenticate each other; required if there is more than one. Operators also use it to change the Raft group.',
     range: '16 to 256 characters',
   }),
   secretFile: z.string().min(1).optional().meta({
-    doc: 'File with that secret instead, so that it can be [replaced](security.md#replace-the-secret-of-the-cluster) without a stop: one secret a line. The first is brought to others, and all are accepted. Read anew when it changes.',
+    doc: 'File that contains the secret instead, so that it can be [replaced](security.md#replace-the-secret-of-the-cluster) without downtime. One secret per line: the first is used, and all are accepted. Reloaded when it changes.',
   }),
   enabled: z.boolean().optional().meta({
-    doc: 'False: the gateway stands alone, and keeps its members in `node.dataDir` for itself. True changes nothing beside `cluster.backend`.',
+    doc: 'If false, the gateway runs alone and keeps its members in `node.dataDir`. True has no effect beyond that of `cluster.backend`.',
     defaultDoc: 'whether there are coordinators or a backend',
   }),
   backend: z.enum(['redis', 'sqlite', 'file']).optional().meta({
@@ -41,10 +41,10 @@ const fields = z.strictObject({
     defaultDoc: '`cluster.db` or `cluster` in `node.dataDir`',
   }),
   hostname: z.string().min(1).optional().meta({
-    doc: 'Another name for `node.advertiseHost`, which wins. `auto` is the same as none.',
+    doc: 'Alias of `node.advertiseHost`, which takes precedence. `auto` means unset.',
   }),
   nodeId: z.string().min(1).optional().meta({
-    doc: 'Another name for `node.id`, which wins. `auto` is the same as none.',
+    doc: 'Alias of `node.id`, which takes precedence. `auto` means unset.',
   }),
   heartbeatIntervalMs: z.int().min(50).max(600_000).default(10_000).meta({
     doc: 'Time between two beats of a gateway in the shared backend.',
@@ -56,7 +56,7 @@ const fields = z.strictObject({
     doc: 'Silence after which a gateway is inactive, and a member DOWN, where `cluster.backend` is used. At least two beats.',
     unit: 'ms',
     range: '200 to 3600000',
-    raising: 'Longer pauses are forgiven; dead members are listed as live for longer.',
+    raising: 'Longer pauses are tolerated; dead members are listed as live for longer.',
   }),
   'redis.host': z.string().min(1).default('127.0.0.1').meta({
     doc: 'Redis of `cluster.backend`, where `redis.url` names none.',

@@ -13,18 +13,18 @@ const fields = z.strictObject({
     .regex(/^[A-Za-z0-9._-]{0,100}$/, 'must be at most 100 letters, digits, ".", "_" or "-"')
     .default('')
     .meta({
-      doc: 'Put before the name of every topic and consumer group, such as `acme.`: clusters with different ones share a Kafka and never meet. The same for all services of a cluster.',
+      doc: 'Prefix of every topic and consumer group, such as `acme.`, so that several clusters can share one Kafka. Must be the same for all services of a cluster.',
       range: 'at most 100 characters',
     }),
   compression: z
     .preprocess(lowerCase, z.enum(['none', 'gzip', 'snappy', 'lz4', 'zstd']))
     .prefault('none')
     .meta({
-      doc: 'How records are packed when they are written. Whatever others packed is read.',
+      doc: 'Compression of the records that this service writes. It reads all codecs.',
       range: 'none, gzip, snappy, lz4, zstd',
     }),
   replicationFactor: z.int().min(1).max(32).optional().meta({
-    doc: 'Copies of the topics that Muster creates.',
+    doc: 'Replication factor of the topics that Muster creates.',
     unit: 'count',
     range: '1 to 32',
     raising: 'More brokers may be lost before records are; writing takes longer.',
@@ -35,15 +35,15 @@ const fields = z.strictObject({
     .optional()
     .meta({ doc: 'Whether connections are encrypted.', defaultDoc: 'true when one of the files below is named' }),
   tlsCaFile: file(
-    'PEM file of the authorities that signed the certificates of the brokers. Without it, those that Node knows are trusted. Changes in it and in the next two files are noticed at the next connection.',
+    'PEM file of the CA certificates to trust for brokers; by default those of Node. Changes to this and the next two files apply from the next connection.',
   ),
-  tlsCertFile: file('PEM file of the own certificate, for brokers that ask for one.'),
-  tlsKeyFile: file('PEM file of the key of the own certificate, without a password.'),
+  tlsCertFile: file('PEM file of the client certificate, for brokers that require one.'),
+  tlsKeyFile: file('PEM file of the unencrypted key of the client certificate.'),
   saslMechanism: z
     .preprocess(lowerCase, z.enum(SASL_MECHANISMS))
     .optional()
     .meta({
-      doc: 'How the service logs in.',
+      doc: 'SASL mechanism with which the service logs in.',
       range: SASL_MECHANISMS.join(', '),
       defaultDoc: '`plain` when there is a `kafka.username`, else no log-in',
       env: 'KAFKA_SASL_MECHANISM',
@@ -60,12 +60,12 @@ const fields = z.strictObject({
     .meta({ doc: 'Password to log in with; with `kafka.tokenUrl` the client secret.', env: 'KAFKA_SASL_PASSWORD' }),
   passwordFile: file('File that holds the password instead, read at every log-in.'),
   tokenFile: file(
-    'For `oauthbearer`: file that holds the token, kept fresh by somebody else and read at every log-in.',
+    'For `oauthbearer`: file that contains the token, read at every log-in. Another program must renew it.',
   ),
   tokenUrl: z
     .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })
     .optional()
-    .meta({ doc: 'For `oauthbearer`: where an identity provider gives tokens for a client id and its secret.' }),
+    .meta({ doc: 'For `oauthbearer`: token endpoint of the identity provider, called with the client id and secret.' }),
   tokenScope: z.string().min(1).optional().meta({ doc: 'For `kafka.tokenUrl`: the scope to ask for.' }),
 });
 

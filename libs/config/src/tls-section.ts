@@ -6,28 +6,28 @@ const lowerCase = (value: unknown): unknown => (typeof value === 'string' ? valu
 
 const fields = z.strictObject({
   certFile: file(
-    'PEM file of the certificate of this service, with those between it and its authority. With it the service speaks HTTPS, and shows the certificate to others that it calls. Read anew when it changes, as are the next two files. See [security](security.md#tls).',
+    'PEM file of the certificate of this service, with any intermediate certificates. Enables HTTPS, and serves as client certificate in calls to others. Reloaded when it changes, as are the next two files. See [security](security.md#tls).',
   ),
-  keyFile: file('PEM file of the key of that certificate, without a password.'),
+  keyFile: file('PEM file of the unencrypted key of that certificate.'),
   caFile: file(
-    'PEM file of the authorities that signed the certificates of other services and of callers. Without it, those that Node knows are trusted.',
+    'PEM file of the CA certificates to trust for other services and for callers; by default those of Node.',
   ),
   serverName: z
     .string()
     .regex(/^[A-Za-z0-9._-]{1,253}$/, 'must be a host name')
     .optional()
     .meta({
-      doc: 'Name that the certificates of all services have. It is looked for in place of the host that was called, for services whose addresses change.',
+      doc: 'Name to verify in the certificates of other services, instead of the host that was called. For services whose addresses change.',
     }),
   clientCerts: z
     .preprocess(lowerCase, z.enum(['off', 'ask', 'require']))
     .prefault('off')
     .meta({
-      doc: 'Whether callers show a certificate of `tls.caFile`: `ask` refuses only those that show a bad one, `require` also those that show none. Health and metrics stay open.',
+      doc: 'Whether client certificates are verified against `tls.caFile`: `ask` refuses invalid ones, `require` also refuses callers without one. Health and metrics stay open.',
       range: 'off, ask, require',
     }),
   allowPlain: z.boolean().default(false).meta({
-    doc: 'Whether the HTTP port, and the Raft port of a coordinator, also take connections without TLS, while a running cluster is moved to it.',
+    doc: 'Whether the HTTP port, and the Raft port of a coordinator, also accept connections without TLS. For moving a running cluster to TLS.',
   }),
 });
 

@@ -26,7 +26,7 @@ export class AppErrorFilter implements ExceptionFilter {
     if (isUnexpected)
       this.logger.error(
         { err: error, method: request.method, url: request.url },
-        'a request failed in a way nobody foresaw',
+        'a request failed with an unexpected error',
       );
     // A stream that has begun cannot take a status any more: cutting it is the only way to say that it failed.
     if (reply.raw.headersSent) {

@@ -8,8 +8,8 @@ const REASONS: Readonly<Record<string, readonly [statusCode: number, reason: str
     400,
     'the address holds characters that must be percent-encoded, such as %C3%BC for ü; curl does it with -G --data-urlencode',
   ],
-  HPE_HEADER_OVERFLOW: [431, 'address and headers are larger than the 16 KB that are taken'],
-  HPE_CHUNK_EXTENSIONS_OVERFLOW: [413, 'the extensions of a chunk are larger than is taken'],
+  HPE_HEADER_OVERFLOW: [431, 'the URL and headers exceed the limit of 16 KB'],
+  HPE_CHUNK_EXTENSIONS_OVERFLOW: [413, 'the chunk extensions are too large'],
   ERR_HTTP_REQUEST_TIMEOUT: [408, 'the request did not arrive whole in time'],
 };
 
@@ -20,7 +20,7 @@ const OF_TLS = /^(ERR_SSL|ERR_TLS|EPROTO)/;
 export function answerClientError(error: Error, socket: Duplex, answering: ServerResponse | undefined): void {
   const code = 'code' in error ? String(error.code) : '';
   if (code !== 'ECONNRESET' && !OF_TLS.test(code) && socket.writable && answering?.headersSent !== true) {
-    const [statusCode, reason] = REASONS[code] ?? [400, `this is no HTTP request (${error.message})`];
+    const [statusCode, reason] = REASONS[code] ?? [400, `this is not an HTTP request (${error.message})`];
     const body = JSON.stringify(errorResponse(Object.assign(new Error(reason), { statusCode })).body);
     socket.write(
       [

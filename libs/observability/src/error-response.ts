@@ -47,7 +47,7 @@ export function errorResponse(error: unknown): ErrorResponse {
     body: {
       statusCode: 500,
       code: 'INTERNAL',
-      message: 'an error that nobody foresaw; the log of this service has it',
+      message: 'an unexpected error; see the log of this service',
     },
     retryAfterS: null,
     isUnexpected: true,

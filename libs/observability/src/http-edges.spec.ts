@@ -57,7 +57,7 @@ describe('what never becomes a request is answered in the form of all errors', (
   const cases: [string, string, number, string][] = [
     ['letters beyond ASCII in the address', 'GET /members?q=für HTTP/1.1\r\nHost: edge', 400, 'percent-encoded'],
     ['headers without end', `GET /members HTTP/1.1\r\nHost: edge\r\nX-Long: ${'x'.repeat(20_000)}`, 431, '16 KB'],
-    ['no HTTP', 'HELO edge', 400, 'no HTTP request'],
+    ['no HTTP', 'HELO edge', 400, 'not an HTTP request'],
     ['a path that cannot be decoded', 'GET /members/%zz HTTP/1.1\r\nHost: edge', 400, '%zz'],
     ['a name without end', `GET /members/${'m'.repeat(600)} HTTP/1.1\r\nHost: edge`, 414, 'mmm'],
   ];

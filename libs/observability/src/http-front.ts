@@ -260,7 +260,7 @@ export class HttpFront {
     } catch (error) {
       this.identity?.logger.error(
         { err: error, method: request.method, url: request.url },
-        'the data path failed in a way nobody foresaw',
+        'the data path failed with an unexpected error',
       );
       if (response.headersSent) response.destroy();
       else json(response, 500, errorResponse(error).body);

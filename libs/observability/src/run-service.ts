@@ -42,10 +42,7 @@ export async function runService<C extends HostedConfig>(
   endOnSignals(starting, at, startGraceMs);
   at.on('uncaughtException', (error) => {
     if (running === null) at.say(`${definition.service}: ${error.stack ?? error.message}`);
-    running?.logger.fatal(
-      { err: error },
-      'an error that nobody caught: this process ends, so that a sound one takes its place',
-    );
+    running?.logger.fatal({ err: error }, 'an uncaught error: this process ends so that it can be restarted');
     void leave(running, 1, at);
   });
   try {

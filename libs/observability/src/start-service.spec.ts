@@ -185,7 +185,7 @@ describe('an error body has code, status and sentence', () => {
     [
       'a bug',
       { path: '/throw/bug' },
-      { statusCode: 500, code: 'INTERNAL', message: 'an error that nobody foresaw; the log of this service has it' },
+      { statusCode: 500, code: 'INTERNAL', message: 'an unexpected error; see the log of this service' },
     ],
     [
       'a path that is not there',

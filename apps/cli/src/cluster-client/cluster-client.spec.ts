@@ -33,7 +33,9 @@ test('a coordinator on a host that only a gateway names is asked without the tok
       },
       { token: 'secret' },
     );
-    await expect(answer).rejects.toThrow(/wants a token, which goes only to hosts that you name: --url http:\/\/other/);
+    await expect(answer).rejects.toThrow(
+      /requires a token, which is sent only to hosts that you name: --url http:\/\/other/,
+    );
     expect(asked).toEqual([
       [gateway, 'secret'],
       [coordinator.httpUrl, null],

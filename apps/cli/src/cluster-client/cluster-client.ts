@@ -56,7 +56,7 @@ export async function askFirst(
       const { status, body } = await ask(url, proofThere);
       if (status >= 200 && status < 300) return body;
       if ((status === 401 || status === 403) && proofThere !== proof) {
-        refusals.push(`${url}: wants a token, which goes only to hosts that you name: --url ${url}`);
+        refusals.push(`${url}: requires a token, which is sent only to hosts that you name: --url ${url}`);
         continue;
       }
       const code = codeOf(body);

@@ -65,7 +65,7 @@ export async function readRaft(urls: readonly string[], token?: Token): Promise<
   return { answers, leader, best, members };
 }
 
-const NO_COORDINATOR = 'it is no coordinator';
+const NO_COORDINATOR = 'it is not a coordinator';
 const hasAnswered = (word: CoordinatorWord): word is CoordinatorWord & { status: RaftStatus } => word.status !== null;
 
 async function wordOf(url: string, token: Token): Promise<CoordinatorWord> {

@@ -41,8 +41,7 @@ export async function runEvents(context: CliContext, options: EventsOptions): Pr
   const last = events.slice(Math.max(0, events.length - options.last));
   show(last);
   if (options.follow) await follow(context, options, since, show);
-  else if (last.length === 0 && !options.json)
-    terminal.print(terminal.colours.dim('nothing that fits has happened of late'));
+  else if (last.length === 0 && !options.json) terminal.print(terminal.colours.dim('no recent events match'));
   return EXIT.ok;
 }
 
@@ -69,7 +68,7 @@ async function pageAfter(context: CliContext, options: EventsOptions, since: num
     { token: tokenFor(context, options) },
   );
   if (typeof page === 'object' && page !== null && 'events' in page && 'nextSince' in page) return page as Page;
-  throw new CliError(EXIT.failed, 'the answer is no page of events: is this a Muster gateway or coordinator?');
+  throw new CliError(EXIT.failed, 'the answer is not a page of events: is this a Muster gateway or coordinator?');
 }
 
 /** Until Ctrl-C. The place in the log is the same at every coordinator: any of them can go on. */

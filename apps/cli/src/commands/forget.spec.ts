@@ -75,7 +75,7 @@ test('--json says in one form who was forgotten and who was not', async () => {
 });
 
 test.each([
-  [[], /name the members to forget, or say --down 1h/],
+  [[], /name the members to forget, or pass --down 1h/],
   [['--down', '2'], /Give it a number and a unit: 90s, 30m, 2h or 1d/],
   [['nobody'], /no member is named "nobody"/],
 ])('forget %j is a mistake of usage that is named', async (args, message) => {

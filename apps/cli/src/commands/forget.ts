@@ -24,7 +24,10 @@ export async function runForget(context: CliContext, options: ForgetOptions): Pr
   const { terminal } = context;
   const { nodes, downMs, reason, json } = options;
   if (nodes.length === 0 && downMs === null)
-    throw new CliError(EXIT.usage, 'name the members to forget, or say --down 1h for all that are DOWN for that long');
+    throw new CliError(
+      EXIT.usage,
+      'name the members to forget, or pass --down 1h for all that have been DOWN that long',
+    );
   const wanted = new Set([...nodes, ...(downMs === null ? [] : await downFor(context, options, downMs))]);
   const forgotten: OperatorResult[] = [];
   const refused: Refused[] = [];

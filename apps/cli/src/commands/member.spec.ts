@@ -27,8 +27,8 @@ test.each([
     'drain',
     /^a is draining: it finishes what it has and gets nothing new\. `muster uncordon a --url \S+` takes that back\./,
   ],
-  ['cordon', /^a gets no new work, and neither do its next boots\./],
-  ['uncordon', /^a is taken back: it gets work again/],
+  ['cordon', /^a gets no new work, even after a restart\./],
+  ['uncordon', /^a is uncordoned: it gets work again/],
 ])('%s orders that of the coordinator, with reason and name, and says what it means', async (order, says) => {
   const { url, asked } = await coordinator(result(true));
   expect(await muster(order, 'a', '--reason', 'new kernel', '--url', url)).toMatchObject({
@@ -68,7 +68,7 @@ test('evict asks first, does nothing without a yes, and goes ahead with one', as
     });
   expect(await muster('evict', 'a', '--url', url)).toMatchObject({
     code: EXIT.usage,
-    err: expect.stringContaining('say --yes to mean it'),
+    err: expect.stringContaining('confirm with --yes'),
   });
   expect(asked).toEqual([]);
   expect(questions[0]).toMatch(/^Evict a\? It is DOWN at once/);
@@ -76,7 +76,7 @@ test('evict asks first, does nothing without a yes, and goes ahead with one', as
     expect((await visit.muster(['evict', 'a', '--url', url], answering(yes))).code).toBe(EXIT.ok);
   expect(
     (await visit.muster(['evict', 'a', '--yes', '--url', url], () => Promise.reject(new Error('not to be asked')))).out,
-  ).toMatch(/^a is evicted: DOWN/);
+  ).toMatch(/^a is evicted: it is DOWN/);
   expect(asked.map(({ path }) => path)).toEqual(Array(3).fill('/cluster/members/a/evict'));
 });
 

@@ -59,9 +59,9 @@ async function confirm({ ask }: CliContext, node: string): Promise<void> {
   if (ask === null)
     throw new CliError(
       EXIT.usage,
-      `evict takes ${node} out for good, and nobody can be asked here: say --yes to mean it`,
+      `evicting ${node} cannot be undone, and there is no terminal to ask in: confirm with --yes`,
     );
-  const answer = await ask(`Evict ${node}? It is DOWN at once, and only a new boot of it joins again. [y/N] `);
+  const answer = await ask(`Evict ${node}? It is DOWN at once, and must restart to join again. [y/N] `);
   if (!/^y(es)?$/i.test(answer.trim())) throw new CliError(EXIT.failed, `${node} was left as it is`);
 }
 
@@ -74,21 +74,19 @@ function sentence(
   const back = `\`${uncordon}\` takes that back.`;
   switch (order) {
     case 'cordon':
-      return changed
-        ? `${node} gets no new work, and neither do its next boots. ${back}`
-        : `${node} was cordoned already.`;
+      return changed ? `${node} gets no new work, even after a restart. ${back}` : `${node} was cordoned already.`;
     case 'uncordon':
       if (!changed) return `${node} was neither cordoned nor draining.`;
       return member.marks.length > 0
-        ? `${node} is taken back; it is still ${member.marks.join(' and ')}, so it gets no work yet.`
-        : `${node} is taken back: it gets work again as far as it is well (it is ${member.status}).`;
+        ? `${node} is uncordoned; it is still ${member.marks.join(' and ')}, so it gets no work yet.`
+        : `${node} is uncordoned: it gets work again if its status allows (it is ${member.status}).`;
     case 'drain':
       return changed
         ? `${node} is draining: it finishes what it has and gets nothing new. ${back}`
         : `${node} was draining already.`;
     case 'evict':
       return changed
-        ? `${node} is evicted: DOWN, and only a new boot of it joins again.`
+        ? `${node} is evicted: it is DOWN, and must restart to join again.`
         : `${node} was gone already (${member.status}: ${member.reason}).`;
   }
 }

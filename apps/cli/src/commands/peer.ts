@@ -38,7 +38,7 @@ export async function runPeer(context: CliContext, options: PeerOptions): Promis
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/.test(name))
     throw new CliError(
       EXIT.usage,
-      `'${name}' is no name for a peer: give it up to 128 letters, digits, dots and hyphens`,
+      `'${name}' is not a valid peer name: use up to 128 letters, digits, dots and hyphens`,
     );
   const worker = startWorker({
     name,
@@ -94,7 +94,7 @@ function addressOf(text: string): { readonly host: string; readonly port: number
 function tagOf(text: string): readonly [name: string, value: string] {
   const at = text.indexOf('=');
   if (at > 0) return [text.slice(0, at), text.slice(at + 1)];
-  throw new CliError(EXIT.usage, `'${text}' is no tag: give a name and a value, such as role=web`);
+  throw new CliError(EXIT.usage, `'${text}' is not a tag: give a name and a value, such as role=web`);
 }
 
 /** A JSON list of keys, as serf keeps it, or one key a line. */

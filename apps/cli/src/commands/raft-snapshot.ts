@@ -33,7 +33,7 @@ export async function runSnapshotSave(
     { token: tokenFor(context, options) },
   );
   if (!looksSaved(saved))
-    throw new CliError(EXIT.failed, `the answer is no snapshot: ${JSON.stringify(saved).slice(0, 200)}`);
+    throw new CliError(EXIT.failed, `the answer is not a snapshot: ${JSON.stringify(saved).slice(0, 200)}`);
   const { file } = options;
   if (file === '-') {
     context.terminal.print(JSON.stringify(saved));
@@ -82,11 +82,11 @@ async function confirmation({ ask }: CliContext, given: string | undefined, snap
   if (ask === null)
     throw new CliError(
       EXIT.usage,
-      `restoring replaces what all coordinators agree on, and nobody can be asked here: say --confirm and the name of the cluster to mean it`,
+      `restoring replaces what all coordinators agree on, and there is no terminal to ask in: pass --confirm with the name of the cluster`,
     );
   return (
     await ask(
-      `This puts the state of '${snapshot.cluster}' at ${when(snapshot)} (${snapshot.state.members.length} members) in place of what is agreed now. Type the name of the cluster to mean it: `,
+      `This replaces the agreed state with that of '${snapshot.cluster}' at ${when(snapshot)} (${snapshot.state.members.length} members). Type the name of the cluster to confirm: `,
     )
   ).trim();
 }
@@ -164,7 +164,7 @@ function readSaved(path: string, name: string): SavedState {
   try {
     saved = JSON.parse(readFileSync(path, 'utf8'));
   } catch (error) {
-    throw new CliError(EXIT.usage, `${name} is no snapshot: ${messageOf(error)}`);
+    throw new CliError(EXIT.usage, `${name} is not a snapshot: ${messageOf(error)}`);
   }
   const { format, v } = (saved ?? {}) as { readonly format?: unknown; readonly v?: unknown };
   if (format === FORMAT && typeof v === 'number' && v > VERSION)
@@ -173,7 +173,7 @@ function readSaved(path: string, name: string): SavedState {
       `${name} has format ${v}, and this release reads format ${VERSION}: use the release that saved it`,
     );
   if (!looksSaved(saved))
-    throw new CliError(EXIT.usage, `${name} is no snapshot: it is not what \`muster raft snapshot save\` writes`);
+    throw new CliError(EXIT.usage, `${name} is not a snapshot: it is not what \`muster raft snapshot save\` writes`);
   if (createHash('sha256').update(JSON.stringify(saved.state)).digest('hex') !== saved.digest)
     throw new CliError(
       EXIT.failed,

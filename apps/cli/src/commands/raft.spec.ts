@@ -391,7 +391,7 @@ describe('snapshots', () => {
     raft.answer = () => [200, { index: 120, term: 7, members: 3 }];
     expect(await muster('snapshot', 'restore', 'a.json')).toMatchObject({
       code: EXIT.usage,
-      err: expect.stringMatching(/say --confirm and the name of the cluster/),
+      err: expect.stringMatching(/pass --confirm with the name of the cluster/),
     });
     expect(await muster('snapshot', 'restore', 'a.json', '--confirm', 'muster')).toMatchObject({
       code: EXIT.ok,
@@ -420,8 +420,8 @@ describe('snapshots', () => {
       EXIT.failed,
       /a\.json has format 2, and this release reads format 1: use the release that saved it/,
     ],
-    ['is something else', '{"members":[]}', EXIT.usage, /a\.json is no snapshot/],
-    ['is no JSON', 'hello', EXIT.usage, /a\.json is no snapshot/],
+    ['is something else', '{"members":[]}', EXIT.usage, /a\.json is not a snapshot/],
+    ['is no JSON', 'hello', EXIT.usage, /a\.json is not a snapshot/],
   ])('are neither inspected nor restored when the file %s', async (_, text, code, says) => {
     writeFileSync(path(), text);
     expect(await muster('snapshot', 'restore', 'a.json', '--confirm', 'muster')).toMatchObject({

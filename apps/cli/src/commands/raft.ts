@@ -187,6 +187,6 @@ async function introductionOf(given: string): Promise<Newcomer> {
     httpUrl === undefined ||
     raftUrl === undefined
   )
-    throw new CliError(EXIT.failed, `${url} is no coordinator (it answered ${answer.status}). ${remedy}`);
+    throw new CliError(EXIT.failed, `${url} is not a coordinator (it answered ${answer.status}). ${remedy}`);
   return { cluster, nodeId, storeId, httpUrl, raftUrl };
 }

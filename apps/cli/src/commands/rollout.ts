@@ -121,7 +121,7 @@ async function confirmPauses(
       [
         'nothing was restarted: some services have only one process that runs.',
         ...pauses.map((line) => `  ${line}`),
-        `Say --yes to restart them all the same${instead}`,
+        `Pass --yes to restart them anyway${instead}`,
       ].join('\n'),
     );
   }

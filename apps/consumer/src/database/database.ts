@@ -153,7 +153,7 @@ export class Database {
     this.damage = damage;
     this.failures = performance.now() - this.openedAtMs < PROVED_AFTER_MS ? this.failures + 1 : 0;
     this.closing = opened.close().catch((error: unknown) => {
-      this.logger.debug({ error: reasonOf(error) }, 'what was left of a lost database could not be closed');
+      this.logger.debug({ error: reasonOf(error) }, 'the connection to the lost database could not be closed');
     });
     this.wake();
   }
@@ -249,7 +249,8 @@ export class Database {
       sinceUnixMs: isChange ? Date.now() : this.current.sinceUnixMs,
     };
     const { kind } = this.current;
-    if (state === 'up') this.logger.info({ database: kind, pooled: this.opened?.isPooled }, 'the database is there');
-    else if (isChange) this.logger.warn({ database: kind, detail }, 'the database is away; trying again');
+    if (state === 'up')
+      this.logger.info({ database: kind, pooled: this.opened?.isPooled }, 'the database is available');
+    else if (isChange) this.logger.warn({ database: kind, detail }, 'the database is unavailable; trying again');
   }
 }

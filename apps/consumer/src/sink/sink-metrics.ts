@@ -117,18 +117,18 @@ function metricsIn(registry: Registry) {
     }),
     recreated: new Counter({
       name: 'consumer_topics_recreated_total',
-      help: 'Partitions found to begin anew.',
+      help: 'Partitions whose offsets started over because the topic was recreated.',
       labelNames,
       registers,
     }),
     expired: new Counter({
       name: 'consumer_records_expired_total',
-      help: 'Log records deleted, or not stored, because they were older than they are kept.',
+      help: 'Log records deleted or skipped because they were older than the retention period.',
       registers,
     }),
     wentBack: new Counter({
       name: 'consumer_database_losses_total',
-      help: 'Times that the database came back without what was stored last, which was read again.',
+      help: 'Times that the database lost its latest records, which were then read again.',
       registers,
     }),
     batchRecords: new Histogram({

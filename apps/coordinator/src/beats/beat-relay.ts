@@ -32,7 +32,7 @@ export class BeatRelay {
     this.pass = options.pass ?? passOn;
     this.counted = new Counter({
       name: 'coordinator_beats_handed_on_total',
-      help: 'Beats that came by HTTP and were handed on to another coordinator: taken there, lost on the way, or not sent because too many were under way.',
+      help: 'Heartbeats received by HTTP and relayed to another coordinator: accepted, lost, or not sent because too many were in flight.',
       labelNames: ['outcome'],
       registers: [options.metrics],
     });

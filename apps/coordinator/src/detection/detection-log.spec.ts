@@ -23,13 +23,13 @@ test('partitions that were blind together are one line, with the longest time; t
   log.tick('', 20_000);
   log.tick('', 20_250);
   expect(lines.splice(0)).toEqual([
-    'warn: nothing came through 3 partitions of the heartbeats for 11.0 s: that time is no silence of anybody',
+    'warn: nothing came through 3 partitions of the heartbeats for 11.0 s: that time does not count against any member',
   ]);
   log.tick('', 200_000);
   gap(2, 1500, 200_250);
   log.tick('', 200_250);
   expect(lines).toEqual([
-    'warn: nothing came through partition 2 of the heartbeats for 1.5 s: that time is no silence of anybody',
+    'warn: nothing came through partition 2 of the heartbeats for 1.5 s: that time does not count against any member',
   ]);
 });
 
@@ -44,9 +44,9 @@ test('gaps that come again and again are told when they begin, once a minute, an
   }
   for (let nowMs = 150_250; nowMs <= 400_000; nowMs += 250) log.tick('', nowMs);
   expect(lines).toEqual([
-    'warn: nothing came through partition 0 of the heartbeats for 1.0 s: that time is no silence of anybody',
-    'warn: heartbeats come with gaps: 61 times within 61 s, 2.6 s at most, just now in partition 0: that time is no silence of anybody',
-    'warn: heartbeats come with gaps: 121 times within 121 s, 2.6 s at most, just now in partition 0: that time is no silence of anybody',
+    'warn: nothing came through partition 0 of the heartbeats for 1.0 s: that time does not count against any member',
+    'warn: heartbeats come with gaps: 61 times within 61 s, 2.6 s at most, just now in partition 0: that time does not count against any member',
+    'warn: heartbeats come with gaps: 121 times within 121 s, 2.6 s at most, just now in partition 0: that time does not count against any member',
     'info: heartbeats came with gaps 141 times within 141 s, 2.6 s at most; that is over',
   ]);
 });
@@ -86,12 +86,12 @@ test('a standstill of our own is told at once, and one after another as one spel
   const { log, lines, gap } = world();
   gap(null, 10_120, 0);
   expect(lines.splice(0)).toEqual([
-    'warn: this coordinator did not run for 10.1 s: that time is no silence of anybody',
+    'warn: this coordinator did not run for 10.1 s: that time does not count against any member',
   ]);
   for (let nowMs = 20_000; nowMs <= 100_000; nowMs += 10_000) gap(null, 1200, nowMs);
   log.tick('no beat yet', 159_000);
   expect(lines.splice(0)).toEqual([
-    'warn: this coordinator did not run, again and again: 6 times within 70 s, 10.1 s at most: that time is no silence of anybody',
+    'warn: this coordinator did not run, again and again: 6 times within 70 s, 10.1 s at most: that time does not count against any member',
   ]);
   log.tick('no beat yet', 160_000);
   log.tick('no beat yet', 160_250);

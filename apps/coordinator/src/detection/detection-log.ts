@@ -79,7 +79,7 @@ export class DetectionLog {
         : `this coordinator did not run, again and again: ${inWords(spell)}`;
     this.logger.warn(
       { unobservedMs: Math.round(unobservedMs), times: spell.times },
-      `${text}: that time is no silence of anybody`,
+      `${text}: that time does not count against any member`,
     );
   }
 
@@ -97,7 +97,7 @@ export class DetectionLog {
         : `heartbeats come with gaps: ${inWords(spell)}, just now in ${which}`;
     this.logger.warn(
       { partitions, unobservedMs: Math.round(longestMs), times: spell.times },
-      `${text}: that time is no silence of anybody`,
+      `${text}: that time does not count against any member`,
     );
   }
 

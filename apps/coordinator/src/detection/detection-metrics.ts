@@ -41,13 +41,13 @@ export class DetectionMetrics {
     });
     this.withheld = new Counter({
       name: 'cluster_verdicts_withheld_total',
-      help: 'Verdicts that evidence asked for and that were not given, by reason.',
+      help: 'Verdicts that were withheld despite evidence, by reason.',
       labelNames: ['reason'],
       registers,
     });
     this.probes = new Counter({
       name: 'coordinator_probes_total',
-      help: 'Probes of members in doubt: who looked, this coordinator or a member that it asked, and what was found.',
+      help: 'Probes of members, by prober (this coordinator or a witness) and result.',
       labelNames: ['by', 'result'],
       registers,
     });

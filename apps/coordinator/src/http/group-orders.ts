@@ -100,7 +100,7 @@ export class GroupOrders {
     if (!parsed.success)
       throw new AppError(
         'RAFT_REQUEST_INVALID',
-        `${describeIssues(parsed.error)}: the body takes to, the node id of who shall lead, or {} for whoever is furthest`,
+        `${describeIssues(parsed.error)}: the body has "to", the node id of the new leader, or is {} for the most up-to-date voter`,
         { statusCode: 400 },
       );
     const { to } = parsed.data;
@@ -118,7 +118,7 @@ export class GroupOrders {
     if (!parsed.success)
       throw new AppError(
         'RAFT_REQUEST_INVALID',
-        `${describeIssues(parsed.error)}: the body takes to, the version that the agreed state shall have, or {} for the newest that the leader reads`,
+        `${describeIssues(parsed.error)}: the body has "to", the new state version, or is {} for the newest that the leader supports`,
         { statusCode: 400 },
       );
     const { to } = parsed.data;

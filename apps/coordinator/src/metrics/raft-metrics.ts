@@ -49,7 +49,7 @@ export function observeRaft(registry: Registry, source: RaftSource): void {
     read(name, '1 when changes can be committed, else 0.', ({ hasQuorum }) => (hasQuorum ? 1 : 0));
   read(
     'raft_contact_age_seconds',
-    'How old what is known here may be: time since a majority answered the leader, or the leader spoke. NaN before either did.',
+    'Age of the local state: time since a majority answered this leader, or since the last message from the leader. NaN before the first.',
     ({ contactAgeMs }) => (contactAgeMs ?? NaN) / 1000,
   );
   read('raft_voters', 'Members that have a vote.', ({ peers }) => peers.filter(({ voter }) => voter).length);
@@ -116,7 +116,7 @@ function perPeer(registry: Registry, now: Scrape): void {
   );
   read(
     'raft_peer_silent_seconds',
-    'Time since the last word of another member, as its leader sees it.',
+    'Time since the last message of another member, as its leader sees it.',
     ({ silentMs }) => (silentMs === null ? null : silentMs / 1000),
   );
 }

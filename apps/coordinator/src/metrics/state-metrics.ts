@@ -21,12 +21,14 @@ export function observeState(registry: Registry, sources: StateSources): void {
   const { cluster } = sources;
   const read = reader(registry);
   observeRaft(registry, sources.raft);
-  read('coordinator_judging', '1 while verdicts are given, 0 while this coordinator doubts itself.', () =>
-    sources.doubtReason() === '' ? 1 : 0,
+  read(
+    'coordinator_judging',
+    '1 while this coordinator can give verdicts, 0 while it cannot trust its own observations.',
+    () => (sources.doubtReason() === '' ? 1 : 0),
   );
   read(
     'coordinator_exposed',
-    '1 where the coordinator listens beyond its own machine and wants no token: whoever reaches it can change members.',
+    '1 if the coordinator listens beyond loopback and requires no token, so that anyone who reaches it can change members.',
     () => (sources.isExposed ? 1 : 0),
   );
   read('coordinator_watchers', 'Open event streams.', sources.watchers);
@@ -39,7 +41,7 @@ export function observeState(registry: Registry, sources: StateSources): void {
   read('coordinator_lanes_open', 'Members that have a direct lane to this coordinator.', sources.lanes);
   read(
     'cluster_damped_nodes',
-    'Members that failed so often of late that they get no traffic for a while.',
+    'Members that get no traffic for a while because they failed repeatedly.',
     () =>
       [...cluster.membership.all()].filter(({ record }) => isLive(record.status) && record.marks.includes('damped'))
         .length,

@@ -108,7 +108,7 @@ export class Publisher {
         await this.publishMembers(task.members);
         return logger.warn(
           { dropped: task.dropped, members: task.members.length },
-          'events were lost because the bus was away for too long; every member was told again',
+          'events were lost because the bus was unavailable for too long; the state of every member was published again',
         );
       case 'propose': {
         const proposed = await cluster.propose(task.command);

@@ -123,7 +123,7 @@ const consulPaths = (): Record<string, object> =>
               description: 'as Consul answers; X-Consul-Index says for which change it holds',
               content: { 'application/json': { schema: SCHEMAS[answer] } },
             },
-            400: { description: 'a parameter makes no sense; it is named with its value' },
+            400: { description: 'a parameter is invalid; the message names it and its value' },
             503: { description: 'this gateway knows nothing of the cluster yet, or too many clients wait' },
           },
         },
@@ -144,7 +144,7 @@ export const discoveryPaths = (): Record<string, object> => ({
       parameters: ['service', 'zone', 'status'].map(filter),
       responses: {
         200: {
-          description: 'one group for each member with an address, but for those that left',
+          description: 'one group for each member that has an address and has not left',
           content: {
             'application/json': {
               schema: {
@@ -161,7 +161,7 @@ export const discoveryPaths = (): Record<string, object> => ({
             },
           },
         },
-        400: { description: 'a parameter makes no sense; it is named with its value' },
+        400: { description: 'a parameter is invalid; the message names it and its value' },
         503: { description: 'this gateway knows nothing of the cluster yet; Prometheus keeps what it has' },
       },
     },

@@ -46,7 +46,7 @@ export class ProxyMetrics {
     });
     this.faults = new Counter({
       name: 'gateway_member_faults_total',
-      help: 'What members did wrong: unreachable, broken off, or silent for too long; GET /cluster/routes tells which members',
+      help: 'Failed attempts at members: unreachable, connection broken, or timed out; GET /cluster/routes names the members',
       labelNames: ['service', 'kind'],
       registers,
     });
@@ -72,7 +72,7 @@ export class ProxyMetrics {
     });
     new Gauge({
       name: 'gateway_ejected_members',
-      help: 'Members left alone for now because connections to them failed',
+      help: 'Members ejected for now because connections to them failed',
       labelNames: ['service'],
       registers,
       collect() {

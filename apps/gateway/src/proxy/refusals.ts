@@ -59,7 +59,7 @@ export const noUpgrade = (why: 'ending' | 'full', upgradesMax: number): ErrorBod
     : {
         statusCode: 503,
         code: 'UPGRADES_EXHAUSTED',
-        message: `${upgradesMax} WebSockets and their like are open, more are not taken: close some, or raise gateway.upgradesMax`,
+        message: `the limit of ${upgradesMax} WebSockets and other upgraded connections is reached: close some, or raise gateway.upgradesMax`,
       };
 
 export function refuse(response: ServerResponse, body: ErrorBody): void {

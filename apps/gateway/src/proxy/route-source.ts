@@ -23,7 +23,7 @@ export class RouteSource {
   constructor({ path, metrics, logger, onChange, ...rest }: RouteSourceOptions) {
     const readings = new Counter({
       name: 'gateway_routes_readings_total',
-      help: 'Changes of the file with routes: taken, or refused because of a mistake, which changed nothing.',
+      help: 'Reloads of the routes file: taken, or refused as invalid.',
       labelNames: ['outcome'],
       registers: [metrics],
     });
@@ -37,12 +37,12 @@ export class RouteSource {
         read: tableIn,
         onChange: (table) => {
           readings.inc({ outcome: 'taken' });
-          logger.info({ path, routes: table.routes.length }, 'the routes were read anew');
+          logger.info({ path, routes: table.routes.length }, 'the routes were reloaded');
           onChange?.(table);
         },
         onFault: (reason) => {
           readings.inc({ outcome: 'refused' });
-          logger.error({ path, reason }, 'the routes cannot be read anew: those of before still hold');
+          logger.error({ path, reason }, 'the routes cannot be reloaded: the previous ones stay in use');
         },
         ...rest,
       });

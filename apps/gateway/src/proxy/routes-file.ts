@@ -72,7 +72,7 @@ function clashOf({ prefix, service, methods: own }: WrittenRoute, before: readon
   for (const other of before) {
     if (plainPath(other.prefix) !== plainPath(prefix)) continue;
     if (other.prefix !== prefix)
-      return `${prefix} and ${other.prefix} differ in capitals alone, which many servers do not mind: take another prefix`;
+      return `${prefix} and ${other.prefix} differ only in case, which many servers ignore: choose another prefix`;
     const twice = own === undefined ? other.methods : other.methods?.filter((method) => own.includes(method));
     if (twice === undefined || twice.length > 0)
       return `${prefix} is there twice${twice === undefined ? '' : ` for ${twice.join(', ')}`}: take one out, or give each its own methods`;

@@ -61,7 +61,7 @@ export class Tunnels {
     });
     this.ended = new Counter({
       name: 'gateway_upgrades_ended_total',
-      help: 'How they ended: closed by a side, broken, idle for too long, member-down, member-left, or ending with this gateway',
+      help: 'Upgraded connections that ended, by cause: closed by a side, broken, idle, member-down, member-left, or ending with this gateway',
       labelNames: ['why'],
       registers: [metrics],
     });

@@ -15,7 +15,7 @@ export const backendPaths = (): Record<string, object> => ({
   '/cluster/incarnations/{nodeId}': {
     get: {
       operationId: 'getIncarnation',
-      summary: 'Which boot of a node is known, for an agent that begins.',
+      summary: 'The known incarnation of a node, for an agent that starts.',
       parameters: [{ name: 'nodeId', in: 'path', required: true, schema: { type: 'string' } }],
       responses: { 200: answerOf('the incarnation, or null', knownIncarnationSchema) },
     },

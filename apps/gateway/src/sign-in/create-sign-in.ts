@@ -39,7 +39,7 @@ export async function createSignIn(config: GatewayConfig, host: ServiceHost, tok
     ...(journal === null ? {} : { journal }),
   });
   // A store that is away does not stop a gateway: its requests need none.
-  void sessions.start().catch((error: unknown) => logger.error({ err: error }, 'sign-outs of before cannot be read'));
+  void sessions.start().catch((error: unknown) => logger.error({ err: error }, 'earlier sign-outs cannot be read'));
   const accounts = new Accounts({ users: () => users.users, tries: new Tries(store) });
   const people = new People({ sessions, accounts, cookie: `${cluster.name}-session` });
   const callers = anyOf([tokens, people]);

@@ -19,7 +19,7 @@ export function serveOrders(app: NestFastifyApplication, signIn: GatewaySignIn, 
   void server.register((scope, _options, done) => {
     scope.setErrorHandler((error: unknown, _request, reply) => {
       const { body, retryAfterS, isUnexpected } = errorResponse(error);
-      if (isUnexpected) signIn.signIn.options.logger.error({ err: error }, 'an order failed in a way nobody foresaw');
+      if (isUnexpected) signIn.signIn.options.logger.error({ err: error }, 'an order failed with an unexpected error');
       if (retryAfterS !== null) void reply.header('retry-after', String(retryAfterS));
       return reply.status(body.statusCode).send(body);
     });

@@ -122,7 +122,7 @@ class SignInRoutes {
   /** People get the page again, with what is wrong; programs get JSON. */
   fail(error: unknown, request: Request, reply: Reply): Reply {
     const { body, retryAfterS, isUnexpected } = errorResponse(error);
-    if (isUnexpected) this.signInHere.options.logger.error({ err: error }, 'a sign-in failed in a way nobody foresaw');
+    if (isUnexpected) this.signInHere.options.logger.error({ err: error }, 'a sign-in failed with an unexpected error');
     const waitS = error instanceof TooManyTries ? error.waitS : retryAfterS;
     if (waitS !== null) void reply.header('retry-after', String(waitS));
     const isPerson = isForm(request) || request.headers.accept?.includes('text/html') === true;

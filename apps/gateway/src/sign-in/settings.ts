@@ -10,7 +10,7 @@ export const sessions = z.strictObject({
     defaultDoc: '`redis` when `sessions.redis.host` or `redis.url` names one, else `sqlite`',
   }),
   ttl: z.int().min(60).max(2_592_000).default(3600).meta({
-    doc: 'A session that nobody uses ends after this time.',
+    doc: 'An idle session ends after this time.',
     unit: 's',
     range: '60 to 2592000',
     raising: 'People sign in less often; a browser that was left alone stays signed in for longer.',
@@ -27,10 +27,10 @@ export const sessions = z.strictObject({
       raising: 'People sign in less often.',
     }),
   outageMs: z.int().min(0).max(HOUR_MS).default(900_000).meta({
-    doc: 'How long who is signed in stays so while the store of sessions is away. 0: not at all.',
+    doc: 'How long users stay signed in while the session store is unavailable. 0: not at all.',
     unit: 'ms',
     range: '0 to 3600000',
-    raising: 'Longer outages are bridged; a copied cookie counts for longer after a sign-out during one.',
+    raising: 'Longer outages are bridged; after a sign-out during an outage, a copied cookie stays valid for longer.',
   }),
   'redis.host': z.string().min(1).optional().meta({
     doc: 'Redis for sessions.',
@@ -51,11 +51,11 @@ export const sessions = z.strictObject({
 
 export const accounts = z.strictObject({
   usersFile: z.string().min(1).optional().meta({
-    doc: 'File of those who may sign in, written by `muster user`; read anew when it changes. See [sign-in](sign-in.md).',
+    doc: 'File of users, written by `muster user` and reloaded when it changes. See [sign-in](sign-in.md).',
     defaultDoc: '`<node.dataDir>/users`',
   }),
   proxies: z.array(z.string().min(1)).max(64).default([]).meta({
-    doc: 'Addresses and networks of the proxies before the gateways, such as `10.0.0.0/8`. Only they are believed when they name an address in `X-Forwarded-For`, by which tries to sign in are counted.',
+    doc: 'Addresses and networks of trusted proxies in front of the gateways, such as `10.0.0.0/8`. Only their `X-Forwarded-For` is used to count sign-in attempts per client.',
     range: 'at most 64',
   }),
 });
@@ -67,25 +67,25 @@ export const oidc = z.strictObject({
     .url({ protocol: /^https?$/ })
     .optional()
     .meta({
-      doc: 'Address of an OpenID Connect provider, at which people sign in instead. Without it there is none.',
+      doc: 'Issuer URL of an OpenID Connect provider. Setting it enables sign-in through that provider.',
     }),
-  clientId: z.string().min(1).default('muster').meta({ doc: 'Name by which the provider knows the gateways.' }),
-  clientSecret: z.string().min(1).optional().meta({ doc: 'Secret that the provider gave for that name.' }),
+  clientId: z.string().min(1).default('muster').meta({ doc: 'Client id of the gateways at the provider.' }),
+  clientSecret: z.string().min(1).optional().meta({ doc: 'Client secret for that id.' }),
   redirectUrl: z
     .url({ protocol: /^https?$/ })
     .optional()
     .meta({
       doc: 'Where the provider sends people back to: the address of the gateways as browsers know it, with `/login/oidc/callback`.',
     }),
-  scope: z.string().min(1).default('openid profile email').meta({ doc: 'What the provider is asked to tell.' }),
+  scope: z.string().min(1).default('openid profile email').meta({ doc: 'Scopes to request from the provider.' }),
   groupsClaim: z.string().min(1).default('groups').meta({ doc: 'Claim that lists the groups of a person.' }),
   operators: words.meta({
-    doc: 'Who may give orders: groups, addresses of e-mail that the provider has verified, or `sub:` and a subject.',
+    doc: 'Who gets the role operator: groups, e-mail addresses that the provider has verified, or `sub:` and a subject.',
     range: 'at most 1000',
   }),
   viewers: words.meta({
-    doc: 'Who may read, likewise; `*` for everybody whom the provider knows. All others are turned away.',
+    doc: 'Who gets the role viewer, in the same form; `*` for every user of the provider. All others are refused.',
     range: 'at most 1000',
   }),
-  label: z.string().min(1).max(60).default('Use your company account').meta({ doc: 'Text of its button.' }),
+  label: z.string().min(1).max(60).default('Use your company account').meta({ doc: 'Text of the sign-in button.' }),
 });

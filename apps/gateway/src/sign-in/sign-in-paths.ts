@@ -13,13 +13,13 @@ const objectOf = (properties: Readonly<Record<string, object>>, required = Objec
 const SESSION = objectOf({
   user: text,
   role: { type: 'string', enum: ['viewer', 'operator'] },
-  csrfToken: { type: 'string', description: 'To be sent back in X-CSRF-Token with what changes something.' },
-  expiresAtUnixMs: { type: 'integer', nullable: true, description: 'Null for who needs no session.' },
+  csrfToken: { type: 'string', description: 'Send it in X-CSRF-Token with every request that changes something.' },
+  expiresAtUnixMs: { type: 'integer', nullable: true, description: 'Null for callers that need no session.' },
 });
 const REFUSED = {
   401: { description: 'nobody is signed in, or the credential is wrong' },
   403: { description: 'the role or X-CSRF-Token is missing, or a foreign page asks' },
-  503: { description: 'who is signed in cannot be looked up now' },
+  503: { description: 'the session store is unavailable' },
 };
 const tags = ['sign-in'];
 
@@ -28,7 +28,7 @@ export const signInPaths = (): Record<string, object> => ({
     get: {
       tags,
       operationId: 'showSignIn',
-      summary: 'The page for people.',
+      summary: 'The sign-in page.',
       responses: { 200: { description: 'a form that needs no script', content: { 'text/html': { schema: text } } } },
     },
     post: {
@@ -37,7 +37,7 @@ export const signInPaths = (): Record<string, object> => ({
       summary: 'Signs in, by JSON or as a form.',
       requestBody: json(objectOf({ name: text, password: text, next: text }, ['name', 'password'])),
       responses: {
-        200: { description: 'signed in; the cookie comes along', ...json(SESSION) },
+        200: { description: 'signed in; the response sets the cookie', ...json(SESSION) },
         303: { description: 'the same for a form: leads to `next`' },
         ...REFUSED,
         429: { description: 'too many tries; Retry-After says how long to wait' },
@@ -56,7 +56,7 @@ export const signInPaths = (): Record<string, object> => ({
     get: {
       tags,
       operationId: 'signInAtProvider',
-      summary: 'Leads to the provider that people sign in at.',
+      summary: 'Redirects to the OpenID Connect provider.',
       responses: { 303: { description: 'the page of the provider' } },
     },
   },
@@ -72,7 +72,7 @@ export const signInPaths = (): Record<string, object> => ({
     get: {
       tags,
       operationId: 'getSession',
-      summary: 'Who is signed in, and what he may do.',
+      summary: 'The signed-in user and their permissions.',
       responses: { 200: { description: 'the session', ...json(SESSION) }, ...REFUSED },
     },
   },
@@ -83,7 +83,7 @@ const orderPath = (order: string): object => ({
   post: {
     tags: ['cluster'],
     operationId: `${order}Member`,
-    summary: 'Passed on to a coordinator in the name of who is signed in.',
+    summary: 'Forwarded to a coordinator on behalf of the signed-in user.',
     parameters: [{ name: 'nodeId', in: 'path', required: true, schema: text }],
     requestBody: json(objectOf({ reason: text }, [])),
     responses: { 200: answerOf('the member as it is now', operatorResultSchema), ...REFUSED },

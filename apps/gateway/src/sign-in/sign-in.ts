@@ -101,7 +101,7 @@ export class SignIn {
       this.outcomes.inc({ outcome: 'wrong' });
       throw new AppError(
         'FORBIDDEN',
-        'the provider knows you, and nobody has let you in here: ask whoever runs this gateway (oidc.viewers, oidc.operators)',
+        'you signed in at the provider, but have no role here: ask the operator of this gateway (oidc.viewers, oidc.operators)',
         { statusCode: 403 },
       );
     }

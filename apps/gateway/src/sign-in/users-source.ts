@@ -40,9 +40,9 @@ export class UsersSource {
       this.file = new WatchedText({
         path,
         read: usersIn,
-        onChange: (users) => logger.info({ path, users: users.length }, 'the users were read anew'),
+        onChange: (users) => logger.info({ path, users: users.length }, 'the users were reloaded'),
         onFault: (reason) =>
-          logger.error({ path, reason }, 'the users cannot be read anew: those who could sign in before still can'),
+          logger.error({ path, reason }, 'the users cannot be reloaded: the previous ones can still sign in'),
       });
     } catch (error) {
       const reason = (error as Error).message;

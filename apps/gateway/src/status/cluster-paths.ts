@@ -28,17 +28,17 @@ const whole = { type: 'integer' };
 
 const CONSISTENCY = query(
   'consistency',
-  'How sure the answer is: what this gateway knows (the default), or what a coordinator says, who is asked then.',
+  'Read consistency: by default the gateway answers from its own view; otherwise it asks a coordinator.',
   { type: 'string', enum: CONSISTENCIES },
 );
 const ID = { name: 'id', in: 'path', required: true, description: 'Name of a member.', schema: text };
 const UNKNOWN = { 404: { description: 'no member has that name' } };
-const SENSELESS = { 400: { description: 'a parameter makes no sense; it is named with its value' } };
+const SENSELESS = { 400: { description: 'a parameter is invalid; the message names it and its value' } };
 const EVENT_PARAMETERS = [
   query('format', '`json`: a gateway gives pages only.', { type: 'string', enum: ['json'] }, true),
   query('before', 'Index before which to begin, newest first.', whole),
   ...['nodeId', 'service', 'zone', 'status'].map((name) =>
-    query(name, 'Only events with this one, or one of several after commas, newest first.', text),
+    query(name, 'Only events with this value, newest first; separate several with commas.', text),
   ),
   query('since', 'Index after which to begin, oldest first.', whole),
   query('limit', 'Changes on a page, 1 to 1000.', whole),
@@ -100,7 +100,7 @@ const read = ({ operationId, summary, answer, parameters = [], refusals = {} }: 
 const memberPaths = (): Record<string, object> => ({
   '/cluster/status': read({
     operationId: 'getCluster',
-    summary: 'The whole cluster as this gateway knows it, with the age of that.',
+    summary: 'The whole cluster as this gateway sees it, with the age of that view.',
     answer: answerOf('members by name, quorum, leader, brakes', clusterStatusSchema),
     parameters: [CONSISTENCY],
   }),
@@ -110,7 +110,7 @@ const memberPaths = (): Record<string, object> => ({
     answer: answerOf('the members', z.object({ members: z.array(memberStatusViewSchema) })),
     parameters: [
       ...['service', 'status', 'zone'].map((name) =>
-        query(name, 'Only members with this one, or one of several after commas.', text),
+        query(name, 'Only members with this value; separate several with commas.', text),
       ),
       CONSISTENCY,
     ],
@@ -125,7 +125,7 @@ const memberPaths = (): Record<string, object> => ({
   }),
   '/cluster/members/{id}/why': read({
     operationId: 'explainMember',
-    summary: 'Why a member is what it is, as a coordinator says: the evidence, the probes, the last verdict.',
+    summary: 'Explains the status of a member: the evidence, the probes, the last verdict.',
     answer: answerOf('the evidence', whySchema),
     parameters: [ID, CONSISTENCY],
     refusals: UNKNOWN,
@@ -147,14 +147,14 @@ const pastPaths = (): Record<string, object> => ({
   }),
   '/cluster/history': read({
     operationId: 'getHistory',
-    summary: 'How many members were not well, and how many DOWN, step by step.',
-    answer: answerOf('the most at once in each step, null where that is forgotten', clusterHistorySchema),
+    summary: 'The number of unhealthy and of DOWN members over time.',
+    answer: answerOf('the maximum in each step; null where the history is no longer kept', clusterHistorySchema),
     parameters: [query('minutes', 'How far back, 1 to 1440; 60 by default.', whole)],
     refusals: SENSELESS,
   }),
   '/cluster/coordinators': read({
     operationId: 'listCoordinators',
-    summary: 'Who agrees on the members, and how many of them may fail.',
+    summary: 'The coordinators, and how many of them may fail.',
     answer: answerOf('the coordinators; none where gateways share a backend', coordinatorsViewSchema),
   }),
 });
@@ -164,7 +164,7 @@ export const clusterPaths = (): Record<string, object> => ({
   ...pastPaths(),
   '/cluster/routes': read({
     operationId: 'listRoutes',
-    summary: 'Which routes this gateway has, and how it fares with the members behind them.',
+    summary: 'The routes of this gateway, with request counts for the members behind them.',
     answer: answerOf('the routes, and the members with their counts', routesSchema),
   }),
   '/cluster/watch': read({

@@ -53,7 +53,7 @@ export class ViewKeeper implements MembershipView {
     const current = () => this.view.statusAt(performance.now());
     new Gauge({
       name: 'gateway_view_age_seconds',
-      help: 'Time since the last word of a coordinator; -1 before the first',
+      help: 'Time since the last message of a coordinator; -1 before the first',
       registers,
       collect() {
         this.set((current()?.ageMs ?? -1000) / 1000);
@@ -77,7 +77,7 @@ export class ViewKeeper implements MembershipView {
     });
     const changes = new Counter({
       name: 'gateway_coordinator_changes_total',
-      help: 'Times that another coordinator was followed than before, the first one included',
+      help: 'Times that the gateway began to follow another coordinator, including the first',
       registers,
     });
     this.coordinators = new CoordinatorList({

@@ -126,7 +126,7 @@ export class Watcher {
   private tryNext(): void {
     const all = this.options.coordinators();
     if (all.length === 0)
-      this.lastFault = 'no coordinator is known: the names in cluster.coordinators lead nowhere now';
+      this.lastFault = 'no coordinator is known: the names in cluster.coordinators do not resolve now';
     const from = all.indexOf(this.latestTried) + 1;
     const base = [...all.slice(from), ...all.slice(0, from)].find((one) => one !== this.followed?.base);
     if (base === undefined) return;

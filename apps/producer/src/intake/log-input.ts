@@ -130,9 +130,7 @@ function takeLine(item: Fields, context: IntakeContext): LogRecord | readonly Pr
   const reading = readParsed(item, { nowUnixMs, isLocal: false });
   const service = reading.service ?? context.service;
   if (service === undefined)
-    return [
-      { path: ['service'], text: 'is missing: name it in the record, or of all that name none as ?service=NAME' },
-    ];
+    return [{ path: ['service'], text: 'is missing: name it in the record, or set a default with ?service=NAME' }];
   const { source, ...attributes } = reading.attributes;
   const isSource = typeof source === 'string' && source !== '' && source.length <= SOURCE_CHARS_MAX;
   return {

@@ -53,7 +53,7 @@ export class Reach {
         const [first] = allowed;
         if (first === undefined)
           return callback(
-            Object.assign(new Error(`'${hostname}' stands for ${addresses[0]?.address}, which is not looked at`), {
+            Object.assign(new Error(`'${hostname}' resolves to ${addresses[0]?.address}, which must not be probed`), {
               code: 'EACCES',
             }),
             '',

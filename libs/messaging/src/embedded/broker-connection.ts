@@ -101,7 +101,7 @@ export class BrokerConnection {
     } catch (error) {
       this.settings.logger.warn(
         { clientId: this.clientId, error: error instanceof Error ? error.message : String(error) },
-        'a client of the bus sent what is no request, it is cut off',
+        'a client of the bus sent an invalid request and is disconnected',
       );
       this.#backlog = [];
       this.destroy();

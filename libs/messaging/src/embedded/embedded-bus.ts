@@ -152,7 +152,7 @@ export class EmbeddedBus implements MessageBus {
     this.#metrics.deadLettered(at.topic);
     this.#settings.logger.error(
       { ...at, offset: String(record.offset), reason },
-      'a record could not be processed and was put aside',
+      'a record could not be processed and was sent to the dead-letter topic',
     );
   }
 

@@ -120,7 +120,7 @@ export class KafkaBus implements MessageBus {
     this.#metrics.deadLettered(at.topic);
     this.#link.settings.logger.error(
       { topic: at.topic, partition: at.partition, offset: String(record.offset), reason },
-      'a record could not be processed and was put aside',
+      'a record could not be processed and was sent to the dead-letter topic',
     );
   }
 

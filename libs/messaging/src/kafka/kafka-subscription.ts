@@ -119,7 +119,7 @@ export class KafkaSubscription implements Subscription {
             topics: this.options.topics,
             error: error instanceof Error ? error.message : String(error),
           },
-          'a Kafka consumer ended, the next one is made',
+          'a Kafka consumer ended; starting a new one',
         );
         this.context.link.suspect();
       }
@@ -218,7 +218,7 @@ export class KafkaSubscription implements Subscription {
     } catch (error) {
       this.context.link.settings.logger.debug(
         { topic: held.topic, partition: held.partition, error: String(error) },
-        'it is not known whether a gap is a loss',
+        'cannot tell whether a gap in the offsets means lost records',
       );
     }
   }

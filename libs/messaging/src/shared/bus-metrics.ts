@@ -65,14 +65,16 @@ export function busMetrics(registry: Registry | undefined, own: (name: string) =
     'group',
   ]);
   const retries = counter('messaging_batch_retries_total', 'Batches handed out again', ['topic', 'group', 'why']);
-  const deadLetters = counter('messaging_dead_letters_total', 'Records put aside because they could not be processed', [
-    'topic',
-  ]);
+  const deadLetters = counter(
+    'messaging_dead_letters_total',
+    'Records sent to the dead-letter topic because they could not be processed',
+    ['topic'],
+  );
   const lost = counter('messaging_records_lost_total', 'Records that the bus deleted before the group read them', [
     'topic',
     'group',
   ]);
-  const reconnects = counter('messaging_reconnects_total', 'Connections to the bus that were made anew', []);
+  const reconnects = counter('messaging_reconnects_total', 'Reconnections to the bus', []);
 
   return {
     published: (topic, records, seconds) => {

@@ -55,7 +55,7 @@ export class Access {
       });
     const grant: Grant | null = grantFor([...tokens, ...this.tokensOfSecrets()], authorization);
     if (grant === null)
-      return new AppError('UNAUTHENTICATED', `nobody knows that token (any more): ${WHERE_FROM[role]}`, {
+      return new AppError('UNAUTHENTICATED', `that token is unknown or was revoked: ${WHERE_FROM[role]}`, {
         statusCode: 401,
       });
     if (!mayAct(grant, role))

@@ -35,7 +35,7 @@ export const WATCH_DETAIL = {
   in: 'query',
   required: false,
   description:
-    '`brief` without vitals and terms, `full` with them. With either, who comes back with Last-Event-ID is told what changed since. Without: as `full`, always from a snapshot on.',
+    '`brief` omits vitals and score terms, `full` includes them. With either, a client that reconnects with Last-Event-ID gets only what changed since. If omitted: like `full`, but always starting with a snapshot.',
   schema: { type: 'string', enum: WATCH_DETAILS },
 };
 export const LAST_EVENT_ID = {

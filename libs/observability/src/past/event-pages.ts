@@ -40,7 +40,9 @@ export function pastAsked(url: string): PastAsked | null {
   if (!['before', ...FILTERS].some((name) => query.has(name))) return null;
   const unknown = [...query.keys()].find((name) => !KNOWN.includes(name));
   if (unknown === 'since')
-    throw invalid('since goes onwards, before and filters go back from the newest: leave one of them out');
+    throw invalid(
+      'since pages forwards, while before and filters page backwards from the newest: leave one of them out',
+    );
   if (unknown !== undefined)
     throw invalid(`there is no parameter '${unknown.slice(0, 40)}' for past events: give ${KNOWN.join(', ')}`);
   const valuesOf = (name: (typeof FILTERS)[number]): string[] =>

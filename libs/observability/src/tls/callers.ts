@@ -9,10 +9,10 @@ export function whyUncertified(socket: Socket | TLSSocket, asked: ClientCerts): 
   if (asked === 'off' || !('authorized' in socket) || socket.authorized) return null;
   const certificate = socket.getPeerCertificate();
   if (Object.keys(certificate).length > 0)
-    return `the certificate that you show is not taken (${whyBad(String(socket.authorizationError), certificate.valid_to)})`;
+    return `your client certificate is refused (${whyBad(String(socket.authorizationError), certificate.valid_to)})`;
   return asked === 'ask'
     ? null
-    : 'this service talks only to those who show a certificate: bring one that an authority in its tls.caFile has signed (muster: --cert-file and --key-file; services: tls.certFile and tls.keyFile; agents: the option tls)';
+    : 'this service requires a client certificate, signed by an authority in its tls.caFile (muster: --cert-file and --key-file; services: tls.certFile and tls.keyFile; agents: the option tls)';
 }
 
 function whyBad(code: string, validTo: string): string {

@@ -23,7 +23,7 @@ export function watchCertificates(
 ): () => void {
   const isDue: Gauge<'file'> = new Gauge({
     name: 'tls_certificate_renewal_due',
-    help: '1 when the certificate in a file ends soon for how long it was made, or has ended; else 0.',
+    help: '1 when the certificate in a file has expired, or expires soon relative to its lifetime; else 0.',
     labelNames: ['file'],
     registers: [metrics],
     collect: () => {
@@ -34,7 +34,7 @@ export function watchCertificates(
   });
   const days: Gauge<'file'> = new Gauge({
     name: 'tls_certificate_days_left',
-    help: 'Days until the certificate in a file ends; below 0 it has ended.',
+    help: 'Days until the certificate in a file expires; negative once it has.',
     labelNames: ['file'],
     registers: [metrics],
     collect: () => {
@@ -52,14 +52,11 @@ export function watchCertificates(
       if (!endsSoon(validity, nowUnixMs) || warnings.admit(file, performance.now()) === null) continue;
       const until = new Date(toUnixMs).toISOString();
       if (toUnixMs > nowUnixMs)
-        logger.warn(
-          { file, until },
-          `a certificate is good until ${until}: put a new one in its place, nothing has to be restarted`,
-        );
+        logger.warn({ file, until }, `a certificate expires at ${until}: replace the file; no restart is needed`);
       else
         logger.error(
           { file, until },
-          `a certificate ended at ${until}, and others refuse it: put a new one in its place, nothing has to be restarted`,
+          `a certificate expired at ${until}, and others refuse it: replace the file; no restart is needed`,
         );
     }
   };
@@ -69,13 +66,13 @@ export function watchCertificates(
     onChange: ({ validities }) => {
       logger.info(
         { files: validities.map(({ file }) => file) },
-        'the certificates were read anew: new connections use them',
+        'the certificates were reloaded: new connections use them',
       );
       warnings = new LogThrottle(DAY_MS);
       look();
     },
     onFault: (reason) =>
-      logger.error({ reason }, `the certificates cannot be read anew: those that were good still are (${reason})`),
+      logger.error({ reason }, `the certificates cannot be reloaded: the previous ones stay in use (${reason})`),
   });
   return () => clearInterval(timer);
 }

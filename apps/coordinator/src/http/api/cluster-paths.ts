@@ -24,10 +24,10 @@ import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, query, read, schem
 import { LAST_EVENT_ID, WATCH_DETAIL } from '@muster/observability';
 
 const ORDERS: Readonly<Record<OperatorOrder, string>> = {
-  cordon: 'No new work for the node, this boot and the next ones, until it is uncordoned.',
-  uncordon: 'Takes back cordon and drain.',
+  cordon: 'Gives the node no new work, even after restarts, until it is uncordoned.',
+  uncordon: 'Undoes cordon and drain.',
   drain: 'No new work for this process: it finishes what it has, and may be stopped then.',
-  evict: 'Declares the process DOWN for good; only a new boot of the node joins again.',
+  evict: 'Declares the process DOWN permanently; the node must restart to join again.',
   forget: 'Drops a member that is DOWN or LEFT, with its marks. Needs version 2 of the agreed state.',
 };
 
@@ -49,7 +49,7 @@ function memberPaths(): Paths {
         summary: 'All known members, ordered by name, or those that the filters name.',
         parameters: [
           ...['service', 'status', 'zone'].map((name) =>
-            query(name, 'Only members with this one, or one of several after commas.', 'string'),
+            query(name, 'Only members with this value; separate several with commas.', 'string'),
           ),
           CONSISTENCY,
         ],
@@ -72,7 +72,7 @@ function memberPaths(): Paths {
       get: {
         operationId: 'explainMember',
         summary:
-          'Why a member is what it is: the evidence, the probes, the last verdict, and what holds a verdict back.',
+          'Explains the status of a member: the evidence, the probes, the last verdict, and what holds a verdict back.',
         parameters: [NODE_ID, CONSISTENCY],
         responses: { 200: read('the evidence', whySchema), 404: ERROR, 503: ERROR },
       },
@@ -120,7 +120,7 @@ function beatPaths(): Paths {
             'application/json': { schema: { type: 'array', minItems: 1, maxItems: 1000, items: schemaOf(beatSchema) } },
           },
         },
-        responses: { 200: json('what became of each', beatsResponseSchema), 400: ERROR },
+        responses: { 200: json('a result for each heartbeat', beatsResponseSchema), 400: ERROR },
       },
     },
   };
@@ -192,10 +192,10 @@ function overviewPaths(): Paths {
     '/cluster/history': {
       get: {
         operationId: 'getHistory',
-        summary: 'How many members were not well, and how many DOWN, step by step.',
+        summary: 'The number of unhealthy and of DOWN members over time.',
         parameters: [query('minutes', 'How far back, 1 to 1440; 60 by default.', 'integer'), CONSISTENCY],
         responses: {
-          200: read('the most at once in each step; null where that is forgotten', clusterHistorySchema),
+          200: read('the maximum in each step; null where the history is no longer kept', clusterHistorySchema),
           400: ERROR,
           503: ERROR,
         },
@@ -204,7 +204,7 @@ function overviewPaths(): Paths {
     '/cluster/coordinators': {
       get: {
         operationId: 'listCoordinators',
-        summary: 'Who agrees on the members, and how many of them may fail, as the leader knows it.',
+        summary: 'The coordinators, and how many of them may fail, as the leader sees it.',
         parameters: [CONSISTENCY],
         responses: { 200: read('the coordinators', coordinatorsViewSchema), 503: ERROR },
       },

@@ -12,7 +12,7 @@ const STAMPS = {
   },
   [READ_HEADERS.term]: { description: 'Term of the group.', schema: { type: 'integer' } },
   [READ_HEADERS.ageMs]: {
-    description: 'Time since the answer was surely true; absent when it never was known to be. Milliseconds.',
+    description: 'Time since the answer was last known to be current; absent if it never was. Milliseconds.',
     schema: { type: 'integer' },
   },
   [READ_HEADERS.servedBy]: { description: 'The coordinator that answered.', schema: { type: 'string' } },
@@ -43,7 +43,7 @@ export const CONSISTENCY = {
   in: 'query',
   required: false,
   description:
-    'How sure the answer is: what is known here, what the leader knows, or nothing missing that anybody was told before.',
+    'Read consistency: the state of this coordinator (stale), that of the leader, or one that includes every acknowledged change (linearizable).',
   schema: { type: 'string', enum: CONSISTENCIES },
 };
 export const NODE_ID = { name: 'nodeId', in: 'path', required: true, schema: { type: 'string' } };

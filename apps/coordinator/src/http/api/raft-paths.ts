@@ -43,7 +43,7 @@ function groupPaths(): Paths {
       },
       post: {
         ...OPERATOR,
-        summary: 'Takes a coordinator in. It gets a vote when it has caught up.',
+        summary: 'Adds a coordinator. It gets a vote when it has caught up.',
         requestBody: body(raftJoinSchema),
         responses: { 200: json('the group then', status), ...REFUSALS },
       },
@@ -51,7 +51,7 @@ function groupPaths(): Paths {
     '/raft/peers/{nodeId}': {
       delete: {
         ...OPERATOR,
-        summary: 'Removes a coordinator for good: its store is never taken back.',
+        summary: 'Removes a coordinator permanently: its store cannot rejoin.',
         parameters: [NODE_ID],
         responses: { 200: json('the group then', status), ...REFUSALS, 404: ERROR },
       },
@@ -59,7 +59,7 @@ function groupPaths(): Paths {
     '/raft/peers/{nodeId}/replace': {
       post: {
         ...OPERATOR,
-        summary: 'Puts a coordinator in the place of another, in one step.',
+        summary: 'Replaces a coordinator with another, in one step.',
         parameters: [NODE_ID],
         requestBody: body(raftJoinSchema),
         responses: { 200: json('the group then', status), ...REFUSALS, 404: ERROR },
@@ -86,7 +86,7 @@ function statePaths(): Paths {
     '/raft/upgrade': {
       post: {
         ...OPERATOR,
-        summary: 'Gives the agreed state its next version, once every coordinator reads it.',
+        summary: 'Raises the state version, once every coordinator supports it.',
         requestBody: body(raftUpgradeSchema),
         responses: { 200: json('the version before, and now', raftUpgradeAnswerSchema), ...REFUSALS },
       },
@@ -99,7 +99,7 @@ function statePaths(): Paths {
       },
       post: {
         ...OPERATOR,
-        summary: 'Makes a snapshot of the store of this coordinator, and cuts its log.',
+        summary: 'Takes a snapshot of the store of this coordinator, and compacts its log.',
         responses: {
           200: json('its index', z.object({ nodeId: z.string(), index: z.int() })),
           401: ERROR,
@@ -111,9 +111,9 @@ function statePaths(): Paths {
     '/raft/restore': {
       post: {
         ...OPERATOR,
-        summary: 'Puts a saved state in place of what is agreed, at all coordinators.',
+        summary: 'Replaces the agreed state with a saved one, at all coordinators.',
         requestBody: body(raftRestoreSchema),
-        responses: { 200: json('the entry that did it', raftRestoreAnswerSchema), ...REFUSALS },
+        responses: { 200: json('the log entry of the restore', raftRestoreAnswerSchema), ...REFUSALS },
       },
     },
   };
@@ -132,7 +132,7 @@ function joiningPaths(): Paths {
     '/raft/join-nonce': {
       get: {
         summary:
-          'What the next request to join is to be signed over; good once and for seconds, at the leader that gave it.',
+          'A nonce for signing the next join request. It is valid once, for a few seconds, at the leader that issued it.',
         responses: { 200: json('a nonce of the leader', raftJoinNonceSchema), 503: ERROR },
       },
     },

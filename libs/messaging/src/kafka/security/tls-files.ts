@@ -55,7 +55,7 @@ function read(files: KafkaTlsFiles): Pems {
     }
     if (!pems[name].includes('-----BEGIN '))
       throw new Error(
-        `the ${setting} of Kafka's TLS, ${file}, is no PEM file: it has no line that begins a certificate or key`,
+        `the ${setting} of Kafka's TLS, ${file}, is not a PEM file: it has no line that begins a certificate or key`,
       );
   }
   return pems;
