@@ -1,10 +1,10 @@
 /** Under which incarnation an agent beats, by what coordinators know of its node. */
 import { until } from '@muster/testing';
-import { CALM_MS, company, recorder, undisturbed } from '../testing/agents.js';
+import { CALM_MS, agentFixture, recorder, undisturbed } from '../testing/agents.js';
 import { FakeBus } from '../testing/fake-bus.js';
 import type { FakeCoordinator } from '../testing/fake-coordinator.js';
 
-const { agentWith, coordinator } = company();
+const { agentWith, coordinator } = agentFixture();
 
 test('a node whose clock was set back takes the incarnation after the one that is known', async () => {
   const { fake, told } = await undisturbed(async () => {

@@ -1,10 +1,10 @@
 /** How an agent ends: announced, with a last word, or like a crash. */
 import type { Beat } from '@muster/contracts';
 import { until } from '@muster/testing';
-import { CALM_MS, company, recorder, undisturbed } from '../testing/agents.js';
+import { CALM_MS, agentFixture, recorder, undisturbed } from '../testing/agents.js';
 import { FakeBus } from '../testing/fake-bus.js';
 
-const { agentWith, coordinator } = company();
+const { agentWith, coordinator } = agentFixture();
 
 /** States in the order in which they were told, repetitions left out: a busy machine may fit in a beat more. */
 const changesOf = ({ beats }: { readonly beats: readonly Beat[] }) =>

@@ -2,13 +2,13 @@
 import { beatSchema } from '@muster/contracts';
 import { eventually, until } from '@muster/testing';
 import { Registry } from 'prom-client';
-import { company, recorder } from '../testing/agents.js';
+import { agentFixture, recorder } from '../testing/agents.js';
 import { FakeBus } from '../testing/fake-bus.js';
 import type { FakeCoordinator } from '../testing/fake-coordinator.js';
 import { probe } from './probe/probe.js';
 import { Reach } from './probe/reach.js';
 
-const { agentWith, coordinator } = company();
+const { agentWith, coordinator } = agentFixture();
 const here = new Reach(['http://127.0.0.1:1']);
 
 test('beats through the bus carry identity, a growing sequence and valid vitals', async () => {

@@ -16,12 +16,12 @@ export const CALM_MS = 2000;
  */
 const WELCOME_MS_MAX = 1000;
 
-export interface Company {
+export interface AgentFixture {
   readonly agentWith: (options: Partial<AgentOptions>) => Agent;
   readonly coordinator: (port?: number, nodeId?: string | null) => Promise<FakeCoordinator>;
 }
 
-export function company(): Company {
+export function agentFixture(): AgentFixture {
   const open: { stop?(): void; close?(): Promise<void> }[] = [];
   afterEach(async () => {
     for (const one of open.splice(0)) {

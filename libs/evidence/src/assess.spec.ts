@@ -49,7 +49,7 @@ function backAfterLosing(world: World, nodeIds: readonly string[], lost: number)
   return until(world, first, 'HEALTHY', 90_000);
 }
 
-test('who made no beats is believed with the first, who lost some owes half as many again, thirty at most', () => {
+test('a paused node is trusted at once; one that lost beats must deliver 1.5 times as many, thirty at most', () => {
   expect(backAfterLosing(settled({ nodes: 4 }), ['n1'], 0)).toBeLessThanOrEqual(1100);
   const few = backAfterLosing(settled({ nodes: 4 }), ['n1'], 6);
   expect(few).toBeGreaterThan(8000);

@@ -85,7 +85,7 @@ test('of beats that were made those are lost that did not come, also of more tha
   expect(countLost(3, ALL_RECEIVED)).toBe(0);
 });
 
-test('half as many again are owed as were lost, within five and thirty seconds', () => {
+test('probation asks for 1.5 times the lost beats, between five and thirty seconds', () => {
   expect([0, 1, 4, 10, 20, 1000].map((lost) => probationAfter(lost, 1000))).toEqual([0, 5, 6, 15, 30, 30]);
   expect([1, 1000].map((lost) => probationAfter(lost, 250))).toEqual([5, 30]);
   expect([1, 1000].map((lost) => probationAfter(lost, 10_000))).toEqual([2, 3]);

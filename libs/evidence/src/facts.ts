@@ -231,7 +231,7 @@ export class Facts {
   /** There is a finding against the node now, so it is not steady. */
   troubled(nodeId: string, nowMs: number): void {
     const node = this.nodes.get(nodeId);
-    if (node !== undefined) [node.steadySinceMs, node.troubledAtMs] = [nowMs, nowMs];
+    if (node !== undefined) [node.steadySinceMs, node.lastFindingAtMs] = [nowMs, nowMs];
   }
 
   /** The node is well, and nothing is to be changed in the agreed record of that process. */

@@ -36,7 +36,7 @@ export interface NodeFacts {
   /** Since when it has been heard without an interruption. */
   readonly steadySinceMs: number;
   /** When there was last a finding against it, or silence past its deadline. */
-  readonly troubledAtMs: number;
+  readonly lastFindingAtMs: number;
   /** A stall counts from here at the earliest: a brake ended, or another coordinator heard it later. */
   readonly stallCountsFromMs: number;
   /** Which gateways cannot connect to it, and the reason if that is held against it; empty otherwise. */

@@ -40,7 +40,7 @@ test.each([
   ['one outage and another that lasts, and few looks', '111111.1..', 9, true],
   ['one outage, and a beat that is not late yet', '111111.1.', 9, false],
   ['one outage that lasts, and few looks', '111111....', 11, false],
-])('its ways are worn: %s', (_, beats, looks, expected) => {
+])('its path is lossy: %s', (_, beats, looks, expected) => {
   const { sightings, node, nowMs } = seen(beats, looks);
   expect(sightings.hasLossyPath(node, nowMs)).toBe(expected);
 });
@@ -68,7 +68,7 @@ test('a debt is over a minute after the last silence past its deadline, and neve
   const { sightings, node, nowMs } = seen(`1${'.'.repeat(20)}${'1111.'.repeat(12)}`, 0);
   expect(node.probationBeats).toBe(30);
   expect(sightings.isOnProbation(node, nowMs)).toBe(true);
-  expect(node.troubledAtMs).toBe(22_000);
+  expect(node.lastFindingAtMs).toBe(22_000);
   expect(sightings.isProbationOver(node, 81_999)).toBe(false);
   expect(sightings.isProbationOver(node, 82_000)).toBe(true);
   sightings.excuse(82_000, 5000, 3000);
@@ -76,7 +76,7 @@ test('a debt is over a minute after the last silence past its deadline, and neve
   expect(sightings.isProbationOver(node, 87_000)).toBe(true);
 });
 
-test('who is suspected while its ways are worn owes twelve beats in a row', () => {
+test('a suspect with a lossy path must deliver twelve beats in a row', () => {
   const { sightings, node, nowMs } = seen('11111.11.1', 12);
   const record = {
     v: 1,

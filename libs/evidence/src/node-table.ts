@@ -158,7 +158,7 @@ export class NodeTable {
       if (partition !== undefined && node.partition !== partition && node.partition !== -1) continue;
       node.joiningSinceMs = Math.min(nowMs, node.joiningSinceMs + unobservedMs);
       node.steadySinceMs = Math.min(nowMs, node.steadySinceMs + unobservedMs);
-      node.troubledAtMs = Math.min(nowMs, node.troubledAtMs + unobservedMs);
+      node.lastFindingAtMs = Math.min(nowMs, node.lastFindingAtMs + unobservedMs);
       if (node.suspectedAtMs !== Infinity) node.suspectedAtMs = Math.min(nowMs, node.suspectedAtMs + unobservedMs);
     }
   }
@@ -282,7 +282,7 @@ export class NodeTable {
 
   /** Whether there was no finding against it for so long that probation ends. */
   isProbationOver(node: NodeFacts, nowMs: number): boolean {
-    return nowMs - node.troubledAtMs >= PROBATION_MS_MAX;
+    return nowMs - node.lastFindingAtMs >= PROBATION_MS_MAX;
   }
 
   /** Whether a suspect has not yet shown enough since its last outage to be trusted. */
@@ -328,7 +328,7 @@ export class NodeTable {
       joiningBeats: 0,
       joiningSinceMs: now.ms,
       steadySinceMs: now.ms,
-      troubledAtMs: now.ms,
+      lastFindingAtMs: now.ms,
       stallCountsFromMs: -Infinity,
       unreachedBy: [],
       unserved: '',
@@ -367,7 +367,7 @@ export class NodeTable {
     // This also counts while it is DOWN: a node that is away again and again is not steady.
     const wasSilent = stage === 'overdue' || stage === 'silent';
     if ((node.received & 2) === 0 || wasSilent) node.steadySinceMs = nowMs;
-    if (wasSilent) node.troubledAtMs = nowMs;
+    if (wasSilent) node.lastFindingAtMs = nowMs;
   }
 
   private rhythm(nodeId: string, nowMs: number): Rhythm {

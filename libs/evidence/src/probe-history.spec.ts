@@ -62,7 +62,7 @@ test('three answers in a row, and three seconds, make up for silence before', ()
   expect(mixed('....1.11', 3000)).toBe(true);
 });
 
-test('who always answered owes no more', () => {
+test('a node that always answered need not prove its recovery', () => {
   const { looks, nowMs } = play('1');
   expect(isRecoveryUnproven(looks, 0, nowMs)).toBe(false);
   expect(isRecoveryUnproven(NO_PROBES, 0, nowMs)).toBe(false);

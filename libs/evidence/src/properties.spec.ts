@@ -212,7 +212,7 @@ test('everybody who is well for a minute and some beats is in service again, unl
       for (const node of world.nodes.values())
         if (node.mode === 'killed') world.restart(node.nodeId);
         else world.set(node.nodeId, 'well');
-      // Its first beat ends the silence, a minute later it owes nothing any more, and the next beat says so.
+      // Its first beat ends the silence, a minute later its probation is over, and the next beat says so.
       world.runUntil(world.nowMs + 60_000 + 3 * settings.intervalMs);
       for (const nodeId of world.nodes.keys()) {
         const { status = 'unknown', marks = [] } = world.membership.member(nodeId)?.record ?? {};

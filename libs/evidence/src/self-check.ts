@@ -127,12 +127,6 @@ export class SelfCheck {
     return at === null ? null : nowMs - at;
   }
 
-  hasBlind(nowMs: number): boolean {
-    if (this.partitions.size === 0) return true;
-    for (const partition of this.partitions.keys()) if (this.isBlind(partition, nowMs)) return true;
-    return false;
-  }
-
   /** Why silence is no evidence now, for people; empty if it is. `partition`: for that one only. */
   reason(nowMs: number, partition?: number): string {
     if (this.partitions.size === 0)

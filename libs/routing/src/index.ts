@@ -6,5 +6,5 @@ export { RETRY_BUDGET_DEFAULTS, RetryBudget, type RetryBudgetConfig } from './re
 export { type FailedAttempt, retryVerdict, type RetryVerdict } from './retry-rule.js';
 export { type Choice, type ChooseRequest, type RequestTo, Router, type Standing } from './router.js';
 export { type Chosen, type Moment, Tries, type TriesOptions } from './tries.js';
-export { type Doubt, Waiting } from './waiting.js';
+export { type Doubt, PendingAttempts } from './pending-attempts.js';
 export { isContent, isPreferred, type WatchCandidate, type WatchCurrent } from './watch-choice.js';

@@ -18,7 +18,7 @@ export interface WritesOptions {
   readonly nowUnixMs: () => number;
 }
 
-interface Waiting {
+interface QueuedChange {
   readonly change: Change;
   readonly resolve: (record: SessionRecord) => void;
   readonly reject: (error: unknown) => void;
@@ -36,7 +36,7 @@ const PAUSE_MS_MAX = 100;
 const WAITING_MAX = 100_000;
 
 export class Writes {
-  private readonly queues = new Map<string, Waiting[]>();
+  private readonly queues = new Map<string, QueuedChange[]>();
   private waiting = 0;
 
   constructor(private readonly options: WritesOptions) {}
@@ -73,7 +73,7 @@ export class Writes {
   }
 
   /** What is there now, which the next write can begin with. */
-  private async write(key: string, queue: readonly Waiting[], known: Held | null): Promise<Held> {
+  private async write(key: string, queue: readonly QueuedChange[], known: Held | null): Promise<Held> {
     const { store, lifetimes, nowUnixMs } = this.options;
     for (let held = known, attempt = 0; ; held = null, attempt++) {
       held ??= await this.read(key);
@@ -105,8 +105,8 @@ export class Writes {
   /** All at once where all have room, which is the rule; else each for itself. */
   private apply(
     record: SessionRecord,
-    queue: readonly Waiting[],
-  ): { record: SessionRecord; done: Waiting[]; refused: { one: Waiting; error: unknown }[] } {
+    queue: readonly QueuedChange[],
+  ): { record: SessionRecord; done: QueuedChange[]; refused: { one: QueuedChange; error: unknown }[] } {
     try {
       const all = queue.reduce((before, { change }) => changed(before, change), record);
       this.checkSize(all);
@@ -114,8 +114,8 @@ export class Writes {
     } catch {
       // Found below whose fault it is.
     }
-    const done: Waiting[] = [];
-    const refused: { one: Waiting; error: unknown }[] = [];
+    const done: QueuedChange[] = [];
+    const refused: { one: QueuedChange; error: unknown }[] = [];
     let now = record;
     for (const one of queue) {
       try {

@@ -23,13 +23,13 @@ export interface AskedProcessOptions {
 /** `error` and what else it tells, such as `code`, become the error that the question fails with. */
 type Reply = { readonly id: number } & ({ readonly value?: unknown } | { readonly error: string });
 
-interface Waiting {
+interface PendingCall {
   readonly done: (value: unknown) => void;
   readonly failed: (error: Error) => void;
 }
 
 export class AskedProcess {
-  private readonly waiting = new Map<number, Waiting>();
+  private readonly waiting = new Map<number, PendingCall>();
   private lastId = 0;
 
   private constructor(
@@ -93,7 +93,7 @@ export class AskedProcess {
     }
   }
 
-  private settle(id: number): Waiting | undefined {
+  private settle(id: number): PendingCall | undefined {
     const waiting = this.waiting.get(id);
     this.waiting.delete(id);
     return waiting;

@@ -9,7 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type BackOff, backOffMs, withinMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import { AppError } from '@muster/observability';
-import { Debts } from './debts.js';
+import { FailedWrites } from './failed-writes.js';
 import { faultOf, isDamage, reasonOf } from './error-facts.js';
 import { type DatabaseKind, databaseKind, type DatabaseSettings, openDatabase } from './open.js';
 import { isOfDatabase, MAY_WRITE, type OpenDatabase, type Work } from './open-database.js';
@@ -56,7 +56,7 @@ export class Database {
   /** The end of what was open before. */
   private closing: Promise<void> = Promise.resolve();
   private current: DatabaseState;
-  private readonly debts = new Debts();
+  private readonly failedWrites = new FailedWrites();
   /** What was found wrong with the files of the embedded database. */
   private damage: string | null = null;
   private readonly stopping = new AbortController();
@@ -123,17 +123,17 @@ export class Database {
   /** What this writer had to write is written. */
   stored(writer: string): void {
     this.failures = 0;
-    if (this.debts.paid(writer)) this.settle();
+    if (this.failedWrites.succeeded(writer)) this.settle();
   }
 
   /** Nobody else has anything to write any more. */
   onlyWriters(writers: readonly string[]): void {
-    this.debts.only(new Set(writers));
+    this.failedWrites.only(new Set(writers));
     this.settle();
   }
 
   private settle(): void {
-    if (this.opened !== null && this.debts.reason() === null) this.become('up', '');
+    if (this.opened !== null && this.failedWrites.reason() === null) this.become('up', '');
   }
 
   private note(opened: OpenDatabase, error: unknown, writer: string | undefined): void {
@@ -141,7 +141,7 @@ export class Database {
     const fault = isDamaged ? 'lost' : faultOf(error);
     if (fault === 'data' || (fault !== 'lost' && writer === undefined)) return;
     const reason = reasonOf(error);
-    if (writer !== undefined) this.debts.failed(writer, reason, performance.now());
+    if (writer !== undefined) this.failedWrites.failed(writer, reason, performance.now());
     this.become('down', reason);
     if (fault === 'lost') this.lose(opened, isDamaged ? reason : null);
   }
@@ -227,12 +227,12 @@ export class Database {
   private async lookAt(): Promise<void> {
     try {
       const withinMs = SHORT_MS_MAX;
-      if (this.debts.areForgotten(performance.now())) {
+      if (this.failedWrites.areForgotten(performance.now())) {
         await this.use((manager) => manager.query(WRITE), { withinMs, writer: LOOKER });
-        this.debts.clear();
+        this.failedWrites.clear();
       }
       await this.use(this.look, { withinMs, writer: LOOKER });
-      this.debts.paid(LOOKER);
+      this.failedWrites.succeeded(LOOKER);
       this.settle();
     } catch {
       // Noted where it happened.

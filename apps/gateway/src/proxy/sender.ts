@@ -3,7 +3,15 @@
  * whether to retry is that of `retryVerdict`; here they are put together with connections.
  */
 import type { Brake, Logger, MemberStatusView } from '@muster/contracts';
-import { type Choice, type Outcome, type Random, retryVerdict, type Tier, TIERS, Waiting } from '@muster/routing';
+import {
+  type Choice,
+  type Outcome,
+  type Random,
+  retryVerdict,
+  type Tier,
+  TIERS,
+  PendingAttempts,
+} from '@muster/routing';
 import type { buildConnector } from 'undici';
 import { type Attempt, attempt, type AttemptResult } from './attempt.js';
 import { Experiences } from './experiences.js';
@@ -53,7 +61,7 @@ export class Sender {
   readonly experiences = new Experiences();
   private readonly pools: Pools;
   private readonly routers: ServiceRouters;
-  private readonly waiting = new Waiting();
+  private readonly waiting = new PendingAttempts();
   private lookout: NodeJS.Timeout | null = null;
   private lookedMs = performance.now();
   private doubtsItselfUntilMs = 0;

@@ -12,7 +12,7 @@ const LINE_CHARS_MAX = 262_144;
 /** Lines of the other stream that wait at most. */
 const WAITING_MAX = 1000;
 
-interface Waiting<Line> {
+interface PendingLine<Line> {
   readonly first: Line;
   readonly part: Part | null;
   more: string[];
@@ -21,9 +21,9 @@ interface Waiting<Line> {
 }
 
 export class PartJoiner<Line extends TextLine> {
-  private waiting: Waiting<Line>[] = [];
+  private waiting: PendingLine<Line>[] = [];
   /** Lines whose last part has not come, by stream. */
-  private readonly open = new Map<string, Waiting<Line>>();
+  private readonly open = new Map<string, PendingLine<Line>>();
   private last: Line | null = null;
 
   /** Returns the lines that are complete now. */
@@ -64,7 +64,7 @@ export class PartJoiner<Line extends TextLine> {
     });
   }
 
-  private append(begun: Waiting<Line>, { body }: Part, isCut: boolean): void {
+  private append(begun: PendingLine<Line>, { body }: Part, isCut: boolean): void {
     const isTooLong = begun.chars + body.length > LINE_CHARS_MAX;
     begun.isCut ||= isCut || isTooLong;
     if (isTooLong) return;

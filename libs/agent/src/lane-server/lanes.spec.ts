@@ -142,15 +142,15 @@ test('a helper is asked over its lane and its answer comes back; without a lane 
   expect(await it.lanes.ask('nobody', target, 500)).toBe(null);
 });
 
-test('a helper that does not answer in time, or whose lane closes, has no opinion; one that owes too much is not asked', async () => {
+test('a helper that does not answer in time, or whose lane closes, has no opinion; one with too many pending probes is not asked', async () => {
   const it = await start();
   const client = await it.welcomed();
   const target = { nodeId: 'm', incarnation: 3, probeUrl: null, httpUrl: null };
   expect(await it.lanes.ask('n', target, 10)).toBe(null);
-  const owed = Array.from({ length: 64 }, () => it.lanes.ask('n', target, 60_000));
+  const pending = Array.from({ length: 64 }, () => it.lanes.ask('n', target, 60_000));
   expect(await it.lanes.ask('n', target, 60_000)).toBe(null);
   client.socket.destroy();
-  expect(await Promise.all(owed)).toEqual(owed.map(() => null));
+  expect(await Promise.all(pending)).toEqual(pending.map(() => null));
 });
 
 test('the newer of two lanes of a process wins, and the process has one all the while', async () => {

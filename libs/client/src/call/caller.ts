@@ -2,7 +2,7 @@
  * Sends requests to instances until one answers, as far as that is safe. Whom to choose and whether to try again is
  * decided in `@muster/routing`; here that is put together with connections, time limits and the view.
  */
-import { type Chosen, type Moment, type Random, type Tier, TIERS, Tries, Waiting } from '@muster/routing';
+import { type Chosen, type Moment, type Random, type Tier, TIERS, Tries, PendingAttempts } from '@muster/routing';
 import type { Settings } from '../options.js';
 import type { Changes } from '../view/changes.js';
 import type { ClusterView } from '../view/cluster-view.js';
@@ -38,7 +38,7 @@ export interface CallerOptions {
 
 export class Caller {
   private readonly services = new Services();
-  private readonly waiting = new Waiting();
+  private readonly waiting = new PendingAttempts();
   private lookout: NodeJS.Timeout | null = null;
   private lookedMs = 0;
   private doubtsItselfUntilMs = 0;

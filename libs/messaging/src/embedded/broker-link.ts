@@ -13,7 +13,7 @@ import { encodeFrame, type Frame, FrameReader } from './frames.js';
 import { ANSWER, FRAME_BYTES_MAX, PROTOCOL_VERSION, REQUEST, type RequestKind } from './protocol.js';
 import { socketAddress } from './socket-address.js';
 
-interface Waiting {
+interface PendingRequest {
   readonly resolve: (frame: Frame) => void;
   readonly reject: (error: BusError) => void;
   /** Monotonic; infinite for fetches, which may wait as long as nothing arrives. */
@@ -33,7 +33,7 @@ const SWEEPS_PER_SESSION = 5;
 export class BrokerLink {
   #status: BusStatus = { state: 'connecting', detail: '', sinceUnixMs: Date.now() };
   readonly changed = new Signal();
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PendingRequest>();
   #socket: Socket | null = null;
   #isGreeted = false;
   #isClosed = false;

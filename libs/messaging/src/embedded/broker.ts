@@ -23,7 +23,7 @@ interface Member extends Seat {
 }
 
 /** A fetch that waits for its partition to grow. */
-interface Waiting {
+interface PendingFetch {
   readonly member: Member;
   readonly requestId: number;
   readonly at: StoredPartition;
@@ -45,7 +45,7 @@ export class Broker {
   readonly #store: RecordStore;
   readonly #groups = new Map<string, ConsumerGroup>();
   readonly #members = new Map<BrokerConnection, Map<number, Member>>();
-  readonly #waiting = new Map<StoredPartition, Set<Waiting>>();
+  readonly #waiting = new Map<StoredPartition, Set<PendingFetch>>();
   readonly #grown = new Set<StoredPartition>();
   readonly #moved = new Set<StoredPartition>();
   #writes: Write[] = [];
@@ -256,7 +256,7 @@ export class Broker {
     this.#waiting.set(at, others.add(waiting));
   }
 
-  #answerFetch({ member, requestId, at, offset, recordsMax, bytesMax }: Waiting): boolean {
+  #answerFetch({ member, requestId, at, offset, recordsMax, bytesMax }: PendingFetch): boolean {
     if (offset >= at.high) return false;
     const records = this.#store.read(at, offset, recordsMax, bytesMax);
     if (records.length === 0) return false;

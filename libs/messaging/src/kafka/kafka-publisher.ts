@@ -1,5 +1,5 @@
 /**
- * Sends records through an idempotent producer per topic, with company: what arrives within a few milliseconds goes in
+ * Sends records through an idempotent producer per topic, in batches: what arrives within a few milliseconds goes in
  * one request.
  *
  * One request per partition is under way at a time, so order holds; and a request never holds more than one partition,

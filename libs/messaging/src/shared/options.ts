@@ -15,7 +15,7 @@ export interface MessageBusOptions {
    */
   readonly requestTimeoutMs?: number;
   /**
-   * How long a record may wait for company before it is sent to Kafka. Milliseconds, 0..1000. Default 5. Raising it
+   * How long a record may wait for others before it is sent to Kafka. Milliseconds, 0..1000. Default 5. Raising it
    * trades latency for throughput.
    */
   readonly lingerMs?: number;

@@ -18,7 +18,7 @@ export interface Doubt {
 }
 type CallOff = (doubt: Doubt) => void;
 
-export class Waiting {
+export class PendingAttempts {
   private readonly byMember = new Map<string, Set<CallOff>>();
   private count = 0;
 
