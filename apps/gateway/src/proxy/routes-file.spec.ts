@@ -77,7 +77,7 @@ test.each<[what: string, text: string, problem: RegExp]>([
   [
     'capitals alone between two',
     'routes:\n  - {service: a, prefix: /a}\n  - {service: b, prefix: /A}',
-    /^line 3: .*capitals/,
+    /^line 3: .*differ only in case/,
   ],
   [
     'a path of the gateway',
