@@ -8,7 +8,7 @@
  * down. Comments and blank lines stay where they are when a line is changed.
  */
 
-export const USER_ROLES = ['viewer', 'operator'] as const;
+const USER_ROLES = ['viewer', 'operator'] as const;
 /** `viewer` reads what is not open to all; `operator` gives orders, too. */
 export type UserRole = (typeof USER_ROLES)[number];
 
@@ -23,7 +23,7 @@ export type ReadUsers =
   | { readonly kind: 'users'; readonly users: readonly User[] }
   | { readonly kind: 'unreadable'; readonly problems: readonly string[] };
 
-export const NAME_CHARACTERS_MAX = 64;
+const NAME_CHARACTERS_MAX = 64;
 const NAME = /^[\p{L}\p{N}][\p{L}\p{N}\p{M}._@+-]*$/u;
 const PROOF =
   /^(\$argon2id\$v=19\$m=\d{1,6},t=\d{1,2},p=\d{1,2}\$[A-Za-z0-9+/]{11,86}\$[A-Za-z0-9+/]{20,86}|sha256:[0-9a-f]{64})$/;

@@ -33,7 +33,7 @@ const envelope = {
 } as const;
 const content = { time: z.iso.datetime(), datacontenttype: z.literal('application/json') } as const;
 
-export const memberEventDataSchema = z.object({
+const memberEventDataSchema = z.object({
   /** Status before; null for a node that was not known, the same as `to` when only something else changed. */
   from: memberStatusSchema.nullable(),
   to: memberStatusSchema,
@@ -47,7 +47,7 @@ export const memberEventDataSchema = z.object({
   update: z.string().max(512).optional(),
 });
 
-export const memberEventSchema = z.object({
+const memberEventSchema = z.object({
   ...envelope,
   /** `io.muster.member.<status in lower case>.v1`, or `io.muster.member.updated.v1`. */
   type: z.enum(MEMBER_EVENT_KINDS.map((kind): MemberEventType => `io.muster.member.${kind}.v1`)),
@@ -58,7 +58,7 @@ export const memberEventSchema = z.object({
 });
 export type MemberEvent = z.infer<typeof memberEventSchema>;
 
-export const brakeEventDataSchema = z.object({
+const brakeEventDataSchema = z.object({
   brake: brakeSchema.extend({ nodeIds: brakeSchema.shape.nodeIds.max(EVENT_NODES_MAX) }),
   /** Members that the brake protects; `nodeIds` names the first of them. Count. */
   nodeCount: z.int().min(0),
@@ -69,7 +69,7 @@ export const brakeEventDataSchema = z.object({
   term: z.int().min(1),
 });
 
-export const brakeEventSchema = z.object({
+const brakeEventSchema = z.object({
   ...envelope,
   /** `io.muster.brake.engaged.v1`, `.grown.` when it protects more members from now on, `.released.` when it let go. */
   type: z.enum(BRAKE_STEPS.map((step): BrakeEventType => `io.muster.brake.${step}.v1`)),

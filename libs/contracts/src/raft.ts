@@ -8,14 +8,14 @@
 import { z } from 'zod';
 import { nodeIdSchema, urlSchema } from './identity.js';
 
-export const RAFT_URL = /^raft:\/\/(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/;
+const RAFT_URL = /^raft:\/\/(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/;
 export const raftUrlSchema = z.string().regex(RAFT_URL, 'must be raft://host:port').max(512);
 
 /**
  * Of what the members of a group agree on: it says which commands and rules hold. The first release reads version 1, and
  * says nothing of versions.
  */
-export const stateVersionSchema = z.int().min(1);
+const stateVersionSchema = z.int().min(1);
 
 /** Made when the data folder is made: a wiped disk is another member. */
 export const storeIdSchema = z.uuid();

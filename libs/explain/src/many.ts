@@ -145,7 +145,7 @@ function lostZones(members: readonly ListedMember[], all: readonly ListedMember[
 const isLost = ({ status }: ListedMember): boolean => status === 'DOWN' || status === 'SUSPECT';
 
 /** A zone of which nobody responds. */
-export const zoneLost = (zone: string, count: number, isDown: boolean): string =>
+const zoneLost = (zone: string, count: number, isDown: boolean): string =>
   `All ${spellCount(count, 'member')} of ${spellZone(zone)} ${isDown ? 'are down' : 'have fallen silent'}: look for what they share, such as a network, power or a host.`;
 
 function brakeRow(brake: Brake, members: readonly ListedMember[]): TroubleRow {

@@ -1,12 +1,3 @@
-export { type Ramp, SCORE_DEFAULTS, type ScoreConfig } from './config.js';
-export { type Grade, HealthTracker } from './health-tracker.js';
-export {
-  gateOf,
-  heartbeatValue,
-  namedTerms,
-  type Readings,
-  type Rhythm,
-  scoreOf,
-  type TermValues,
-  termValues,
-} from './score.js';
+export { SCORE_DEFAULTS, type ScoreConfig } from './config.js';
+export { HealthTracker } from './health-tracker.js';
+export { type Readings, type Rhythm, scoreOf } from './score.js';

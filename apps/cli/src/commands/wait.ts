@@ -52,7 +52,7 @@ export async function runWait(context: CliContext, options: WaitOptions): Promis
 }
 
 /** Null when all is well. Who has left, or is held back by an operator, is no trouble. */
-export function whyNotWell(
+function whyNotWell(
   { hasQuorum, membership }: Pick<ClusterStatus, 'hasQuorum' | 'membership'>,
   { services, count }: Pick<WaitOptions, 'services' | 'count'>,
 ): string | null {

@@ -3,7 +3,7 @@ import { closeSync, copyFileSync, fstatSync, mkdirSync, openSync, readSync, stat
 import { dirname } from 'node:path';
 
 /** Beyond this the file is set aside as `.1` and begun anew, so one child takes at most twice as much. Bytes. */
-export const LOG_BYTES_MAX = 10 * 1024 * 1024;
+const LOG_BYTES_MAX = 10 * 1024 * 1024;
 const TAIL_BYTES = 16 * 1024;
 
 /** Opened for appending, which is what makes cutting it while a child writes safe. */

@@ -6,7 +6,7 @@ import { spellAge } from '../parts/time.js';
 import styles from './live-badge.module.css';
 
 /** Older than this is not live. Milliseconds. */
-export const STALE_MS = 3000;
+const STALE_MS = 3000;
 
 export function LiveBadge(): ReactNode {
   const link = useLink();

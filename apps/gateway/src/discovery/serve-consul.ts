@@ -56,4 +56,4 @@ export function serveConsul(app: NestFastifyApplication, parts: ConsulParts): vo
 }
 
 /** Names of datacenters have no other characters. */
-export const datacenterOf = (cluster: string): string => cluster.replaceAll(/[^\w-]/g, '-').toLowerCase();
+const datacenterOf = (cluster: string): string => cluster.replaceAll(/[^\w-]/g, '-').toLowerCase();

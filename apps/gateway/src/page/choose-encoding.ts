@@ -1,7 +1,7 @@
 /** Which compressed form a client takes, by its `Accept-Encoding` (RFC 9110, section 12.5.3). Pure. */
 
 /** Best first. */
-export const ENCODINGS = ['br', 'gzip'] as const;
+const ENCODINGS = ['br', 'gzip'] as const;
 export type Encoding = (typeof ENCODINGS)[number];
 
 /** Null: as it is. */

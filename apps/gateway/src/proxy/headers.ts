@@ -18,10 +18,10 @@ const HOP_BY_HOP = [
 ];
 const PREFIX_HEADER = 'x-forwarded-prefix';
 export const NODE_HEADER = 'X-Muster-Node';
-export const TIER_HEADER = 'X-Muster-Tier';
+const TIER_HEADER = 'X-Muster-Tier';
 /** Who calls, for the member; only where the route asks for it. */
-export const USER_HEADER = 'X-Muster-User';
-export const ROLES_HEADER = 'X-Muster-Roles';
+const USER_HEADER = 'X-Muster-User';
+const ROLES_HEADER = 'X-Muster-Roles';
 /** Nobody else may say these. */
 const OURS = [NODE_HEADER, TIER_HEADER, USER_HEADER, ROLES_HEADER].map((name) => name.toLowerCase());
 const ENDING = new Set([...HOP_BY_HOP, ...OURS]);

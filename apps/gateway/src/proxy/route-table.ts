@@ -73,7 +73,7 @@ export class RouteTable {
 }
 
 /** The route that the members of a service open by their tag, whether there are any or not. */
-export function taggedRoute(path: string): Route | null {
+function taggedRoute(path: string): Route | null {
   if (!path.startsWith(`${TAGGED_PREFIX}/`)) return null;
   const [service = ''] = path.slice(TAGGED_PREFIX.length + 1).split('/', 1);
   if (!SERVICE_NAME.test(service) || OWN_SERVICES.includes(service)) return null;

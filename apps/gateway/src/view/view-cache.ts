@@ -2,7 +2,7 @@
 import { type ClusterStatus, clusterStatusSchema } from '@muster/contracts';
 import { z } from 'zod';
 
-export const savedViewSchema = z.object({
+const savedViewSchema = z.object({
   v: z.literal(1),
   /** Wall time for which `status` stands. Milliseconds since 1970. */
   asOfUnixMs: z.int().min(0),

@@ -24,7 +24,7 @@ export interface TextLine {
 }
 
 /** A record that would grow beyond this ends, and the next line begins another one. */
-export const RECORD_CHARS_MAX = 32_768;
+const RECORD_CHARS_MAX = 32_768;
 
 /** What may come next. `text` follows any line that begins nothing longer; `json` goes on to a line with the brace. */
 type State = 'text' | 'json' | 'python' | 'python-thrown' | 'go' | 'indented' | 'java-level';

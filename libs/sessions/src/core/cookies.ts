@@ -4,7 +4,7 @@
  * Over HTTPS the prefix `__Host-` keeps other hosts and plain HTTP from setting the cookie. Browsers refuse that name,
  * and `Secure`, over plain HTTP: there it needs another one, or nobody could ever sign in.
  */
-export const cookieName = (name: string, isHttps: boolean): string => (isHttps ? `__Host-${name}` : name);
+const cookieName = (name: string, isHttps: boolean): string => (isHttps ? `__Host-${name}` : name);
 
 export function setCookie(name: string, value: string, isHttps: boolean): string {
   return `${cookieName(name, isHttps)}=${value}; Path=/; HttpOnly; SameSite=Lax${isHttps ? '; Secure' : ''}`;

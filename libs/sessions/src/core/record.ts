@@ -19,7 +19,7 @@ export type Changes = Readonly<Record<string, Json | undefined>>;
 /** A function sees what the changes before it left, and may run more than once. */
 export type Change = Changes | ((data: Data) => Changes);
 
-export const RECORD_FORMAT = 1;
+const RECORD_FORMAT = 1;
 
 export function changed(record: SessionRecord, change: Change): SessionRecord {
   const changes = typeof change === 'function' ? change(record.data) : change;

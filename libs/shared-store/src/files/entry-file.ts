@@ -4,7 +4,7 @@ import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isMissing } from '../fault-facts.js';
 
-export const ENTRY_FORMAT = 1;
+const ENTRY_FORMAT = 1;
 
 export interface Entry {
   readonly key: string;

@@ -28,7 +28,7 @@ export interface SentinelOptions {
   readonly sentinelTLS?: Record<string, never>;
 }
 
-export const SENTINEL_PORT = 26_379;
+const SENTINEL_PORT = 26_379;
 const NAME_DEFAULT = 'mymaster';
 const PARAMETERS = ['sentinels', 'name', 'sentinelUsername', 'sentinelPassword'] as const;
 const AGAIN_MS_MAX = 1000;

@@ -33,9 +33,9 @@ export interface ServerUrl {
 /** Settings of the server for a session, by name. */
 export type SessionSettings = Readonly<Record<string, string>>;
 
-export class UrlInvalid extends Error {}
+class UrlInvalid extends Error {}
 
-export const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
+const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 
 const URL_PARTS = /^(postgres(?:ql)?:\/\/)((?:[^/?#]*@)?)([^/?#@]*)([^?#]*)\??([^#]*)/;
 /** What we answer for ourselves, so that the driver does not judge it by other rules. */
