@@ -22,12 +22,13 @@ export function processTree(rootPid: number): number[] {
 
 /**
  * Resident and proportional memory of one process. Bytes. Proportional counts a shared page once over all who share it.
+ * Anonymous is what it allocated: resident without the pages of files, such as Node's own code.
  */
-export function memoryOf(pid: number): { rssBytes: number; pssBytes: number } {
+export function memoryOf(pid: number): { rssBytes: number; pssBytes: number; anonymousBytes: number } {
   const rollup = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8');
   const kib = (field: string): number =>
     Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(rollup)?.[1] ?? Number.NaN);
-  return { rssBytes: kib('Rss') * 1024, pssBytes: kib('Pss') * 1024 };
+  return { rssBytes: kib('Rss') * 1024, pssBytes: kib('Pss') * 1024, anonymousBytes: kib('Anonymous') * 1024 };
 }
 
 /** Linux counts CPU time in hundredths of a second for programs, whatever the kernel does. */

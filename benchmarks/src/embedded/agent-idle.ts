@@ -69,6 +69,7 @@ async function measure({ name, pid }: Service, seconds: number): Promise<BenchRe
   return [
     { case: name, metric: 'CPU', unit: '% of a core', n: 1, value: (runTimeNs(pid) - beforeNs) / seconds / 1e7 },
     { case: name, metric: 'memory, resident', unit: 'MB', n: 1, value: memoryOf(pid).rssBytes / 1e6 },
+    { case: name, metric: 'memory, allocated', unit: 'MB', n: 1, value: memoryOf(pid).anonymousBytes / 1e6 },
   ];
 }
 

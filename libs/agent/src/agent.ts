@@ -7,6 +7,7 @@
  * application.
  */
 import { hostname } from 'node:os';
+import { withinMs } from '@muster/base';
 import {
   type Beat,
   beatSchema,
@@ -26,6 +27,7 @@ import { deferred } from './deferred.js';
 import { EngineHost } from './engine/engine-host.js';
 import { RUNS_FROM_SOURCE } from './engine/worker-program.js';
 import { completed, type EngineSetup, type FromEngine, type MainFacts } from './engine/messages.js';
+import { markAt } from './engine/main-watch.js';
 import { monoMs } from './engine/mono-clock.js';
 import { SharedCounters } from './engine/shared-counters.js';
 import { defaultNodeId, incarnationAt, incarnationBeyond } from './incarnation.js';
@@ -37,7 +39,6 @@ import { requireOptions } from './require-options.js';
 import type { CheckFunction } from './vitals/checks.js';
 import { HostLimits } from './vitals/host-limits.js';
 import { ClientTls } from './tls/client-tls.js';
-import { withinMs } from './within-ms.js';
 
 type State = 'idle' | 'starting' | 'running' | 'leaving' | 'left' | 'stopped';
 
@@ -83,7 +84,9 @@ export class Agent {
       onChange: (urls) => this.engine.post({ kind: 'coordinators', urls }),
       logger: this.logger,
     });
-    this.source = new MainFactsSource(options.httpUrl, this.logger, options.token);
+    this.source = new MainFactsSource(options.httpUrl, this.logger, options.token, (nowMs) =>
+      this.shared.set('mainMark', markAt(nowMs)),
+    );
     this.facts = { ...this.source.known(), vitals: { eventLoopDelayMs: 0, errorRate: 0, checks: [] } };
     const draft = firstBeat(
       options.nodeId ?? defaultNodeId(options.service, hostname()),

@@ -13,14 +13,17 @@ export class MainFactsSource {
   readonly operations = new Operations();
   /** Members that the host of this agent cannot connect to. */
   unreached: () => readonly Unreached[] = () => [];
-  private readonly delay = new LoopDelay();
+  private readonly delay: LoopDelay;
   private isUrlReported = false;
 
   constructor(
     private readonly httpUrl: string | (() => string | undefined) | undefined,
     private readonly logger: Logger,
     private readonly token?: string | (() => string | undefined),
-  ) {}
+    onTick?: (nowMs: number) => void,
+  ) {
+    this.delay = new LoopDelay(onTick);
+  }
 
   /**
    * Since the last call; begins a new window and a new run of the checks. `lateMs`: how late the main loop comes to it.

@@ -5,8 +5,8 @@
  * behind, copied with a folder or shared with a volume, and no permission is needed. macOS has none of these; there
  * `open` itself takes a lock on a file. On other systems there is no lock.
  */
-import { createHash, randomUUID } from 'node:crypto';
 import { closeSync, constants, openSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { createServer } from 'node:net';
 
 export interface ProcessLock {
@@ -37,12 +37,18 @@ export function knowsAbstractNames(version: string): boolean {
 }
 
 function lockBySocket(name: string): Locking {
-  const lock = listenOn(name.length <= NAME_LENGTH_MAX ? name : createHash('sha256').update(name).digest('hex'));
+  const lock = listenOn(name.length <= NAME_LENGTH_MAX ? name : digestOf(name));
   if (lock !== null) return lock;
   // The reason comes too late for us. Where a name that nobody has is refused as well, it is not that somebody has it.
-  const free = listenOn(randomUUID());
+  const free = listenOn(`free/${process.pid}/${Math.random()}`);
   free?.release();
   return free === null ? 'unsupported' : 'taken';
+}
+
+/** Few names need it, and `node:crypto` takes a megabyte. */
+function digestOf(name: string): string {
+  const { createHash } = createRequire(import.meta.url)('node:crypto') as typeof import('node:crypto');
+  return createHash('sha256').update(name).digest('hex');
 }
 
 function listenOn(name: string): ProcessLock | null {

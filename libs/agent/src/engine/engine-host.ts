@@ -6,7 +6,7 @@
  */
 import { Worker } from 'node:worker_threads';
 import type { Logger } from '@muster/contracts';
-import { Engine, LOOK_MS } from './engine.js';
+import { Engine } from './engine.js';
 import type { EngineSetup, FromEngine, ToEngine } from './messages.js';
 import { monoMs } from './mono-clock.js';
 import type { SharedCounters } from './shared-counters.js';
@@ -29,7 +29,6 @@ const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 32, maxYoungGenerationSizeMb: 
 export class EngineHost {
   private worker: Worker | null = null;
   private engine: Engine | null = null;
-  private marking: NodeJS.Timeout | undefined;
   private isStopped = false;
   private readonly deaths = new WorkerDeaths();
 
@@ -37,7 +36,6 @@ export class EngineHost {
 
   start(): void {
     if (!this.options.useWorker) return this.startInThread();
-    this.marking = setInterval(() => void this.options.shared.add('mainMark'), LOOK_MS).unref();
     this.startWorker();
   }
 
@@ -50,7 +48,6 @@ export class EngineHost {
   /** At once and without a word. */
   stop(): void {
     this.isStopped = true;
-    clearInterval(this.marking);
     this.engine?.stop();
     void this.worker?.terminate();
     this.worker = null;
@@ -101,7 +98,6 @@ export class EngineHost {
           { err: fault },
           'the thread that beats keeps dying: beating in the main thread, where a frozen main loop looks like a dead node',
         );
-        clearInterval(this.marking);
         return this.startInThread();
     }
   }

@@ -13,6 +13,7 @@ import { ProbeServer } from '../probe/probe-server.js';
 import { ProbeDuty } from '../probe/probe-duty.js';
 import { Reach } from '../probe/reach.js';
 import { HostLimits } from '../vitals/host-limits.js';
+import { TICK_MS } from '../vitals/loop-delay.js';
 import { ClientTls } from '../tls/client-tls.js';
 import { ProcessVitals } from '../vitals/process-vitals.js';
 import { BeatDesk } from './beat-desk.js';
@@ -24,7 +25,9 @@ import { monoMs } from './mono-clock.js';
 import { SharedCounters } from './shared-counters.js';
 
 /** How often the main loop, the lanes and our own lateness are looked at. Milliseconds. */
-export const LOOK_MS = 50;
+const LOOK_MS = 50;
+/** The same while the main loop moves and no probe is under way: every wake-up costs an idle process CPU. */
+const LOOK_MS_AT_REST = 200;
 /** Three marks that were not made. Milliseconds. */
 const MAIN_GRACE_MS = 150;
 /** A main loop that does not move for so long is told of at once. Milliseconds. */
@@ -57,7 +60,7 @@ interface Word {
 export class Engine {
   private readonly shared: SharedCounters;
   private readonly vitals = new ProcessVitals(new HostLimits());
-  private readonly watch = new MainWatch({ lookMs: LOOK_MS, graceMs: MAIN_GRACE_MS });
+  private readonly watch = new MainWatch({ markMs: TICK_MS, graceMs: MAIN_GRACE_MS });
   private readonly lanes: DirectLanes;
   private readonly desk: BeatDesk;
   private readonly duty: ProbeDuty;
@@ -130,8 +133,7 @@ export class Engine {
 
   /** Resolves after the first beat. */
   async start(): Promise<void> {
-    this.lookDueMs = monoMs() + LOOK_MS;
-    this.looking = setInterval(() => this.look(), LOOK_MS);
+    this.lookIn(LOOK_MS);
     this.lanes.open();
     await this.listen();
     if (!this.hasBeaten) await this.awaitWelcome();
@@ -156,7 +158,7 @@ export class Engine {
   /** At once and without a word, as a crash would. */
   stop(): void {
     this.fallSilent();
-    clearInterval(this.looking);
+    clearTimeout(this.looking);
     this.lanes.close();
     this.probeServer?.close();
   }
@@ -237,11 +239,22 @@ export class Engine {
     };
   }
 
+  private lookIn(delayMs: number): void {
+    clearTimeout(this.looking);
+    this.lookDueMs = monoMs() + delayMs;
+    this.looking = setTimeout(() => this.look(), delayMs);
+  }
+
+  /** A look that is due sooner stays, and so does the lateness it will find. */
+  private lookSoon(): void {
+    if (this.lookDueMs > monoMs() + LOOK_MS) this.lookIn(LOOK_MS);
+  }
+
   private look(): void {
     const nowMs = monoMs();
     const lateMs = Math.max(0, nowMs - this.lookDueMs);
     this.duty.noteLate(lateMs);
-    this.lookDueMs = nowMs + LOOK_MS;
+    this.lookIn(this.duty.isLooking ? LOOK_MS : LOOK_MS_AT_REST);
     this.lanes.look(nowMs, lateMs);
     if (!this.setup.watchesMain) return;
     if (lateMs >= PAUSE_TOLD_MS)
@@ -251,7 +264,8 @@ export class Engine {
         nowMs,
         `this process did not run for ${seconds(lateMs)}: it was stopped, or its host had no time for it`,
       );
-    const lagMs = this.watch.look(this.shared.get('mainMark'), nowMs);
+    const lagMs = this.watch.look(this.shared.get('mainMark'), nowMs, lateMs);
+    if (this.watch.isOverdue) this.lookSoon();
     this.shared.set('mainLagMs', Math.round(lagMs));
     if (this.isStalled ? lagMs > 0 : lagMs < STALLED_MS) return;
     this.isStalled = !this.isStalled;
@@ -372,6 +386,7 @@ export class Engine {
     { id, target, timeLimitMs }: Extract<CoordinatorMessage, { kind: 'probe' }>,
     answer: (message: AgentMessage) => boolean,
   ): void {
+    this.lookSoon();
     void this.duty.look(target, timeLimitMs).then((finding) => {
       if (finding !== null && !answer({ v: 1, kind: 'probed', id, ...finding })) this.shared.add('laneMessagesDropped');
     });

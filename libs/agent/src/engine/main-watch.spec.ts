@@ -1,59 +1,24 @@
-import { MainWatch } from './main-watch.js';
+import { MainWatch, markAt } from './main-watch.js';
 
-interface Look {
-  readonly atMs: number;
-  readonly mark: number;
-}
+const WRAP_MS = 2 ** 31;
 
-function lags(looks: readonly Look[]): number[] {
-  const watch = new MainWatch({ lookMs: 50, graceMs: 150 });
-  return looks.map(({ atMs, mark }) => watch.look(mark, atMs));
-}
-
+/** Each look is "time:time of the last mark", with ":lateness" where it came late. */
 test.each([
-  {
-    name: 'a loop that moves between two looks has no lag',
-    looks: [
-      { atMs: 1000, mark: 1 },
-      { atMs: 1050, mark: 2 },
-    ],
-    expected: [0, 0],
-  },
-  {
-    name: 'standing still for less than the grace is moving',
-    looks: [
-      { atMs: 1000, mark: 1 },
-      { atMs: 1050, mark: 1 },
-      { atMs: 1149, mark: 1 },
-    ],
-    expected: [0, 0, 0],
-  },
-  {
-    name: 'the lag counts from the last mark that was seen',
-    looks: [0, 50, 100, 150, 200].map((atMs) => ({ atMs, mark: 7 })),
-    expected: [0, 0, 0, 150, 200],
-  },
-  {
-    name: 'one mark ends it',
-    looks: [
-      { atMs: 0, mark: 7 },
-      { atMs: 150, mark: 7 },
-      { atMs: 200, mark: 8 },
-      { atMs: 250, mark: 8 },
-    ],
-    expected: [0, 150, 0, 0],
-  },
-  {
-    name: 'a pause of the whole process is not a lag of its main loop',
-    looks: [
-      { atMs: 0, mark: 7 },
-      { atMs: 50, mark: 7 },
-      { atMs: 10_000, mark: 7 },
-      { atMs: 10_050, mark: 8 },
-    ],
-    expected: [0, 0, 200, 0],
-  },
-  { name: 'the first look knows nothing', looks: [{ atMs: 5_000_000, mark: 0 }], expected: [0] },
-])('$name', ({ looks, expected }) => {
-  expect(lags(looks)).toEqual(expected);
+  ['a loop that moves between two looks has no lag', '0:0 200:160 400:400', [0, 0, 0]],
+  ['standing still for less than the grace is moving', '0:0 200:100 299:100', [0, 0, 0]],
+  ['the lag counts from when the next mark was due', '0:0 200:50 250:50 300:50', [0, 0, 150, 200]],
+  ['rare looks lose none of it', '0:0 200:190 400:190', [0, 0, 160]],
+  ['one mark ends it', '0:0 200:0 250:240 300:240', [0, 200, 0, 0]],
+  ['a pause of the whole process is not a lag of its main loop', '0:0 9000:100:8800 9200:9190', [0, 0, 0]],
+  ['a watcher that is always late still counts', '0:0 900:0:700 1800:0:850', [0, 150, 300]],
+  ['the first look knows nothing', '5000000:0', [0]],
+])('%s', (_name, looks, expected) => {
+  for (const bootMs of [0, WRAP_MS - 195, 6 * WRAP_MS - 195]) {
+    const watch = new MainWatch({ markMs: 50, graceMs: 150 });
+    const lags = looks.split(' ').map((look) => {
+      const [atMs = 0, markedMs = 0, lateMs = 0] = look.split(':').map(Number);
+      return watch.look(markAt(bootMs + markedMs), bootMs + atMs, lateMs);
+    });
+    expect(lags).toEqual(expected);
+  }
 });

@@ -1,18 +1,21 @@
 /**
- * How long the main loop has not moved, from a mark that it makes while it moves.
+ * How long the main loop has not moved, from a mark that it makes while it moves: the time, in 32 bits.
  *
  * Only time is counted in which the watcher itself was awake: when the whole process was paused, nobody stood still in
  * it.
  */
 export interface MainWatchConfig {
-  /** Time between two looks. Milliseconds, > 0. */
-  readonly lookMs: number;
-  /** Standing still for less is moving: marks are made now and then only. Milliseconds. */
+  /** Time between two marks. Milliseconds, > 0. */
+  readonly markMs: number;
+  /** Standing still for less is moving. Milliseconds. */
   readonly graceMs: number;
 }
 
-/** A look that comes later than this many intervals was late itself. */
-const LOOKS_COUNTED_MAX = 3;
+/** A look that is later than this may follow a pause of the whole process. Milliseconds. */
+const LATE_MS_MAX = 100;
+
+/** Wraps around after 49 days; differences stay right. */
+export const markAt = (nowMs: number): number => nowMs | 0;
 
 export class MainWatch {
   private mark: number | null = null;
@@ -26,9 +29,19 @@ export class MainWatch {
     return this.stillMs < this.config.graceMs ? 0 : this.stillMs;
   }
 
-  look(mark: number, nowMs: number): number {
-    const elapsedMs = Math.min(nowMs - this.lookedAtMs, this.config.lookMs * LOOKS_COUNTED_MAX);
-    this.stillMs = mark === this.mark ? this.stillMs + elapsedMs : 0;
+  /** The next mark should be there already. Until then, rare looks miss nothing. */
+  get isOverdue(): boolean {
+    return this.stillMs > 0;
+  }
+
+  /** `lateMs`: how much later than planned this look is. */
+  look(mark: number, nowMs: number, lateMs: number): number {
+    const { markMs } = this.config;
+    const isLate = lateMs > LATE_MS_MAX;
+    const elapsedMs = nowMs - this.lookedAtMs;
+    if (mark === this.mark) this.stillMs += isLate ? markMs + LATE_MS_MAX : elapsedMs;
+    else if (isLate || this.mark === null) this.stillMs = 0;
+    else this.stillMs = Math.min(elapsedMs, markAt(nowMs - mark) - markMs);
     this.mark = mark;
     this.lookedAtMs = nowMs;
     return this.lagMs;

@@ -5,7 +5,7 @@
  * its counts to the next one.
  */
 const SLOTS = [
-  /** Grows while the main loop moves. */
+  /** When the main loop last moved; see `markAt`. */
   'mainMark',
   /** Of the last beat that was made. */
   'seq',

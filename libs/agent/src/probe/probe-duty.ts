@@ -20,6 +20,10 @@ export class ProbeDuty {
     private readonly reach: () => Reach,
   ) {}
 
+  get isLooking(): boolean {
+    return this.running.size > 0;
+  }
+
   /** Null when there is too much to do, or nothing that we may look at. Never rejects. */
   async look(target: ProbeTarget, timeLimitMs: number): Promise<(ProbeFinding & { readonly lateMs: number }) | null> {
     const reach = this.reach();

@@ -1,28 +1,44 @@
-/** Measures how late the event loop of the thread that made it runs. */
-import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+/**
+ * Measures how late the event loop of the thread that made it runs.
+ *
+ * Wake-ups are most of what an idle agent costs, so this one timer also shows the worker that the loop moves;
+ * `monitorEventLoopDelay` would be a second one.
+ */
+import { monoMs } from '../engine/mono-clock.js';
 
-/** How often the event loop is looked at. Milliseconds. Finer costs more wake-ups. */
-const LOOP_RESOLUTION_MS = 20;
+/** Time between two samples; a delay is underestimated by up to so much. Milliseconds. */
+export const TICK_MS = 50;
+/** Those of the longest interval between beats. Count. */
+const SAMPLES_MAX = 1200;
 
 export class LoopDelay {
-  private readonly delays: IntervalHistogram = monitorEventLoopDelay({ resolution: LOOP_RESOLUTION_MS });
+  private delaysMs: number[] = [];
+  private sampledMs: number | null = null;
+  private readonly timer = setInterval(() => this.sample(), TICK_MS).unref();
 
-  constructor() {
-    this.delays.enable();
-  }
+  constructor(private readonly onTick?: (nowMs: number) => void) {}
 
   /**
    * 99th percentile since the last call, in milliseconds; begins a new window. `lateMs` is how late the caller itself
-   * came: a delay that ends with this very call is not in the histogram yet, and resetting that would lose it.
+   * came: a delay that ends with this very call is not sampled yet, and belongs to this window.
    */
   take(lateMs: number): number {
-    // The histogram holds the whole gap between two looks, the planned pause included.
-    const measuredMs = this.delays.count === 0 ? 0 : this.delays.percentile(99) / 1e6 - LOOP_RESOLUTION_MS;
-    this.delays.reset();
+    const sorted = this.delaysMs.toSorted((a, b) => a - b);
+    const measuredMs = sorted[Math.ceil(sorted.length * 0.99) - 1] ?? 0;
+    this.delaysMs = [];
+    this.sampledMs = monoMs();
     return Math.round(Math.max(0, lateMs, measuredMs) * 1000) / 1000;
   }
 
   close(): void {
-    this.delays.disable();
+    clearInterval(this.timer);
+  }
+
+  private sample(): void {
+    const nowMs = monoMs();
+    if (this.sampledMs !== null && this.delaysMs.length < SAMPLES_MAX)
+      this.delaysMs.push(nowMs - this.sampledMs - TICK_MS);
+    this.sampledMs = nowMs;
+    this.onTick?.(nowMs);
   }
 }

@@ -1,7 +1,7 @@
 /** The answer of an instance as `fetch` gives it. */
 import type { IncomingMessage } from 'node:http';
+import { createRequire } from 'node:module';
 import { pipeline, Readable } from 'node:stream';
-import { createBrotliDecompress, createGunzip, createInflate } from 'node:zlib';
 import type { HttpAnswer } from './attempt.js';
 import type { Answered } from './caller.js';
 
@@ -10,11 +10,13 @@ const NODE_HEADER = 'x-muster-node';
 /** Answers that have no body whatever is read. */
 const BODILESS = new Set([204, 205, 304]);
 const UNPACK = {
-  gzip: createGunzip,
-  'x-gzip': createGunzip,
-  deflate: createInflate,
-  br: createBrotliDecompress,
+  gzip: 'createGunzip',
+  'x-gzip': 'createGunzip',
+  deflate: 'createInflate',
+  br: 'createBrotliDecompress',
 } as const;
+/** Loaded at its first use: every process with an agent loads this file. */
+const zlib = () => createRequire(import.meta.url)('node:zlib') as typeof import('node:zlib');
 
 /** `signal` ends the answer as long as it comes. */
 export function responseOf(
@@ -52,6 +54,6 @@ function unpacked(answer: IncomingMessage): ReadableStream<Uint8Array> {
   const coding = answer.headers['content-encoding']?.trim().toLowerCase() ?? '';
   const unpack = Object.hasOwn(UNPACK, coding) ? UNPACK[coding as keyof typeof UNPACK] : null;
   // Whoever fails ends the other, and with it what the caller reads.
-  const stream = unpack === null ? answer : pipeline(answer, unpack(), () => {});
+  const stream = unpack === null ? answer : pipeline(answer, zlib()[unpack](), () => {});
   return Readable.toWeb(stream) as ReadableStream<Uint8Array>;
 }
