@@ -85,6 +85,7 @@ export const consumerSchema = z.strictObject({
   kafka: sections.kafka,
   http: httpSection(CONSUMER_PORT_DEFAULT),
   heartbeat: sections.heartbeat,
+  gossip: sections.gossip,
   tls: sections.tls,
   log: sections.log,
   database,

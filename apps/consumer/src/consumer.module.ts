@@ -5,6 +5,7 @@
 import { Agent, AgentModule, memberOptions } from '@muster/agent';
 import { coordinatorSource, tokenSource } from '@muster/config';
 import { ALL_TOPICS, EVENTS_TOPIC, LOGS_TOPIC, deadLetterTopic, type Logger, type MessageBus } from '@muster/contracts';
+import { gossipProvider } from '@muster/gossip-node';
 import { MessageBusStrategy, MessagingModule } from '@muster/messaging';
 import type { ServiceHost } from '@muster/observability';
 import { type DynamicModule, Module } from '@nestjs/common';
@@ -87,6 +88,7 @@ export function consumerApp({ config, host, bus }: ConsumerAppParts): ConsumerAp
     imports: importsOf({ config, host, bus }),
     controllers: [RecordsConsumer, LogsController, StatsController],
     providers: [
+      gossipProvider(config, host),
       { provide: ConsumerState, useValue: state },
       { provide: LogReader, useValue: new LogReader(database) },
       {

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { ClientTls } from '@muster/agent';
 import { coordinatorAddresses } from '@muster/config';
 import { deadLetterTopic, EVENTS_TOPIC, HEARTBEATS_TOPIC, MEMBERSHIP_TOPIC, type MessageBus } from '@muster/contracts';
+import { gossipProvider } from '@muster/gossip-node';
 import { MessageBusStrategy, MessagingModule, serviceBus, whyRefused } from '@muster/messaging';
 import { Access, accessOf, AppError, guardRoutes, type ServiceHost, type UpgradeHandler } from '@muster/observability';
 import { RaftGroup } from '@muster/raft-node';
@@ -147,6 +148,7 @@ export class AppModule {
       imports: [MessagingModule.forRoot({ bus })],
       controllers: [...http.controllers, BeatsController, HeartbeatsConsumer],
       providers: [
+        gossipProvider(config, host),
         ...http.providers,
         { provide: Coordinator, useValue: coordinator },
         { provide: RaftGroup, useValue: group },

@@ -74,6 +74,7 @@ export const producerSchema = z.strictObject({
   kafka: sections.kafka,
   http: httpSection(PRODUCER_PORT_DEFAULT),
   heartbeat: sections.heartbeat,
+  gossip: sections.gossip,
   tls: sections.tls,
   log: sections.log,
   producer,

@@ -2,6 +2,7 @@
 import { Agent, AgentModule, memberOptions } from '@muster/agent';
 import { coordinatorSource, tokenSource } from '@muster/config';
 import type { MessageBus } from '@muster/contracts';
+import { gossipProvider } from '@muster/gossip-node';
 import { MessagingModule } from '@muster/messaging';
 import type { ServiceHost } from '@muster/observability';
 import { type DynamicModule, Module } from '@nestjs/common';
@@ -25,22 +26,16 @@ export class ProducerModule {
   static forRoot({ config, host, bus }: ProducerParts): DynamicModule {
     const { producer, node } = config;
     const { nodeId, metrics, logger } = host;
+    const coordinators = coordinatorSource(config.cluster.coordinators);
     return {
       module: ProducerModule,
       imports: [
         MessagingModule.forRoot({ bus }),
-        AgentModule.forRoot(
-          memberOptions({
-            config,
-            host,
-            bus,
-            coordinators: coordinatorSource(config.cluster.coordinators),
-            token: tokenSource(config.access),
-          }),
-        ),
+        AgentModule.forRoot(memberOptions({ config, host, bus, coordinators, token: tokenSource(config.access) })),
       ],
       controllers: [LogsController, StatsController],
       providers: [
+        gossipProvider(config, host),
         {
           provide: LogPublisher,
           useFactory: (agent: Agent) =>

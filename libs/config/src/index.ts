@@ -4,6 +4,7 @@ export { coordinatorAddresses, coordinatorSource, type Lookup } from './coordina
 export { ConfigError } from './config-error.js';
 export { type ConfigSource, loadConfig } from './load-config.js';
 export { describeConfig, type SettingDescription } from './describe-config.js';
+export { gossipKeys, type GossipSettings, isGossipOn } from './gossip-section.js';
 export { type ConfigSchema, type LeafKind, type SettingMeta } from './leaf.js';
 export { KNOWN_SECTIONS } from './known-names.js';
 export {

@@ -117,7 +117,7 @@ const whyMissing = (names: readonly string[]): string =>
   `${names.join(' and ')} must be set in the environment, or write $\${ for the text itself`;
 
 /** Their values stay out of messages, which end up in logs. */
-const SECRET = /(password|secret|token)s?$/i;
+const SECRET = /(password|secret|token|key)s?$/i;
 
 function problemOf(leaf: Leaf, given: Given | null, rule: string): string {
   const value =

@@ -7,6 +7,7 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { access } from './access-section.js';
 import { cluster } from './cluster-section.js';
+import { gossip } from './gossip-section.js';
 import { kafka } from './kafka-section.js';
 import { tls } from './tls-section.js';
 
@@ -178,15 +179,6 @@ const phi = z.strictObject({
     doc: 'Suspicion at which a silent member is SUSPECT: 8 means that one such silence in 100 million is harmless.',
     range: '1 to 100, sensible 6 to 10',
     raising: 'Fewer false suspicions; real failures are suspected later.',
-  }),
-});
-
-const gossip = z.strictObject({
-  fanout: z.int().min(1).max(16).default(3).meta({
-    doc: 'Members that are told a piece of news at once. Checked, but without effect in this version, which tells everybody through the bus and the coordinators.',
-    unit: 'count',
-    range: '1 to 16, sensible 2 to 5',
-    raising: 'News spreads in fewer rounds and costs more traffic.',
   }),
 });
 

@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { eventually, until } from '@muster/testing';
-import { GossipNode, type GossipNodeOptions, type Trouble } from './index.js';
+import { GossipNode, type GossipNodeOptions } from './gossip-node.js';
+import type { Trouble } from './troubles.js';
 import { encodePacket } from './wire/envelope.js';
 
 const KEY = Buffer.alloc(32, 1).toString('base64');

@@ -1,7 +1,7 @@
 /** A member on real sockets: decodes what comes in, gives it to the core, and does what the core says. */
 import type { Socket as UdpSocket } from 'node:dgram';
 import type { Server as HttpServer } from 'node:http';
-import { isIPv4 } from 'node:net';
+import { isIPv4, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import {
   type Address,
@@ -12,6 +12,7 @@ import {
   type MemberView,
   type Report,
 } from '@muster/gossip';
+import { Replays } from './replays.js';
 import { openSockets, type Sockets } from './sockets.js';
 import { ask, STREAM_MS_MAX, StreamServer } from './streams.js';
 import { type Trouble, Troubles } from './troubles.js';
@@ -32,6 +33,8 @@ export interface GossipNodeOptions extends CoreSettings {
   readonly port: number;
   /** IP address at which others reach us; null: `host`, or the first one of this machine. */
   readonly advertiseHost?: string | null;
+  /** Port at which others reach us; null: the one that we listen on. */
+  readonly advertisePort?: number | null;
   readonly tags?: Tags;
   /** Base64, the first one seals; none: nothing is encrypted. */
   readonly keys?: readonly string[];
@@ -56,11 +59,14 @@ export interface Traffic {
 
 export class GossipNode {
   readonly traffic: Traffic = { packetsIn: 0, packetsOut: 0, bytesIn: 0, bytesOut: 0 };
+  /** Where others reach us. */
+  readonly address: Address;
+  private readonly replays = new Replays();
   private readonly core: Gossip;
   private readonly udp: UdpSocket;
   private timer: NodeJS.Timeout | undefined;
   private isClosed = false;
-  private left: (() => void) | null = null;
+  private readonly onClosed: (() => void)[] = [];
 
   private constructor(
     private readonly options: GossipNodeOptions,
@@ -70,10 +76,11 @@ export class GossipNode {
     private readonly troubles: Troubles,
   ) {
     this.udp = sockets.udp;
+    this.address = { host: advertised(options), port: options.advertisePort ?? sockets.port };
     this.core = new Gossip(
       {
         ...options,
-        address: { host: advertised(options), port: sockets.port },
+        address: this.address,
         meta: encodeTags(options.tags ?? {}),
         // Higher than that of any process before us, unless it objected more than once a second.
         incarnation: Math.floor(Date.now() / 1000),
@@ -88,6 +95,9 @@ export class GossipNode {
   static async start(options: GossipNodeOptions): Promise<GossipNode> {
     const { keys = [], label = '', http = null, onTrouble = () => {} } = options;
     const secrecy = { keys: keys.length === 0 ? null : new KeyRing(keys), label: checkLabel(label) };
+    // What makes no sense is refused before a port is open.
+    encodeTags(options.tags ?? {});
+    advertised(options);
     const troubles = new Troubles(onTrouble);
     const streams = new StreamServer({
       secrecy,
@@ -100,10 +110,6 @@ export class GossipNode {
     const node = new GossipNode(options, sockets, streams, secrecy, troubles);
     node.listen();
     return node;
-  }
-
-  get address(): Address {
-    return { host: advertised(this.options), port: this.sockets.port };
   }
 
   /** Everybody who is known, ourselves first. */
@@ -149,11 +155,11 @@ export class GossipNode {
 
   /** Tells others that we leave; resolves when that is done. */
   async leave(): Promise<void> {
+    if (this.isClosed) return;
     await new Promise<void>((resolve) => {
-      this.left = resolve;
+      this.onClosed.push(resolve);
       this.step({ kind: 'leave' });
     });
-    this.close();
   }
 
   /** Ends without a word. */
@@ -164,6 +170,7 @@ export class GossipNode {
     this.udp.close();
     this.sockets.tcp.close();
     this.streams.close();
+    for (const resolve of this.onClosed) resolve();
   }
 
   private listen(): void {
@@ -172,8 +179,10 @@ export class GossipNode {
       this.traffic.bytesIn += packet.length;
       try {
         const { messages, problem } = decodePacket(packet, this.secrecy);
+        if (this.secrecy.keys !== null && this.replays.isRepeated(packet))
+          return this.troubles.had('replayed', `${address}:${port}`, 'it was ignored');
         if (problem !== null) this.broken(`${address}:${port}`, problem);
-        this.step({ kind: 'packet', from: { host: address, port }, messages });
+        this.step({ kind: 'packet', from: { host: plainIp(address), port }, messages });
       } catch (error) {
         if (!(error instanceof WireError)) throw error;
         this.broken(`${address}:${port}`, error);
@@ -181,6 +190,7 @@ export class GossipNode {
     });
     // What cannot be sent is lost, as on any network.
     this.udp.on('error', () => {});
+    this.sockets.tcp.on('error', (error) => this.troubles.had('busy', 'this member', error.message));
     this.step({ kind: 'alarm' });
   }
 
@@ -194,6 +204,7 @@ export class GossipNode {
   }
 
   private perform(effect: Effect): void {
+    if (this.isClosed) return;
     switch (effect.kind) {
       case 'arm':
         return this.arm(effect.atMs);
@@ -206,9 +217,10 @@ export class GossipNode {
         void this.exchange(effect.with, effect.isJoin);
         return;
       case 'report':
+        this.troubles.note(effect.report);
         return this.options.onReport?.(effect.report);
       case 'gone':
-        return this.left?.();
+        return this.close();
     }
   }
 
@@ -222,10 +234,14 @@ export class GossipNode {
   }
 
   private send({ to, messages, isChecked }: Extract<Effect, { kind: 'send' }>): void {
+    // Node throws for this port, which others can name.
+    if (to.port === 0) return this.troubles.had('broken', to.host, 'it names port 0');
     const packet = encodePacket(messages, isChecked, this.secrecy);
     this.traffic.packetsOut += 1;
     this.traffic.bytesOut += packet.length;
-    this.udp.send(packet, to.port, to.host, () => {});
+    // A socket for both families takes IPv4 addresses in their IPv6 form only.
+    const host = isIPv6(this.options.host) && isIPv4(to.host) ? `::ffff:${to.host}` : to.host;
+    this.udp.send(packet, to.port, host, () => {});
   }
 
   private async knock({ to, node, seq, timeLimitMs }: Extract<Effect, { kind: 'knock' }>): Promise<void> {

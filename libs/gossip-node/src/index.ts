@@ -1,4 +1,10 @@
-/** Sockets, encryption and packets around `@muster/gossip`. */
-export { GossipNode, type GossipNodeOptions, type NodeMember, type Traffic } from './gossip-node.js';
-export { type Trouble, TROUBLES } from './troubles.js';
-export type { Tags } from './wire/tags.js';
+/**
+ * Sockets, encryption and packets around `@muster/gossip`.
+ *
+ * Every service imports this file, so it loads the protocol only for those that gossip.
+ */
+export { gossipOf, gossipProvider } from './member/gossip-provider.js';
+export type { Rumour } from './member/member-gossip.js';
+
+/** For benchmarks: simulated clusters, spoilt packets, and a bare member. */
+export const loadTrials = () => import('./testing/index.js');

@@ -1,29 +1,53 @@
 /** What goes wrong on the network is counted always, and told once a minute for each kind. */
+import { LogThrottle } from '@muster/base';
+import type { Report } from '@muster/gossip';
+import { spellAddress } from './wire/ip.js';
 
 export const TROUBLES = {
   foreign: 'a packet of another cluster, or with a key that is not ours',
   broken: 'a packet that makes no sense',
   unreachable: 'nobody could be reached there',
   busy: 'more streams at once than we serve',
+  replayed: 'a packet that came before',
+  incompatible: 'a member with another version of the protocol',
+  implausible: 'an accusation that cannot be true',
+  objected: 'this member was reported as failed, and objected',
+  'udp-blocked': 'a member answers by TCP only',
+  'name-taken': 'two processes have one name',
+  full: 'too many members',
 } as const;
 export type Trouble = keyof typeof TROUBLES;
 
-const TELL_EVERY_MS = 60_000;
-
 export class Troubles {
-  readonly counts: Record<Trouble, number> = { foreign: 0, broken: 0, unreachable: 0, busy: 0 };
-  private readonly toldAtMs = new Map<string, number>();
+  readonly counts = Object.fromEntries(Object.keys(TROUBLES).map((kind) => [kind, 0])) as Record<Trouble, number>;
+  private readonly throttle = new LogThrottle();
 
   constructor(private readonly tell: (trouble: Trouble, from: string, reason: string) => void) {}
+
+  /** Counts the reports of the core that are troubles. */
+  note(report: Report): void {
+    switch (report.kind) {
+      case 'incompatible':
+        return this.had(report.kind, report.name, `it speaks ${report.versions.slice(0, 2).join(' to ')}, we speak 2`);
+      case 'implausible':
+        return this.had(report.kind, report.by, `${report.name} has no such incarnation`);
+      case 'objected':
+        return this.had(report.kind, report.to, 'if this repeats, check our load and the address that we advertise');
+      case 'udp-blocked':
+        return this.had(report.kind, report.name, 'if this repeats, check firewall, NAT and MTU for UDP');
+      case 'name-taken':
+        return this.had(report.kind, spellAddress(report.address), `unless ${report.name} was restarted, rename one`);
+      case 'full':
+        return this.had(report.kind, report.name, 'it was not taken in');
+      case 'member':
+      case 'event':
+    }
+  }
 
   had(trouble: Trouble, from: string, reason: string): void {
     this.counts[trouble] += 1;
     // Whom we want to reach are few; who sends us something can be anybody.
     const about = trouble === 'unreachable' ? from : trouble;
-    const nowMs = performance.now();
-    if (nowMs - (this.toldAtMs.get(about) ?? Number.NEGATIVE_INFINITY) < TELL_EVERY_MS) return;
-    if (this.toldAtMs.size > 1000) this.toldAtMs.clear();
-    this.toldAtMs.set(about, nowMs);
-    this.tell(trouble, from, reason);
+    if (this.throttle.admit(about, performance.now()) !== null) this.tell(trouble, from, reason);
   }
 }

@@ -15,8 +15,14 @@ export function aliveSelf(state: State): Alive {
 
 /** Of memberlist's protocol 1 to 5, speaking 2; of serf's 2 to 5, speaking 4. */
 const VERSIONS: readonly number[] = [1, 5, 2, 2, 5, 4];
+const SPOKEN_VERSION = 2;
+/** How far an accusation may be ahead of the incarnation that we know. One near 2³² could never be refuted. */
+const INCARNATION_LEAP_MAX = 2 ** 24;
 
 export function hearAlive(state: State, news: Alive, nowMs: number): void {
+  const [lowest = SPOKEN_VERSION, highest = SPOKEN_VERSION] = news.versions;
+  if (lowest > SPOKEN_VERSION || highest < SPOKEN_VERSION)
+    return state.report({ kind: 'incompatible', name: news.node, versions: news.versions });
   if (news.node === state.name) return hearAliveSelf(state, news, nowMs);
   const member = state.members.get(news.node);
   if (member === undefined) return welcome(state, news, nowMs);
@@ -24,7 +30,10 @@ export function hearAlive(state: State, news: Alive, nowMs: number): void {
   if (news.incarnation <= member.incarnation) return;
   if (hasMoved && isLive(member)) {
     // Two processes of one name, or one that moved before its end was noticed: the first one keeps the name until it
-    // is gone, and the newcomer then hears that it is gone, and objects.
+    // is gone.
+    if (news.incarnation <= (member.successor?.incarnation ?? 0)) return;
+    member.successor = news;
+    spread(state, news, nowMs, 'successor');
     state.report({ kind: 'name-taken', name: news.node, address: news.address });
     return;
   }
@@ -48,8 +57,16 @@ export function hearAlive(state: State, news: Alive, nowMs: number): void {
 }
 
 function welcome(state: State, news: Alive, nowMs: number): void {
-  const { node: name, incarnation, address, meta, versions } = news;
+  const { node: name } = news;
   if (state.members.size >= state.settings.membersMax) return state.report({ kind: 'full', name });
+  enter(state, news, nowMs);
+  spread(state, news, nowMs);
+  state.report({ kind: 'member', name, is: 'joined' });
+}
+
+/** Adds a member that was not known. */
+export function enter(state: State, news: Omit<Alive, 'kind'>, nowMs: number): void {
+  const { node: name, incarnation, address, meta, versions } = news;
   const early = state.earlyIntents.get(name);
   state.earlyIntents.delete(name);
   state.members.add({
@@ -62,11 +79,10 @@ function welcome(state: State, news: Alive, nowMs: number): void {
     sinceMs: nowMs,
     heardMs: nowMs,
     suspicion: null,
+    successor: null,
     isLeaving: early?.kind === 'leaves',
     intentTime: early?.time ?? 0,
   });
-  spread(state, news, nowMs);
-  state.report({ kind: 'member', name, is: 'joined' });
 }
 
 /** An echo of our own words is nothing new; anything else that is said in our name is objected to. */
@@ -85,6 +101,13 @@ export function speakUp(state: State, incarnation: number, nowMs: number): void 
   spread(state, aliveSelf(state), nowMs);
 }
 
+function refuseImplausible(state: State, { node, incarnation, from }: Suspect | Dead): boolean {
+  const known = node === state.name ? state.incarnation : state.members.get(node)?.incarnation;
+  if (known === undefined || incarnation - known <= INCARNATION_LEAP_MAX) return false;
+  state.report({ kind: 'implausible', name: node, by: from });
+  return true;
+}
+
 function object(state: State, { incarnation, from }: Suspect | Dead, nowMs: number): void {
   if (state.is !== 'here' || incarnation < state.incarnation) return;
   // Others did not hear us in time: perhaps we are the slow one.
@@ -95,6 +118,7 @@ function object(state: State, { incarnation, from }: Suspect | Dead, nowMs: numb
 
 /** `isRefused`: its host says that nobody listens there, which is worth more than silence. */
 export function hearSuspect(state: State, news: Suspect, nowMs: number, isRefused = false): void {
+  if (refuseImplausible(state, news)) return;
   if (news.node === state.name) return object(state, news, nowMs);
   const member = state.members.get(news.node);
   if (member === undefined || news.incarnation < member.incarnation) return;
@@ -144,6 +168,10 @@ function endSuspicion(member: Member): void {
   member.suspicion = null;
 }
 
+/** Among several members something arrives in every probe interval. A fixed `silenceMs` is a promise, and holds. */
+const isDeaf = ({ settings, members, heardAtMs }: State, nowMs: number): boolean =>
+  settings.silenceMs === null && members.liveCount >= 3 && nowMs - heardAtMs > 1.5 * settings.probeIntervalMs;
+
 /** Nobody objected in time. */
 export function convict(state: State, name: string, nowMs: number): void {
   const member = state.members.get(name);
@@ -153,10 +181,16 @@ export function convict(state: State, name: string, nowMs: number): void {
     suspectAnew(state, member, state.name, nowMs);
     return;
   }
+  if (isDeaf(state, nowMs) && nowMs - member.suspicion.sinceMs < state.settings.deafWaitMs) {
+    // Its objection may be among what does not reach us.
+    member.suspicion.end = state.agenda.add(nowMs + state.settings.gossipIntervalMs, { kind: 'suspicion', node: name });
+    return;
+  }
   hearDead(state, { kind: 'dead', node: name, incarnation: member.incarnation, from: state.name }, nowMs);
 }
 
 export function hearDead(state: State, news: Dead, nowMs: number): void {
+  if (refuseImplausible(state, news)) return;
   if (news.node === state.name) return object(state, news, nowMs);
   const member = state.members.get(news.node);
   if (member === undefined || news.incarnation < member.incarnation || !isLive(member)) return;
@@ -166,4 +200,10 @@ export function hearDead(state: State, news: Dead, nowMs: number): void {
   state.members.become(member, hasLeft ? 'left' : 'dead', nowMs);
   spread(state, news, nowMs);
   state.report({ kind: 'member', name: member.name, is: hasLeft ? 'left' : 'failed' });
+  const { successor } = member;
+  if (successor === null) return;
+  member.successor = null;
+  // Others need the end of the old process too, which the news of the new one would replace.
+  spread(state, news, nowMs, 'successor');
+  hearAlive(state, successor, nowMs);
 }

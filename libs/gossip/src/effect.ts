@@ -1,5 +1,5 @@
 /** What a member is told, and what it wants done. */
-import type { Address, Knowledge, Message, UserEvent } from './message.js';
+import type { Address, Knowledge, Message, NodeState, UserEvent } from './message.js';
 
 export type Input =
   /** The moment that was armed has come. */
@@ -12,6 +12,8 @@ export type Input =
   | { readonly kind: 'told-all'; readonly knowledge: Knowledge }
   /** Find others by these addresses, and go on trying while they are away. */
   | { readonly kind: 'join'; readonly addresses: readonly Address[] }
+  /** Members that everybody knows already, so that nothing is told: how a simulation skips the founding. */
+  | { readonly kind: 'recall'; readonly nodes: readonly NodeState[] }
   /** Our tags have changed. */
   | { readonly kind: 'describe'; readonly meta: Uint8Array }
   | {
@@ -35,6 +37,10 @@ export type Report =
   | { readonly kind: 'name-taken'; readonly name: string; readonly address: Address }
   /** There are more members than `membersMax`. */
   | { readonly kind: 'full'; readonly name: string }
+  /** It speaks no version of the protocol that we do, and was not taken in. */
+  | { readonly kind: 'incompatible'; readonly name: string; readonly versions: readonly number[] }
+  /** `by` accuses an incarnation that the member cannot have reached; ignored. */
+  | { readonly kind: 'implausible'; readonly name: string; readonly by: string }
   /** It answers by TCP and not by UDP. */
   | { readonly kind: 'udp-blocked'; readonly name: string }
   /** We were said to be gone, and objected. */

@@ -1,9 +1,9 @@
 /** Everything that two members know, told at once: how newcomers join, and how what gossip missed is made up for. */
-import { aliveSelf, hearAlive, hearDead, hearSuspect } from './believe.js';
+import { aliveSelf, enter, hearAlive, hearDead, hearSuspect } from './believe.js';
 import { hearTimes, intend } from './intents.js';
 import { isLive, type Member } from './members.js';
 import { type Address, type Alive, isSameAddress, type Knowledge, type NodeState } from './message.js';
-import { exchangeEveryMs } from './options.js';
+import { exchangeEveryMs, quietExchangeEveryMs } from './options.js';
 import type { State } from './state.js';
 
 /** First and longest time between two attempts to join while we are alone. Milliseconds. */
@@ -16,24 +16,29 @@ export function join(state: State, addresses: readonly Address[], nowMs: number)
   const { address } = state.settings;
   state.seeds = addresses.filter((seed) => !isSameAddress(seed, address));
   for (const seed of state.seeds) state.effects.push({ kind: 'exchange', with: seed, isJoin: true });
-  const wasAlone = state.joinRetryMs > 0;
   state.joinRetryMs = RETRY_MS;
-  if (!wasAlone && state.seeds.length > 0) state.agenda.add(nowMs + RETRY_MS, { kind: 'reconnect' });
+  if (state.seeds.length > 0) reconnectAt(state, nowMs + RETRY_MS);
 }
 
-/** While alone, all seeds are tried again; later one of those who are lost, now and then. */
+function reconnectAt(state: State, atMs: number): void {
+  if (state.reconnection !== null) state.reconnection.task = null;
+  state.reconnection = state.agenda.add(atMs, { kind: 'reconnect' });
+}
+
+/** While alone, all seeds and one lost member are tried again; otherwise one of either, now and then. */
 export function reconnect(state: State, nowMs: number): void {
   const { members, settings, seeds } = state;
+  const lost = members.pick(1, ({ condition }) => condition === 'dead').map(({ address }) => address);
   if (members.liveCount === 0) {
-    for (const seed of seeds) state.effects.push({ kind: 'exchange', with: seed, isJoin: true });
-    state.joinRetryMs = Math.min(RETRY_MS_MAX, 1.5 * state.joinRetryMs);
-    state.agenda.add(nowMs + state.joinRetryMs, { kind: 'reconnect' });
+    const others = lost.filter((address) => !seeds.some((seed) => isSameAddress(seed, address)));
+    for (const seed of [...seeds, ...others]) state.effects.push({ kind: 'exchange', with: seed, isJoin: true });
+    state.joinRetryMs = Math.min(RETRY_MS_MAX, 1.5 * Math.max(RETRY_MS, state.joinRetryMs));
+    reconnectAt(state, nowMs + state.joinRetryMs);
     return;
   }
   state.joinRetryMs = RETRY_MS;
-  state.agenda.add(nowMs + settings.reconnectIntervalMs * (0.75 + state.settings.random() / 2), { kind: 'reconnect' });
+  reconnectAt(state, nowMs + settings.reconnectIntervalMs * (0.75 + settings.random() / 2));
   const missing = seeds.filter((seed) => !members.all().some((it) => isLive(it) && isSameAddress(it.address, seed)));
-  const lost = members.pick(1, ({ condition }) => condition === 'dead').map(({ address }) => address);
   const candidates = [...missing, ...lost];
   const chosen = candidates[Math.floor(settings.random() * candidates.length)];
   if (chosen !== undefined) state.effects.push({ kind: 'exchange', with: chosen, isJoin: false });
@@ -42,8 +47,17 @@ export function reconnect(state: State, nowMs: number): void {
 export function exchangeNext(state: State, nowMs: number): void {
   const { members, settings, agenda } = state;
   agenda.add(nowMs + exchangeEveryMs(settings, state.clusterSize), { kind: 'exchange' });
+  if (!state.hasChurned && nowMs - state.exchangedAtMs < quietExchangeEveryMs(settings, state.clusterSize)) return;
+  state.hasChurned = false;
+  state.exchangedAtMs = nowMs;
   const [member] = members.pick(1, ({ condition }) => condition === 'alive');
   if (member !== undefined) state.effects.push({ kind: 'exchange', with: member.address, isJoin: false });
+}
+
+export function recall(state: State, nodes: readonly NodeState[], nowMs: number): void {
+  const { members, settings } = state;
+  for (const one of nodes) if (one.node !== state.name && members.get(one.node) === undefined) enter(state, one, nowMs);
+  state.exchangedAtMs = nowMs - settings.random() * quietExchangeEveryMs(settings, state.clusterSize);
 }
 
 export function knowledge(state: State, isJoin: boolean, nowMs: number): Knowledge {

@@ -4,7 +4,7 @@
  */
 import { aliveSelf, convict, hearAlive, hearDead, hearSuspect, speakUp } from './believe.js';
 import type { Effect, Input } from './effect.js';
-import { exchangeNext, hearAll, join, knowledge, reconnect } from './exchange.js';
+import { exchangeNext, hearAll, join, knowledge, recall, reconnect } from './exchange.js';
 import { hearEvent, hearIntent, hearQuery, intend, publish } from './intents.js';
 import { isLive, type Member } from './members.js';
 import type { Address, Condition, Knowledge, Message } from './message.js';
@@ -19,9 +19,8 @@ const PAUSE_MS = 300;
 const CATCH_UP_MS = 100;
 /** Between two looks for members to forget. */
 const FORGET_EVERY_MS = 15_000;
-/** Those who are told directly that we leave, and pauses between the words. */
+/** Those who are told directly that we leave. */
 const FAREWELL_COUNT = 32;
-const FAREWELL_STEP_MS = 200;
 
 export interface MemberView {
   readonly name: string;
@@ -47,6 +46,7 @@ export class Gossip {
     // Members that start together do not act together.
     state.agenda.add(nowMs + random() * probeIntervalMs, { kind: 'probe' });
     state.agenda.add(nowMs + (0.5 + random() / 2) * exchangeIntervalMs, { kind: 'exchange' });
+    state.reconnection = state.agenda.add(nowMs + state.settings.reconnectIntervalMs, { kind: 'reconnect' });
     state.agenda.add(nowMs + FORGET_EVERY_MS, { kind: 'forget' });
   }
 
@@ -131,14 +131,18 @@ export class Gossip {
     const { state } = this;
     switch (input.kind) {
       case 'packet':
+        state.heardAtMs = nowMs;
         for (const message of input.messages) hear(state, message, input.from, nowMs);
         return;
       case 'knocked':
+        if (input.result !== 'silent') state.heardAtMs = nowMs;
         return knocked(state, input, nowMs);
       case 'told-all':
         return hearAll(state, input.knowledge, nowMs);
       case 'join':
         return join(state, input.addresses, nowMs);
+      case 'recall':
+        return recall(state, input.nodes, nowMs);
       case 'describe':
         state.meta = input.meta;
         return speakUp(state, state.incarnation, nowMs);
@@ -200,7 +204,7 @@ function farewell(state: State, step: number, nowMs: number): void {
   const word: Message =
     step === 0 ? intend(state, 'leaves', nowMs) : { kind: 'dead', node: name, incarnation, from: name };
   for (const member of members.pick(FAREWELL_COUNT, isLive)) state.send(member, [word]);
-  agenda.add(nowMs + FAREWELL_STEP_MS, { kind: 'farewell', step: step + 1 });
+  agenda.add(nowMs + state.settings.farewellStepMs, { kind: 'farewell', step: step + 1 });
 }
 
 function forgetOld(state: State, nowMs: number): void {

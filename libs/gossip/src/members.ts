@@ -1,6 +1,6 @@
 /** Everybody else who is known, in an order that is shuffled again and again: in it they are probed. */
 import type { Entry } from './agenda.js';
-import type { Address, Condition } from './message.js';
+import type { Address, Alive, Condition } from './message.js';
 import type { Due } from './state.js';
 
 export interface Suspicion {
@@ -22,6 +22,8 @@ export interface Member {
   /** When it last answered us, or was first heard of. */
   heardMs: number;
   suspicion: Suspicion | null;
+  /** A later process of its name at another address, which takes over when this one is gone. */
+  successor: Alive | null;
   /** It said that it is about to leave. */
   isLeaving: boolean;
   /** Lamport time of its latest intent. */

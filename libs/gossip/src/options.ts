@@ -33,6 +33,8 @@ export interface GossipOptions {
   readonly suspicionMaxMult?: number;
   /** A member that did not answer for so long is dead, whoever confirms it; null: by the two settings above. */
   readonly silenceMs?: number | null;
+  /** Longest suspicion at a member that hears nobody at all, and may be the one at fault; 0 is plain Lifeguard. */
+  readonly deafWaitMs?: number;
   /** How often a piece of news is sent on, for each power of ten of members. */
   readonly retransmitMult?: number;
   /** Between two exchanges of all that is known; longer past 32 members. */
@@ -41,6 +43,8 @@ export interface GossipOptions {
   readonly reconnectIntervalMs?: number;
   /** After which members that failed, or left, are forgotten. */
   readonly forgetMs?: number;
+  /** Between the three messages of a member that leaves. */
+  readonly farewellStepMs?: number;
   /** Of one packet, without its envelope. */
   readonly packetBytesMax?: number;
   /** Further ones are refused. Count. */
@@ -61,10 +65,12 @@ export function settingsOf(options: GossipOptions): Settings {
     suspicionMult: 4,
     suspicionMaxMult: 6,
     silenceMs: null,
+    deafWaitMs: 120_000,
     retransmitMult: 4,
     exchangeIntervalMs: 30_000,
     reconnectIntervalMs: 30_000,
     forgetMs: 24 * 3_600_000,
+    farewellStepMs: 200,
     packetBytesMax: 1300,
     membersMax: 20_000,
     ...options,
@@ -75,6 +81,7 @@ export function settingsOf(options: GossipOptions): Settings {
 const PROBE_EVERY_MS_MIN = 50;
 /** Members up to which everything is exchanged at the interval that was set. */
 const EXCHANGE_FULL_RATE = 32;
+const QUIET_FULL_RATE = 16;
 
 const powersOfTen = (members: number): number => Math.max(1, Math.log10(Math.max(1, members)));
 
@@ -92,6 +99,10 @@ export function exchangeEveryMs({ exchangeIntervalMs }: Settings, members: numbe
   if (members <= EXCHANGE_FULL_RATE) return exchangeIntervalMs;
   return exchangeIntervalMs * (Math.ceil(Math.log2(members) - Math.log2(EXCHANGE_FULL_RATE)) + 1);
 }
+
+/** An exchange grows with the cluster. While nobody comes or goes, it is spaced so that its bytes per second do not. */
+export const quietExchangeEveryMs = ({ exchangeIntervalMs }: Settings, members: number): number =>
+  (exchangeIntervalMs * members) / QUIET_FULL_RATE;
 
 export interface SuspicionTimes {
   readonly minMs: number;

@@ -1,5 +1,5 @@
 /** What one member keeps in mind. Only the functions around it change it. */
-import { Agenda } from './agenda.js';
+import { Agenda, type Entry } from './agenda.js';
 import type { Effect, Report } from './effect.js';
 import { Members } from './members.js';
 import type { Address, Intent, Message, News, Query, UserEvent } from './message.js';
@@ -37,9 +37,15 @@ export class State {
   is: 'here' | 'leaving' | 'gone' = 'here';
   /** How much we doubt our own hearing; 0 is not at all (Lifeguard's local health). */
   score = 0;
+  /** When the network last brought us anything. */
+  heardAtMs = Number.NEGATIVE_INFINITY;
   seeds: readonly Address[] = [];
   /** While alone: until the next attempt to join. */
   joinRetryMs = 0;
+  reconnection: Entry<Due> | null = null;
+  /** When we last began a regular exchange, and whether somebody came or went since. */
+  exchangedAtMs = Number.NEGATIVE_INFINITY;
+  hasChurned = false;
   isGossipDue = false;
   toldAtMs = Number.NEGATIVE_INFINITY;
   effects: Effect[] = [];
@@ -80,6 +86,7 @@ export class State {
   }
 
   report(report: Report): void {
+    if (report.kind === 'member' && ['joined', 'failed', 'left'].includes(report.is)) this.hasChurned = true;
     this.effects.push({ kind: 'report', report });
   }
 

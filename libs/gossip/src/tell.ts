@@ -11,12 +11,13 @@ const TELL_DEAD_MS = 30_000;
 /** Of a ping or an answer, without the news that travels with it. Bytes. */
 const PROBE_BYTES = 200;
 
-export function spread(state: State, news: News, nowMs: number): void {
+/** News replaces older news of the same node and `topic`. */
+export function spread(state: State, news: News, nowMs: number, topic: 'node' | 'successor' = 'node'): void {
   if (news.kind === 'event' || news.kind === 'query') {
     state.userNews.add(String(state.nextSeq()), news);
   } else {
     // An intent and what came of it are told side by side.
-    state.news.add(`${news.kind === 'joins' || news.kind === 'leaves' ? 'i' : 'n'}${news.node}`, news);
+    state.news.add(`${news.kind === 'joins' || news.kind === 'leaves' ? 'intent' : topic} ${news.node}`, news);
   }
   if (state.isGossipDue) return;
   state.isGossipDue = true;

@@ -5,7 +5,17 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Agent } from '@muster/agent';
-import { ConfigError, coordinatorSource, httpSection, loadConfig, sections, tokenSource } from '@muster/config';
+import {
+  ConfigError,
+  coordinatorSource,
+  gossipKeys,
+  httpSection,
+  isGossipOn,
+  loadConfig,
+  sections,
+  tokenSource,
+} from '@muster/config';
+import { gossipOf } from '@muster/gossip-node';
 import { serviceBus } from '@muster/messaging';
 import { z } from 'zod';
 import type { CliContext } from '../context.js';
@@ -19,6 +29,7 @@ const schema = z.strictObject({
   bus: sections.bus,
   kafka: sections.kafka,
   heartbeat: sections.heartbeat,
+  gossip: sections.gossip,
   tls: sections.tls,
   http: httpSection(DEFAULT_PORT),
 });
@@ -37,12 +48,13 @@ export async function runNode(context: CliContext): Promise<ExitCode> {
     incarnation: agent.incarnation,
   }));
   const { port } = server.address() as AddressInfo;
+  const httpUrl = `http://${config.node.advertiseHost ?? config.http.host}:${port}`;
   const agent = new Agent({
     nodeId: config.node.id,
     service: 'node',
     zone: config.node.zone,
     tags: config.node.tags,
-    httpUrl: `http://${config.node.advertiseHost ?? config.http.host}:${port}`,
+    httpUrl,
     bus,
     coordinators: coordinatorSource(config.cluster.coordinators),
     token: tokenSource(config.access),
@@ -50,10 +62,16 @@ export async function runNode(context: CliContext): Promise<ExitCode> {
     heartbeat: config.heartbeat,
     logger,
   });
+  const health = {
+    currentIncarnation: () => agent.incarnation,
+    readiness: () => ({ status: agent.isDraining ? 'draining' : 'ready' }),
+  };
+  const gossip = await gossipOf(config, { service: 'node', nodeId: agent.nodeId, httpUrl, logger, health });
   await agent.start();
+  gossip?.start();
   if (!stopRequested.aborted)
     await new Promise<void>((resolve) => stopRequested.addEventListener('abort', () => resolve(), { once: true }));
-  await agent.leave();
+  await Promise.all([agent.leave(), gossip?.leave()]);
   server.closeAllConnections();
   server.close();
   await bus.close();
@@ -62,7 +80,10 @@ export async function runNode(context: CliContext): Promise<ExitCode> {
 
 function readConfig(context: CliContext): z.output<typeof schema> {
   try {
-    return loadConfig(schema, { env: context.env });
+    const config = loadConfig(schema, { env: context.env });
+    // A missing key is refused before a port is open.
+    if (isGossipOn(config.gossip)) gossipKeys(config.gossip, () => {});
+    return config;
   } catch (error) {
     if (error instanceof ConfigError) throw new CliError(EXIT.usage, error.problems.join('\n'));
     throw error;

@@ -2,9 +2,10 @@
 import type { Address } from '@muster/gossip';
 import { GossipNode, type NodeMember } from '../gossip-node.js';
 import { type Trouble, TROUBLES } from '../troubles.js';
+import { spellAddress } from '../wire/ip.js';
 import type { Tags } from '../wire/tags.js';
 import { peerHttp } from './http.js';
-import { PID_TAG, sentenceOf, spellAddress, statusOf } from './status.js';
+import { PID_TAG, sentenceOf, statusOf } from './status.js';
 
 export interface PeerOptions {
   readonly name: string;
@@ -68,4 +69,4 @@ const whereIs = (member: NodeMember | null): string => (member === null ? 'nowhe
 const troubleSentence = (trouble: Trouble, from: string, reason: string): string =>
   trouble === 'unreachable'
     ? `nobody answers at ${from} (${reason}); trying again until somebody does`
-    : `${from} sent ${TROUBLES[trouble]}: ${reason}`;
+    : `${TROUBLES[trouble]} (${from}): ${reason}`;

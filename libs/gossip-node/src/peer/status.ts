@@ -1,6 +1,7 @@
 /** What a peer answers over HTTP, and what it says when something happens. Pure. */
 import type { Report } from '@muster/gossip';
 import type { NodeMember } from '../gossip-node.js';
+import { spellAddress } from '../wire/ip.js';
 
 export type PeerWord = 'up' | 'down' | 'left';
 
@@ -76,9 +77,6 @@ function rowOf({ name, condition, address, tags, heardMs }: NodeMember, now: Clo
   };
 }
 
-export const spellAddress = ({ host, port }: { readonly host: string; readonly port: number }): string =>
-  `${host.includes(':') ? `[${host}]` : host}:${port}`;
-
 /** Null for what nobody needs to know. */
 export function sentenceOf(report: Report, addressOf: (name: string) => string): string | null {
   switch (report.kind) {
@@ -87,13 +85,13 @@ export function sentenceOf(report: Report, addressOf: (name: string) => string):
     case 'event':
       return `event ${report.event.name}${report.event.payload.length === 0 ? '' : `: ${new TextDecoder().decode(report.event.payload)}`}`;
     case 'name-taken':
-      return `somebody at ${spellAddress(report.address)} is called ${report.name}, too: start one of them with another name`;
     case 'full':
-      return `${report.name} was not taken in: there are too many members`;
     case 'udp-blocked':
-      return `${report.name} answers by TCP only: something blocks UDP to ${addressOf(report.name)}`;
     case 'objected':
-      return `${report.to} did not hear us; we object`;
+    case 'incompatible':
+    case 'implausible':
+      // Told as troubles.
+      return null;
   }
 }
 

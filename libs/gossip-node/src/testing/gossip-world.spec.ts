@@ -53,6 +53,17 @@ test('nobody is suspected falsely for long, nor lost, while one packet of ten is
   expect(names.flatMap((name) => timesOf(world, name, 'failed'))).toEqual([]);
 });
 
+test('a member that gets no message for a minute takes nobody for failed, as plain Lifeguard would', () => {
+  const failures = (settings: { deafWaitMs?: number }): number => {
+    const { world } = settled(6, { settings });
+    world.get('n003').clog(60_000);
+    world.run(59_000);
+    return world.get('n003').sees('dead').length;
+  };
+  expect(failures({})).toBe(0);
+  expect(failures({ deafWaitMs: 0 })).toBeGreaterThan(0);
+});
+
 test('who leaves is seen to leave, and not to fail', () => {
   const { world } = settled(10);
   world.get('n004').give({ kind: 'leave' });
@@ -68,6 +79,23 @@ test('a member that comes back at once is taken in again', () => {
   world.start('n005', 'n000');
   world.run(20_000);
   expect(world.agree(names)).toBe(true);
+});
+
+test('a member that comes back at another address is taken in as soon as its old process is found gone', () => {
+  const { world, names } = settled(10, { settings: { exchangeIntervalMs: 600_000 } });
+  world.get('n005').kill();
+  world.start('n005', 'n000', { address: { host: '10.9.9.9', port: 7946 } });
+  const hasMoved = (name: string) =>
+    name === 'n005' || world.get(name).core.member('n005')?.address.host === '10.9.9.9';
+  expect(world.runUntil(() => names.every(hasMoved) && world.agree(names), 60_000)).toBeLessThan(8000);
+});
+
+test('a member that was given nobody to join looks for those whom it lost', () => {
+  const { world, names } = settled(2);
+  world.get('n001').kill();
+  world.run(60_000);
+  world.start('n001', null);
+  expect(world.runUntil(() => world.agree(names), 60_000)).toBeLessThan(15_000);
 });
 
 test('after a partition there is one view again', () => {

@@ -1,6 +1,6 @@
 /**
  * Members that know each other by gossip, in virtual time, on a network that loses packets. All draws come from one seed.
- * Sizes are those of the real encoding.
+ * Sizes are those of the real encoding, encrypted.
  */
 import {
   type Address,
@@ -11,6 +11,7 @@ import {
   type MemberView,
   type Report,
 } from '@muster/gossip';
+import { SEAL_BYTES } from '../wire/key-ring.js';
 import { exchangeBytes, newsBytes, packetBytes } from '../wire/sizes.js';
 import { seeded } from './seeded.js';
 import { VirtualTime } from './virtual-time.js';
@@ -51,7 +52,10 @@ export class GossipWorld {
   /** Starts a member, or a new process of one that has ended. It joins `through` another one. */
   start(name: string, through: string | null, settings: Partial<GossipOptions> = {}): SimulatedMember {
     const before = this.members.get(name);
-    const host = before?.address.host ?? `10.${(this.members.size >> 8) & 0xff}.${this.members.size & 0xff}.1`;
+    const host =
+      settings.address?.host ??
+      before?.address.host ??
+      `10.${(this.members.size >> 8) & 0xff}.${this.members.size & 0xff}.1`;
     const member = new SimulatedMember(this, name, { host, port: PORT }, { ...this.options.settings, ...settings });
     this.members.set(name, member);
     this.byHost.set(host, member);
@@ -119,6 +123,8 @@ export class SimulatedMember {
   private readonly waiting: Input[] = [];
   private alarmAtMs = Infinity;
   private isLate = false;
+  /** Packets in both directions that wait while it is clogged. */
+  private held: (() => void)[] | null = null;
 
   constructor(
     private readonly world: GossipWorld,
@@ -168,7 +174,18 @@ export class SimulatedMember {
     });
   }
 
+  /** Its timers run, while no message gets in or out. */
+  clog(ms: number): void {
+    const held: (() => void)[] = [];
+    this.held = held;
+    this.world.clock.after(ms, () => {
+      this.held = null;
+      for (const pass of held) pass();
+    });
+  }
+
   give(input: Input): void {
+    if (this.held !== null && input.kind !== 'alarm') return void this.held.push(() => this.give(input));
     if (this.process === 'frozen') {
       if (input.kind === 'alarm') this.isLate = true;
       else this.waiting.push(input);
@@ -178,6 +195,8 @@ export class SimulatedMember {
   }
 
   private perform(effect: Effect): void {
+    if (this.held !== null && (effect.kind === 'send' || effect.kind === 'exchange'))
+      return void this.held.push(() => this.perform(effect));
     const { clock } = this.world;
     switch (effect.kind) {
       case 'arm': {
@@ -187,8 +206,8 @@ export class SimulatedMember {
         return;
       }
       case 'send': {
-        const { to, messages, isChecked } = effect;
-        this.count(packetBytes(messages, isChecked));
+        const { to, messages } = effect;
+        this.count(packetBytes(messages, false));
         const way = this.world.passed(this.address, to);
         if (way !== null)
           clock.after(way.delayMs, () => way.member.give({ kind: 'packet', from: this.address, messages }));
@@ -208,14 +227,14 @@ export class SimulatedMember {
 
   private count(bytes: number): void {
     this.packetsOut += 1;
-    this.bytesOut += bytes + HEADER_BYTES;
+    this.bytesOut += bytes + SEAL_BYTES + HEADER_BYTES;
   }
 
   private knock({ to, seq, timeLimitMs }: Extract<Effect, { kind: 'knock' }>): void {
     const { clock } = this.world;
     const way = this.world.passed(this.address, to, true);
     const isReached = way !== null && way.member.process !== 'unplugged' && 2 * way.delayMs < timeLimitMs;
-    if (!isReached || way.member.process === 'frozen') {
+    if (!isReached || way.member.process === 'frozen' || way.member.held !== null) {
       clock.after(timeLimitMs, () => this.give({ kind: 'knocked', seq, result: 'silent' }));
       return;
     }
@@ -231,7 +250,7 @@ export class SimulatedMember {
     this.count(exchangeBytes(knowledge));
     const { member, delayMs } = way;
     clock.after(delayMs, () => {
-      if (member.process !== 'runs') return;
+      if (member.process !== 'runs' || member.held !== null) return;
       const answer = member.core.knowledge(isJoin, clock.nowMs);
       member.count(exchangeBytes(answer));
       member.give({ kind: 'told-all', knowledge });

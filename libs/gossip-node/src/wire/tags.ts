@@ -7,6 +7,8 @@ const MARK = 0xff;
 
 export type Tags = Readonly<Record<string, string>>;
 
+export const fitInMeta = (tags: Tags): boolean => Packer.pack(tags).length < META_BYTES_MAX;
+
 export function encodeTags(tags: Tags): Uint8Array {
   const meta = Buffer.concat([Buffer.of(MARK), Packer.pack(tags)]);
   if (meta.length <= META_BYTES_MAX) return meta;

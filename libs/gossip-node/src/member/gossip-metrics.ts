@@ -1,0 +1,44 @@
+/** What a member's gossip shows to Prometheus. */
+import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import type { GossipNode } from '../gossip-node.js';
+
+const CONDITIONS = ['alive', 'suspect', 'dead', 'leaving', 'left'] as const;
+
+/** `node` is null until the port is open. Returns what takes a propagation time in milliseconds. */
+export function gossipMetrics(registry: Registry, node: () => GossipNode | null): (ms: number) => void {
+  const registers = [registry];
+  const count = (name: string, help: string, label: string, read: (of: GossipNode) => Record<string, number>) =>
+    new Counter({
+      name,
+      help,
+      labelNames: [label],
+      registers,
+      collect() {
+        const open = node();
+        this.reset();
+        for (const [kind, total] of Object.entries(open === null ? {} : read(open))) this.inc({ [label]: kind }, total);
+      },
+    });
+  count('cluster_gossip_bytes_total', 'UDP payload of gossip', 'direction', ({ traffic }) => ({
+    in: traffic.bytesIn,
+    out: traffic.bytesOut,
+  }));
+  count('cluster_gossip_troubles_total', 'Refused packets and other troubles', 'kind', (open) => open.troubleCounts);
+  new Gauge({
+    name: 'cluster_gossip_members',
+    help: 'Members that this one knows by gossip, itself included',
+    labelNames: ['condition'],
+    registers,
+    collect() {
+      for (const condition of CONDITIONS) this.set({ condition }, 0);
+      for (const { condition } of node()?.members() ?? []) this.inc({ condition });
+    },
+  });
+  const propagation = new Histogram({
+    name: 'cluster_gossip_propagation_seconds',
+    help: 'From a change at another member until gossip brought it here; includes the difference of the two clocks',
+    buckets: [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 1.5, 3, 10],
+    registers,
+  });
+  return (ms) => propagation.observe(ms / 1000);
+}

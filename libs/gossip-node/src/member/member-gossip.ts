@@ -1,0 +1,214 @@
+/**
+ * Gossip beside the agent of a member: tells the member's card, finds the others, and keeps what they tell.
+ *
+ * It shares nothing with heartbeats and direct lanes, and no fault of it reaches the service: a port that is taken or a
+ * name that leads nowhere is logged and tried again.
+ */
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { LogThrottle } from '@muster/base';
+import type { Logger } from '@muster/contracts';
+import type { Address, Report } from '@muster/gossip';
+import { GossipNode, type NodeMember } from '../gossip-node.js';
+import { TROUBLES } from '../troubles.js';
+import { spellAddress } from '../wire/ip.js';
+import { type Card, cardOf, tagsOf, writtenAtUnixMs } from './card.js';
+import { AddressFolder, resolveAll, withoutBrackets } from './seeds.js';
+
+export interface MemberGossipOptions {
+  readonly nodeId: string;
+  /** Asked once a second. Null while the member is not ready to be known. */
+  readonly card: () => Card | null;
+  /** Asked once a second. Base64, at least one; the first encrypts. */
+  readonly keys: () => readonly string[];
+  readonly host: string;
+  readonly port: number;
+  /** Name or address at which others reach us. Default: `host`, or the first address of this machine. */
+  readonly advertiseHost?: string | undefined;
+  readonly advertisePort?: number | undefined;
+  /** Hosts may be names. Asked at each search for other members. */
+  readonly join: () => Promise<readonly Address[]>;
+  readonly joinDir?: string | undefined;
+  readonly fanout: number;
+  /** Of a UDP payload. */
+  readonly packetBytesMax: number;
+  readonly logger: Pick<Logger, 'info' | 'warn'>;
+  /** The card of another member changed, and took so long to arrive. */
+  readonly onPropagated?: (ms: number) => void;
+}
+
+/** What gossip says about another member of the cluster. */
+export interface Rumour extends Card {
+  readonly nodeId: string;
+  readonly is: 'alive' | 'failed' | 'left';
+  /** Since when, by `performance.now()`. */
+  readonly sinceMs: number;
+}
+
+const TICK_MS = 1000;
+/** Searches for other members come after 1, 2, 4, … ticks, up to this. */
+const SEARCH_TICKS_MAX = 16;
+/** Addresses tried in one search. Count. */
+const JOIN_COUNT = 3;
+/** One member writes its card anew after so many ticks, so that propagation is measured in a quiet cluster too. */
+const RESTAMP_TICKS = 20;
+/** Encryption, and the head of a packet with several messages. */
+const ENVELOPE_BYTES = 31;
+/** A service that shuts down waits for three of these. */
+const FAREWELL_STEP_MS = 20;
+const LOG_AGAIN_MS = 3_600_000;
+
+const isPresent = (member: NodeMember | null): boolean =>
+  member !== null && member.condition !== 'dead' && member.condition !== 'left';
+
+export class MemberGossip {
+  private opened: GossipNode | null = null;
+  private readonly known = new Map<string, Rumour>();
+  private readonly folder: AddressFolder | null;
+  private readonly faults = new LogThrottle(LOG_AGAIN_MS);
+  private timer: NodeJS.Timeout | undefined;
+  private told: Card | null = null;
+  private ticks = 0;
+  private nextSearchTick = 0;
+  private isSearching = false;
+  private isEntered = false;
+  private isEnded = false;
+
+  constructor(private readonly options: MemberGossipOptions) {
+    const { joinDir, nodeId } = options;
+    this.folder = joinDir === undefined ? null : new AddressFolder(joinDir, nodeId);
+  }
+
+  /** Waits for nobody. */
+  start(): void {
+    this.timer ??= setInterval(() => this.tick(), TICK_MS).unref();
+    this.tick();
+  }
+
+  /** Tells the others that we leave. */
+  async leave(): Promise<void> {
+    this.isEnded = true;
+    clearInterval(this.timer);
+    await this.opened?.leave();
+    await this.folder?.leave().catch((error: unknown) => this.fault('cannot remove its address', error));
+  }
+
+  /** Falls silent without a word, as a crash would. */
+  stop(): void {
+    this.isEnded = true;
+    clearInterval(this.timer);
+    this.opened?.close();
+  }
+
+  /** Null until the port is open. */
+  get node(): GossipNode | null {
+    return this.opened;
+  }
+
+  /** A rumour stays the same object until it changes. */
+  rumours(): readonly Rumour[] {
+    return [...this.known.values()];
+  }
+
+  private tick(): void {
+    try {
+      const card = this.options.card();
+      if (card === null) return;
+      this.ticks += 1;
+      this.opened?.useKeys(this.options.keys());
+      const isRestamped = this.ticks % RESTAMP_TICKS === 0 && this.isFirstByName();
+      if (isRestamped || JSON.stringify(card) !== JSON.stringify(this.told)) this.opened?.setTags(this.tell(card));
+      if (this.ticks >= this.nextSearchTick && !this.isSearching) void this.search(card);
+    } catch (error) {
+      this.fault('cannot describe this member', error);
+    }
+  }
+
+  private isFirstByName(): boolean {
+    return this.rumours().every(({ nodeId, is }) => is !== 'alive' || nodeId > this.options.nodeId);
+  }
+
+  private tell(card: Card): Card['tags'] {
+    const { tags, isWhole } = tagsOf(card, Date.now());
+    if (!isWhole) this.fault('leaves out the tags of this member', 'its description may take 512 bytes in all');
+    this.told = card;
+    return tags;
+  }
+
+  /** Opens the port if that is still to do, and joins some of the seeds that are not members yet. */
+  private async search(card: Card): Promise<void> {
+    this.isSearching = true;
+    this.nextSearchTick = this.ticks + Math.min(this.ticks, SEARCH_TICKS_MAX);
+    try {
+      const node = (this.opened ??= await this.open(card));
+      if (this.isEnded) return node.close();
+      const seeds = await this.seeds(node);
+      const present = new Set(
+        node
+          .members()
+          .filter(isPresent)
+          .map(({ address }) => spellAddress(address)),
+      );
+      const strangers = seeds.filter((seed) => !present.has(spellAddress(seed)));
+      const from = Math.floor(Math.random() * strangers.length);
+      node.join([...strangers.slice(from), ...strangers.slice(0, from)].slice(0, JOIN_COUNT));
+    } catch (error) {
+      this.fault(this.opened === null ? 'cannot start, and tries again' : 'cannot look for other members', error);
+    } finally {
+      this.isSearching = false;
+    }
+  }
+
+  private async seeds(node: GossipNode): Promise<readonly Address[]> {
+    if (!this.isEntered) await this.folder?.enter(node.address);
+    this.isEntered = true;
+    const listed = (await this.folder?.read((nodeId) => !isPresent(node.member(nodeId)))) ?? [];
+    const named = await resolveAll(await this.options.join(), isIP(node.address.host), (name, error) =>
+      this.fault(`cannot find ${name}`, error),
+    );
+    return [...listed, ...named];
+  }
+
+  private async open(card: Card): Promise<GossipNode> {
+    const { nodeId, host, port, advertiseHost, advertisePort, fanout, packetBytesMax, keys, logger } = this.options;
+    const ipOf = async (name: string): Promise<string> =>
+      (await lookup(withoutBrackets(name), { order: 'ipv4first' })).address;
+    const node = await GossipNode.start({
+      name: nodeId,
+      host: await ipOf(host),
+      port,
+      advertiseHost: advertiseHost === undefined ? null : await ipOf(advertiseHost),
+      advertisePort: advertisePort ?? null,
+      tags: this.tell(card),
+      keys: keys(),
+      fanout,
+      packetBytesMax: packetBytesMax - ENVELOPE_BYTES,
+      farewellStepMs: FAREWELL_STEP_MS,
+      onReport: (report) => this.take(report),
+      onTrouble: (trouble, from, reason) =>
+        // Members that have not started yet, or have failed, are part of normal operation.
+        logger[trouble === 'unreachable' ? 'info' : 'warn']({ trouble, from, reason }, `gossip: ${TROUBLES[trouble]}`),
+    });
+    logger.info({ address: spellAddress(node.address) }, 'gossip listens');
+    return node;
+  }
+
+  private take(report: Report): void {
+    if (report.kind !== 'member' || report.is === 'suspected' || report.is === 'back') return;
+    const member = this.opened?.member(report.name) ?? null;
+    const card = member === null ? null : cardOf(member.tags);
+    if (member === null || card === null || card.cluster !== this.told?.cluster) {
+      this.known.delete(report.name);
+      return;
+    }
+    const is = isPresent(member) ? 'alive' : member.condition === 'left' ? 'left' : 'failed';
+    this.known.set(member.name, { ...card, nodeId: member.name, is, sinceMs: member.sinceMs });
+    const tookMs = Date.now() - writtenAtUnixMs(member.tags);
+    if (report.is === 'updated' && Number.isFinite(tookMs)) this.options.onPropagated?.(Math.max(0, tookMs));
+  }
+
+  private fault(what: string, error: unknown): void {
+    const text = `gossip ${what}: ${error instanceof Error ? error.message : String(error)}`;
+    if (this.faults.admit(text, performance.now()) !== null) this.options.logger.warn({}, text);
+  }
+}

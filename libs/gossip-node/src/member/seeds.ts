@@ -1,0 +1,72 @@
+/** Where other members may be: behind names, or in a folder in which members of one machine leave their addresses. */
+import { lookup } from 'node:dns/promises';
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import { join } from 'node:path';
+import type { Address } from '@muster/gossip';
+import { plainIp, spellAddress } from '../wire/ip.js';
+
+export const GOSSIP_PORT = 7946;
+const ENDING = '.address';
+
+/** Of `host`, `host:port` or `[v6]:port`; null for anything else. */
+export function readAddress(text: string): Address | null {
+  const url = `gossip://${text.trim()}`;
+  if (!URL.canParse(url)) return null;
+  const { hostname, port, pathname } = new URL(url);
+  if (hostname === '' || pathname !== '' || port === '0') return null;
+  return { host: withoutBrackets(hostname), port: port === '' ? GOSSIP_PORT : Number(port) };
+}
+
+export const withoutBrackets = (host: string): string => host.replaceAll(/^\[|\]$/g, '');
+
+/** One name at a time: a slow resolver must not occupy the threads that the service's own look-ups need. */
+export async function resolveAll(
+  names: readonly Address[],
+  family: number,
+  onFault: (name: string, error: unknown) => void,
+): Promise<Address[]> {
+  const found: Address[] = [];
+  for (const { host, port } of names) {
+    try {
+      for (const { address } of await lookup(host, { all: true, family })) found.push({ host: plainIp(address), port });
+    } catch (error) {
+      onFault(host, error);
+    }
+  }
+  return found;
+}
+
+export class AddressFolder {
+  private readonly own: string;
+
+  constructor(
+    private readonly path: string,
+    nodeId: string,
+  ) {
+    this.own = join(path, nodeId + ENDING);
+  }
+
+  /** Write before reading: of two members that start together, one then finds the other. */
+  async enter(address: Address): Promise<void> {
+    await mkdir(this.path, { recursive: true });
+    await writeFile(`${this.own}.new`, `${spellAddress(address)}\n`);
+    await rename(`${this.own}.new`, this.own);
+  }
+
+  /** Addresses of the members for which `isWanted` holds. */
+  async read(isWanted: (nodeId: string) => boolean): Promise<Address[]> {
+    const found: Address[] = [];
+    for (const file of await readdir(this.path)) {
+      if (!file.endsWith(ENDING) || !isWanted(file.slice(0, -ENDING.length))) continue;
+      // Its member may have left since the folder was listed.
+      const address = readAddress(await readFile(join(this.path, file), 'utf8').catch(() => ''));
+      if (address !== null && isIP(address.host) !== 0) found.push(address);
+    }
+    return found;
+  }
+
+  leave(): Promise<void> {
+    return rm(this.own, { force: true });
+  }
+}
