@@ -133,6 +133,7 @@ export const gatewaySchema = z.strictObject({
   kafka: sections.kafka,
   http: httpSection(GATEWAY_PORT_DEFAULT),
   heartbeat: sections.heartbeat,
+  gossip: sections.gossip,
   brake: sections.brake,
   flap: sections.flap,
   reap: sections.reap,

@@ -71,6 +71,8 @@ export const clusterStatusSchema = z.object({
    * change members.
    */
   isExposed: z.boolean().optional(),
+  /** `gossip`: a gateway has added what members told each other while it heard no quorum. */
+  source: z.literal('gossip').optional(),
   /** Brakes on verdicts that hold now. */
   brakes: z.array(brakeSchema).default([]),
   /** Of the group of coordinators that counts `index`; one that is founded anew counts anew. Absent where there is none. */

@@ -28,11 +28,12 @@ export async function runStatus(context: CliContext, options: ClusterOptions): P
   }
   const verdict = !status.hasQuorum ? red('no quorum') : isWell ? green('healthy') : yellow('needs attention');
   terminal.print(`${bold(`Cluster ${status.cluster ?? ''}`.trim())}  ${verdict}`);
+  const byGossip = status.source === 'gossip' ? ', updated by gossip' : '';
   const facts: readonly (readonly [string, string])[] = [
     // Of those that should be here: `totalNodes` leaves out who is DOWN, and "3 of 3" beside two dead members would
     // reassure.
     ['members', `${status.healthyNodes} of ${members.filter((member) => member.status !== 'LEFT').length} HEALTHY`],
-    ['quorum', status.hasQuorum ? 'yes' : red('no: what is shown is the last that was agreed on')],
+    ['quorum', status.hasQuorum ? 'yes' : red(`no: what is shown is the last that was agreed on${byGossip}`)],
     ['leader', status.leaderId ?? (hasNoCoordinators(status) ? 'none needed: gateways keep the members' : red('none'))],
     ['log', `index ${status.index ?? '–'}, term ${status.term ?? '–'}`],
     ['asked', `${url}, ${status.ageMs === undefined ? '' : `${spellDuration(status.ageMs)} old`}`],

@@ -18,6 +18,7 @@ export class Picture {
   brakes: readonly Brake[] = [];
   cluster = '';
   isExposed = false;
+  source: BriefStatus['source'];
   /** False until there was a snapshot. */
   isKnown = false;
 
@@ -51,6 +52,7 @@ export class Picture {
       ...standing,
       brakes: [...brakes],
       isExposed,
+      source: this.source,
       membership: Object.fromEntries(members),
     };
   }
@@ -63,6 +65,7 @@ export class Picture {
     this.brakes = brakes;
     this.cluster = cluster;
     this.isExposed = isExposed;
+    this.source = status.source;
     this.isKnown = true;
     return { nodeIds: null, isNews: true };
   }

@@ -1,6 +1,7 @@
 /** Members as coordinators agree on them: the default. */
 import { ClientTls, memberOptions } from '@muster/agent';
 import { coordinatorSource as addressSource, tokenSource } from '@muster/config';
+import { gossipOf } from '@muster/gossip-node';
 import { MessagingModule, serviceBus } from '@muster/messaging';
 import type { ServiceHost } from '@muster/observability';
 import type { GatewayConfig } from '../config.js';
@@ -8,6 +9,7 @@ import { ViewFleet } from '../fleet/view-fleet.js';
 import type { MembershipSource } from '../membership-source.js';
 import { commonRedis } from '../redis-url.js';
 import { createViewCache } from '../view/create-view-cache.js';
+import { GossipView } from '../view/gossip-view.js';
 import { ViewKeeper } from '../view/view-keeper.js';
 import { CoordinatorReads } from './coordinator-reads.js';
 import { OverviewReads } from './overview-reads.js';
@@ -19,6 +21,7 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
   const coordinators = addressSource(config.cluster.coordinators);
   const tls = new ClientTls(config.tls);
   const token = tokenSource(config.access);
+  const gossip = await gossipOf(config, host);
   const bus = serviceBus({ config, host });
   const cache = await createViewCache({
     url: commonRedis(config.redis) ?? config.redis.url,
@@ -26,7 +29,7 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
     cluster: config.cluster.name,
     logger,
   });
-  const view = new ViewKeeper({
+  const agreed = new ViewKeeper({
     coordinators,
     token,
     tls,
@@ -37,18 +40,23 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
     metrics,
     logger,
   });
+  const cluster = config.cluster.name;
+  const view =
+    gossip === null
+      ? agreed
+      : new GossipView({ agreed, rumours: () => gossip.rumours(), cluster, quorumDoubtMs, metrics, logger });
   const reads = new OverviewReads({
-    reads: new CoordinatorReads({ coordinators: () => view.coordinatorUrls(), metrics, tls }),
+    reads: new CoordinatorReads({ coordinators: () => agreed.coordinatorUrls(), metrics, tls }),
     view,
     stored: new StoredEvents(tls),
   });
   return {
     view,
     reads,
-    fleet: new ViewFleet(view, reads, () => view.coordinatorUrls()),
+    fleet: new ViewFleet(view, reads, () => agreed.coordinatorUrls()),
     agent: memberOptions({ config, host, bus, coordinators, token }),
     imports: [MessagingModule.forRoot({ bus })],
     controllers: [],
-    providers: [],
+    providers: [{ provide: 'GOSSIP', useValue: gossip }],
   };
 }

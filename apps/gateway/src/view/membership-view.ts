@@ -19,7 +19,7 @@ export interface MembershipView {
   listen(listener: (message: WatchMessage) => void): void;
   /**
    * Null while nothing is known. `hasQuorum` is false, and `ageMs` grows, while nobody can vouch for it; members stay as
-   * they were.
+   * they were, unless gossip knows better.
    */
   status(): ClusterStatus | null;
   member(nodeId: string): MemberStatusView | null;

@@ -125,3 +125,17 @@ test.each([
   expect(history.take(snapshot)).toEqual([snapshot]);
   expect(history.since(at(10))).toBeNull();
 });
+
+test('a view by gossip is told in snapshots, and nobody resumes into it or from it', () => {
+  const history = new LiveHistory();
+  const agreed = snapshotOf(5, [memberOf('a', 5)]);
+  const byGossip = snapshotOf(5, [memberOf('a', 5, { status: 'SUSPECT' })], { source: 'gossip' });
+  const place = () => ({ index: 5, cluster: history.idAt(5).slice(2) });
+  history.take(agreed);
+  const before = place();
+  expect(history.take(byGossip)).toEqual([byGossip]);
+  const meanwhile = place();
+  expect([history.since(before), history.since(meanwhile)]).toEqual([null, null]);
+  expect(history.take(agreed)).toEqual([agreed]);
+  expect(history.since(meanwhile)).toBeNull();
+});

@@ -22,6 +22,8 @@ type Known = readonly [status: MemberStatus, index: number];
 
 /** Changes that are remembered. Count. */
 const REMEMBERED_MAX = 1000;
+/** Stands for the cluster in ids while the view is by gossip, whose changes have no index: nobody resumes from there. */
+const NO_LOG = '00000000';
 
 export class LiveHistory {
   private readonly known = new Map<string, Known>();
@@ -32,6 +34,7 @@ export class LiveHistory {
   private latestIndex = 0;
   private clusterId: string | null | undefined;
   private hasBegun = false;
+  private isByGossip = false;
 
   /** What readers are to be told: the message, or the changes that a snapshot brings. */
   take(message: WatchMessage): readonly WatchMessage[] {
@@ -50,21 +53,23 @@ export class LiveHistory {
 
   /** Null where that is forgotten, or was never so here. */
   since({ index, cluster }: Place): readonly Change[] | null {
-    const isOurs = cluster === clusterPart(this.clusterId);
+    const isOurs = !this.isByGossip && cluster === clusterPart(this.clusterId);
     if (!isOurs || index < this.forgottenIndex || index > this.latestIndex) return null;
     return this.changes.filter((change) => change.index > index);
   }
 
   /** To be sent with a message after which a reader may resume. */
   idAt(index: number): string {
-    return eventIdOf(index, this.clusterId);
+    return eventIdOf(index, this.isByGossip ? NO_LOG : this.clusterId);
   }
 
   private begin(snapshot: Snapshot): readonly WatchMessage[] {
     const { status } = snapshot;
     const isSame =
       status.clusterId === undefined || this.clusterId === undefined || status.clusterId === this.clusterId;
-    const goesOn = this.hasBegun && isSame && status.index >= this.latestIndex;
+    const isAgreed = !this.isByGossip && status.source !== 'gossip';
+    this.isByGossip = status.source === 'gossip';
+    const goesOn = this.hasBegun && isAgreed && isSame && status.index >= this.latestIndex;
     this.clusterId = status.clusterId ?? (goesOn ? this.clusterId : undefined);
     const news = goesOn ? this.changesTo(status) : [];
     this.hasBegun = true;

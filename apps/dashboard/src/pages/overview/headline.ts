@@ -17,6 +17,7 @@ export interface Situation {
   readonly members: readonly Member[];
   readonly brakes: readonly Brake[];
   readonly hasQuorum: boolean;
+  readonly source?: 'gossip' | undefined;
   readonly link: Link;
   /** How old what is shown is. Milliseconds. */
   readonly ageMs: number;
@@ -44,6 +45,12 @@ export function headlineOf(situation: Situation): Headline {
       headline: 'No service has joined yet.',
       rest: '',
       lead: 'The cluster runs and waits for its first member.',
+    };
+  if (!hasQuorum && situation.source === 'gossip')
+    return {
+      headline: 'No coordinator can decide.',
+      rest: 'Gossip keeps the members up to date.',
+      lead: `${troubleOf(present)} Requests go to the members that others can reach. Health scores are ${spellSeconds(ageMs)} old.`.trim(),
     };
   const silent = unanswered(present, brakes);
   const tail = silent.length === 0 ? 'Every service still answers.' : '';

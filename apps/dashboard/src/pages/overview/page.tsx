@@ -79,7 +79,15 @@ function useHeadline(): { title: string; headline: string; rest: string; lead: s
     useLink(),
     useNow(),
   ];
-  const words = headlineOf({ members, brakes, hasQuorum, link, ageMs: store.ageMs(), nowUnixMs });
+  const words = headlineOf({
+    members,
+    brakes,
+    hasQuorum,
+    source: store.picture.source,
+    link,
+    ageMs: store.ageMs(),
+    nowUnixMs,
+  });
   const bad = members.filter(({ status }) => status === 'DOWN' || status === 'SUSPECT').length;
   return { title: bad === 0 ? '' : `(${bad}) Overview`, ...words };
 }

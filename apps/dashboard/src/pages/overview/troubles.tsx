@@ -19,8 +19,9 @@ interface TroublesProps {
 
 export const Troubles = memo(function Troubles({ coordinators }: TroublesProps): ReactNode {
   const [members, brakes, nowUnixMs] = [useMembers(), useBrakes(), useNow()];
-  const rows = troubleRows(members, brakes, nowUnixMs);
   const away = awayOf(coordinators);
+  const others = members.filter(({ nodeId }) => !away.some((one) => one.nodeId === nodeId));
+  const rows = troubleRows(others, brakes, nowUnixMs);
   if (rows.length + away.length === 0) return null;
   const hidden = rows.slice(ROWS_MAX);
   return (

@@ -1,0 +1,194 @@
+/**
+ * The agreed view, continued by gossip while no coordinator with a quorum is heard.
+ *
+ * With a quorum gossip adds nothing new. What it adds has no index in the log, so listeners get it as
+ * snapshots, and it is never saved.
+ */
+import { type ClusterStatus, isLive, type Logger, type MemberStatusView, type WatchMessage } from '@muster/contracts';
+import type { Rumour } from '@muster/gossip-node';
+import { Gauge, type Registry } from 'prom-client';
+import { byRumour } from './by-rumour.js';
+import type { MembershipView, ViewListener } from './membership-view.js';
+
+const LOOK_MS = 250;
+/** Time for a live member to refute a false report of its end, before that is shown. */
+const OBJECTION_MS = 1000;
+/** Coordinators that return show the dead as healthy until they have probed them. Longest wait for that. */
+const HANDOVER_MS = 15_000;
+
+export interface GossipViewOptions {
+  readonly agreed: MembershipView;
+  /** About all members but this gateway. */
+  readonly rumours: () => readonly Rumour[];
+  readonly cluster: string;
+  /** Time without a quorum after which gossip counts. Milliseconds. */
+  readonly quorumDoubtMs: number;
+  readonly metrics: Registry;
+  readonly logger: Logger;
+}
+
+type Changes = ReadonlyMap<string, MemberStatusView>;
+
+export class GossipView implements MembershipView {
+  private readonly agreed: MembershipView;
+  /** Members that differ from the agreed view; null while gossip does not count. */
+  private changes: Changes | null = null;
+  private latest: Parameters<ViewListener> = [[], []];
+  /** When a quorum was last heard, and when one was last found missing. */
+  private quorumAtMs = 0;
+  private outageAtMs = 0;
+  private timer: NodeJS.Timeout | undefined;
+  private readonly subscribers = new Set<ViewListener>();
+  private readonly listeners = new Set<(message: WatchMessage) => void>();
+  private readonly gauge: Gauge;
+
+  constructor(private readonly options: GossipViewOptions) {
+    this.agreed = options.agreed;
+    this.gauge = new Gauge({
+      name: 'gateway_view_by_gossip',
+      help: '1 while this gateway follows members by gossip, because it hears no coordinator with a quorum',
+      registers: [options.metrics],
+    });
+    this.agreed.subscribe((...latest) => {
+      this.latest = latest;
+      this.tellSubscribers();
+    });
+    this.agreed.listen((message) => this.take(message));
+  }
+
+  start(): Promise<void> {
+    this.quorumAtMs = performance.now();
+    this.timer ??= setInterval(() => this.look(), LOOK_MS).unref();
+    return this.agreed.start();
+  }
+
+  close(): Promise<void> {
+    clearInterval(this.timer);
+    return this.agreed.close();
+  }
+
+  subscribe(listener: ViewListener): void {
+    this.subscribers.add(listener);
+    listener(this.members(), this.latest[1]);
+  }
+
+  listen(listener: (message: WatchMessage) => void): void {
+    this.listeners.add(listener);
+  }
+
+  status(): ClusterStatus | null {
+    const agreed = this.agreed.status();
+    if (this.changes === null) return agreed;
+    const members = this.members();
+    const { cluster } = this.options;
+    return {
+      ...(agreed ?? { cluster, leaderId: null, index: 0, term: 0, ageMs: Math.round(this.ageMs()), brakes: [] }),
+      source: 'gossip',
+      hasQuorum: agreed?.hasQuorum === true && this.quorumAtMs >= this.outageAtMs,
+      totalNodes: members.filter(({ status }) => isLive(status)).length,
+      healthyNodes: members.filter(({ status }) => status === 'HEALTHY').length,
+      membership: Object.fromEntries(members.map((member) => [member.nodeId, member])),
+    };
+  }
+
+  member(nodeId: string): MemberStatusView | null {
+    return this.changes?.get(nodeId) ?? this.agreed.member(nodeId);
+  }
+
+  /** Of the agreed view; without any, the time since the start. */
+  ageMs(): number {
+    const ageMs = this.agreed.ageMs();
+    return this.changes === null || Number.isFinite(ageMs) ? ageMs : performance.now() - this.quorumAtMs;
+  }
+
+  readiness(): { readonly ok: boolean; readonly detail: string } {
+    const agreed = this.agreed.readiness();
+    return this.changes === null ? agreed : { ok: true, detail: `following gossip; coordinators: ${agreed.detail}` };
+  }
+
+  private members(): readonly MemberStatusView[] {
+    const {
+      changes,
+      latest: [agreed],
+    } = this;
+    return changes === null ? agreed : [...agreed.filter(({ nodeId }) => !changes.has(nodeId)), ...changes.values()];
+  }
+
+  private take(message: WatchMessage): void {
+    const head = message.kind === 'snapshot' ? message.status : message;
+    if ('hasQuorum' in head && head.hasQuorum) this.quorumAtMs = performance.now();
+    const { changes } = this;
+    if (changes === null) this.tell(message);
+    else if (message.kind !== 'pulse') this.show(this.changesNow());
+    else this.tell({ ...message, pulses: message.pulses.filter(({ nodeId }) => !changes.has(nodeId)) });
+  }
+
+  private look(): void {
+    const changes = this.changesNow();
+    if (textOf(changes) !== textOf(this.changes)) this.show(changes);
+  }
+
+  private changesNow(): Changes | null {
+    const nowMs = performance.now();
+    if (nowMs - this.quorumAtMs > this.options.quorumDoubtMs) {
+      this.outageAtMs = nowMs;
+      return this.rumoured(nowMs);
+    }
+    if (this.changes === null || nowMs - this.outageAtMs > HANDOVER_MS) return null;
+    const kept = [...(this.rumoured(nowMs) ?? [])].filter(([nodeId]) => this.isUndecided(nodeId));
+    return kept.length === 0 ? null : new Map(kept);
+  }
+
+  /** Gossip changed the member, and since then the coordinators have neither heard it nor decided about it. */
+  private isUndecided(nodeId: string): boolean {
+    const [shown, agreed] = [this.changes?.get(nodeId), this.agreed.member(nodeId)];
+    if (shown === undefined) return false;
+    return agreed === null || (agreed.index === shown.index && agreed.lastHeartbeatTime <= shown.lastHeartbeatTime);
+  }
+
+  private rumoured(nowMs: number): Changes | null {
+    const rumours = this.options.rumours();
+    // A gateway that reaches nobody by gossip may be the one at fault: it learns nothing more, and doubts its losses.
+    const isAlone = !rumours.some(({ is }) => is === 'alive');
+    if (isAlone && this.changes === null) return null;
+    const changes = new Map<string, MemberStatusView>();
+    for (const rumour of rumours) {
+      const isDoubted = nowMs - rumour.sinceMs < OBJECTION_MS || (isAlone && rumour.is === 'failed');
+      const atUnixMs = Math.round(performance.timeOrigin + rumour.sinceMs);
+      const agreed = this.agreed.member(rumour.nodeId);
+      const member = byRumour(agreed, isDoubted ? { ...rumour, is: 'alive' } : rumour, atUnixMs);
+      if (member !== null) changes.set(member.nodeId, member);
+    }
+    return changes;
+  }
+
+  private show(changes: Changes | null): void {
+    const { logger } = this.options;
+    if (this.changes === null) logger.warn({}, 'no coordinator with a quorum is heard: following members by gossip');
+    if (changes === null) logger.info({}, 'the coordinators decide again: gossip no longer counts');
+    for (const { nodeId, status, reason } of changes?.values() ?? [])
+      if (this.member(nodeId)?.status !== status) logger.info({ member: nodeId, status }, reason);
+    this.changes = changes;
+    this.gauge.set(changes === null ? 0 : 1);
+    this.tellSubscribers();
+    const status = this.status();
+    if (status !== null) this.tell({ kind: 'snapshot', status });
+  }
+
+  private tellSubscribers(): void {
+    const members = this.members();
+    for (const subscriber of this.subscribers) subscriber(members, this.latest[1]);
+  }
+
+  private tell(message: WatchMessage): void {
+    for (const listener of this.listeners) listener(message);
+  }
+}
+
+/** What is worth a new snapshot when it changes. */
+const textOf = (changes: Changes | null): string | null =>
+  changes === null
+    ? null
+    : JSON.stringify(
+        [...changes.values()].map((one) => [one.nodeId, one.incarnation, one.status, one.marks, one.httpUrl]),
+      );
