@@ -5,6 +5,7 @@ import { HARM_KEYS } from './coordinators/harms.js';
 import { CASE_KEYS } from './detection/plan.js';
 import type { CostOptions } from './gateway/cost.js';
 import type { GroupOptions } from './gateway/group.js';
+import type { GossipOptions } from './gossip/gossip.js';
 import { type BenchReport, toTable } from './report.js';
 
 const count = (text: string): number => {
@@ -248,6 +249,20 @@ program
   .option('--json', 'machine-readable')
   .action(async (options: GroupOptions & { json?: boolean }) =>
     print(await (await import('./gateway/group.js')).group(options), options.json),
+  );
+
+const GOSSIP_PARTS = ['processes', 'scale', 'fanout', 'slow', 'packets'];
+program
+  .command('gossip')
+  .description(`gossip alone, simulated and on real processes with serf beside: ${GOSSIP_PARTS.join(', ')}`)
+  .option('--only <parts>', 'some of them, with commas between', someOf(GOSSIP_PARTS), [])
+  .option('--members <n,n>', 'simulated sizes, with commas between', counts, [10, 100, 1000, 10_000])
+  .option('--processes <n>', 'of each real cluster', count, 16)
+  .option('--trials <n>', 'of each harm', count, 6)
+  .option('--packets <n>', 'spoilt ones', count, 1_000_000)
+  .option('--json', 'machine-readable')
+  .action(async (options: GossipOptions & { json?: boolean }) =>
+    print(await (await import('./gossip/gossip.js')).gossip(options), options.json),
   );
 
 program
