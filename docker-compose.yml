@@ -32,6 +32,10 @@ x-environment: &environment
   MUSTER_FAILURE_TIMEOUT_MS: ${MUSTER_FAILURE_TIMEOUT_MS:-15000}
   MUSTER_PHI_THRESHOLD: ${MUSTER_PHI_THRESHOLD:-8}
   MUSTER_STABILISATION_PERIOD_MS: ${MUSTER_STABILISATION_PERIOD_MS:-30000}
+  MUSTER_GOSSIP_ENABLED: ${MUSTER_GOSSIP_ENABLED:-true}
+  MUSTER_GOSSIP_FANOUT: ${MUSTER_GOSSIP_FANOUT:-3}
+  MUSTER_GOSSIP_KEY_FILE: /run/muster/gossip/key
+  MUSTER_GOSSIP_JOIN: gateway,producer
 
 x-coordinator-environment: &coordinator-environment
   <<: *environment
@@ -67,6 +71,7 @@ services:
       REDIS_OUTSIDE: 127.0.0.1:${REDIS_PORT:-6379}
     volumes:
       - cluster-secrets:/run/muster/cluster
+      - gossip-secrets:/run/muster/gossip
       - database-secrets:/run/muster/database
       - redis-secrets:/run/muster/redis
       - accounts:/run/muster/accounts
@@ -78,21 +83,36 @@ services:
     hostname: coordinator-1
     environment: { <<: *coordinator-environment, MUSTER_NODE_ID: coordinator-1, MUSTER_NODE_ZONE: zone-a }
     ports: ['${COORDINATOR_HOST:-127.0.0.1}:${COORDINATOR_1_PORT:-8381}:8081']
-    volumes: ['coordinator-1-data:/var/lib/muster', 'cluster-secrets:/run/muster/cluster:ro']
+    volumes:
+      [
+        'coordinator-1-data:/var/lib/muster',
+        'cluster-secrets:/run/muster/cluster:ro',
+        'gossip-secrets:/run/muster/gossip:ro',
+      ]
 
   coordinator-2:
     <<: *coordinator
     hostname: coordinator-2
     environment: { <<: *coordinator-environment, MUSTER_NODE_ID: coordinator-2, MUSTER_NODE_ZONE: zone-b }
     ports: ['${COORDINATOR_HOST:-127.0.0.1}:${COORDINATOR_2_PORT:-8181}:8081']
-    volumes: ['coordinator-2-data:/var/lib/muster', 'cluster-secrets:/run/muster/cluster:ro']
+    volumes:
+      [
+        'coordinator-2-data:/var/lib/muster',
+        'cluster-secrets:/run/muster/cluster:ro',
+        'gossip-secrets:/run/muster/gossip:ro',
+      ]
 
   coordinator-3:
     <<: *coordinator
     hostname: coordinator-3
     environment: { <<: *coordinator-environment, MUSTER_NODE_ID: coordinator-3, MUSTER_NODE_ZONE: zone-c }
     ports: ['${COORDINATOR_HOST:-127.0.0.1}:${COORDINATOR_3_PORT:-8281}:8081']
-    volumes: ['coordinator-3-data:/var/lib/muster', 'cluster-secrets:/run/muster/cluster:ro']
+    volumes:
+      [
+        'coordinator-3-data:/var/lib/muster',
+        'cluster-secrets:/run/muster/cluster:ro',
+        'gossip-secrets:/run/muster/gossip:ro',
+      ]
 
   producer:
     <<: *service
@@ -101,7 +121,9 @@ services:
       <<: *environment
       MUSTER_HTTP_PORT: 8082
       MUSTER_PRODUCER_RATE_PER_SECOND: ${MUSTER_PRODUCER_RATE_PER_SECOND:-5}
+    volumes: ['gossip-secrets:/run/muster/gossip:ro']
     depends_on:
+      secrets: { condition: service_completed_successfully }
       kafka: { condition: service_healthy }
 
   consumer:
@@ -113,7 +135,7 @@ services:
       # A database that is there already keeps everything, until the other one of these is set.
       MUSTER_CONSUMER_NEW_LOGS_KEEP_HOURS: 72
       MUSTER_CONSUMER_LOGS_KEEP_HOURS: ${MUSTER_CONSUMER_LOGS_KEEP_HOURS:-}
-    volumes: ['database-secrets:/run/muster/database:ro']
+    volumes: ['database-secrets:/run/muster/database:ro', 'gossip-secrets:/run/muster/gossip:ro']
     depends_on:
       kafka: { condition: service_healthy }
       postgres: { condition: service_healthy }
@@ -130,7 +152,8 @@ services:
       MUSTER_ACCOUNTS_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
     deploy: { replicas: 2 }
     networks: { default: { aliases: [any-gateway] } }
-    volumes: ['redis-secrets:/run/muster/redis:ro', 'accounts:/run/muster/accounts']
+    volumes:
+      ['redis-secrets:/run/muster/redis:ro', 'accounts:/run/muster/accounts', 'gossip-secrets:/run/muster/gossip:ro']
     depends_on:
       kafka: { condition: service_healthy }
       redis: { condition: service_healthy }
@@ -321,6 +344,7 @@ services:
 
 volumes:
   cluster-secrets:
+  gossip-secrets:
   database-secrets:
   redis-secrets:
   accounts:

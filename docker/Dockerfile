@@ -37,7 +37,7 @@ LABEL org.opencontainers.image.title="muster" \
       org.opencontainers.image.licenses="Apache-2.0"
 WORKDIR /app
 ENV NODE_ENV=production NODE_OPTIONS="--enable-source-maps --disable-warning=TimeoutNegativeWarning" MUSTER_NODE_DATA_DIR=/var/lib/muster
-RUN mkdir -p /var/lib/muster /run/muster/cluster /run/muster/database /run/muster/redis /run/muster/accounts && chown -R node:node /var/lib/muster /run/muster && ln -s /app/apps/cli/bin/muster.mjs /usr/local/bin/muster
+RUN mkdir -p /var/lib/muster /run/muster/cluster /run/muster/gossip /run/muster/database /run/muster/redis /run/muster/accounts && chown -R node:node /var/lib/muster /run/muster && ln -s /app/apps/cli/bin/muster.mjs /usr/local/bin/muster
 COPY --from=runtime-packages /app ./
 COPY --from=build /built ./
 COPY apps/cli/bin ./apps/cli/bin

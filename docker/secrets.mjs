@@ -21,6 +21,7 @@ const DATABASE = env.DATABASE_FOLDER ?? '/old/postgres';
 /** Of gateways: who may sign in. */
 const ACCOUNTS = join(FOLDER, 'accounts');
 const BYTES = 24;
+const GOSSIP_KEY_BYTES = 32;
 const OWNER_ONLY = 0o400;
 /** For servers of other images, which are users of their own; no other service sees the volume. */
 const EVERYBODY = 0o444;
@@ -58,6 +59,7 @@ function make() {
     if (kept(secret.file) !== value) write(secret.file, value, secret.mode);
     console.log(`${secret.file} ${why}`);
   }
+  if (kept('gossip/key') === null) write('gossip/key', randomBytes(GOSSIP_KEY_BYTES).toString('base64'), OWNER_ONLY);
   const password = kept('redis/password');
   write('redis/redis.conf', password === '' ? '' : `requirepass ${JSON.stringify(password)}`, EVERYBODY);
   write('redis/url', redisUrl('redis:6379'), EVERYBODY);

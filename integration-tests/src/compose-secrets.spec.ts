@@ -11,7 +11,7 @@ let folder = '';
 
 beforeEach(() => {
   folder = scratchFolder('secrets');
-  for (const name of ['cluster', 'database', 'redis', 'postgres']) mkdirSync(join(folder, name));
+  for (const name of ['cluster', 'gossip', 'database', 'redis', 'postgres']) mkdirSync(join(folder, name));
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
@@ -58,6 +58,15 @@ test('what is given wins, whatever it is made of, and stays when it is no longer
   const { password, host } = new URL(read('database/url'));
   expect([decodeURIComponent(password), host]).toEqual([given.POSTGRES_PASSWORD, 'postgres:5432']);
   expect(read('redis/redis.conf')).toBe('requirepass "$x \\"y\\""');
+});
+
+test('an old stack too gets a key for gossip that nobody knows, and keeps it', () => {
+  chmodSync(join(folder, 'postgres'), 0o700);
+  run();
+  const key = read('gossip/key');
+  expect(Buffer.from(key, 'base64')).toHaveLength(32);
+  run();
+  expect(read('gossip/key')).toBe(key);
 });
 
 test('only its owner reads the secret of the cluster', () => {

@@ -116,6 +116,7 @@ describe('A11: the compose stack', () => {
 
   test.each([
     ['cluster', COORDINATORS],
+    ['gossip', [...COORDINATORS, 'producer', 'consumer', 'gateway']],
     ['database', ['consumer', 'postgres']],
     ['redis', ['gateway', 'redis']],
   ])('secrets of the %s are seen by %j alone', (circle, names) => {

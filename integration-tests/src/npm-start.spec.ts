@@ -3,6 +3,7 @@
  * themselves on.
  */
 import { readFileSync } from 'node:fs';
+import { until } from '@muster/testing';
 import { StartedCluster } from '../testing/started-cluster.js';
 
 const HEALTHY_MS_MAX = 200_000;
@@ -47,6 +48,16 @@ test('test-cluster-health.sh finds it healthy', () => {
   // Who stands still for a second on a busy machine is not HEALTHY then, and the script is right to say so.
   while (code === 1 && performance.now() < endMs) ({ code, out } = look());
   expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('started by npm start') });
+}, 300_000);
+
+test('A9: every member knows every other one by gossip', async () => {
+  const urls = cluster.processes().flatMap(({ httpUrl }) => httpUrl ?? []);
+  expect(urls).toHaveLength(7);
+  const metricsAt = async (url: string) => (await fetch(`${url}/metrics`, { headers: { connection: 'close' } })).text();
+  for (const url of urls)
+    await until(`${url} to know all`, async () =>
+      /^cluster_gossip_members\{.*"alive".*\} 7$/m.test(await metricsAt(url)),
+    );
 }, 300_000);
 
 test('simulate-failure.sh kills a producer, every promise is kept, and `up` tells the story', async () => {

@@ -24,7 +24,7 @@ const FOREIGN_SETTINGS = [
  * For commands that ask other clusters: the local one has a secret of its own, and talks in the clear within this
  * machine.
  */
-const OF_OTHER_CLUSTERS = /^MUSTER_(TLS_|CLUSTER_SECRET_FILE$)/;
+const OF_OTHER_CLUSTERS = /^MUSTER_(TLS_|(CLUSTER_SECRET_FILE|GOSSIP_(KEY_FILE|JOIN|ADVERTISE_PORT))$)/;
 
 /** `env` is that of `muster up`; what is set there on purpose holds. */
 export function childEnvironment(

@@ -5,6 +5,7 @@
  * 8102, …, consumer 8083, bare members from 8501; all moved by the offset. Moved ports for other coordinators lie five
  * higher: with an offset of 1000 they would meet the HTTP ports of a default cluster otherwise.
  */
+import { createHmac } from 'node:crypto';
 import { join } from 'node:path';
 import { GATEWAY_NODE_ARGS } from './child-environment.js';
 import type { ProcessSpec, Role } from './process-spec.js';
@@ -167,6 +168,10 @@ export function planCluster(options: ClusterPlanOptions): ProcessSpec[] {
   const common = {
     MUSTER_BUS_URL: `embedded:${options.busSocket}`,
     MUSTER_CLUSTER_COORDINATORS: coordinatorUrlsAt(options.portOffset, options.coordinatorCount).join(','),
+    // All members get this key, which does not reveal the secret.
+    MUSTER_GOSSIP_KEY: createHmac('sha256', options.secret).update('gossip').digest('base64'),
+    MUSTER_GOSSIP_PORT: '0',
+    MUSTER_GOSSIP_JOIN_DIR: join(options.home, 'data', 'gossip'),
   };
   const bus: ProcessSpec = {
     name: 'bus',
