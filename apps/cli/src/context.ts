@@ -1,4 +1,4 @@
-/** What every command is given: the only door to the process it runs in. */
+/** What every command is given: its only access to the process it runs in. */
 import type { Terminal } from './terminal/terminal.js';
 
 export interface CommandResult {

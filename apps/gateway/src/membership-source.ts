@@ -1,4 +1,4 @@
-/** Who keeps the members, and what the gateway needs of it. Made by one of two functions, by the settings. */
+/** What the gateway needs from its source of membership: coordinators or a shared backend, as the settings say. */
 import type { Duplex } from 'node:stream';
 import type { IncomingMessage } from 'node:http';
 import type { AgentOptions } from '@muster/agent';

@@ -1,7 +1,4 @@
-/**
- * Where an agent says what it meets: to the logger of its host, whichever of the usual kinds that is, or to standard
- * error. Nothing that concerns people is lost because nobody thought of a logger.
- */
+/** Adapts the logger of the host application for the agent. Without one, warnings and errors go to standard error. */
 import { LogThrottle } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import { monoMs } from './engine/mono-clock.js';

@@ -1,4 +1,4 @@
-/** Who may do what: the tokens that a service accepts, and the one that it brings to others. */
+/** Access settings: the tokens that a service accepts, and the one that it sends to others. */
 import { z } from 'zod';
 import { ConfigError } from './config-error.js';
 import { WatchedText } from './watched-text.js';

@@ -14,8 +14,8 @@ import {
 import { memberStatusSchema } from './member.js';
 
 /**
- * How much the live view tells. Who asks for one of them also resumes by `Last-Event-ID`: it is told what changed since,
- * and gets a snapshot only when that is forgotten. Who asks for none always begins with a snapshot, of all details.
+ * The detail levels of the live view. A client that names one can resume with `Last-Event-ID`: it gets the changes
+ * since then, or a snapshot if they are no longer kept. A client that names none always starts with a full snapshot.
  */
 export const WATCH_DETAILS = ['full', 'brief'] as const;
 export const watchDetailSchema = z.enum(WATCH_DETAILS);

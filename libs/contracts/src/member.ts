@@ -20,8 +20,8 @@ export type MemberStatus = z.infer<typeof memberStatusSchema>;
 export const isLive = (status: MemberStatus): boolean => status !== 'DOWN' && status !== 'LEFT';
 
 /**
- * Marks beside the status. Each takes the member's traffic away: `cordoned` and `draining` by an operator, `damped`
- * because it failed so often of late that it is not believed for a while.
+ * Marks beside the status; each takes the member's traffic away. An operator sets `cordoned` and `draining`. A member
+ * is `damped` for a while after repeated failures.
  */
 export const MEMBER_MARKS = ['cordoned', 'draining', 'damped'] as const;
 export const memberMarkSchema = z.enum(MEMBER_MARKS);

@@ -1,7 +1,6 @@
 /**
- * The probe port: whoever connects is told who is there, on one line of JSON, and the connection is closed.
- *
- * It is served beside the main loop, so that a frozen application is told apart from one that is gone.
+ * The probe port answers every connection with one line of JSON that identifies the member, and closes it. It is served
+ * outside the main loop, so that a frozen application can be told from a dead one.
  */
 import { z } from 'zod';
 import { type Decoded, decodeJson, type Format } from './decoded.js';

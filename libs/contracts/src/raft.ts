@@ -171,7 +171,7 @@ export const FORWARDED_HEADER = 'x-muster-forwarded-by';
 export const SIGNATURE_HEADER = 'x-muster-signature';
 export const NONCE_HEADER = 'x-muster-nonce';
 
-/** `POST /raft/transfer`: who shall lead; nobody in particular for the voter that is furthest. */
+/** `POST /raft/transfer`: the new leader; without `to`, the most up-to-date voter. */
 export const raftTransferSchema = z.strictObject({ to: nodeIdSchema.optional() });
 export const raftTransferAnswerSchema = z.object({
   from: nodeIdSchema,

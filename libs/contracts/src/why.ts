@@ -97,10 +97,7 @@ export const whySchema = z.object({
     untilUnixMs: z.int().nullable(),
   }),
   brake: z.string(),
-  /**
-   * Who set each mark and why, as far back as changes are kept. Missing where only evidence is told, without what was
-   * agreed.
-   */
+  /** Author and reason of each mark, as far as the history reaches. Absent in answers that hold only evidence. */
   marked: z.array(z.object({ mark: memberMarkSchema, reason: z.string(), atUnixMs: z.int().min(0) })).optional(),
   /**
    * Of one that is JOINING: the beats in a row that it must show, and from when on at the earliest it is believed.

@@ -1,12 +1,11 @@
 /**
- * Time as the log knows it, for what fades or expires in the agreed state: the wall times inside the commands, made
- * never to go back.
+ * The clock for what decays or expires in the agreed state: the wall times in the commands, made monotonic.
  *
- * A new term may be another machine with another clock, minutes apart: of the time between two terms only a little is
- * believed. In one term, small steps back are commands that were made out of order: time stands still until they are
- * made good. A large one is a clock that was set: time goes on from there, else a clock that was once an hour ahead
- * would stop all fading for an hour. A step ahead in one term cannot be told apart from a time without commands; it
- * counts.
+ * A new leader's clock may differ by minutes, so only a little of the time between two terms counts.
+ *
+ * Within a term, a small step back means that commands were made out of order: the clock waits until they catch up. A
+ * large step back means that the clock was set: counting continues from there, or a clock that had been an hour ahead
+ * would stop all decay for an hour. A step forward looks like a time without commands, so it counts.
  */
 export interface AgreedTime {
   /** Term of the latest command; 0 before the first. */

@@ -1,9 +1,9 @@
 /**
- * From which version of the agreed state on each kind of command holds. Coordinators of older releases do not know the
- * later ones: nobody proposes them before all read that version, and an operator has raised the state to it.
+ * The state version that each kind of command requires. Older coordinators do not know newer commands, so those are
+ * proposed only after all support the version and an operator has raised the state to it.
  *
- * A new kind takes two lines: one in the union of `command.ts`, and one here, with the newest version. Versions that are
- * out never change.
+ * A new kind takes two lines: one in the union of `command.ts`, and one here, with the newest version. Released
+ * versions never change.
  */
 import type { Command, SingleCommand } from './command.js';
 

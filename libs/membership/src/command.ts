@@ -42,7 +42,7 @@ export type MemberCommand =
   | (About & { readonly kind: 'down'; readonly silenceMs: number; readonly failure: FailureClass })
   /** The member announced that it is about to leave. */
   | (About & { readonly kind: 'leave' })
-  /** Its last word, or the end of waiting for it. */
+  /** The member sent its final heartbeat, or the wait for it ended. */
   | (About & { readonly kind: 'left' })
   /** DOWN or LEFT for so long that it is forgotten. */
   | (About & { readonly kind: 'reap' });

@@ -1,10 +1,10 @@
 /**
- * Flap damping: who fails often is not believed for a while. Each failure adds to a penalty that halves with time;
- * above one limit the member is marked, and nothing better is said of it until the penalty is below another. Decides
- * from the penalty alone; that the member beats steadily meanwhile is for the proposer to see.
+ * Flap damping, after RFC 2439. Each failure adds to a penalty that decays exponentially. Above one limit the member is
+ * marked as damped, and its status cannot improve until the penalty is below a second limit. Whether the member beats
+ * steadily meanwhile is checked by the proposer.
  *
- * One failure counts once, however many steps it has: a silent suspect counts 1 and its DOWN nothing more; a stalled
- * one a quarter, and its DOWN the rest. The idea is that of route flap damping (RFC 2439).
+ * A failure counts once, however many steps it has. A silent suspect adds 1, and its DOWN nothing more. A stalled
+ * suspect adds a quarter, and its DOWN the rest.
  */
 import type { Damping } from './member.js';
 import type { MembershipRules } from './rules.js';

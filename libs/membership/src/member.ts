@@ -15,7 +15,7 @@ export interface Admission {
   readonly periodMs: number;
 }
 
-/** What a member did wrong of late, halved with time. */
+/** A member's penalty for recent failures, which decays with time. */
 export interface Damping {
   /** Failures, older ones counting less, as of `atMs`. >= 0. */
   readonly penalty: number;

@@ -22,7 +22,7 @@ export function ordered(member: Member | undefined, command: OperatorCommand, at
     member: { ...member, record: { ...record, marks, index: at.index, term: at.term } },
   });
   switch (kind) {
-    // Of the dead as well: who cordons a node does not want its next boot to serve.
+    // Applies to dead members too: a cordon is meant to keep the next incarnation from serving.
     case 'cordon':
       return record.marks.includes('cordoned') ? already('cordoned') : marked(withMark(record.marks, 'cordoned'));
     case 'uncordon': {
@@ -45,7 +45,7 @@ export function ordered(member: Member | undefined, command: OperatorCommand, at
   }
 }
 
-/** DOWN for good. Who was DOWN before stays so since then, and can no more refute it. */
+/** DOWN permanently. A member that was DOWN already keeps that time, and can no longer refute the verdict. */
 function evicted(member: Member, { reason, atUnixMs }: OperatorCommand, { index, term }: At): Member {
   const { record } = member;
   const changedAtUnixMs = record.status === 'DOWN' ? record.changedAtUnixMs : atUnixMs;

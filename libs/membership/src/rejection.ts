@@ -19,7 +19,7 @@ export type Rejection =
   | { readonly kind: 'already'; readonly nodeId: string; readonly command: Command['kind']; readonly is: string }
   /** Evicted by an operator: this incarnation is not taken back. */
   | { readonly kind: 'evicted'; readonly nodeId: string; readonly incarnation: number }
-  /** Failed so often of late that nothing better is said of it before that time. */
+  /** The member is damped: its status cannot improve before that time. */
   | {
       readonly kind: 'damped';
       readonly nodeId: string;

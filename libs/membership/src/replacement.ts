@@ -1,10 +1,10 @@
 /**
- * Members that were replaced under another name, such as a pod or a spot instance: who went is dropped sooner where its
- * service has a full set of others. Holds from version 2 of the agreed state on.
+ * Members that were replaced under another name, such as a pod or a spot instance, are dropped sooner. Applies from
+ * state version 2.
  *
- * A full set: as many members of the service are HEALTHY as were in service just before it went, itself included, and
- * one at least. What goes in one entry of the log, or less than `replacedAfterMs` after another one, is one loss: each
- * of them waits for as many as there were before the first.
+ * A member counts as replaced when its service has as many HEALTHY members as were in service just before it went,
+ * itself included, and at least one. Members that go in one log entry, or within `replacedAfterMs` of each other, count
+ * as one loss: all use the number from before the first.
  */
 import { isGone, type Member } from './member.js';
 import type { MembershipRules } from './rules.js';

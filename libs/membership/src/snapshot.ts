@@ -106,7 +106,7 @@ function changeOf(change: ChangeV1): Change {
         reason: change.member.reason,
       };
     case 'removed':
-      // When it was forgotten was not kept, and is told to nobody.
+      // The time of forgetting was not stored, and is never published.
       return { ...change, ordinal: 0, atUnixMs: 0 };
   }
 }

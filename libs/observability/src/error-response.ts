@@ -7,7 +7,7 @@ export interface ErrorResponse {
   readonly body: ErrorBody;
   /** Seconds after which the caller may try again; null when trying again is pointless. */
   readonly retryAfterS: number | null;
-  /** True when nobody foresaw it: it is logged with its stack. */
+  /** An unexpected error is logged with its stack. */
   readonly isUnexpected: boolean;
 }
 

@@ -49,10 +49,7 @@ export class NodeTable<F> {
     this.readMs = nowMs;
   }
 
-  /**
-   * By name. Judged as of the last read: who cannot reach the backend learns of no beat, and that is nobody's silence
-   * but its own.
-   */
+  /** Sorted by name. Silence is measured up to the last read, so an outage of the backend counts against no node. */
   nodes(nowMs: number): SeenNode<F>[] {
     return [...this.known]
       .map(([nodeId, { beatMs, facts }]) => ({

@@ -1,7 +1,6 @@
 /**
- * Who may get a request, how gladly, from the agreed membership alone.
- *
- * Own experience with a member is not considered here; that is `member-record.ts`.
+ * The tier and weight of a member, from the agreed membership alone. The outcomes of the caller's own requests are in
+ * `member-record.ts`.
  */
 import type { MemberMark, MemberStatusView } from '@muster/contracts';
 
@@ -11,10 +10,11 @@ export type Candidate = Pick<MemberStatusView, 'nodeId' | 'incarnation' | 'statu
 };
 
 /**
- * How willingly a member is used; the first tier that has anybody gets the request, so all but `routable` have weight 0
- * while somebody routable can serve. `braked`: silent in such numbers that the coordinators do not trust their eyes;
- * our own experience decides. `ejected`: routable, but our own connections failed. `leaving` (draining as well),
- * `cordoned` and `damped` are known to run. `down` is tried only when the view is too old to be believed.
+ * The order of preference: the first tier that has a member gets the request.
+ *
+ * `braked`: so many are silent that the coordinators withhold verdicts; the outcomes of our own requests decide.
+ * `ejected`: routable, but our connections failed. `leaving` (also draining), `cordoned` and `damped` are known to run.
+ * `down` is tried only when the view is stale.
  */
 export const TIERS = ['routable', 'braked', 'ejected', 'leaving', 'cordoned', 'damped', 'suspect', 'down'] as const;
 export type Tier = (typeof TIERS)[number];

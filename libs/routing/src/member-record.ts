@@ -1,8 +1,6 @@
 /**
- * What the caller itself lived through with one member: requests under way, how soon it answers, connections that
- * failed.
- *
- * Decides when a member deserves to be ejected and for how long; how many may be ejected at once is the router's rule.
+ * The caller's own observations of one member: requests in flight, latency, failed connections. Decides when the member
+ * should be ejected and for how long; the router limits how many are ejected at once.
  */
 import type { RoutingConfig } from './config.js';
 import { Latency } from './latency.js';

@@ -73,8 +73,8 @@ export class Router {
   constructor(private readonly config: RoutingConfig = ROUTING_DEFAULTS) {}
 
   /**
-   * Takes a new view; `braked` are those that a brake protects. What was lived through with a member is kept until it
-   * restarts or goes. Who is there from the first view on is no newcomer, and without a time nobody is.
+   * Takes a new view; `braked` are the members that a brake protects. Observations of a member are kept until it
+   * restarts or goes. Slow start applies only to members that appear after the first view, and only if a time is given.
    */
   update(
     members: readonly Candidate[],

@@ -19,7 +19,7 @@ export class LeadershipView {
   private withoutQuorumSinceMs: number | null = null;
   private isLossTold = false;
 
-  /** Who led last, as far as was told. */
+  /** The last reported leader. */
   get leaderId(): string | null {
     return this.known?.nodeId ?? null;
   }
@@ -51,7 +51,7 @@ export class LeadershipView {
     this.withoutQuorumSinceMs = null;
     this.isLossTold = false;
     const { known } = this;
-    // Whoever tells it may be behind: an older term is no news.
+    // The source may lag, so an older term is ignored.
     if (leaderId !== null && leaderId !== known?.nodeId && term >= (known?.term ?? 0)) {
       this.known = { nodeId: leaderId, term };
       return { kind: 'leads', nodeId: leaderId, term, before: known?.nodeId ?? null };

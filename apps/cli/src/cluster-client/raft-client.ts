@@ -19,7 +19,7 @@ export interface CoordinatorWord {
 export interface RaftView {
   /** Coordinators that answered, by node id. */
   readonly answers: readonly (CoordinatorWord & { readonly status: RaftStatus })[];
-  /** Who leads, in the latest term that anybody knows of; null when nobody says so of itself. */
+  /** The leader of the latest known term; null if no coordinator claims to lead. */
   readonly leader: RaftStatus | null;
   /** The word that knows most: that of the leader, else of the latest term and index. */
   readonly best: RaftStatus;

@@ -1,4 +1,4 @@
-/** Whom `muster` trusts at `https://` addresses, and what it shows there: files that were named, read once. */
+/** The CA certificates and the client certificate that `muster` uses for HTTPS, read once from the named files. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';

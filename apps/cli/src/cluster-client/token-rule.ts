@@ -1,8 +1,8 @@
 /**
- * Who gets the token of whoever asks. Pure.
+ * Decides which hosts may receive the user's token: only those that the user named. Pure.
  *
- * A gateway names coordinators by the addresses that members give for themselves. Whoever may write to the bus could so
- * have the token of an operator sent to a host of his own: it goes only to hosts that were named to us.
+ * A gateway lists coordinators by the addresses that members announce. Without this rule, anyone who can write to the
+ * bus could have an operator's token sent to a host of their own.
  */
 import type { Token } from './http-json.js';
 

@@ -1,4 +1,4 @@
-/** `muster events`: what happened of late, and what happens from now on. */
+/** `muster events`: prints recent events, and can follow new ones. */
 import type { ClusterEvent } from '@muster/contracts';
 import { setTimeout as pause } from 'node:timers/promises';
 import { askFirst } from '../cluster-client/cluster-client.js';

@@ -1,4 +1,4 @@
-/** `muster user`: who may sign in at the gateways. Changes their file, which they read anew within a second. */
+/** `muster user`: edits the file of users, which gateways reload within a second. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import {

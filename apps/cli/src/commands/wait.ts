@@ -51,7 +51,7 @@ export async function runWait(context: CliContext, options: WaitOptions): Promis
   }
 }
 
-/** Null when all is well. Who has left, or is held back by an operator, is no trouble. */
+/** Null when all is well. Members that left, or that an operator holds back, are ignored. */
 function whyNotWell(
   { hasQuorum, membership }: Pick<ClusterStatus, 'hasQuorum' | 'membership'>,
   { services, count }: Pick<WaitOptions, 'services' | 'count'>,

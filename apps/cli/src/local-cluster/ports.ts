@@ -1,6 +1,4 @@
-/**
- * Looks before the start whether the ports are free, so that the answer is one clear line and not a crashed service.
- */
+/** Checks the ports before the start, so that a conflict gives one clear line instead of a crashed service. */
 import { createServer } from 'node:net';
 import { getJson } from '../cluster-client/http-json.js';
 import type { ProcessSpec } from './process-spec.js';

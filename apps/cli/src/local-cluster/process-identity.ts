@@ -1,6 +1,6 @@
 /**
- * Tells whether a process id still means the process it meant when it was written down: ids are used again, and
- * killing by a stale one would hit a stranger.
+ * Checks that a recorded process id still belongs to the same process. Ids are reused, so killing by a stale one could
+ * hit an unrelated process.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -1,10 +1,8 @@
 /**
- * Hands beats that came by HTTP on to the other coordinators. Who posts them reaches one of us, and each of us judges
- * by what it has heard itself: without this a node that beats at a coordinator which does not lead would never be a
- * member, or be given up when another leads.
+ * Relays heartbeats that arrived by HTTP to the other coordinators. Each coordinator judges only by what it received,
+ * so a node that posts to a follower would otherwise never join, or be declared dead after a change of leader.
  *
- * Nobody waits for it and nothing is repeated: the next beat says more. What another coordinator handed on goes no
- * further.
+ * A relay is neither awaited nor retried: the next heartbeat supersedes it. Relayed heartbeats are not relayed again.
  */
 import { type BeatResult, FORWARDED_HEADER, type RaftPeer } from '@muster/contracts';
 import { Counter, type Registry } from 'prom-client';
@@ -12,7 +10,7 @@ import { passOn } from '../connections/leader-client.js';
 
 export interface BeatRelayOptions {
   readonly nodeId: string;
-  /** Who belongs to the group, and where each is. */
+  /** The members of the group, with their addresses. */
   readonly peers: () => readonly Pick<RaftPeer, 'nodeId' | 'httpUrl'>[];
   readonly metrics: Registry;
   /** Sends it; over HTTP if it is not said how. */

@@ -1,10 +1,9 @@
 /**
- * The lane of the coordinator's own agent: each beat is taken at once, and sent round through the bus as well, once
- * through every partition of its topic.
+ * Carries the heartbeats of the coordinator's own agent. Each is accepted locally at once, and also published to every
+ * partition of the topic. One that comes back proves that its partition delivers heartbeats.
  *
- * Those that come back prove that beats of others reach us, for each partition by itself. Whether the bus took any is
- * told to the agent where there are other coordinators, which are then reached by direct lanes; one that is alone has
- * nobody else to tell.
+ * A failure of the bus is reported to the agent only if there are other coordinators, which it then reaches by direct
+ * lanes.
  */
 import { withinMsOrThrow } from '@muster/base';
 import { type Logger, type MessageBus, type OutgoingRecord } from '@muster/contracts';

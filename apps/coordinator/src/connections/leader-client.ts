@@ -1,7 +1,6 @@
 /**
- * Passes a request on to the coordinator that leads. Tells apart what decides about trying again: an answer, that
- * nothing reached it, and that nobody knows. One connection a request: one that was kept could be closed by its other
- * end just when it is used.
+ * Forwards a request to the leader. Distinguishes the outcomes that matter for a retry: answered, not delivered, and
+ * unknown. Uses one connection per request, because the other end could close a pooled one just as it is reused.
  */
 import { request, type IncomingMessage } from 'node:http';
 import { request as requestTls } from 'node:https';
@@ -33,7 +32,7 @@ const CONNECT_MS_MAX = 1000;
 const ANSWER_MS_MAX = 10_000;
 /** More for what takes long because it is large. Milliseconds. */
 const ANSWER_MS_PER_MIB = 3000;
-/** Who leads no more may still be about to say what it did, as in a handover. Milliseconds. */
+/** How long a former leader may still take to answer, as after a handover. Milliseconds. */
 const LAST_WORD_MS = 300;
 const LOOK_MS = 50;
 

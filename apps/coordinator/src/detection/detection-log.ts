@@ -1,9 +1,8 @@
 /**
- * What detection says in the log: doubts of ourselves when they begin and end, verdicts that are not given, time that
- * was not observed.
+ * The log lines of detection: start and end of failed self-checks, withheld verdicts, and unobserved time.
  *
- * A bus that comes back brings all its partitions within one tick: that is one line, not a dozen. On a machine that is
- * busy gaps come again and again: they are told as spells.
+ * Partitions that recover within one tick share a line. Recurring gaps, as on a busy machine, are summarised by
+ * `Spell`.
  */
 import type { Logger } from '@muster/contracts';
 import type { Note } from '@muster/evidence';

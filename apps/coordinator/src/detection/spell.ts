@@ -1,14 +1,13 @@
 /**
- * Trouble that comes again and again is one spell, so that a log tells it and is not buried by it: at once when it
- * begins, at most once a minute while it comes back, and that it is over. Decides when to tell, not what is trouble;
- * reads no clock.
+ * Groups the occurrences of a recurring problem into one episode, a spell. It is logged when it begins, at most once a
+ * minute while it recurs, and when it ends. Reads no clock.
  */
 
-/** Between two lines about the same spell, and for how long none must come for it to be over. Milliseconds. */
+/** The least time between two lines about a spell, and the quiet time that ends it. Milliseconds. */
 export const CALM_MS = 60_000;
 
 export interface SpellTold {
-  /** How often it came since the spell began; 1 when it begins. Count. */
+  /** Occurrences since the spell began, including the first. */
   readonly times: number;
   /** From its beginning to the last that came of it. Milliseconds. */
   readonly forMs: number;
@@ -33,10 +32,7 @@ export class Spell {
     return this.told();
   }
 
-  /**
-   * To be asked regularly: what the spell was, once, when it is over. One that came only once was told in full when it
-   * came.
-   */
+  /** Call regularly. Returns the summary once, when the spell is over; a single occurrence needs none. */
   over(nowMs: number): SpellTold | null {
     if (this.times === 0 || nowMs - this.cameAtMs < CALM_MS) return null;
     const told = this.times === 1 ? null : this.told();

@@ -81,7 +81,7 @@ export class AtLeader {
         const leader = await this.known(asked);
         const tried = this.raft.isLeader() ? await this.here(local) : await this.there<T>(leader, asked);
         if (tried.kind === 'done') return tried.value;
-        // Whoever passed it on tries again, and may know a later leader.
+        // The coordinator that forwarded it retries, and may know a newer leader.
         if (isForwarded(asked) || performance.now() > endMs) throw tried.failure;
         await pause();
       }
@@ -102,7 +102,7 @@ export class AtLeader {
     });
   }
 
-  /** Who leads; waits for one to be elected. */
+  /** The current leader; waits for an election if there is none. */
   private async known(asked: Asked): Promise<LeaderAddress> {
     for (;;) {
       const leader = this.raft.leader();

@@ -1,7 +1,4 @@
-/**
- * Who may change the Raft group: whoever has a token of an operator, or knows the secret of the cluster, which is given
- * in the same way.
- */
+/** Authorises changes of the Raft group. The bearer token must be an operator's token or the secret of the cluster. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { type Access, AppError } from '@muster/observability';
 import type { Asked } from './asked.js';

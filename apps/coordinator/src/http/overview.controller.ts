@@ -1,4 +1,4 @@
-/** The cluster at one look, for the web page: how it went of late, and who agrees on it. */
+/** Summaries for the web page: the recent history of the cluster, and its coordinators. */
 import type { ClusterHistory, CoordinatorsView } from '@muster/contracts';
 import type { Change } from '@muster/membership';
 import { coordinatorsOf, historyOf, minutesAsked, type Turn } from '@muster/observability';

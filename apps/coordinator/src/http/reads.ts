@@ -1,7 +1,6 @@
 /**
- * How sure an answer about the cluster is, as it was asked for: what is known here, what the leader knows, or nothing
- * missing that anybody was told before. Says with each answer which log index, term and age it stands for, and who gave
- * it.
+ * Serves reads at the requested consistency: stale, leader or linearizable. Each answer states its log index, term and
+ * age, and the coordinator that gave it.
  */
 import { type Consistency, CONSISTENCIES, consistencySchema, READ_HEADERS } from '@muster/contracts';
 import { AppError } from '@muster/observability';

@@ -86,7 +86,7 @@ export class Streams implements OnModuleDestroy {
 
   /** The same in that detail, from `place` on if that is remembered. */
   watchFrom(response: ServerResponse, detail: WatchDetail, place: Place | null): void {
-    // While nobody watched, nobody was told of scores.
+    // Scores are not updated while there are no watchers.
     if (this.pulseTimer === null) this.live.take(this.views.pulse());
     this.live.add(response, detail, place);
     this.beginPulse();

@@ -1,7 +1,4 @@
-/**
- * The web page: `/ui/` and all addresses below it. Whoever opens the gateway itself in a browser is led there; programs
- * get the same JSON at `/` as ever.
- */
+/** Serves the web page at `/ui/` and below. A browser that opens `/` is redirected there; programs get JSON at `/`. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { fileURLToPath } from 'node:url';
 import { AppError } from '@muster/observability';

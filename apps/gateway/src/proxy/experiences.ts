@@ -1,7 +1,5 @@
 /**
- * What this gateway lives through with each member: the port for those who show it, or make evidence of it.
- *
- * Counts grow from the first request to a boot of a member until that boot is gone.
+ * The outcomes of this gateway's requests to each member, for display and as evidence. Counts are kept per incarnation.
  */
 import type { MemberStatusView } from '@muster/contracts';
 import type { AttemptResult } from './attempt.js';

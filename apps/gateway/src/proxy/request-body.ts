@@ -32,7 +32,7 @@ export class RequestBody extends Readable {
     private readonly use: BodyUse,
   ) {
     super();
-    // Whoever destroys it knows why; an error event that nobody listens to would end the process.
+    // The caller of destroy() already has the error; an error event without a listener would end the process.
     this.on('error', () => {});
   }
 

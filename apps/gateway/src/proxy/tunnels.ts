@@ -1,6 +1,6 @@
 /**
- * Connections that left HTTP behind, such as WebSockets: bytes go from socket to socket and are not looked at. Whoever
- * reads slowly holds the other back; one side may end while the other still speaks.
+ * Upgraded connections, such as WebSockets. Bytes are copied between the sockets unread, with back-pressure. One side
+ * may close its direction while the other still sends.
  */
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';

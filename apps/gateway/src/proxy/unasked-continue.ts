@@ -1,8 +1,8 @@
 /**
- * Lets members say `100 Continue` without having been asked, as some servers do to every upload. Whoever did not ask
- * may pass over it (RFC 9110, 15.2.1); the client library ends the connection for it.
+ * Tolerates an unrequested `100 Continue`, which some servers send for every upload. A client may ignore it (RFC 9110,
+ * 15.2.1), but the client library closes the connection.
  *
- * Looks only where the head of an answer is due, so that no byte of a body is ever touched.
+ * Inspects only the start of a response, so no byte of a body is changed.
  */
 import type { Socket } from 'node:net';
 import type { buildConnector } from 'undici';

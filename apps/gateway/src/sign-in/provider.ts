@@ -52,7 +52,7 @@ export class Provider {
     return { url: url.href, journey };
   }
 
-  /** Who came back; null for somebody whom the provider knows and nobody let in. `query` begins with `?`. */
+  /** The user who signed in; null if they have no role here. `query` begins with `?`. */
   async end(here: string, query: string, { verifier, state, nonce }: Journey): Promise<Person | null> {
     const configuration = await this.configuration();
     const tokens = await client

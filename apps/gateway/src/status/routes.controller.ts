@@ -1,4 +1,4 @@
-/** Where requests go, and what this gateway lived through there. */
+/** Reports the routes, with this gateway's request counts for each member. */
 import { Controller, Get, Inject } from '@nestjs/common';
 import { Proxy } from '../proxy/proxy.js';
 import type { RoutesView } from '../proxy/routes-view.js';

@@ -1,8 +1,7 @@
 /**
- * Follows one coordinator, and looks for a better one when it is gone, silent, or cut off from the others: one at a
- * time is tried beside it, with pauses after all have failed, and takes over only with its word.
- *
- * Which one is better is decided by `isPreferred`; what is followed is passed on in the order in which it was said.
+ * Follows one coordinator, and looks for a better one when it is gone, silent, or cut off from the others. Candidates
+ * are tried one at a time, with back-off after all have failed. A candidate takes over only after it has sent a message
+ * that `isPreferred` rates higher. Messages are passed on in order.
  */
 import type { ClientTls } from '@muster/agent';
 import { type BackOff, jitteredBackOffMs } from '@muster/base';

@@ -1,9 +1,8 @@
 /**
- * Members to which this gateway cannot connect: what its requests lived through, looked at again until the way is open.
+ * Tracks the members to which this gateway cannot connect. The list is sent with the gateway's heartbeats, and the
+ * coordinators decide what follows.
  *
- * The list goes with the gateway's own beats; what follows from it is for the coordinators. The router soon sends
- * nothing more to such a member, so somebody has to look whether it can be reached again: this does, with one connection
- * every few seconds.
+ * The router soon stops using such a member, so this opens a connection every few seconds to notice its recovery.
  */
 import { connect, type Socket } from 'node:net';
 import type { MemberStatusView, Unreached } from '@muster/contracts';

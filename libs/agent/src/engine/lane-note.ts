@@ -1,6 +1,6 @@
 /**
- * Says which lane takes beats: one line in the log per change, not per beat; a slow answer to an earlier beat changes
- * nothing any more. A lane that comes and goes is told once a minute; one that stays lost is told then.
+ * Logs each change of the lane that carries heartbeats. A late result of an earlier heartbeat is ignored. A warning is
+ * logged at most once a minute; a suppressed one follows after that minute if it still applies.
  */
 import { LogThrottle } from '@muster/base';
 import type { LogLevel } from './messages.js';

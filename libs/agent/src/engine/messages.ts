@@ -43,7 +43,7 @@ export type FromEngine =
   /** Before the first beat, and when it grows. */
   | { readonly kind: 'incarnation'; readonly incarnation: number }
   | { readonly kind: 'drain'; readonly isDraining: boolean; readonly reason: string }
-  /** What became of a `say`; after the last word the lanes are closed. */
+  /** The result of a `say`; after the final heartbeat the lanes are closed. */
   | { readonly kind: 'said'; readonly seq: number; readonly wasHeard: boolean }
   | { readonly kind: 'log'; readonly level: LogLevel; readonly facts: object; readonly message: string };
 

@@ -46,12 +46,9 @@ export interface LaneIdentity {
 
 /** An agent says who it is in its first message; until then it has this long. Milliseconds. */
 const HELLO_MS_MAX = 3000;
-/**
- * What an agent may leave unread before it is cut off: far more than a few answers and all probes that it can owe us.
- * Bytes.
- */
+/** Unread bytes at which an agent is disconnected: far more than a few answers and all its pending probes need. */
 const UNREAD_BYTES_MAX = 128 * 1024;
-/** Probes that a helper may owe us. Count. */
+/** Pending probes per witness. Count. */
 const ASKED_MAX = 64;
 /** What a helper's answer may need beyond the probe itself. Milliseconds. */
 const ANSWER_SLACK_MS = 250;
@@ -65,7 +62,7 @@ const KEEP_ALIVE_MS = 15_000;
 const IDLE_MS_MAX = 180_000;
 
 export class Lane {
-  /** Who is there; null before its hello. */
+  /** The node at the other end; null before its hello. */
   identity: LaneIdentity | null = null;
   /** What it was told last about draining; null before. */
   toldDraining: boolean | null = null;
@@ -156,7 +153,7 @@ export class Lane {
     }
     const message = decodeAgentMessage(json);
     if (message.kind === 'ok') {
-      // Whoever speaks before it said who it is does not know this protocol.
+      // The protocol requires a hello first.
       if (this.identity === null && message.value.kind !== 'hello') return this.cut('no-hello');
       return this.listener.message(this, message.value);
     }

@@ -1,8 +1,6 @@
 /**
- * The other end of direct lanes, at a coordinator or at a gateway that keeps the members itself: who is at which, what
- * they say, and what they are told.
- *
- * That a lane closes is handed on as it is: what it means is judged elsewhere, from everything else that is known.
+ * The server end of direct lanes, at a coordinator or at a gateway that keeps the members itself. Maps nodes to lanes
+ * and passes messages both ways. A closed lane is only reported; detection decides what it means.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -135,7 +133,7 @@ export class Lanes implements LaneListener {
     }
   }
 
-  /** To be called when tokens changed: who has none that is good any more is cut off, and may come back with another. */
+  /** Call after tokens changed. Closes the lanes whose token is no longer valid; their agents may reconnect. */
   judgeAgain(): void {
     for (const lane of this.connected) if (!this.mayStay(lane, lane.identity?.nodeId)) lane.cut('not-allowed');
   }
@@ -174,10 +172,9 @@ export class Lanes implements LaneListener {
   }
 
   /**
-   * Whoever comes last under a name has its lane: a process that lost its connection must get in again although we
-   * still see the old one. Nobody is harmed by a stranger who takes it: a lane that is lost only makes us look, and the
-   * process itself comes back with its next try. But one connection is one process: it cannot take the lanes of one
-   * node after another.
+   * The newest connection under a node id gets its lane, because a process must be able to reconnect while its old
+   * connection still looks open. An impostor gains little: a lost lane only triggers a probe, and the real process
+   * reconnects. One connection can claim only one node id.
    */
   private greet(lane: Lane, nodeId: string, incarnation: number): void {
     const { member, changed, coordinatorId } = this.options;

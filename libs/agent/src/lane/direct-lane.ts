@@ -1,8 +1,6 @@
 /**
- * The direct lane to one coordinator: keeps a connection to it open, and carries beats over it, each answered.
- *
- * Comes back with growing pauses whatever the other lanes do. A lane whose beats are not answered is given up although
- * nobody closed it.
+ * The direct lane to one coordinator: an open connection on which each heartbeat is answered. Reconnects with back-off,
+ * independently of other lanes. A connection on which answers stop is closed.
  */
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
 import { monoMs } from '../engine/mono-clock.js';
@@ -40,7 +38,7 @@ const UNHEARD_MAX = 8;
 const SILENT_MS_MAX = 1500;
 
 export class DirectLane {
-  /** Who answered last; null before anybody did. */
+  /** The coordinator that answered last; null before the first answer. */
   coordinatorId: string | null = null;
   /** It was welcomed, or failed to be, at least once. */
   hasTried = false;

@@ -1,9 +1,8 @@
 /**
- * The direct lanes of a node: one to each coordinator, so that each of them sees the node with its own eyes, and any of
- * them can lead at once. A beat goes over all that are open, and is heard when one coordinator took it.
+ * The direct lanes of a node: one to each coordinator, so that each has its own observations and can lead at once. A
+ * heartbeat is sent on all open lanes, and counts as delivered when one coordinator accepts it.
  *
- * Never piles up: a lane holds a few beats that are unanswered; while none takes any, one waits, and the newest takes
- * its place.
+ * Queues are bounded: a lane holds a few unanswered heartbeats, and while no lane has room only the newest one waits.
  */
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
 import { monoMs } from '../engine/mono-clock.js';

@@ -1,4 +1,4 @@
-/** How long a lane waits before it tries its coordinator again. Pure: the caller waits and rolls the dice. */
+/** How long a lane waits before it reconnects. Pure: the caller waits and supplies the random number. */
 import { type BackOff, jitteredBackOffMs } from '@muster/base';
 
 /** A lane that was open for less counts as a failure, so that one that is always closed at once is retried slowly. */

@@ -5,7 +5,7 @@
  * keeps lanes to, they share the nodes evenly, and one that goes leaves its nodes to all others alike.
  */
 
-/** Every coordinator of a group of the usual size, so that each sees each node with its own eyes. Count. */
+/** Enough for every coordinator of a group of the usual size to observe each node directly. Count. */
 export const LANES_MAX = 5;
 
 /** Each once, at most `LANES_MAX`, the preferred one first. The choice does not depend on how the list was written. */

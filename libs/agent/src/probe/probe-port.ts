@@ -1,4 +1,4 @@
-/** Asks the probe port of a member: whoever connects is told on one line who is there. */
+/** Connects to the probe port of a member, and reads the line with which the member identifies itself. */
 import { connect, type LookupFunction } from 'node:net';
 import type { ProbeTarget } from '@muster/contracts';
 import { readProbeAnswer } from '../lane/read-message.js';

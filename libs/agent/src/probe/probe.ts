@@ -1,9 +1,8 @@
 /**
- * Looks at a member from outside: is its process there? Says what was found; decides nothing about the member.
+ * Probes whether the process of a member exists. Reports the result and decides nothing.
  *
- * Both addresses that a member has are asked. One that answers is enough to say that it is there; that it is gone takes
- * both, because one of them may be closed while the process lives: the worker that serves the probe port died, or the
- * main loop shut its server.
+ * Both the probe port and the HTTP port are tried. One answer proves that the process exists. To show that it is gone
+ * takes both, because a live process may have one closed: its worker died, or it shut its HTTP server.
  */
 import type { ProbeTarget } from '@muster/contracts';
 import { found, type ProbeFinding } from './probe-finding.js';

@@ -1,9 +1,9 @@
 /**
- * Which addresses may be looked at. Beats name them, and whoever can beat must not make others connect wherever he
- * likes; an address that means another machine to each who uses it would be worse than none: all of them would find
- * nobody there.
+ * Which addresses may be probed. They come from heartbeats, and a sender must not be able to make others connect
+ * anywhere it likes. An address that means a different machine to each prober would also produce false evidence.
  *
- * So nobody looks at link-local, unspecified or multicast addresses; at loopback only who is reached there himself.
+ * Link-local, unspecified and multicast addresses are therefore never probed, and loopback only by a prober whose own
+ * address is loopback.
  */
 import { lookup as resolveName, type LookupAddress, type LookupOptions } from 'node:dns';
 import { BlockList, isIP, type LookupFunction } from 'node:net';
@@ -44,7 +44,7 @@ export class Reach {
 
   /** What a name stands for is only known when it is looked up: for whoever connects to that URL. */
   lookupFor(url: string | null): LookupFunction {
-    // Who shares our name is on our machine, however that name is resolved there.
+    // A member with our host name is on our machine, whatever that name resolves to.
     const isOwn = this.ownHosts.has(hostOf(url));
     return (hostname, options, callback) => {
       resolveName(hostname, { ...(options as LookupOptions), all: true }, (error, addresses) => {

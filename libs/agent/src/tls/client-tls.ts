@@ -1,7 +1,6 @@
 /**
- * What we show and whom we trust when we connect over TLS. The files are looked at with each connection and read anew
- * when they changed: nothing has to be told or restarted when a certificate is renewed. A change that makes no sense,
- * such as a key that does not fit its certificate, changes nothing.
+ * The client certificate and the trusted CAs for outgoing TLS. The files are checked at each connection and reloaded if
+ * they changed, so a renewal needs no restart. An invalid change, such as a key that does not match, is ignored.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,6 +1,6 @@
 /**
- * Who of a group reads what: every partition has exactly one member, loads differ by at most one per topic, and members
- * keep what they have where that allows it. Pure.
+ * Assigns partitions to the members of a group. Every partition has exactly one member, loads differ by at most one per
+ * topic, and members keep their partitions where possible. Pure.
  */
 
 export interface GroupMember {

@@ -1,6 +1,6 @@
 /**
- * Looks into a SQLite file and leaves it as it is to the byte, with all that lies beside it. Opened under its own name
- * it would be brought up to date with its write-ahead log, which is for a release that knows what it holds.
+ * Reads a SQLite file without changing it or its companion files. Opening it under its own name would apply its
+ * write-ahead log, which must be left to a release that knows the format.
  */
 import { existsSync, linkSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

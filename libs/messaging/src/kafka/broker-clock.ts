@@ -1,6 +1,6 @@
 /**
- * How far the clock of this machine is ahead of the brokers', told by the time that they give to records. People look
- * for the cause of much stranger things first.
+ * Measures how far this machine's clock is ahead of the brokers', from the timestamps that they give to records. Clock
+ * skew is reported because its symptoms are hard to trace back.
  */
 import type { Logger } from '@muster/contracts';
 

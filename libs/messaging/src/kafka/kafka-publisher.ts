@@ -281,7 +281,7 @@ export class KafkaPublisher {
     });
     const fence = (): void => void client.then((it) => it.retire()).catch(() => undefined);
     const producer = client.then((it) => this.#open(it));
-    // Whoever sends sees the failure; without senders nobody would.
+    // Senders get the failure; this prevents an unhandled rejection when there are none.
     producer.catch(() => undefined);
     const next: Generation = { topic, producer, inFlight: 0, isRetired: false, fence };
     this.#generations.set(topic, next);

@@ -64,7 +64,7 @@ function grantOf(words: string): Grant | null {
   return { roles, nodes: isAnyNode || nodes.length === 0 ? null : nodes };
 }
 
-/** What `Authorization: Bearer TOKEN` grants; null for a token that nobody knows. Looks at all of them, always. */
+/** What `Authorization: Bearer TOKEN` grants; null for an unknown token. Always compares with all tokens. */
 export function grantFor(tokens: readonly Token[], authorization: string): Grant | null {
   const digest = digestOf(/^Bearer (.+)$/i.exec(authorization)?.[1] ?? '');
   let found: Token | null = null;

@@ -1,9 +1,7 @@
 /**
- * The live view as `detail=brief` tells it: full messages in, short ones out, with nothing in a pulse that was told
- * before. Pure.
+ * Turns full messages of the live view into those of `detail=brief`; a pulse omits what was already sent. Pure.
  *
- * Remembers what it told, and a snapshot is made of exactly that: whoever begins with one and hears the rest is where
- * all others are.
+ * Snapshots are built from exactly what was sent, so a new reader ends up with the same state as all others.
  */
 import {
   type BriefFacts,

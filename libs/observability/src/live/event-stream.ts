@@ -1,6 +1,6 @@
 /**
- * One client of a stream of server-sent events, with a bounded buffer: who reads too slowly is cut off and comes back
- * with `Last-Event-ID`, rather than filling our memory.
+ * One client of a stream of server-sent events, with a bounded buffer. A slow client is disconnected, and can resume
+ * with `Last-Event-ID`.
  */
 import type { ServerResponse } from 'node:http';
 

@@ -1,8 +1,8 @@
 /**
- * Readers of the live view who say how much they want: each message is written as text once for all who want the same.
+ * Serves the live view to readers that name a detail level; each message is serialised once per level.
  *
- * Who comes back with a place that is still remembered is told what changed since, and the readings of all. Who reads
- * too slowly misses pulses first, and is cut off then.
+ * A reader that resumes from a position still in the history gets the changes since then, and all current readings. A
+ * slow reader first misses pulses, and is then disconnected.
  */
 import type { ServerResponse } from 'node:http';
 import type { BriefMessage, WatchDetail, WatchMessage } from '@muster/contracts';

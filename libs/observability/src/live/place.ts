@@ -1,6 +1,6 @@
 /**
- * Where a reader of the live view resumes: an index of the log, and whose log it is. A cluster that was founded anew
- * counts anew, and its numbers say nothing about the one before. Pure.
+ * The position at which a reader of the live view resumes: a log index, and the identity of that log. A recreated
+ * cluster counts from the start, so its indexes cannot be compared with earlier ones. Pure.
  */
 import { AppError } from '../app-error.js';
 

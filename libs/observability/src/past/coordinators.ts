@@ -1,4 +1,4 @@
-/** Who agrees on the members, for people, from what a coordinator says of its Raft group. Pure. */
+/** Summarises the Raft status of a coordinator for display. Pure. */
 import type { CoordinatorsView, CoordinatorView, RaftPeer, RaftStatus } from '@muster/contracts';
 
 /** Followers answer the leader several times a second: who says nothing for so long does not answer. Milliseconds. */

@@ -24,7 +24,7 @@ const OPERATOR = { security: [{ clusterSecret: [] }] };
 
 export const raftPaths = (): Paths => ({ ...groupPaths(), ...statePaths(), ...joiningPaths() });
 
-/** Who belongs, and who leads. */
+/** Members and leadership of the group. */
 function groupPaths(): Paths {
   const status = raftStatusSchema;
   return {

@@ -1,7 +1,6 @@
 /**
- * Certificates and keys from files, read anew for each connection: whoever renews them need not restart anything.
- *
- * What cannot be used, such as a certificate whose key was not written yet, is told, and the last that worked is kept.
+ * Reads certificates and keys for each connection, so a renewal needs no restart. Unusable files, such as a certificate
+ * whose key is not written yet, are logged, and the last working set stays in use.
  */
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContext } from 'node:tls';
