@@ -31,7 +31,7 @@ export function agentMetrics(registry: Registry | undefined, shared: SharedCount
   });
   const deaths = new prom.Counter({
     name: 'cluster_agent_worker_deaths_total',
-    help: 'Times that the thread that beats died and was replaced',
+    help: 'Times that the heartbeat thread died and was replaced',
     registers,
   });
   countersOf(prom, registers, shared);
@@ -72,12 +72,12 @@ function countersOf({ Counter }: Prom, registers: Registry[], shared: SharedCoun
       'cluster_agent_lane_messages_dropped_total',
       'Messages of direct lanes that could not be read, or not be sent',
     ],
-    ['probesServed', 'cluster_agent_probes_served_total', 'Times that somebody was told at the probe port who is here'],
-    ['probesMade', 'cluster_agent_probes_made_total', 'Looks at other members that a coordinator asked for'],
+    ['probesServed', 'cluster_agent_probes_served_total', 'Probes answered at the probe port'],
+    ['probesMade', 'cluster_agent_probes_made_total', 'Probes of other members that a coordinator asked for'],
     [
       'probesDeclined',
       'cluster_agent_probes_declined_total',
-      'Looks at other members that were asked for while too many were under way, or at addresses that are not looked at',
+      'Requests for probes that were declined: too many were in flight, or the address is not allowed',
     ],
   ];
   for (const [slot, name, help] of counters) {

@@ -52,8 +52,8 @@ test('the certificate that is named is shown, by options anywhere in the line or
 test.each([
   [['--ca-file', 'nowhere.pem'], 'nowhere.pem cannot be read: ENOENT'],
   [['--cert-file', 'operator.cert.pem'], 'name both --cert-file and --key-file'],
-  [['--cert-file', 'operator.cert.pem', '--key-file', 'gateway.key.pem'], 'no certificate and key that can be used'],
-  [['--ca-file', 'operator.extensions'], 'operator.extensions is no PEM file'],
+  [['--cert-file', 'operator.cert.pem', '--key-file', 'gateway.key.pem'], 'the certificate and key cannot be used'],
+  [['--ca-file', 'operator.extensions'], 'operator.extensions is not a PEM file'],
 ])('%j is refused before anybody is asked', async (flags, words) => {
   const { code, err } = await status(url, ...flags);
   expect([code, err]).toEqual([2, expect.stringContaining(words)]);

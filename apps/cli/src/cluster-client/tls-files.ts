@@ -34,7 +34,7 @@ export function useTlsFiles({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>, flags
     useTls({ secureContext: createSecureContext(texts), ...(serverName === null ? {} : { servername: serverName }) });
   } catch (error) {
     const files = given.map(({ file }) => file).join(', ');
-    throw new CliError(EXIT.usage, `${files}: no certificate and key that can be used together (${messageOf(error)})`);
+    throw new CliError(EXIT.usage, `${files}: the certificate and key cannot be used together (${messageOf(error)})`);
   }
 }
 
@@ -46,5 +46,5 @@ function pemIn(path: string, source: string): string {
     throw new CliError(EXIT.usage, `${source} ${path} cannot be read: ${messageOf(error)}`);
   }
   if (text.includes('-----BEGIN ')) return text;
-  throw new CliError(EXIT.usage, `${source} ${path} is no PEM file: it has to hold a line with -----BEGIN`);
+  throw new CliError(EXIT.usage, `${source} ${path} is not a PEM file: it must contain a line with -----BEGIN`);
 }

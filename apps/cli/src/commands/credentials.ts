@@ -58,6 +58,6 @@ export async function confirm(
 ): Promise<void> {
   if (yes) return;
   if (ask === null)
-    throw new CliError(EXIT.usage, `that cannot be taken back, and nobody can be asked here: say --yes to mean it`);
+    throw new CliError(EXIT.usage, `this cannot be undone, and there is no terminal to ask in: confirm with --yes`);
   if (!/^y(es)?$/i.test((await ask(`${question} [y/N] `)).trim())) throw new CliError(EXIT.failed, otherwise);
 }

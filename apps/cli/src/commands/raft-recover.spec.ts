@@ -90,7 +90,7 @@ test('nobody is made a group of its own without a yes', async () => {
   left();
   expect(await recover()).toMatchObject({
     code: EXIT.usage,
-    err: expect.stringMatching(/cannot be taken back.*--yes/),
+    err: expect.stringMatching(/cannot be undone.*--yes/),
   });
   const refused = await runMuster(
     { cwd, ask: () => Promise.resolve('no') },

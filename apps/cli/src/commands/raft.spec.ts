@@ -217,7 +217,7 @@ test.each([
   const given = args.map((arg) => (arg === 'http://127.0.0.1:1' ? (raft.urls[0] ?? '') : arg));
   expect(await muster('peers', ...given)).toMatchObject({
     code: EXIT.usage,
-    err: expect.stringMatching(/nobody can be asked here: say --yes/),
+    err: expect.stringMatching(/no terminal to ask in: confirm with --yes/),
   });
   const questions: string[] = [];
   const ask = (question: string): Promise<string> => Promise.resolve(questions.push(question) === 1 ? 'n' : 'y');
@@ -249,7 +249,10 @@ describe('upgrade', () => {
   test('raises the agreed state to the newest version that all read, when that is meant', async () => {
     reading([2, 2, 2]);
     raft.answer = () => [200, { from: 1, stateVersion: 2 }];
-    expect(await muster('upgrade')).toMatchObject({ code: EXIT.usage, err: expect.stringContaining('say --yes') });
+    expect(await muster('upgrade')).toMatchObject({
+      code: EXIT.usage,
+      err: expect.stringContaining('confirm with --yes'),
+    });
     expect(raft.changes).toEqual([]);
     expect(await muster('upgrade', '--yes')).toMatchObject({
       code: EXIT.ok,

@@ -52,9 +52,9 @@ test('a first start makes one operator, and leaves it alone afterwards', async (
 });
 
 test.each([
-  ['nothing', 'user add bob', '', 'no password came'],
+  ['nothing', 'user add bob', '', 'no password was given'],
   ['too little', 'user add bob', 'short', 'at least 10 characters'],
-  ['a blank in the name', 'user add #bob', 'correct horse battery', 'no name of a user'],
+  ['a blank in the name', 'user add #bob', 'correct horse battery', 'not a valid user name'],
   ['an unknown role', 'user add bob --role admin', 'correct horse battery', 'Allowed choices are viewer, operator'],
 ])('%s is refused with the remedy', async (_, line, secret, says) => {
   const { code, said } = await muster(line, { secret });

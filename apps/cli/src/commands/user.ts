@@ -145,9 +145,9 @@ async function provenBy(
   }
   const password = (await askSecret?.(`Password for ${name}: `)) ?? null;
   if (password === null || password === '')
-    throw new CliError(EXIT.usage, 'no password came: type it, pipe it in, or say --generate');
+    throw new CliError(EXIT.usage, 'no password was given: type it, pipe it in, or pass --generate');
   const fault = whyNoPassword(password, name);
-  if (fault !== null) throw new CliError(EXIT.usage, `${fault}: take a longer one, or say --generate`);
+  if (fault !== null) throw new CliError(EXIT.usage, `${fault}: choose a longer one, or pass --generate`);
   return { hash: await hashPassword(password), shown: null };
 }
 
@@ -165,7 +165,7 @@ function nameOf(text: string): string {
   if (name !== null) return name;
   throw new CliError(
     EXIT.usage,
-    `'${text.slice(0, 80)}' is no name of a user: take letters, digits and . _ - + @, at most 64, without blanks`,
+    `'${text.slice(0, 80)}' is not a valid user name: use at most 64 letters, digits and . _ - + @, without spaces`,
   );
 }
 

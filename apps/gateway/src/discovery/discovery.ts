@@ -7,11 +7,11 @@ import { Catalogue } from './catalogue.js';
 import { openPorts } from './open-ports.js';
 import { serveConsul } from './serve-consul.js';
 import { serveTargets } from './serve-targets.js';
-import { Waiting } from './waiting.js';
+import { BlockingQueries } from './blocking-queries.js';
 
 export class Discovery {
   private readonly catalogue: Catalogue;
-  private readonly waiting: Waiting;
+  private readonly waiting: BlockingQueries;
   private readonly closing = new AbortController();
 
   constructor(
@@ -20,7 +20,7 @@ export class Discovery {
     view: MembershipView,
   ) {
     this.catalogue = new Catalogue(view);
-    this.waiting = new Waiting(this.catalogue, { ...config.discovery, metrics: host.metrics });
+    this.waiting = new BlockingQueries(this.catalogue, { ...config.discovery, metrics: host.metrics });
   }
 
   /** To be called before the application starts. */

@@ -6,10 +6,10 @@ import { readQuery } from '@muster/discovery';
 import { AppError } from '@muster/observability';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { type AnswerParts, answersOf, CONSUL_PATHS } from './consul-answers.js';
-import type { Waiting } from './waiting.js';
+import type { BlockingQueries } from './blocking-queries.js';
 
 export interface ConsulParts extends AnswerParts {
-  readonly waiting: Waiting;
+  readonly waiting: BlockingQueries;
   readonly cluster: string;
 }
 

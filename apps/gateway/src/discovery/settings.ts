@@ -6,7 +6,7 @@ const port = (doc: string) => z.int().min(0).max(65_535).default(0).meta({ doc, 
 
 export const discovery = z.strictObject({
   waitersMax: z.int().min(0).max(1_000_000).default(10_000).meta({
-    doc: 'Clients of the Consul API that wait for a change at once; above it they are answered with 503.',
+    doc: 'Maximum number of blocking queries to the Consul API; further ones get 503.',
     unit: 'count',
     range: '0 to 1000000',
     raising: 'More memory, and more open connections.',

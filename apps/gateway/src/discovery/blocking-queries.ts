@@ -24,7 +24,7 @@ interface Waiter {
 /** Changes come in bursts, and each look at them goes through all members. */
 const BURST_MS = 25;
 
-export class Waiting {
+export class BlockingQueries {
   private readonly waiters = new Set<Waiter>();
   private isClosed = false;
   private burst: NodeJS.Timeout | null = null;
