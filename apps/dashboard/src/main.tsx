@@ -4,6 +4,7 @@ import './style/base.css';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { App } from './app.js';
+import { followSession } from './data/session.js';
 import { showTheme } from './frame/theme.js';
 
 showTheme();
@@ -14,3 +15,4 @@ if (root !== null)
       <App />
     </StrictMode>,
   );
+followSession();

@@ -19,6 +19,7 @@ else
       standIn = await StandIn.start(fleetOf(120, 'trouble', Date.now()));
       [gateway, browser] = await Promise.all([runGateway([standIn.url], await freePort()), launch()]);
     });
+    afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
     afterAll(async () => {
       await browser?.close();
       await gateway?.close();
@@ -59,6 +60,21 @@ else
         { path: '/cluster/members/catalog-2/uncordon' },
       ]);
       expect(complaints).toEqual([]);
+    });
+
+    test('C4: "Run health check" checks anew, and "Refresh" shows the newest result', async () => {
+      const { page } = await open(browser, `${gateway.url}/ui/health`);
+      await page.getByRole('row', { name: /gateway-1.*This node/ }).waitFor();
+      for (const [name, query] of [
+        ['Refresh', '?fresh=false'],
+        ['Run health check', '?fresh=true'],
+      ] as const) {
+        const [answer] = await Promise.all([
+          page.waitForResponse(/health-check/),
+          page.getByRole('button', { name }).click(),
+        ]);
+        expect([new URL(answer.url()).search, answer.status()]).toEqual([query, 200]);
+      }
     });
 
     test('who evicts types the name of the member', async () => {

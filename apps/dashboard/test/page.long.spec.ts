@@ -1,5 +1,7 @@
 /** What the page promises, on a real gateway and in a real browser: keys alone, many tabs, many members, all states. */
+import { execFileSync } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
+import { ROOT } from '@muster/test-cluster';
 import { eventually, freePort, until } from '@muster/testing';
 import type { Browser, Page } from 'playwright-core';
 import { launch, open, seriousFindings } from '../testing/browser.ts';
@@ -17,6 +19,7 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 afterEach(async () => {
+  await Promise.all(browser.contexts().map((context) => context.close()));
   for (const close of opened.splice(0).toReversed()) await close();
 });
 
@@ -32,6 +35,62 @@ async function cluster(
   return { standIn, gateway };
 }
 const heading = (page: Page, name: string | RegExp): Promise<void> => page.getByRole('heading', { name }).waitFor();
+
+/** Reachable from other machines, so that people have to sign in. */
+function closedCluster(env: Readonly<Record<string, string>> = {}): ReturnType<typeof cluster> {
+  const closed = closedTo({ ada: 'operator', bob: 'viewer' });
+  opened.push(() => closed.remove());
+  return cluster(12, 'well', { ...closed.env, MUSTER_HTTP_HOST: '0.0.0.0', ...env });
+}
+
+async function signIn(page: Page, name: string): Promise<void> {
+  await page.getByLabel('Name').fill(name);
+  await page.getByLabel('Password').fill(PASSWORD);
+  await page.keyboard.press('Enter');
+  await page.getByRole('button', { name }).waitFor();
+}
+
+async function drain(page: Page): Promise<void> {
+  await page.getByRole('button', { name: 'Drain' }).click();
+  await page.getByLabel('Reason').press('Enter');
+}
+
+test('an order after the end of the session asks for a sign-in in place, and a viewer gets no buttons', async () => {
+  const { standIn, gateway } = await closedCluster({ MUSTER_ACCESS_OPEN_READS: 'true' });
+  const { page } = await open(browser, `${gateway.url}/login?next=/ui/members/billing-1`);
+  expect(await seriousFindings(page)).toEqual([]);
+  await signIn(page, 'ada');
+  await page.context().clearCookies();
+  await drain(page);
+  await page.getByRole('dialog').getByText('Your session has ended.').waitFor();
+  expect(await seriousFindings(page)).toEqual([]);
+  await signIn(page, 'bob');
+  await heading(page, 'billing-1 is healthy.');
+  expect(await page.getByRole('button', { name: 'Drain' }).count()).toBe(0);
+  expect(standIn.orders).toEqual([]);
+});
+
+test('markup in names stays text, and times are those of the reader', async () => {
+  const { standIn, gateway } = await cluster(12, 'odd');
+  const { page } = await open(browser, gateway.url, { timezoneId: 'Asia/Kathmandu' });
+  await page.getByRole('columnheader', { name: '<img src=x onerror=alert(1)>' }).waitFor();
+  expect(await page.locator('main img, main script').count()).toBe(0);
+  expect(await page.getByRole('main').innerText()).not.toContain('\u202E');
+  const at = '2026-03-01T20:00:00.000Z';
+  standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, changedAtUnixMs: Date.parse(at) });
+  expect(await page.locator(`time[datetime="${at}"]`).first().getAttribute('title')).toMatch(/^2 Mar 2026.* 01:45:00/);
+  // The health check gives its times without a zone.
+  await page.getByRole('link', { name: 'Health check' }).click();
+  await page.getByRole('row', { name: /This node.* \d+ s ago/ }).waitFor();
+});
+
+test('an answer that takes longer than the pause between two requests is shown', async () => {
+  const { gateway } = await cluster(12, 'well');
+  const { page } = await open(browser, `${gateway.url}/ui/members`);
+  await page.route('**/cluster/coordinators', (route) => setTimeout(() => void route.continue().catch(() => {}), 2500));
+  await page.getByRole('link', { name: 'Coordinators' }).click();
+  expect(await page.getByRole('heading', { name: 'leads' }).innerText()).toContain('coordinator-2');
+});
 
 test('by keys alone: sign in, find the member that is down, read why, cordon it, take that back, sign out', async () => {
   const closed = closedTo({ ada: 'operator' });
@@ -87,8 +146,8 @@ test('by keys alone: sign in, find the member that is down, read why, cordon it,
   await page.getByRole('dialog', { name: 'Sign in' }).waitFor();
 });
 
-test('eight tabs share one stream by an address that is not loopback, and outlive the first of them', async () => {
-  const { standIn, gateway } = await cluster(12, 'well', { MUSTER_HTTP_HOST: '0.0.0.0' });
+test('eight tabs share one stream by an address that is not loopback, share a sign-in, and outlive the first of them', async () => {
+  const { standIn, gateway } = await closedCluster();
   const address = Object.values(networkInterfaces())
     .flatMap((all) => all ?? [])
     .find(({ family, internal }) => family === 'IPv4' && !internal)?.address;
@@ -99,18 +158,27 @@ test('eight tabs share one stream by an address that is not loopback, and outliv
   for (let at = 0; at < 8; at += 1) {
     const page = await context.newPage();
     await page.goto(`${url}/ui/`);
-    await heading(page, 'All 12 members are well.');
+    await page.getByRole('dialog', { name: 'Sign in' }).waitFor();
     tabs.push(page);
+    if (at === 7) await signIn(page, 'ada');
   }
+  for (const tab of tabs) await heading(tab, 'All 12 members are well.');
   const watchers = async (): Promise<string> =>
     /^gateway_watchers(?:\{[^}]*\})? (\d+)$/m.exec(await (await fetch(`${gateway.url}/metrics`)).text())?.[1] ?? '';
-  expect(await watchers()).toBe('1');
+  await eventually('one stream', watchers, (count) => count === '1');
   await tabs.shift()?.close();
   standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
   for (const tab of tabs) {
     await tab.bringToFront();
     await heading(tab, /^1 member is down/);
   }
+  const [other] = tabs as [Page];
+  await other
+    .getByRole('table')
+    .getByRole('link', { name: /billing-1/ })
+    .click();
+  await drain(other);
+  await heading(other, 'billing-1 is held back.');
   await context.close();
   await eventually('nobody watches', watchers, (count) => count === '0');
 });
@@ -149,28 +217,50 @@ test('a gateway that stands still is told with the age of what is shown, and all
     .getByRole('status')
     .filter({ hasText: /\d+ s old/ })
     .waitFor();
+  expect(await seriousFindings(page)).toEqual([]);
   standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
   gateway.process.kill('SIGCONT');
   await heading(page, '1 member is down. Every service still answers.');
   await page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
 });
 
-test('after a broken connection all that was missed is there, and members are told in full once more at most', async () => {
+test('after a stream broke in the middle of a message nothing is missed, with one more snapshot at most', async () => {
   const { standIn, gateway } = await cluster(12, 'well');
   const wire = await Wire.to(gateway.url);
   opened.push(() => wire.close());
   const { page } = await open(browser, wire.url);
   await heading(page, 'All 12 members are well.');
   expect(wire.count('snapshot')).toBe(1);
-  wire.cut();
-  await heading(page, 'This page has lost its gateway.');
+  wire.cutBefore('connection refused');
   for (const nodeId of ['orders-1', 'orders-2'])
     standIn.change(nodeId, { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
+  await heading(page, 'This page has lost its gateway.');
   wire.mend();
   await heading(page, '2 members are down. Every service still answers.');
   await page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
   expect(wire.count('snapshot')).toBeLessThanOrEqual(1);
 });
+
+test('an open page goes on when a load balancer moves it to a gateway of the first release', async () => {
+  const release = execFileSync(process.execPath, ['tools/past-release.mjs'], { cwd: ROOT, encoding: 'utf8' }).trim();
+  const { standIn, gateway } = await cluster(12, 'well');
+  const old = await runGateway([standIn.url], await freePort(), {}, release);
+  const wire = await Wire.to(gateway.url);
+  opened.push(
+    () => old.close(),
+    () => wire.close(),
+  );
+  const { page, complaints } = await open(browser, wire.url);
+  await heading(page, 'All 12 members are well.');
+  wire.cut();
+  wire.mend(old.url);
+  standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
+  await page.getByRole('link', { name: /orders-2.*Its process has ended/ }).click();
+  await heading(page, 'How we know');
+  await page.getByRole('link', { name: 'Coordinators' }).click();
+  await page.getByRole('alert').getByText('The coordinators could not be asked').waitFor();
+  expect(complaints.filter((line) => !line.startsWith('Failed to load resource'))).toEqual([]);
+}, 600_000);
 
 test('every filter is in the address, and survives a reload and the way back', async () => {
   const { gateway } = await cluster(120, 'trouble');

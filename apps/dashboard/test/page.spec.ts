@@ -17,13 +17,14 @@ else
       standIn = await StandIn.start(fleetOf(120, 'trouble', Date.now()));
       [gateway, browser] = await Promise.all([runGateway([standIn.url], await freePort()), launch()]);
     });
+    afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
     afterAll(async () => {
       await browser?.close();
       await gateway?.close();
       await standIn?.close();
     });
 
-    test('who opens the gateway is led to the page, which says what is wrong, and within a second why', async () => {
+    test('who opens the gateway is led to the page, which says what is wrong, and why', async () => {
       const { page, complaints } = await open(browser, gateway.url);
       expect(new URL(page.url()).pathname).toBe('/ui/');
       await page.getByRole('heading', { name: '2 members are down. Every service still answers.' }).waitFor();

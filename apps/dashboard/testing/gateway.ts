@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const PROGRAM = fileURLToPath(new URL('../../gateway/dist/main.js', import.meta.url));
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const READY_MS_MAX = 60_000;
 
 export interface RunningGateway {
@@ -14,13 +14,15 @@ export interface RunningGateway {
   close(): Promise<void>;
 }
 
+/** `build`: the folder of another build, such as a past release. */
 export async function runGateway(
   coordinators: readonly string[],
   port: number,
   env: Readonly<Record<string, string>> = {},
+  build = ROOT,
 ): Promise<RunningGateway> {
   const folder = mkdtempSync(join(tmpdir(), 'muster-page-'));
-  const child = spawn(process.execPath, [PROGRAM], {
+  const child = spawn(process.execPath, [join(build, 'apps', 'gateway', 'dist', 'main.js')], {
     stdio: ['ignore', 'ignore', 'inherit'],
     env: {
       PATH: process.env['PATH'],

@@ -115,6 +115,14 @@ async function underLoad(page: Page, standIn: StandIn): Promise<Change[]> {
   return changes;
 }
 
+/** After a garbage collection. It has to be the same for any `--seconds`. */
+async function heapMib(page: Page): Promise<number> {
+  await page.evaluate('void noted.seen.splice(0)');
+  const tools = await page.context().newCDPSession(page);
+  await tools.send('HeapProfiler.collectGarbage');
+  return (await tools.send('Runtime.getHeapUsage')).usedSize / 1024 ** 2;
+}
+
 /** How long after its commit each change was on the screen. */
 function delays(changes: readonly Change[], seen: readonly Change[]): number[] {
   const times = Map.groupBy(seen, ({ nodeId }) => nodeId);
@@ -149,6 +157,7 @@ for (const name of ['overview', 'members'] as const) {
   measured.push(
     { case: situation, metric: `tasks over ${LONG_MS} ms`, unit: 'count', samples: [tasks.length] },
     { case: situation, metric: 'the longest of them', unit: 'ms', samples: [Math.max(0, ...tasks)] },
+    { case: situation, metric: 'heap at the end', unit: 'MiB', samples: [await heapMib(page)] },
   );
   if (name === 'overview')
     measured.push({ case: situation, metric: 'from commit to screen', unit: 'ms', samples: delays(changes, seen) });

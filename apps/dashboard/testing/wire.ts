@@ -5,14 +5,17 @@ export class Wire {
   private readonly sockets = new Set<Socket>();
   private isCut = false;
   private heard = '';
+  private cutAt: string | null = null;
 
-  private constructor(private readonly server: Server) {}
+  private constructor(
+    private readonly server: Server,
+    private target: URL,
+  ) {}
 
   static async to(url: string): Promise<Wire> {
-    const { hostname, port } = new URL(url);
     const server = createServer();
-    const wire = new Wire(server);
-    server.on('connection', (browser) => wire.join(browser, connect(Number(port), hostname)));
+    const wire = new Wire(server, new URL(url));
+    server.on('connection', (browser) => wire.join(browser, connect(Number(wire.target.port), wire.target.hostname)));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     return wire;
   }
@@ -33,7 +36,14 @@ export class Wire {
     for (const socket of this.sockets) socket.destroy();
   }
 
-  mend(): void {
+  /** Cuts as soon as the gateway sends `text`: the browser gets what stands before it, half of a message. */
+  cutBefore(text: string): void {
+    this.cutAt = text;
+  }
+
+  /** `url`: another gateway, as a load balancer would choose one. */
+  mend(url = this.target.href): void {
+    this.target = new URL(url);
     this.isCut = false;
   }
 
@@ -43,7 +53,15 @@ export class Wire {
   }
 
   private join(browser: Socket, gateway: Socket): void {
-    gateway.on('data', (chunk: Buffer) => (this.heard += chunk.toString('latin1')));
+    browser.pipe(gateway);
+    gateway.on('data', (chunk: Buffer) => {
+      this.heard += chunk.toString('latin1');
+      const at = this.cutAt === null ? -1 : chunk.indexOf(this.cutAt);
+      if (at < 0) return void browser.write(chunk);
+      this.cutAt = null;
+      gateway.pause();
+      browser.write(chunk.subarray(0, at), () => this.cut());
+    });
     for (const [one, other] of [
       [browser, gateway],
       [gateway, browser],
@@ -55,7 +73,6 @@ export class Wire {
           this.sockets.delete(one);
           other.destroy();
         });
-      one.pipe(other);
     }
     if (this.isCut) browser.destroy();
   }

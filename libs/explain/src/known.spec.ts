@@ -70,7 +70,7 @@ test.each<[string, Why, string[]]>([
     [
       '-7.5 Last heartbeat',
       '-5.9 Connections are accepted, and nobody answers (a, b)',
-      '-5 Declared suspected by the coordinators: its process does not respond',
+      '-5 Declared suspected: its process does not respond',
       '-0.7 It did not answer (a)',
       '0 Silent for 7.5 s',
     ],
@@ -81,27 +81,23 @@ test.each<[string, Why, string[]]>([
     [
       '-7.5 Last heartbeat',
       '-5.9 Connections are accepted, and nobody answers (a, b)',
-      '-5 Declared suspected by the coordinators: its process does not respond',
+      '-5 Declared suspected: its process does not respond',
       '0 Silent for 7.5 s; others still find the same',
     ],
   ],
   [
     'of one that is well and drained: the decision, the order, and its last heartbeat',
     why({ marked: [{ mark: 'draining', reason: 'drained by ada: disk', atUnixMs: NOW - 9000 }], now: evidence() }),
-    [
-      '-60 Declared healthy by the coordinators: its heartbeats are steady',
-      '-9 Drained by ada: disk',
-      '0 Last heartbeat 0.4 s ago',
-    ],
+    ['-60 Declared healthy: its heartbeats are steady', '-9 Drained by ada: disk', '0 Last heartbeat 0.4 s ago'],
   ],
   [
     'of one that nobody watches: what was agreed',
     why({ status: 'DOWN', reason: 'evicted by ada' }),
-    ['-60 Declared down by the coordinators: evicted by ada'],
+    ['-60 Declared down: evicted by ada'],
   ],
   [
     'of a blocked event loop, for how long',
     why({ now: evidence({ mainLagMs: 800 }) }),
-    ['-60 Declared healthy by the coordinators: its heartbeats are steady', '0 Its event loop is blocked for 0.8 s'],
+    ['-60 Declared healthy: its heartbeats are steady', '0 Its event loop is blocked for 0.8 s'],
   ],
 ])('tells %s', (_, of, steps) => expect(told(of)).toEqual(steps));

@@ -32,7 +32,7 @@ export function howWeKnow(why: Why, nowUnixMs: number): Step[] {
   const before = isOurs ? evidenceSteps(lastVerdict.evidence, lastVerdict.atUnixMs) : [];
   const decision: Step = {
     atUnixMs: isOurs ? lastVerdict.atUnixMs : changedAtUnixMs,
-    text: `Declared ${stateOf({ status, marks: [] })} by the coordinators: ${happened({ from: null, to: status, reason })}`,
+    text: `Declared ${stateOf({ status, marks: [] })}: ${happened({ from: null, to: status, reason })}`,
     by: [],
     kind: 'decision',
   };

@@ -1,5 +1,5 @@
 /** Questions and orders to the gateway that served the page. */
-import type { ErrorBody, OperatorOrder, OperatorResult } from '@muster/contracts';
+import type { ErrorBody } from '@muster/contracts';
 import { heardDate } from './clock.js';
 
 /** `statusCode` 0 and no code: nothing was answered. `message` is for people. */
@@ -13,15 +13,27 @@ export type Asked<T> = { readonly kind: 'ok'; readonly value: T } | Fault;
 
 type Init = Omit<RequestInit, 'headers'> & { readonly headers?: Readonly<Record<string, string>> };
 
+/** A gateway that stands still never answers, and never closes the connection. */
+const ANSWER_MS_MAX = 30_000;
+
 export async function ask<T>(path: string, init: Init = {}): Promise<Asked<T>> {
+  const limit = new AbortController();
+  const timer = setTimeout(() => limit.abort(), ANSWER_MS_MAX);
+  init.signal?.addEventListener('abort', () => limit.abort());
   try {
-    const response = await fetch(path, { ...init, headers: { accept: 'application/json', ...init.headers } });
+    const response = await fetch(path, {
+      ...init,
+      signal: limit.signal,
+      headers: { accept: 'application/json', ...init.headers },
+    });
     heardDate(response.headers.get('date'));
     const text = await response.text();
     if (response.ok) return { kind: 'ok', value: (text === '' ? null : JSON.parse(text)) as T };
     return { kind: 'fault', ...refusalIn(text, response.status) };
   } catch {
     return { kind: 'fault', statusCode: 0, code: '', message: 'the gateway does not answer' };
+  } finally {
+    clearTimeout(timer);
   }
 }
 
@@ -42,11 +54,3 @@ export const post = <T>(path: string, body: object, csrfToken = ''): Promise<Ask
     headers: { 'content-type': 'application/json', ...(csrfToken === '' ? {} : { 'x-csrf-token': csrfToken }) },
     body: JSON.stringify(body),
   });
-
-export const order = (
-  nodeId: string,
-  word: OperatorOrder,
-  reason: string,
-  csrfToken: string,
-): Promise<Asked<OperatorResult>> =>
-  post(`/cluster/members/${encodeURIComponent(nodeId)}/${word}`, { reason }, csrfToken);

@@ -71,10 +71,11 @@ export function useAnswer<T>(path: string | null, everyMs = 0): Answer<T> {
   }, [path, turn]);
   const again = useCallback(() => setTurn((before) => before + 1), []);
   useEffect(() => {
-    if (everyMs === 0) return undefined;
+    // A new request would abort the one under way: an answer that takes longer than `everyMs` would never be shown.
+    if (everyMs === 0 || isAsking) return undefined;
     const timer = setInterval(() => document.hidden || again(), everyMs);
     return () => clearInterval(timer);
-  }, [everyMs, again]);
+  }, [everyMs, again, isAsking]);
   return { value: found.path === path ? found.value : undefined, fault: found.fault, isAsking, again };
 }
 

@@ -1,4 +1,5 @@
-/** Who looks at the page, and what he may do. */
+/** Who looks at the page, and what they may do. */
+import type { OperatorOrder, OperatorResult } from '@muster/contracts';
 import { useSyncExternalStore } from 'react';
 import { ask, type Asked, post } from './ask.js';
 import { store } from './store.js';
@@ -14,17 +15,22 @@ export interface Session {
 
 /** Undefined: not known yet. Null: nobody is signed in. */
 let session: Session | null | undefined;
+/** The session ended without a sign-out in this tab. */
+let hasEnded = false;
 const listeners = new Set<() => void>();
 
-function set(found: Session | null): void {
+function set(found: Session | null, isUnexpected = false): void {
+  hasEnded = isUnexpected;
   session = found;
   for (const listener of listeners) listener();
 }
 
-export async function learnSession(): Promise<void> {
+async function learnSession(): Promise<void> {
   const answer = await ask<Session>('/api/session');
   if (answer.kind === 'ok') set(answer.value);
-  else if (answer.statusCode !== 0) set(null);
+  else if (answer.statusCode === 401) set(null, hasEnded || Boolean(session));
+  // Any other fault, such as a session store that is away, signs nobody out.
+  else if (session === undefined && answer.statusCode !== 0) set(null);
 }
 
 export async function signIn(name: string, password: string): Promise<Asked<Session>> {
@@ -39,17 +45,39 @@ export async function signIn(name: string, password: string): Promise<Asked<Sess
 export async function signOut(): Promise<Asked<null>> {
   const answer = await post<null>('/logout', {}, session?.csrfToken);
   if (answer.kind === 'ok') {
+    set(null);
     await learnSession();
     store.again();
   }
   return answer;
 }
 
+/** Gives an order in the name of who is signed in. */
+export async function order(nodeId: string, word: OperatorOrder, reason: string): Promise<Asked<OperatorResult>> {
+  const path = `/cluster/members/${encodeURIComponent(nodeId)}/${word}`;
+  const answer = await post<OperatorResult>(path, { reason }, session?.csrfToken);
+  if (answer.kind === 'fault' && (answer.statusCode === 401 || answer.statusCode === 403)) await learnSession();
+  return answer;
+}
+
+/** Sessions begin and end outside this tab too: in another tab, by time, or when a user is removed. */
+export function followSession(): void {
+  void learnSession();
+  addEventListener('focus', () => void learnSession());
+  let before = store.link.state;
+  store.listen('link', () => {
+    if (before !== 'opening' && store.link.state !== 'lost') void learnSession();
+    before = store.link.state;
+  });
+}
+
+/** Goes on without a sign-in, after a session has ended. */
+export const staySignedOut = (): void => set(null);
+
 function subscribe(listener: () => void): () => void {
-  if (listeners.size === 0 && session === undefined) void learnSession();
   listeners.add(listener);
   return () => listeners.delete(listener);
 }
 
 export const useSession = (): Session | null | undefined => useSyncExternalStore(subscribe, () => session);
-export const csrfToken = (): string => session?.csrfToken ?? '';
+export const useHasSessionEnded = (): boolean => useSyncExternalStore(subscribe, () => hasEnded);

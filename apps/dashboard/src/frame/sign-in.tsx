@@ -1,14 +1,18 @@
-/** Stands over the page when the gateway tells nothing to who is not signed in. The page behind it stays where it was. */
+/** Stands over the page when reading takes a sign-in, or a session has ended. The page behind it stays where it was. */
 import { asSentence } from '@muster/explain';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { useLink } from '../data/hooks.js';
-import { signIn } from '../data/session.js';
+import { signIn, staySignedOut, useHasSessionEnded } from '../data/session.js';
 import { Button, Field } from '../parts/button.js';
 import styles from './sign-in.module.css';
 
-export const SignInOver = (): ReactNode => (useLink().state === 'signed-out' ? <SignIn /> : null);
+export function SignInOver(): ReactNode {
+  const isRequired = useLink().state === 'signed-out';
+  const hasEnded = useHasSessionEnded();
+  return isRequired || hasEnded ? <SignIn isRequired={isRequired} hasEnded={hasEnded} /> : null;
+}
 
-function SignIn(): ReactNode {
+function SignIn({ isRequired, hasEnded }: { readonly isRequired: boolean; readonly hasEnded: boolean }): ReactNode {
   const dialog = useRef<HTMLDialogElement>(null);
   const [fault, setFault] = useState('');
   const [isAsking, setIsAsking] = useState(false);
@@ -26,10 +30,11 @@ function SignIn(): ReactNode {
       ref={dialog}
       className={styles.dialog}
       aria-labelledby="sign-in"
-      onCancel={(event) => event.preventDefault()}
+      onCancel={(event) => (isRequired ? event.preventDefault() : staySignedOut())}
     >
       <h1 id="sign-in">Sign in</h1>
       <form className={styles.form} onSubmit={(event) => void submit(event)}>
+        {hasEnded ? <p>Your session has ended. Sign in again to go on.</p> : null}
         {fault === '' ? null : (
           <p className={styles.fault} role="alert">
             {fault}
@@ -40,6 +45,7 @@ function SignIn(): ReactNode {
         <Button kind="main" type="submit" disabled={isAsking}>
           Sign in
         </Button>
+        {isRequired ? null : <Button onClick={staySignedOut}>Read without signing in</Button>}
         <a className={styles.other} href={`/login?next=${encodeURIComponent(location.pathname + location.search)}`}>
           Other ways to sign in
         </a>

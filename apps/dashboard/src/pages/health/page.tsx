@@ -14,8 +14,8 @@ const PATH = '/api/cluster/health-check';
 
 export function HealthPage(): ReactNode {
   // A fresh check writes and reads anew; without that the newest result is told.
-  const [isFresh, setIsFresh] = useState(false);
-  const { value, fault, isAsking, again } = useAnswer<Checked>(isFresh ? `${PATH}?fresh=true` : PATH);
+  const [isFresh, setIsFresh] = useState(true);
+  const { value, fault, isAsking, again } = useAnswer<Checked>(`${PATH}?fresh=${isFresh}`);
   const [shown, setShown] = useState(value);
   if (value !== undefined && value !== shown) setShown(value);
   const ask = (fresh: boolean): void => (fresh === isFresh ? again() : setIsFresh(fresh));

@@ -1,9 +1,9 @@
 /** Takes a member out of service and back: asks for a reason in place, and says what was done. */
 import type { OperatorOrder } from '@muster/contracts';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
-import { order as give, type Fault } from '../../data/ask.js';
+import type { Fault } from '../../data/ask.js';
 import { useHasQuorum } from '../../data/hooks.js';
-import { csrfToken, useSession } from '../../data/session.js';
+import { order as give, useSession } from '../../data/session.js';
 import type { Member } from '../../live/brief-message.js';
 import { Button, Field } from '../../parts/button.js';
 import { FaultLine } from '../../parts/fault.js';
@@ -25,7 +25,7 @@ export function useOrders(member: Member): { readonly buttons: ReactNode; readon
 
   async function carryOut(word: OperatorOrder, reason: string): Promise<void> {
     setIsBusy(true);
-    const answer = await give(nodeId, word, reason, csrfToken());
+    const answer = await give(nodeId, word, reason);
     setIsBusy(false);
     setFault(answer.kind === 'fault' ? answer : null);
     if (answer.kind === 'fault') return;
@@ -55,7 +55,9 @@ export function useOrders(member: Member): { readonly buttons: ReactNode; readon
   ));
   const below = (
     <div className={styles.below}>
-      {hasQuorum ? null : <p className={styles.off}>No coordinator can decide now, so nothing can be ordered.</p>}
+      {hasQuorum ? null : (
+        <p className={styles.off}>The cluster cannot agree on changes now, so no order can be given.</p>
+      )}
       {asked === null ? null : (
         <Form
           key={asked.order}

@@ -66,7 +66,7 @@ function Found({ member }: { readonly member: Member }): ReactNode {
         <FaultLine fault={fault} what="The evidence could not be read" />
         {why === undefined ? (
           fault === null ? (
-            <p className={styles.late}>Asking the coordinators…</p>
+            <p className={styles.late}>Asking for the evidence…</p>
           ) : null
         ) : (
           <>

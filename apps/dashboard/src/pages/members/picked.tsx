@@ -2,9 +2,9 @@
 import type { OperatorOrder } from '@muster/contracts';
 import { spellCount } from '@muster/explain';
 import { type FormEvent, type ReactNode, useState } from 'react';
-import { order, type Fault } from '../../data/ask.js';
+import type { Fault } from '../../data/ask.js';
 import { useHasQuorum, useMembers } from '../../data/hooks.js';
-import { csrfToken } from '../../data/session.js';
+import { order } from '../../data/session.js';
 import { Button, Field } from '../../parts/button.js';
 import { FaultLine } from '../../parts/fault.js';
 import { ORDERS, type OrderWords } from '../member/orders-of.js';
@@ -34,7 +34,7 @@ export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
   if (members.length === 0) return null;
   const give = async (word: OperatorOrder, to: readonly string[], reason: string): Promise<void> => {
     setIsBusy(true);
-    const answers = await Promise.all(to.map((nodeId) => order(nodeId, word, reason, csrfToken())));
+    const answers = await Promise.all(to.map((nodeId) => order(nodeId, word, reason)));
     setIsBusy(false);
     setAsked(null);
     setDone({
@@ -71,7 +71,7 @@ export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
         Clear
       </Button>
       {hasQuorum ? null : (
-        <span className={styles.note}>No coordinator can decide now, so nothing can be ordered.</span>
+        <span className={styles.note}>The cluster cannot agree on changes now, so no order can be given.</span>
       )}
       {done === null ? null : (
         <Outcome done={done} isBusy={isBusy} onUndo={(undo) => void give(undo, done.nodeIds, '')} />

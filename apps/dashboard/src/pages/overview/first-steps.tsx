@@ -8,11 +8,13 @@ import styles from './first-steps.module.css';
 export function FirstSteps(): ReactNode {
   const { value } = useAnswer<CoordinatorsView>('/cluster/coordinators');
   const urls = value?.coordinators.map(({ httpUrl }) => httpUrl).filter((url) => url !== '') ?? [];
-  const addresses = urls.length === 0 ? [`http://${location.hostname}:8081`] : urls;
+  if (value === undefined) return null;
+  // Without coordinators, agents send their heartbeats to the gateways.
+  const addresses = urls.length === 0 ? [location.origin] : urls;
   return (
     <div className={styles.steps}>
       <Section title="Let a service join">
-        <pre>{`import { Agent } from 'muster-agent';
+        <pre tabIndex={0}>{`import { Agent } from 'muster-agent';
 
 const agent = new Agent({
   service: 'orders',

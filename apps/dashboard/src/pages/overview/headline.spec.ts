@@ -7,6 +7,7 @@ const calm: Situation = {
   members: someMembers(3, { changedAtUnixMs: NOW - 7_200_000 }),
   brakes: [],
   hasQuorum: true,
+  hasCoordinators: true,
   link: { state: 'open' },
   ageMs: 0,
   nowUnixMs: NOW,
@@ -22,7 +23,17 @@ const [first, second, third] = calm.members;
 
 test.each<[string, Partial<Situation>, string]>([
   ['all well', {}, 'All 3 members are well.|All take requests. Nothing has changed for 2 h.'],
-  ['nobody there', { members: [] }, 'No service has joined yet.|The cluster runs and waits for its first member.'],
+  ['nobody there', { members: [] }, 'No service has joined yet.|The cluster runs and waits for the first one.'],
+  [
+    'coordinators alone',
+    { members: someMembers(3, { service: 'coordinator' }) },
+    'No service has joined yet.|The cluster runs and waits for the first one.',
+  ],
+  [
+    'gateways without their backend',
+    { hasQuorum: false, hasCoordinators: false, ageMs: 9000 },
+    'The shared backend does not work. Requests go on.|The health check says why. Members are shown, and get requests, as they were 9 s ago.',
+  ],
   [
     'one of three down',
     { members: [{ ...first, status: 'DOWN' }, second, third] as Situation['members'] },
@@ -46,7 +57,7 @@ test.each<[string, Partial<Situation>, string]>([
   [
     'a whole service down, without a quorum: what users suffer from comes first',
     { members: someMembers(2, { status: 'DOWN' }), hasQuorum: false },
-    'Nobody answers for a.|2 members are down. 0 of 2 members take requests.',
+    'Nobody answers for a. No coordinator can decide.|2 members are down. 0 of 2 members take requests.',
   ],
   [
     'all members of a service drained',
@@ -71,7 +82,7 @@ test.each<[string, Partial<Situation>, string]>([
   [
     'a brake, whose members still get requests',
     { members: someMembers(3, { status: 'SUSPECT' }), brakes: [brake] },
-    '3 of 4 members of zone-b fell silent at once. Every service still answers.|That is more likely a fault between them and the coordinators than in each of them, so none of them is declared down for it. Look for what they share: a network, a rack, power, a Kafka broker.',
+    '3 of 4 members of zone-b fell silent at once. Every service still answers.|One common fault is more likely than one in each of them, so none is declared down for now. Look for what they share: a host, a network, power, a Kafka broker.',
   ],
   [
     'a lost gateway, whatever was known before',

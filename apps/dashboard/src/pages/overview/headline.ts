@@ -18,6 +18,8 @@ export interface Situation {
   readonly brakes: readonly Brake[];
   readonly hasQuorum: boolean;
   readonly source?: 'gossip' | undefined;
+  /** False where gateways keep the members in a shared backend. */
+  readonly hasCoordinators: boolean;
   readonly link: Link;
   /** How old what is shown is. Milliseconds. */
   readonly ageMs: number;
@@ -30,8 +32,18 @@ export interface Headline {
   readonly lead: string;
 }
 
+const NO_MAJORITY = {
+  headline: 'No coordinator can decide.',
+  cause: 'Too few coordinators are in touch with each other.',
+};
+const NO_BACKEND = { headline: 'The shared backend does not work.', cause: 'The health check says why.' };
+
+/** Coordinators and gateways are members too, so a new cluster is never empty. */
+export const hasNoService = (members: readonly Member[]): boolean =>
+  members.every(({ service }) => service === 'coordinator' || service === 'gateway');
+
 export function headlineOf(situation: Situation): Headline {
-  const { members, brakes, hasQuorum, link, ageMs, nowUnixMs } = situation;
+  const { members, brakes, hasQuorum, hasCoordinators, link, ageMs, nowUnixMs } = situation;
   const present = members.filter(({ status }) => status !== 'LEFT');
   const share = shareOf(present);
   if (link.state === 'lost')
@@ -40,41 +52,38 @@ export function headlineOf(situation: Situation): Headline {
       rest: '',
       lead: `${link.why === null ? 'The gateway does not answer.' : asSentence(link.why)} What you see is ${spellSeconds(ageMs)} old; the page tries again by itself.`,
     };
-  if (members.length === 0)
-    return {
-      headline: 'No service has joined yet.',
-      rest: '',
-      lead: 'The cluster runs and waits for its first member.',
-    };
   if (!hasQuorum && situation.source === 'gossip')
     return {
       headline: 'No coordinator can decide.',
       rest: 'Gossip keeps the members up to date.',
       lead: `${troubleOf(present)} Requests go to the members that others can reach. Health scores are ${spellSeconds(ageMs)} old.`.trim(),
     };
+  const undecided = hasCoordinators ? NO_MAJORITY : NO_BACKEND;
   const silent = unanswered(present, brakes);
   const tail = silent.length === 0 ? 'Every service still answers.' : '';
   if (silent.length > 0)
     return {
       headline: `Nobody answers for ${spellNames(silent)}.`,
-      rest: '',
+      rest: hasQuorum ? '' : undecided.headline,
       lead: [troubleOf(present), share].join(' ').trim(),
     };
   if (!hasQuorum)
     return {
-      headline: 'No coordinator can decide.',
+      headline: undecided.headline,
       rest: 'Requests go on.',
-      lead: `Too few coordinators are in touch with each other. Members are shown, and get requests, as they were ${spellSeconds(ageMs)} ago.`,
+      lead: `${undecided.cause} Members are shown, and get requests, as they were ${spellSeconds(ageMs)} ago.`,
     };
   const [brake] = brakes;
   if (brake !== undefined)
     return {
       headline: brakeTitle(brake),
       rest: tail,
-      lead: 'That is more likely a fault between them and the coordinators than in each of them, so none of them is declared down for it. Look for what they share: a network, a rack, power, a Kafka broker.',
+      lead: 'One common fault is more likely than one in each of them, so none is declared down for now. Look for what they share: a host, a network, power, a Kafka broker.',
     };
   const trouble = troubleOf(present);
   if (trouble !== '') return { headline: trouble, rest: tail, lead: share };
+  if (hasNoService(present))
+    return { headline: 'No service has joined yet.', rest: '', lead: 'The cluster runs and waits for the first one.' };
   return wellOf(present, share, nowUnixMs);
 }
 

@@ -9,7 +9,7 @@ import { Counts } from '../../parts/counts.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { Coordinators } from './coordinators.js';
 import { FirstSteps } from './first-steps.js';
-import { headlineOf } from './headline.js';
+import { hasNoService, headlineOf } from './headline.js';
 import { LastHour } from './last-hour.js';
 import { MemberMap } from './map.js';
 import styles from './page.module.css';
@@ -43,7 +43,7 @@ const Waiting = (): ReactNode => {
 };
 
 const Empty = (): ReactNode => (
-  <Page {...useHeadline()}>
+  <Page {...useHeadline(undefined)}>
     <FirstSteps />
   </Page>
 );
@@ -51,9 +51,10 @@ const Empty = (): ReactNode => (
 function Known(): ReactNode {
   const [params] = useSearchParams();
   const filter = useMemo(() => readFilter(params), [params]);
+  const isNew = hasNoService(useMembers());
   const coordinators = useAnswer<CoordinatorsView>('/cluster/coordinators', COORDINATORS_EVERY_MS).value;
   return (
-    <Page {...useHeadline()} below={<Counts filter={filter} />} picture={<LastHour />}>
+    <Page {...useHeadline(coordinators)} below={<Counts filter={filter} />} picture={<LastHour />}>
       <Columns
         aside={
           <>
@@ -66,12 +67,18 @@ function Known(): ReactNode {
         <Section title="Members by service and zone" isQuiet id="map">
           <MemberMap filter={isFiltering(filter) ? filter : null} />
         </Section>
+        {isNew ? <FirstSteps /> : null}
       </Columns>
     </Page>
   );
 }
 
-function useHeadline(): { title: string; headline: string; rest: string; lead: string } {
+function useHeadline(group: CoordinatorsView | undefined): {
+  title: string;
+  headline: string;
+  rest: string;
+  lead: string;
+} {
   const [members, brakes, hasQuorum, link, nowUnixMs] = [
     useMembers(),
     useBrakes(),
@@ -83,6 +90,7 @@ function useHeadline(): { title: string; headline: string; rest: string; lead: s
     members,
     brakes,
     hasQuorum,
+    hasCoordinators: group?.coordinators.length !== 0,
     source: store.picture.source,
     link,
     ageMs: store.ageMs(),
