@@ -62,7 +62,9 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
       if (built === null) return;
       const { access, source, signIn, discovery } = built;
       takeConsulTokens(app);
-      guardReads(app, { access, callers: signIn.callers, areReadsOpen: config.access.openReads });
+      const { hasUsers, provider } = signIn.signIn.options;
+      const hasSignIn = (): boolean => provider !== null || hasUsers();
+      guardReads(app, { access, callers: signIn.callers, areReadsOpen: config.access.openReads, hasSignIn });
       serveSignIn(app, signIn);
       serveOrders(app, signIn, source.reads);
       servePage(app);

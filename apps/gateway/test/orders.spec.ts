@@ -149,3 +149,25 @@ test('where reading is closed, people who are signed in read, also what only coo
     [why, `Bearer ${VIEWER}`],
   ]);
 });
+
+test('B4, B6, C1: where there are users and no tokens, the fleet is shown after a sign-in or with an API key', async () => {
+  const base = await gateway({ MUSTER_ACCESS_ROLES_FILE: '' });
+  const { browser } = await signedIn(base, 'bob');
+  for (const path of ['/api/cluster/status', '/api/fleet/cluster/nodes', '/api/cluster/health-check']) {
+    expect((await fetch(base + path)).status).toBe(401);
+    expect((await browser.get(path)).status).toBe(200);
+    expect((await fetch(base + path, { headers: { authorization: `Bearer ${KEY}` } })).status).toBe(200);
+  }
+  for (const path of ['/api/cluster/health', '/cluster/status']) expect((await fetch(base + path)).status).toBe(200);
+});
+
+test('where reading is closed, a live view ends with its session, and those of others go on', async () => {
+  const base = await gateway({ MUSTER_ACCESS_OPEN_READS: 'false' });
+  const [staying, leaving] = [await signedIn(base, 'ümit'), await signedIn(base, 'bob')];
+  const kept = await staying.browser.get('/cluster/watch?detail=brief');
+  const ended = await leaving.browser.get('/cluster/watch?detail=brief');
+  await leaving.browser.post('/logout', {}, leaving.csrf);
+  await expect(ended.text()).rejects.toMatchObject({ message: 'terminated' });
+  expect(await (await fetch(`${base}/metrics`)).text()).toMatch(/^gateway_watchers(\{.*\})? 1$/m);
+  await kept.body?.cancel();
+});

@@ -3,11 +3,12 @@ import 'reflect-metadata';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Agent } from '@muster/agent';
+import { Agent, type AgentOptions } from '@muster/agent';
 import { clusterEventSchema, clusterHistorySchema, clusterStatusSchema, whySchema } from '@muster/contracts';
 import { type RunningService, startService } from '@muster/observability';
 import { eventually, until } from '@muster/testing';
 import { gatewayService } from '../src/gateway-service.js';
+import { beatOf } from '../testing/backend-gateways.js';
 import { silentLogger } from '../testing/silent-logger.js';
 import { says, Upstream } from '../testing/upstream.js';
 
@@ -41,7 +42,11 @@ async function gateway(nodeId: string, env: Record<string, string> = {}): Promis
   return running;
 }
 
-async function member(nodeId: string, gateways: readonly RunningService[], token?: string): Promise<Agent> {
+async function member(
+  nodeId: string,
+  gateways: readonly RunningService[],
+  options: Partial<AgentOptions> = {},
+): Promise<Agent> {
   const upstream = await Upstream.start(says(`from ${nodeId}`));
   const agent = new Agent({
     nodeId,
@@ -50,8 +55,8 @@ async function member(nodeId: string, gateways: readonly RunningService[], token
     coordinators: gateways.map(({ host }) => host.httpUrl),
     heartbeat: { intervalMs: 50 },
     worker: false,
-    token,
     logger: silentLogger,
+    ...options,
   });
   open.push(
     () => upstream.kill(),
@@ -146,7 +151,7 @@ test('where tokens are set they guard beats, orders and the fleet, and balancers
   writeFileSync(rolesFile, 'agent an-agents-own-token\nviewer a-viewers-own-token\noperator an-operators-token\n');
   const one = await gateway('gateway-1', { MUSTER_ACCESS_ROLES_FILE: rolesFile, MUSTER_TOKEN: 'an-agents-own-token' });
   await member('stranger', [one]);
-  await member('a', [one], 'an-agents-own-token');
+  await member('a', [one], { token: 'an-agents-own-token' });
   await until('a is there', isShown(one, 'a', 'HEALTHY'));
   expect((await ask(one, '/cluster/members/stranger')).status).toBe(404);
   const statusWith = async (path: string, token?: string): Promise<number> =>
@@ -169,4 +174,49 @@ test('B2: a gateway that stands alone works the same, for one node', async () =>
   for (const nodeId of ['a', 'gateway-1']) await until(`${nodeId} is there`, isShown(one, nodeId, 'HEALTHY'));
   expect(await (await ask(one, '/api/logs')).text()).toBe('from a');
   expect(await read(one, '/api/cluster/status')).toMatchObject({ enabled: false, total_nodes: 1, active_nodes: 1 });
+});
+
+const BEYOND_LOOPBACK = { MUSTER_HTTP_HOST: '0.0.0.0', MUSTER_NODE_ADVERTISE_HOST: '127.0.0.1' };
+
+test('the token of an agent opens its service by tag beyond loopback, and speaks for no other node', async () => {
+  const [rolesFile, token] = [join(folder, 'roles'), 'the-token-of-the-shop'];
+  writeFileSync(rolesFile, `agent:shop-* ${token}\nviewer a-viewers-own-token\n`);
+  const one = await gateway('gateway-1', { ...BEYOND_LOOPBACK, MUSTER_ACCESS_ROLES_FILE: rolesFile });
+  await member('shop-1', [one], { service: 'shop', tags: { expose: 'true' }, token });
+  await eventually(
+    'the shop answers',
+    async () => (await ask(one, '/svc/shop/', { headers: { authorization: 'Bearer a-viewers-own-token' } })).text(),
+    (text) => text === 'from shop-1',
+  );
+  const headers = { 'content-type': 'application/json', authorization: `Bearer ${token}` };
+  const beatAs = async (nodeId: string): Promise<number> =>
+    (await ask(one, '/cluster/beats', { method: 'POST', headers, body: JSON.stringify([beatOf(nodeId)]) })).status;
+  expect([await beatAs('shop-2'), await beatAs('billing-1')]).toEqual([200, 403]);
+  expect(await read(one, '/cluster/status')).not.toHaveProperty('isExposed');
+});
+
+test('a gateway that takes heartbeats from anybody says so, and believes no tag', async () => {
+  const one = await gateway('gateway-1', BEYOND_LOOPBACK);
+  await until('it is a member', isShown(one, 'gateway-1', 'HEALTHY'));
+  expect(await read(one, '/cluster/status')).toMatchObject({ isExposed: true });
+  expect(await read(one, '/cluster/members/gateway-1')).not.toHaveProperty('isAuthenticated');
+  expect(await (await ask(one, '/metrics')).text()).toMatch(/^gateway_exposed\S* 1$/m);
+});
+
+test('two processes with one node id are reported, and the older one is back when the newer one leaves', async () => {
+  const one = await gateway('gateway-1', { MUSTER_STABILISATION_PERIOD_MS: '0' });
+  await member('a', [one], { httpUrl: 'http://127.0.0.1:1' });
+  await until('the first is there', isShown(one, 'a', 'HEALTHY'));
+  const newer = await member('a', [one], { httpUrl: 'http://127.0.0.1:2' });
+  const told = /two processes beat under this node id, at http:..127.0.0.1:1.* and http:..127.0.0.1:2/;
+  const textOf = async (path: string): Promise<string> => (await ask(one, path)).text();
+  await until('an event tells it', async () => told.test(await textOf('/cluster/events?format=json&nodeId=a')));
+  expect(whySchema.parse(await read(one, '/cluster/members/a/why')).doubled?.detail).toMatch(told);
+  expect(await textOf('/metrics')).toMatch(/^cluster_node_ids_doubled_total\S* 1$/m);
+  await newer.leave();
+  await eventually(
+    'the older one is back',
+    async () => clusterStatusSchema.parse(await read(one, '/cluster/status')).membership['a'],
+    (a) => a?.status === 'HEALTHY' && new URL(a.httpUrl ?? '').port === '1',
+  );
 });

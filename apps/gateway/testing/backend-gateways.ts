@@ -13,7 +13,12 @@ export interface BackendGateway extends CutStore {
   readonly view: BackendView;
 }
 
-export async function backendGateway(url: string, cluster: string, nodeId: string): Promise<BackendGateway> {
+export async function backendGateway(
+  url: string,
+  cluster: string,
+  nodeId: string,
+  checksTokens = false,
+): Promise<BackendGateway> {
   const cuttable = cutStore(await openStore({ url, namespace: cluster, timeoutMs: 5000 }));
   const view = new BackendView({
     cluster: 'muster',
@@ -26,6 +31,9 @@ export async function backendGateway(url: string, cluster: string, nodeId: strin
     rules: membershipRules({ stabilisationMs: 200 }),
     brake: { fraction: 0.5, holdMs: 1000 },
     quorumDoubtMs: 1000,
+    checksTokens,
+    isExposed: false,
+    onDuplicateId: () => {},
     logger: silentLogger,
   });
   await view.start();
@@ -58,24 +66,26 @@ export class BeatingMember {
   }
 
   private beat(state: Beat['state']): void {
-    const beat: Beat = {
-      v: 1,
-      nodeId: this.nodeId,
-      incarnation: this.incarnation,
-      seq: ++this.seq,
-      sentMonoMs: 0,
-      sentUnixMs: 0,
-      intervalMs: BEAT_MS,
-      state,
-      service: 'consumer',
-      zone: 'default',
-      tags: {},
-      resources: { cores: 1, memoryBytes: 1024 },
-      httpUrl: 'http://127.0.0.1:9/',
-      probeUrl: null,
-      mainLagMs: 0,
-      vitals: { cpuProcess: 0, cpuHost: 0, memory: 0, eventLoopDelayMs: 0, errorRate: 0, checks: [] },
-    };
+    const beat = { ...beatOf(this.nodeId), incarnation: this.incarnation, seq: ++this.seq, state };
     for (const view of this.heardBy) view.beat(beat);
   }
 }
+
+export const beatOf = (nodeId: string): Beat => ({
+  v: 1,
+  nodeId,
+  incarnation: 1,
+  seq: 1,
+  sentMonoMs: 0,
+  sentUnixMs: 0,
+  intervalMs: BEAT_MS,
+  state: 'running',
+  service: 'consumer',
+  zone: 'default',
+  tags: {},
+  resources: { cores: 1, memoryBytes: 1024 },
+  httpUrl: 'http://127.0.0.1:9/',
+  probeUrl: null,
+  mainLagMs: 0,
+  vitals: { cpuProcess: 0, cpuHost: 0, memory: 0, eventLoopDelayMs: 0, errorRate: 0, checks: [] },
+});

@@ -35,6 +35,9 @@ export interface DuplicateId {
   readonly detail: string;
 }
 
+/** The newer process, and the ways on which it was heard. */
+type Newer = Pick<NodeFacts, 'nodeId' | 'incarnation' | 'profile' | 'partition' | 'isOnBus' | 'directAtMs'>;
+
 interface Kept {
   older: Process;
   newer: Process;
@@ -50,7 +53,7 @@ export class DuplicateIds {
   private readonly kept = new Map<string, Kept>();
 
   /** Takes a heartbeat of a process that is older than the known one. */
-  olderBeat(beat: Beat, node: NodeFacts, partition: number | null, now: Now): void {
+  olderBeat(beat: Beat, node: Newer, partition: number | null, now: Now): void {
     // A process that leaves makes room for the newer one.
     if (beat.state !== 'running' || !isHeardThere(node, partition)) return;
     // The same process continues under a greater incarnation.
@@ -111,7 +114,7 @@ export class DuplicateIds {
 }
 
 /** Whether the newer process was heard on that way before. */
-function isHeardThere({ partition, isOnBus, directAtMs }: NodeFacts, by: number | null): boolean {
+function isHeardThere({ partition, isOnBus, directAtMs }: Newer, by: number | null): boolean {
   return by === null ? directAtMs !== -Infinity : isOnBus && partition === by;
 }
 

@@ -1,5 +1,6 @@
 export { BrakeWatch } from './brake-watch.js';
 export { decide, type Proposal } from './decide.js';
+export { DuplicateIds } from './duplicate-ids.js';
 export { type Effect, type Note } from './effect.js';
 export { type Lane, type Now, type ObserverInput } from './input.js';
 export { type Next } from './next.js';

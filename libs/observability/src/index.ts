@@ -1,6 +1,7 @@
 export { Access, type AccessOptions } from './access/access.js';
 export { accessOf, guardRoutes } from './access/guard-routes.js';
 export { coordinatorToken, type Grant, readTokens, type Role, ROLES, type Token } from './access/tokens.js';
+export { whileAllowed } from './access/while-allowed.js';
 export { type ApiDocument } from './api-document.js';
 export { AppError, type AppErrorOptions } from './app-error.js';
 export { AppErrorFilter } from './app-error.filter.js';

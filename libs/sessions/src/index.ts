@@ -7,6 +7,7 @@ export { SessionError, type SessionErrorCode } from './session-error.js';
 export {
   type Found,
   type ListedSession,
+  type ReadOptions,
   type Session,
   Sessions,
   type SessionsOptions,

@@ -54,6 +54,11 @@ export interface SignIn {
   readonly data?: Data;
 }
 
+export interface ReadOptions {
+  /** False for a check that the user did not cause: the idle time is not renewed. Default true. */
+  readonly isUse?: boolean;
+}
+
 /** One session in the list of a user. */
 export interface ListedSession {
   /** Names it to `endOne`; of no use in a cookie. */
@@ -126,7 +131,7 @@ export class Sessions {
   }
 
   /** Null when there is none. Rejects with a `StoreError` when that cannot be known now. */
-  async read(token: string | undefined): Promise<Found | null> {
+  async read(token: string | undefined, { isUse = true }: ReadOptions = {}): Promise<Found | null> {
     const id = idOf(token);
     if (id === null || token === undefined) return null;
     const key = keyOf(id);
@@ -134,7 +139,7 @@ export class Sessions {
     try {
       const held = await this.store.get(key);
       // A sign-out may have come meanwhile.
-      if (held !== undefined && !this.ends.has(key)) return await this.confirmed(id, held);
+      if (held !== undefined && !this.ends.has(key)) return await this.confirmed(id, held, isUse);
       this.recent.forget(key);
       return null;
     } catch (error) {
@@ -215,13 +220,14 @@ export class Sessions {
     return idOf(token) !== null && right.length === other.length && timingSafeEqual(right, other);
   }
 
-  private async confirmed(id: string, held: StoredValue): Promise<Found | null> {
+  private async confirmed(id: string, held: StoredValue, isUse: boolean): Promise<Found | null> {
     const key = keyOf(id);
     const record = decoded(held.value);
     const ttlMs = record === null ? null : ttlOf(this.lifetimes, record.endsUnixMs, this.nowUnixMs());
     if (record === null || ttlMs === null) return null;
     this.recent.note(key, record, performance.now());
-    if (!isTouchDue(this.lifetimes, ttlMs, held.ttlMs)) return { session: this.seen(record, held.ttlMs ?? ttlMs) };
+    if (!isUse || !isTouchDue(this.lifetimes, ttlMs, held.ttlMs))
+      return { session: this.seen(record, held.ttlMs ?? ttlMs) };
     // A store that only reads, as a full Redis does, still tells who is there.
     const isThere = await this.store.touch(key, ttlMs).catch(() => true);
     return isThere ? { session: this.seen(record, ttlMs), token: this.tokenOf(id, record) } : null;

@@ -56,8 +56,12 @@ function livesContract(both: Both): void {
     const [one, two] = await both({ idleMs: 1500 });
     const [used, unused] = [await one.signIn(ADA), await one.signIn(ADA)];
     await eventually(
-      'the unused one ends',
-      async () => [await two.read(used.token), (await two.of('ada')).length],
+      'the unused one ends, although it is checked',
+      async () => [
+        await two.read(used.token),
+        (await two.of('ada')).length,
+        await two.read(unused.token, { isUse: false }),
+      ],
       ([, left]) => left === 1,
     );
     expect(await two.read(used.token)).not.toBeNull();

@@ -217,5 +217,5 @@ function ofLag(reports: readonly SelfReport[]): Finding[] {
 
 const ofAccess = ({ isExposed }: ClusterStatus): Finding[] =>
   isExposed === true
-    ? [wrong('access', 'whoever reaches a coordinator can change members', 'set tokens: docs/security.md')]
+    ? [wrong('access', 'whoever reaches the cluster can change members', 'set tokens: docs/security.md')]
     : ok('access', 'orders need a token, or come from this machine');

@@ -54,7 +54,7 @@ const STATUS = object({
   nodes: list(NODE),
 });
 const REFUSED = {
-  401: { description: 'tokens are set, and the request brings none that is known' },
+  401: { description: 'the gateway has users or tokens, and the caller is not signed in' },
   403: { description: 'the token has not the role viewer' },
 };
 

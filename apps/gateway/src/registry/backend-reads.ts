@@ -32,7 +32,7 @@ export class BackendReads implements SurerReads {
   async ask(path: string): Promise<SurerAnswer> {
     const { view, nodeId } = this.options;
     const url = new URL(path, 'http://gateway');
-    const consistency = consistencyOf(url);
+    const consistency = consistencyOf(url, view.fault === '');
     if (consistency !== 'stale')
       await withBackend('the shared backend does not say what is agreed now', () => view.newest());
     const headers = {
@@ -92,16 +92,18 @@ export class BackendReads implements SurerReads {
       withheld: view.withheld(nodeId),
       doubt: view.backend().fault,
       canary: null,
+      doubled: view.duplicateId(nodeId),
       ...accountOf(view.members, record, Date.now()),
       lastVerdict: null,
     };
   }
 }
 
-function consistencyOf(url: URL): Consistency {
+function consistencyOf(url: URL, hasBackend: boolean): Consistency {
   const text = url.searchParams.get('consistency') ?? '';
-  // Why and when members changed is asked for because it is not in the view: it is read anew.
-  return CONSISTENCIES.find((known) => known === text) ?? 'leader';
+  // Why and when members changed is asked for because it is not in the view: it is read anew. Without the backend,
+  // what is known is better than no answer.
+  return CONSISTENCIES.find((known) => known === text) ?? (hasBackend ? 'leader' : 'stale');
 }
 
 function whole(url: URL, name: string, unset: number, max = Number.MAX_SAFE_INTEGER): number {

@@ -3,8 +3,9 @@ import { type LaneNews, Lanes, memberOptions } from '@muster/agent';
 import { clusterSecrets, tokenSource } from '@muster/config';
 import { isLive, LANE_PATH } from '@muster/contracts';
 import { type Change, type Membership, type MembershipRules, membershipRules } from '@muster/membership';
-import { type Access, coordinatorToken, LaneMetrics, type ServiceHost } from '@muster/observability';
+import { Access, coordinatorToken, LaneMetrics, type ServiceHost } from '@muster/observability';
 import { openStore } from '@muster/shared-store';
+import { Counter } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
 import type { MembershipSource } from '../membership-source.js';
 import { BackendController } from './backend.controller.js';
@@ -12,6 +13,7 @@ import { BackendFleet } from './backend-fleet.js';
 import type { BackendPlace } from './backend-place.js';
 import { BackendReads } from './backend-reads.js';
 import { BackendView } from './backend-view.js';
+import { reportOpenAccess } from './open-access.js';
 import { ownBeats } from './own-beats.js';
 
 const LANES_MAX = 10_000;
@@ -27,6 +29,11 @@ export async function backendSource({ config, host, access, place }: BackendSour
   const { nodeId, httpUrl, logger } = host;
   const { name: cluster, heartbeatIntervalMs, nodeTimeoutMs } = config.cluster;
   const store = await openStore({ url: place.url, namespace: `${cluster}/members` });
+  const duplicates = new Counter({
+    name: 'cluster_node_ids_doubled_total',
+    help: 'Times that two live processes were seen under one node id; while it lasts, once in 10 minutes.',
+    registers: [host.metrics],
+  });
   const view = new BackendView({
     cluster,
     nodeId,
@@ -37,6 +44,9 @@ export async function backendSource({ config, host, access, place }: BackendSour
     rules: rulesOf(config),
     brake: config.brake,
     quorumDoubtMs: config.gateway.quorumDoubtMs,
+    checksTokens: !access.isOpen,
+    isExposed: reportOpenAccess(config, host, access),
+    onDuplicateId: () => duplicates.inc(),
     logger,
   });
   const lanes = lanesOf(view, host, access);
@@ -59,7 +69,10 @@ export async function backendSource({ config, host, access, place }: BackendSour
     },
     imports: [],
     controllers: [BackendController],
-    providers: [{ provide: BackendView, useValue: view }],
+    providers: [
+      { provide: BackendView, useValue: view },
+      { provide: Access, useValue: access },
+    ],
     lanes: {
       takes: ({ url = '' }) => url.split('?')[0] === LANE_PATH,
       upgrade: (request, stream, head) => lanes.upgrade(request, stream, head),

@@ -18,13 +18,18 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 let count = 0;
 const freshCluster = (): string => `view-${process.pid}-${count++}`;
 
-async function fixture(url: string): Promise<ViewFixture> {
-  const gateway = await backendGateway(url, freshCluster(), 'gateway-1');
+/** `others`: further gateways, which hear the members too. The last of them is cut off from the backend. */
+async function fixture(url: string, others: readonly string[] = []): Promise<ViewFixture> {
+  const cluster = freshCluster();
+  const gateway = await backendGateway(url, cluster, 'gateway-1');
+  const further = await Promise.all(others.map((nodeId) => backendGateway(url, cluster, nodeId)));
+  further.at(-1)?.cut();
   const { view } = gateway;
+  const views = [view, ...further.map((one) => one.view)];
   const members = new Map<string, BeatingMember>();
   return {
     view,
-    join: async (nodeId) => void members.set(nodeId, new BeatingMember(nodeId, [view])),
+    join: async (nodeId) => void members.set(nodeId, new BeatingMember(nodeId, views)),
     mark: async (nodeId, mark) =>
       void (await view.order({ nodeId, kind: mark === 'draining' ? 'drain' : 'cordon', reason: 'for a test' })),
     fail: async (nodeId) => members.get(nodeId)?.kill(),
@@ -32,15 +37,18 @@ async function fixture(url: string): Promise<ViewFixture> {
     mend: async () => gateway.mend(),
     close: async () => {
       for (const member of members.values()) member.kill();
-      await view.close();
+      await Promise.all(views.map((one) => one.close()));
     },
   };
 }
 
 for (const [name, url] of backends) membershipViewContract(`gateways that share ${name}`, () => fixture(url));
 
+const sharedUrl = redisUrl === '' ? (backends[0]?.[1] ?? '') : redisUrl;
+membershipViewContract('three gateways of which one is cut off', () => fixture(sharedUrl, ['gateway-2', 'gateway-3']));
+
 describe('three gateways that share a backend', () => {
-  const url = redisUrl === '' ? (backends[0]?.[1] ?? '') : redisUrl;
+  let cluster = '';
   let gateways: readonly [BackendGateway, BackendGateway, BackendGateway];
   const members: BeatingMember[] = [];
   const member = (nodeId: string, ...heardBy: readonly BackendGateway[]): BeatingMember => {
@@ -58,8 +66,8 @@ describe('three gateways that share a backend', () => {
       (seen) => seen?.status === status,
     );
   beforeEach(async () => {
-    const cluster = freshCluster();
-    const open = (nodeId: string) => backendGateway(url, cluster, nodeId);
+    cluster = freshCluster();
+    const open = (nodeId: string) => backendGateway(sharedUrl, cluster, nodeId, true);
     gateways = [await open('gateway-1'), await open('gateway-2'), await open('gateway-3')];
   });
   afterEach(async () => {
@@ -101,6 +109,19 @@ describe('three gateways that share a backend', () => {
     three.mend();
     await shows(three, 'a', 'DOWN');
     expect(three.view.status()).toMatchObject({ hasQuorum: true, membership: { b: { marks: ['draining'] } } });
+  });
+
+  test('a member that only others hear is authenticated as long as all gateways check tokens', async () => {
+    const [one, two] = gateways;
+    member('a', one);
+    await until('the other believes it', () => two.view.member('a')?.isAuthenticated === true);
+    const open = await backendGateway(sharedUrl, cluster, 'without-tokens');
+    try {
+      await until('the other doubts it', () => two.view.member('a')?.isAuthenticated === false);
+      expect(one.view.member('a')?.isAuthenticated).toBe(true);
+    } finally {
+      await open.view.close();
+    }
   });
 
   test('a backend that was emptied is told again what was agreed', async () => {

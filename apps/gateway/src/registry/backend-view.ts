@@ -11,11 +11,13 @@ import {
   type ClusterStatus,
   isLive,
   type Logger,
+  type MemberRecord,
   type MemberStatusView,
   type WatchMessage,
+  type Why,
 } from '@muster/contracts';
 import { type BackendState, noteChange, Registry, type SeenNode } from '@muster/registry';
-import type { Now } from '@muster/evidence';
+import { DuplicateIds, type Now, profileOf } from '@muster/evidence';
 import type {
   Change,
   Membership,
@@ -48,6 +50,12 @@ export interface BackendViewOptions {
   /** How often the backend is asked for news, and members are judged. Milliseconds, > 0. Default 500. */
   readonly tickMs?: number;
   readonly quorumDoubtMs: number;
+  /** Every heartbeat that reaches the view came with a token for its node. */
+  readonly checksTokens: boolean;
+  /** Anybody on the network can send heartbeats. */
+  readonly isExposed: boolean;
+  /** Two live processes were seen under one node id. */
+  readonly onDuplicateId: () => void;
   readonly logger: Logger;
 }
 
@@ -68,6 +76,7 @@ export class BackendView implements MembershipView {
   private readonly reach: Reach;
   private readonly judge: Judge;
   private readonly shown: MemberViews;
+  private readonly duplicateIds = new DuplicateIds();
   private readonly listeners = new Set<ViewListener>();
   private readonly messageListeners = new Set<(message: WatchMessage) => void>();
   private readonly changeListeners = new Set<(changes: readonly Change[] | null) => void>();
@@ -79,6 +88,7 @@ export class BackendView implements MembershipView {
   private pulsedMs = 0;
   private soundMs = Number.NEGATIVE_INFINITY;
   private areRulesAgreed = false;
+  private allCheckTokens = false;
   /** Why the backend does not answer; empty while it does. */
   fault = 'not connected yet';
 
@@ -93,7 +103,7 @@ export class BackendView implements MembershipView {
     this.reach = new Reach([httpUrl]);
     this.agreed = new AgreedMembers(store, rules, (changes) => this.changed(changes));
     const membership = (): Membership => this.members;
-    this.shown = new MemberViews(membership, this.sight);
+    this.shown = new MemberViews(membership, this.sight, (record) => this.isAuthenticated(record));
     this.judge = new Judge({
       membership,
       sight: this.sight,
@@ -152,6 +162,7 @@ export class BackendView implements MembershipView {
       index: this.members.index,
       term: TERM,
       ageMs: Math.round(this.ageMs()),
+      ...(this.options.isExposed ? { isExposed: true } : {}),
       brakes: [...this.members.brakes()],
       membership: Object.fromEntries(members.map((member) => [member.nodeId, member])),
     };
@@ -184,6 +195,11 @@ export class BackendView implements MembershipView {
     return member === undefined ? '' : this.judge.withheld(member, now());
   }
 
+  /** Null unless two live processes were seen under this node id lately. */
+  duplicateId(nodeId: string): Why['doubled'] {
+    return this.duplicateIds.get(nodeId, performance.now());
+  }
+
   gateways(): readonly SeenNode<GatewayFacts>[] {
     return this.registry.nodes();
   }
@@ -213,6 +229,7 @@ export class BackendView implements MembershipView {
         reason: `gateways without coordinators keep ${MEMBERS_MAX} members`,
       };
     const isNews = this.sight.beat(beat, performance.now(), Date.now());
+    if (!isNews) this.olderBeat(beat);
     // A last word is heard before its sender is gone, and a first one makes a member at once.
     if (isNews && (beat.state !== 'running' || known === null)) setImmediate(() => this.tick());
     return { nodeId: beat.nodeId, outcome: isNews ? 'accepted' : 'stale', knownIncarnation: known };
@@ -261,10 +278,37 @@ export class BackendView implements MembershipView {
     return this.ageMs() <= this.options.quorumDoubtMs && this.fault === '';
   }
 
+  /** Undefined without tokens. What other gateways heard counts only if all of them check tokens. */
+  private isAuthenticated(record: MemberRecord): boolean | undefined {
+    if (!this.options.checksTokens) return undefined;
+    if (this.sight.confirms(record)) return true;
+    return this.allCheckTokens && this.sight.toldOf(record.nodeId)?.incarnation === record.incarnation;
+  }
+
+  /** If a process goes on beating after a newer one took its node id, that is logged, counted and made an event. */
+  private olderBeat(beat: Beat): void {
+    const newer = this.sight.heardOf(beat.nodeId);
+    if (newer === undefined || beat.incarnation >= newer.beat.incarnation) return;
+    const { nodeId, incarnation, seq } = newer.beat;
+    const [profile, at] = [profileOf(newer.beat), now()];
+    const node = { nodeId, incarnation, profile, directAtMs: newer.atMs, isOnBus: false, partition: null };
+    this.duplicateIds.olderBeat(beat, node, null, at);
+    const reason = this.duplicateIds.toReport(nodeId, at.ms)?.detail;
+    if (reason === undefined) return;
+    this.duplicateIds.reported(nodeId, at.ms);
+    this.options.logger.warn({ member: nodeId }, `${nodeId}: ${reason}`);
+    this.options.onDuplicateId();
+    // While the backend is away there is no event; the log and `why` still tell.
+    this.agreed
+      .propose(() => [{ kind: 'describe', nodeId, incarnation, seq, profile, reason, term: TERM, atUnixMs: at.unixMs }])
+      .catch(() => undefined);
+  }
+
   private facts(): GatewayFacts {
     return {
       url: this.options.httpUrl,
       startedUnixMs: this.startedUnixMs,
+      checksTokens: this.options.checksTokens,
       heard: this.sight
         .sightings(performance.now())
         .map(({ nodeId, incarnation, seq, silentMs, healthScore }) => [
@@ -278,6 +322,7 @@ export class BackendView implements MembershipView {
   }
 
   private hearOthers(): void {
+    this.allCheckTokens = this.registry.nodes().every(({ facts }) => facts.checksTokens);
     const sightings = this.registry
       .nodes()
       .filter(({ nodeId }) => nodeId !== this.options.nodeId)
@@ -314,6 +359,7 @@ export class BackendView implements MembershipView {
       if (this.fault !== '') this.sight.doubt(performance.now());
       if (this.judge.commands(now()).length > 0) await this.agreed.propose(() => this.judge.commands(now()));
       this.sight.forgetStrangers((id) => this.members.member(id) !== undefined, performance.now());
+      this.duplicateIds.forgetOld(performance.now());
       this.fault = '';
     } catch (error) {
       const fault = error instanceof Error ? error.message : String(error);

@@ -2,9 +2,16 @@
  * What only coordinators answer otherwise: beats of agents that have no lane, and the question that they ask before their
  * first one. The same paths, bodies and answers.
  */
-import { type BeatResult, type BeatsResponse, decodeBeatJson, type KnownIncarnation } from '@muster/contracts';
-import { AppError } from '@muster/observability';
-import { Body, Controller, Get, HttpCode, Param, Post } from '@nestjs/common';
+import {
+  type Beat,
+  type BeatResult,
+  type BeatsResponse,
+  decodeBeatJson,
+  type Decoded,
+  type KnownIncarnation,
+} from '@muster/contracts';
+import { Access, AppError } from '@muster/observability';
+import { Body, Controller, Get, Headers, HttpCode, Param, Post } from '@nestjs/common';
 import { BackendView } from './backend-view.js';
 
 /** Beats in one request. Count. */
@@ -12,16 +19,22 @@ const BEATS_MAX = 1000;
 
 @Controller('cluster')
 export class BackendController {
-  constructor(private readonly view: BackendView) {}
+  constructor(
+    private readonly view: BackendView,
+    private readonly access: Access,
+  ) {}
 
   @Post('beats')
   @HttpCode(200)
-  beats(@Body() body: unknown): BeatsResponse {
+  beats(@Body() body: unknown, @Headers('authorization') authorization?: string): BeatsResponse {
     if (!Array.isArray(body) || body.length === 0 || body.length > BEATS_MAX)
       throw new AppError('BEATS_INVALID', `the body must be a JSON array of 1 to ${BEATS_MAX} beats`, {
         statusCode: 400,
       });
-    return { results: body.map((beat: unknown) => this.take(beat)) };
+    const beats = body.map((json: unknown) => decodeBeatJson(json));
+    const nodeIds = beats.flatMap((beat) => (beat.kind === 'ok' ? [beat.value.nodeId] : []));
+    this.access.check('agent', authorization, nodeIds);
+    return { results: beats.map((beat) => this.take(beat)) };
   }
 
   @Get('incarnations/:nodeId')
@@ -29,8 +42,7 @@ export class BackendController {
     return { nodeId, knownIncarnation: this.view.members.member(nodeId)?.record.incarnation ?? null };
   }
 
-  private take(json: unknown): BeatResult {
-    const decoded = decodeBeatJson(json);
+  private take(decoded: Decoded<Beat>): BeatResult {
     if (decoded.kind === 'ok') return this.view.beat(decoded.value);
     return { nodeId: null, outcome: 'rejected', knownIncarnation: null, reason: decoded.reason };
   }

@@ -6,6 +6,8 @@ const sighting = z.tuple([z.string(), z.int(), z.int(), z.number(), z.number()])
 const gatewayFactsSchema = z.object({
   url: z.url({ protocol: /^https?$/ }),
   startedUnixMs: z.int().min(0),
+  /** Whether it takes heartbeats only with a token. */
+  checksTokens: z.boolean().default(false),
   /** Node id, incarnation, last beat, silence in milliseconds, health score. */
   heard: z.array(sighting).default([]),
 });

@@ -16,6 +16,7 @@ export class MemberViews {
   constructor(
     private readonly membership: () => Membership,
     private readonly sight: Sight,
+    private readonly isAuthenticated: (record: MemberRecord) => boolean | undefined,
   ) {}
 
   /** By name. */
@@ -38,6 +39,7 @@ export class MemberViews {
         nodeId: record.nodeId,
         incarnation: record.incarnation,
         ...this.reading(record),
+        ...this.authenticity(record),
       }));
   }
 
@@ -65,8 +67,13 @@ export class MemberViews {
 
   private view(record: MemberRecord): MemberStatusView {
     const { v: _, ...facts } = record;
-    const reading = this.reading(facts);
+    const reading = { ...this.reading(facts), ...this.authenticity(record) };
     return isLive(facts.status) ? { ...facts, ...reading } : { ...facts, ...reading, healthScore: 0, phiScore: 0 };
+  }
+
+  private authenticity(record: MemberRecord): Pick<Pulse, 'isAuthenticated'> {
+    const isAuthenticated = this.isAuthenticated(record);
+    return isAuthenticated === undefined ? {} : { isAuthenticated };
   }
 
   /** What this gateway heard itself is more than what others tell of it; who is heard by nobody is worth nothing. */

@@ -4,7 +4,8 @@
  * A member is as silent as it is to the gateway that heard it last. Time in which this gateway could not know is
  * nobody's silence: it was not there, its loop stood still, or the backend was away.
  */
-import type { Beat } from '@muster/contracts';
+import { isDeepStrictEqual } from 'node:util';
+import type { Beat, MemberRecord } from '@muster/contracts';
 import { HealthTracker, type Rhythm, SCORE_DEFAULTS } from '@muster/health-score';
 
 /** Milliseconds of silence, > 0. */
@@ -104,6 +105,17 @@ export class Sight {
 
   heardOf(nodeId: string): Heard | undefined {
     return this.heard.get(nodeId);
+  }
+
+  /** Whether the member itself told this gateway the service, address and tags that are agreed. */
+  confirms({ nodeId, incarnation, service, httpUrl, tags }: MemberRecord): boolean {
+    const beat = this.heard.get(nodeId)?.beat;
+    return (
+      beat?.incarnation === incarnation &&
+      beat.service === service &&
+      beat.httpUrl === httpUrl &&
+      isDeepStrictEqual({ ...beat.tags }, { ...tags })
+    );
   }
 
   allHeard(): IterableIterator<Heard> {

@@ -6,7 +6,14 @@ import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { type Accounts, isApiKeyUser, type User, type UserRole } from '@muster/accounts';
 import { AppError } from '@muster/observability';
-import { type CookieResponse, RequestSession, type Session, type Sessions, withoutCookie } from '@muster/sessions';
+import {
+  type CookieResponse,
+  type ReadOptions,
+  RequestSession,
+  type Session,
+  type Sessions,
+  withoutCookie,
+} from '@muster/sessions';
 import { StoreError } from '@muster/shared-store';
 import type { Caller, Callers } from '../access/caller.js';
 
@@ -40,8 +47,11 @@ export class People implements Callers {
   }
 
   /** Null for nobody. Throws an `AppError` with 503 when that cannot be known now: nobody is signed out by an outage. */
-  async signedIn(session: RequestSession): Promise<(Person & { readonly session: Session }) | null> {
-    const found = await session.read().catch((error: unknown) => {
+  async signedIn(
+    session: RequestSession,
+    options?: ReadOptions,
+  ): Promise<(Person & { readonly session: Session }) | null> {
+    const found = await session.read(options).catch((error: unknown) => {
       throw storeIsAway(error);
     });
     if (found === null) return null;
@@ -50,9 +60,9 @@ export class People implements Callers {
     return person === null ? null : { ...person, session: found };
   }
 
-  async caller(request: IncomingMessage): Promise<Caller | undefined> {
+  async caller(request: IncomingMessage, options?: ReadOptions): Promise<Caller | undefined> {
     const program = this.program(request.headers);
-    const person = program ?? (await this.signedIn(this.session(request)));
+    const person = program ?? (await this.signedIn(this.session(request), options));
     return person === null ? undefined : { name: person.name, roles: [person.role] };
   }
 

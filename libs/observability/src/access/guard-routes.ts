@@ -5,6 +5,7 @@ import type { Logger } from '@muster/contracts';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Access } from './access.js';
 import { readTokens, type Role, type Token } from './tokens.js';
+import { whileAllowed } from './while-allowed.js';
 
 export interface AccessConfig {
   readonly access: { readonly rolesFile?: string | undefined; readonly openReads: boolean };
@@ -17,10 +18,12 @@ export type RoleFor = (method: string, route: string, headers: IncomingHttpHeade
 /** To be called before the application starts. */
 export function guardRoutes(app: NestFastifyApplication, access: Access, roleFor: RoleFor): void {
   const server = app.getHttpAdapter().getInstance();
-  server.addHook('onRequest', (request, _reply, done) => {
+  server.addHook('onRequest', (request, reply, done) => {
     const { url: route } = request.routeOptions;
     const role = route === undefined ? null : roleFor(request.method, route, request.headers);
-    done(role === null ? undefined : (access.why(role, request.headers.authorization) ?? undefined));
+    const refusal = () => (role === null ? null : access.why(role, request.headers.authorization));
+    if (role === 'viewer') whileAllowed(reply.raw, async () => refusal() === null);
+    done(refusal() ?? undefined);
   });
 }
 

@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { dropCookie, hasSecureCookie, readCookie, setCookie } from '../core/cookies.js';
 import type { Change } from '../core/record.js';
-import type { Found, Session, Sessions, SignIn } from '../sessions.js';
+import type { Found, ReadOptions, Session, Sessions, SignIn } from '../sessions.js';
 import { ended } from '../session-error.js';
 
 /** The parts of a request that are read. */
@@ -38,8 +38,8 @@ export class RequestSession {
   }
 
   /** Null for nobody. Rejects with a `StoreError` when that cannot be known now: answer with 503, not with 401. */
-  async read(): Promise<Session | null> {
-    this.found ??= this.sessions.read(this.token).then((found) => {
+  async read(options?: ReadOptions): Promise<Session | null> {
+    this.found ??= this.sessions.read(this.token, options).then((found) => {
       if (found?.token !== undefined) this.keep(found.token);
       return found;
     });
