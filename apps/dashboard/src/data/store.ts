@@ -1,6 +1,6 @@
 /**
  * What the page knows of the cluster: one picture, and who is to be told when which part of it changes. Listeners are
- * told a few times a second at most, and not at all while nobody looks: in large clusters a frame each would leave none
+ * told ten times a second at most, and not at all while nobody looks: in large clusters a frame each would leave none
  * for scrolling.
  */
 import { follow } from '../live/follow.js';
@@ -14,7 +14,7 @@ export type LiveChange = Extract<BriefMessage, { kind: 'member' | 'brakes' }> & 
 /** Changes that are kept for lists of what happened. Count. */
 const CHANGES_MAX = 500;
 /** From one telling to the next: a single change is told at once. Milliseconds. */
-const BETWEEN_MS = 200;
+const BETWEEN_MS = 100;
 /** A hidden tab draws nothing; its title tells of trouble all the same. Milliseconds. */
 const HIDDEN_MS = 2000;
 
@@ -106,9 +106,10 @@ class ClusterStore {
   }
 
   private sort(isNews: boolean): void {
-    this.scored = isNews
-      ? [...this.picture.members.values()].toSorted(byName)
-      : this.scored.map(({ nodeId }, at) => this.picture.members.get(nodeId) ?? (this.scored[at] as Member));
+    const { members } = this.picture;
+    // Comparing names is slow, and needed only when there is a new one.
+    const kept = this.scored.map(({ nodeId }) => members.get(nodeId)).filter((member) => member !== undefined);
+    this.scored = kept.length === members.size ? kept : [...members.values()].toSorted(byName);
     if (isNews) this.members = this.scored;
   }
 }

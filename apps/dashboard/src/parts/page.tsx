@@ -8,7 +8,7 @@ export interface PageProps {
   /** The answer. */
   readonly headline: ReactNode;
   /** Goes on in a quieter voice. */
-  readonly rest?: ReactNode;
+  readonly rest?: string;
   /** A sentence or two below. */
   readonly lead?: ReactNode;
   /** Below that: counts, filters. */
@@ -20,7 +20,10 @@ export interface PageProps {
   readonly children?: ReactNode;
 }
 
-export function Page({ title, headline, rest, lead, below, actions, picture, children }: PageProps): ReactNode {
+/** A longer one is set smaller, below the headline. Characters. */
+const REST_LENGTH_MAX = 50;
+
+export function Page({ title, headline, rest = '', lead, below, actions, picture, children }: PageProps): ReactNode {
   useEffect(() => {
     document.title = title === '' ? 'Muster' : `${title} · Muster`;
   }, [title]);
@@ -29,7 +32,10 @@ export function Page({ title, headline, rest, lead, below, actions, picture, chi
       <header className={styles.top}>
         <div className={styles.says}>
           <h1 className={styles.headline}>
-            {headline} {rest === undefined || rest === '' ? null : <span className={styles.rest}>{rest}</span>}
+            <span>{headline}</span>{' '}
+            {rest === '' ? null : (
+              <span className={rest.length > REST_LENGTH_MAX ? styles.long : styles.rest}>{rest}</span>
+            )}
           </h1>
           {lead === undefined || lead === '' ? null : <p className={styles.lead}>{lead}</p>}
           {below === undefined ? null : <div className={styles.below}>{below}</div>}

@@ -26,12 +26,12 @@ test.each<[string, CoordinatorsView, string]>([
   [
     'all are there',
     group({}),
-    'c2 leads. One may still fail. 2 of 3 coordinators must agree before a member changes its state.',
+    'c2 leads. The cluster can lose 1 coordinator. 2 of 3 coordinators must agree before a member changes its state.',
   ],
   [
     'one is away',
     group({ mayFail: 0, coordinators: [one('c1'), one('c2'), gone] }),
-    'c2 leads. No other may fail now. 2 of 3 coordinators must agree before a member changes its state. Bring back c3.',
+    'c2 leads. One more failure would stop all decisions. 2 of 3 coordinators must agree before a member changes its state. Bring back c3.',
   ],
   [
     'too few are left',

@@ -31,8 +31,8 @@ export function answerOf({ leaderId, hasQuorum, mayFail, coordinators }: Coordin
       mayFail === 0
         ? voters.length === 1
           ? 'It is the only one.'
-          : 'No other may fail now.'
-        : `${mayFail === 1 ? 'One' : String(mayFail)} may still fail.`,
+          : 'One more failure would stop all decisions.'
+        : `The cluster can lose ${spellCount(mayFail, 'coordinator')}.`,
     lead:
       voters.length === 1
         ? 'When it is away, nobody notices members that fail. Three coordinators survive the loss of one.'

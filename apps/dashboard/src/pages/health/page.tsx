@@ -80,7 +80,7 @@ const Result = ({ of }: { readonly of: Checked }): ReactNode => (
             <th scope="col">State</th>
             <th scope="col">Last heartbeat</th>
             <th scope="col">Address</th>
-            <th scope="col">Runs for</th>
+            <th scope="col">Uptime</th>
           </tr>
         </thead>
         <tbody>
@@ -96,7 +96,7 @@ const Result = ({ of }: { readonly of: Checked }): ReactNode => (
                 <Ago unixMs={unixMsOf(node.last_heartbeat)} /> ago
               </td>
               <td data-name="Address">{node.host}</td>
-              <td data-name="Runs for">{spellUptime(node.uptime)}</td>
+              <td data-name="Uptime">{spellUptime(node.uptime)}</td>
             </tr>
           ))}
         </tbody>
@@ -109,7 +109,7 @@ const HowItWorks = (): ReactNode => (
   <Section title="How this cluster works">
     <div className={styles.how}>
       <p>All gateways are equal. A load balancer in front sends people to any of them.</p>
-      <p>They share sessions through the backend: who signed in at one stays signed in when it fails.</p>
+      <p>With a shared session store, people stay signed in when their gateway fails.</p>
       <p>Each sends heartbeats. After 15 s without one it counts as degraded, after 30 s as offline.</p>
       <p>The check writes a value here, and reads it back through the backend and through the other gateways.</p>
     </div>

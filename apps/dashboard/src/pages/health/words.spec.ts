@@ -36,7 +36,7 @@ const lost: Checked['backend'] = {
 };
 
 test.each<[Partial<Checked>, string]>([
-  [{}, 'Healthy. 2 of 3 gateways may fail.'],
+  [{}, 'Healthy. The cluster can lose 2 of 3 gateways.'],
   [{ overall: 'degraded', failover: failover(1) }, 'Degraded. One gateway is well: nobody takes over when it fails.'],
   [
     { overall: 'degraded', nodes: [node('a')], failover: failover(1) },
@@ -58,7 +58,7 @@ test('each part of the check has its finding, with the cause where it is bad', (
   expect(findingsOf(found({})).map(({ state, text, more }) => `${state}: ${text} ${more}`.trim())).toEqual([
     'healthy: The Redis server at 10.0.0.9:6379 answers in 5 ms.',
     'healthy: What this gateway writes, the others read. All nodes share data. 15 people are signed in.',
-    'healthy: Ready: 2 gateways may fail, and requests go on.',
+    'healthy: Ready: requests go on after the loss of 2 gateways.',
   ]);
   expect(
     findingsOf(found({ backend: lost, failover: failover(1) })).map(({ state, text, more }) =>

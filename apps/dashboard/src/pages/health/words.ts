@@ -21,7 +21,7 @@ export function answerOf({ overall, backend, nodes, failover }: Checked): { head
           ? nodes.length === 1
             ? 'There is one gateway: nobody takes over when it fails.'
             : 'One gateway is well: nobody takes over when it fails.'
-          : `${spare} of ${spellCount(nodes.length, 'gateway')} may fail.`;
+          : `The cluster can lose ${spare} of ${spellCount(nodes.length, 'gateway')}.`;
   return { headline: OVERALL[overall], rest };
 }
 
@@ -70,7 +70,7 @@ export function findingsOf({ backend, nodes, sync, failover }: Checked): Finding
       name: 'Failover',
       state: failover.ready ? 'healthy' : 'degraded',
       text: failover.ready
-        ? `Ready: ${spellCount(failover.healthy_nodes - 1, 'gateway')} may fail, and requests go on.`
+        ? `Ready: requests go on after the loss of ${spellCount(failover.healthy_nodes - 1, 'gateway')}.`
         : 'Not ready: start a second gateway.',
       more: '',
     },

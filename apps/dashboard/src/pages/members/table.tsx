@@ -4,7 +4,6 @@ import { memo, type ReactNode, type RefObject, useEffect, useRef } from 'react';
 import { Link, useSearchParams } from 'wouter';
 import { withParam } from '../../data/filter.js';
 import { useMember, useNow } from '../../data/hooks.js';
-import { Hidden } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { Ago } from '../../parts/time.js';
 import { NARROW, useMedia } from '../../parts/use-media.js';
@@ -177,8 +176,7 @@ function Why({ nodeId, state }: { readonly nodeId: string; readonly state: strin
   const sentence = briefly(member, nowUnixMs);
   return (
     <span title={sentence}>
-      <Hidden>{state}: </Hidden>
-      {sentence}
+      <b className={styles.word}>{state}</b> {sentence}
     </span>
   );
 }

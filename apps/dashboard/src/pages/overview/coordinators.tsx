@@ -41,6 +41,6 @@ export const Coordinators = memo(function Coordinators({ of: value }: Coordinato
 
 function reserveOf({ hasQuorum, mayFail }: CoordinatorsView): string {
   if (!hasQuorum) return 'Too few of them are in touch to decide.';
-  if (mayFail === 0) return 'None of them may fail now.';
-  return `${mayFail === 1 ? 'One' : mayFail} of them may fail.`;
+  if (mayFail === 0) return 'One failure would stop all decisions.';
+  return `The cluster can lose ${mayFail === 1 ? 'one' : mayFail} of them.`;
 }

@@ -94,9 +94,16 @@ function isAlike(group: readonly [Change, ...Change[]], change: Change): boolean
     isOne &&
     state === stateOf(change.member) &&
     Math.abs(last.atUnixMs - change.atUnixMs) < TOGETHER_MS &&
-    textOf(first) === textOf(change)
+    (hasSameFacts(first, change) || textOf(first) === textOf(change))
   );
 }
+
+/** Much cheaper than making both sentences, which is done for hundreds of changes several times a second. */
+const hasSameFacts = (a: Change, b: Change): boolean =>
+  a.from === b.from &&
+  a.member.status === b.member.status &&
+  a.member.reason === b.member.reason &&
+  a.update === b.update;
 
 const factsOf = ({ from, member, update }: Change): Parameters<typeof happened>[0] => ({
   from,

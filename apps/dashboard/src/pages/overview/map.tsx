@@ -17,6 +17,7 @@ import { type Filter, matches } from '../../data/filter.js';
 import { useMember, useMembers, useNow } from '../../data/hooks.js';
 import { Hidden } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
+import { isSame } from '../members/order.js';
 import { type Grid, gridOf, type Share } from './grid.js';
 import styles from './map.module.css';
 import { walk } from './walk.js';
@@ -98,17 +99,12 @@ const Body = memo(function Body({ grid, kept }: BodyProps): ReactNode {
           </th>
           {row.cells.map((cell, column) => (
             <td key={grid.zones[column]?.name}>
-              <div className={styles.tiles}>
-                {cell.map((nodeId, place) => (
-                  <Tile
-                    key={nodeId}
-                    nodeId={nodeId}
-                    isNamed={grid.size === 'named'}
-                    isFirst={at === 0 && place === 0 && row.cells.findIndex(({ length }) => length > 0) === column}
-                    isOff={kept !== null && !kept.has(nodeId)}
-                  />
-                ))}
-              </div>
+              <Tiles
+                nodeIds={cell}
+                isNamed={grid.size === 'named'}
+                isFirst={at === 0 && row.cells.findIndex(({ length }) => length > 0) === column}
+                kept={kept}
+              />
             </td>
           ))}
         </tr>
@@ -116,6 +112,30 @@ const Body = memo(function Body({ grid, kept }: BodyProps): ReactNode {
     </tbody>
   );
 });
+
+interface TilesProps extends Pick<TileProps, 'isNamed' | 'isFirst'>, Pick<BodyProps, 'kept'> {
+  readonly nodeIds: readonly string[];
+}
+
+/** Rendered again only when members come or go: each tile follows the state of its own member. */
+const Tiles = memo(
+  function Tiles({ nodeIds, isNamed, isFirst, kept }: TilesProps): ReactNode {
+    return (
+      <div className={styles.tiles}>
+        {nodeIds.map((nodeId, at) => (
+          <Tile
+            key={nodeId}
+            nodeId={nodeId}
+            isNamed={isNamed}
+            isFirst={isFirst && at === 0}
+            isOff={kept !== null && !kept.has(nodeId)}
+          />
+        ))}
+      </div>
+    );
+  },
+  (a, b) => isSame(a.nodeIds, b.nodeIds) && a.isNamed === b.isNamed && a.isFirst === b.isFirst && a.kept === b.kept,
+);
 
 const Head = ({ grid }: { readonly grid: Grid }): ReactNode => (
   <thead>
