@@ -291,7 +291,7 @@ export class BackendView implements MembershipView {
     if (newer === undefined || beat.incarnation >= newer.beat.incarnation) return;
     const { nodeId, incarnation, seq } = newer.beat;
     const [profile, at] = [profileOf(newer.beat), now()];
-    const node = { nodeId, incarnation, profile, directAtMs: newer.atMs, isOnBus: false, partition: null };
+    const node = { nodeId, incarnation, profile, directAtMs: newer.atMs, isOnBus: false, partition: -1 };
     this.duplicateIds.olderBeat(beat, node, null, at);
     const reason = this.duplicateIds.toReport(nodeId, at.ms)?.detail;
     if (reason === undefined) return;
