@@ -45,8 +45,7 @@ test('a kill, a freeze, a lost zone and a lost quorum are each shown with their 
   };
   const [killed, frozen] = await Promise.all([join(1, 'zone-a'), join(2, 'zone-a')]);
   const zone = await Promise.all([3, 4, 5].map((at) => join(at, 'zone-b')));
-  await heading(page, 'All 9 members are well.');
-  await page.getByText('All take requests.').waitFor();
+  await page.getByRole('button', { name: '9 healthy' }).waitFor({ timeout: WAIT_MS });
 
   const killedMs = performance.now();
   killed.kill();

@@ -94,7 +94,7 @@ const Body = memo(function Body({ grid, kept }: BodyProps): ReactNode {
           <th scope="row">
             <span className={styles.service}>
               <span className={styles.name}>{row.name}</span>
-              {grid.size === 'named' ? null : <small>{spellShare(row)}</small>}
+              <small>{spellShare(row)}</small>
             </span>
           </th>
           {row.cells.map((cell, column) => (
