@@ -1,6 +1,6 @@
+import { once } from 'node:events';
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
-import { until } from '@muster/testing';
 import { whileAllowed } from './while-allowed.js';
 
 const response = (): ServerResponse => new ServerResponse(new IncomingMessage(new Socket()));
@@ -11,6 +11,8 @@ test('a response outlives a check that fails, ends at the first refusal, and is 
   closed.emit('close');
   const answers = [async () => true, () => Promise.reject(new Error('the store is away')), async () => false];
   whileAllowed(open, () => answers.shift()!(), 1);
-  await until('it is ended', () => open.destroyed);
+  const socket = new Socket();
+  open.assignSocket(socket);
+  await once(socket, 'close');
   expect([answers.length, closed.destroyed]).toEqual([0, false]);
 });
