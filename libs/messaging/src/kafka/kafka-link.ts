@@ -11,6 +11,7 @@ import type { BusSettings } from '../shared/options.js';
 import { Refusals } from '../shared/refusals.js';
 import { Signal } from '../shared/signal.js';
 import { type FencedClient, fencedClient, type KafkaLibrary } from './fenced-client.js';
+import { restIdleQueues } from './idle-queues.js';
 import { busErrorOf, withRemedy } from './kafka-errors.js';
 import { teachCodecs } from './records/codecs.js';
 import { quickenFetches } from './records/quicken-fetches.js';
@@ -50,7 +51,8 @@ export class KafkaLink {
     this.#openSocket = socketOpener(tls, settings.logger);
     this.#logIn = sasl === undefined ? {} : { sasl: logInOf(sasl) };
     quickenFetches();
-    this.#library = import('kafkajs').then((module) => {
+    this.#library = import('kafkajs').then(async (module) => {
+      await restIdleQueues();
       const library = module.default as unknown as KafkaLibrary;
       teachCodecs(library.CompressionCodecs);
       return library;
