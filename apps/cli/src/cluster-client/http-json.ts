@@ -2,8 +2,11 @@
  * Asks for a JSON document, with a deadline and a limit. On node:http, because loading anything more costs more than
  * asking.
  */
-import { type ClientRequest, get, type IncomingMessage, request as requestPlain } from 'node:http';
-import { get as getTls, request as requestTls } from 'node:https';
+import type { ClientRequest, IncomingMessage } from 'node:http';
+
+// An import of node:http would also load its WebSocket client and TLS, which takes as long as the rest of a command.
+const http = process.getBuiltinModule('node:http');
+const https = () => process.getBuiltinModule('node:https');
 
 /** Options of `node:https` for all that this process asks: see `useTlsFiles`. */
 let tls: object = {};
@@ -23,8 +26,8 @@ export function openGet(
   onResponse: (response: IncomingMessage) => void,
 ): ClientRequest {
   return url.startsWith('https:')
-    ? getTls(url, { ...tls, agent: false, headers, timeout: timeoutMs }, onResponse)
-    : get(url, { agent: false, headers, timeout: timeoutMs }, onResponse);
+    ? https().get(url, { ...tls, agent: false, headers, timeout: timeoutMs }, onResponse)
+    : http.get(url, { agent: false, headers, timeout: timeoutMs }, onResponse);
 }
 
 /** In plain words where it is about TLS. What knows them is loaded only then. */
@@ -61,7 +64,7 @@ export function sendJson(
   timeoutMs: number,
   { body, token }: { readonly body?: object | undefined; readonly token?: Token },
 ): Promise<JsonAnswer> {
-  const [open, ofTls] = url.startsWith('https:') ? [requestTls, tls] : [requestPlain, {}];
+  const [open, ofTls] = url.startsWith('https:') ? [https().request, tls] : [http.request, {}];
   const text = body === undefined ? '' : JSON.stringify(body);
   const headers: Record<string, string | number> = { accept: 'application/json', ...bearer(token) };
   if (body !== undefined)
