@@ -21,7 +21,7 @@ interface EventsFlags extends Flags {
 }
 interface WaitFlags extends Flags {
   readonly service?: string[];
-  readonly count: number;
+  readonly count?: number;
   readonly within: number;
 }
 
@@ -62,7 +62,7 @@ export function declareObserving(program: Command, context: CliContext, done: (c
       .description('return when the cluster is well; exit code 4 when it is not in time')
       .addOption(new Option('--for <what>', 'what to wait for').choices(['healthy']).default('healthy'))
       .option('--service <service...>', 'look at members of these services only')
-      .option('--count <count>', 'HEALTHY members that each of these services must have', atLeast(1), 1)
+      .option('--count <count>', 'this many HEALTHY members (of each --service) are enough (default: all)', atLeast(1))
       .option('--within <time>', 'how long to wait, such as 90s or 5m', duration, 120_000),
   ).action(async ({ service = [], count, within, ...flags }: WaitFlags) => {
     const { runWait } = await import('./commands/wait.js');
@@ -70,7 +70,7 @@ export function declareObserving(program: Command, context: CliContext, done: (c
   });
 }
 
-function atLeast(min: number): (text: string) => number {
+export function atLeast(min: number): (text: string) => number {
   return (text) => {
     if (/^\d{1,9}$/.test(text) && Number(text) >= min) return Number(text);
     throw new InvalidArgumentError(`Give it a whole number from ${min} on.`);

@@ -27,7 +27,7 @@ async function cluster(facts: {
   visit.afterwards(() => raft.stop());
   const { status = 'HEALTHY', marks = [], isReady = true, isExposed = false, lag = 0 } = facts;
   const url = await visit.serve(({ path }) => {
-    if (path === '/health/ready' && facts.readyStatus !== undefined) return [facts.readyStatus, { statusCode: 404 }];
+    if (path === '/health/ready' && facts.readyStatus !== undefined) return [facts.readyStatus, 'plain text'];
     if (path === '/health/ready')
       return [
         isReady ? 200 : 503,

@@ -78,8 +78,7 @@ async function readinessOf(
 
 /** Null for a program that answers something else there. */
 function failingIn({ status, text }: TextAnswer): readonly string[] | null {
-  const body = parsed(text);
-  if (body === null) return null;
+  const body = parsed(text) ?? {};
   const checks = Array.isArray(body['checks']) ? (body['checks'] as readonly Record<string, unknown>[]) : [];
   const failing = checks
     .filter(({ ok }) => ok === false)

@@ -11,8 +11,8 @@ import { tokenFor } from './credentials.js';
 export interface WaitOptions extends ClusterOptions {
   /** None for all members. */
   readonly services: readonly string[];
-  /** Members that must be HEALTHY, of each service that is named. Count. */
-  readonly count: number;
+  /** So many HEALTHY members are enough, of each service that is named. Without it, all must be. */
+  readonly count: number | undefined;
   readonly withinMs: number;
 }
 
@@ -39,7 +39,7 @@ export async function runWait(context: CliContext, options: WaitOptions): Promis
       if (options.json) terminal.print(JSON.stringify({ healthy: true, tookSeconds }));
       else
         terminal.print(
-          `${options.services.length === 0 ? 'The cluster' : options.services.join(', ')} is healthy, after ${spellDuration(tookMs)}.`,
+          `${options.services.length === 0 ? 'The cluster' : options.services.join(', ')} ${options.services.length > 1 ? 'are' : 'is'} healthy, after ${spellDuration(tookMs)}.`,
         );
       return EXIT.ok;
     }
@@ -52,16 +52,19 @@ export async function runWait(context: CliContext, options: WaitOptions): Promis
 }
 
 /** Null when all is well. Members that left, or that an operator holds back, are ignored. */
-function whyNotWell(
+export function whyNotWell(
   { hasQuorum, membership }: Pick<ClusterStatus, 'hasQuorum' | 'membership'>,
   { services, count }: Pick<WaitOptions, 'services' | 'count'>,
 ): string | null {
   if (!hasQuorum) return 'the coordinators have no majority';
   const members = Object.values(membership).filter(({ status }) => status !== 'LEFT' && status !== 'LEAVING');
+  const well = members.filter(({ status, marks }) => status === 'HEALTHY' && marks.length === 0);
+  const wanted = count ?? 1;
   for (const service of services) {
-    const well = members.filter((one) => one.service === service && one.status === 'HEALTHY' && one.marks.length === 0);
-    if (well.length < count) return `${well.length} of ${count} ${service} HEALTHY`;
+    const { length } = well.filter((one) => one.service === service);
+    if (length < wanted) return `${length} of ${wanted} ${service} HEALTHY`;
   }
+  if (count !== undefined) return well.length < count ? `${well.length} of ${count} members HEALTHY` : null;
   const meant = services.length === 0 ? members : members.filter(({ service }) => services.includes(service));
   if (meant.length === 0) return 'there are no members';
   const sick = meant.filter(({ status }) => status !== 'HEALTHY');
