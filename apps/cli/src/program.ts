@@ -4,6 +4,7 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import type { TlsFlags } from './cluster-client/tls-files.js';
 import type { OrderOptions } from './commands/order.js';
 import type { CliContext } from './context.js';
+import { declareDlq } from './dlq-program.js';
 import { duration } from './duration-option.js';
 import { CliError, EXIT, type ExitCode } from './exit-codes.js';
 import {
@@ -98,6 +99,7 @@ function declare(context: CliContext, done: (code: ExitCode) => void): Command {
   declareObserving(program, context, done);
   declareOrders(program, context, done);
   declareRollout(program, context, done);
+  declareDlq(program, context, done);
   declareRaft(program, context, done);
   declarePeers(program, context, done);
   declareUser(program, context, done);
