@@ -24,6 +24,15 @@ const OUR_READER = 'libs/messaging/dist/kafka/records/record-batches.js';
 const REQUIRED = /createRequire\(import\.meta\.url\)\((['"][^'"]+['"])\)/g;
 const REQUIRE = /^const require = createRequire\(import\.meta\.url\);$/m;
 
+/**
+ * `import` of one of Node's modules evaluates all its lazy exports: that of `http` loads the whole of undici for
+ * `WebSocket`, 4 MB in every thread. `getBuiltinModule` does not.
+ */
+const BUILTIN_IMPORT =
+  /^import (?:\* as )?(\{.*\}|(?<=as )\S+) from "(?:node:)?(http|https|crypto|fs|util|tls|net)";$/gm;
+const builtinTaken = (_line, names, module) =>
+  `var ${names.replaceAll(' as ', ': ')} = globalThis.process.getBuiltinModule("${module}");`;
+
 /** A plugin for rolldown. Third-party code gets no source map: it would cost every process more than it tells. */
 export function adaptations(root) {
   const nameOf = (id) => relative(root, id).split(sep).join('/');
@@ -62,7 +71,10 @@ export function adaptations(root) {
         throw new Error(`no longer as tools/bundle/adapt.mjs knows them: ${[...pending].join(', ')}`);
     },
     // Node keeps a source that has one letter beyond Latin-1 at two bytes a letter.
-    renderChunk: (code) => ({ code: code.replace(/[^\0-\x7f]/g, escaped), map: null }),
+    renderChunk: (code) => ({
+      code: code.replace(BUILTIN_IMPORT, builtinTaken).replace(/[^\0-\x7f]/g, escaped),
+      map: null,
+    }),
   };
 }
 
