@@ -76,26 +76,31 @@ const SOURCES = {
   git: () => [`muster-agent@git+${pathToFileURL(repositoryFile('')).href.replace(/\/$/, '')}`],
 };
 
-test.each([
-  ['tarballs', 24],
-  ['git', 20],
-  ['git', 24],
-] as const)(
-  'from %s on Node %d, a cluster starts and the examples of the README work',
-  async (source, major) => {
-    const user = project(`${source}-${major}`).on(node(major));
+// npm builds a git URL anew for each installation, which takes minutes: both Nodes run the one made by Node 20.
+describe.each([
+  { source: 'tarballs', majors: [24], build: compile },
+  { source: 'git', majors: [20, 24], build: compileAsOfOld },
+] as const)('installed from $source', ({ source, majors, build }) => {
+  const user = project(source).on(node(majors[0]));
+  beforeAll(async () => {
     await user.install(...SOURCES[source](), ...nestPackages(11), NODE_TYPES);
     user.write('billing.ts', NEST);
-    await (major === 20 ? compileAsOfOld : compile)(user, '--skipLibCheck', 'billing.ts');
-    const cluster = await InstalledCluster.start(user);
-    try {
-      expect(await cluster.serve(user, 'billing.js')).toEqual(served());
-    } finally {
-      await cluster.up.stop('SIGINT');
-    }
-  },
-  MS_MAX,
-);
+    await build(user, '--skipLibCheck', 'billing.ts');
+  }, MS_MAX);
+
+  test.each(majors)(
+    'on Node %d a cluster starts and the examples of the README work',
+    async (major) => {
+      const own = await InstalledCluster.start(user.on(node(major)));
+      try {
+        expect(await own.serve(user.on(node(major)), 'billing.js')).toEqual(served());
+      } finally {
+        await own.up.stop('SIGINT');
+      }
+    },
+    MS_MAX,
+  );
+});
 
 let cluster: InstalledCluster;
 const plain = project('tarballs-20');
