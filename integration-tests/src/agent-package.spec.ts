@@ -45,3 +45,19 @@ test('two copies in one process run side by side, each under its own node id', a
     for (const agent of agents) agent.stop();`);
   expect(printed).toBe('2\n');
 });
+
+test('gossip is loaded only by its own entry, and runs from there', async () => {
+  const printed = await run(`require('muster-agent');
+    console.log(Object.keys(require.cache).some((file) => file.endsWith('gossip-node.cjs')));
+    const { startGossip } = await import('muster-agent/gossip');
+    const seed = require('node:net').createServer().listen(0, '127.0.0.1');
+    const { once } = require('node:events');
+    await once(seed, 'listening');
+    const gossip = startGossip({ nodeId: 'packed', incarnation: 1, isDraining: false }, {
+      service: 'packed', httpUrl: 'http://127.0.0.1:2', port: 0,
+      key: Buffer.alloc(32).toString('base64'), join: ['127.0.0.1:' + seed.address().port] });
+    await once(seed.on('connection', (socket) => socket.destroy()), 'connection');
+    await gossip.leave();
+    seed.close(() => console.log('it called its seed'));`);
+  expect(printed).toBe('false\nit called its seed\n');
+});

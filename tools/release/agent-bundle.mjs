@@ -7,9 +7,12 @@ import { rolldown } from 'rolldown';
 const LAZY_CONTRACTS = './lazy-contracts.cjs';
 const BEAT_READER = 'beat-reader';
 
+/** The module of a library that the package exports. The index of gossip is for our own services. */
+export const mainOf = (library) => (library === 'gossip-node' ? 'for-agents' : 'index');
+
 /** Resolves with the names that each library exports. */
 export async function bundleAgent(root, folder, libraries) {
-  const compiled = (library, file = 'index') => join(root, 'libs', library, 'dist', `${file}.js`);
+  const compiled = (library, file = mainOf(library)) => join(root, 'libs', library, 'dist', `${file}.js`);
   // The text stays in memory, once in each thread.
   const [worker] = await build(
     { input: compiled('agent', 'engine/worker-entry'), plugins: [plainRequires] },
@@ -66,7 +69,7 @@ const forBundlers = {
   renderChunk: (code) =>
     code
       .replaceAll(/require\("@nestjs\/\w+"\)/g, '(() => { try { return $&; } catch (error) { throw error; } })()')
-      .replaceAll(/require\(("node:\w+")\)/g, '(process.getBuiltinModule?.($1) ?? $&)'),
+      .replaceAll(/require\(("node:[\w/]+")\)/g, '(process.getBuiltinModule?.($1) ?? $&)'),
 };
 
 async function build(input, output) {

@@ -4,10 +4,10 @@
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import { bundleAgent } from './agent-bundle.mjs';
+import { bundleAgent, mainOf } from './agent-bundle.mjs';
 
 /** The libraries that each entry of the package exports. */
-const ENTRIES = { index: ['agent', 'client'], client: ['client'], contracts: ['contracts'] };
+const ENTRIES = { index: ['agent', 'client'], client: ['client'], contracts: ['contracts'], gossip: ['gossip-node'] };
 const LIBRARIES = [...new Set(Object.values(ENTRIES).flat())];
 const NODE_MAJOR_MIN = 20;
 /** Runs before anything is loaded that an old Node could not parse. */
@@ -18,13 +18,13 @@ export async function draftAgent(root, folder, version) {
   const write = (file, lines) => writeFileSync(join(folder, file), `${lines.join('\n')}\n`);
   for (const [entry, libraries] of Object.entries(ENTRIES)) {
     const exported = libraries.flatMap((name) => names[name]).join(', ');
-    const types = libraries.map((name) => `export * from './types/${name}/index.js';`);
+    const types = libraries.map((name) => `export * from './types/${name}/${mainOf(name)}.js';`);
     write(`${entry}.cjs`, [GUARD, ...libraries.map((name) => `Object.assign(exports, require('./lib/${name}.cjs'));`)]);
     write(`${entry}.mjs`, [`import all from './${entry}.cjs';`, `export const { ${exported} } = all;`]);
     write(`${entry}.d.ts`, types);
     write(`${entry}.d.mts`, types);
   }
-  for (const name of LIBRARIES) copyTypes(root, join(folder, 'types'), `${name}/index`);
+  for (const name of LIBRARIES) copyTypes(root, join(folder, 'types'), `${name}/${mainOf(name)}`);
   write('package.json', [JSON.stringify(manifestOf(root, version), null, 2)]);
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
   copyFileSync(join(import.meta.dirname, 'muster-agent.md'), join(folder, 'README.md'));
@@ -64,6 +64,7 @@ function manifestOf(root, version) {
       '.': entry('index'),
       './client': entry('client'),
       './contracts': entry('contracts'),
+      './gossip': entry('gossip'),
       './package.json': './package.json',
     },
     engines: { node: `>=${NODE_MAJOR_MIN}` },

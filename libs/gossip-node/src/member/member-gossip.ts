@@ -29,9 +29,9 @@ export interface MemberGossipOptions {
   /** Hosts may be names. Asked at each search for other members. */
   readonly join: () => Promise<readonly Address[]>;
   readonly joinDir?: string | undefined;
-  readonly fanout: number;
+  readonly fanout?: number;
   /** Of a UDP payload. */
-  readonly packetBytesMax: number;
+  readonly packetBytesMax?: number;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
   /** The card of another member changed, and took so long to arrive. */
   readonly onPropagated?: (ms: number) => void;
@@ -181,8 +181,8 @@ export class MemberGossip {
       advertisePort: advertisePort ?? null,
       tags: this.tell(card),
       keys: keys(),
-      fanout,
-      packetBytesMax: packetBytesMax - ENVELOPE_BYTES,
+      ...(fanout === undefined ? {} : { fanout }),
+      ...(packetBytesMax === undefined ? {} : { packetBytesMax: packetBytesMax - ENVELOPE_BYTES }),
       farewellStepMs: FAREWELL_STEP_MS,
       onReport: (report) => this.take(report),
       onTrouble: (trouble, from, reason) =>
