@@ -39,6 +39,7 @@ x-environment: &environment
 
 x-coordinator-environment: &coordinator-environment
   <<: *environment
+  MUSTER_GROUPS_KAFKA: kafka:9092
   MUSTER_HTTP_PORT: 8081
   MUSTER_RAFT_PORT: 7081
   MUSTER_RAFT_EXPECT: 3

@@ -1,6 +1,7 @@
 /** `npm run bench -- NAME [--json]`: runs one benchmark; without a name, lists them. */
 import { Command, InvalidArgumentError } from 'commander';
 import { INSIDE, runInside } from '@muster/test-cluster';
+import { addConsumerBenchmarks } from './consumers/commands.js';
 import { HARM_KEYS } from './coordinators/harms.js';
 import { CASE_KEYS } from './detection/plan.js';
 import type { CostOptions } from './gateway/cost.js';
@@ -156,6 +157,8 @@ program
       );
     else process.exitCode = code;
   });
+
+addConsumerBenchmarks(program, count, print);
 
 program
   .command('detector')

@@ -395,6 +395,30 @@ tests:
               description: 'The group, or the database that it writes to, was away for longer than the bus keeps records, or they were too many for it. They are gone unless their source still has them. Raise the retention of the topic if outages may last that long.'
       - { eval_time: 90m, alertname: MusterRecordsLost, exp_alerts: [] }
 
+  - name: a stuck group is told until it moves, and so is a Kafka that cannot be asked
+    interval: 1m
+    input_series:
+      - { series: 'kafka_consumer_stuck_partitions{kafka="main",group="billing"}', values: '0x4 2x4 0x20' }
+      - { series: 'kafka_groups_watch_up{kafka="main"}', values: '1x10 0x19' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: MusterConsumerStuck, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: MusterConsumerStuck
+        exp_alerts:
+          - exp_labels: { severity: critical, kafka: main, group: billing }
+            exp_annotations:
+              summary: 'The consumer group billing is stuck'
+              description: 'A consumer holds a partition and does not get on with it, although records wait. `muster groups` names the member and the cause. Runbook: docs/consumers.md, "When a consumer is stuck".'
+      - { eval_time: 11m, alertname: MusterConsumerStuck, exp_alerts: [] }
+      - { eval_time: 13m, alertname: MusterGroupsUnwatched, exp_alerts: [] }
+      - eval_time: 20m
+        alertname: MusterGroupsUnwatched
+        exp_alerts:
+          - exp_labels: { severity: warning, kafka: main }
+            exp_annotations:
+              summary: 'The Kafka main does not tell of its consumer groups'
+              description: 'Consumers without an agent can be stuck unnoticed. `muster groups` says what the brokers answer: check the addresses and the log-in in groups.kafka.'
+
   - name: a certificate is told when it ends soon for how long it was made, until it is replaced; a short one that is renewed in time is not
     interval: 1m
     input_series:

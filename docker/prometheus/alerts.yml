@@ -123,6 +123,24 @@ groups:
           summary: '{{ $value }} records of {{ $labels.topic }} were deleted before {{ $labels.group }} read them'
           description: 'The group, or the database that it writes to, was away for longer than the bus keeps records, or they were too many for it. They are gone unless their source still has them. Raise the retention of the topic if outages may last that long.'
 
+  - name: muster-consumers
+    rules:
+      - alert: MusterConsumerStuck
+        expr: max by (kafka, group) (kafka_consumer_stuck_partitions) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The consumer group {{ $labels.group }} is stuck'
+          description: 'A consumer holds a partition and does not get on with it, although records wait. `muster groups` names the member and the cause. Runbook: docs/consumers.md, "When a consumer is stuck".'
+
+      - alert: MusterGroupsUnwatched
+        expr: max by (kafka) (kafka_groups_watch_up) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The Kafka {{ $labels.kafka }} does not tell of its consumer groups'
+          description: 'Consumers without an agent can be stuck unnoticed. `muster groups` says what the brokers answer: check the addresses and the log-in in groups.kafka.'
+
   - name: muster-raft
     rules:
       - alert: MusterNoLeader

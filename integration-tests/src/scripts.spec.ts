@@ -3,7 +3,13 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@muster/testing';
 
-const SCRIPTS = ['test-cluster-health.sh', 'simulate-failure.sh', 'load-test.sh', 'test-ha-cluster.sh'];
+const SCRIPTS = [
+  'test-cluster-health.sh',
+  'simulate-failure.sh',
+  'load-test.sh',
+  'test-ha-cluster.sh',
+  'stuck-consumer.sh',
+];
 const folder = fileURLToPath(new URL('..', import.meta.url));
 
 function run(

@@ -32,7 +32,13 @@ const settings = { MUSTER_STABILISATION_PERIOD_MS: '6000' };
  * gateway's proxy: a test that a slow machine fails says nothing about the code. Records that were under way at the
  * kill may fail: they are not sent twice.
  */
-const patience = { LEADER_MS_MAX: '30000', REJOIN_MS_MAX: '90000', DOWN_MS_MAX: '30000', AVAILABILITY_MIN: '90' };
+const patience = {
+  LEADER_MS_MAX: '30000',
+  REJOIN_MS_MAX: '90000',
+  DOWN_MS_MAX: '30000',
+  STUCK_MS_MAX: '60000',
+  AVAILABILITY_MIN: '90',
+};
 const START_MS_MAX = 180_000;
 
 /** Started before the first test of the file that makes one, and stopped after the last. */

@@ -23,8 +23,8 @@ import { npmPack } from './npm-pack.mjs';
 import { statedVersion } from './version.mjs';
 
 const PACKAGES = ['contracts', 'agent'];
-/** A private library: a package that uses it gets a copy in `dist/base`. */
-const BASE = '@muster/base';
+/** Private libraries: a package that uses one gets a copy in `dist/NAME`. */
+const PRIVATE = ['base', 'consumption'];
 const OF_THE_WORKSPACE = ['private', 'files', 'devDependencies', 'nx'];
 
 /** Resolves with what npm says of each package: its file name, size and files. */
@@ -49,19 +49,23 @@ function draft(root, name, folder, version) {
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifestFor(manifest, version), null, 2)}\n`);
   copyFileSync(join(source, 'README.md'), join(folder, 'README.md'));
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
-  const base = join(folder, 'dist', 'base');
-  copyCompiled(source, join(folder, 'dist'), base);
-  if (BASE in manifest.dependencies) copyCompiled(join(root, 'libs', 'base'), base, base);
+  const dist = join(folder, 'dist');
+  copyCompiled(source, dist, dist);
+  for (const library of PRIVATE)
+    if (`@muster/${library}` in manifest.dependencies)
+      copyCompiled(join(root, 'libs', library), join(dist, library), dist);
 }
 
-function copyCompiled(source, folder, base) {
+function copyCompiled(source, folder, dist) {
   for (const file of compiledFiles(source)) {
     const target = join(folder, file);
-    const pathToBase = relative(dirname(target), base).replaceAll(sep, '/');
+    const pathTo = (library) => relative(dirname(target), join(dist, library)).replaceAll(sep, '/');
     const text = readFileSync(join(source, 'dist', file), 'utf8')
       // Source maps lead to sources that are not in the package.
       .replace(/\n\/\/# sourceMappingURL=\S+\s*$/, '\n')
-      .replaceAll(`'${BASE}'`, `'./${pathToBase}/index.js'`);
+      .replaceAll(/'@muster\/(\w+)'/g, (named, library) =>
+        PRIVATE.includes(library) ? `'./${pathTo(library)}/index.js'` : named,
+      );
     mkdirSync(dirname(target), { recursive: true });
     writeFileSync(target, text);
   }
@@ -71,7 +75,7 @@ function manifestFor(manifest, version) {
   const kept = Object.entries(manifest).filter(([key]) => !OF_THE_WORKSPACE.includes(key));
   const { types, default: main } = manifest.exports['.'];
   const dependencies = Object.entries(manifest.dependencies)
-    .filter(([name]) => name !== BASE)
+    .filter(([name]) => !PRIVATE.includes(name.replace('@muster/', '')))
     .map(([name, range]) => [name, name.startsWith('@muster/') ? version : range]);
   return {
     ...Object.fromEntries(kept),

@@ -1,4 +1,4 @@
-/** `muster events`, `doctor` and `wait`; like `program.ts`, each loads its command when it is the one that was asked for. */
+/** `muster events`, `doctor`, `groups` and `wait`; like `program.ts`, each loads its command when it is the one that was asked for. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext } from './context.js';
 import { duration } from './duration-option.js';
@@ -56,6 +56,14 @@ export function declareObserving(program: Command, context: CliContext, done: (c
       .command('doctor')
       .description('what is wrong with the cluster, and what to do; exit code 4 when something is'),
   ).action(async (flags: Flags) => done(await (await import('./commands/doctor.js')).runDoctor(context, asked(flags))));
+  asking(
+    program
+      .command('groups')
+      .description('how consumer groups get on, and which are stuck')
+      .argument('[group]', 'show the partitions of this one'),
+  ).action(async (group: string | undefined, flags: Flags) =>
+    done(await (await import('./commands/groups.js')).runGroups(context, { ...asked(flags), group })),
+  );
   asking(
     program
       .command('wait')

@@ -51,12 +51,14 @@ export function consumerApp({ config, host, bus }: ConsumerAppParts): ConsumerAp
   };
   const { prefix } = config.kafka;
   const positions = new PositionStore(database, config.consumer.group, { onWentBack, prefix });
+  let subscribe = bus.subscribe.bind(bus);
   const strategy = new MessageBusStrategy(bus, {
     group: config.consumer.group,
     from: 'earliest',
     positions: (assigned) => positions.assign(assigned),
     partitionsConcurrent: database.state().kind === 'pglite' ? 1 : config.consumer.partitionsConcurrent,
     ensureTopics: ALL_TOPICS.filter(({ name }) => TOPICS.includes(name)),
+    subscribe: (options) => subscribe(options),
     logger,
   });
   database.look = (manager) => positions.look(manager);
@@ -99,13 +101,19 @@ export function consumerApp({ config, host, bus }: ConsumerAppParts): ConsumerAp
       { provide: EVENT_WRITER, useFactory: writerOf(EVENT_TABLE), inject: [Agent] },
       {
         provide: ConsumerLifecycle,
-        useFactory: (agent: Agent) => new ConsumerLifecycle(host, agent, state, database, expiry),
+        useFactory: (agent: Agent) => {
+          subscribe = agent.watchBus(bus, { patienceMs: patienceMsOf(config) });
+          return new ConsumerLifecycle(host, agent, state, database, expiry);
+        },
         inject: [Agent],
       },
     ],
   };
   return { module, strategy };
 }
+
+/** A batch that waits for the database ends at the time limits of its statements: only one that outlasts them hangs. */
+const patienceMsOf = ({ database }: ConsumerConfig): number => Math.max(60_000, 3 * database.statementTimeoutMs);
 
 const importsOf = ({ config, host, bus }: ConsumerAppParts): NonNullable<DynamicModule['imports']> => [
   MessagingModule.forRoot({ bus }),

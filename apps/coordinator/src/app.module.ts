@@ -20,11 +20,13 @@ import { BeatRelay } from './beats/beat-relay.js';
 import { BeatsController } from './beats/beats.controller.js';
 import { HeartbeatsConsumer } from './beats/heartbeats.consumer.js';
 import type { CoordinatorConfig } from './config.js';
+import { GroupWatch } from './consumer-groups/group-watch.js';
 import { Coordinator, type CoordinatorParts } from './coordinator.js';
 import { Detection } from './detection/detection.js';
 import { GroupCredentials, requireNamed } from './connections/group-credentials.js';
 import { roleFor } from './http/access.js';
 import { coordinatorHttp } from './http/coordinator-http.js';
+import { GroupsController } from './http/groups.controller.js';
 import { Operators } from './http/operators.js';
 import { keepRawBodies } from './http/raw-bodies.js';
 import { whyNoPart } from './agreement/log-status.js';
@@ -146,7 +148,7 @@ export class AppModule {
     return {
       module: AppModule,
       imports: [MessagingModule.forRoot({ bus })],
-      controllers: [...http.controllers, BeatsController, HeartbeatsConsumer],
+      controllers: [...http.controllers, GroupsController, BeatsController, HeartbeatsConsumer],
       providers: [
         gossipProvider(config, host),
         ...http.providers,
@@ -154,6 +156,7 @@ export class AppModule {
         { provide: RaftGroup, useValue: group },
         { provide: Detection, useValue: coordinator.detection },
         { provide: BeatIntake, useValue: coordinator.intake },
+        { provide: GroupWatch, useValue: coordinator.consumerGroups },
         { provide: BeatRelay, useValue: coordinator.relay },
         { provide: CoordinatorLifecycle, useValue: new CoordinatorLifecycle(coordinator) },
       ],
@@ -185,6 +188,8 @@ export class AppModule {
         from: 'latest',
         positions: () => Promise.resolve(new Map()),
         ensureTopics: TOPICS,
+        // Its handler waits for nothing but dead letters, which have a time limit.
+        subscribe: app.get(Coordinator).agent.watchBus(bus, { patienceMs: 60_000 }),
         logger: host.logger,
       }),
     });

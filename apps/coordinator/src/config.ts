@@ -1,6 +1,7 @@
 /** Settings of the coordinator: sections that it shares with others, and its own. */
 import { httpSection, sections } from '@muster/config';
 import { z } from 'zod';
+import { groups } from './consumer-groups/settings.js';
 
 const joining = z.strictObject({
   beats: z.int().min(1).max(100).default(3).meta({
@@ -69,6 +70,7 @@ const sectionsOfCoordinator = z.strictObject({
   raft: sections.raft,
   joining,
   coordinator,
+  groups,
   tls: sections.tls,
   log: sections.log,
 });

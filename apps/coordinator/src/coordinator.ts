@@ -27,6 +27,8 @@ import { type AgreedCommand, AgreedState } from './agreement/agreed-state.js';
 import { canAgree, isNeeded } from './agreement/agreeing.js';
 import { Cluster } from './agreement/cluster.js';
 import type { CoordinatorConfig } from './config.js';
+import { observeGroups } from './consumer-groups/group-metrics.js';
+import { GroupWatch, readersOf } from './consumer-groups/group-watch.js';
 import { Detection, type DetectionOptions } from './detection/detection.js';
 import type { GroupCredentials } from './connections/group-credentials.js';
 import { groupOptions } from './connections/group-options.js';
@@ -88,6 +90,7 @@ export class Coordinator {
   readonly orders: Orders;
   readonly vouched: Vouched;
   readonly agent: Agent;
+  readonly consumerGroups: GroupWatch;
   private readonly publisher: Publisher;
   private readonly partitions: HeartbeatPartitions;
   private readonly clock: Clock;
@@ -164,14 +167,8 @@ export class Coordinator {
     this.views = new Views(this.cluster, this.detection, clock, { isExposed, vouched: this.vouched });
     this.streams = new Streams(this.cluster, this.views, config.coordinator.watchersMax);
     this.orders = new Orders(this.cluster, this.views, clock);
-    this.intake = new BeatIntake({
-      detection: this.detection,
-      canary,
-      metrics,
-      membersMax: config.coordinator.membersMax,
-      nodeId,
-      vouched: this.vouched,
-    });
+    this.intake = this.intakeOf(canary);
+    this.consumerGroups = groupWatchOf(parts, this.views);
     this.relay = relayOf(parts, group);
     this.lanes = new Lanes({
       coordinatorId: nodeId,
@@ -209,6 +206,7 @@ export class Coordinator {
       if (cluster.mandate().isLeader) this.metrics.detection.changed(changes);
     });
     const lead = (): void => {
+      this.consumerGroups.lead(cluster.mandate().isLeader);
       if (cluster.mandate().isLeader) void cluster.agreeOnRules(this.clock.nowUnixMs());
     };
     cluster.onMandate(lead);
@@ -228,6 +226,7 @@ export class Coordinator {
   }
 
   private async closeOnce(): Promise<void> {
+    this.consumerGroups.close();
     await this.cluster.handOver();
     await this.lastWords();
     await this.stayForOthers();
@@ -286,6 +285,18 @@ export class Coordinator {
     return (await discover()).filter((url) => url !== httpUrl);
   }
 
+  private intakeOf(canary: Canary): BeatIntake {
+    return new BeatIntake({
+      detection: this.detection,
+      canary,
+      metrics: this.metrics,
+      membersMax: this.parts.config.coordinator.membersMax,
+      nodeId: this.parts.nodeId,
+      vouched: this.vouched,
+      amend: (beat) => this.consumerGroups.amend(beat),
+    });
+  }
+
   private ownAgent(): Agent {
     const { config, nodeId, httpUrl, bus, metrics, logger, credentials, onIncarnation } = this.parts;
     return new Agent({
@@ -323,6 +334,16 @@ export class Coordinator {
  */
 function hasEnded(member: Member | undefined, incarnation: number): boolean {
   return member?.record.incarnation === incarnation && !isLive(member.record.status) && !member.isEvicted;
+}
+
+function groupWatchOf(
+  { config, nodeId, logger, metrics, clock = systemClock }: CoordinatorParts,
+  views: Views,
+): GroupWatch {
+  const readers = readersOf(config.groups, nodeId, logger);
+  const watch = new GroupWatch({ readers, prefix: config.kafka.prefix, members: () => views.members(), clock, logger });
+  observeGroups(metrics, watch);
+  return watch;
 }
 
 const relayOf = ({ nodeId, metrics, clientTls }: CoordinatorParts, group: RaftGroup): BeatRelay =>

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { Route, Router, Switch } from 'wouter';
 import { Frame } from './frame/frame.js';
 import { LostPage } from './frame/lost.js';
+import { ConsumersPage } from './pages/consumers/page.js';
 import { CoordinatorsPage } from './pages/coordinators/page.js';
 import { EventsPage } from './pages/events/page.js';
 import { HealthPage } from './pages/health/page.js';
@@ -17,6 +18,7 @@ export const App = (): ReactNode => (
         <Route path="/" component={OverviewPage} />
         <Route path="/members" component={MembersPage} />
         <Route path="/members/:nodeId">{({ nodeId }) => <MemberPage key={nodeId} nodeId={nodeId} />}</Route>
+        <Route path="/consumers" component={ConsumersPage} />
         <Route path="/events" component={EventsPage} />
         <Route path="/coordinators" component={CoordinatorsPage} />
         <Route path="/health" component={HealthPage} />

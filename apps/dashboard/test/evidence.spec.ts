@@ -35,6 +35,7 @@ else
       await page.getByRole('button', { name: 'Evict' }).click();
       expect(await seriousFindings(page)).toEqual([]);
       for (const [name, answer] of [
+        ['Consumers', '1 consumer group is stuck.'],
         ['Events', 'The last change was'],
         ['Coordinators', 'oordinator'],
         ['Health check', 'Healthy.'],

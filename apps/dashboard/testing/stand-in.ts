@@ -5,6 +5,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { MemberStatusView, WatchMessage } from '@muster/contracts';
+import { CONSUMER_GROUPS } from './consumer-groups.ts';
 import { type Fleet, statusOf, termsOf } from './fleet.ts';
 import { groupOf, historyOf, pastOf } from './past.ts';
 import { whyOf } from './why.ts';
@@ -117,6 +118,7 @@ export class StandIn {
     if (path === '/health/live') return { status: 'ok', service: 'coordinator', nodeId: 'coordinator-2' };
     if (path.startsWith('/api/cluster/sync/')) return { node_id: 'gateway-2', found: true, index: this.index };
     if (path === '/cluster/history') return historyOf(members, Date.now());
+    if (path === '/cluster/groups') return CONSUMER_GROUPS;
     if (path === '/raft/status') return groupOf(this.fleet.hasQuorum);
     if (path === '/cluster/events') return pastOf(members, query);
     const [, nodeId = '', isWhy] = /^\/cluster\/members\/([^/]+)(\/why)?$/.exec(path) ?? [];

@@ -117,6 +117,7 @@ test('B1: agents beat to gateways, which route, list, drain and tell events toge
   const history = clusterHistorySchema.parse(await read(one, '/cluster/history?minutes=30'));
   expect([history.notWell[0], history.notWell.at(-1)]).toEqual([null, expect.any(Number)]);
   expect(await read(two, '/cluster/coordinators')).toMatchObject({ leaderId: null, servedBy: null, coordinators: [] });
+  expect(await read(two, '/cluster/groups?group=billing')).toEqual({ kafkas: [], groups: [] });
 });
 
 test('B4, B5, B6, C1, C3: the fleet answers on both paths, and data written at one gateway is read at the other', async () => {

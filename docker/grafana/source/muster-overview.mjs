@@ -198,6 +198,26 @@ export const dashboard = {
       ],
     },
     {
+      title: 'Consumer groups',
+      panels: [
+        third('short')(
+          'Stuck partitions',
+          'Partitions that stand still although records wait. `muster groups` says why.',
+          ['topk(20, max by (group) (kafka_consumer_stuck_partitions))', '{{group}}'],
+        ),
+        third('s')(
+          'Lag in time',
+          'How long the oldest record of a group has waited. Only groups that commit their offsets to a Kafka in groups.kafka.',
+          ['topk(20, max by (kafka, group) (kafka_consumer_lag_seconds))', '{{group}} ({{kafka}})'],
+        ),
+        third('short')(
+          'Lag in records',
+          'Offsets that a group has not committed yet. Only groups that commit their offsets to a Kafka in groups.kafka.',
+          ['topk(20, max by (kafka, group) (kafka_consumer_lag_records))', '{{group}} ({{kafka}})'],
+        ),
+      ],
+    },
+    {
       title: 'Routing',
       panels: [
         third('reqps')(

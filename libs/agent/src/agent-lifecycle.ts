@@ -12,10 +12,11 @@ import {
   type OnApplicationBootstrap,
   type OnModuleDestroy,
 } from '@nestjs/common';
-import { type AbstractHttpAdapter, HttpAdapterHost } from '@nestjs/core';
+import { type AbstractHttpAdapter, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Subscription } from 'rxjs';
 import { Agent } from './agent.js';
 import type { AgentAsyncOptions } from './agent.module.js';
+import { watchNestConsumers } from './consumers/watch-nest.js';
 import type { AgentOptions } from './options.js';
 
 const AGENT_OPTIONS = Symbol('AGENT_OPTIONS');
@@ -57,6 +58,16 @@ function isListening(server: unknown): boolean {
   return typeof server === 'object' && server !== null && 'listening' in server && server.listening === true;
 }
 
+function agentOf(options: AgentOptions, modules: ModulesContainer): Agent {
+  const agent = new Agent(options);
+  const { watchConsumers } = options;
+  if (watchConsumers)
+    watchNestConsumers(modules, (consumer) =>
+      agent.watchConsumer(consumer, watchConsumers === true ? {} : watchConsumers),
+    );
+  return agent;
+}
+
 @Module({})
 class AgentNestModule {}
 
@@ -67,7 +78,7 @@ export function agentNestModule({ imports = [], inject = [], useFactory }: Agent
     imports,
     providers: [
       { provide: AGENT_OPTIONS, useFactory, inject },
-      { provide: Agent, useFactory: (options: AgentOptions) => new Agent(options), inject: [AGENT_OPTIONS] },
+      { provide: Agent, useFactory: agentOf, inject: [AGENT_OPTIONS, ModulesContainer] },
       AgentLifecycle,
     ],
     exports: [Agent],

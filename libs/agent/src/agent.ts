@@ -17,11 +17,14 @@ import {
   LANE_PROTOCOL,
   type Logger,
   readBeat,
+  type MessageBus,
   type Unreached,
   urlSchema,
 } from '@muster/contracts';
 import { agentMetrics, type AgentMetrics } from './agent-metrics.js';
 import { BusLane } from './bus-lane.js';
+import type { ConsumerPort, ConsumerWatch, KafkaJsConsumer, WatchOptions } from './consumers/port.js';
+import { Watches } from './consumers/watches.js';
 import { CoordinatorList } from './coordinator-list.js';
 import { deferred } from './deferred.js';
 import { EngineHost } from './engine/engine-host.js';
@@ -56,6 +59,7 @@ export class Agent {
   /** As it was last made; what the main thread says itself is made from it. */
   private latest: Beat;
   private facts: MainFacts;
+  private watches: Watches | null = null;
   private readonly begun = deferred();
   private readonly said = new Map<number, (wasHeard: boolean) => void>();
   private readonly drainListeners = new Set<DrainListener>();
@@ -162,6 +166,7 @@ export class Agent {
     this.engine.stop();
     this.coordinators.close();
     this.source.close();
+    this.watches?.close();
     this.id.release();
     this.begun.resolve();
   }
@@ -185,6 +190,33 @@ export class Agent {
   /** Counts an operation of the application, for the error rate. */
   operation(ok: boolean): void {
     this.source.operations.add(ok);
+  }
+
+  /** Makes this member DEGRADED while a consumer of kafkajs is stuck. Call it before `consumer.run()`. */
+  watchConsumer(consumer: KafkaJsConsumer, options: WatchOptions = {}): ConsumerWatch {
+    return this.consumers().kafkaJs(consumer, options);
+  }
+
+  /** The same for any other client: the application tells the port what its consumer does. */
+  consumerPort(group: string, options: WatchOptions = {}): ConsumerPort {
+    return this.consumers().port(group, options);
+  }
+
+  /** The same for Muster's own bus: returns a `subscribe` whose subscriptions are watched. */
+  watchBus(bus: MessageBus, options: WatchOptions = {}): MessageBus['subscribe'] {
+    return this.consumers().bus(bus, options);
+  }
+
+  private consumers(): Watches {
+    const host = {
+      nodeId: this.nodeId,
+      logger: this.logger,
+      tls: this.options.tls,
+      coordinators: () => this.coordinators.urls,
+      token: () => this.facts.token,
+      leave: () => this.leave(),
+    };
+    return (this.watches ??= new Watches(host, (name, check) => this.registerCheck(name, check)));
   }
 
   private setup(): Omit<EngineSetup, 'watchesMain' | 'shared'> {

@@ -2,6 +2,7 @@
 import { inspect } from 'node:util';
 import type { Logger, MessageBus, Resources } from '@muster/contracts';
 import type { Registry } from 'prom-client';
+import type { WatchOptions } from './consumers/port.js';
 import type { CoordinatorSource } from './coordinator-list.js';
 import type { TextLogger } from './logger.js';
 import type { ClientTlsOptions } from './tls/client-tls.js';
@@ -63,6 +64,8 @@ export interface AgentOptions {
   readonly worker?: boolean | undefined;
   /** For a host that knows itself which incarnation of the node the cluster holds: nobody is asked. Null: none. */
   readonly knownIncarnation?: (() => number | null) | undefined;
+  /** For `AgentModule`: watch the consumers of all Kafka microservices of the application. Default false. */
+  readonly watchConsumers?: boolean | WatchOptions | undefined;
   /** Where the agent's counters are registered. Default: it counts nothing. */
   readonly metrics?: Registry | undefined;
   /** Called with the number of this boot before the first beat, and again should the cluster make it grow. */

@@ -31,6 +31,10 @@ const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
   heartbeat: [isFields, 'write it as { intervalMs: 1000 }'],
   probe: [(value) => value === false || isFields(value), "write it as { host: '0.0.0.0' }, or false"],
   worker: [(value) => typeof value === 'boolean', 'give it true or false'],
+  watchConsumers: [
+    (value) => typeof value === 'boolean' || isFields(value),
+    "give it true, or options such as { remedy: 'exit' }",
+  ],
   metrics: [(value) => hasMethod(value, 'registerMetric'), 'give it a Registry of prom-client'],
   logger: [
     (value) => value === false || hasMethod(value, 'warn'),

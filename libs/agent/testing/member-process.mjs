@@ -45,7 +45,7 @@ function block(forMs) {
   while (performance.now() < endMs);
 }
 
-createInterface({ input: process.stdin }).on('line', async (line) => {
+async function obey(line) {
   const [order, value] = line.split(' ');
   if (order === 'block') block(Number(value));
   if (order === 'block-before-beat') beforeBeatMs = Number(value);
@@ -57,4 +57,6 @@ createInterface({ input: process.stdin }).on('line', async (line) => {
     server.close();
     process.stdin.unref();
   }
-});
+}
+
+createInterface({ input: process.stdin }).on('line', (line) => void obey(line));

@@ -26,6 +26,7 @@ export const KNOWN_SECTIONS: readonly string[] = [
   'log',
   'joining',
   'coordinator',
+  'groups',
   'producer',
   'consumer',
   'database',

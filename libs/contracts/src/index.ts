@@ -245,3 +245,13 @@ export {
   type TopicPartition,
 } from './message-bus.js';
 export { type Logger } from './logger.js';
+export {
+  type ConsumerGroup,
+  type ConsumerGroups,
+  consumerGroupsSchema,
+  type ConsumptionState,
+  type GroupPartition,
+  remedyAskedSchema,
+  type RemedyTurn,
+  remedyTurnSchema,
+} from './consumer-groups.js';

@@ -3,7 +3,7 @@ import type { MemberMark, MemberStatus, MemberStatusView } from '@muster/contrac
 import { type Cause, causeOf } from './cause.js';
 import { markSentence } from './marks.js';
 import { asSentence, plain, spellSeconds, withStop } from './spelling.js';
-import { type Readings, spellTrouble, type Trouble, worstTrouble } from './trouble.js';
+import { type Readings, spellTrouble, STUCK, type Trouble, worstTrouble } from './trouble.js';
 
 /** What a list knows of a member. What older coordinators and slim streams leave out may be missing. */
 export interface Listed
@@ -85,7 +85,9 @@ function degraded(member: Listed): string {
   const measured = trouble === null ? '' : spellTrouble(trouble);
   // Slim streams name a failing check without what it says.
   const isTold = trouble === null || (trouble.kind === 'check' && agreed.startsWith(measured));
-  return `It runs badly: ${withStop(isTold ? agreed : measured)} It gets fewer requests.`;
+  const words = isTold ? agreed : measured;
+  if (words.startsWith(STUCK)) return withStop(`It is alive, and stuck${words.slice(STUCK.length)}`);
+  return `It runs badly: ${withStop(words)} It gets fewer requests.`;
 }
 
 function suspected(cause: Cause, { next, changedAtUnixMs }: Listed, nowUnixMs: number): string {

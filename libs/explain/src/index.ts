@@ -1,5 +1,6 @@
 export {
   asSentence,
+  plain,
   spellCount,
   spellDuration,
   spellNames,

@@ -20,6 +20,8 @@ type Term = Exclude<Trouble['kind'], 'check'>;
 
 /** From this score on a member is well, and what its score lacks is noise. See `ScoreConfig.healthyFrom`. */
 export const WELL_FROM = 80;
+/** Said instead of the name of the check that a watched consumer has. */
+export const STUCK = 'a consumer is stuck';
 /** Less is no trouble. Share of the score. */
 const COST_MIN = 0.005;
 /** Terms that lower the whole score, not only their own share of it: at most by half. */
@@ -120,7 +122,8 @@ const readingIn = (trouble: Trouble): number => (trouble.kind === 'check' ? 0 : 
 
 function spelled(trouble: Trouble, words: typeof ONE, before: string): string {
   if (trouble.kind === 'check') {
-    const check = trouble.name === '' ? 'a check fails' : `the check "${plain(trouble.name)}" fails`;
+    const named = trouble.name === '' ? 'a check fails' : `the check "${plain(trouble.name)}" fails`;
+    const check = trouble.name.startsWith('consumes:') ? STUCK : named;
     return trouble.detail === '' || words === MANY ? check : `${check}: ${plain(trouble.detail)}`;
   }
   const [exact, vague] = words[trouble.kind];

@@ -221,6 +221,9 @@ function degradedRemedies({ now }: Why, cause: Cause): string[] {
 }
 
 const REMEDIES: ReadonlyArray<readonly [RegExp, string]> = [
+  [/^a consumer is stuck.*; offset \d+ has failed/, 'Fix the handler or skip that record: a restart meets it again.'],
+  [/^a consumer is stuck.*; its handler hangs/, 'Look for a call without a timeout in its handler, then restart it.'],
+  [/^a consumer is stuck/, 'Read the end of its log, then restart it.'],
   [/^the check "/, 'Look at what the failing check depends on.'],
   [/CPU/, 'Add members to this service, or look for what keeps the CPU busy.'],
   [/memory/, 'Raise its memory limit, or look for what fills it.'],

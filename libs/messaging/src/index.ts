@@ -1,5 +1,6 @@
 export { type BusAddress, createMessageBus, parseBusUrl } from './create-message-bus.js';
-export { type KafkaSettings, serviceBus, type ServiceBusParts } from './service-bus.js';
+export { GroupReader } from './kafka/groups/group-reader.js';
+export { kafkaOptions, type KafkaSettings, serviceBus, type ServiceBusParts } from './service-bus.js';
 export { type MessageBusOptions } from './shared/options.js';
 export { type Compression, type KafkaOptions, type KafkaSasl, type KafkaTlsFiles } from './shared/kafka-options.js';
 export { whyRefused } from './shared/refusals.js';

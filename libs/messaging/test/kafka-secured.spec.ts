@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { MessageBus, TopicSpec } from '@muster/contracts';
 import { SECURED_USERS, startSecuredKafka } from '@muster/test-servers';
 import { failureOf, until } from '@muster/testing';
-import { type KafkaSasl, whyRefused } from '../src/index.js';
+import { GroupReader, type KafkaSasl, whyRefused } from '../src/index.js';
 import { SecuredClients, unsignedToken } from '../testing/secured-fixture.js';
 
 const kafka = await startSecuredKafka({ env: process.env });
@@ -61,6 +61,33 @@ if ('reason' in kafka) {
       { mechanism: 'oauthbearer', token: () => Promise.resolve(unsignedToken('member')) },
     ];
     it.each(logIns)('logs in by $mechanism, writes and reads', (sasl) => roundTrip(clients.logIn(sasl)));
+
+    it('shows groups to a reader as far as its rights go, and says what it lacks', async () => {
+      await roundTrip(clients.logIn({ mechanism: 'plain', username: 'member', password }));
+      const sasl = { mechanism: 'oauthbearer', token: () => unsignedToken('watcher') } as const;
+      const reader = new GroupReader([kafka.saslUrl], {
+        clientId: 'watcher',
+        kafka: { tls: { caFile: kafka.authority.caFile }, sasl },
+      });
+      try {
+        await until('it is told what to allow', async () =>
+          (await reader.read()).problem.includes('Describe is not allowed'),
+        );
+        await clients.allow('watcher', [
+          ['TOPIC', 'mine', 'DESCRIBE'],
+          ['GROUP', 'mine', 'DESCRIBE'],
+        ]);
+        const found = await until('it sees a commit and tries to read there', async () => {
+          const seen = (await reader.read()).groups.flatMap(({ partitions }) => partitions).slice(0, 1);
+          let answer: unknown;
+          await reader.resolve(seen.map((at) => ({ ...at, position: 0, resolve: (it) => (answer = it) })));
+          return answer;
+        });
+        expect(found).toBe('refused');
+      } finally {
+        reader.close();
+      }
+    });
 
     it('says who it is by its certificate', async () => {
       const own = await kafka.authority.issue('member');

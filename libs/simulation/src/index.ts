@@ -1,4 +1,6 @@
 export { COORDINATOR, World, type WorldSettings } from './world.js';
+export { type HabitName, HABITS } from './consumers/habits.js';
+export { simulateConsumer } from './consumers/simulate-consumer.js';
 export { LAN, type LinkWeather, SimulatedNetwork } from './simulated-network.js';
 export { SeededRandom } from './seeded-random.js';
 export { Happening, type Planned, VirtualClock } from './virtual-clock.js';

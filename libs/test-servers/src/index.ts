@@ -10,6 +10,7 @@ export {
   SERVER_KINDS,
   type ServerKind,
 } from './found-server.js';
+export { type OwnKafka, startOwnKafka } from './local-kafka.js';
 export { IMAGES } from './docker.js';
 export { type Certificate, TestAuthority } from '@muster/testing';
 export { SECURED_USERS, type SecuredKafka, startSecuredKafka } from './secured-kafka.js';

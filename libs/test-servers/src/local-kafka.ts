@@ -47,11 +47,26 @@ export type BrokerAnswer =
   | (Exclude<PlaceAnswer, { reason: string }> & {
       /** `host:port` of each listener that was added. */
       readonly listeners: Readonly<Record<string, string>>;
+      readonly restart: OwnKafka['restart'];
     })
   | { readonly reason: string };
 
 export async function startLocalKafka(options: SearchOptions): Promise<PlaceAnswer> {
   return startLocalBroker(options, NO_EXTRAS);
+}
+
+export interface OwnKafka {
+  readonly url: string;
+  /** Ends the broker and starts it again with its data; resolves when it serves. */
+  readonly restart: (signal: 'SIGTERM' | 'SIGKILL') => Promise<void>;
+  stop(): Promise<void>;
+}
+
+/** A broker that nobody else uses, so it may be restarted. */
+export async function startOwnKafka(env: SearchOptions['env']): Promise<OwnKafka> {
+  const answer = await startLocalBroker({ env }, NO_EXTRAS);
+  if ('reason' in answer) throw new Error(`Kafka cannot be started: ${answer.reason}`);
+  return answer;
 }
 
 export async function startLocalBroker(options: SearchOptions, extras: BrokerExtras): Promise<BrokerAnswer> {
@@ -97,14 +112,16 @@ async function start(broker: Broker, data: string): Promise<BrokerAnswer> {
   ]);
   if (!(await format.succeeds(FORMAT_WITHIN_MS)))
     return { reason: `formatting Kafka's storage failed: ${format.report()}` };
-  const server = java(broker, '384m', 'kafka.Kafka', [settings]);
+  const launch = () => java(broker, '384m', 'kafka.Kafka', [settings]);
+  let server = launch();
   const url = `127.0.0.1:${port}`;
-  const isUp = await becomesTrue(
-    async () => (await whyNotServing('kafka', url, 1_000)) === null,
-    START_WITHIN_MS,
-    () => server.hasEnded,
-  );
-  if (!isUp) {
+  const serves = () =>
+    becomesTrue(
+      async () => (await whyNotServing('kafka', url, 1_000)) === null,
+      START_WITHIN_MS,
+      () => server.hasEnded,
+    );
+  if (!(await serves())) {
     await server.end('SIGKILL', 0);
     return { reason: `Kafka did not serve within ${START_WITHIN_MS} ms: ${server.report()}` };
   }
@@ -118,6 +135,11 @@ async function start(broker: Broker, data: string): Promise<BrokerAnswer> {
     detail: `Kafka of ${broker.jars}, pid ${server.pid}`,
     listeners: Object.fromEntries(Object.entries(more).map(([name, at]) => [name, `127.0.0.1:${at}`])),
     stop,
+    restart: async (signal) => {
+      await server.end(signal, START_WITHIN_MS);
+      server = launch();
+      if (!(await serves())) throw new Error(`Kafka did not serve again: ${server.report()}`);
+    },
   };
 }
 

@@ -20,6 +20,8 @@ export interface BeatIntakeOptions {
   readonly nodeId: string;
   /** Told of beats that came with a credential. */
   readonly vouched?: Pick<Vouched, 'note'>;
+  /** Adds to a beat what others know of its sender. */
+  readonly amend?: (beat: Beat) => Beat;
 }
 
 type Unreadable = Exclude<Decoded<unknown>, { kind: 'ok' }>;
@@ -101,7 +103,8 @@ export class BeatIntake {
       const isNews = detection.isNews(one.beat);
       if (!isNews && nodeId !== ownId) metrics.beatRefused(lane, 'stale');
       outcomes.set(nodeId, isNews ? 'accepted' : 'stale');
-      taken.push(one);
+      const beat = this.options.amend?.(one.beat) ?? one.beat;
+      taken.push(beat === one.beat ? one : { ...one, beat });
     }
     detection.heard(taken, lane, partition);
     return outcomes;

@@ -6,8 +6,8 @@ import type { Role } from '@muster/observability';
 const READING = new Set(['GET', 'HEAD', 'OPTIONS']);
 /** Signed with the secret of the cluster, or asked for before that can be done. */
 const SIGNED = new Set(['/raft/join', '/raft/join-nonce', '/raft/introduction']);
-/** What an agent needs that has no lane. */
-const OF_AGENTS = new Set(['/cluster/beats', '/cluster/incarnations/:nodeId']);
+/** What an agent asks outside its lanes. */
+const OF_AGENTS = new Set(['/cluster/beats', '/cluster/incarnations/:nodeId', '/cluster/groups/remedy']);
 
 /** Orders that a gateway may give for somebody else. */
 const ABOUT_MEMBERS = /^\/cluster\/members\/:nodeId\/[a-z]+$/;

@@ -13,6 +13,7 @@ import { Who } from './who.js';
 const PAGES = [
   ['/', 'Overview'],
   ['/members', 'Members'],
+  ['/consumers', 'Consumers'],
   ['/events', 'Events'],
   ['/coordinators', 'Coordinators'],
   ['/health', 'Health'],

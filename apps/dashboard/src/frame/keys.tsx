@@ -8,13 +8,14 @@ import styles from './keys.module.css';
 const PAGES: Readonly<Record<string, string>> = {
   o: '/',
   m: '/members',
+  n: '/consumers',
   e: '/events',
   c: '/coordinators',
   h: '/health',
 };
 const LIST: readonly (readonly [string, string])[] = [
   ['/', 'find a member'],
-  ['g, then o m e c h', 'overview, members, events, coordinators, health check'],
+  ['g, then o m n e c h', 'overview, members, consumers, events, coordinators, health check'],
   ['j and k', 'next and previous row'],
   ['arrows', 'walk the map; Enter opens'],
   ['Esc', 'clear the filter'],

@@ -6,6 +6,7 @@ import {
   clusterHistorySchema,
   clusterStatusSchema,
   CONSISTENCIES,
+  consumerGroupsSchema,
   coordinatorsViewSchema,
   eventPageSchema,
   memberStatusViewSchema,
@@ -162,6 +163,12 @@ const pastPaths = (): Record<string, object> => ({
 export const clusterPaths = (): Record<string, object> => ({
   ...memberPaths(),
   ...pastPaths(),
+  '/cluster/groups': read({
+    operationId: 'listConsumerGroups',
+    summary: 'How each consumer group gets on.',
+    answer: answerOf('the groups, worst first', consumerGroupsSchema),
+    parameters: [query('group', 'Only this group, with its partitions.', { type: 'string' })],
+  }),
   '/cluster/routes': read({
     operationId: 'listRoutes',
     summary: 'The routes of this gateway, with request counts for the members behind them.',

@@ -103,6 +103,11 @@ export class ClusterController {
     return this.passOn(request, reply);
   }
 
+  @Get('groups')
+  groups(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+    return this.passOn(request, reply);
+  }
+
   @Get('watch')
   watch(@Req() { url, raw }: Request, @Res() reply: Reply): void {
     const { detail, place } = watchAsked({ url, headers: raw.headers });

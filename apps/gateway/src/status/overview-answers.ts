@@ -1,4 +1,5 @@
 /** Past events and history from nothing but the events that are kept and the members of now. Pure. */
+import { MemberReports } from '@muster/consumption';
 import {
   type ClusterEvent,
   type ClusterHistory,
@@ -52,6 +53,11 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
         servedBy: null,
         coordinators: [],
       } satisfies CoordinatorsView;
+    case '/cluster/groups': {
+      const name = new URLSearchParams(path.split('?')[1]).get('group') || null;
+      const groups = new MemberReports(Object.values(status.membership)).merged([]);
+      return { kafkas: [], groups: groups.filter(({ group }) => name === null || group === name) };
+    }
     default:
       return null;
   }

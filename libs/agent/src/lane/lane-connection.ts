@@ -146,7 +146,7 @@ function whyRefused({ statusCode, statusMessage }: IncomingMessage, token: strin
 }
 
 /** TLS is loaded by those who use it: it weighs more than the rest of an agent. */
-function requestOf({ protocol }: URL): typeof httpRequest {
+export function requestOf({ protocol }: URL): typeof httpRequest {
   if (protocol === 'http:') return httpRequest;
   return (createRequire(import.meta.url)('node:https') as typeof import('node:https')).request;
 }

@@ -62,7 +62,7 @@ test('a name that stands for a loopback address is not looked at from elsewhere,
   const resolved = (reach: Reach, url: string) =>
     new Promise<string | null>((resolve) => {
       reach.lookupFor(url)('localhost', { family: 4 }, (error, address) =>
-        resolve(error === null ? String(address) : null),
+        resolve(error === null ? (address as string) : null),
       );
     });
   expect(await resolved(there, 'tcp://elsewhere:5')).toBeNull();

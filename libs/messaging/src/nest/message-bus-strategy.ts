@@ -31,6 +31,8 @@ export interface MessageBusStrategyOptions extends Pick<
   /** Created before the subscription begins; asked for again and again while the bus is away. */
   readonly ensureTopics?: readonly TopicSpec[];
   readonly logger?: Logger;
+  /** Subscribes in place of the bus, such as `agent.watchBus(bus)`. */
+  readonly subscribe?: MessageBus['subscribe'];
 }
 
 const ENSURE_PAUSES = { pauseMsMin: 200, pauseMsMax: 5000 };
@@ -135,8 +137,8 @@ export class MessageBusStrategy implements CustomTransportStrategy {
 
   async #subscribe(): Promise<void> {
     if (this.#handlers.size === 0) return;
-    const { ensureTopics: _, logger: __, ...options } = this.options;
-    const subscription = await this.bus.subscribe({
+    const { ensureTopics: _, logger: __, subscribe = this.bus.subscribe.bind(this.bus), ...options } = this.options;
+    const subscription = await subscribe({
       ...options,
       topics: [...this.#handlers.keys()],
       onBatch: (batch) => this.#onBatch(batch),

@@ -21,6 +21,7 @@ import {
 } from '@muster/contracts';
 import { z } from 'zod';
 import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, query, read, schemaOf } from './openapi.js';
+import { groupsPaths } from './groups-paths.js';
 import { LAST_EVENT_ID, WATCH_DETAIL } from '@muster/observability';
 
 const ORDERS: Readonly<Record<OperatorOrder, string>> = {
@@ -31,7 +32,13 @@ const ORDERS: Readonly<Record<OperatorOrder, string>> = {
   forget: 'Drops a member that is DOWN or LEFT, with its marks. Needs version 2 of the agreed state.',
 };
 
-export const clusterPaths = (): Paths => ({ ...memberPaths(), ...beatPaths(), ...streamPaths(), ...overviewPaths() });
+export const clusterPaths = (): Paths => ({
+  ...memberPaths(),
+  ...beatPaths(),
+  ...streamPaths(),
+  ...overviewPaths(),
+  ...groupsPaths(),
+});
 
 function memberPaths(): Paths {
   return {

@@ -1,0 +1,113 @@
+import { loadConfig } from '@muster/config';
+import { beatSchema } from '@muster/contracts';
+import { Registry } from 'prom-client';
+import { z } from 'zod';
+import { beat } from '../../testing/beats.js';
+import { SimClock, turns } from '../../testing/sim-clock.js';
+import { observeGroups } from './group-metrics.js';
+import { GroupWatch } from './group-watch.js';
+import type { Reader } from './kafka-watch.js';
+import { groups } from './settings.js';
+
+const quiet = (): void => undefined;
+const logger = { debug: quiet, info: quiet, warn: quiet, error: quiet };
+
+/** Its one group stops committing after five rounds. */
+function stallingKafka(): Reader {
+  let end = 0;
+  const owner = { memberId: 'm', clientId: 'node-1', host: '10.0.0.2' };
+  return {
+    read() {
+      end += 10;
+      const partitions = [
+        { topic: 'orders', partition: 3, committed: Math.min(50, end), log: { start: 0, end }, owner },
+      ];
+      return Promise.resolve({
+        groups: [{ group: 'billing', phase: 'settled', partitions }],
+        isComplete: true,
+        problem: '',
+      });
+    },
+    resolve: (doubts) => Promise.resolve(doubts.forEach((it) => it.resolve({ offset: it.position, isRecord: true }))),
+    close: quiet,
+  };
+}
+
+function unusableKafka(): never {
+  throw new Error('no such file');
+}
+
+test('while it leads, a coordinator blames the owner of a stuck partition, whatever another Kafka does', async () => {
+  const [clock, registry] = [new SimClock(), new Registry()];
+  const readers = new Map([
+    ['main', stallingKafka],
+    ['edge', unusableKafka],
+  ]);
+  const watch = new GroupWatch({
+    readers,
+    prefix: '',
+    clock,
+    logger,
+    members: () => [{ nodeId: 'node-1', status: 'HEALTHY', vitals: null }],
+  });
+  observeGroups(registry, watch);
+  watch.lead(true);
+  await turns();
+  await clock.advance(50_000);
+  expect(beatSchema.parse(watch.amend(beat())).vitals.checks).toMatchObject([
+    { ok: false, detail: expect.stringContaining('no commit after offset 50') },
+  ]);
+  expect(watch.amend(beat({ nodeId: 'node-2' })).vitals.checks).toEqual([]);
+  expect(watch.view('billing')).toMatchObject({
+    kafkas: [{ problem: '' }, { name: 'edge', problem: 'no such file' }],
+    groups: [{ state: 'stuck', partitions: [{ partition: 3, owner: { nodeId: 'node-1' } }] }],
+  });
+  expect((await registry.metrics()).split('\n')).toEqual(
+    expect.arrayContaining([
+      'kafka_consumer_lag_seconds{kafka="main",group="billing"} 25',
+      'kafka_consumer_stuck_partitions{kafka="main",group="billing"} 1',
+      'kafka_groups_watch_up{kafka="edge"} 0',
+    ]),
+  );
+  watch.lead(false);
+  expect([watch.amend(beat()), clock.wakesLeft]).toEqual([beat(), 0]);
+  expect(await registry.metrics()).not.toContain('billing');
+});
+
+test('of the members that say they are stuck, one gets a turn; others get none', async () => {
+  const clock = new SimClock();
+  const members = () =>
+    ['well', 'a', 'b'].map((nodeId) => ({
+      nodeId,
+      status: 'DEGRADED',
+      vitals: { checks: [{ name: 'consumes:billing', ok: nodeId === 'well' }] },
+    }));
+  const watch = new GroupWatch({ readers: new Map(), prefix: '', clock, logger, members });
+  watch.lead(true);
+  await clock.advance(30_000);
+  expect(['stranger', 'well', 'a', 'b'].filter((nodeId) => watch.turn(nodeId, 'billing').granted)).toEqual(['a']);
+});
+
+describe('groups.kafka', () => {
+  const load = (env: Record<string, string>, file = '') =>
+    loadConfig(z.strictObject({ groups }), { env, readFile: () => file }).groups.kafka;
+  const fromFile = (kafka: string) => load({ MUSTER_CONFIG: 'muster.yml' }, `groups: { kafka: ${kafka} }`);
+
+  test.each([
+    ['a:1', { default: { brokers: ['a:1'] } }],
+    ['kafka://a:1, [::1]:2', { default: { brokers: ['a:1', '[::1]:2'] } }],
+    ['main=a:1,edge=c:3', { main: { brokers: ['a:1'] }, edge: { brokers: ['c:3'] } }],
+    ['main=a:1,b:2, edge=kafka://c:3', { main: { brokers: ['a:1', 'b:2'] }, edge: { brokers: ['c:3'] } }],
+  ])('reads %s', (text, expected) => expect(load({ MUSTER_GROUPS_KAFKA: text })).toMatchObject(expected));
+
+  test('takes a log-in from a file, and says what is wrong without showing the password', () => {
+    expect(fromFile('{ main: { brokers: "a:1", username: ada, password: hush } }')).toMatchObject({
+      main: { password: 'hush' },
+    });
+    expect(fromFile('{ brokers: ["a:1"], tls: true }')).toMatchObject({ default: { tls: true } });
+    expect(() => fromFile('{ main: { brokers: a, username: ada, password: hush } }')).toThrow(
+      /"password":"\*\*\*".*must be host:port/,
+    );
+    expect(() => fromFile('{ main: { brokers: "a:1", username: ada } }')).toThrow('"main" "password" must be set');
+  });
+});

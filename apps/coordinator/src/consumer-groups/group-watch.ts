@@ -1,0 +1,92 @@
+/** What the leader knows of consumer groups, from members and from brokers. Nothing of it is stored: a new leader looks anew. */
+import { MemberReports, RemedyTurns, type ReportingMember, withBlame } from '@muster/consumption';
+import type { Beat, ConsumerGroups, Logger, RemedyTurn } from '@muster/contracts';
+import { GroupReader, kafkaOptions } from '@muster/messaging';
+import type { Clock } from '../clock.js';
+import { KafkaWatch, type Reader } from './kafka-watch.js';
+import type { GroupsSettings } from './settings.js';
+
+export interface GroupWatchOptions {
+  readonly readers: ReadonlyMap<string, () => Reader>;
+  /** `kafka.prefix`. */
+  readonly prefix: string;
+  readonly members: () => Iterable<ReportingMember>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The heartbeat that tells of a stuck consumer may come after the question for a turn. */
+const NOT_HEARD_YET: RemedyTurn = { granted: false, waitMs: 3000 };
+
+export class GroupWatch {
+  kafkas: readonly KafkaWatch[] = [];
+  private turns: RemedyTurns | null = null;
+  private isClosed = false;
+
+  constructor(private readonly options: GroupWatchOptions) {}
+
+  get isLeading(): boolean {
+    return this.turns !== null;
+  }
+
+  lead(isLeader: boolean): void {
+    if (this.isClosed || isLeader === this.isLeading) return;
+    const { readers, clock, logger } = this.options;
+    const recognise = () => this.reports().recognise;
+    for (const kafka of this.kafkas) kafka.close();
+    this.kafkas = isLeader
+      ? [...readers].map(([name, open]) => new KafkaWatch({ name, open, recognise, clock, logger }))
+      : [];
+    this.turns = isLeader ? new RemedyTurns(clock.nowMs()) : null;
+  }
+
+  close(): void {
+    this.lead(false);
+    this.isClosed = true;
+  }
+
+  /** The heartbeat of a member that holds a stuck partition gets a failing check, from which all else follows. */
+  amend(beat: Beat): Beat {
+    for (const { blamed } of this.kafkas) {
+      const blame = blamed.get(beat.nodeId);
+      if (blame !== undefined) return withBlame(beat, blame.group, blame.reason);
+    }
+    return beat;
+  }
+
+  /** With a name: only the groups of that name, and their partitions. */
+  view(name: string | null = null): ConsumerGroups {
+    const kafkas = this.kafkas.map((kafka) => ({ name: kafka.name, problem: kafka.judge.problem }));
+    const groups = this.reports().merged(this.kafkas.flatMap((kafka) => kafka.groups));
+    if (name === null) return { kafkas, groups };
+    const partitionsIn = (kafka: string | null) =>
+      this.kafkas
+        .find((it) => it.name === kafka)
+        ?.judge.groups.get(name)
+        ?.partitions() ?? [];
+    return {
+      kafkas,
+      groups: groups.filter(({ group }) => group === name).map((it) => ({ ...it, partitions: partitionsIn(it.kafka) })),
+    };
+  }
+
+  turn(nodeId: string, group: string): RemedyTurn {
+    if (this.turns === null || !this.reports().isStuck(nodeId, group)) return NOT_HEARD_YET;
+    const turn = this.turns.ask(group, this.options.clock.nowMs());
+    if (turn.granted)
+      this.options.logger.warn({ member: nodeId, group, pauseMs: turn.waitMs }, 'a stuck member may apply its remedy');
+    return turn;
+  }
+
+  private reports(): MemberReports {
+    return new MemberReports(this.options.members(), this.options.prefix);
+  }
+}
+
+export const readersOf = ({ kafka }: GroupsSettings, clientId: string, logger: Logger): GroupWatchOptions['readers'] =>
+  new Map(
+    Object.entries(kafka).map(([name, settings]) => [
+      name,
+      () => new GroupReader(settings.brokers, { clientId, logger, kafka: kafkaOptions(settings) }),
+    ]),
+  );

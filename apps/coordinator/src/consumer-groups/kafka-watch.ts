@@ -1,0 +1,77 @@
+/** Asks one Kafka about its groups, round after round, for as long as this coordinator leads. */
+import { KafkaJudge, LOOK_OUTSIDE_MS, type Recognise } from '@muster/consumption';
+import type { ConsumerGroup, Logger } from '@muster/contracts';
+import type { GroupReader } from '@muster/messaging';
+import type { Clock } from '../clock.js';
+
+export type Reader = Pick<GroupReader, 'read' | 'resolve' | 'close'>;
+
+export interface KafkaWatchOptions {
+  readonly name: string;
+  /** Throws when a file that the settings name cannot be used. */
+  readonly open: () => Reader;
+  readonly recognise: () => Recognise;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class KafkaWatch {
+  readonly judge = new KafkaJudge();
+  groups: readonly ConsumerGroup[] = [];
+  /** By node id. */
+  blamed = new Map<string, { readonly group: string; readonly reason: string }>();
+  isAnswering = true;
+  private reader: Reader | null = null;
+  private timer: { cancel(): void } | null = null;
+  private isClosed = false;
+
+  constructor(private readonly options: KafkaWatchOptions) {
+    void this.round();
+  }
+
+  get name(): string {
+    return this.options.name;
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.timer?.cancel();
+    this.reader?.close();
+  }
+
+  /** Never rejects. */
+  private async round(): Promise<void> {
+    const { clock, logger, open, recognise } = this.options;
+    const dueMs = clock.nowMs() + LOOK_OUTSIDE_MS;
+    const problemBefore = this.judge.problem;
+    try {
+      const reading = await (this.reader ??= open()).read();
+      if (this.isClosed) return;
+      this.isAnswering = reading.isComplete;
+      const doubts = this.judge.take(reading, clock.nowMs(), recognise());
+      this.publish();
+      await this.reader.resolve(doubts);
+    } catch (error) {
+      this.isAnswering = false;
+      this.judge.problem = (error as Error).message;
+    }
+    const { problem } = this.judge;
+    if (!this.isAnswering && problem !== problemBefore)
+      logger.warn({ kafka: this.name, problem }, 'consumer groups cannot be watched');
+    if (!this.isClosed)
+      this.timer = clock.wakeAfter(Math.max(LOOK_OUTSIDE_MS / 5, dueMs - clock.nowMs()), () => void this.round());
+  }
+
+  private publish(): void {
+    const wereStuck = new Set(this.groups.filter(({ state }) => state === 'stuck').map(({ group }) => group));
+    this.blamed = new Map();
+    this.groups = [...this.judge.groups.values()].map((judge) => {
+      const summary = { kafka: this.name, ...judge.summary() };
+      const { kafka, group, state, detail } = summary;
+      for (const [nodeId, reason] of judge.blamed()) this.blamed.set(nodeId, { group, reason });
+      if (state === 'stuck' && !wereStuck.has(group))
+        this.options.logger.warn({ kafka, group, detail }, 'a consumer group is stuck');
+      return summary;
+    });
+  }
+}

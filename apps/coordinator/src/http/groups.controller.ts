@@ -1,0 +1,37 @@
+/** Consumer groups, and turns for the remedy of stuck members. Both are the leader's to answer. */
+import { type ConsumerGroups, describeIssues, remedyAskedSchema, type RemedyTurn } from '@muster/contracts';
+import { Access, AppError } from '@muster/observability';
+import { Body, Controller, Get, HttpCode, Post } from '@nestjs/common';
+import { GroupWatch } from '../consumer-groups/group-watch.js';
+import type { Asked } from './asked.js';
+import { Ask, queryOf } from './asked.js';
+import { AtLeader } from './at-leader.js';
+import { Reads } from './reads.js';
+
+@Controller('cluster/groups')
+export class GroupsController {
+  constructor(
+    private readonly watch: GroupWatch,
+    private readonly reads: Reads,
+    private readonly atLeader: AtLeader,
+    private readonly access: Access,
+  ) {}
+
+  @Get()
+  groups(@Ask() asked: Asked): Promise<ConsumerGroups> {
+    const answer = () => this.reads.answer(asked, () => this.watch.view(queryOf(asked, 'group') || null));
+    return queryOf(asked, 'consistency') === 'stale' ? answer() : this.atLeader.perform(asked, answer);
+  }
+
+  @Post('remedy')
+  @HttpCode(200)
+  remedy(@Ask() asked: Asked, @Body() body: unknown): Promise<RemedyTurn> {
+    const { data, error } = remedyAskedSchema.safeParse(body);
+    if (error !== undefined)
+      throw new AppError('QUERY_INVALID', `the body must name nodeId and group: ${describeIssues(error)}`, {
+        statusCode: 400,
+      });
+    this.access.check('agent', asked.headers.authorization, [data.nodeId]);
+    return this.atLeader.perform(asked, () => this.watch.turn(data.nodeId, data.group));
+  }
+}

@@ -1,0 +1,86 @@
+/** Which consumer groups get on, which do not, and why. */
+import type { ConsumerGroup, ConsumerGroups } from '@muster/contracts';
+import { spellNumber, spellSeconds } from '@muster/explain';
+import type { ReactNode } from 'react';
+import { Link } from 'wouter';
+import { useAnswer } from '../../data/hooks.js';
+import { FaultLine } from '../../parts/fault.js';
+import { Page } from '../../parts/page.js';
+import { Shape } from '../../parts/shape.js';
+import styles from './page.module.css';
+import { headlineOf, leadOf, STANDINGS } from './words.js';
+
+const EVERY_MS = 3000;
+const ROWS_MAX = 200;
+const MEMBERS_MAX = 4;
+
+export function ConsumersPage(): ReactNode {
+  const { value, fault } = useAnswer<ConsumerGroups>('/cluster/groups', EVERY_MS);
+  const { groups = [], kafkas = [] } = value ?? {};
+  return (
+    <Page
+      title="Consumers"
+      headline={value === undefined ? 'Consumers' : headlineOf(value)}
+      lead={value && leadOf(value)}
+    >
+      <FaultLine fault={fault} what="The consumer groups could not be read" />
+      {groups.length === 0 ? null : (
+        <table className={styles.groups}>
+          <thead>
+            <tr>
+              <th scope="col">Group</th>
+              <th scope="col">State</th>
+              <th scope="col" className={styles.number}>
+                Records waiting
+              </th>
+              <th scope="col" className={styles.number}>
+                Behind
+              </th>
+              <th scope="col">Members</th>
+            </tr>
+          </thead>
+          <tbody>
+            {groups.slice(0, ROWS_MAX).map((one) => (
+              <Row key={`${one.kafka}/${one.group}`} {...one} kafka={kafkas.length > 1 ? one.kafka : null} />
+            ))}
+          </tbody>
+        </table>
+      )}
+      {groups.length > ROWS_MAX ? (
+        <p>
+          These are the worst {ROWS_MAX} of {spellNumber(groups.length)} groups. <code>muster groups</code> lists all.
+        </p>
+      ) : null}
+    </Page>
+  );
+}
+
+function Row({ kafka, group, state, detail, lagRecords, lagSeconds, members }: ConsumerGroup): ReactNode {
+  const [shape, word] = STANDINGS[state] ?? STANDINGS.unknown;
+  return (
+    <tr>
+      <th scope="row">
+        <Shape state={shape} />
+        {kafka === null ? group : `${group} (${kafka})`}
+      </th>
+      <td className={styles.state}>
+        {word}
+        {detail === '' ? null : <small>{detail}</small>}
+      </td>
+      <td className={styles.number} data-name="Waiting">
+        {lagRecords === null ? '–' : spellNumber(lagRecords)}
+      </td>
+      <td className={styles.number} data-name="Behind">
+        {lagSeconds === null ? '–' : spellSeconds(lagSeconds * 1000)}
+      </td>
+      <td className={styles.members}>
+        {members.slice(0, MEMBERS_MAX).map((nodeId) => (
+          <Link key={nodeId} href={`/members/${encodeURIComponent(nodeId)}`}>
+            {nodeId}
+          </Link>
+        ))}
+        {members.length > MEMBERS_MAX ? `and ${members.length - MEMBERS_MAX} more` : null}
+      </td>
+    </tr>
+  );
+}

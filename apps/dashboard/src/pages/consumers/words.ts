@@ -1,0 +1,34 @@
+/** What the page of consumers says. */
+import type { ConsumerGroups, ConsumptionState } from '@muster/contracts';
+import { spellCount, type State } from '@muster/explain';
+
+export const STANDINGS: Readonly<Record<ConsumptionState, readonly [State, string]>> = {
+  stuck: ['down', 'stuck'],
+  overtaken: ['degraded', 'overtaken by retention'],
+  'falling-behind': ['degraded', 'falling behind'],
+  'going-back': ['joining', 'going back'],
+  unowned: ['suspected', 'without an owner'],
+  paused: ['held back', 'paused'],
+  'catching-up': ['joining', 'catching up'],
+  flowing: ['healthy', 'flowing'],
+  idle: ['healthy', 'idle'],
+  unknown: ['held back', 'not known'],
+};
+
+const NEWS = ['stuck', 'overtaken', 'falling-behind', 'unowned'] as const;
+
+export function headlineOf({ groups }: ConsumerGroups): string {
+  for (const state of NEWS) {
+    const { length } = groups.filter((group) => group.state === state);
+    if (length > 0) return `${spellCount(length, 'consumer group is', 'consumer groups are')} ${STANDINGS[state][1]}.`;
+  }
+  if (groups.length === 0) return 'No consumer group is known.';
+  const isSure = groups.every(({ state }) => state !== 'unknown');
+  return isSure ? 'No consumer group is stuck.' : 'No consumer group is known to be stuck.';
+}
+
+export function leadOf({ kafkas }: ConsumerGroups): string {
+  if (kafkas.length === 0)
+    return 'This is what members report. For lag and for services without an agent, set groups.kafka at the coordinators.';
+  return kafkas.flatMap(({ name, problem }) => (problem === '' ? [] : `Kafka "${name}": ${problem}.`)).join(' ');
+}

@@ -1,0 +1,42 @@
+/** The benchmarks of the watch over consumers. */
+import type { Command } from 'commander';
+import type { BenchReport } from '../report.js';
+
+export function addConsumerBenchmarks(
+  program: Command,
+  count: (text: string) => number,
+  print: (report: BenchReport, json: boolean | undefined) => void,
+): void {
+  const add = <Options>(name: string, description: string, run: (options: Options) => Promise<BenchReport>): Command =>
+    program
+      .command(name)
+      .description(description)
+      .option('--json', 'machine-readable')
+      .action(async (options: Options & { json?: boolean }) => {
+        print(await run(options), options.json);
+        // Consumers that were made to hang cannot be stopped.
+        process.stdout.write('', () => process.exit());
+      });
+  add(
+    'consumers-quiet',
+    'healthy consumers on real Kafka through rebalances and broker restarts: false alarms',
+    async (options: { minutes: number }) => (await import('./quiet.js')).quiet(options),
+  ).option('--minutes <n>', 'how long', count, 60);
+  add(
+    'consumers-found',
+    'of 50 groups on real Kafka five hang and one stops fetching: who is named, and when',
+    async () => (await import('./found.js')).found(),
+  );
+  add(
+    'consumers-cost',
+    'what the watch costs a leader with many groups of 50 partitions, and a consumer for each record',
+    async (options: { groups: number }) => (await import('./cost.js')).cost(options),
+  ).option('--groups <n>', 'consumer groups', count, 1000);
+  add(
+    'consumers-simulated',
+    'healthy consumers of nine kinds in virtual time: false alarms, and hangs found',
+    async (options: { days: number; seed: number }) => (await import('./simulated.js')).simulated(options),
+  )
+    .option('--days <n>', 'of all groups together', count, 1000)
+    .option('--seed <n>', 'of the first day', count, 1);
+}

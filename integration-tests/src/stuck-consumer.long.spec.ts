@@ -1,0 +1,49 @@
+/** A consumer that hangs is seen on what `npm start` starts, where Muster's own consumers are watched and well. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { StartedCluster } from '../testing/started-cluster.js';
+import { repositoryFile } from './repository.js';
+
+const brokers = process.env['KAFKA_BROKERS'] ?? '';
+process.env['MUSTER_GROUPS_KAFKA'] = brokers;
+const cluster = new StartedCluster();
+const services = new Map<string, ChildProcess>();
+const nameOf = (how: string): string => `${how}-${process.pid}`;
+
+// Started early, so that the leader learns how often they commit while the drill runs.
+beforeAll(() => {
+  const coordinators = cluster.processes().flatMap(({ role, httpUrl }) => (role === 'coordinator' ? [httpUrl!] : []));
+  const program = repositoryFile('integration-tests/testing/hanging-service.mjs');
+  for (const how of brokers === '' ? [] : ['unwatched', 'exit'])
+    services.set(how, spawn(process.execPath, [program, nameOf(how), how, ...coordinators], { stdio: 'ignore' }));
+});
+afterAll(() => services.forEach((service) => service.kill('SIGKILL')));
+
+test('stuck-consumer.sh lets a handler hang, and the cluster says who is stuck and why', () => {
+  expect(cluster.script('stuck-consumer.sh')).toEqual({
+    code: 0,
+    out: expect.stringMatching(/It is alive, and stuck: it holds partition 0 of "muster.drill".*its handler hangs/),
+  });
+  expect(cluster.muster('events', '--service', 'drill').out).toContain('a consumer is stuck');
+}, 300_000);
+
+test("muster groups shows Muster's own consumers", async () => {
+  const isWell = (nodeId: string) => new RegExp(`(flowing|idle) .* ${nodeId}$`, 'm').test(cluster.muster('groups').out);
+  await cluster.eventually('both are listed as well', () => ['consumer-1', 'coordinator-1'].every(isWell), 60_000);
+});
+
+if (brokers === '') test.todo('the leader finds a stuck consumer from outside (set KAFKA_BROKERS=host:port to run it)');
+else
+  test('on Kafka the leader finds a consumer that nobody watches from inside, and lets another end its process', async () => {
+    const unwatched = nameOf('unwatched');
+    const offsets = new Set<string>();
+    const hasRhythm = (): boolean => {
+      const [offset] = /"offset": \d+/.exec(cluster.muster('groups', unwatched, '--json').out) ?? [];
+      return offset !== undefined && offsets.add(offset).size >= 2;
+    };
+    await cluster.eventually('the leader sees it commit', hasRhythm, 60_000);
+    for (const service of services.values()) service.kill('SIGUSR2');
+    await cluster.eventually('the one with a remedy ends', () => services.get('exit')?.exitCode === 1, 200_000);
+    expect(cluster.muster('events', '--node', nameOf('exit')).out).toContain('its handler hangs');
+    const isBlamed = () => /DEGRADED[^]*the brokers see no commit/.test(cluster.muster('why', unwatched).out);
+    await cluster.eventually('the other is DEGRADED', isBlamed, 200_000);
+  }, 500_000);

@@ -1,0 +1,81 @@
+/** Applies the remedy of a stuck consumer, once the leading coordinator has given this member its turn. */
+import type { IncomingMessage } from 'node:http';
+import type { Logger, RemedyTurn } from '@muster/contracts';
+import { requestOf } from '../lane/lane-connection.js';
+import { ClientTls, type ClientTlsOptions } from '../tls/client-tls.js';
+import { errorText, type Watch } from './watch.js';
+
+export interface RemedyHost {
+  readonly nodeId: string;
+  readonly logger: Logger;
+  readonly tls: ClientTlsOptions | undefined;
+  coordinators(): readonly string[];
+  token(): string | undefined;
+  leave(): Promise<void>;
+}
+
+const ASK_EVERY_MS = 5000;
+const ANSWER_MS_MAX = 8000;
+
+export class Remedies {
+  private readonly notBeforeMs = new WeakMap<Watch, number>();
+  private asked = 0;
+
+  constructor(private readonly host: RemedyHost) {}
+
+  /** Called at every look while the consumer is stuck. Never rejects. */
+  async consider(watch: Watch): Promise<void> {
+    const { remedy } = watch.options;
+    if (remedy === undefined || performance.now() < (this.notBeforeMs.get(watch) ?? 0)) return;
+    const { logger } = this.host;
+    const { group } = watch.judge;
+    let pauseMs = ASK_EVERY_MS;
+    this.notBeforeMs.set(watch, Infinity);
+    try {
+      const { granted, waitMs } = await this.askForTurn(group);
+      // Who has had its turn asks after those who are waiting for theirs.
+      if (Number.isFinite(waitMs)) pauseMs = granted ? waitMs + ASK_EVERY_MS : waitMs;
+      const { verdict } = watch;
+      if (granted !== true || verdict.state !== 'stuck') return;
+      const { reason } = verdict;
+      logger.error(
+        { group, reason },
+        remedy === 'exit' ? 'this process ends: a consumer is stuck' : 'a stuck consumer gets its remedy',
+      );
+      if (remedy === 'exit') await this.host.leave().finally(() => process.exit(1));
+      else await remedy(reason);
+    } catch (error) {
+      logger.warn({ group, error: errorText(error) }, 'the remedy of a stuck consumer was not applied');
+    } finally {
+      this.notBeforeMs.set(watch, performance.now() + pauseMs);
+    }
+  }
+
+  /** Each time at the next coordinator; it passes the question on to the leader. */
+  private async askForTurn(group: string): Promise<RemedyTurn> {
+    const { host } = this;
+    const urls = host.coordinators();
+    if (urls.length === 0) throw new Error('no coordinator is known that could give this member its turn');
+    const target = new URL('cluster/groups/remedy', urls[this.asked++ % urls.length]);
+    const token = host.token();
+    const options = {
+      ...new ClientTls(host.tls).connect(),
+      method: 'POST',
+      agent: false,
+      signal: AbortSignal.timeout(ANSWER_MS_MAX),
+      headers: {
+        'content-type': 'application/json',
+        ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+      },
+    };
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      requestOf(target)(target, options, resolve)
+        .on('error', reject)
+        .end(JSON.stringify({ nodeId: host.nodeId, group }));
+    });
+    const text = (await response.setEncoding('utf8').toArray()).join('');
+    if (response.statusCode === 200) return JSON.parse(text) as RemedyTurn;
+    const why = response.statusCode === 404 ? 'it is too old to give turns' : text.slice(0, 200);
+    throw new Error(`${target.origin} answered ${response.statusCode}: ${why}`);
+  }
+}

@@ -1,0 +1,170 @@
+/** Tells the judge what a consumer of kafkajs does, through its public events and methods alone. */
+import type { TopicPartition } from '@muster/contracts';
+import { type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
+import type { ConsumerWatch, KafkaJsConsumer } from './port.js';
+import { errorText, type Watch } from './watch.js';
+
+interface BatchEvent extends TopicPartition {
+  readonly highWatermark: string;
+  readonly firstOffset: string | null;
+  readonly lastOffset: string;
+  readonly batchSize: number;
+}
+
+interface Membership {
+  readonly groupId: string;
+  readonly memberId: string;
+}
+
+interface Events {
+  group_join: Membership & { readonly memberAssignment: Readonly<Record<string, readonly number[]>> };
+  heartbeat: Membership;
+  crash: { readonly groupId: string; readonly error: unknown; readonly restart: boolean };
+  start_batch_process: BatchEvent;
+  end_batch_process: BatchEvent;
+  fetch_start: { readonly nodeId: unknown };
+  fetch: { readonly nodeId: unknown };
+  rebalancing: unknown;
+  stop: unknown;
+}
+
+interface Consumer extends KafkaJsConsumer {
+  on<Name extends keyof Events>(
+    name: `consumer.${Name}`,
+    listener: (event: { payload: Events[Name] }) => void,
+  ): () => void;
+  paused(): readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+  run: (config?: RunConfig) => Promise<void>;
+  stop: () => Promise<void>;
+  disconnect: () => Promise<void>;
+}
+
+/** Brokers that take longer count as away. Less than the judge asks ahead. */
+const ANSWER_MS_MAX = 3000;
+const ASK_EVERY_MS = 2000;
+
+export function requireKafkaJs(consumer: KafkaJsConsumer): asserts consumer is Consumer {
+  try {
+    if ('GROUP_JOIN' in consumer.events && typeof consumer.run === 'function') return;
+  } catch {
+    // Look-alikes have no events, or throw when asked for them.
+  }
+  throw new Error(
+    'watchConsumer takes what kafka.consumer() of kafkajs returns; for other clients use agent.consumerPort(group)',
+  );
+}
+
+export const watchKafkaJs = (consumer: Consumer, watch: Watch): ConsumerWatch => new KafkaJsWatch(consumer, watch);
+
+class KafkaJsWatch implements ConsumerWatch {
+  private readonly undo: (() => void)[] = [];
+  /** Null when the consumer ran before it was watched: then only whole batches are seen. */
+  private config: RunConfig | null = null;
+  private askedAtMs = -Infinity;
+  private isAsking = false;
+
+  constructor(
+    private readonly consumer: Consumer,
+    private readonly watch: Watch,
+  ) {
+    this.wrapMethods();
+    this.followGroup();
+    this.followBatches();
+    watch.beforeLook = () => {
+      watch.judge.paused(consumer.paused().flatMap(({ topic, partitions }) => placesOf(topic, partitions)));
+      if (watch.judge.wantsBrokersAsked) this.askBrokers();
+    };
+  }
+
+  close(): void {
+    for (const undo of this.undo.splice(0)) undo();
+    this.watch.close();
+  }
+
+  private on<Name extends keyof Events>(name: Name, listener: (payload: Events[Name]) => void): void {
+    this.undo.push(this.consumer.on<Name>(`consumer.${name}`, ({ payload }) => listener(payload)));
+  }
+
+  /** A crash emits the same events as a stop by the application, but does not go through these methods. */
+  private wrapMethods(): void {
+    const { consumer, watch } = this;
+    const { run, stop, disconnect } = consumer;
+    consumer.run = (config = {}) => {
+      this.config = config;
+      return run.call(consumer, watchedHandlers(config, watch.judge));
+    };
+    consumer.stop = () => stop.call(consumer).then(() => watch.rest());
+    consumer.disconnect = () => disconnect.call(consumer).then(() => watch.rest());
+    this.undo.push(() => void Object.assign(consumer, { run, stop, disconnect }));
+  }
+
+  private followGroup(): void {
+    const { watch } = this;
+    const { judge } = watch;
+    const belongs = ({ groupId, memberId }: Membership): void => {
+      if (watch.memberId !== memberId) watch.begin(groupId);
+      watch.memberId = memberId;
+    };
+    this.on('heartbeat', belongs);
+    this.on('group_join', (joined) => {
+      judge.assigned(Object.entries(joined.memberAssignment).flatMap(([topic, held]) => placesOf(topic, held)));
+      watch.memberId = null;
+      belongs(joined);
+    });
+    this.on('rebalancing', () => judge.joining());
+    this.on('stop', () => judge.joining());
+    this.on('crash', ({ groupId, error, restart }) => {
+      judge.joining();
+      if (restart) return;
+      watch.begin(groupId);
+      judge.crashed(errorText(error));
+    });
+  }
+
+  private followBatches(): void {
+    const { judge } = this.watch;
+    const fetchingFrom = new Set<unknown>();
+    this.on('fetch_start', ({ nodeId }) => {
+      // The fetch before has failed, so the library may now wait between attempts.
+      if (fetchingFrom.has(nodeId)) judge.brokers('away');
+      fetchingFrom.add(nodeId);
+    });
+    this.on('fetch', ({ nodeId }) => {
+      fetchingFrom.delete(nodeId);
+      judge.fetched();
+    });
+    this.on('start_batch_process', ({ topic, partition, highWatermark, firstOffset, batchSize }) => {
+      const work = judge.partition(topic, partition);
+      work.endOffset = Number(highWatermark);
+      if (this.config !== null) return;
+      if (judge.group === '') this.askBrokers();
+      // A batch that begins again without having ended has failed.
+      if (work.inHand > 0) work.failed('');
+      work.started(Number(firstOffset), batchSize);
+    });
+    this.on('end_batch_process', ({ topic, partition, lastOffset }) => {
+      if (this.config === null) judge.partition(topic, partition).finished(Number(lastOffset));
+    });
+  }
+
+  /** One question at a time: the library repeats it by itself while brokers are away. */
+  private askBrokers(): void {
+    const { judge } = this.watch;
+    const sinceMs = performance.now() - this.askedAtMs;
+    if (this.isAsking && sinceMs > ANSWER_MS_MAX) judge.brokers('away');
+    if (this.isAsking || sinceMs < ASK_EVERY_MS) return;
+    this.isAsking = true;
+    this.askedAtMs = performance.now();
+    void this.consumer
+      .describeGroup()
+      .then(({ groupId, state }) => {
+        if (judge.group === '') this.watch.begin(groupId);
+        judge.brokers(state.includes('Rebalance') ? 'rebalancing' : 'answering');
+      })
+      .catch(() => judge.brokers('away'))
+      .finally(() => (this.isAsking = false));
+  }
+}
+
+const placesOf = (topic: string, partitions: readonly number[]): TopicPartition[] =>
+  partitions.map((partition) => ({ topic, partition }));

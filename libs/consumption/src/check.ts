@@ -1,0 +1,53 @@
+/**
+ * A verdict travels as an ordinary check in the heartbeat, so coordinators of every version act on it. The check is named
+ * `consumes:GROUP`. When it fails its detail is the reason; otherwise it is `STATE` or `STATE as KAFKA-MEMBER-ID`.
+ */
+import type { Beat, CheckResult } from '@muster/contracts';
+import type { ConsumerVerdict } from './inside/consumer-judge.js';
+import { shortened } from './words.js';
+
+const PREFIX = 'consumes:';
+const GROUP_LENGTH_MAX = 51;
+const DETAIL_LENGTH_MAX = 256;
+const CHECKS_MAX = 32;
+/** Ends the name of a check that the leader added. */
+const OF_LEADER = ' #0';
+
+export interface ConsumerReport {
+  /** See `groupInCheck`. */
+  readonly group: string;
+  readonly state: string;
+  /** Empty unless it is stuck. */
+  readonly reason: string;
+  readonly memberId: string | null;
+}
+
+/** A long name loses its middle: generated names differ at their ends. */
+export const groupInCheck = (group: string): string =>
+  group.length <= GROUP_LENGTH_MAX ? group : `${group.slice(0, 25)}…${group.slice(-25)}`;
+
+/** `ordinal` tells apart the consumers of one group in one process, from 1. */
+export const checkNameOf = (group: string, ordinal = 1): string =>
+  `${PREFIX}${groupInCheck(group)}${ordinal === 1 ? '' : ` #${ordinal}`}`;
+
+export function checkOf(verdict: ConsumerVerdict, memberId: string | null): { ok: boolean; detail: string } {
+  if (verdict.state === 'stuck') return { ok: false, detail: shortened(verdict.reason, DETAIL_LENGTH_MAX) };
+  return { ok: true, detail: memberId === null ? verdict.state : `${verdict.state} as ${memberId}` };
+}
+
+/** Adds what the brokers show as a failing check, unless the member has found it out itself. */
+export function withBlame(beat: Beat, group: string, reason: string): Beat {
+  const { checks } = beat.vitals;
+  if (checks.length >= CHECKS_MAX || checks.some((check) => reportIn(check)?.state === 'stuck')) return beat;
+  const blame = { name: checkNameOf(group) + OF_LEADER, ok: false, detail: shortened(reason, DETAIL_LENGTH_MAX) };
+  return { ...beat, vitals: { ...beat.vitals, checks: [...checks, blame] } };
+}
+
+/** Null for a check that is no agent's word about a consumer. */
+export function reportIn({ name, ok, detail = '' }: CheckResult): ConsumerReport | null {
+  if (!name.startsWith(PREFIX) || name.endsWith(OF_LEADER)) return null;
+  const group = name.slice(PREFIX.length).replace(/ #\d+$/, '');
+  if (!ok) return { group, state: 'stuck', reason: detail, memberId: null };
+  const [, state = detail, memberId = null] = /^(\S+) as (.+)$/.exec(detail) ?? [];
+  return { group, state, reason: '', memberId };
+}

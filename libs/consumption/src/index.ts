@@ -1,0 +1,15 @@
+export { checkNameOf, checkOf, reportIn, withBlame } from './check.js';
+export {
+  type BrokerAnswer,
+  ConsumerJudge,
+  type ConsumerVerdict,
+  type FetchWatch,
+  LOOK_INSIDE_MS,
+} from './inside/consumer-judge.js';
+export { type PartitionWork } from './inside/partition-work.js';
+export { GroupJudge, LOOK_OUTSIDE_MS } from './outside/group-judge.js';
+export { KafkaJudge } from './outside/kafka-judge.js';
+export { type Doubt } from './outside/partition-track.js';
+export type { GroupReading, KafkaReading, Owner, PartitionReading, Recognise } from './outside/reading.js';
+export { MemberReports, type ReportingMember } from './member-reports.js';
+export { RemedyTurns } from './remedy-turns.js';

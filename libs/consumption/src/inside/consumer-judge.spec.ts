@@ -1,0 +1,113 @@
+import { ConsumerJudge, type ConsumerVerdict, type FetchWatch, LOOK_INSIDE_MS } from './consumer-judge.js';
+
+const AT = { topic: 'orders', partition: 3 };
+
+function consumer(fetches: FetchWatch = 'reported', patienceMs = 0) {
+  const judge = new ConsumerJudge(fetches, patienceMs);
+  judge.group = 'billing';
+  judge.assigned([AT]);
+  let nowMs = 0;
+  const after = (seconds: number, meanwhile?: () => void): ConsumerVerdict => {
+    for (const endMs = nowMs + seconds * 1000; nowMs < endMs; nowMs += LOOK_INSIDE_MS) {
+      meanwhile?.();
+      judge.look(nowMs);
+    }
+    return judge.look(nowMs);
+  };
+  return { judge, after, work: judge.partition(AT.topic, AT.partition) };
+}
+
+test('a handler that hangs is named with partition, offset and what waits, until it returns', () => {
+  const { work, after } = consumer();
+  work.endOffset = 4311;
+  work.started(100, 1);
+  expect(after(6).state).toBe('working');
+  expect(after(6)).toEqual({
+    state: 'stuck',
+    cause: 'hanging',
+    reason:
+      'it holds partition 3 of "orders" for group "billing", has not moved for 12 s, and 4,211 records wait; its handler hangs at offset 100',
+  });
+  work.finished(100);
+  expect(after(1).state).toBe('flowing');
+});
+
+test('it goes on hanging when the partition is taken away, or the brokers go', () => {
+  const { judge, work, after } = consumer();
+  work.started(0, 1);
+  after(7);
+  judge.assigned([]);
+  judge.brokers('away');
+  expect(after(1)).toMatchObject({ cause: 'hanging' });
+});
+
+test('a slow handler is reported once and then known; a long hang teaches little', () => {
+  const { work, after } = consumer();
+  const handle = (seconds: number): string => {
+    work.started(0, 1);
+    const { state } = after(seconds);
+    work.finished(0);
+    after(1);
+    return state;
+  };
+  expect([15, 15, 3600, 200].map(handle)).toEqual(['stuck', 'working', 'stuck', 'stuck']);
+});
+
+test.each([
+  ['patienceMs', 60_000, 1],
+  ['the size of a batch', 0, 200],
+])('%s gives a handler time', (_, patienceMs, records) => {
+  const { work, after } = consumer('reported', patienceMs);
+  work.started(0, records);
+  expect([after(55).state, after(10).state]).toEqual(['working', 'stuck']);
+});
+
+test('a record that keeps failing is named through restarts and repeats of earlier records', () => {
+  const { judge, work, after } = consumer();
+  const attempt = (): void => {
+    judge.assigned([AT]);
+    work.finished(6);
+    work.started(7, 1);
+    work.failed('no such customer');
+    judge.joining();
+  };
+  expect(after(7, attempt)).toMatchObject({
+    reason: expect.stringContaining('offset 7 has failed 14 times: no such customer'),
+  });
+  judge.assigned([AT]);
+  work.finished(7);
+  expect(after(1).state).toBe('flowing');
+});
+
+test('a handler that pauses its partition, or asks to be called later, is not stuck', () => {
+  const { judge, work, after } = consumer('unwatched');
+  judge.paused([AT]);
+  expect(after(60, () => work.failed('busy')).state).toBe('paused');
+  judge.paused([]);
+  expect(after(60, () => work.postponed()).state).toBe('waiting');
+});
+
+test('fetches that end are the fault of the consumer only while brokers answer', () => {
+  const { judge, after } = consumer();
+  expect([after(60, () => judge.fetched()).state, judge.wantsBrokersAsked]).toEqual(['idle', false]);
+  expect(after(60, () => judge.brokers('rebalancing')).state).toBe('idle');
+  expect(after(600, () => judge.wantsBrokersAsked && judge.brokers('away')).state).toBe('waiting');
+  expect(after(50).state).toBe('waiting');
+  expect(after(15)).toMatchObject({ cause: 'not-fetching' });
+});
+
+test.each([
+  [11, 'idle'],
+  [12, 'stuck'],
+])('a client that reports no fetches and is done with offset 9 of %i is %s', (endOffset, state) => {
+  const { work, after } = consumer('inferred');
+  work.endOffset = endOffset;
+  work.finished(9);
+  expect(after(12).state).toBe(state);
+});
+
+test('a clock that jumps makes nobody stuck', () => {
+  const { judge, work } = consumer();
+  work.started(0, 1);
+  expect([0, 3_600_000, 0].map((nowMs) => judge.look(nowMs).state)).toEqual(['working', 'working', 'working']);
+});

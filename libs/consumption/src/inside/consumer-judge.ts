@@ -1,0 +1,211 @@
+/**
+ * Judges one consumer from inside its process. The shell tells it what happens and calls `look` every `LOOK_INSIDE_MS`.
+ *
+ * Only observed time counts: a process that was suspended, or a clock that jumps, makes no consumer stuck.
+ */
+import type { TopicPartition } from '@muster/contracts';
+import { BATCH_MS_MAX, Patience, RECOVERY_MS } from '../patience.js';
+import { quoted, standstill } from '../words.js';
+import { PartitionWork } from './partition-work.js';
+
+export const LOOK_INSIDE_MS = 500;
+const HANDLER_MS_MIN = 6000;
+/** More than two idle fetches of kafkajs, which take 5 s each. */
+const FETCH_MS_MIN = 11_000;
+/** Brokers are asked this long before the earliest verdict on a handler. */
+const ASK_AHEAD_MS = 4000;
+const FAILURES_MIN = 3;
+/** A record that is not tried any more was skipped. */
+const FAILURE_KEPT_MS = 120_000;
+/** Records over which the pace of the handler is averaged. */
+const PACE_RECORDS = 10_000;
+
+type Cause = 'hanging' | 'failing' | 'not-fetching' | 'crashed';
+export type ConsumerVerdict =
+  | { readonly state: 'idle' | 'flowing' | 'working' | 'paused' | 'waiting' | 'joining' }
+  | { readonly state: 'stuck'; readonly cause: Cause; readonly reason: string };
+
+/** How a dead fetch loop shows: fetches stop being `reported`, it is `inferred` from records that wait, or not at all. */
+export type FetchWatch = 'reported' | 'inferred' | 'unwatched';
+export type BrokerAnswer = 'answering' | 'rebalancing' | 'away';
+
+export class ConsumerJudge {
+  group = '';
+  private readonly topics = new Map<string, Map<number, PartitionWork>>();
+  private held: PartitionWork[] = [];
+  private readonly handler: Patience;
+  private readonly fetching: Patience;
+  private verdict: ConsumerVerdict = { state: 'joining' };
+  private isJoining = true;
+  private crash: string | null = null;
+  private hasFetched = false;
+  /** Observed time without a fetch and without a handler at work. */
+  private silentMs = 0;
+  private idleMs = Infinity;
+  private graceMs = 0;
+  private lookedAtMs: number | null = null;
+  private busyMs = 0;
+  private records = 0;
+
+  constructor(
+    private readonly fetches: FetchWatch,
+    patienceMs = 0,
+  ) {
+    this.handler = new Patience(Math.max(HANDLER_MS_MIN, patienceMs));
+    this.fetching = new Patience(Math.max(FETCH_MS_MIN, patienceMs));
+  }
+
+  /** A partition that is worked on is held, whether or not its assignment was told. */
+  partition(topic: string, partition: number): PartitionWork {
+    const known = this.topics.get(topic)?.get(partition);
+    if (known !== undefined) return known;
+    const work = new PartitionWork(topic, partition);
+    this.topics.set(topic, (this.topics.get(topic) ?? new Map<number, PartitionWork>()).set(partition, work));
+    this.held.push(work);
+    this.isJoining = false;
+    return work;
+  }
+
+  assigned(partitions: readonly TopicPartition[]): void {
+    const kept = new Set(partitions.map(({ topic, partition }) => this.partition(topic, partition)));
+    for (const work of this.held) {
+      // A handler that hangs goes on hanging after the group has taken its partition away.
+      if (work.inHand > 0) kept.add(work);
+      // Another member may have read on meanwhile.
+      else if (work.failure === null) work.endOffset = -1;
+      if (!kept.has(work)) this.topics.get(work.topic)?.delete(work.partition);
+    }
+    this.held = [...kept];
+    this.isJoining = false;
+    this.crash = null;
+    this.silentMs = 0;
+  }
+
+  paused(partitions: readonly TopicPartition[]): void {
+    for (const work of this.held) work.isPaused = false;
+    for (const { topic, partition } of partitions) {
+      const work = this.topics.get(topic)?.get(partition);
+      if (work !== undefined) work.isPaused = true;
+    }
+  }
+
+  /** No handler runs, and nothing is fetched until the next assignment. */
+  joining(): void {
+    this.isJoining = true;
+    for (const work of this.held) work.released();
+  }
+
+  fetched(): void {
+    this.hasFetched = true;
+  }
+
+  /** It ended and does not start again by itself. */
+  crashed(error: string): void {
+    this.crash = error;
+  }
+
+  get hasCrashed(): boolean {
+    return this.crash !== null;
+  }
+
+  /** Something stands still: whether the brokers answer decides whose fault that is. */
+  get wantsBrokersAsked(): boolean {
+    if (this.isJoining || this.verdict.state === 'stuck') return false;
+    if (this.silentMs >= FETCH_MS_MIN / 2) return true;
+    return this.held.some(({ stillMs }) => stillMs >= this.handler.limitMs - ASK_AHEAD_MS);
+  }
+
+  brokers(answer: BrokerAnswer): void {
+    if (answer === 'away') this.graceMs = RECOVERY_MS;
+    if (answer === 'rebalancing') this.silentMs = 0;
+  }
+
+  look(nowMs: number): ConsumerVerdict {
+    const passedMs = Math.min(2 * LOOK_INSIDE_MS, Math.max(0, nowMs - (this.lookedAtMs ?? nowMs)));
+    this.lookedAtMs = nowMs;
+    this.graceMs = Math.max(0, this.graceMs - passedMs);
+    this.idleMs += passedMs;
+    this.timeFetches(passedMs, nowMs);
+    for (const work of this.held) this.timeWork(work, passedMs, nowMs);
+    const stuck = this.whyStuck();
+    const isExcused = this.graceMs > 0 && this.verdict.state !== 'stuck' && this.crash === null;
+    this.verdict = stuck === null ? { state: this.state() } : isExcused ? { state: 'waiting' } : stuck;
+    return this.verdict;
+  }
+
+  private timeFetches(passedMs: number, nowMs: number): void {
+    const isActive = this.hasFetched || this.held.some((it) => it.inHand > 0 || it.handled > 0 || it.failure !== null);
+    this.hasFetched = false;
+    if (isActive && this.graceMs === 0) this.fetching.learn(this.silentMs, nowMs);
+    // Fetches are reported also while all is paused, so brokers that go away meanwhile are noticed.
+    const isDue = this.fetches === 'reported' ? this.held.length > 0 : this.owed() !== undefined;
+    this.silentMs = isActive || this.isJoining || !isDue ? 0 : this.silentMs + passedMs;
+  }
+
+  /** A partition for which a fetch is due. One offset alone may be a transaction marker. */
+  private owed(): PartitionWork | undefined {
+    if (this.fetches === 'unwatched') return undefined;
+    return this.held.find((work) => !work.isPaused && (this.fetches === 'reported' || work.waiting > 1));
+  }
+
+  private timeWork(work: PartitionWork, passedMs: number, nowMs: number): void {
+    if (work.handled > 0) {
+      if (this.graceMs === 0) this.learn(work, nowMs);
+      work.handled = work.stillMs = this.idleMs = 0;
+    }
+    if (work.inHand > 0) work.stillMs += passedMs;
+    const { failure } = work;
+    if (failure === null) return;
+    failure.forMs += passedMs;
+    failure.quietMs += passedMs;
+    if (work.isPaused || work.isPostponed || failure.quietMs > FAILURE_KEPT_MS) work.failure = null;
+  }
+
+  private learn({ stillMs, handled }: PartitionWork, nowMs: number): void {
+    this.handler.learn(stillMs, nowMs);
+    const kept = this.records > PACE_RECORDS ? 0.5 : 1;
+    this.busyMs = this.busyMs * kept + stillMs;
+    this.records = this.records * kept + handled;
+  }
+
+  private allowanceMs({ inHand }: PartitionWork): number {
+    // Time is sampled, so one look is added for what the samples missed.
+    const recordMs = (this.busyMs + LOOK_INSIDE_MS) / (this.records + 5);
+    return Math.max(this.handler.limitMs, Math.min(BATCH_MS_MAX, 3 * recordMs * (inHand - 1)));
+  }
+
+  private whyStuck(): ConsumerVerdict | null {
+    if (this.crash !== null) {
+      const reason = `its consumer of group ${quoted(this.group)} has crashed and does not restart: ${this.crash}`;
+      return { state: 'stuck', cause: 'crashed', reason };
+    }
+    for (const work of this.held) {
+      const { failure, stillMs, offset } = work;
+      if (failure !== null && failure.count >= FAILURES_MIN && failure.forMs > this.handler.limitMs) {
+        const fails = `offset ${failure.offset} has failed ${failure.count} times`;
+        return this.stuck('failing', work, failure.forMs, failure.error === '' ? fails : `${fails}: ${failure.error}`);
+      }
+      if (stillMs > this.allowanceMs(work))
+        return this.stuck('hanging', work, stillMs, `its handler hangs at offset ${offset}`);
+    }
+    const owed = this.silentMs > this.fetching.limitMs ? this.owed() : undefined;
+    if (owed === undefined) return null;
+    const why =
+      this.fetches === 'reported'
+        ? 'it has stopped fetching although the brokers answer'
+        : `it does not go on with offset ${owed.offset}`;
+    return this.stuck('not-fetching', owed, this.silentMs, why);
+  }
+
+  private stuck(cause: Cause, work: PartitionWork, stillMs: number, why: string): ConsumerVerdict {
+    return { state: 'stuck', cause, reason: `${standstill(this.group, work, stillMs, work.waiting)}; ${why}` };
+  }
+
+  private state(): Exclude<ConsumerVerdict['state'], 'stuck'> {
+    if (this.isJoining) return 'joining';
+    if (this.held.some(({ isPostponed }) => isPostponed)) return 'waiting';
+    if (this.held.some(({ isPaused }) => isPaused)) return 'paused';
+    if (this.held.some(({ inHand }) => inHand > 0)) return 'working';
+    return this.idleMs < HANDLER_MS_MIN ? 'flowing' : 'idle';
+  }
+}

@@ -1,0 +1,81 @@
+/** What a consumer does with one partition. Told of every record, so it only counts; time is added at each look. */
+
+interface Failure {
+  readonly offset: number;
+  count: number;
+  error: string;
+  /** Since the first attempt that failed, and since the latest. */
+  forMs: number;
+  quietMs: number;
+}
+
+export class PartitionWork {
+  /** Of the record that is being handled, or is next. -1: not known yet. */
+  offset = -1;
+  endOffset = -1;
+  /** Records that the handler holds; 0 while it does not run. */
+  inHand = 0;
+  /** Records finished since the last look. */
+  handled = 0;
+  /** Observed time in the handler without progress. */
+  stillMs = 0;
+  isPaused = false;
+  /** The handler asked to be called again later, and has not succeeded since. */
+  isPostponed = false;
+  failure: Failure | null = null;
+
+  constructor(
+    readonly topic: string,
+    readonly partition: number,
+  ) {}
+
+  get waiting(): number {
+    return this.offset < 0 ? 0 : Math.max(0, this.endOffset - this.offset);
+  }
+
+  started(offset: number, records: number): void {
+    this.offset = offset;
+    this.inHand = records;
+  }
+
+  /** The record at `offset` is done, and the handler goes on with its batch. */
+  advanced(offset: number): void {
+    if (offset < this.offset) return;
+    this.passed(offset, 1);
+    if (this.inHand > 1) this.inHand--;
+  }
+
+  /** The handler returned, done with everything up to and including `offset`. */
+  finished(offset: number): void {
+    this.passed(offset, Math.max(1, this.inHand));
+    this.inHand = 0;
+  }
+
+  failed(error: string): void {
+    this.released();
+    this.isPostponed = false;
+    if (this.failure?.offset !== this.offset)
+      this.failure = { offset: this.offset, count: 0, error, forMs: 0, quietMs: 0 };
+    this.failure.count++;
+    this.failure.quietMs = 0;
+    if (error !== '') this.failure.error = error;
+  }
+
+  postponed(): void {
+    this.released();
+    this.isPostponed = true;
+  }
+
+  /** The handler ended without a result and without a fault of its own. */
+  released(): void {
+    this.inHand = this.stillMs = 0;
+  }
+
+  private passed(offset: number, records: number): void {
+    this.offset = offset + 1;
+    this.handled += records;
+    this.isPostponed = false;
+    // A consumer that starts again repeats the records before the bad one: that is no recovery.
+    if (this.failure !== null && offset >= this.failure.offset) this.failure = null;
+  }
+}

@@ -1,0 +1,54 @@
+import type { ConsumerGroup } from '@muster/contracts';
+import { checkNameOf, checkOf } from './check.js';
+import type { ConsumerVerdict } from './inside/consumer-judge.js';
+import { MemberReports } from './member-reports.js';
+
+const STUCK: ConsumerVerdict = { state: 'stuck', cause: 'hanging', reason: 'it hangs' };
+const member = (nodeId: string, group: string, verdict: ConsumerVerdict, status = 'HEALTHY') => ({
+  nodeId,
+  status,
+  vitals: { checks: [{ name: checkNameOf(group, 12), ...checkOf(verdict, `id of ${nodeId}`) }] },
+});
+const seen = (kafka: string, group: string, members: string[] = []): ConsumerGroup => ({
+  kafka,
+  group,
+  state: 'flowing',
+  detail: '',
+  lagRecords: 5,
+  lagSeconds: 1,
+  stuckPartitions: 0,
+  members,
+});
+
+test('an owner is recognised by its member id, or by a client id that is a node id; names may be long', () => {
+  const group = 'g'.repeat(200);
+  expect(checkNameOf(group, 32)).toHaveLength(64);
+  const { recognise } = new MemberReports([
+    member('a', group, { state: 'paused' }),
+    { nodeId: 'b', status: 'HEALTHY', vitals: null },
+  ]);
+  const who = (memberId: string, clientId: string) => recognise(group, { memberId, clientId, host: '' });
+  expect(who('id of a', 'kafkajs')).toEqual({ nodeId: 'a', says: 'paused' });
+  expect(who('x', 'b')).toEqual({ nodeId: 'b', says: null });
+  expect([who('x', 'kafkajs'), who('before its restart', 'a')]).toEqual([null, null]);
+});
+
+test('reports join the group that brokers know, in the right Kafka; those of dead members do not', () => {
+  const reports = new MemberReports(
+    [
+      member('a', 'billing', STUCK),
+      member('b', 'store', { state: 'idle' }),
+      member('c', 'mail', { state: 'idle' }),
+      member('d', 'mail', STUCK, 'DOWN'),
+    ],
+    'acme.',
+  );
+  expect(
+    reports.merged([seen('edge', 'billing'), seen('main', 'billing', ['a']), seen('main', 'acme.store')]),
+  ).toMatchObject([
+    { kafka: 'main', group: 'billing', state: 'stuck', detail: 'a: it hangs', lagRecords: 5, stuckPartitions: 1 },
+    { group: 'acme.store', members: ['b'] },
+    { kafka: 'edge', state: 'flowing', members: [] },
+    { kafka: null, group: 'mail', state: 'idle', members: ['c'] },
+  ]);
+});

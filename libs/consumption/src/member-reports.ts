@@ -1,0 +1,108 @@
+/** What the agents of all members say of their consumers, put beside what the brokers say. */
+import type { CheckResult, ConsumerGroup, ConsumptionState } from '@muster/contracts';
+import { type ConsumerReport, groupInCheck, reportIn } from './check.js';
+import type { Recognise } from './outside/reading.js';
+import { RANK } from './states.js';
+
+export interface ReportingMember {
+  readonly nodeId: string;
+  readonly status: string;
+  readonly vitals: { readonly checks: readonly CheckResult[] } | null;
+}
+
+type Report = ConsumerReport & { readonly nodeId: string };
+
+const STATES = new Map<string, readonly [ConsumptionState, string]>([
+  ['idle', ['idle', '']],
+  ['flowing', ['flowing', '']],
+  ['working', ['flowing', '']],
+  ['paused', ['paused', '']],
+  ['waiting', ['paused', 'it waits for the brokers, or its handler asked to be called later']],
+  ['joining', ['unknown', 'it is joining the group']],
+]);
+
+export class MemberReports {
+  private readonly nodeIds = new Set<string>();
+  private readonly byGroup: Map<string, Report[]>;
+
+  /** `prefix`: what Muster's own bus puts before the names of groups, unseen by those who use it. */
+  constructor(
+    members: Iterable<ReportingMember>,
+    private readonly prefix = '',
+  ) {
+    const reports: Report[] = [];
+    for (const { nodeId, status, vitals } of members) {
+      if (status === 'DOWN' || status === 'LEFT') continue;
+      this.nodeIds.add(nodeId);
+      for (const check of vitals?.checks ?? []) {
+        const report = reportIn(check);
+        if (report !== null) reports.push({ ...report, nodeId });
+      }
+    }
+    this.byGroup = Map.groupBy(reports, ({ group }) => group);
+  }
+
+  /** By the member id that an agent reports, else by a client id that is a node id. Never by host: processes share one. */
+  readonly recognise: Recognise = (group, { memberId, clientId }) => {
+    const reports = this.of(group);
+    const exact = reports.find((it) => it.memberId === memberId);
+    if (exact !== undefined) return { nodeId: exact.nodeId, says: exact.state };
+    if (!this.nodeIds.has(clientId)) return null;
+    const own = reports.find(({ nodeId }) => nodeId === clientId);
+    // With another member id it is an earlier consumer of that node, whose session has not ended yet.
+    return (own?.memberId ?? null) === null ? { nodeId: clientId, says: own?.state ?? null } : null;
+  };
+
+  isStuck(nodeId: string, group: string): boolean {
+    return this.of(group).some((it) => it.nodeId === nodeId && it.state === 'stuck');
+  }
+
+  /** Adds what members say to the groups that brokers know, and the groups that only members know. Worst first. */
+  merged(outside: readonly ConsumerGroup[]): ConsumerGroup[] {
+    const namesakes = Map.groupBy(outside, ({ group }) => group);
+    const used = new Set<Report>();
+    const groups = outside.map((seen) => {
+      // Agents do not say which Kafka they read.
+      const isOnly = namesakes.get(seen.group)?.length === 1;
+      const reports = this.of(seen.group).filter(({ nodeId }) => isOnly || seen.members.includes(nodeId));
+      for (const report of reports) used.add(report);
+      return withReports(seen, reports);
+    });
+    for (const [group, all] of this.byGroup) {
+      const reports = all.filter((report) => !used.has(report));
+      if (reports.length > 0) groups.push(withReports({ ...UNSEEN, group }, reports));
+    }
+    return groups.toSorted((a, b) => RANK[a.state] - RANK[b.state] || (a.group < b.group ? -1 : 1));
+  }
+
+  private of(group: string): readonly Report[] {
+    const bare = group.startsWith(this.prefix) ? group.slice(this.prefix.length) : group;
+    return this.byGroup.get(groupInCheck(group)) ?? this.byGroup.get(groupInCheck(bare)) ?? [];
+  }
+}
+
+const UNSEEN: ConsumerGroup = {
+  kafka: null,
+  group: '',
+  state: 'unknown',
+  detail: '',
+  lagRecords: null,
+  lagSeconds: null,
+  stuckPartitions: 0,
+  members: [],
+};
+
+/** An agent knows the cause of a standstill, so its word comes first; of all else the brokers know more. */
+function withReports(seen: ConsumerGroup, reports: readonly Report[]): ConsumerGroup {
+  const members = [...new Set([...seen.members, ...reports.map(({ nodeId }) => nodeId)])].toSorted();
+  const stuck = reports.filter(({ state }) => state === 'stuck');
+  if (stuck[0] !== undefined) {
+    const stuckPartitions = Math.max(seen.stuckPartitions, stuck.length);
+    return { ...seen, members, state: 'stuck', detail: `${stuck[0].nodeId}: ${stuck[0].reason}`, stuckPartitions };
+  }
+  const [worst] = reports
+    .map(({ state }) => STATES.get(state) ?? (['unknown', ''] as const))
+    .toSorted(([a], [b]) => RANK[a] - RANK[b]);
+  if (seen.state !== 'unknown' || worst === undefined) return { ...seen, members };
+  return { ...seen, members, state: worst[0], detail: worst[1] };
+}

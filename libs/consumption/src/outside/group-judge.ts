@@ -1,0 +1,197 @@
+/**
+ * Judges the partitions of one group by what brokers know. A partition is stuck when a record has waited in it for longer
+ * than the group's own habits explain: how often it commits, how long it has taken before, and how much it has in hand.
+ */
+import type { ConsumerGroup, ConsumptionState, GroupPartition } from '@muster/contracts';
+import { BATCH_MS_MAX, Patience, RECOVERY_MS } from '../patience.js';
+import { RANK } from '../states.js';
+import { duration, place, recordsWait, standstill } from '../words.js';
+import { type Doubt, PartitionTrack } from './partition-track.js';
+import type { GroupReading, Owner, PartitionReading, Recognise } from './reading.js';
+
+export const LOOK_OUTSIDE_MS = 5000;
+/** Reached at the fourth look after records were first seen to wait. */
+const STILL_MS_MIN = 18_000;
+/** Until a group has shown how often it commits, it may be one that does so once a minute. */
+const UNKNOWN_RHYTHM_MS = 150_000;
+/** For a partition whose owner is busy with others, and for a rebalance. */
+const TURN_MS_MAX = 2 * BATCH_MS_MAX;
+/** Where records may not be read, a log that keeps growing is taken to hold some. */
+const GROWTHS_MIN = 3;
+
+const NO_OPINION = {
+  rebalancing: 'the group is rebalancing',
+  'newer-protocol': 'the group uses the newer consumer protocol (KIP-848), whose members Muster cannot list',
+  refused: 'the brokers refuse to tell: allow Describe on the group and its topics',
+  unavailable: 'the broker in charge does not answer',
+  gone: 'the topic no longer exists',
+  uncommitted: 'no committed offset is visible: the group keeps offsets elsewhere, or has finished no record yet',
+  unread: 'the offsets that wait may be transaction markers: allow Read on the topic to find out',
+  new: 'records wait, and no commit was seen yet',
+} as const;
+
+export class GroupJudge {
+  /** To be resolved before the next look. */
+  doubts: Doubt[] = [];
+  private readonly topics = new Map<string, PartitionTrack[]>();
+  private tracks: PartitionTrack[] = [];
+  private known = new Map<string, ReturnType<Recognise>>();
+  private readonly patience = new Patience(STILL_MS_MIN);
+  private phase: GroupReading['phase'] = 'settled';
+  private phaseSinceMs = 0;
+  private commitGapMs = Infinity;
+  private recordsPerMs = 0;
+  private graceUntilMs = -Infinity;
+  private nowMs = 0;
+
+  constructor(readonly group: string) {}
+
+  /** `nowMs` is observed time: it never jumps. */
+  take({ phase, partitions }: Omit<GroupReading, 'group'>, nowMs: number, recognise: Recognise): void {
+    this.nowMs = nowMs;
+    if (phase !== this.phase) this.phaseSinceMs = nowMs;
+    this.phase = phase;
+    this.doubts = [];
+    if (this.isBlind || partitions.some(({ log }) => log === 'unavailable')) this.graceUntilMs = nowMs + RECOVERY_MS;
+    if (this.isBlind) return;
+    const isExcused = phase !== 'settled' || nowMs < this.graceUntilMs;
+    if (isExcused) for (const track of this.tracks) if (!track.isStuck) track.restart();
+    this.follow(partitions);
+    const knownBefore = this.known;
+    this.known = new Map();
+    for (const [memberId, tracks] of Map.groupBy(this.tracks, ({ reading }) => reading.owner?.memberId)) {
+      if (memberId === undefined) continue;
+      // The check of a stuck consumer has no room for its member id.
+      const nodeId = knownBefore.get(memberId)?.nodeId;
+      const member = recognise(this.group, tracks[0]!.reading.owner!);
+      this.known.set(memberId, member ?? (nodeId === undefined ? null : { nodeId, says: null }));
+      if (!isExcused) this.judgeOwner(tracks, member?.says ?? null);
+    }
+  }
+
+  /** Members of the cluster that hold a stuck partition, each with the reason. */
+  blamed(): Map<string, string> {
+    const reasons = new Map<string, string>();
+    for (const track of this.isBlind ? [] : this.tracks) {
+      const nodeId = track.isStuck ? this.memberOf(track.reading.owner)?.nodeId : undefined;
+      if (nodeId === undefined || reasons.has(nodeId)) continue;
+      const sentence = standstill(this.group, track, track.stillMs(this.nowMs), track.lag);
+      reasons.set(nodeId, `${sentence}; the brokers see no commit after offset ${track.reading.committed}`);
+    }
+    return reasons;
+  }
+
+  partitions(): GroupPartition[] {
+    return this.tracks.map((track) => {
+      const { topic, partition, committed, log, owner } = track.reading;
+      const [state, detail] = this.stateOf(track);
+      const isKnown = !this.isBlind && committed !== null && typeof log !== 'string';
+      return {
+        topic,
+        partition,
+        state,
+        detail,
+        lagRecords: isKnown ? track.lag : null,
+        lagSeconds: isKnown ? Math.round(track.lagMs(this.nowMs) / 1000) : null,
+        offset: committed,
+        owner: owner && { clientId: owner.clientId, host: owner.host, nodeId: this.memberOf(owner)?.nodeId ?? null },
+      };
+    });
+  }
+
+  summary(): Omit<ConsumerGroup, 'kafka'> {
+    const partitions = this.partitions();
+    const measured = partitions.filter(({ lagRecords }) => lagRecords !== null);
+    const worst = partitions.reduce((a, b) => (a && RANK[a.state] <= RANK[b.state] ? a : b), partitions[0]);
+    const detail = worst?.detail ?? NO_OPINION[this.phase === 'settled' ? 'uncommitted' : this.phase];
+    return {
+      group: this.group,
+      state: worst?.state ?? 'unknown',
+      detail: worst === undefined || worst.state === 'unknown' || detail === '' ? detail : `${place(worst)}: ${detail}`,
+      lagRecords: measured.length === 0 ? null : measured.reduce((sum, it) => sum + (it.lagRecords ?? 0), 0),
+      lagSeconds: measured.length === 0 ? null : measured.reduce((most, it) => Math.max(most, it.lagSeconds ?? 0), 0),
+      stuckPartitions: partitions.filter(({ state }) => state === 'stuck').length,
+      members: [...new Set([...this.known.values()].flatMap((member) => member?.nodeId ?? []))],
+    };
+  }
+
+  private get isBlind(): boolean {
+    return this.phase === 'unavailable' || this.phase === 'refused';
+  }
+
+  private get limitMs(): number {
+    return Math.max(this.patience.limitMs, Math.min(UNKNOWN_RHYTHM_MS, 2.5 * this.commitGapMs));
+  }
+
+  private memberOf(owner: Owner | null): ReturnType<Recognise> {
+    return (owner && this.known.get(owner.memberId)) ?? null;
+  }
+
+  private follow(partitions: readonly PartitionReading[]): void {
+    let waitedMs = -1;
+    const before = this.tracks;
+    this.tracks = partitions.map((reading) => {
+      let ofTopic = this.topics.get(reading.topic);
+      if (ofTopic === undefined) this.topics.set(reading.topic, (ofTopic = []));
+      const track = (ofTopic[reading.partition] ??= new PartitionTrack(reading));
+      // A wait that ends because another consumer took over is no habit of the group.
+      const isSameOwner = track.reading.owner?.memberId === reading.owner?.memberId;
+      const step = track.take(reading, this.nowMs);
+      if (step === null) return track;
+      if (isSameOwner) waitedMs = Math.max(waitedMs, step.waitedMs);
+      this.commitGapMs = Math.min(this.commitGapMs, step.gapMs);
+      this.recordsPerMs = Math.max(this.recordsPerMs, step.recordsPerMs);
+      return track;
+    });
+    if (waitedMs >= 0) this.patience.learn(waitedMs, this.nowMs);
+    if (before.every(({ seenAtMs }) => seenAtMs === this.nowMs)) return;
+    const present = new Set(partitions.map(({ topic }) => topic));
+    for (const topic of this.topics.keys()) if (!present.has(topic)) this.topics.delete(topic);
+  }
+
+  private judgeOwner(tracks: readonly PartitionTrack[], says: string | null): void {
+    // Its agent knows what brokers cannot: the consumer stands still on purpose.
+    if (says === 'paused' || says === 'waiting') return tracks.forEach((track) => track.restart());
+    const { nowMs } = this;
+    const movedAtMs = tracks.reduce((latest, track) => Math.max(latest, track.movedAtMs), -Infinity);
+    const batch = tracks.reduce((most, track) => Math.max(most, track.inHand(movedAtMs, nowMs)), 0);
+    if (batch === 0) return;
+    // A pace seen at whole looks may be twice the true one; the batch includes what came during one more look.
+    const batchMs = (2.2 * batch) / this.recordsPerMs - LOOK_OUTSIDE_MS;
+    const limitMs = Math.max(this.limitMs, Math.min(BATCH_MS_MAX, batchMs));
+    const isBusy = says === 'working' || says === 'flowing' || nowMs - movedAtMs < limitMs;
+    for (const track of tracks) {
+      const stillMs = track.stillMs(nowMs);
+      if (track.proof === 'none' && stillMs > this.limitMs / 2) this.doubts.push(track);
+      const isProven = track.proof === 'record' || (track.proof === 'refused' && track.growths >= GROWTHS_MIN);
+      if (isProven && stillMs >= (isBusy ? Math.max(limitMs, TURN_MS_MAX) : limitMs)) track.isStuck = true;
+    }
+  }
+
+  private stateOf(track: PartitionTrack): readonly [ConsumptionState, string] {
+    const { nowMs, phase } = this;
+    const { log, committed, owner } = track.reading;
+    const stillMs = track.stillMs(nowMs);
+    if (phase !== 'settled' && phase !== 'rebalancing') return ['unknown', NO_OPINION[phase]];
+    if (typeof log === 'string') return ['unknown', NO_OPINION[log]];
+    if (committed === null) return ['unknown', NO_OPINION.uncommitted];
+    // It stays stuck when the group expels its owner, until it moves or another takes it.
+    if (track.isStuck) return ['stuck', `has not moved for ${duration(stillMs)}, and ${recordsWait(track.lag)}`];
+    if (phase === 'rebalancing') {
+      const forMs = nowMs - Math.max(this.phaseSinceMs, track.movedAtMs);
+      const isEndless = forMs > TURN_MS_MAX && track.lag > 1;
+      return isEndless
+        ? ['stuck', `the group has been rebalancing for ${duration(forMs)}`]
+        : ['unknown', NO_OPINION[phase]];
+    }
+    const news = track.recentNews(nowMs);
+    if (news !== null) return news;
+    if (track.lag <= 1) return [track.pace(nowMs), ''];
+    if (nowMs - track.movedAtMs >= this.limitMs) {
+      if (owner === null) return ['unowned', `nobody holds it, and ${recordsWait(track.lag)}`];
+      if (this.memberOf(owner)?.says === 'paused') return ['paused', ''];
+      if (track.proof === 'refused') return ['unknown', NO_OPINION.unread];
+    }
+    return track.movedAtMs === -Infinity ? ['unknown', NO_OPINION.new] : [track.pace(nowMs), ''];
+  }
+}

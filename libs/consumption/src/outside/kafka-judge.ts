@@ -1,0 +1,42 @@
+/** The groups of one Kafka, from round to round. Keeps observed time, so that a clock that jumps makes nobody stuck. */
+import { GroupJudge, LOOK_OUTSIDE_MS } from './group-judge.js';
+import type { Doubt } from './partition-track.js';
+import type { KafkaReading, Recognise } from './reading.js';
+
+/** Partitions that are read in one round. */
+const DOUBTS_MAX = 100;
+
+export class KafkaJudge {
+  readonly groups = new Map<string, GroupJudge>();
+  problem = 'the brokers have not been asked yet';
+  private observedMs = 0;
+  private lookedAtMs: number | null = null;
+  private doubtsAsked = 0;
+
+  /** Returns the doubts that the shell is to resolve before the next round. */
+  take(reading: KafkaReading, nowMs: number, recognise: Recognise): Doubt[] {
+    const passedMs = nowMs - (this.lookedAtMs ?? nowMs);
+    this.observedMs += passedMs > 0 && passedMs < 2 * LOOK_OUTSIDE_MS ? passedMs : LOOK_OUTSIDE_MS;
+    this.lookedAtMs = nowMs;
+    this.problem = reading.problem;
+    const missing = new Map(this.groups);
+    for (const one of reading.groups) {
+      const judge = this.groups.get(one.group) ?? new GroupJudge(one.group);
+      this.groups.set(one.group, judge);
+      missing.delete(one.group);
+      judge.take(one, this.observedMs, recognise);
+    }
+    for (const [group, judge] of missing) {
+      if (reading.isComplete) this.groups.delete(group);
+      else judge.take({ phase: 'unavailable', partitions: [] }, this.observedMs, recognise);
+    }
+    return this.nextDoubts();
+  }
+
+  /** In turns, so that doubts which cannot be resolved do not keep the others waiting. */
+  private nextDoubts(): Doubt[] {
+    const doubts = [...this.groups.values()].flatMap((judge) => judge.doubts);
+    if (doubts.length <= DOUBTS_MAX) return doubts;
+    return Array.from({ length: DOUBTS_MAX }, () => doubts[this.doubtsAsked++ % doubts.length]!);
+  }
+}

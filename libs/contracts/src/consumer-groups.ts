@@ -1,0 +1,65 @@
+/** What `GET /cluster/groups` answers: how each consumer group gets on. See `docs/consumers.md`. */
+import { z } from 'zod';
+import { nodeIdSchema } from './identity.js';
+
+/** Worst first. A group has the worst state of its partitions. */
+export const consumptionStateSchema = z.enum([
+  'stuck',
+  'overtaken',
+  'falling-behind',
+  'going-back',
+  'unowned',
+  'paused',
+  'catching-up',
+  'flowing',
+  'idle',
+  'unknown',
+]);
+export type ConsumptionState = z.infer<typeof consumptionStateSchema>;
+
+const progress = {
+  state: consumptionStateSchema,
+  /** The reason for the state; empty where the state says it all. */
+  detail: z.string(),
+  /** Offsets between the committed one and the end. Null: not known. */
+  lagRecords: z.number().nullable(),
+  /** How long the oldest of these has been seen to wait. Null: not known. */
+  lagSeconds: z.number().nullable(),
+};
+
+const groupPartitionSchema = z.object({
+  topic: z.string(),
+  partition: z.int(),
+  ...progress,
+  offset: z.number().nullable(),
+  /** Who holds it. `nodeId` is null for a consumer that is no known member of the cluster. */
+  owner: z.object({ clientId: z.string(), host: z.string(), nodeId: z.string().nullable() }).nullable(),
+});
+export type GroupPartition = z.infer<typeof groupPartitionSchema>;
+
+const consumerGroupSchema = z.object({
+  /** Name in `groups.kafka`; null for a group that only its members tell of. */
+  kafka: z.string().nullable(),
+  group: z.string(),
+  ...progress,
+  stuckPartitions: z.int(),
+  /** Members of the cluster that consume in it. */
+  members: z.array(z.string()),
+  /** Only in the answer about one group. */
+  partitions: z.array(groupPartitionSchema).optional(),
+});
+export type ConsumerGroup = z.infer<typeof consumerGroupSchema>;
+
+export const consumerGroupsSchema = z.object({
+  /** Each Kafka that is asked. `problem` says what cannot be seen and why; empty when all is well. */
+  kafkas: z.array(z.object({ name: z.string(), problem: z.string() })),
+  /** Worst first. */
+  groups: z.array(consumerGroupSchema),
+});
+export type ConsumerGroups = z.infer<typeof consumerGroupsSchema>;
+
+export const remedyAskedSchema = z.object({ nodeId: nodeIdSchema, group: z.string().min(1).max(1024) });
+
+/** The answer to a stuck member that asks whether it may apply its remedy now. */
+export const remedyTurnSchema = z.object({ granted: z.boolean(), waitMs: z.number().min(0) });
+export type RemedyTurn = z.infer<typeof remedyTurnSchema>;

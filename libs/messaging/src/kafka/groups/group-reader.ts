@@ -1,0 +1,116 @@
+/** Asks the brokers of one Kafka about all consumer groups. Joins no group, and writes nothing. */
+import type { Doubt, GroupReading, KafkaReading, PartitionReading } from '@muster/consumption';
+import type { Cluster } from 'kafkajs';
+import { busSettings, type MessageBusOptions } from '../../shared/options.js';
+import type { FencedClient } from '../fenced-client.js';
+import { busErrorOf, RIGHTS_HINT, withRemedy } from '../kafka-errors.js';
+import { KafkaLink } from '../kafka-link.js';
+import { GROUPS_PER_BROKER_MAX, groupsOf, type ListedGroup } from './broker-groups.js';
+import { brokerOf, clusterOf } from './brokers.js';
+import { PartitionLogs } from './partition-logs.js';
+
+interface Session {
+  readonly client: FencedClient;
+  readonly cluster: Cluster;
+  readonly logs: PartitionLogs;
+}
+
+const PEEKS_AT_ONCE = 10;
+
+export class GroupReader {
+  readonly #link: KafkaLink;
+  #session: Session | null = null;
+  #isComplete = true;
+
+  constructor(brokers: readonly string[], options: MessageBusOptions) {
+    this.#link = new KafkaLink(brokers, busSettings(options), () => undefined);
+  }
+
+  /** One round of questions. Never rejects: what went wrong is part of the reading. */
+  async read(): Promise<KafkaReading> {
+    try {
+      const reading = await this.#read(await this.#open());
+      this.#isComplete = reading.isComplete;
+      return reading;
+    } catch (error) {
+      this.#drop();
+      return { groups: [], isComplete: false, problem: problemOf(error, 'asking the brokers') };
+    }
+  }
+
+  /** Never rejects: a doubt that stays comes again in the next round. */
+  async resolve(doubts: readonly Doubt[]): Promise<void> {
+    for (let at = 0; at < doubts.length && this.#session !== null; at += PEEKS_AT_ONCE) {
+      const { logs } = this.#session;
+      await Promise.allSettled(doubts.slice(at, at + PEEKS_AT_ONCE).map((doubt) => logs.resolve(doubt)));
+    }
+  }
+
+  close(): void {
+    this.#link.close();
+    this.#drop();
+  }
+
+  async #open(): Promise<Session> {
+    const link = this.#link;
+    await link.untilDecided(link.settings.requestTimeoutMs);
+    if (this.#isComplete && this.#session?.cluster.getNodeIds().length === link.brokerFacts().count)
+      return this.#session;
+    this.#drop();
+    const client = await link.client({ initialRetryTime: 50, maxRetryTime: 200, retries: link.brokers.length });
+    if (!link.isUp()) throw link.downError();
+    const cluster = clusterOf(client.kafka);
+    const session = (this.#session = { client, cluster, logs: new PartitionLogs(cluster) });
+    await cluster.connect();
+    await cluster.refreshMetadata();
+    return session;
+  }
+
+  async #read({ cluster, logs }: Session): Promise<KafkaReading> {
+    const library = await this.#link.library();
+    const problems: string[] = [];
+    const answers = new Map<number, ListedGroup[]>();
+    const ask = async (nodeId: number): Promise<void> => {
+      try {
+        answers.set(nodeId, await groupsOf(await brokerOf(cluster, nodeId), library));
+      } catch (error) {
+        problems.push(problemOf(error, `broker ${nodeId}`));
+      }
+    };
+    await Promise.all(cluster.getNodeIds().map(Number).map(ask));
+    const listed = [...answers.values()].flat();
+    const [answering] = answers.keys();
+    if (answering !== undefined)
+      await logs.read(new Set(listed.flatMap(({ topics }) => [...topics.keys()])), answering);
+    return {
+      groups: listed.map((group) => withLogs(group, logs)),
+      isComplete: problems.length === 0,
+      problem: problems[0] ?? limitOf([...answers.values()]),
+    };
+  }
+
+  #drop(): void {
+    this.#session?.cluster.disconnect().catch(() => undefined);
+    this.#session?.client.retire();
+    this.#session = null;
+  }
+}
+
+const problemOf = (error: unknown, doing: string): string => withRemedy(busErrorOf(error, doing).message);
+
+function limitOf(answers: readonly ListedGroup[][]): string {
+  // Brokers leave out what may not be seen, without saying so.
+  if (answers.every(({ length }) => length === 0))
+    return `no consumer group is visible: there is none, or Describe is not allowed on any. ${RIGHTS_HINT}`;
+  const isCut = answers.some(({ length }) => length === GROUPS_PER_BROKER_MAX);
+  return isCut ? `only the first ${GROUPS_PER_BROKER_MAX} groups of each broker are watched` : '';
+}
+
+function withLogs({ group, phase, topics }: ListedGroup, logs: PartitionLogs): GroupReading {
+  const partitions: PartitionReading[] = [];
+  for (const [topic, places] of topics)
+    places.forEach(({ committed, owner }, partition) =>
+      partitions.push({ topic, partition, committed, owner, log: logs.of(topic, partition) }),
+    );
+  return { group, phase, partitions };
+}
