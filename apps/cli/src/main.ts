@@ -13,7 +13,7 @@ for (const stream of [process.stdout, process.stderr]) {
 }
 
 /** `bin/muster.mjs` may have had to find another Node for us, and says by what name it was called. */
-const started = isAbsolute(process.argv0) && !process.argv0.endsWith('node') ? process.argv0 : process.argv[1];
+const started = isAbsolute(process.argv0) && !/node(js|\.exe)?$/i.test(process.argv0) ? process.argv0 : process.argv[1];
 
 const program = createProgram({
   env: process.env,

@@ -44,6 +44,8 @@ export interface UpOptions {
 const programs = programsAt(import.meta.url);
 
 export async function runUp(context: CliContext, options: UpOptions): Promise<ExitCode> {
+  if (process.platform === 'win32')
+    throw new CliError(EXIT.failed, 'a local cluster needs Unix sockets and signals: on Windows, use WSL 2 or Docker');
   const home = resolve(context.cwd, options.data ?? DEFAULT_HOME);
   const stop = context.stopRequested;
   await refuseSecondCluster(context, home);
