@@ -33,7 +33,7 @@ const envelope = {
 } as const;
 const content = { time: z.iso.datetime(), datacontenttype: z.literal('application/json') } as const;
 
-const memberEventDataSchema = z.object({
+export const memberEventDataSchema = z.object({
   /** Status before; null for a node that was not known, the same as `to` when only something else changed. */
   from: memberStatusSchema.nullable(),
   to: memberStatusSchema,
@@ -47,7 +47,7 @@ const memberEventDataSchema = z.object({
   update: z.string().max(512).optional(),
 });
 
-const memberEventSchema = z.object({
+export const memberEventSchema = z.object({
   ...envelope,
   /** `io.muster.member.<status in lower case>.v1`, or `io.muster.member.updated.v1`. */
   type: z.enum(MEMBER_EVENT_KINDS.map((kind): MemberEventType => `io.muster.member.${kind}.v1`)),
@@ -58,7 +58,7 @@ const memberEventSchema = z.object({
 });
 export type MemberEvent = z.infer<typeof memberEventSchema>;
 
-const brakeEventDataSchema = z.object({
+export const brakeEventDataSchema = z.object({
   brake: brakeSchema.extend({ nodeIds: brakeSchema.shape.nodeIds.max(EVENT_NODES_MAX) }),
   /** Members that the brake protects; `nodeIds` names the first of them. Count. */
   nodeCount: z.int().min(0),
@@ -69,7 +69,7 @@ const brakeEventDataSchema = z.object({
   term: z.int().min(1),
 });
 
-const brakeEventSchema = z.object({
+export const brakeEventSchema = z.object({
   ...envelope,
   /** `io.muster.brake.engaged.v1`, `.grown.` when it protects more members from now on, `.released.` when it let go. */
   type: z.enum(BRAKE_STEPS.map((step): BrakeEventType => `io.muster.brake.${step}.v1`)),

@@ -15,7 +15,7 @@ export const raftUrlSchema = z.string().regex(RAFT_URL, 'must be raft://host:por
  * Of what the members of a group agree on: it says which commands and rules hold. The first release reads version 1, and
  * says nothing of versions.
  */
-const stateVersionSchema = z.int().min(1);
+export const stateVersionSchema = z.int().min(1);
 
 /** Made when the data folder is made: a wiped disk is another member. */
 export const storeIdSchema = z.uuid();

@@ -24,7 +24,7 @@ export const EVIDENCE_CLASSES = [
 export const evidenceClassSchema = z.enum(EVIDENCE_CLASSES);
 export type EvidenceClass = z.infer<typeof evidenceClassSchema>;
 
-const probeSeenSchema = z.object({
+export const probeSeenSchema = z.object({
   /** Node id of who looked. */
   by: nodeIdSchema,
   result: probeResultSchema,
@@ -34,7 +34,7 @@ const probeSeenSchema = z.object({
 });
 
 /** Suspicion over a silence, as the window of gaps says it. */
-const phiPointSchema = z.object({ silenceMs: z.number().min(0), phi: z.number().min(0).max(300) });
+export const phiPointSchema = z.object({ silenceMs: z.number().min(0), phi: z.number().min(0).max(300) });
 
 export const evidenceSchema = z.object({
   class: evidenceClassSchema,
