@@ -51,6 +51,17 @@ test('A6: under version 1 a container that sees only its mounted root finds its 
   expect(limits.memory()).toEqual({ limitBytes: 4096, usedBytes: 1024 });
 });
 
+test('on macOS, memory that can be reclaimed is not in use', () => {
+  const { platform, availableMemory } = Object.getOwnPropertyDescriptors(process);
+  const limits = given({});
+  Object.defineProperties(process, { platform: { value: 'darwin' }, availableMemory: { value: () => totalmem() - 7 } });
+  try {
+    expect(limits.memory().usedBytes).toBe(7);
+  } finally {
+    Object.defineProperties(process, { platform, availableMemory });
+  }
+});
+
 test('without any control group the host is the limit', () => {
   const limits = given({});
   expect(limits.cores).toBe(availableParallelism());

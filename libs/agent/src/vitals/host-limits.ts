@@ -24,6 +24,10 @@ export interface MemoryUse {
   readonly limitBytes: number;
 }
 
+/** On macOS `freemem` counts reclaimable caches as used. `availableMemory` is missing before Node 20.13. */
+const availableBytes = (): number =>
+  process.platform === 'darwin' ? (process.availableMemory?.() ?? freemem()) : freemem();
+
 export class HostLimits {
   /** Cores this process may use; fractions are possible. Found once: quotas rarely change under a running process. */
   readonly cores: number;
@@ -43,7 +47,7 @@ export class HostLimits {
   memory(): MemoryUse {
     return (
       tightestMemory(this.memoryGroups.map((group) => group())) ?? {
-        usedBytes: totalmem() - freemem(),
+        usedBytes: totalmem() - availableBytes(),
         limitBytes: totalmem(),
       }
     );
