@@ -1,8 +1,10 @@
 /** `muster doctor`, as it is typed. */
+import { join } from 'node:path';
 import { freePort } from '@muster/testing';
 import { FakeRaft } from '../../testing/fake-raft.js';
 import { Visit } from '../../testing/visit.js';
 import { EXIT } from '../exit-codes.js';
+import { writeState } from '../local-cluster/state-file.js';
 
 const visit = new Visit();
 const METRICS = `muster_service_info{node_version="v24.0.0",version="0.2.0"} 1
@@ -83,7 +85,10 @@ test.each([
   [{ lag: 50_000 }, /✗ records +consumer-1 has 50000 still to store {2}→ start more consumers/],
   [{ metrics: 'muster_service_info{version="0.1.0"} 1' }, /✗ release +0.2.0 on .*; 0.1.0 on .*→ finish the upgrade/],
   [{ metrics: 'raft_disk_free_bytes 90000000' }, /✗ disk .* only 90 MB free {2}→ free space/],
-  [{ metrics: 'coordinator_canary_age_seconds{partition="1"} +Inf' }, /✗ topics +1 of 2 heartbeat .*→ check brokers/],
+  [
+    { metrics: 'coordinator_canary_age_seconds{partition="1"} +Inf' },
+    /✗ topics +1 of 2 heartbeat .*→ check that the bus runs/,
+  ],
   [{ isExposed: true }, /✗ access .*→ set tokens/],
 ])('%j is told with what to do', async (facts, line) => {
   expect(await visit.muster(['doctor', ...(await cluster(facts))])).toMatchObject({
@@ -100,10 +105,36 @@ test('an announced port on which nothing listens is named', async () => {
   });
 });
 
+test('the closed port of a suspect is not blamed on its settings', async () => {
+  const probeUrl = `tcp://127.0.0.1:${await freePort()}`;
+  const { out } = await visit.muster(['doctor', ...(await cluster({ probeUrl, status: 'SUSPECT' }))]);
+  expect(out.match(/✗ \w+/g)).toEqual(['✗ members']);
+});
+
+test('a local cluster without its coordinators is first told what to start', async () => {
+  const url = await visit.serve(({ path }) =>
+    path === '/cluster/status'
+      ? [200, { totalNodes: 0, healthyNodes: 0, hasQuorum: false, membership: {} }]
+      : [404, {}],
+  );
+  const gone = { nodeId: null, pid: null, httpUrl: null, startToken: null, state: 'killed' } as const;
+  writeState(join(visit.cwd, '.muster'), {
+    version: 1,
+    up: { pid: process.pid, startToken: '', startedAtUnixMs: 0 },
+    controlSocket: '',
+    urls: [url],
+    processes: [{ ...gone, name: 'coordinator-1', role: 'coordinator' }],
+  });
+  expect(await visit.muster(['doctor'])).toMatchObject({
+    code: EXIT.unhealthy,
+    out: expect.stringMatching(/^ +✗ processes .*`muster start coordinator-1`\n +✗ coordinators +no quorum/),
+  });
+});
+
 test('a service of yours without /health/ready is named, and no fault', async () => {
   expect(await visit.muster(['doctor', ...(await cluster({ readyStatus: 404 }))])).toMatchObject({
     code: EXIT.ok,
-    out: expect.stringMatching(/\? services +not known of consumer-1: no usable answer to GET \/health\/ready/),
+    out: expect.stringMatching(/\? services +not checked: consumer-1 \(no answer at GET \/health\/ready/),
   });
   expect(await visit.muster(['doctor', ...(await cluster({ readyStatus: 500 }))])).toMatchObject({
     code: EXIT.unhealthy,

@@ -6,7 +6,8 @@ import { tryPort } from '../cluster-client/port-trial.js';
 import { readRaft } from '../cluster-client/raft-client.js';
 import type { CliContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { diagnose, type SelfReport } from '../terminal/diagnosis.js';
+import { findHome, readState } from '../local-cluster/state-file.js';
+import { diagnose, diagnoseLocal, type SelfReport } from '../terminal/diagnosis.js';
 import { padRight } from '../terminal/layout.js';
 import { type ClusterOptions, forSameCluster, urlsFor } from './cluster-urls.js';
 import { tokenFor } from './credentials.js';
@@ -27,7 +28,9 @@ export async function runDoctor(context: CliContext, options: ClusterOptions): P
     readRaft(urls, token).catch(() => null),
     Promise.all(ownFirst.slice(0, ASKED_MAX).map((member) => reportOf(context, member))),
   ]);
-  const findings = diagnose(status, raft, reports, context.nowUnixMs());
+  const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
+  const processes = local !== null && local.urls[0] === urls[0] ? local.processes : [];
+  const findings = [...diagnoseLocal(processes), ...diagnose(status, raft, reports, context.nowUnixMs())];
   const { terminal } = context;
   const { green, red, dim } = terminal.colours;
   if (options.json) terminal.print(JSON.stringify(findings, null, 2));

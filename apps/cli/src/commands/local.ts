@@ -83,11 +83,18 @@ export async function runStop(
   return EXIT.ok;
 }
 
+/** A process is not ready while the bus or the coordinators are away. */
+const START_NOTICE_MS = 5000;
+
 export async function runStart(
   context: CliContext,
   options: LocalOptions & { readonly name: string },
 ): Promise<ExitCode> {
-  const { response } = await ask(context, options, { op: 'start', name: options.name });
+  const notice = `Waiting until ${options.name} is ready; Ctrl-C leaves it running. \`${hint(context, options, 'doctor')}\` shows what is missing.`;
+  const slow = setTimeout(() => context.terminal.complain(notice), START_NOTICE_MS);
+  const { response } = await ask(context, options, { op: 'start', name: options.name }).finally(() =>
+    clearTimeout(slow),
+  );
   const isMember = response.processes.some(({ name, nodeId }) => name === options.name && nodeId !== null);
   report(
     context,

@@ -22,6 +22,7 @@ const HEADER = `## Settings of Muster. One file serves all services: name it in 
 ##
 ## Every setting is commented out, so its default applies. To change one, remove the "# " before it.
 ## An environment variable wins over this file. Write \${NAME} to take a secret from the environment.
+## The pages named here (docs/…) are in Muster's repository.
 ##
 ## \`muster up\` needs no setting, and chooses names, ports, folders, bus and database itself.
 ## For a cluster on several hosts, begin with these (see docs/production.md):

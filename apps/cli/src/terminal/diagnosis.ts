@@ -4,6 +4,7 @@ import { briefly, spellDuration } from '@muster/explain';
 import { samplesOf } from '../cluster-client/metric-samples.js';
 import type { PortTrial } from '../cluster-client/port-trial.js';
 import type { RaftView } from '../cluster-client/raft-client.js';
+import type { ProcessRow } from '../local-cluster/state-file.js';
 import { spellBytes } from './layout.js';
 import { troubles } from './raft-table.js';
 import { stateVersionsOf, upgradeAdvice } from './state-version.js';
@@ -50,11 +51,12 @@ export function diagnose(
   return [
     ...(raft === null && hasNoCoordinators(status)
       ? ok('coordinators', 'none are needed: gateways keep the members')
-      : ofCoordinators(raft)),
+      : ofCoordinators(raft, status)),
     ...ofReleases(reports),
-    ...ofMembers(Object.values(status.membership), nowUnixMs),
+    ...ofMembers(status, nowUnixMs),
     ...ofServices(reports),
-    ...ofPorts(reports),
+    // Only for a member that is known to run does a closed port mean a wrong address.
+    ...ofPorts(reports.filter(({ member }) => status.hasQuorum && isServing(member))),
     ...ofClocks(reports),
     ...ofDisks(reports),
     ...ofTopics(reports),
@@ -67,6 +69,8 @@ export function diagnose(
 export const hasNoCoordinators = ({ hasQuorum, leaderId, membership }: ClusterStatus): boolean =>
   hasQuorum && leaderId === null && !Object.values(membership).some(({ service }) => service === 'coordinator');
 
+const isServing = ({ status }: MemberStatusView): boolean => status === 'HEALTHY' || status === 'DEGRADED';
+
 const ok = (topic: string, text: string): Finding[] => [{ topic, state: 'ok', text, remedy: null }];
 const wrong = (topic: string, text: string, remedy: string | null): Finding => ({
   topic,
@@ -76,7 +80,15 @@ const wrong = (topic: string, text: string, remedy: string | null): Finding => (
 });
 const unknown = (topic: string, text: string): Finding[] => [{ topic, state: 'unknown', text, remedy: null }];
 
-function ofCoordinators(raft: RaftView | null): Finding[] {
+/** The processes of a local cluster on which all others depend. */
+export const diagnoseLocal = (processes: readonly ProcessRow[]): Finding[] =>
+  processes
+    .filter(({ role, state }) => ['bus', 'coordinator'].includes(role) && ['killed', 'exited'].includes(state))
+    .map(({ name }) => wrong('processes', `${name} is not running`, `\`muster start ${name}\``));
+
+function ofCoordinators(raft: RaftView | null, { hasQuorum }: ClusterStatus): Finding[] {
+  if (raft === null && !hasQuorum)
+    return [wrong('coordinators', 'no quorum: none of them answers', 'start them, or repair the network to them')];
   if (raft === null) return unknown('coordinators', 'none answers here: name one with --url http://HOST:8081');
   const found = troubles(raft).map((text) => wrong('coordinators', text, '`muster raft status`'));
   const advice = upgradeAdvice(stateVersionsOf(raft));
@@ -88,18 +100,21 @@ function ofCoordinators(raft: RaftView | null): Finding[] {
   return [...ok('coordinators', text), ...version];
 }
 
-function ofMembers(members: readonly MemberStatusView[], nowUnixMs: number): Finding[] {
+function ofMembers({ membership, hasQuorum }: ClusterStatus, nowUnixMs: number): Finding[] {
+  const members = Object.values(membership);
   const sick = members.filter(({ status, marks }) => !['HEALTHY', 'LEFT'].includes(status) || marks.length > 0);
   if (sick.length === 0) return ok('members', `${members.filter(({ status }) => status === 'HEALTHY').length} HEALTHY`);
   return sick.map((member) => {
     const text = `${member.nodeId} is ${[member.status, ...member.marks].join(', ')}: ${briefly(member, nowUnixMs)}`;
-    return wrong('members', text, `\`muster why ${member.nodeId}\``);
+    return wrong('members', text, hasQuorum ? `\`muster why ${member.nodeId}\`` : null);
   });
 }
 
 function ofServices(reports: readonly SelfReport[]): Finding[] {
   const answering = reports.filter(({ failing }) => failing !== null);
-  const silent = reports.filter(({ failing }) => failing === null).map(({ member }) => member.nodeId);
+  const silent = reports
+    .filter(({ member, failing }) => failing === null && isServing(member))
+    .map(({ member }) => member.nodeId);
   const found = answering.flatMap(({ member, failing }) =>
     (failing ?? []).map((text) => wrong('services', `${member.nodeId} is not ready: ${text}`, null)),
   );
@@ -108,7 +123,7 @@ function ofServices(reports: readonly SelfReport[]): Finding[] {
     ...(found.length === 0 ? all : found),
     ...(silent.length === 0
       ? []
-      : unknown('services', `not known of ${someOf(silent)}: no usable answer to GET /health/ready`)),
+      : unknown('services', `not checked: ${someOf(silent)} (no answer at GET /health/ready, which is optional)`)),
   ];
 }
 
@@ -198,7 +213,7 @@ function ofTopics(reports: readonly SelfReport[]): Finding[] {
   const refused = reports
     .filter(({ failing }) => failing?.some((text) => text.startsWith('bus:')))
     .map(({ member }) => member);
-  const remedy = 'check brokers, topics and rights: docs/kafka.md';
+  const remedy = 'check that the bus runs; on Kafka, also its topics and ACLs';
   if (late.length > 0)
     return [wrong('topics', `${silent} of ${all} heartbeat partitions deliver nothing to ${nodesOf(late)}`, remedy)];
   if (refused.length > 0) return [wrong('topics', `cannot be used by ${nodesOf(refused)}`, remedy)];

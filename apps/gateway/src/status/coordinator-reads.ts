@@ -137,7 +137,7 @@ export class CoordinatorReads implements SurerReads {
     if (refusal !== null) return passedOn(refusal);
     throw new AppError(
       'NO_COORDINATOR',
-      `no coordinator answers (${fault}): try again in a second, or leave out consistency for what this gateway knows`,
+      `no coordinator answers (${fault}): try again in a second; /cluster/status without ?consistency shows what this gateway knows`,
       { statusCode: 503 },
     );
   }
