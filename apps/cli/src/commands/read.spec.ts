@@ -68,6 +68,11 @@ test('members are listed by name, numbers in order of their value', async () => 
   ]);
 });
 
+test.each(['members', 'status'])('%s says when a gateway goes by gossip', async (command) => {
+  const body = { ...status(false, member('a', 'HEALTHY')), source: 'gossip' };
+  expect((await muster(command, '--url', await clusterThatSays(body))).out).toContain('gossip');
+});
+
 test('marks have a column where there are any, and brakes a line of the status', async () => {
   const body = {
     ...status(true, { ...member('a', 'HEALTHY'), marks: ['cordoned', 'draining'] }, member('b', 'HEALTHY')),

@@ -66,6 +66,10 @@ export async function runMembers(context: CliContext, options: ClusterOptions): 
   );
   if (options.json) context.terminal.print(JSON.stringify(members, null, 2));
   else printMembers(context, members);
+  if (!options.json && !status.hasQuorum && status.source === 'gossip')
+    context.terminal.print(
+      '\nNo quorum: gossip updates the status of members that take part in it. The other columns are old.',
+    );
   return EXIT.ok;
 }
 
