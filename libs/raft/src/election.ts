@@ -61,10 +61,7 @@ export function campaign(state: State, kind: Campaign): void {
   }
 }
 
-/**
- * True while a leader was heard lately, whatever term it is by now: no reason to help another one up, and a lease may
- * rest on it.
- */
+/** True while a leader was heard recently, in whatever term: the member then refuses to vote for another. */
 function isLoyal(state: State): boolean {
   return state.role === 'leader' || state.leaderTicks < state.settings.electionTicks;
 }

@@ -29,13 +29,6 @@ export interface RaftOptions {
   /** Linearizable reads that wait; further ones are refused. Count. Default 10000. */
   readonly readsMax?: number;
   /**
-   * Answer reads without a round of heartbeats while a majority cannot have another leader, which trusts clocks. A
-   * member that starts then waits for an election timeout before it votes. Default false.
-   */
-  readonly leases?: boolean;
-  /** Share by which clocks of two members may differ in speed, for lease reads. Ratio. Default 0.1. */
-  readonly clockDriftMax?: number;
-  /**
    * Within how many ticks an election begins once a leader was reported gone, and least ticks until the next attempt.
    * Count. Default electionTicks / 4.
    */
@@ -60,8 +53,6 @@ export function settingsOf(options: RaftOptions): Settings {
     applyBytesMax: 1024 * 1024,
     keepBytesMax: 64 * 1024 * 1024,
     readsMax: 10_000,
-    leases: false,
-    clockDriftMax: 0.1,
     goneTicksMax: Math.max(1, Math.floor(electionTicks / 4)),
     ...options,
   };

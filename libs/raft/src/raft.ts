@@ -20,7 +20,7 @@ import { invariant } from './invariant.js';
 import type { Message } from './message.js';
 import { type RaftOptions, settingsOf } from './options.js';
 import { RaftLog } from './raft-log.js';
-import { holdsLease, onReadIndex, onReadIndexReply, requestRead } from './reads.js';
+import { onReadIndex, onReadIndexReply, requestRead } from './reads.js';
 import {
   appendConfig,
   appendOwn,
@@ -34,16 +34,7 @@ import {
   ownDurable,
 } from './replication.js';
 import { onSnapshot, onSnapshotReply } from './snapshots.js';
-import {
-  answerRead,
-  becomeFollower,
-  canCampaign,
-  newState,
-  type ReadAnswer,
-  type Role,
-  type State,
-  voidLease,
-} from './state.js';
+import { answerRead, becomeFollower, canCampaign, newState, type ReadAnswer, type Role, type State } from './state.js';
 import type { Configuration, Entry, HardState, PeerId, Restored, Snapshot } from './types.js';
 import { entryBytes } from './types.js';
 
@@ -192,10 +183,6 @@ export class Raft {
     requestRead(this.state, requestId);
   }
 
-  get holdsLease(): boolean {
-    return holdsLease(this.state);
-  }
-
   get isLeader(): boolean {
     return this.state.role === 'leader';
   }
@@ -215,13 +202,6 @@ export class Raft {
   /** The configuration in force, committed or not. */
   get config(): Configuration {
     return this.state.log.config;
-  }
-
-  /**
-   * The driver found that it stood still: its ticks say less time than has passed, so that no lease may rest on them.
-   */
-  stalled(): void {
-    voidLease(this.state);
   }
 
   /** The transport knows that a peer's process is gone. That a leader is gone need not be found out by waiting. */

@@ -70,17 +70,6 @@ describe('reads', () => {
     group.deliver();
     expect(group.reads).toEqual([{ requestId: 5, index: 2, by: 'b' }]);
   });
-
-  test('a lease counts from when heartbeats were sent, and ends before anybody else can be elected', () => {
-    const group = three({ settings: { leases: true } });
-    group.elect('a');
-    group.run(3);
-    expect(group.raft('a').holdsLease).toBe(true);
-    group.lets = without('a');
-    group.tick('a', 9);
-    expect(group.raft('a').holdsLease).toBe(false);
-    expect(group.raft('a').status().role).toBe('leader');
-  });
 });
 
 test('with too many reads waiting further ones are told to ask again', () => {
@@ -108,29 +97,4 @@ test('reads that wait share a round of heartbeats', () => {
   expect(group.wire.filter(({ kind }) => kind === 'heartbeat')).toHaveLength(2);
   group.deliver();
   expect(group.reads.map(({ index }) => index)).toEqual([1, 1, 1]);
-});
-
-test('without the option no lease is held', () => {
-  const group = three();
-  group.elect('a');
-  group.run(3);
-  expect(group.raft('a').holdsLease).toBe(false);
-});
-
-test('the answer to a round that was sent long ago renews no lease', () => {
-  const group = three({ settings: { leases: true } });
-  group.elect('a');
-  group.run(3);
-  group.tick('a');
-  const replies: Message[] = [];
-  group.lets = (message) => {
-    if (message.kind === 'heartbeat-reply') replies.push(message);
-    return message.kind !== 'heartbeat-reply';
-  };
-  group.deliver();
-  group.tick('a', 9);
-  group.lets = () => false;
-  for (const reply of replies) group.hand(reply);
-  expect(group.raft('a').status().role).toBe('leader');
-  expect(group.raft('a').holdsLease).toBe(false);
 });

@@ -37,9 +37,6 @@ export function broadcastHeartbeat(state: State): void {
   state.heartbeatElapsed = 0;
   state.isRoundDue = false;
   state.round += 1;
-  if (state.rounds.at(-1)?.tick !== state.ticks) state.rounds.push({ round: state.round, tick: state.ticks });
-  // Rounds older than an election say nothing that a lease may use.
-  if (state.rounds.length > state.settings.electionTicks) state.rounds.shift();
   for (const [to, progress] of state.peers) {
     // Never beyond what it is known to have: it would commit what it has not, or what is another entry there.
     if (to !== state.id)
@@ -114,7 +111,6 @@ export function onAppendReply(state: State, message: MessageOf<'append-reply'>):
 
 /** Asks a member that has everything to stand for election at once (thesis 3.10). */
 export function handOver(state: State, to: PeerId): void {
-  state.wasHandedOver = true;
   state.early.push({ kind: 'timeout-now', from: state.id, to, term: state.term });
 }
 
@@ -135,8 +131,6 @@ export function onHeartbeatReply(state: State, { from, round }: MessageOf<'heart
   if (progress.match < state.log.lastIndex || progress.state !== 'replicate') fill(state, from, progress);
   if (round <= progress.round) return;
   progress.round = round;
-  const sent = state.rounds.findLast((first) => first.round <= round);
-  if (sent !== undefined) state.leaseTicks.set(from, sent.tick);
   releaseReads(state);
 }
 

@@ -68,12 +68,6 @@ export interface State {
   transferTo: PeerId | null;
   transferElapsed: number;
   round: number;
-  /** The first round of each of the last ticks, oldest first. */
-  rounds: { readonly round: number; readonly tick: number }[];
-  /** When the latest round was sent that a peer has answered. */
-  readonly leaseTicks: Map<PeerId, number>;
-  /** We asked somebody to take over: from then on he may, at any time. */
-  wasHandedOver: boolean;
   pendingReads: PendingRead[];
   /** A round of heartbeats is due, since reads wait for it. */
   isRoundDue: boolean;
@@ -103,8 +97,7 @@ export function newState(
     ticks: 0,
     electionElapsed: 0,
     heartbeatElapsed: 0,
-    // Before it stopped it may have promised a leader to help nobody else for a while.
-    leaderTicks: settings.leases && hard.term > 0 ? 0 : settings.electionTicks,
+    leaderTicks: settings.electionTicks,
     isLeaderGone: false,
     electionTimeout: 0,
     votes: new Map(),
@@ -114,9 +107,6 @@ export function newState(
     transferTo: null,
     transferElapsed: 0,
     round: 0,
-    rounds: [],
-    leaseTicks: new Map(),
-    wasHandedOver: false,
     pendingReads: [],
     isRoundDue: false,
     answers: [],
@@ -186,18 +176,10 @@ function forgetRole(state: State): void {
   state.votes.clear();
   state.peers.clear();
   state.transferTo = null;
-  voidLease(state);
-  state.wasHandedOver = false;
   state.isRoundDue = false;
   // Whoever waits for an answer asks the next leader, under another request id.
   for (const read of state.pendingReads) answerRead(state, read.from, { requestId: read.requestId, index: null });
   state.pendingReads = [];
-}
-
-/** Only rounds that begin from now on vouch for a lease. */
-export function voidLease(state: State): void {
-  state.rounds = [];
-  state.leaseTicks.clear();
 }
 
 /**

@@ -17,8 +17,6 @@ export interface Chaos {
   readonly cut: number;
   /** Chance per step that members are changed, or leadership handed over. */
   readonly change: number;
-  /** Reads by lease. All clocks run at one speed then, and nobody is said to be gone who is not. */
-  readonly leases?: boolean;
   readonly steps?: number;
 }
 
@@ -64,13 +62,12 @@ class World {
     if (this.happens(this.chaos.cut)) this.cutAnew();
     for (const id of this.ids) this.live(id);
     this.deliver();
-    if (this.chaos.leases === true) this.monitors.leases(this.running);
     if (this.happens(0.2)) this.propose();
     if (this.happens(0.1)) this.read();
     if (this.isCalm) return;
     if (this.happens(this.chaos.change)) this.changeMembers();
     if (this.happens(this.chaos.change)) this.act((raft) => void raft.transferLeadership(this.anyId()));
-    if (this.chaos.leases !== true && this.happens(this.chaos.change)) this.act((raft) => raft.peerGone(this.anyId()));
+    if (this.happens(this.chaos.change)) this.act((raft) => raft.peerGone(this.anyId()));
   }
 
   /** Ends all faults; afterwards everybody must agree. */
@@ -111,7 +108,6 @@ class World {
       appendBytesMax: 200,
       snapshotChunkBytes: 512,
       inFlightMax: 4,
-      leases: this.chaos.leases ?? false,
     };
     this.running.set(id, new Raft({ id, ...settings }, { hard, snapshot, entries: [...entries] }));
     this.applied.set(id, textsOf(snapshot));
@@ -131,7 +127,7 @@ class World {
       this.crash(id);
     } else {
       // Clocks differ in speed.
-      if (this.chaos.leases === true || this.happens(0.97)) raft.tick();
+      if (this.happens(0.97)) raft.tick();
       this.settle(id);
     }
   }

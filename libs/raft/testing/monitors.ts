@@ -107,19 +107,6 @@ export class Monitors {
     this.commits.delete(id);
   }
 
-  /** While one holds a lease nobody else may lead a later term. */
-  leases(running: ReadonlyMap<PeerId, Raft>): void {
-    const leaders = [...running.values()].filter((raft) => raft.isLeader);
-    if (leaders.length < 2) return;
-    for (const holder of leaders.filter((raft) => raft.holdsLease)) {
-      for (const other of leaders)
-        if (other.status().term > holder.status().term)
-          this.violate(
-            `${holder.status().id} holds a lease of term ${holder.status().term} while ${other.status().id} leads term ${other.status().term}`,
-          );
-    }
-  }
-
   /** Election safety: one leader a term. Leader completeness: it has everything that was ever committed. */
   private elected({ id, term }: RaftStatus, store: Store): void {
     const known = this.leaders.get(term);

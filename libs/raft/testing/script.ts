@@ -4,14 +4,14 @@
  *
  *   group a b c [learners=d] [spares=e,f] [electionTicks=10 ...]     campaign a        propose a x y       read a 1
  *   transfer a b
- *   change a [add=d] [learn=e] [remove=b]      compact a [keep=1]    gone a b (a is told that b ended)     stall a
+ *   change a [add=d] [learn=e] [remove=b]      compact a [keep=1]    gone a b (a is told that b ended)
  *   tick a 3
  *   run 5 (all tick and hear each other, five times)      settle (messages until there are none)           cut a [b]
  *   heal
  *   deliver [FILTER] (with every message told)   drop FILTER   again FILTER (delivers a copy)    wire      FILTER:
  *   from=a to=b kind=vote first=1
  *   hold a (it takes messages, and gets no turn)   release a   crash a [before=write|send|apply]   start a   status [a]
- *   log a   lease a
+ *   log a
  *
  * Whatever a command brings about is printed: roles, members in force, what is applied, answers to reads.
  */
@@ -65,12 +65,10 @@ class Stage {
     transfer: this.forMember((id, { words }) => said(this.group.raft(id).transferLeadership(words[1] ?? ''))),
     read: this.forMember((id, { words }) => this.group.raft(id).requestRead(Number(words[1]))),
     gone: this.forMember((id, { words }) => this.group.raft(id).peerGone(words[1] ?? '')),
-    stall: this.forMember((id) => this.group.raft(id).stalled()),
     tick: this.forMember((id, { words }) => this.group.tick(id, Number(words[1] ?? 1))),
     compact: this.forMember((id, { named }) => this.group.snapshot(id, Number(named.get('keep') ?? 0))),
     hold: ({ words }) => words.forEach((id) => this.group.held.add(id)),
     release: this.forMember((id) => void this.group.held.delete(id)),
-    lease: ({ words }) => [this.group.raft(words[0] ?? '').holdsLease ? 'held' : 'not held'],
     crash: ({ words, named }) => this.crash(words[0] ?? '', named.get('before')),
     start: ({ words }) => words.forEach((id) => this.group.start(id)),
     run: ({ words }) => this.group.run(Number(words[0])),

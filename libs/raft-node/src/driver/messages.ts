@@ -40,7 +40,6 @@ export interface LoopSetup {
   readonly tickMs: number;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  readonly leases: boolean;
   /** Entries kept before a snapshot, from which slow members are fed. Count. */
   readonly keepEntries: number;
   /** Free space under which a leader hands over while it still can write. Bytes. */

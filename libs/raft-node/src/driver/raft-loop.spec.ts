@@ -1,11 +1,11 @@
 /** The loop in this thread: what it writes before it speaks, and how it ends. */
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync, stat } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
-import { type Entry, founded, type Message, type Raft } from '@muster/raft';
+import { type Entry, founded, type Message } from '@muster/raft';
 import { freePort, until } from '@muster/testing';
 import { RaftStore, type Write } from '../store/raft-store.js';
 import { PART_BYTES } from '../store/snapshot-parts.js';
@@ -39,7 +39,6 @@ function setupOf(nodeId: string, more: Partial<LoopSetup> = {}): LoopSetup {
     tickMs: 5,
     electionTicks: 10,
     heartbeatTicks: 2,
-    leases: false,
     keepEntries: 10,
     lowWaterBytes: 0,
     unappliedMax: 1000,
@@ -245,33 +244,6 @@ test('a leader whose disk is nearly full hands over while it can', async () => {
   await until('it is counted', () =>
     both.some(({ told }) => toldOf(told, 'pulse').at(-1)?.pulse.counts.diskHandovers === 1),
   );
-});
-
-test('a leader that stood still gives no read on its lease, though no timer has run since', async () => {
-  const more = {
-    electionTicks: 40,
-    heartbeatTicks: 4,
-    leases: true,
-    found: { voters: ['a', 'b'], outgoing: [], learners: [] },
-  };
-  const both = [await started(setupOf('a', more)), await started(setupOf('b', more))];
-  acquaint(both);
-  const raftOf = ({ loop }: { readonly loop: RaftLoop }): Raft => Reflect.get(loop, 'raft') as Raft;
-  // Goes on where input is taken, after the timers of this round of the event loop, as what comes over a socket does.
-  const leader = await until(
-    'one holds a lease',
-    () =>
-      new Promise<(typeof both)[number] | undefined>((done) =>
-        stat(folder, () => done(both.find((member) => raftOf(member).holdsLease))),
-      ),
-  );
-  for (const other of both) if (other !== leader) other.loop.receive({ kind: 'stop' });
-  // As SIGSTOP does.
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500);
-  expect(raftOf(leader).holdsLease).toBe(true);
-  leader.loop.receive({ kind: 'read', id: 7 });
-  await until('it is answered', () => toldOf(leader.told, 'readable').length > 0);
-  expect(toldOf(leader.told, 'readable')).toEqual([{ kind: 'readable', id: 7, index: null }]);
 });
 
 test('what is committed is handed on before the next write, which may take long', async () => {

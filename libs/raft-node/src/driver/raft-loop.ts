@@ -70,9 +70,9 @@ export class RaftLoop {
     });
     this.peers = setup.peers;
     const restored = store.restore();
-    const { nodeId, electionTicks, heartbeatTicks, leases, tickMs, lowWaterBytes } = setup;
+    const { nodeId, electionTicks, heartbeatTicks, tickMs, lowWaterBytes } = setup;
     this.disk = new DiskWatch({ slowMs: (electionTicks * tickMs) / 2, lowWaterBytes });
-    this.raft = new Raft({ id: nodeId, electionTicks, heartbeatTicks, leases, random: Math.random }, restored);
+    this.raft = new Raft({ id: nodeId, electionTicks, heartbeatTicks, random: Math.random }, restored);
     this.given = restored.snapshot?.index ?? 0;
     this.applied = this.given;
     // All of them are given at once when it starts: else one that ended for this would never start again.
@@ -192,24 +192,14 @@ export class RaftLoop {
 
   private tick(): void {
     if (monotonicMs() - this.pulsedAtMs >= PULSE_MS) this.pulse();
-    if (this.passTime()) this.due();
-  }
-
-  /** False when no tick was due. */
-  private passTime(): boolean {
     const { ticks, isStalled } = this.clock.due(performance.now());
-    if (isStalled) {
-      this.counts.stalls += 1;
-      this.raft.stalled();
-    }
+    if (isStalled) this.counts.stalls += 1;
     for (let ticked = 0; ticked < ticks; ticked++) this.raft.tick();
-    return ticks > 0;
+    if (ticks > 0) this.due();
   }
 
   private turn(): void {
     this.isDue = false;
-    // After a pause what came in meanwhile is taken before any timer: a lease may be over, and nobody has ticked.
-    if (this.setup.leases && this.raft.isLeader) this.passTime();
     for (const message of this.inbox.splice(0)) this.step(message);
     for (const id of this.reads.splice(0)) this.raft.requestRead(id);
     this.proposeAll();

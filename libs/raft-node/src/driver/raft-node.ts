@@ -30,7 +30,6 @@ export type NodeOptions = Omit<
   | 'tickMs'
   | 'electionTicks'
   | 'heartbeatTicks'
-  | 'leases'
   | 'keepEntries'
   | 'lowWaterBytes'
   | 'unappliedMax'
@@ -75,7 +74,6 @@ const DEFAULTS = {
   tickMs: 10,
   heartbeatTicks: 5,
   electionTicks: 50,
-  leases: false,
   keepEntries: 5000,
   lowWaterBytes: 64 * 1024 * 1024,
   unappliedMax: 200_000,

@@ -3,7 +3,7 @@
  *
  * After a pause only a few ticks are given: what the others said meanwhile lies in the sockets and has to be heard
  * first, or a member that was stopped for seconds would stand for election although its leader never ceased to speak.
- * Time that is not ticked is a stall, and voids leases.
+ * Time that is not ticked is counted as a stall.
  */
 export interface Due {
   readonly ticks: number;

@@ -54,8 +54,7 @@ export class RaftFaults {
     clock.after(1 + this.random.exponential(settings.awayMsMean), () => {
       if (!this.faults.isOver) members.get(id)?.start();
     });
-    // Leases trust this hint, and a process that is back already makes it wrong.
-    if (settings.leases || this.random.chance(0.3)) return;
+    if (!settings.reportsCrashes || this.random.chance(0.3)) return;
     for (const other of members.values()) {
       if (other.id !== id)
         clock.after(this.random.between(0, GONE_MS_MAX), () => other.order((raft) => raft.peerGone(id)));

@@ -199,7 +199,6 @@ export class RaftMember {
     if (ticks > ticksMax) {
       this.lastTickMs = localMs;
       ticks = ticksMax;
-      raft.stalled();
     }
     for (let ticked = 0; ticked < ticks; ticked++) raft.tick();
     this.turn();

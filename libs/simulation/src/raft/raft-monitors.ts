@@ -129,14 +129,6 @@ export class RaftMonitors {
     this.commits.delete(id);
   }
 
-  /** While one holds a lease nobody else leads a later term. */
-  private leases(id: PeerId, term: number): void {
-    for (const { id: other, raft, isStill } of this.members.values()) {
-      if (raft !== null && other !== id && !isStill && raft.holdsLease && raft.term < term)
-        this.violate(`${other} holds a lease of term ${raft.term} when ${id} begins to lead term ${term}`);
-    }
-  }
-
   private vote(id: PeerId, term: number, votedFor: PeerId): void {
     let ofStore = this.votes.get(id);
     if (ofStore === undefined) this.votes.set(id, (ofStore = new Map()));
@@ -166,7 +158,6 @@ export class RaftMonitors {
     // Its latest configuration may remove it, until that is committed.
     if (!isVoter(raft.config, id) && !isVoter(store.configBefore(commitBefore + 1), id))
       this.violate(`${id} leads term ${term} without a vote in its configuration`);
-    this.leases(id, term);
     for (let index = Math.max(1, store.snapshotIndex); index <= this.committedTerms.length; index++) {
       // Slow to speak up, it may be deposed already.
       if ((this.committedIn[index - 1] ?? 0) >= term) return;

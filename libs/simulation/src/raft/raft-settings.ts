@@ -11,7 +11,8 @@ export interface RaftSettings {
   readonly tickMs: number;
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
-  readonly leases: boolean;
+  /** Whether the transport may report that the process of a peer has ended. */
+  readonly reportsCrashes: boolean;
   /** Clocks are slower or faster by up to this. Ratio. */
   readonly clockRateError: number;
   readonly appendBytesMax: number;
@@ -59,7 +60,7 @@ export function drawSettings(random: SeededRandom, members?: number): RaftSettin
   const oneOf = <T>(...items: readonly [T, ...T[]]): T => items[random.nextInt(items.length)] ?? items[0];
   const every = (meanMs: number): number => (random.chance(0.2) ? Infinity : random.exponential(meanMs) + SECOND);
   const rate = (probability: number, max: number): number => (random.chance(probability) ? random.between(0, max) : 0);
-  const leases = random.chance(0.25);
+  const reportsCrashes = !random.chance(0.25);
   const heartbeatTicks = oneOf(1, 1, 2);
   const tickMs = heartbeatTicks === 2 ? oneOf(25, 50) : oneOf(50, 100, 100);
   const isStormy = random.chance(0.15);
@@ -70,7 +71,7 @@ export function drawSettings(random: SeededRandom, members?: number): RaftSettin
     tickMs,
     heartbeatTicks,
     electionTicks: heartbeatTicks * oneOf(5, 8, 10),
-    leases,
+    reportsCrashes,
     clockRateError: oneOf(0, 0.001, 0.02),
     appendBytesMax: oneOf(100, 1000, 256 * 1024),
     snapshotChunkBytes: oneOf(64, 700, 256 * 1024),

@@ -194,8 +194,8 @@ export class RaftWorld {
   }
 
   private options(): Omit<RaftOptions, 'id' | 'random'> {
-    const { electionTicks, heartbeatTicks, leases, appendBytesMax, snapshotChunkBytes, inFlightMax } = this.settings;
-    return { electionTicks, heartbeatTicks, leases, appendBytesMax, snapshotChunkBytes, inFlightMax };
+    const { electionTicks, heartbeatTicks, appendBytesMax, snapshotChunkBytes, inFlightMax } = this.settings;
+    return { electionTicks, heartbeatTicks, appendBytesMax, snapshotChunkBytes, inFlightMax };
   }
 
   private host(): ConstructorParameters<typeof RaftMember>[6] {

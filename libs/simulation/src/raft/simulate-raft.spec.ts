@@ -17,7 +17,7 @@ const HARSH: Partial<RaftSettings> = {
   delayMsTail: 5,
   crashAfterVoteRate: 0.7,
   crashInTurnRate: 0.02,
-  leases: false,
+  reportsCrashes: true,
   cutEveryMs: 10_000,
   pauseEveryMs: Infinity,
   slowDiskEveryMs: Infinity,
