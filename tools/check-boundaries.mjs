@@ -20,7 +20,10 @@ const ALLOWED = {
   testing: ['shell', 'core', 'contract', 'util', 'testing'],
 };
 /** The only edges between cores: all others are composed by apps. */
-const CORE_EDGES = { '@muster/evidence': ['@muster/failure-detector', '@muster/health-score', '@muster/membership'] };
+const CORE_EDGES = {
+  '@muster/raft-group': ['@muster/raft'],
+  '@muster/evidence': ['@muster/failure-detector', '@muster/health-score', '@muster/membership'],
+};
 /** The only edges between shells: these keep what they know in the shared store; the registry also words answers. */
 const SHELL_EDGES = {
   '@muster/registry': ['@muster/observability', '@muster/shared-store'],

@@ -7,6 +7,9 @@
  * exactly once in `file` and `why` says what the line is for. Nothing in the checkout is touched: each mutant is tried
  * in a copy of its project. A mutant that survives is printed with its place, and the exit code is 1, as it is for a
  * mutant that does not apply or does not even load.
+ *
+ * A `file` may lie in a library that the project runs (`../raft-node/src/…`); `specs` then names the folder of the
+ * specs that have to notice.
  */
 import { spawn } from 'node:child_process';
 import {
@@ -85,18 +88,26 @@ function mutantsOf(project) {
 }
 
 /** A copy of a project in which its tests run as they do at home. Other projects are those of the checkout. */
-function copyOf(project, lane) {
+function copyOf(project, lane, mutants) {
   const home = join(scratch, String(lane));
   const folder = join(home, project);
   rmSync(home, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  cpSync(join(root, project), folder, { recursive: true, filter: (from) => !NOT_COPIED.has(basename(from)) });
+  const filter = (from) => !NOT_COPIED.has(basename(from));
+  cpSync(join(root, project), folder, { recursive: true, filter });
   for (const file of readdirSync(root).filter((name) => /^(jest\.preset|tsconfig).*\.(mjs|json)$/.test(name)))
     cpSync(join(root, file), join(home, file));
   cpSync(join(root, 'tools', 'property-seed.mjs'), join(home, 'tools', 'property-seed.mjs'));
   symlinkSync(join(root, 'node_modules'), join(home, 'node_modules'));
   if (existsSync(join(root, project, 'node_modules')))
     symlinkSync(join(root, project, 'node_modules'), join(folder, 'node_modules'));
+  for (const name of new Set(mutants.flatMap(({ file }) => /^\.\.\/([^/]+)/.exec(file)?.[1] ?? []))) {
+    // Found before the link to the checkout, which lies one folder further up.
+    const [copy, scope] = [join(folder, '..', name), join(folder, '..', 'node_modules', '@muster')];
+    cpSync(join(root, project, '..', name), copy, { recursive: true, filter });
+    mkdirSync(scope, { recursive: true });
+    symlinkSync(copy, join(scope, name));
+  }
   return folder;
 }
 
@@ -160,7 +171,7 @@ function withinOf(file) {
 /** Runs all tests as they are: else everything would look noticed. Says which specs are slow. */
 async function specsThatAreSlow(folder, project, mutants) {
   const report = join(scratch, 'report.json');
-  const folders = mutants.map(({ file }) => withinOf(file));
+  const folders = mutants.map(({ file, specs }) => (specs === undefined ? withinOf(file) : [specs]));
   const within = folders.some((parts) => parts.length === 0) ? [] : [...new Set(folders.flat())];
   const whole = await test(folder, [...within, '--json', `--outputFile=${report}`], WHOLE_RUN_MS_MAX);
   if (whole.verdict !== 'lived')
@@ -181,7 +192,8 @@ async function tryMutant(folder, mutant, slow) {
     source.replace(mutant.find, () => mutant.replace),
   );
   try {
-    for (const specs of specsInTurn(folder, mutant.file, slow)) {
+    const turns = mutant.specs === undefined ? specsInTurn(folder, mutant.file, slow) : [[mutant.specs]];
+    for (const specs of turns) {
       result = await test(folder, specs);
       if (result.verdict !== 'lived') break;
     }
@@ -195,7 +207,7 @@ async function runProject(project, mutants, results) {
   const waiting = [...mutants];
   let slow = [];
   const lanes = Array.from({ length: Math.min(Number(options.jobs ?? LANES_MAX), mutants.length) }, async (_, lane) => {
-    const folder = copyOf(project, lane);
+    const folder = copyOf(project, lane, mutants);
     if (lane === 0) {
       try {
         slow = await specsThatAreSlow(folder, project, mutants);

@@ -9,7 +9,7 @@ import { join, relative, sep } from 'node:path';
 /** Files that are found by their place beside the program. */
 const MOVED = {
   'libs/agent/dist/engine/worker-program.js': ["'./worker-entry.js'", "'./agent-worker.js'"],
-  'libs/raft-node/dist/driver/raft-node.js': ["'./worker-entry.js'", "'./raft-worker.js'"],
+  'libs/raft-node/dist/driver/raft-thread.js': ["'./worker-entry.js'", "'./raft-worker.js'"],
   'apps/gateway/dist/page/serve-page.js': ["'../../../dashboard/dist/web/'", "'./web/'"],
 };
 const REPLACED = {

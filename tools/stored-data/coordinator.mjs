@@ -2,7 +2,7 @@
  * The Raft store of a coordinator as a kill leaves it, and a saved state: a snapshot in parts, a log after it with each
  * kind of entry, the changes of its members included.
  */
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { expectAll, kindsIn } from './kinds.mjs';
@@ -25,9 +25,10 @@ async function partsOfRelease(load) {
   return {
     ...(await load('libs/raft-node/dist/index.js')),
     ...(await load('libs/raft-node/dist/group/envelope.js')),
+    ...(await load('libs/raft-node/dist/driver/snapshot-taking.js')),
     partsOf: (await load('libs/raft-node/dist/group/assembly.js')).partsOf,
     ...(await load('apps/coordinator/dist/agreement/agreed-state.js', 'apps/coordinator/dist/agreed-state.js')),
-    ...(await load('apps/coordinator/dist/agreement/state-codec.js', 'apps/coordinator/dist/log/state-codec.js')),
+    ...(await load('libs/replicated-log/dist/state-codec.js', 'apps/coordinator/dist/log/state-codec.js')),
     ...(await load('apps/coordinator/dist/http/saved-document.js')),
     Membership: (await load('libs/membership/dist/index.js')).Membership,
   };
@@ -180,12 +181,16 @@ function checkKinds(release, { store, release: { openEntry, decodeState }, outco
   const commands = opened.flatMap((entry) => (entry.kind === 'application' ? [decodeState(entry.data)] : []));
   const singles = outcomes.flatMap((outcome) => outcome.outcomes ?? [outcome]);
   const kinds = (items) => new Set(items.map(({ kind }) => kind));
-  const known = (file) => kindsIn(release, file);
+  const known = (...files) =>
+    kindsIn(
+      release,
+      files.find((file) => existsSync(join(release, file))),
+    );
   expectAll('entries', ['noop', 'command', 'config'], kinds(entries));
   expectAll('contents of entries', known('libs/raft-node/src/group/envelope.ts'), kinds(opened));
   expectAll(
     'directory',
-    known('libs/raft-node/src/group/directory.ts'),
+    known('libs/raft-group/src/directory.ts', 'libs/raft-node/src/group/directory.ts'),
     kinds(opened.flatMap(({ command }) => command ?? [])),
   );
   expectAll('commands', known('libs/membership/src/command.ts'), kinds(commands));

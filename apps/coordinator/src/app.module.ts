@@ -7,6 +7,7 @@ import { gossipProvider } from '@muster/gossip-node';
 import { MessageBusStrategy, MessagingModule, serviceBus, whyRefused } from '@muster/messaging';
 import { Access, accessOf, AppError, guardRoutes, type ServiceHost, type UpgradeHandler } from '@muster/observability';
 import { RaftGroup } from '@muster/raft-node';
+import { whyNoPart } from '@muster/replicated-log';
 import {
   type BeforeApplicationShutdown,
   type DynamicModule,
@@ -29,7 +30,6 @@ import { coordinatorHttp } from './http/coordinator-http.js';
 import { GroupsController } from './http/groups.controller.js';
 import { Operators } from './http/operators.js';
 import { keepRawBodies } from './http/raw-bodies.js';
-import { whyNoPart } from './agreement/log-status.js';
 
 const STORE_ERRORS: readonly string[] = ['StoreDamaged', 'StoreUnusable', 'StateTooNew'];
 

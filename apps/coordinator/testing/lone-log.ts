@@ -7,7 +7,7 @@ import type {
   ProposeOptions,
   ReplicatedLog,
   StateMachine,
-} from '../src/agreement/replicated-log.js';
+} from '@muster/replicated-log';
 
 export class LoneLog<C, O> implements ReplicatedLog<C, O> {
   index = 0;

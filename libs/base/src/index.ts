@@ -1,3 +1,4 @@
 export { type BackOff, backOffMs, jitteredBackOffMs } from './back-off.js';
 export { LogThrottle } from './log-throttle.js';
+export { systemTimers, type Timers } from './timers.js';
 export { withinMs, withinMsOrThrow } from './within-ms.js';

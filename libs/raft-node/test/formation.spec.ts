@@ -1,8 +1,8 @@
 /** Coordinators that have to become one group, on loopback, whatever happens while they do. */
+import type { Newcomer } from '@muster/raft-group';
 import { until } from '@muster/testing';
 import { Coordinators } from '../testing/coordinators.js';
-import type { Newcomer } from '../src/group/directory.js';
-import { clusterIdOf } from '../src/group/formation.js';
+import { clusterIdOf } from '../src/group/cluster-id.js';
 import { foundingState } from '../src/group/envelope.js';
 import { RaftStore } from '../src/store/raft-store.js';
 

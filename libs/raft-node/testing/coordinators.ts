@@ -6,8 +6,8 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { StateMachine } from '@muster/raft-group';
 import { freePort, until } from '@muster/testing';
-import type { StateMachine } from '../src/driver/raft-node.js';
 import { type GroupOptions, RaftGroup } from '../src/group/raft-group.js';
 import { HttpDoor } from './http-door.js';
 

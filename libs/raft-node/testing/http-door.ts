@@ -2,7 +2,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { NONCE_HEADER, raftJoinSchema, SIGNATURE_HEADER } from '@muster/contracts';
-import { RaftUnavailable } from '../src/driver/raft-errors.js';
+import { RaftUnavailable } from '@muster/raft-group';
 import type { RaftGroup } from '../src/group/raft-group.js';
 
 export class HttpDoor {

@@ -4,8 +4,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { AgedPulse, Peers, Role } from '@muster/raft-group';
 import { AskedProcess, type Launch, until } from '@muster/testing';
-import type { AgedPulse, NodeStatus, Peers, Role } from '../src/index.js';
+import type { NodeStatus } from '../src/driver/messages.js';
 
 /** Refusals after which nothing has happened, so that it may be asked again. */
 const NOTHING_HAPPENED = ['not-leader', 'lost', 'busy'];

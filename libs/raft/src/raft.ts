@@ -187,6 +187,14 @@ export class Raft {
     return this.state.role === 'leader';
   }
 
+  get role(): Role {
+    return this.state.role;
+  }
+
+  get leaderId(): PeerId | null {
+    return this.state.leaderId;
+  }
+
   get term(): number {
     return this.state.term;
   }

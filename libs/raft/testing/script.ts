@@ -106,7 +106,7 @@ class Stage {
     const settings = Object.fromEntries(
       [...named]
         .filter(([name]) => name !== 'learners' && name !== 'spares')
-        .map(([name, value]) => [name, value === 'true' ? true : Number(value)]),
+        .map(([name, value]) => [name, Number(value)]),
     );
     this.made = new Group({ voters: words, learners: list('learners'), spares: list('spares'), settings });
     this.made.lets = ({ from, to }) => !this.cuts.has(`${from}>${to}`);

@@ -27,7 +27,7 @@ export interface SeedsCommand {
   /** Posted to the threads, which answer with a result each. */
   readonly entry: URL;
   /** The same, on this thread. */
-  readonly simulate: (run: SeedRun) => SeedResult;
+  readonly simulate: (run: SeedRun) => SeedResult | Promise<SeedResult>;
   readonly minutes: number;
 }
 
@@ -75,7 +75,7 @@ export async function runSeeds(command: SeedsCommand, words: readonly string[]):
     if (process.stderr.isTTY)
       process.stderr.write(`\r${ended} of ${seeds} runs, ${violated.length} with violations\u001b[K`);
   };
-  if (jobs === 1) for (let run = next(); run !== null; run = next()) done(command.simulate(run));
+  if (jobs === 1) for (let run = next(); run !== null; run = next()) done(await command.simulate(run));
   else await runThreads(command.entry, jobs, next, done);
   if (process.stderr.isTTY) process.stderr.write('\r\u001b[K');
   const seconds = (performance.now() - startedAtMs) / 1000;

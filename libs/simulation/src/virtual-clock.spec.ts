@@ -59,3 +59,19 @@ test('one happening can be planned again each time it has happened', () => {
   clock.runUntil(20_000);
   expect(beat.atMs).toEqual([1, 9001, 18_001]);
 });
+
+test('a chain of promise callbacks, however long, ends before the next happening', async () => {
+  const clock = new VirtualClock();
+  const seen: string[] = [];
+  const chain = async (): Promise<void> => {
+    for (let step = 0; step < 1000; step++) await Promise.resolve();
+    seen.push(`chain at ${clock.nowMs()}`);
+  };
+  clock.at(5, () => {
+    clock.expectPromises();
+    void chain();
+  });
+  clock.at(5, () => seen.push('next'));
+  await clock.settleUntil(10);
+  expect(seen).toEqual(['chain at 5', 'next']);
+});

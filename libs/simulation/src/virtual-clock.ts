@@ -41,17 +41,19 @@ class Once extends Happening implements Planned {
 /** Slots of the wheel. Milliseconds, a power of two. */
 const WHEEL_MS = 8192;
 const SLOT = WHEEL_MS - 1;
+const EMPTY_WHEEL = Array.from({ length: WHEEL_MS }, (): Happening | null => null);
 
 export class VirtualClock {
   /** Happenings so far. Count. */
   steps = 0;
-  private readonly heads = Array.from({ length: WHEEL_MS }, (): Happening | null => null);
-  private readonly tails = Array.from({ length: WHEEL_MS }, (): Happening | null => null);
+  private readonly heads = EMPTY_WHEEL.slice();
+  private readonly tails = EMPTY_WHEEL.slice();
   private readonly later: Happening[] = [];
   /** When the first of them is due. */
   private laterAtMs = Infinity;
   private order = 0;
   private now = 0;
+  private hasPromises = false;
 
   nowMs(): number {
     return this.now;
@@ -77,16 +79,43 @@ export class VirtualClock {
     return this.at(this.now + delayMs, run);
   }
 
-  /** Lets everything happen that is due up to then. */
+  /** Runs everything that is due up to then. For worlds without promises. */
   runUntil(untilMs: number): void {
+    if (!this.advance(untilMs)) throw new Error('code with promises runs in this world: use settleUntil');
+  }
+
+  /** Like `runUntil`, but runs all promise callbacks after each happening that called `expectPromises`. */
+  async settleUntil(untilMs: number): Promise<void> {
+    // Requested from a microtask, a tick comes only when the microtask queue is empty.
+    await Promise.resolve();
+    while (!this.advance(untilMs)) {
+      await new Promise((drained) => process.nextTick(drained));
+      this.hasPromises = false;
+    }
+  }
+
+  /** The current happening may settle promises: their callbacks must run before the next happening. */
+  expectPromises(): void {
+    this.hasPromises = true;
+  }
+
+  /** False when it stopped early for promise callbacks. */
+  private advance(untilMs: number): boolean {
     const { heads } = this;
+    if (this.hasPromises) return false;
     for (;;) {
       if (this.laterAtMs - this.now < WHEEL_MS) this.takeLater();
       const slot = this.now & SLOT;
-      // What happens may plan more for this very millisecond: the list grows while it is walked.
-      for (let first = heads[slot] ?? null; first !== null; first = heads[slot] ?? null) this.take(slot, first);
-      if (this.now >= untilMs) return;
-      this.now += 1;
+      // A happening may plan more for the same millisecond: the list grows while it is walked.
+      for (let first = heads[slot] ?? null; first !== null; first = heads[slot] ?? null) {
+        this.take(slot, first);
+        if (this.hasPromises) return false;
+      }
+      if (this.now >= untilMs) return true;
+      const lastMs = Math.min(untilMs, this.laterAtMs - SLOT);
+      let nextMs = this.now + 1;
+      while (nextMs < lastMs && heads[nextMs & SLOT] === null) nextMs += 1;
+      this.now = nextMs;
     }
   }
 

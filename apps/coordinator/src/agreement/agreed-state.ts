@@ -16,7 +16,7 @@ import {
   type Outcome,
 } from '@muster/membership';
 import { noteChange } from '@muster/registry';
-import type { LogEntry, StateMachine } from './replicated-log.js';
+import type { LogEntry, StateMachine } from '@muster/replicated-log';
 import { missedBetween, restoredAt } from './restoring.js';
 
 /** Told of all changes of one entry at once, in their order; never of none. */

@@ -7,7 +7,7 @@ import {
   type MembershipSettings,
   type MembershipSnapshot,
 } from '@muster/membership';
-import { STATE_VERSION_MAX } from '@muster/raft-node';
+import { STATE_VERSION_MAX } from '@muster/raft-group';
 import { loneCluster, quiet } from '../../testing/lone-cluster.js';
 import type { Cluster } from './cluster.js';
 

@@ -12,8 +12,8 @@ import {
   type Outcome,
   rulesIn,
 } from '@muster/membership';
+import type { LogStatus, Mandate, Proposed, ProposeOptions, ReplicatedLog } from '@muster/replicated-log';
 import type { AgreedCommand, AgreedState, ChangesListener } from './agreed-state.js';
-import type { LogStatus, Mandate, Proposed, ProposeOptions, ReplicatedLog } from './replicated-log.js';
 
 export interface ClusterOptions {
   readonly name: string;

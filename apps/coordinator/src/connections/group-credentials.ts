@@ -5,7 +5,7 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { clusterSecrets, ConfigError, type TlsFiles, tlsFilesOf, type TlsTexts } from '@muster/config';
 import type { Logger } from '@muster/contracts';
-import type { Credentials, RaftGroup, TlsOptions } from '@muster/raft-node';
+import type { Credentials, RaftGroup } from '@muster/raft-node';
 import type { CoordinatorConfig } from '../config.js';
 
 /** Bytes of a secret that nobody else has: a coordinator without one forms its group alone, and nobody can join it. */
@@ -67,7 +67,7 @@ export class GroupCredentials {
     this.group = group;
   }
 
-  private get tls(): TlsOptions | null {
+  private get tls(): Credentials['tls'] {
     const texts = this.files?.current.texts;
     return texts === undefined ? null : { ...(texts as Required<TlsTexts>), allowPlain: this.allowPlain };
   }

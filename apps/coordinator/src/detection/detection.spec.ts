@@ -1,14 +1,13 @@
 /**
  * The shell alone, with an observer that does as it is told. What is judged, and when, is tested where it is decided.
  */
-import type { ProbeFinding } from '@muster/agent';
+import type { HelperAnswer, ProbeFinding } from '@muster/agent';
 import type { Effect, Note, ObserverInput } from '@muster/evidence';
 import type { Change, Outcome, SingleCommand } from '@muster/membership';
+import type { Proposed, ProposeOptions } from '@muster/replicated-log';
 import { beat } from '../../testing/beats.js';
 import { SimClock, turns } from '../../testing/sim-clock.js';
-import type { HelperAnswer } from '@muster/agent';
 import type { AgreedCommand } from '../agreement/agreed-state.js';
-import type { Proposed, ProposeOptions } from '../agreement/replicated-log.js';
 import { Detection } from './detection.js';
 
 const logger = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };

@@ -18,9 +18,9 @@ import {
   TICK_MS,
 } from '@muster/evidence';
 import type { Command, SingleCommand } from '@muster/membership';
+import type { Mandate } from '@muster/replicated-log';
 import type { Clock } from '../clock.js';
 import type { Cluster } from '../agreement/cluster.js';
-import type { Mandate } from '../agreement/replicated-log.js';
 import { DetectionLog } from './detection-log.js';
 import type { DetectionMetrics } from './detection-metrics.js';
 import { Lateness } from './lateness.js';

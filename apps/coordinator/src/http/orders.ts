@@ -3,9 +3,9 @@ import type { MemberStatusView, OperatorOrder, OperatorResult } from '@muster/co
 import { describeRejection, type Outcome } from '@muster/membership';
 import { AppError } from '@muster/observability';
 import { isCarriedOut, ORDERED, orderReason, stillBeats, unknownMember } from '@muster/registry';
+import type { Proposed } from '@muster/replicated-log';
 import type { Clock } from '../clock.js';
 import type { Cluster } from '../agreement/cluster.js';
-import type { Proposed } from '../agreement/replicated-log.js';
 import type { Views } from './views.js';
 import { NotNow } from './at-leader.js';
 

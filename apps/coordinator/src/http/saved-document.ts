@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import type { SavedState } from '@muster/contracts';
 import { takeSnapshot } from '@muster/raft-node';
-import { encodePieces } from '../agreement/state-codec.js';
+import { encodePieces } from '@muster/replicated-log';
 
 /** Read at once for a digest. Bytes. */
 const DIGESTED_BYTES = 1024 * 1024;

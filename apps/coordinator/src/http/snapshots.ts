@@ -5,14 +5,14 @@
 import type { Readable } from 'node:stream';
 import {
   describeIssues,
-  raftRestoreSchema,
   type RaftRestoreAnswer,
+  raftRestoreSchema,
   SAVED_STATE_FORMAT,
   type SavedState,
 } from '@muster/contracts';
 import type { MembershipSnapshot, Outcome } from '@muster/membership';
 import { AppError } from '@muster/observability';
-import { STATE_VERSION_MAX } from '@muster/raft-node';
+import { STATE_VERSION_MAX } from '@muster/raft-group';
 import type { Clock } from '../clock.js';
 import type { Asked } from './asked.js';
 import { type AtLeader, NotNow } from './at-leader.js';

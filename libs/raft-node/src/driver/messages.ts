@@ -1,23 +1,7 @@
 /** What the main thread and the thread of the Raft loop say to each other: each posts arrays of these, in order. */
 import type { ConfigChange, Configuration, PeerId, RaftStatus } from '@muster/raft';
+import type { LoopCounts, Peers, Pulse, Role, TransportCounters } from '@muster/raft-group';
 import type { Credentials, TlsOptions } from '../transport/channel.js';
-import type { TransportCounters } from '../transport/raft-transport.js';
-
-export interface PeerAddress {
-  readonly nodeId: PeerId;
-  /** `host:port` where it was last known to listen. */
-  readonly address: string;
-  /** The store it must have, when that is known: with another one it lost its memory, and is refused. */
-  readonly storeId: string | null;
-}
-
-export interface Peers {
-  readonly peers: readonly PeerAddress[];
-  /** Stores of members that were removed: they never come back. */
-  readonly removedStoreIds: readonly string[];
-  /** Version of the agreed state: whoever does not read it is refused, and our store is for builds that do. Default 1. */
-  readonly stateVersion?: number;
-}
 
 export interface LoopSetup {
   readonly nodeId: PeerId;
@@ -73,12 +57,6 @@ export interface AppliedEntry {
   readonly data: Uint8Array | null;
 }
 
-export interface Role {
-  readonly role: RaftStatus['role'];
-  readonly term: number;
-  readonly leaderId: PeerId | null;
-}
-
 export interface NodeStatus extends RaftStatus {
   readonly storeId: string;
   readonly clusterId: string;
@@ -86,64 +64,6 @@ export interface NodeStatus extends RaftStatus {
   readonly connected: readonly PeerId[];
   readonly transport: TransportCounters;
   readonly counts: Readonly<LoopCounts>;
-}
-
-export interface PeerPulse {
-  readonly id: PeerId;
-  readonly voter: boolean;
-  /** Highest entry that it is known to hold; null where only the leader knows. */
-  readonly match: number | null;
-  /** When its latest message came, by `monotonicMs`; null when none did. */
-  readonly heardAtMs: number | null;
-  /** Round trip of a heartbeat, smoothed; null where only the leader knows. */
-  readonly rttMs: number | null;
-  readonly isConnected: boolean;
-}
-
-/** What the loop counts, from its start. */
-export interface LoopCounts {
-  /** Terms that this member tried to begin. */
-  elections: number;
-  /** Times that another leader was seen than the one before. */
-  leaderChanges: number;
-  /** Times that this member ceased to lead. */
-  stepDowns: number;
-  /** Times that it asked another to lead because of its disk. */
-  diskHandovers: number;
-  /** Durable writes, the sum of their times, the longest of them, and the bytes of their entries. */
-  writes: number;
-  writeMsSum: number;
-  writeMsMax: number;
-  writeBytes: number;
-  /** Times the loop stood still for longer than it can make good. */
-  stalls: number;
-  /** Snapshots of our own, and those that came from a leader. */
-  snapshotsMade: number;
-  snapshotsReceived: number;
-}
-
-/**
- * What the main thread knows without asking: posted every `PULSE_MS` and with each change of role. All moments by
- * `monotonicMs`.
- */
-export interface Pulse extends Role {
-  readonly atMs: number;
-  readonly commitIndex: number;
-  readonly appliedIndex: number;
-  readonly lastIndex: number;
-  readonly snapshotIndex: number;
-  readonly config: Configuration;
-  /**
-   * How old what is known here may be: at a leader when the latest question was sent that a majority answered, at
-   * others when their leader last spoke.
-   */
-  readonly contactAtMs: number | null;
-  /** The other members. */
-  readonly peers: readonly PeerPulse[];
-  readonly transport: TransportCounters;
-  readonly counts: Readonly<LoopCounts>;
-  /** Null when it is not known. */
-  readonly diskFreeBytes: number | null;
 }
 
 export type Refusal =

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
-import { type Entry, founded, type Message } from '@muster/raft';
+import { type Entry, founded, type Message, type Raft } from '@muster/raft';
 import { freePort, until } from '@muster/testing';
 import { RaftStore, type Write } from '../store/raft-store.js';
 import { PART_BYTES } from '../store/snapshot-parts.js';

@@ -7,18 +7,24 @@
  */
 import { statfs } from 'node:fs';
 import { dirname } from 'node:path';
+import { systemTimers } from '@muster/base';
 import { entryBytes, founded, membersOf, type Message, type PeerId, Raft, type Ready } from '@muster/raft';
-import { readsTooLittle } from '../group/state-version.js';
+import {
+  connectionRefusal,
+  heirOf,
+  type LoopCounts,
+  NO_PULSE,
+  PeerContacts,
+  type Peers,
+  PULSE_MS,
+  pulseOf,
+  type Role,
+} from '@muster/raft-group';
 import { RaftStore } from '../store/raft-store.js';
 import { partOf } from '../store/snapshot-parts.js';
-import type { Identity } from '../transport/handshake.js';
 import { RaftTransport } from '../transport/raft-transport.js';
 import { DiskWatch } from './disk-watch.js';
-import { heirOf } from './heir.js';
-import type { FromLoop, LoopCounts, LoopSetup, Peers, Role, ToLoop } from './messages.js';
-import { monotonicMs } from './monotonic.js';
-import { PeerContacts } from './peer-contacts.js';
-import { NO_PULSE, PULSE_MS, pulseOf } from './pulse.js';
+import type { FromLoop, LoopSetup, ToLoop } from './messages.js';
 import { SnapshotSaving } from './snapshot-saving.js';
 import { Telling } from './telling.js';
 import { TickClock } from './tick-clock.js';
@@ -154,7 +160,7 @@ export class RaftLoop {
       host,
       port,
       advertise,
-      admits: (identity) => this.hindrance(identity),
+      admits: (identity) => connectionRefusal(this.peers, identity),
       onMessage: (message) => {
         this.inbox.push(message);
         this.due();
@@ -166,17 +172,6 @@ export class RaftLoop {
       onAddress: (peer, address) => this.tell({ kind: 'address', nodeId: peer, address }),
       onTrouble: (text) => this.tell({ kind: 'trouble', text }),
     });
-  }
-
-  private hindrance({ nodeId, storeId, stateVersionMax = 1 }: Identity): string | null {
-    const { peers, removedStoreIds, stateVersion = 1 } = this.peers;
-    if (stateVersionMax < stateVersion) return readsTooLittle(nodeId, stateVersionMax, stateVersion);
-    if (removedStoreIds.includes(storeId))
-      return `'${nodeId}' was removed from the group with the store ${storeId}: move its raft store away, and let it join as a new member`;
-    const known = peers.find((peer) => peer.nodeId === nodeId)?.storeId ?? null;
-    if (known !== null && known !== storeId)
-      return `'${nodeId}' is known with the store ${known} and comes with ${storeId}: it lost its memory, and has to be removed and to join as a new member`;
-    return null;
   }
 
   private due(): void {
@@ -191,7 +186,7 @@ export class RaftLoop {
   }
 
   private tick(): void {
-    if (monotonicMs() - this.pulsedAtMs >= PULSE_MS) this.pulse();
+    if (systemTimers.nowMs() - this.pulsedAtMs >= PULSE_MS) this.pulse();
     const { ticks, isStalled } = this.clock.due(performance.now());
     if (isStalled) this.counts.stalls += 1;
     for (let ticked = 0; ticked < ticks; ticked++) this.raft.tick();
@@ -211,7 +206,7 @@ export class RaftLoop {
   private step(message: Message): void {
     this.raft.step(message);
     if (message.kind === 'snapshot') this.stage(message);
-    this.contacts.heard(message, this.raft.term, monotonicMs());
+    this.contacts.heard(message, this.raft.term, systemTimers.nowMs());
   }
 
   /**
@@ -224,12 +219,12 @@ export class RaftLoop {
   }
 
   private perform(ready: Ready): void {
-    this.contacts.sending(ready.early, monotonicMs());
+    this.contacts.sending(ready.early, systemTimers.nowMs());
     this.transport.send(ready.early);
     // What is committed was written in an earlier turn: nobody has to wait for what is written now.
     this.handOn(ready);
     if (ready.hard !== null || ready.snapshot !== null || ready.entries.length > 0) this.write(ready);
-    this.contacts.sending(ready.messages, monotonicMs());
+    this.contacts.sending(ready.messages, systemTimers.nowMs());
     this.transport.send(ready.messages);
     if (ready.snapshot !== null) {
       this.counts.snapshotsReceived += 1;
@@ -374,7 +369,7 @@ export class RaftLoop {
   }
 
   private pulse(): void {
-    const nowMs = monotonicMs();
+    const nowMs = systemTimers.nowMs();
     this.pulsedAtMs = nowMs;
     const status = this.raft.status();
     this.contacts.keep([...membersOf(status.config), status.leaderId ?? '']);

@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { Worker } from 'node:worker_threads';
+import type { StateMachine } from '@muster/raft-group';
 import { until } from '@muster/testing';
 import type { ToLoop } from './messages.js';
-import { type NodeOptions, RaftNode, type StateMachine } from './raft-node.js';
+import { type NodeOptions, RaftNode } from './raft-node.js';
 import type { ReadsToApply } from './reads-to-apply.js';
 
 let folder = '';
@@ -65,12 +66,12 @@ async function start(more: Partial<NodeOptions> = {}, machine = new Texts(), vot
 /** What the main thread says to the loop from now on; `isHeard` there or not. */
 function spyOnPosts(node: RaftNode, isHeard = true): ToLoop[] {
   const said: ToLoop[] = [];
-  const send = Reflect.get(node, 'send') as (message: ToLoop) => void;
-  Reflect.set(node, 'send', (message: ToLoop) => {
+  const send = Reflect.get(node, 'post') as (message: ToLoop) => void;
+  Reflect.set(node, 'post', (message: ToLoop) => {
     said.push(message);
     if (isHeard) send.call(node, message);
   });
-  after.push(() => Reflect.deleteProperty(node, 'send'));
+  after.push(() => Reflect.deleteProperty(node, 'post'));
   return said;
 }
 
@@ -172,7 +173,7 @@ test('a read that waited in vain to be applied is not kept', async () => {
 
 test('what is proposed together goes to the loop as one message, and a view takes along nothing but itself', async () => {
   const node = await leading();
-  const worker = Reflect.get(node, 'worker') as Worker;
+  const worker = Reflect.get(Reflect.get(node, 'thread') as object, 'worker') as Worker;
   const posts: (readonly ToLoop[])[] = [];
   const post = worker.postMessage.bind(worker);
   worker.postMessage = (messages: readonly ToLoop[]) => {

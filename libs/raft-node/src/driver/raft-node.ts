@@ -4,26 +4,25 @@
  *
  * Every answer has a deadline. What a proposal gets is what the state machine said when its entry was applied here.
  */
-import { Worker } from 'node:worker_threads';
+import { systemTimers, type Timers } from '@muster/base';
 import type { ConfigChange, PeerId } from '@muster/raft';
+import {
+  agedAt,
+  type AgedPulse,
+  type Applied,
+  type Peers,
+  RaftUnavailable,
+  type Role,
+  STATE_VERSION_MAX,
+  type StateMachine,
+} from '@muster/raft-group';
 import type { Credentials } from '../transport/channel.js';
-import { STATE_VERSION_MAX } from '../group/state-version.js';
-import type { AppliedEntry, FromLoop, LoopSetup, NodeStatus, Peers, Pulse, Refusal, Role, ToLoop } from './messages.js';
-import { monotonicMs } from './monotonic.js';
-import { agedAt, type AgedPulse, NO_PULSE } from './pulse.js';
-import { RaftUnavailable } from './raft-errors.js';
+import type { AppliedEntry, FromLoop, LoopSetup, NodeStatus, Refusal, ToLoop } from './messages.js';
 import { ReadsToApply } from './reads-to-apply.js';
 import { firstRequestId } from './request-ids.js';
 import { SnapshotPace } from './snapshot-pace.js';
-import { type SnapshotPieces, takeSnapshot } from './snapshot-taking.js';
-
-/** What the entries are about. It is called in order, one at a time; what it throws ends the member. */
-export interface StateMachine {
-  apply(data: Uint8Array, index: number, term: number): unknown;
-  /** As it is now; of a large state the pieces, which are taken in between. */
-  snapshot(): Uint8Array | SnapshotPieces;
-  restore(data: Uint8Array, index: number): void;
-}
+import { takeSnapshot } from './snapshot-taking.js';
+import { type RaftThread, type ThreadListener, WorkerThread } from './raft-thread.js';
 
 export type NodeOptions = Omit<
   LoopSetup,
@@ -49,22 +48,25 @@ export type NodeOptions = Omit<
     readonly onFailed: (text: string) => void;
   };
 
-export interface Applied {
-  readonly index: number;
-  readonly term: number;
-  /** What the state machine answered. */
-  readonly result: unknown;
+export interface NodePlatform {
+  readonly timers: Timers;
+  startThread(setup: LoopSetup, listener: ThreadListener): RaftThread;
 }
+
+export const WORKER_PLATFORM: NodePlatform = {
+  timers: systemTimers,
+  startThread: (setup, listener) => new WorkerThread(setup, listener),
+};
 
 interface TakenSnapshot {
   readonly index: number;
   readonly data: Uint8Array;
 }
 
-interface Waiting {
+interface PendingRequest {
   readonly done: (value: never) => void;
   readonly failed: (error: Error) => void;
-  readonly timer: NodeJS.Timeout;
+  readonly timer: { cancel(): void };
   index: number;
   term: number;
 }
@@ -81,15 +83,6 @@ const DEFAULTS = {
   advertise: null,
   stateVersionMax: STATE_VERSION_MAX,
 };
-const WORKER_ENTRY = new URL(
-  import.meta.url.endsWith('.ts') ? '../../dist/driver/worker-entry.js' : './worker-entry.js',
-  import.meta.url,
-);
-/**
- * Most of what the loop makes is gone at the next turn: more room for it would only be memory that is never given back,
- * and half of it twice the pauses.
- */
-const YOUNG_MB = 8;
 const SNAPSHOT_ENTRIES = 10_000;
 const SNAPSHOT_BYTES = 64 * 1024 * 1024;
 const READ_AGAIN_MS = 25;
@@ -102,13 +95,13 @@ const APPLIED_SHARE = 1 / 8;
 const NOBODY = 0;
 
 export class RaftNode {
-  private readonly worker: Worker;
-  private readonly waiting = new Map<number, Waiting>();
+  private readonly thread: RaftThread;
+  private readonly timers: Timers;
+  private readonly setup: LoopSetup;
+  private readonly requests = new Map<number, PendingRequest>();
   /** By the index at which a proposal was appended. */
   private readonly atIndex = new Map<number, number>();
   private readonly toApply = new ReadsToApply();
-  /** What goes to the loop when this turn of ours is over, as one message. */
-  private outgoing: ToLoop[] = [];
   private toldApplied = 0;
   private nextId = firstRequestId();
   private appliedIndex = 0;
@@ -116,13 +109,13 @@ export class RaftNode {
   private taking: Promise<TakenSnapshot | null> | null = null;
   private stopped: string | null = null;
   private latestRole: Role = { role: 'follower', term: 0, leaderId: null };
-  private latestPulse: Pulse = NO_PULSE;
   address = '';
   storeId = '';
 
   private constructor(
     private readonly options: NodeOptions,
     private readonly machine: StateMachine,
+    platform: NodePlatform,
     onStarted: (error: Error | null) => void,
   ) {
     const {
@@ -135,14 +128,10 @@ export class RaftNode {
       ...setup
     } = options;
     this.pace = new SnapshotPace({ entries: snapshotEntries, bytes: snapshotBytes });
-    this.worker = new Worker(WORKER_ENTRY, {
-      workerData: { ...DEFAULTS, ...setup } satisfies LoopSetup,
-      name: 'muster-raft',
-      execArgv: [],
-      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB },
-    });
+    this.timers = platform.timers;
+    this.setup = { ...DEFAULTS, ...setup };
     let isStarted = false;
-    const take = (message: FromLoop): void => {
+    this.thread = platform.startThread(this.setup, (message) => {
       if (message.kind === 'started') {
         isStarted = true;
         [this.address, this.storeId] = [message.address, message.storeId];
@@ -152,22 +141,18 @@ export class RaftNode {
       } else {
         this.hear(message);
       }
-    };
-    this.worker.on('message', (messages: readonly FromLoop[]) => messages.forEach(take));
-    const ended = (text: string): void => (isStarted ? this.fail(text) : onStarted(new Error(text)));
-    this.worker.on('error', (error) => ended(`its thread ended: ${error.message}`));
-    this.worker.on('exit', () => ended('its thread ended'));
+    });
   }
 
   /** Throws when the store is damaged or in use, or the port not free. */
-  static async start(options: NodeOptions, machine: StateMachine): Promise<RaftNode> {
+  static async start(options: NodeOptions, machine: StateMachine, platform = WORKER_PLATFORM): Promise<RaftNode> {
     let made: RaftNode | null = null;
     await new Promise<void>((done, failed) => {
-      made = new RaftNode(options, machine, (error) => (error === null ? done() : failed(error)));
+      made = new RaftNode(options, machine, platform, (error) => (error === null ? done() : failed(error)));
     }).catch(async (error: unknown) => {
       const node = made as RaftNode | null;
       if (node !== null) node.stopped = 'it did not start';
-      await node?.worker.terminate();
+      await node?.thread.terminate();
       throw error;
     });
     return made as unknown as RaftNode;
@@ -179,8 +164,8 @@ export class RaftNode {
 
   /** What the loop last told, at most 100 ms ago unless it stands still; ages are as of now. */
   pulse(): AgedPulse {
-    const { electionTicks, tickMs } = { ...DEFAULTS, ...this.options };
-    return agedAt(this.latestPulse, monotonicMs(), electionTicks * tickMs);
+    const { electionTicks, tickMs } = this.setup;
+    return agedAt(this.thread.pulse, this.timers.nowMs(), electionTicks * tickMs);
   }
 
   /** Resolves when the entry is committed and was applied here. */
@@ -200,11 +185,11 @@ export class RaftNode {
    * linearizable.
    */
   async read(timeoutMs = TIMEOUT_MS): Promise<number> {
-    const endMs = performance.now() + timeoutMs;
+    const endMs = this.timers.nowMs() + timeoutMs;
     for (;;) {
       const index = await this.ask<number | null>(
         (id) => ({ kind: 'read', id }),
-        Math.max(1, Math.min(500, endMs - performance.now())),
+        Math.max(1, Math.min(500, endMs - this.timers.nowMs())),
         'no answer',
       ).catch((error: unknown) => {
         if (error instanceof RaftUnavailable && error.code === 'unknown' && this.stopped === null) return null;
@@ -212,13 +197,13 @@ export class RaftNode {
       });
       if (index !== null) return index;
       // No leader yet, or the question was lost. Each attempt is another question.
-      if (performance.now() + READ_AGAIN_MS > endMs)
+      if (this.timers.nowMs() + READ_AGAIN_MS > endMs)
         throw new RaftUnavailable(
           'unknown',
           `no leader vouched for a read within ${timeoutMs} ms: is a majority of the members running?`,
           this.latestRole.leaderId,
         );
-      await new Promise((again) => setTimeout(again, READ_AGAIN_MS));
+      await this.timers.sleep(READ_AGAIN_MS);
     }
   }
 
@@ -226,15 +211,15 @@ export class RaftNode {
   async transfer(to: PeerId, timeoutMs = TIMEOUT_MS): Promise<void> {
     const { term } = this.latestRole;
     await this.ask((id) => ({ kind: 'transfer', id, to }), timeoutMs, 'the handover did not begin');
-    const endMs = performance.now() + timeoutMs;
+    const endMs = this.timers.nowMs() + timeoutMs;
     while (this.latestRole.term === term) {
-      if (performance.now() > endMs)
+      if (this.timers.nowMs() > endMs)
         throw new RaftUnavailable(
           'unknown',
           `'${to}' did not take over within ${timeoutMs} ms: it may be behind, or not run`,
           this.latestRole.leaderId,
         );
-      await new Promise((again) => setTimeout(again, 5));
+      await this.timers.sleep(5);
     }
   }
 
@@ -271,9 +256,7 @@ export class RaftNode {
   async stop(): Promise<void> {
     if (this.stopped !== null) return;
     this.end('it was stopped');
-    const ended = new Promise((done) => this.worker.once('exit', done));
-    this.send({ kind: 'stop' });
-    await ended;
+    await this.thread.stop();
   }
 
   private ask<T>(message: (id: number) => ToLoop, timeoutMs: number, trouble: string): Promise<T> {
@@ -282,15 +265,10 @@ export class RaftNode {
     return new Promise<T>((done, failed) => {
       if (this.stopped !== null)
         return failed(new RaftUnavailable('unknown', `this member does not run: ${this.stopped}`));
-      const timer = setTimeout(
-        () =>
-          this.settle(
-            id,
-            new RaftUnavailable('unknown', `${trouble} within ${timeoutMs} ms`, this.latestRole.leaderId),
-          ),
-        timeoutMs,
+      const timer = this.timers.wakeAfter(timeoutMs, () =>
+        this.settle(id, new RaftUnavailable('unknown', `${trouble} within ${timeoutMs} ms`, this.latestRole.leaderId)),
       );
-      this.waiting.set(id, { done: done as Waiting['done'], failed, timer, index: 0, term: 0 });
+      this.requests.set(id, { done: done as PendingRequest['done'], failed, timer, index: 0, term: 0 });
       this.post(message(id));
     });
   }
@@ -304,13 +282,13 @@ export class RaftNode {
   private async take(): Promise<TakenSnapshot | null> {
     const index = this.appliedIndex;
     try {
-      const startedMs = performance.now();
+      const startedMs = this.timers.nowMs();
       const snapshot = this.machine.snapshot();
       this.pace.begun();
-      const beganMs = performance.now() - startedMs;
-      const taken = await takeSnapshot(snapshot, () => this.stopped !== null);
+      const beganMs = this.timers.nowMs() - startedMs;
+      const taken = await takeSnapshot(snapshot, () => this.stopped !== null, this.timers);
       if (taken === null) return null;
-      this.pace.made(index, taken.data.byteLength, beganMs + taken.heldMs, performance.now());
+      this.pace.made(index, taken.data.byteLength, beganMs + taken.heldMs, this.timers.nowMs());
       return { index, data: taken.data };
     } catch (error) {
       this.fail(`the state machine failed: ${error instanceof Error ? error.message : String(error)}`);
@@ -323,19 +301,10 @@ export class RaftNode {
   }
 
   private post(message: ToLoop): void {
-    if (this.stopped === null) this.send(message);
+    if (this.stopped === null) this.thread.post(message);
   }
 
-  private send(message: ToLoop): void {
-    if (this.outgoing.push(message) > 1) return;
-    process.nextTick(() => {
-      const messages = this.outgoing;
-      this.outgoing = [];
-      this.worker.postMessage(messages);
-    });
-  }
-
-  private hear(message: Exclude<FromLoop, { readonly kind: 'started' }>): void {
+  private hear(message: Exclude<FromLoop, { readonly kind: 'started' | 'pulse' }>): void {
     switch (message.kind) {
       case 'apply':
         return this.attempt(() => this.applyAll(message.entries));
@@ -355,9 +324,6 @@ export class RaftNode {
       case 'role':
         this.latestRole = message.role;
         return this.options.onRole?.(message.role);
-      case 'pulse':
-        this.latestPulse = message.pulse;
-        return;
       case 'address':
         return this.options.onAddress?.(message.nodeId, message.address);
       case 'trouble':
@@ -368,10 +334,10 @@ export class RaftNode {
   }
 
   private appended(id: number, index: number, term: number): void {
-    const waiting = this.waiting.get(id);
-    if (waiting === undefined) return;
-    waiting.index = index;
-    waiting.term = term;
+    const request = this.requests.get(id);
+    if (request === undefined) return;
+    request.index = index;
+    request.term = term;
     const before = this.atIndex.get(index);
     if (before !== undefined)
       this.settle(before, new RaftUnavailable('lost', `another entry took its place at ${index}`));
@@ -385,12 +351,12 @@ export class RaftNode {
       this.pace.applied(data?.byteLength ?? 0);
       const id = this.atIndex.get(index);
       if (id === undefined) continue;
-      const isOurs = this.waiting.get(id)?.term === term;
+      const isOurs = this.requests.get(id)?.term === term;
       if (isOurs) this.settle(id, null, { index, term, result } satisfies Applied);
       else this.settle(id, new RaftUnavailable('lost', `another entry took its place at ${index}`));
     }
     this.reached();
-    if (this.taking === null && this.pace.isDue(this.appliedIndex, performance.now())) this.takeUnasked();
+    if (this.taking === null && this.pace.isDue(this.appliedIndex, this.timers.nowMs())) this.takeUnasked();
   }
 
   private restore(index: number, data: Uint8Array): void {
@@ -403,7 +369,7 @@ export class RaftNode {
   }
 
   private reached(): void {
-    const { unappliedMax } = { ...DEFAULTS, ...this.options };
+    const { unappliedMax } = this.setup;
     if (this.appliedIndex - this.toldApplied >= unappliedMax * APPLIED_SHARE) {
       this.toldApplied = this.appliedIndex;
       this.post({ kind: 'applied', index: this.appliedIndex });
@@ -414,21 +380,21 @@ export class RaftNode {
 
   private readable(id: number, index: number | null): void {
     if (index === null || index <= this.appliedIndex) return this.settle(id, null, index);
-    const waiting = this.waiting.get(id);
-    if (waiting === undefined) return;
-    waiting.index = index;
+    const request = this.requests.get(id);
+    if (request === undefined) return;
+    request.index = index;
     this.toApply.add(index, id);
   }
 
   private settle(id: number, error: Error | null, value?: unknown): void {
-    const waiting = this.waiting.get(id);
-    if (waiting === undefined) return;
-    this.waiting.delete(id);
-    clearTimeout(waiting.timer);
-    if (this.atIndex.get(waiting.index) === id) this.atIndex.delete(waiting.index);
-    this.toApply.forget(waiting.index, id);
-    if (error === null) waiting.done(value as never);
-    else waiting.failed(error);
+    const request = this.requests.get(id);
+    if (request === undefined) return;
+    this.requests.delete(id);
+    request.timer.cancel();
+    if (this.atIndex.get(request.index) === id) this.atIndex.delete(request.index);
+    this.toApply.forget(request.index, id);
+    if (error === null) request.done(value as never);
+    else request.failed(error);
   }
 
   /** A state machine that throws would differ from the others if it went on. */
@@ -444,13 +410,13 @@ export class RaftNode {
   private fail(text: string): void {
     if (this.stopped !== null) return;
     this.end(text);
-    void this.worker.terminate();
+    void this.thread.terminate();
     this.options.onFailed(text);
   }
 
   private end(why: string): void {
     this.stopped = why;
-    for (const id of this.waiting.keys())
+    for (const id of this.requests.keys())
       this.settle(id, new RaftUnavailable('unknown', `this member stopped: ${why}`));
   }
 }

@@ -1,5 +1,6 @@
 /** What comes out of pieces, and who has a turn meanwhile. */
-import { type SnapshotPieces, takeSnapshot, wholeSnapshot } from './snapshot-taking.js';
+import type { SnapshotPieces } from '@muster/raft-group';
+import { takeSnapshot, wholeSnapshot } from './snapshot-taking.js';
 
 function* slow(count: number, eachMs: number): SnapshotPieces {
   for (let piece = 0; piece < count; piece++) {

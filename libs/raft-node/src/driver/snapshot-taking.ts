@@ -3,12 +3,8 @@
  * large state at once would keep the main thread from its beats and its answers. What was applied meanwhile is not in
  * it; that is for the state machine to see to.
  */
-
-/**
- * The bytes of a state, piece after piece: the state as it was when they were asked for, whatever is applied while they
- * are taken.
- */
-export type SnapshotPieces = Iterator<Uint8Array, void, void>;
+import { systemTimers } from '@muster/base';
+import type { SnapshotPieces } from '@muster/raft-group';
 
 /** After so long the others have their turn. Milliseconds. */
 const SLICE_MS = 5;
@@ -23,20 +19,21 @@ export interface Taken {
 export async function takeSnapshot(
   snapshot: Uint8Array | SnapshotPieces,
   isOver: () => boolean,
+  timers = systemTimers,
 ): Promise<Taken | null> {
   if (snapshot instanceof Uint8Array) return { data: snapshot, heldMs: 0 };
   const pieces: Uint8Array[] = [];
   let heldMs = 0;
   for (let isDone = false; !isDone;) {
     if (isOver()) return null;
-    const startedMs = performance.now();
+    const startedMs = timers.nowMs();
     do {
       const next = snapshot.next();
       if (next.done === true) isDone = true;
       else pieces.push(next.value);
-    } while (!isDone && performance.now() - startedMs < SLICE_MS);
-    heldMs += performance.now() - startedMs;
-    await new Promise((resolve) => setImmediate(resolve));
+    } while (!isDone && timers.nowMs() - startedMs < SLICE_MS);
+    heldMs += timers.nowMs() - startedMs;
+    await new Promise<void>((resolve) => timers.immediately(resolve));
   }
   return { data: joined(pieces), heldMs };
 }

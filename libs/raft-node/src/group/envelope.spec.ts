@@ -1,6 +1,6 @@
 /** Entries and snapshots: the directory's and the application's, told apart again. */
 import fc from 'fast-check';
-import { directoryOf, EMPTY_DIRECTORY } from './directory.js';
+import { directoryOf, EMPTY_DIRECTORY } from '@muster/raft-group';
 import {
   applicationEntry,
   directoryEntry,

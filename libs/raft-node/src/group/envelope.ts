@@ -1,7 +1,7 @@
 /** How entries and snapshots tell what is the directory's from what is the application's. Pure. */
 import type { Configuration, Restored } from '@muster/raft';
+import { type Directory, type DirectoryCommand, directoryOf, type Newcomer } from '@muster/raft-group';
 import type { Assembly, Part } from './assembly.js';
-import { type Directory, type DirectoryCommand, directoryOf, type Newcomer } from './directory.js';
 
 export type Enveloped =
   | { readonly kind: 'application'; readonly data: Uint8Array }

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { RaftStore } from '../store/raft-store.js';
 import { Forming } from './forming.js';
 import { Introductions } from './introductions.js';
+import { SYSTEM_PLATFORM } from './platform.js';
 
 let folder = '';
 let server: Server;
@@ -55,6 +56,7 @@ async function rounds(discoverMs: number): Promise<number> {
     store,
     new Introductions(() => ['s'], discover),
     quiet,
+    SYSTEM_PLATFORM,
   );
   const ending = new AbortController();
   const timer = setTimeout(() => ending.abort(), 45_000);

@@ -4,19 +4,19 @@
  *
  * Ends with the store founded: what it belongs to is settled from then on, whatever settings say.
  */
+import { backOffMs } from '@muster/base';
 import {
-  foundingPromiseSchema,
   type FoundingPromise,
+  foundingPromiseSchema,
   type Logger,
   type RaftIntroduction,
   type RaftJoin,
 } from '@muster/contracts';
-import type { RaftStore } from '../store/raft-store.js';
-import type { Newcomer } from './directory.js';
+import { formationStep, type Newcomer, type Unformed } from '@muster/raft-group';
 import { foundingState } from './envelope.js';
-import { formationStep, type Unformed } from './formation.js';
-import type { Found, Introductions } from './introductions.js';
-import { pause } from './pause.js';
+import type { Found } from './introductions.js';
+import { clusterIdOf } from './cluster-id.js';
+import type { GroupStore, PeerClient, Platform } from './platform.js';
 
 export interface Formed {
   readonly clusterId: string;
@@ -46,9 +46,10 @@ export class Forming {
 
   constructor(
     private readonly self: Unformed,
-    private readonly store: RaftStore,
-    private readonly introductions: Introductions,
+    private readonly store: GroupStore,
+    private readonly introductions: PeerClient,
     private readonly logger: Logger,
+    private readonly platform: Pick<Platform, 'timers' | 'random'>,
   ) {
     this.promised = promiseIn(store);
   }
@@ -69,14 +70,14 @@ export class Forming {
       const formed = await this.step(found, signal);
       if (formed !== null) return formed;
       const round = this.state === 'forming' && this.promised !== null ? PROMISED_ROUND_MS : ROUND_MS;
-      const wait = Math.min(REFUSED_MS_MAX, round * 2 ** Math.min(this.refusals, 5));
-      await pause(wait * (0.8 + Math.random() * 0.4), signal);
+      const wait = backOffMs({ pauseMsMin: round, pauseMsMax: REFUSED_MS_MAX }, this.refusals);
+      await this.platform.timers.sleep(wait * (0.8 + this.platform.random() * 0.4), signal);
     }
     return null;
   }
 
   private async step(found: Found, signal: AbortSignal): Promise<Formed | null> {
-    const step = formationStep(this.self, this.promised, found.introductions);
+    const step = formationStep(this.self, this.promised, found.introductions, clusterIdOf);
     switch (step.kind) {
       case 'wait':
         this.state = 'forming';
@@ -134,7 +135,7 @@ export class Forming {
 }
 
 /** What was promised last, by whoever had this store; null for nothing. */
-export function promiseIn(store: RaftStore): FoundingPromise | null {
+export function promiseIn(store: GroupStore): FoundingPromise | null {
   const note = store.note(PROMISE);
   return note === null ? null : foundingPromiseSchema.parse(JSON.parse(note));
 }

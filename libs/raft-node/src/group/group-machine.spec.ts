@@ -2,10 +2,10 @@
  * Two state machines in one: what each is told, and that every replica is told the same, snapshots in between or not.
  */
 import fc from 'fast-check';
+import { type Application, EMPTY_DIRECTORY } from '@muster/raft-group';
 import { wholeSnapshot } from '../driver/snapshot-taking.js';
 import { applicationEntry, directoryEntry, partEntry } from './envelope.js';
-import { EMPTY_DIRECTORY } from './directory.js';
-import { type Application, GroupMachine } from './group-machine.js';
+import { GroupMachine } from './group-machine.js';
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('utf8');
 const bytesOf = (of: string): Uint8Array => new TextEncoder().encode(of);

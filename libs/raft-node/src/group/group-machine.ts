@@ -1,19 +1,18 @@
 /** One state machine out of two: the directory of the members, and what the application keeps. */
-import type { StateMachine } from '../driver/raft-node.js';
-import type { SnapshotPieces } from '../driver/snapshot-taking.js';
-import { type Assembly, assemble, stillOf } from './assembly.js';
-import { applyDirectory, type Directory, type DirectoryCommand, EMPTY_DIRECTORY, stateVersionOf } from './directory.js';
+import {
+  type Application,
+  applyDirectory,
+  type Directory,
+  type DirectoryCommand,
+  EMPTY_DIRECTORY,
+  type SnapshotPieces,
+  STATE_VERSION_MAX,
+  type StateMachine,
+  StateTooNew,
+  stateVersionOf,
+} from '@muster/raft-group';
+import { assemble, type Assembly, stillOf } from './assembly.js';
 import { openEntry, openSnapshot, sealSnapshot } from './envelope.js';
-import { STATE_VERSION_MAX, StateTooNew } from './state-version.js';
-
-/** What the application keeps, and what it is told beside its commands. */
-export interface Application extends StateMachine {
-  /**
-   * Rules and commands of this version of the state hold from here on: told in the order of the log, and before
-   * `restore`. Until it is told, version 1 holds.
-   */
-  raised?(version: number): void;
-}
 
 /** What applying a directory entry answers: why it was refused, or null. */
 export interface DirectoryAnswer {

@@ -4,6 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { isNativeError } from 'node:util/types';
+import { systemTimers } from '@muster/base';
 import {
   NONCE_HEADER,
   type RaftIntroduction,
@@ -14,7 +15,6 @@ import {
   raftJoinNonceSchema,
   SIGNATURE_HEADER,
 } from '@muster/contracts';
-import { monotonicMs } from '../driver/monotonic.js';
 import { type Answer, exchange, type HttpsAccess } from './exchange.js';
 import { isSigned, signatureOf } from './signature.js';
 
@@ -54,7 +54,7 @@ export class Introductions {
       troubles.set('discovery', textOf(error));
       return [];
     });
-    const askedAtMs = monotonicMs();
+    const askedAtMs = systemTimers.nowMs();
     const answers = await Promise.all(
       [...new Set(addresses)].slice(0, ADDRESSES_MAX).map(async (address) => {
         try {
@@ -67,7 +67,7 @@ export class Introductions {
     );
     // One coordinator may be found under several addresses.
     const byStore = new Map(answers.flat().map((introduction) => [introduction.storeId, introduction]));
-    return { introductions: [...byStore.values()], troubles, tookMs: monotonicMs() - askedAtMs };
+    return { introductions: [...byStore.values()], troubles, tookMs: systemTimers.nowMs() - askedAtMs };
   }
 
   /** Asks for a nonce of the leader first: nobody who hears this wish can use it again. */
@@ -95,7 +95,7 @@ export class Introductions {
   }
 
   /** Who answers at that address, as it says now. Rejects with the reason when nobody does who knows the secret. */
-  async of(address: string, signal: AbortSignal): Promise<RaftIntroduction> {
+  async of(address: string, signal: AbortSignal = new AbortController().signal): Promise<RaftIntroduction> {
     const nonce = randomUUID();
     const url = `${address}/raft/introduction?nonce=${nonce}`;
     const answer = await exchange({ url, signal: within(TIMEOUT_MS, signal) }, this.https);

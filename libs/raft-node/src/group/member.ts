@@ -4,28 +4,28 @@
  */
 import type { Logger, RaftJoin } from '@muster/contracts';
 import type { Restored } from '@muster/raft';
-import type { Pulse, Role } from '../driver/messages.js';
-import { NO_PULSE } from '../driver/pulse.js';
-import { type NodeOptions, RaftNode } from '../driver/raft-node.js';
-import type { RaftStore } from '../store/raft-store.js';
-import type { TlsOptions } from '../transport/channel.js';
 import {
+  type Application,
   applyDirectory,
   type Directory,
   type DirectoryPeer,
   EMPTY_DIRECTORY,
+  KnownPeers,
   type Newcomer,
+  NO_PULSE,
+  type Pulse,
+  type Role,
+  StateTooNew,
   stateVersionOf,
-} from './directory.js';
+  type Whereabouts,
+} from '@muster/raft-group';
+import { type NodeOptions, RaftNode } from '../driver/raft-node.js';
+import type { TlsOptions } from '../transport/channel.js';
 import { openEntry, openSnapshot } from './envelope.js';
-import { type Application, GroupMachine } from './group-machine.js';
-import type { Introductions } from './introductions.js';
-import { KnownPeers } from './known-peers.js';
-import type { PortHold } from './port-hold.js';
-import { StateTooNew } from './state-version.js';
+import { GroupMachine } from './group-machine.js';
 import { NO_STEWARDSHIP, Steward } from './steward.js';
 import { TroubleLog } from './trouble-log.js';
-import type { Whereabouts } from './whereabouts.js';
+import type { GroupStore, HeldPort, PeerClient, Platform } from './platform.js';
 
 export interface MemberOptions {
   readonly self: RaftJoin;
@@ -42,17 +42,18 @@ export interface MemberOptions {
   /** Highest version of the agreed state that is read here. */
   readonly stateVersionMax: number;
   /** Open; the Raft node opens it for itself once it is closed here. */
-  readonly store: RaftStore;
-  readonly hold: PortHold;
+  readonly store: GroupStore;
+  readonly hold: HeldPort;
+  readonly platform: Platform;
   /** The members as they were when we came to belong; empty when the store knows better. */
   readonly initial: readonly Newcomer[];
-  readonly introductions: Introductions;
+  readonly introductions: PeerClient;
   readonly logger: Logger;
   readonly onRole?: (role: Role) => void;
+  readonly onDirectory?: (directory: Directory) => void;
   readonly onFailed: (text: string) => void;
 }
 
-export const TICK_MS = 10;
 const PROMOTE_AFTER_MS = 2000;
 
 export class Member {
@@ -62,6 +63,7 @@ export class Member {
   private constructor(
     readonly clusterId: string,
     readonly node: RaftNode,
+    readonly platform: Pick<Platform, 'timers' | 'tickMs'>,
     private readonly machine: GroupMachine,
     private readonly whereabouts: Whereabouts,
     private readonly steward: Steward,
@@ -69,13 +71,18 @@ export class Member {
 
   /** Throws `StoreDamaged`, `StoreUnusable`, `StateTooNew`, or that the port is in use. */
   static async start(options: MemberOptions, application: Application): Promise<Member> {
-    const { self, clusterId, store, hold, introductions, electionTimeoutMs, stateVersionMax, logger } = options;
+    const { self, clusterId, store, hold, introductions, electionTimeoutMs, stateVersionMax, logger, platform } =
+      options;
     // Whom to let in is known before anybody can call: nobody who was removed comes back while we start.
     const known = new KnownPeers(directoryIn(store.restore(), stateVersionMax), options.initial);
     store.close();
     await hold.release();
-    const machine = new GroupMachine(application, (directory) => known.agreed(directory), stateVersionMax);
-    const node = await RaftNode.start(nodeOptions(options, known), machine);
+    const onDirectory = (directory: Directory): void => {
+      known.agreed(directory);
+      options.onDirectory?.(directory);
+    };
+    const machine = new GroupMachine(application, onDirectory, stateVersionMax);
+    const node = await RaftNode.start(nodeOptions(options, known), machine, platform);
     known.follow((peers) => node.setPeers(peers));
     const steward = new Steward({
       self,
@@ -84,12 +91,13 @@ export class Member {
       machine,
       known,
       introductions,
-      tickMs: TICK_MS,
+      timers: platform.timers,
+      tickMs: platform.tickMs,
       promoteAfterMs: options.promoteAfterMs ?? PROMOTE_AFTER_MS,
       electionTimeoutMs,
       logger,
     });
-    const member = new Member(clusterId, node, machine, known.whereabouts, steward);
+    const member = new Member(clusterId, node, platform, machine, known.whereabouts, steward);
     member.work = steward.run(member.ending.signal);
     return member;
   }
@@ -157,8 +165,9 @@ function directoryIn({ snapshot, entries, hard }: Restored, stateVersionMax: num
 function nodeOptions(options: MemberOptions, known: KnownPeers): NodeOptions {
   const { self, clusterId, secrets, tls, storePath, host, hold, heartbeatMs, electionTimeoutMs, logger } = options;
   const { snapshotEntries, keepEntries, onRole, onFailed, stateVersionMax } = options;
+  const { timers, tickMs } = options.platform;
   const troubles = new TroubleLog(logger);
-  const heartbeatTicks = Math.max(1, Math.round(heartbeatMs / TICK_MS));
+  const heartbeatTicks = Math.max(1, Math.round(heartbeatMs / tickMs));
   return {
     nodeId: self.nodeId,
     clusterId,
@@ -170,11 +179,11 @@ function nodeOptions(options: MemberOptions, known: KnownPeers): NodeOptions {
     advertise: self.raftUrl.slice('raft://'.length),
     peers: known.peers(),
     found: null,
-    tickMs: TICK_MS,
+    tickMs,
     heartbeatTicks,
-    electionTicks: Math.max(5 * heartbeatTicks, Math.round(electionTimeoutMs / TICK_MS)),
+    electionTicks: Math.max(5 * heartbeatTicks, Math.round(electionTimeoutMs / tickMs)),
     onAddress: (nodeId, address) => known.connected(nodeId, address),
-    onTrouble: (text) => troubles.note(text, performance.now()),
+    onTrouble: (text) => troubles.note(text, timers.nowMs()),
     onFailed,
     stateVersionMax,
     ...(snapshotEntries === undefined ? {} : { snapshotEntries }),

@@ -4,23 +4,26 @@
  */
 import type { Logger, RaftJoin, RaftJoinAnswer } from '@muster/contracts';
 import { membersOf } from '@muster/raft';
-import { heirOf } from '../driver/heir.js';
-import { RaftUnavailable } from '../driver/raft-errors.js';
-import { admissionOf } from './admission.js';
-import { type DirectoryCommand, peerNamed, stateVersionOf } from './directory.js';
+import {
+  admissionOf,
+  type DirectoryCommand,
+  heirOf,
+  type Patience,
+  peerNamed,
+  RaftUnavailable,
+  readsTooLittle,
+  removalHindrance,
+  stateVersionOf,
+} from '@muster/raft-group';
 import { directoryEntry } from './envelope.js';
 import type { DirectoryAnswer } from './group-machine.js';
-import type { Patience } from './in-touch.js';
-import type { Introductions } from './introductions.js';
-import { type Member, TICK_MS } from './member.js';
-import { removalHindrance } from './removal.js';
-import { readsTooLittle } from './state-version.js';
+import type { Member } from './member.js';
 import { TroubleLog } from './trouble-log.js';
+import type { PeerClient } from './platform.js';
 
 const DONE_MS_MAX = 15_000;
 const LOOK_MS = 50;
 const LEADER_MS_MAX = 5000;
-const ASK_MS_MAX = 1500;
 
 export class Orders {
   private readonly refusals: TroubleLog;
@@ -29,7 +32,7 @@ export class Orders {
     private readonly self: RaftJoin,
     private readonly member: Member,
     private readonly patience: Patience,
-    private readonly introductions: Introductions,
+    private readonly introductions: PeerClient,
     logger: Logger,
   ) {
     this.refusals = new TroubleLog(logger, 'A coordinator was not taken into the Raft group');
@@ -59,8 +62,8 @@ export class Orders {
       throw new RaftUnavailable('refused', `'${nodeId}' is no member and cannot be removed: the members are ${names}`);
     // Only who speaks from now on counts as in touch: one that has just died looks well for a while.
     const { heardMs } = this.patience;
-    await new Promise((done) => setTimeout(done, heardMs));
-    const hindrance = removalHindrance(await node.status(), nodeId, heardMs / TICK_MS);
+    await this.member.platform.timers.sleep(heardMs);
+    const hindrance = removalHindrance(await node.status(), nodeId, heardMs / this.member.platform.tickMs);
     if (hindrance !== null) throw new RaftUnavailable('refused', hindrance);
     await this.command({ kind: 'leave', nodeId, storeId: peer.storeId });
     await this.until(`'${nodeId}' is removed`, () => this.isGone(nodeId, peer.storeId));
@@ -92,7 +95,7 @@ export class Orders {
 
   async transfer(to?: string): Promise<string> {
     const { node } = this.member;
-    const heir = to ?? heirOf(await node.status(), this.patience.touchMs / TICK_MS);
+    const heir = to ?? heirOf(await node.status(), this.patience.touchMs / this.member.platform.tickMs);
     if (heir === null) throw new RaftUnavailable('refused', 'no other voter keeps up: nobody can take over');
     await node.transfer(heir);
     await this.until('somebody leads', () => node.role.leaderId !== null, LEADER_MS_MAX);
@@ -105,7 +108,9 @@ export class Orders {
     const { peers } = await this.member.node.status();
     const isInTouch =
       nodeId === this.self.nodeId ||
-      peers.some((peer) => peer.id === nodeId && peer.silentTicks < this.patience.touchMs / TICK_MS);
+      peers.some(
+        (peer) => peer.id === nodeId && peer.silentTicks < this.patience.touchMs / this.member.platform.tickMs,
+      );
     const admission = admissionOf(directory, this.self.cluster, request, isInTouch);
     if (admission.kind === 'enter' || admission.kind === 'bury') await this.refuseOlder(request);
     switch (admission.kind) {
@@ -131,11 +136,11 @@ export class Orders {
   private async refuseOlder({ nodeId, httpUrl }: RaftJoin): Promise<void> {
     const version = stateVersionOf(this.member.directory);
     if (version === 1) return;
-    const told = await this.introductions.of(httpUrl, AbortSignal.timeout(ASK_MS_MAX)).catch(() => null);
+    const told = await this.introductions.of(httpUrl).catch(() => null);
     const versionMax = told === null ? version : (told.stateVersionMax ?? 1);
     if (versionMax >= version) return;
     const reason = readsTooLittle(nodeId, versionMax, version);
-    this.refusals.note(reason, performance.now());
+    this.refusals.note(reason, this.member.platform.timers.nowMs());
     throw new RaftUnavailable('refused', reason);
   }
 
@@ -158,15 +163,16 @@ export class Orders {
   }
 
   private async until(what: string, isDone: () => boolean, limitMs = DONE_MS_MAX): Promise<void> {
-    const endMs = performance.now() + limitMs;
+    const { timers } = this.member.platform;
+    const endMs = timers.nowMs() + limitMs;
     while (!isDone()) {
-      if (performance.now() > endMs)
+      if (timers.nowMs() > endMs)
         throw new RaftUnavailable(
           'unknown',
           `it was not seen within ${limitMs} ms that ${what}; it is gone on with`,
           this.member.node.role.leaderId,
         );
-      await new Promise((again) => setTimeout(again, LOOK_MS));
+      await timers.sleep(LOOK_MS);
     }
   }
 }

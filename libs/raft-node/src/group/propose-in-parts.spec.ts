@@ -1,5 +1,5 @@
 /** What becomes of a large command when something goes wrong on its way. */
-import { RaftUnavailable } from '../driver/raft-errors.js';
+import { RaftUnavailable } from '@muster/raft-group';
 import { PART_BYTES } from './assembly.js';
 import { openEntry } from './envelope.js';
 import { proposeInParts } from './propose-in-parts.js';

@@ -3,8 +3,8 @@
  * larger than others are.
  */
 import { randomUUID } from 'node:crypto';
-import { RaftUnavailable } from '../driver/raft-errors.js';
-import type { Applied, RaftNode } from '../driver/raft-node.js';
+import { type Applied, RaftUnavailable } from '@muster/raft-group';
+import type { RaftNode } from '../driver/raft-node.js';
 import { abandoned, type Part, partsOf } from './assembly.js';
 import { partEntry } from './envelope.js';
 import type { PartAnswer } from './group-machine.js';

@@ -13,30 +13,34 @@ import type {
   RaftStatus,
   RaftUpgradeAnswer,
 } from '@muster/contracts';
-import { monotonicMs } from '../driver/monotonic.js';
-import type { Role } from '../driver/messages.js';
-import { RaftUnavailable } from '../driver/raft-errors.js';
-import type { Applied } from '../driver/raft-node.js';
-import { RaftStore } from '../store/raft-store.js';
+import {
+  type Application,
+  type Applied,
+  type Directory,
+  firstVersionOf,
+  type Newcomer,
+  patienceWith,
+  peerNamed,
+  RaftUnavailable,
+  type Role,
+  STATE_VERSION_MAX,
+  stateVersionOf,
+  statusBefore,
+  statusOf,
+} from '@muster/raft-group';
 import type { Credentials, TlsOptions } from '../transport/channel.js';
-import { type Newcomer, peerNamed, stateVersionOf } from './directory.js';
 import { PART_BYTES } from './assembly.js';
 import { applicationEntry } from './envelope.js';
-import { firstVersionOf } from './formation.js';
 import { Forming, NO_FORMATION, promiseIn } from './forming.js';
 import type { HttpsAccess } from './exchange.js';
-import type { Application } from './group-machine.js';
-import { statusBefore, statusOf } from './group-status.js';
-import { patienceWith } from './in-touch.js';
-import { Introductions } from './introductions.js';
 import { JoinNonces, redemptionTrouble } from './join-nonces.js';
 import { Member, noCounters } from './member.js';
 import { Orders } from './orders.js';
-import { PortHold } from './port-hold.js';
 import { LargeCommands } from './propose-in-parts.js';
 import { Raising } from './raising.js';
 import { isSigned, signatureOf } from './signature.js';
-import { STATE_VERSION_MAX } from './state-version.js';
+import { clusterIdOf } from './cluster-id.js';
+import { type GroupStore, type HeldPort, type PeerClient, type Platform, SYSTEM_PLATFORM } from './platform.js';
 
 export interface GroupOptions {
   readonly nodeId: string;
@@ -71,6 +75,7 @@ export interface GroupOptions {
   readonly commandBytesMax?: number;
   readonly logger: Logger;
   readonly onRole?: (role: Role) => void;
+  readonly onDirectory?: (directory: Directory) => void;
   readonly onFailed: (text: string) => void;
 }
 
@@ -91,7 +96,7 @@ export type GroupCounters = Readonly<Record<string, number>>;
 export class RaftGroup {
   private readonly ending = new AbortController();
   private credentials: Credentials;
-  private readonly introductions: Introductions;
+  private readonly introductions: PeerClient;
   private readonly joinNonces = new JoinNonces();
   private readonly large = new LargeCommands();
   private member: Member | null = null;
@@ -105,22 +110,23 @@ export class RaftGroup {
     private readonly options: GroupOptions,
     private readonly machine: Application,
     private readonly self: RaftJoin,
-    private readonly hold: PortHold,
+    private readonly hold: HeldPort,
+    private readonly platform: Platform,
   ) {
     this.credentials = { secrets: options.secrets, tls: options.tls };
-    this.introductions = new Introductions(() => this.credentials.secrets, options.discover, options.https);
+    this.introductions = platform.peerClient(() => this.credentials.secrets, options.discover, options.https);
   }
 
   /**
    * Opens the store and begins: goes on with its group, or forms or joins one in the background. Throws `StoreDamaged`,
    * `StoreUnusable`, or that the port is in use.
    */
-  static async open(options: GroupOptions, machine: Application): Promise<RaftGroup> {
+  static async open(options: GroupOptions, machine: Application, platform = SYSTEM_PLATFORM): Promise<RaftGroup> {
     const { cluster, nodeId, httpUrl, advertiseHost } = options;
-    const store = RaftStore.open(options.storePath, options.stateVersionMax);
-    let hold: PortHold | null = null;
+    const store = platform.openStore(options.storePath, options.stateVersionMax);
+    let hold: HeldPort | null = null;
     try {
-      hold = await PortHold.take(options.host, options.port);
+      hold = await platform.holdPort(options.host, options.port);
       const host = advertiseHost.includes(':') && !advertiseHost.startsWith('[') ? `[${advertiseHost}]` : advertiseHost;
       const { storeId, clusterId } = store.identity;
       const group = new RaftGroup(
@@ -128,6 +134,7 @@ export class RaftGroup {
         machine,
         { cluster, nodeId, storeId, httpUrl, raftUrl: `raft://${host}:${hold.port}` },
         hold,
+        platform,
       );
       if (clusterId === null) group.form(store);
       else await group.belong(store, clusterId, []);
@@ -167,7 +174,14 @@ export class RaftGroup {
     const { clusterId, directory, node, removed } = member;
     const status = statusOf(
       { ...this.self, stateVersionMax },
-      { clusterId, directory, pulse: node.pulse(), appliedIndex: node.applied, removed, nowMs: monotonicMs() },
+      {
+        clusterId,
+        directory,
+        pulse: node.pulse(),
+        appliedIndex: node.applied,
+        removed,
+        nowMs: this.platform.timers.nowMs(),
+      },
     );
     return failure === null
       ? status
@@ -208,10 +222,11 @@ export class RaftGroup {
     return this.present().node.read(timeoutMs);
   }
 
-  introduce(nonce: string): Introduced {
+  /** What this coordinator tells others about itself. */
+  introduction(): RaftIntroduction {
     const { nodeId, storeId, cluster, httpUrl, raftUrl } = this.self;
     const leader = this.leader();
-    const body: RaftIntroduction = {
+    return {
       cluster,
       nodeId,
       storeId,
@@ -224,6 +239,11 @@ export class RaftGroup {
       leaderHttpUrl: leader?.httpUrl ?? null,
       stateVersionMax: this.stateVersionMax,
     };
+  }
+
+  /** The introduction, signed. */
+  introduce(nonce: string): Introduced {
+    const body = this.introduction();
     return {
       body,
       signature: signatureOf(this.credentials.secrets[0] ?? '', 'introduction', nonce, JSON.stringify(body)),
@@ -233,7 +253,7 @@ export class RaftGroup {
   /** At the leader: what a wish to join has to be signed over. Rejects elsewhere with `not-leader`. */
   async joinNonce(): Promise<string> {
     this.leading();
-    return this.joinNonces.issue(monotonicMs());
+    return this.joinNonces.issue(this.platform.timers.nowMs());
   }
 
   /**
@@ -250,7 +270,7 @@ export class RaftGroup {
    */
   async join(request: RaftJoin, nonce: string): Promise<RaftJoinAnswer> {
     const orders = this.leading();
-    const redemption = this.joinNonces.redeem(nonce, monotonicMs());
+    const redemption = this.joinNonces.redeem(nonce, this.platform.timers.nowMs());
     if (redemption !== 'accepted')
       throw new RaftUnavailable(
         'busy',
@@ -311,10 +331,16 @@ export class RaftGroup {
     await this.member?.stop();
   }
 
-  private form(store: RaftStore): void {
+  private form(store: GroupStore): void {
     const { expect, logger } = this.options;
     const { stateVersionMax } = this;
-    const forming = new Forming({ ...this.self, expect, stateVersionMax }, store, this.introductions, logger);
+    const forming = new Forming(
+      { ...this.self, expect, stateVersionMax },
+      store,
+      this.introductions,
+      logger,
+      this.platform,
+    );
     this.forming = forming;
     this.work = forming
       .run(this.ending.signal)
@@ -331,10 +357,10 @@ export class RaftGroup {
   }
 
   /** Closes the store, which the Raft thread opens for itself. */
-  private async belong(store: RaftStore, clusterId: string, initial: readonly Newcomer[]): Promise<void> {
+  private async belong(store: GroupStore, clusterId: string, initial: readonly Newcomer[]): Promise<void> {
     const { logger } = this.options;
     const { cluster } = this.self;
-    const firstVersion = firstVersionOf(cluster, clusterId, promiseIn(store));
+    const firstVersion = firstVersionOf(cluster, clusterId, promiseIn(store), clusterIdOf);
     const { credentials } = this;
     const member = await Member.start(
       {
@@ -344,6 +370,7 @@ export class RaftGroup {
         self: this.self,
         store,
         hold: this.hold,
+        platform: this.platform,
         initial,
         introductions: this.introductions,
         stateVersionMax: this.stateVersionMax,

@@ -2,23 +2,21 @@
  * Raises the version of the agreed state, at the leader: only while every member reads the next one, as it says itself
  * when it is asked for this. Those without a vote count too: they may get one before the entry is agreed on.
  */
+import { backOffMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
-import { RaftUnavailable } from '../driver/raft-errors.js';
-import { type DirectoryPeer, stateVersionOf } from './directory.js';
+import { type DirectoryPeer, RaftUnavailable, raisingHindrance, type Reader, stateVersionOf } from '@muster/raft-group';
 import { directoryEntry } from './envelope.js';
 import type { DirectoryAnswer } from './group-machine.js';
-import { type Introductions, textOf } from './introductions.js';
+import { textOf } from './introductions.js';
 import type { Member } from './member.js';
-import { pause } from './pause.js';
-import { raisingHindrance, type Reader } from './state-version.js';
+import type { PeerClient } from './platform.js';
 
-const ROUND_MS = 200;
-const AGAIN_MS_MAX = 5000;
+const BACK_OFF = { pauseMsMin: 200, pauseMsMax: 5000 };
 
 export class Raising {
   constructor(
     private readonly member: Member,
-    private readonly introductions: Introductions,
+    private readonly introductions: PeerClient,
     /** Highest version that is read here. */
     private readonly versionMax: number,
     private readonly logger: Logger,
@@ -33,15 +31,15 @@ export class Raising {
 
   /** A group that was founded by builds that all read this version begins with it; nobody has to order that. */
   async begin(version: number, signal: AbortSignal): Promise<void> {
-    let waitMs = ROUND_MS;
+    let attempts = 0;
     while (this.version < version && !signal.aborted) {
       if (this.member.node.role.role === 'leader') {
         await this.raise(version, signal).catch((error: unknown) => {
           this.logger.debug({ err: error, version }, 'the state does not begin with its newest version yet');
         });
-        waitMs = Math.min(AGAIN_MS_MAX, 2 * waitMs);
+        attempts += 1;
       }
-      await pause(waitMs, signal);
+      await this.member.platform.timers.sleep(backOffMs(BACK_OFF, attempts), signal);
     }
   }
 

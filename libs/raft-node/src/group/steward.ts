@@ -2,18 +2,25 @@
  * Looks after a member of a group that is formed, twice a second: says where we are when the directory does not know,
  * looks for members that cannot be reached, and as the leader does what `duties.ts` asks. What fails is tried again.
  */
+import { backOffMs, type Timers } from '@muster/base';
 import type { Logger, RaftJoin } from '@muster/contracts';
-import { RaftUnavailable } from '../driver/raft-errors.js';
+import {
+  type DirectoryCommand,
+  type Duty,
+  followersOf,
+  hasToAnnounce,
+  isAt,
+  KeepingUp,
+  type KnownPeers,
+  leaderUrlIn,
+  nextDuty,
+  peerNamed,
+  RaftUnavailable,
+} from '@muster/raft-group';
 import type { RaftNode } from '../driver/raft-node.js';
-import { hasToAnnounce, leaderUrlIn } from './announcing.js';
-import { type DirectoryCommand, isAt, peerNamed } from './directory.js';
-import { type Duty, nextDuty } from './duties.js';
 import { directoryEntry } from './envelope.js';
 import type { DirectoryAnswer, GroupMachine } from './group-machine.js';
-import type { Introductions } from './introductions.js';
-import { followersOf, KeepingUp } from './keeping-up.js';
-import type { KnownPeers } from './known-peers.js';
-import { pause } from './pause.js';
+import type { PeerClient } from './platform.js';
 
 export interface StewardOptions {
   readonly self: RaftJoin;
@@ -21,7 +28,8 @@ export interface StewardOptions {
   readonly node: RaftNode;
   readonly machine: GroupMachine;
   readonly known: KnownPeers;
-  readonly introductions: Introductions;
+  readonly introductions: PeerClient;
+  readonly timers: Timers;
   /** Length of a tick. Milliseconds. */
   readonly tickMs: number;
   readonly promoteAfterMs: number;
@@ -33,8 +41,7 @@ export interface StewardOptions {
 export const NO_STEWARDSHIP = { duties: 0, dutiesFailed: 0, searches: 0, announcements: 0 };
 const ROUND_MS = 200;
 const LAG_MAX = 100;
-const SEEK_MS_MIN = 500;
-const SEEK_MS_MAX = 5000;
+const SEARCH_BACK_OFF = { pauseMsMin: 500, pauseMsMax: 5000 };
 const CHANGE_MS_MAX = 3000;
 
 export class Steward {
@@ -43,7 +50,7 @@ export class Steward {
   readonly counts = { ...NO_STEWARDSHIP };
   private readonly keepingUp: KeepingUp;
   private seekAtMs = 0;
-  private seekEveryMs = SEEK_MS_MIN;
+  private searchesInRow = 0;
   private lastTrouble = '';
 
   constructor(private readonly options: StewardOptions) {
@@ -63,16 +70,16 @@ export class Steward {
   private async repeat(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await work().catch((error: unknown) => this.trouble(error));
-      await pause(ROUND_MS, signal);
+      await this.options.timers.sleep(ROUND_MS, signal);
     }
   }
 
   private async serve(): Promise<void> {
-    const { node, machine, known, tickMs, self } = this.options;
+    const { node, machine, known, tickMs, self, timers } = this.options;
     if (node.role.role !== 'leader') return this.keepingUp.forget();
     const status = await node.status();
     if (status.role !== 'leader') return;
-    const ready = this.keepingUp.observe(followersOf(status, tickMs), performance.now());
+    const ready = this.keepingUp.observe(followersOf(status, tickMs), timers.nowMs());
     const found = new Map(known.whereabouts.differing(machine.directory));
     if (!this.isWhereItSays()) found.set(self.nodeId, self);
     const duty = nextDuty({
@@ -110,17 +117,16 @@ export class Steward {
 
   /** Asks around while somebody cannot be reached, or the directory has us where we are not. */
   private async seek(signal: AbortSignal): Promise<void> {
-    const { introductions, known, machine, clusterId, node, self } = this.options;
+    const { introductions, known, machine, clusterId, node, self, timers } = this.options;
     const isLost = known.isNobodyKnown;
     if (!isLost && this.isWhereItSays() && !this.missesSomebody()) {
-      this.seekEveryMs = SEEK_MS_MIN;
+      this.searchesInRow = 0;
       return;
     }
-    if (performance.now() < this.seekAtMs) return;
+    if (timers.nowMs() < this.seekAtMs) return;
     this.counts.searches += 1;
     const found = await introductions.ask(signal);
-    this.seekAtMs = performance.now() + this.seekEveryMs;
-    this.seekEveryMs = Math.min(SEEK_MS_MAX, this.seekEveryMs * 2);
+    this.seekAtMs = timers.nowMs() + backOffMs(SEARCH_BACK_OFF, this.searchesInRow++);
     if (known.whereabouts.introduced(machine.directory, clusterId, found.introductions)) known.changed();
     // A leader that others have and we do not may have removed us while we were away.
     const { config, hasQuorum, leaderId: heard } = node.pulse();

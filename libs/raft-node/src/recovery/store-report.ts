@@ -1,6 +1,6 @@
 /** What a store holds, for people who have to decide about it. Reads; changes nothing. */
 import { type Configuration, type Entry, entryBytes, NO_PEERS, type Restored } from '@muster/raft';
-import { applyDirectory, type Directory, EMPTY_DIRECTORY, type Newcomer, stateVersionOf } from '../group/directory.js';
+import { applyDirectory, type Directory, EMPTY_DIRECTORY, type Newcomer, stateVersionOf } from '@muster/raft-group';
 import { openEntry, openSnapshot } from '../group/envelope.js';
 import { checksumOf } from '../store/entry-codec.js';
 import { RaftStore } from '../store/raft-store.js';

@@ -10,7 +10,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 import type { Configuration, Entry, HardState, Restored, Snapshot } from '@muster/raft';
-import { STATE_VERSION_MAX, StateTooNew } from '../group/state-version.js';
+import { STATE_VERSION_MAX, StateTooNew } from '@muster/raft-group';
 import { checksumOf, decodeEntry, encodeEntry, kindCode } from './entry-codec.js';
 import { partAt, partsOf } from './snapshot-parts.js';
 import { StoreDamaged, StoreUnusable, StoreUnwritable } from './store-errors.js';

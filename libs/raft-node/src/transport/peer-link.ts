@@ -6,10 +6,11 @@
  * whole timeout then.
  */
 import type { Socket } from 'node:net';
+import { backOffMs } from '@muster/base';
 import type { Message } from '@muster/raft';
-import { dial, speaksNoTls, type TlsOptions, troubleOf } from './channel.js';
-import { FrameReader, frameOf } from './frames.js';
 import { Caller, decodeHandshake, encodeHandshake, HANDSHAKE_BYTES_MAX, type Identity, type Own } from './handshake.js';
+import { dial, speaksNoTls, type TlsOptions, troubleOf } from './channel.js';
+import { frameOf, FrameReader } from './frames.js';
 import { encodeMessage } from './message-codec.js';
 import { Patience } from './patience.js';
 import { SendQueue } from './send-queue.js';
@@ -22,8 +23,7 @@ export interface LinkEvents {
   readonly onTrouble: (text: string) => void;
 }
 
-const BACKOFF_MS_MIN = 20;
-const BACKOFF_MS_MAX = 1000;
+const BACK_OFF = { pauseMsMin: 20, pauseMsMax: 1000 };
 const CONNECT_MS_MAX = 2000;
 /** A connection that lasted so long worked: the next one is tried at once. */
 const WORKED_MS = 1000;
@@ -216,9 +216,9 @@ export class PeerLink {
     // At once after a connection that worked: a peer that has ended refuses, and that is worth knowing soon.
     const nowMs = performance.now();
     const hasWorked = wasOpen && nowMs - this.openedAtMs >= WORKED_MS;
-    const backoffMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** this.failures) * (0.75 + Math.random() / 2);
+    const pauseMs = backOffMs(BACK_OFF, this.failures) * (0.75 + Math.random() / 2);
     // From one attempt to the next: one that waited in vain was pause enough, and packets may flow again.
-    this.again(hasWorked ? 0 : Math.max(0, this.dialledAtMs + backoffMs - nowMs));
+    this.again(hasWorked ? 0 : Math.max(0, this.dialledAtMs + pauseMs - nowMs));
     this.failures = hasWorked ? 0 : this.failures + 1;
   }
 

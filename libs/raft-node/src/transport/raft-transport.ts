@@ -6,8 +6,7 @@
  */
 import type { AddressInfo, Server, Socket } from 'node:net';
 import type { Message, PeerId } from '@muster/raft';
-import { type Credentials, isCertifiedAs, listener, renewListener, type TlsOptions, troubleOf } from './channel.js';
-import { FrameReader, frameOf } from './frames.js';
+import type { TransportCounters } from '@muster/raft-group';
 import {
   type Admits,
   Callee,
@@ -18,6 +17,8 @@ import {
   type Identity,
   type Own,
 } from './handshake.js';
+import { type Credentials, isCertifiedAs, listener, renewListener, type TlsOptions, troubleOf } from './channel.js';
+import { frameOf, FrameReader } from './frames.js';
 import { decodeMessage } from './message-codec.js';
 import { PeerLink } from './peer-link.js';
 import { Strangers } from './strangers.js';
@@ -37,15 +38,6 @@ export interface TransportOptions {
   /** A peer said where it listens. */
   readonly onAddress: (peer: PeerId, address: string) => void;
   readonly onTrouble: (text: string) => void;
-}
-
-export interface TransportCounters {
-  sent: number;
-  received: number;
-  dropped: number;
-  refused: number;
-  /** Callers that were turned away before they said who they are, because others came. */
-  crowdedOut: number;
 }
 
 /** Connections of callers that are known. Count. */

@@ -11,13 +11,13 @@ export interface QueueLimits {
   readonly urgentMax: number;
 }
 
-interface Waiting {
+interface QueuedFrame {
   readonly frame: Buffer;
 }
 
 export class SendQueue {
-  private readonly urgent: Waiting[] = [];
-  private readonly bulk: Waiting[] = [];
+  private readonly urgent: QueuedFrame[] = [];
+  private readonly bulk: QueuedFrame[] = [];
   private bulkBytes = 0;
   dropped = 0;
 

@@ -18,13 +18,14 @@ import {
   changesOf,
   type Command,
   type Entry,
+  type Membership,
   type MembershipRules,
   type Outcome,
   type SingleCommand,
 } from '@muster/membership';
+import { type Proposed, type ProposeOptions, RaftLog } from '@muster/replicated-log';
 import { Alarm } from '../coordinator/alarm.js';
 import { observe } from '../observe.js';
-import type { AppliedState } from '../raft/applied-state.js';
 import type { RaftMember } from '../raft/raft-member.js';
 import { EPOCH_UNIX_MS, type SimulatedBeat } from '../simulated-beat.js';
 import { BUS, PARTITIONS, SimulatedBus } from '../simulated-bus.js';
@@ -33,21 +34,27 @@ import type { SimulatedNetwork } from '../simulated-network.js';
 import { probe, type Target } from '../simulated-probe.js';
 import { SimulatedProcess } from '../simulated-process.js';
 import type { VirtualClock } from '../virtual-clock.js';
-import { AgreedLog, type CommandBook } from './agreed-log.js';
+import { NO_LOG, ThreadPlatform } from '../platform/thread-platform.js';
+import { VirtualTimers } from '../platform/virtual-timers.js';
 import type { KafkaModel } from './kafka-model.js';
 import { SimulatedPublisher } from './simulated-publisher.js';
+import type { ControlSettings } from './control-settings.js';
+import { WatchedState } from './watched-state.js';
+import { openFixedGroup } from './fixed-group.js';
 
 export interface CoordinatorHost {
   readonly clock: VirtualClock;
   readonly network: SimulatedNetwork;
   readonly kafka: KafkaModel;
-  readonly book: CommandBook;
   readonly rules: MembershipRules;
   readonly observer: Omit<ObserverOptions, 'nodeId' | 'membership'>;
-  readonly snapshotEntries: number;
+  readonly settings: ControlSettings;
   readonly findTarget: (nodeId: string) => Target | undefined;
   readonly onApplied: (coordinator: ControlCoordinator, entry: Entry, outcome: Outcome) => void;
-  readonly onState: (coordinator: ControlCoordinator, state: AppliedState) => void;
+  readonly onState: (coordinator: ControlCoordinator, hash: number) => void;
+  /** It may judge from now on. */
+  readonly onLeading: (coordinator: ControlCoordinator) => void;
+  readonly violate: (what: string) => void;
 }
 
 /** For the way to a helper and back, beyond its time to look. Milliseconds. */
@@ -56,11 +63,15 @@ const HELPER_EXTRA_MS = 250;
 export class ControlCoordinator implements LaneServer {
   readonly main: SimulatedProcess;
   readonly bus: SimulatedBus;
-  readonly log: AgreedLog;
+  log: RaftLog<Command, Outcome>;
+  appliedIndex = 0;
   readonly publisher: SimulatedPublisher;
   private readonly alarm: Alarm;
   private readonly lanes = new Map<string, LaneConnection>();
   private readonly asked = new Map<number, (report: ProbeReport | null) => void>();
+  private readonly timers: VirtualTimers;
+  private state: WatchedState;
+  private platform: ThreadPlatform | null = null;
   private observer: Observer;
   private inputs: ObserverInput[] = [];
   private isStepping = false;
@@ -74,7 +85,7 @@ export class ControlCoordinator implements LaneServer {
     private readonly wallErrorMs: number,
     private readonly host: CoordinatorHost,
   ) {
-    const { clock, network, kafka, book, rules, snapshotEntries, onApplied, onState } = host;
+    const { clock, network, kafka } = host;
     this.main = new SimulatedProcess(clock);
     this.main.end();
     this.bus = new SimulatedBus({
@@ -84,25 +95,13 @@ export class ControlCoordinator implements LaneServer {
       deliver: (partition, beats) => this.arrive(partition, beats),
     });
     this.alarm = new Alarm(clock, this.main, () => this.give({ kind: 'alarm' }));
-    this.log = new AgreedLog({
-      member,
-      main: this.main,
-      book,
-      rules,
-      snapshotEntries,
-      onApplied: (entry, outcome) => {
-        onApplied(this, entry, outcome);
-        this.changed(changesOf(outcome));
-      },
-      onMissed: (changes) => this.changed(changes),
-      onState: (state) => onState(this, state),
-      onMandate: () => this.mandateChanged(),
-    });
+    this.timers = new VirtualTimers(clock, this.main);
+    [this.state, this.log] = this.makeLog();
     this.publisher = new SimulatedPublisher({
       process: this.main,
       kafka,
-      view: () => this.log,
-      propose: (command, done) => this.log.propose(command, (outcome) => done(outcome !== null)),
+      view: () => ({ membership: this.membership, mandate: this.log.mandate() }),
+      propose: (command, done) => this.submit(command, {}, ({ kind }) => done(kind === 'applied')),
     });
     this.observer = this.makeObserver();
   }
@@ -111,16 +110,21 @@ export class ControlCoordinator implements LaneServer {
     return this.main.presence !== 'gone';
   }
 
+  get membership(): Membership {
+    return this.state.membership;
+  }
+
   start(): void {
     this.main.begin();
-    this.log.begin();
+    [this.state, this.log] = this.makeLog();
+    this.appliedIndex = 0;
     this.publisher.begin();
     this.observer = this.makeObserver();
     this.inputs = [];
     this.isStepping = false;
     this.wasBusUp = null;
-    this.member.start();
-    this.give({ kind: 'role', ...this.log.mandate });
+    this.openGroup();
+    this.give({ kind: 'role', ...this.log.mandate() });
     this.lookAround();
     this.tick();
   }
@@ -128,6 +132,7 @@ export class ControlCoordinator implements LaneServer {
   /** Its process ends, all threads of it, and the kernel hangs up. */
   end(): void {
     this.main.end();
+    this.platform?.end();
     this.alarm.arm(null);
     this.asked.clear();
     for (const connection of this.lanes.values()) connection.hangUp();
@@ -171,8 +176,55 @@ export class ControlCoordinator implements LaneServer {
       if (partition !== ownPartition) this.bus.publish(beat, partition, to, back);
   }
 
+  handOver(): void {
+    this.timers.immediately(() => void this.log.handOver());
+  }
+
+  private makeLog(): [WatchedState, RaftLog<Command, Outcome>] {
+    const onApplied = (entry: Entry, outcome: Outcome): void => {
+      this.host.onApplied(this, entry, outcome);
+      this.changed(changesOf(outcome));
+    };
+    const state = new WatchedState(this.host.rules, onApplied, (changes) => this.changed(changes));
+    const log = new RaftLog(state, { logger: NO_LOG, timers: this.timers });
+    log.onMandate(() => this.mandateChanged());
+    return [state, log];
+  }
+
+  private openGroup(): void {
+    const { nodeId, member, timers, log, host } = this;
+    this.platform = new ThreadPlatform({
+      member,
+      timers,
+      storeId: nodeId,
+      isConnected: () => true,
+      onApplied: (index) => {
+        this.appliedIndex = index;
+        host.onState(this, this.state.hash);
+      },
+    });
+    const onRole = log.roleChanged.bind(log);
+    const onFailed = (reason: unknown): void => host.violate(`${nodeId} fails: ${String(reason)}`);
+    openFixedGroup({ nodeId, settings: host.settings, onRole, onFailed }, log.machine, this.platform).then(
+      (group) => log.use(group),
+      onFailed,
+    );
+  }
+
+  private submit(
+    command: Command,
+    options: ProposeOptions<Command>,
+    done: (proposed: Proposed<Outcome>) => void,
+  ): void {
+    this.host.clock.expectPromises();
+    this.log
+      .propose(command, options)
+      .then((proposed) => this.isListening && done(proposed))
+      .catch((error: unknown) => this.host.violate(String(error)));
+  }
+
   private makeObserver(): Observer {
-    const agreed = (): AgreedLog['membership'] => this.log.membership;
+    const agreed = (): Membership => this.membership;
     return observe(
       {
         ...this.host.observer,
@@ -207,19 +259,17 @@ export class ControlCoordinator implements LaneServer {
   }
 
   private mandateChanged(): void {
-    const { mandate } = this.log;
+    const mandate = this.log.mandate();
+    if (mandate.isLeader) this.host.onLeading(this);
     this.give({ kind: 'role', ...mandate });
-    if (mandate.isLeader && this.log.membership.needsRules(this.host.rules)) {
-      this.log.propose(
-        {
-          kind: 'rules',
-          term: mandate.term,
-          atUnixMs: this.now().unixMs,
-          reason: 'settings of the leader',
-          rules: this.host.rules,
-        },
-        () => undefined,
-      );
+    if (mandate.isLeader && this.membership.needsRules(this.host.rules)) {
+      void this.log.propose({
+        kind: 'rules',
+        term: mandate.term,
+        atUnixMs: this.now().unixMs,
+        reason: 'settings of the leader',
+        rules: this.host.rules,
+      });
     }
     this.publisher.hurry();
   }
@@ -262,17 +312,23 @@ export class ControlCoordinator implements LaneServer {
       case 'probe':
         return effect.by === this.nodeId ? this.look(effect) : this.ask(effect);
       case 'propose':
-        return this.main.immediately(() => this.propose(effect.ticket));
+        return this.propose(effect);
       case 'report':
         return;
     }
   }
 
-  private propose(ticket: number): void {
-    const command = asOne(this.observer.stillHolds(ticket, this.now()));
+  private propose({ ticket, commands }: Extract<Effect, { kind: 'propose' }>): void {
+    const command = asOne(commands);
     if (command === null) return this.give({ kind: 'settled', ticket, result: 'withdrawn', outcome: null });
-    this.log.propose(command, (outcome) =>
-      this.give({ kind: 'settled', ticket, result: outcome === null ? 'unavailable' : 'applied', outcome }),
+    const revise = (): Command | null => asOne(this.observer.stillHolds(ticket, this.now()));
+    this.submit(command, { revise }, (proposed) =>
+      this.give({
+        kind: 'settled',
+        ticket,
+        result: proposed.kind,
+        outcome: proposed.kind === 'applied' ? proposed.outcome : null,
+      }),
     );
   }
 

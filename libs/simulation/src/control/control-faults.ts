@@ -40,9 +40,7 @@ export class ControlFaults {
     this.faults.often(settings.cutEveryMs, () => this.cut());
     this.faults.often(settings.laneEveryMs, () => this.lanes());
     this.faults.often(settings.slowDiskEveryMs, () => this.slowDisk());
-    this.faults.often(settings.handOverEveryMs, () =>
-      world.leader()?.member.order((raft) => void raft.transferLeadership(this.anyId())),
-    );
+    this.faults.often(settings.handOverEveryMs, () => this.handOver());
     this.faults.often(settings.kafkaEveryMs, () => this.kafka());
     this.faults.often(settings.agentCrashEveryMs, () => this.crashAgent());
   }
@@ -50,6 +48,15 @@ export class ControlFaults {
   /** From now on nothing new goes wrong. */
   end(): void {
     this.faults.end();
+  }
+
+  /** To a given coordinator, as an operator orders it, or to the best one, as before a shutdown. */
+  private handOver(): void {
+    const leader = this.world.leader();
+    if (leader === null) return;
+    const to = this.anyId();
+    if (to === leader.nodeId) leader.handOver();
+    else leader.member.order((raft) => void raft.transferLeadership(to));
   }
 
   private anyId(): string {

@@ -2,4 +2,7 @@
 import { parentPort } from 'node:worker_threads';
 import { type ControlRun, simulateControl } from './simulate-control.js';
 
-parentPort?.on('message', (run: ControlRun) => parentPort?.postMessage(simulateControl(run)));
+parentPort?.on(
+  'message',
+  (run: ControlRun) => void simulateControl(run).then((result) => parentPort?.postMessage(result)),
+);

@@ -27,6 +27,9 @@ export class ControlMonitors {
   /** What each entry did, as whoever was first has it. */
   private readonly effects = new Map<number, string>();
   private lastIndex = 0;
+  /** By term: how far its leader had applied the log when it began to judge. */
+  private readonly leaders = new Map<number, { readonly nodeId: string; readonly appliedIndex: number }>();
+  private lastTerm = 0;
 
   constructor(private readonly options: ControlMonitorOptions) {}
 
@@ -53,11 +56,29 @@ export class ControlMonitors {
     if (entry.index <= this.lastIndex)
       this.options.violate(`${by} applies ${entry.index} after ${this.lastIndex}, and nobody did before`);
     this.lastIndex = entry.index;
+    this.lastTerm = entry.term;
+    this.checkLeaders();
     if (changes.length > 0 && entry.command.term !== entry.term)
       this.options.violate(
         `what was decided in term ${entry.command.term} changes something in term ${entry.term}, at ${entry.index}`,
       );
     for (const change of changes) this.changed(change);
+  }
+
+  leads(nodeId: string, term: number, appliedIndex: number): void {
+    this.leaders.set(term, { nodeId, appliedIndex });
+    this.checkLeaders();
+  }
+
+  /** A leader judges only after it has applied every entry of earlier terms. */
+  private checkLeaders(): void {
+    for (const [term, { nodeId, appliedIndex }] of this.leaders) {
+      if (term <= this.lastTerm) this.leaders.delete(term);
+      else if (appliedIndex < this.lastIndex)
+        this.options.violate(
+          `${nodeId} judges in term ${term} without entry ${this.lastIndex} of term ${this.lastTerm}`,
+        );
+    }
   }
 
   private changed(change: Change): void {

@@ -13,7 +13,6 @@ import { PARTITIONS } from '../simulated-bus.js';
 import { ANY, SimulatedNetwork } from '../simulated-network.js';
 import { StateHash } from '../state-hash.js';
 import { VirtualClock } from '../virtual-clock.js';
-import type { CommandBook } from './agreed-log.js';
 import { ControlAgent } from './control-agent.js';
 import { ControlCoordinator, type CoordinatorHost } from './control-coordinator.js';
 import { ControlMonitors } from './control-monitors.js';
@@ -44,7 +43,6 @@ export class ControlWorld {
   onCrashed: ((nodeId: string) => void) | null = null;
   private readonly members = new Map<string, RaftMember>();
   private readonly hash = new StateHash();
-  private readonly book: CommandBook = { commands: [], snapshots: [] };
   private readonly changes: Change[] = [];
 
   constructor(
@@ -106,8 +104,8 @@ export class ControlWorld {
     for (const coordinator of this.coordinators.values()) {
       if (
         coordinator.isListening &&
-        coordinator.log.mandate.isLeader &&
-        coordinator.log.mandate.term > (found?.log.mandate.term ?? -1)
+        coordinator.log.mandate().isLeader &&
+        coordinator.log.mandate().term > (found?.log.mandate().term ?? -1)
       )
         found = coordinator;
     }
@@ -133,13 +131,7 @@ export class ControlWorld {
         send: (message) => this.send(message),
         onWriting: (of, raft, ready) => this.raftMonitors.writing(of, raft, ready),
         onSaid: ({ id }, message) => this.raftMonitors.said(id, message),
-        onRestored: (_, snapshot) => coordinator.log.restored(snapshot),
-        onApplied: (_, entries) => coordinator.log.committed(entries),
-        onRead: (_, { requestId, index }) => coordinator.log.readable(requestId, index),
-        onTurned: (of, raft) => {
-          this.raftMonitors.turned(of, raft);
-          coordinator.log.turned(raft);
-        },
+        onTurned: (of, raft) => this.raftMonitors.turned(of, raft),
         onCrashed: () => this.ended(nodeId),
       },
     );
@@ -155,13 +147,12 @@ export class ControlWorld {
   }
 
   private host(): CoordinatorHost {
-    const { clock, network, kafka, book, settings } = this;
-    const { intervalMs, snapshotEntries } = settings;
+    const { clock, network, kafka, settings } = this;
+    const { intervalMs } = settings;
     return {
       clock,
       network,
       kafka,
-      book,
       rules: {
         ...membershipRules({ stabilisationMs: STABILISATION_MS }),
         historyMax: Math.min(1000, settings.outboxMax),
@@ -174,14 +165,17 @@ export class ControlWorld {
         rules: RULES,
         partitionOf: (nodeId) => this.agents.get(nodeId)?.partition ?? null,
       },
-      snapshotEntries,
+      settings,
       findTarget: (nodeId) => this.agents.get(nodeId),
       onApplied: ({ nodeId }, entry, outcome) => {
         const changes = changesOf(outcome);
         if (changes.length > 0) this.hash.number(clock.nowMs()).text(JSON.stringify(changes));
         this.monitors.applied(nodeId, entry, outcome, changes);
       },
-      onState: ({ nodeId }, { index, hash }) => this.raftMonitors.applied(nodeId, index, hash),
+      onState: ({ nodeId, appliedIndex }, hash) => this.raftMonitors.applied(nodeId, appliedIndex, hash),
+      onLeading: (coordinator) =>
+        this.monitors.leads(coordinator.nodeId, coordinator.log.mandate().term, coordinator.appliedIndex),
+      violate: (what) => this.raftMonitors.violate(what),
     };
   }
 

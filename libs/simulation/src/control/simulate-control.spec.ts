@@ -5,8 +5,11 @@ import { drawControlSettings } from './control-settings.js';
 import { ControlWorld } from './control-world.js';
 import { type ControlRun, type ControlRunResult, simulateControl } from './simulate-control.js';
 
-const runs = (count: number, run: Omit<ControlRun, 'seed'>): ControlRunResult[] =>
-  Array.from({ length: count }, (_, at) => simulateControl({ ...run, seed: at + 1 }));
+async function runs(count: number, run: Omit<ControlRun, 'seed'>): Promise<ControlRunResult[]> {
+  const results = [];
+  for (let seed = 1; seed <= count; seed++) results.push(await simulateControl({ ...run, seed }));
+  return results;
+}
 const broken = (results: readonly ControlRunResult[]) =>
   results.filter(({ violations }) => violations.length > 0).map(({ violations, rerun }) => ({ violations, rerun }));
 
@@ -19,8 +22,8 @@ const ONLY_COORDINATORS = {
   awayMsMean: 3000,
 };
 
-test('three coordinators under every mix of faults agree, tell Kafka everything in order, and know who lives', () => {
-  const results = runs(4, { minutes: 2 });
+test('three coordinators under every mix of faults agree, tell Kafka everything in order, and know who lives', async () => {
+  const results = await runs(4, { minutes: 2 });
   expect(broken(results)).toEqual([]);
   const sum = (what: string): number => results.reduce((total, { counts }) => total + (counts[what] ?? 0), 0);
   expect(sum('coordinatorCrashes')).toBeGreaterThan(5);
@@ -29,14 +32,14 @@ test('three coordinators under every mix of faults agree, tell Kafka everything 
   expect(sum('published')).toBeGreaterThan(200);
 });
 
-test('leaders that crash, pause and are cut off cost no healthy member its place', () => {
-  const results = runs(2, { minutes: 2, members: 3, settings: ONLY_COORDINATORS });
+test('leaders that crash, pause and are cut off cost no healthy member its place', async () => {
+  const results = await runs(2, { minutes: 2, members: 3, settings: ONLY_COORDINATORS });
   expect(broken(results)).toEqual([]);
   expect(results.reduce((total, { counts }) => total + (counts['elections'] ?? 0), 0)).toBeGreaterThan(8);
 });
 
-test('when Kafka is away for so long that changes are dropped, it still learns the latest state of every member', () => {
-  const results = runs(3, {
+test('when Kafka is away for so long that changes are dropped, it still learns the latest state of every member', async () => {
+  const results = await runs(3, {
     minutes: 3,
     members: 3,
     settings: { outboxMax: 8, kafkaEveryMs: 20_000, kafkaAwayMsMean: 40_000, agentCrashEveryMs: 5000 },
@@ -45,17 +48,17 @@ test('when Kafka is away for so long that changes are dropped, it still learns t
   expect(results.reduce((total, { counts }) => total + (counts['dropped'] ?? 0), 0)).toBeGreaterThan(10);
 });
 
-test.each(CONTROL_CORPUS)('seed $seed, which once failed, does not: $why', (run) => {
-  expect(broken([simulateControl(run)])).toEqual([]);
+test.each(CONTROL_CORPUS)('seed $seed, which once failed, does not: $why', async (run) => {
+  expect(broken([await simulateControl(run)])).toEqual([]);
 });
 
-test('the same seed is the same run', () => {
-  const { hash, counts } = simulateControl({ seed: 3, minutes: 1 });
-  expect(simulateControl({ seed: 3, minutes: 1 })).toMatchObject({ hash, counts });
-  expect(simulateControl({ seed: 4, minutes: 1 }).hash).not.toBe(hash);
+test('the same seed is the same run', async () => {
+  const { hash, counts } = await simulateControl({ seed: 3, minutes: 1 });
+  expect(await simulateControl({ seed: 3, minutes: 1 })).toMatchObject({ hash, counts });
+  expect((await simulateControl({ seed: 4, minutes: 1 })).hash).not.toBe(hash);
 });
 
-function quiet(): ControlWorld {
+async function quiet(): Promise<ControlWorld> {
   const random = new SeededRandom(1);
   const settings = {
     ...drawControlSettings(random.fork('settings'), 3),
@@ -67,31 +70,28 @@ function quiet(): ControlWorld {
   };
   const world = new ControlWorld(settings, random);
   world.start(random.fork('start'));
-  world.clock.runUntil(60_000);
+  await world.clock.settleUntil(60_000);
   return world;
 }
 
-test('that a member is DOWN with which nothing is wrong is noticed', () => {
-  const world = quiet();
+test('that a member is DOWN with which nothing is wrong is noticed', async () => {
+  const world = await quiet();
   const agent = world.agents.get('node-1');
   expect(world.raftMonitors.violations).toEqual([]);
   const { log } = world.leader() ?? {};
-  log?.propose(
-    {
-      kind: 'evict',
-      term: log.mandate.term,
-      atUnixMs: 1_700_000_060_000,
-      reason: 'for a test',
-      nodeId: agent?.nodeId ?? '',
-    },
-    () => undefined,
-  );
-  world.clock.runUntil(61_000);
+  void log?.propose({
+    kind: 'evict',
+    term: log.mandate().term,
+    atUnixMs: 1_700_000_060_000,
+    reason: 'for a test',
+    nodeId: agent?.nodeId ?? '',
+  });
+  await world.clock.settleUntil(61_000);
   expect(world.raftMonitors.violations.join()).toContain('nothing is wrong with it');
 });
 
-test('a change that Kafka is told too early, or with another term, is noticed', () => {
-  const world = quiet();
+test('a change that Kafka is told too early, or with another term, is noticed', async () => {
+  const world = await quiet();
   const seen = world.kafka.seenCount;
   expect(seen).toBe(world.agreedChanges.length);
   const last = world.agreedChanges.at(-1);

@@ -35,7 +35,7 @@ const SETTLE_MS = 45_000;
 const DETECT_MS = 17_000;
 const BRAKE_MS = 75_000;
 
-export function simulateControl(run: ControlRun): ControlRunResult {
+export async function simulateControl(run: ControlRun): Promise<ControlRunResult> {
   const { seed, minutes, members } = run;
   const random = new SeededRandom(seed);
   const settings = { ...drawControlSettings(random.fork('settings'), members), ...run.settings };
@@ -45,9 +45,9 @@ export function simulateControl(run: ControlRun): ControlRunResult {
   try {
     world.start(random.fork('start'));
     faults.begin();
-    world.clock.runUntil(minutes * 60_000);
+    await world.clock.settleUntil(minutes * 60_000);
     faults.end();
-    recover(world);
+    await recover(world);
   } catch (error) {
     world.raftMonitors.violate(error instanceof Error ? (error.stack ?? error.message) : String(error));
   }
@@ -73,7 +73,7 @@ export function simulateControl(run: ControlRun): ControlRunResult {
   };
 }
 
-function recover(world: ControlWorld): void {
+async function recover(world: ControlWorld): Promise<void> {
   const { clock, raftMonitors, settings } = world;
   calm(world);
   const stillUntilMs = Math.max(
@@ -81,23 +81,23 @@ function recover(world: ControlWorld): void {
     world.kafka.wellAtMs,
     ...[...world.coordinators.values()].map(({ member }) => member.stillUntilMs),
   );
-  clock.runUntil(stillUntilMs + 1);
+  await clock.settleUntil(stillUntilMs + 1);
   for (const id of world.coordinators.keys()) world.startCoordinator(id);
   const withinMs =
     MANDATE_MS + ELECTIONS_MAX * 2 * settings.electionTicks * settings.tickMs * (1 + settings.clockRateError);
-  until(world, withinMs, () => world.leader() !== null);
+  await until(world, withinMs, () => world.leader() !== null);
   if (world.leader() === null)
     return raftMonitors.violate(`no coordinator may judge ${withinMs.toFixed(0)} ms after the faults ended`);
-  clock.runUntil(clock.nowMs() + SETTLE_MS);
+  await clock.settleUntil(clock.nowMs() + SETTLE_MS);
   // A brake that engaged in the last moments holds for its time, and then lets members go one by one.
-  until(world, BRAKE_MS, () => world.leader()?.log.membership.brakes().length === 0);
+  await until(world, BRAKE_MS, () => world.leader()?.membership.brakes().length === 0);
   for (const problem of disagreements(world)) raftMonitors.violate(problem);
-  notice(world);
-  until(world, SETTLE_MS, () => world.kafka.seenCount === world.agreedChanges.length);
+  await notice(world);
+  await until(world, SETTLE_MS, () => world.kafka.seenCount === world.agreedChanges.length);
   const { seenCount } = world.kafka;
   if (seenCount !== world.agreedChanges.length)
     raftMonitors.violate(`Kafka was told ${seenCount} of ${world.agreedChanges.length} changes`);
-  const outdated = world.kafka.outdated(world.leader()?.log.membership.all() ?? []);
+  const outdated = world.kafka.outdated(world.leader()?.membership.all() ?? []);
   if (outdated.length > 0) raftMonitors.violate(`Kafka has no current record of ${outdated.join(', ')}`);
 }
 
@@ -116,53 +116,53 @@ function calm({ network, coordinators, agents }: ControlWorld): void {
 }
 
 /** Two more die, one with its host: everybody who is up to date knows it in time. */
-function notice(world: ControlWorld): void {
+async function notice(world: ControlWorld): Promise<void> {
   const { agents, coordinators, clock, raftMonitors } = world;
   const [first, second] = [...agents.values()].filter(
     ({ nodeId, isRunning, profile }) =>
       isRunning &&
       !coordinators.has(nodeId) &&
       profile.zone !== 'zone-c' &&
-      world.leader()?.log.membership.member(nodeId)?.record.status === 'HEALTHY',
+      world.leader()?.membership.member(nodeId)?.record.status === 'HEALTHY',
   );
   if (first === undefined || second === undefined) return;
   first.crash('process');
   second.crash('host');
   const isKnown = (): boolean =>
-    [...coordinators.values()].every(({ log }) =>
-      [first, second].every(({ nodeId }) => isGone(log.membership.member(nodeId)?.record.status ?? 'DOWN')),
+    [...coordinators.values()].every(({ membership }) =>
+      [first, second].every(({ nodeId }) => isGone(membership.member(nodeId)?.record.status ?? 'DOWN')),
     );
-  until(world, DETECT_MS, isKnown);
+  await until(world, DETECT_MS, isKnown);
   if (isKnown()) return;
   // A brake of before may protect the one whose host is gone.
-  if (world.leader()?.log.membership.brakes().length !== 0) until(world, BRAKE_MS, isKnown);
+  if (world.leader()?.membership.brakes().length !== 0) await until(world, BRAKE_MS, isKnown);
   if (!isKnown())
     raftMonitors.violate(
       `${first.nodeId} and ${second.nodeId} are gone since ${((clock.nowMs() - (first.life?.endedAtMs ?? 0)) / 1000).toFixed(1)} s, and not everybody knows it`,
     );
 }
 
-function until({ clock }: ControlWorld, withinMs: number, isSo: () => boolean): void {
+async function until({ clock }: ControlWorld, withinMs: number, isSo: () => boolean): Promise<void> {
   const deadlineMs = clock.nowMs() + withinMs;
-  while (!isSo() && clock.nowMs() < deadlineMs) clock.runUntil(clock.nowMs() + 100);
+  while (!isSo() && clock.nowMs() < deadlineMs) await clock.settleUntil(clock.nowMs() + 100);
 }
 
 function disagreements({ coordinators, agents }: ControlWorld): string[] {
   const problems: string[] = [];
-  const states = [...coordinators.values()].map(({ nodeId, log }) => ({
+  const states = [...coordinators.values()].map(({ nodeId, appliedIndex, membership }) => ({
     nodeId,
-    index: log.appliedIndex,
-    state: JSON.stringify(log.membership.snapshot()),
-    log,
+    index: appliedIndex,
+    state: JSON.stringify(membership.snapshot()),
+    membership,
   }));
   const first = states.toSorted((a, b) => b.index - a.index)[0];
   if (first === undefined) return problems;
-  for (const { nodeId, index, state, log } of states) {
+  for (const { nodeId, index, state, membership } of states) {
     if (first.index - index > 5) problems.push(`${nodeId} has applied ${index} of ${first.index}`);
     if (index === first.index && state !== first.state)
       problems.push(`the state of ${nodeId} at ${index} is not that of ${first.nodeId}`);
     for (const agent of agents.values()) {
-      const record = log.membership.member(agent.nodeId)?.record;
+      const record = membership.member(agent.nodeId)?.record;
       const isIn = record !== undefined && !isGone(record.status);
       // Whoever failed often is kept out for longer than this.
       const isKeptOut = record?.marks.includes('damped') === true && record.status === 'DOWN';

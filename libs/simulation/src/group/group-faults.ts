@@ -1,13 +1,15 @@
 /**
  * What happens to coordinators that form a group, and to the group: crashes, pauses, cuts, disks and addresses that
- * change, orders of operators, wishes that are replayed.
+ * change, orders of operators, join requests that are replayed.
  */
 import type { Configuration } from '@muster/raft';
+import { peerNamed } from '@muster/raft-group';
+import type { RaftGroup } from '@muster/raft-node';
 import { haveQuorum } from '../raft/quorums.js';
 import { Recurring } from '../recurring.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { GroupWorld } from './group-world.js';
-import { sendWish } from './introducing.js';
+import { sendJoin } from './simulated-peer-client.js';
 import type { Site } from './site.js';
 
 const PAUSE_MS_MAX = 8000;
@@ -42,10 +44,10 @@ export class GroupFaults {
     this.faults.often(settings.removeEveryMs, () => this.remove());
     this.faults.often(settings.replaceEveryMs, () => this.replace());
     this.faults.often(settings.handOverEveryMs, () =>
-      world.leader()?.disk.member.order((raft) => void raft.transferLeadership(this.any().nodeId)),
+      world.leader()?.order((group) => group.transfer(this.any().nodeId)),
     );
     this.faults.often(settings.replayEveryMs, () => this.replay());
-    this.faults.often(settings.raiseEveryMs, () => world.leader()?.membership?.raising.raise(() => undefined));
+    this.faults.often(settings.raiseEveryMs, () => world.leader()?.order((group) => group.upgrade()));
   }
 
   /** From now on nothing new goes wrong. */
@@ -141,10 +143,8 @@ export class GroupFaults {
   private remove(): void {
     const leader = this.world.leader();
     const site = this.any();
-    if (leader?.membership === null || leader === null || !canLose(this.world, site)) return;
-    leader.membership.orders.remove(site.nodeId, (reason) => {
-      if (reason === null) this.world.counts.removals += 1;
-    });
+    if (leader === null || !canLose(this.world, site)) return;
+    this.orderOut(leader, site, 'removals', (group) => group.removePeer(site.nodeId));
   }
 
   /** A new machine for one of them. */
@@ -156,19 +156,34 @@ export class GroupFaults {
     const by = world.addSite();
     by.fault = old.fault;
     this.start(by);
-    leader.membership?.orders.replace(old.nodeId, by.self, (reason) => {
-      if (reason === null) world.counts.replacements += 1;
+    this.orderOut(leader, old, 'replacements', (group) => group.replacePeer(old.nodeId, by.self));
+  }
+
+  private orderOut(
+    leader: Site,
+    { nodeId }: Site,
+    count: 'removals' | 'replacements',
+    order: (group: RaftGroup) => Promise<void>,
+  ): void {
+    const { monitors, counts } = this.world;
+    leader.order(async (group) => {
+      const storeId = peerNamed(leader.directory, nodeId)?.storeId;
+      if (storeId !== undefined) monitors.ordered(storeId);
+      await order(group);
+      counts[count] += 1;
+      if (nodeId !== leader.nodeId && monitors.directoryNow?.peers.some((peer) => peer.storeId === storeId) === true)
+        monitors.violate(`the removal of ${nodeId} is confirmed, and it is still a member`);
     });
   }
 
   /** From anywhere, to any of them. */
   private replay(): void {
     const { world, random } = this;
-    const wish = world.wishes[random.nextInt(Math.max(1, world.wishes.length))];
-    if (wish === undefined) return;
+    const request = world.joinRequests[random.nextInt(Math.max(1, world.joinRequests.length))];
+    if (request === undefined) return;
     world.counts.replays += 1;
     const from = this.any();
-    sendWish(from, this.any().httpUrl, wish, () => undefined);
+    void sendJoin(from, this.any().httpUrl, request);
   }
 }
 

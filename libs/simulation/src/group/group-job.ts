@@ -2,4 +2,4 @@
 import { parentPort } from 'node:worker_threads';
 import { type GroupRun, simulateGroup } from './simulate-group.js';
 
-parentPort?.on('message', (run: GroupRun) => parentPort?.postMessage(simulateGroup(run)));
+parentPort?.on('message', (run: GroupRun) => void simulateGroup(run).then((result) => parentPort?.postMessage(result)));

@@ -4,12 +4,14 @@
  * ordered out. What Raft promises is watched for each group beside it.
  */
 import type { FoundingPromise } from '@muster/contracts';
-import type { Message } from '@muster/raft';
-import { compareRank, type Directory, type Newcomer, stateVersionOf } from '@muster/raft-node';
+import type { Message, Snapshot } from '@muster/raft';
+import { compareRank, type Directory, RaftUnavailable, stateVersionOf } from '@muster/raft-group';
+import { GroupMachine } from '@muster/raft-node';
 import { RaftMonitors } from '../raft/raft-monitors.js';
 import type { RaftMember } from '../raft/raft-member.js';
 import type { GroupWorld } from './group-world.js';
 import type { Site } from './site.js';
+import { Tally } from './tally.js';
 
 interface Watched {
   readonly members: Map<string, RaftMember>;
@@ -51,6 +53,11 @@ export class GroupMonitors {
     this.own.violate(what);
   }
 
+  /** An order may be refused or time out; any other error is a defect. */
+  rejected(error: unknown): void {
+    if (!(error instanceof RaftUnavailable)) this.violate(`an order fails with ${String(error)}`);
+  }
+
   /** Of the group that this one belongs to. */
   of({ disk: { clusterId } }: Site): RaftMonitors | null {
     return clusterId === null ? null : (this.groups.get(clusterId)?.raft ?? null);
@@ -66,7 +73,10 @@ export class GroupMonitors {
   }
 
   /** It goes by what it heard: that all have promised, or that somebody else has founded. */
-  founds(site: Site, members: readonly Newcomer[]): void {
+  founds(site: Site, { data, index }: Snapshot): void {
+    const machine = new GroupMachine(new Tally(), () => undefined);
+    machine.restore(data, index);
+    const members = machine.directory.peers;
     if (members.length !== this.world.settings.expect)
       this.violate(`${site.nodeId} founds a group of ${members.length}`);
     for (const { storeId, nodeId } of members) {
@@ -126,7 +136,8 @@ export class GroupMonitors {
 
   /** A member knows another directory. */
   directory(site: Site, directory: Directory): void {
-    const index = site.membership?.appliedIndex ?? 0;
+    const index = site.appliedIndex;
+    if (stateVersionOf(directory) > this.version) this.raised(directory);
     if (this.latest === null || index >= this.latest.index) this.latest = { index, directory };
     for (const { storeId, leaving, nodeId } of directory.peers) {
       if (leaving && !this.mayGo.has(storeId))
@@ -144,13 +155,13 @@ export class GroupMonitors {
   }
 
   /** A member applied the entry from which on another version of the state holds. */
-  raised(directory: Directory): void {
+  private raised(directory: Directory): void {
     const version = stateVersionOf(directory);
-    if (version > this.version) this.world.counts.raises += 1;
-    this.version = Math.max(this.version, version);
+    this.world.counts.raises += 1;
+    this.version = version;
     for (const { nodeId, storeId } of directory.peers)
       if ((this.readers.get(storeId) ?? 1) < version)
-        this.violate(`the state has version ${version}, and ${nodeId} (${storeId}) never said that it reads it`);
+        this.violate(`the state has version ${version}, and ${nodeId} (${storeId}) never ran a release that reads it`);
   }
 
   crashed(site: Site): void {

@@ -3,20 +3,21 @@
  * `group-faults.ts`'s.
  */
 import type { Message } from '@muster/raft';
+import { connectionRefusal, type PeerAddress } from '@muster/raft-group';
 import { RaftMember } from '../raft/raft-member.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { ANY, SimulatedNetwork } from '../simulated-network.js';
 import { StateHash } from '../state-hash.js';
 import { VirtualClock } from '../virtual-clock.js';
+import { commandOf } from '../raft/applied-state.js';
 import { GroupMonitors } from './group-monitors.js';
 import type { GroupSettings } from './group-settings.js';
 import { HttpModel } from './http-model.js';
-import type { Wish } from './introducing.js';
+import type { JoinRequest } from './simulated-peer-client.js';
 import { type GroupFault, Site } from './site.js';
 
-const RAFT = 'raft://';
 const COUNT_EVERY_MS = 500;
-const WISHES_MAX = 32;
+const JOIN_REQUESTS_MAX = 32;
 
 export type GroupCounts = {
   starts: number;
@@ -56,8 +57,8 @@ export class GroupWorld {
     acknowledged: 0,
     messages: 0,
   };
-  /** Wishes to join that somebody wrote down on their way. */
-  readonly wishes: Wish[] = [];
+  /** Join requests that were captured, to be replayed. */
+  readonly joinRequests: JoinRequest[] = [];
   isCalm = false;
   /** Told of each crash. */
   onCrashed: ((site: Site) => void) | null = null;
@@ -108,18 +109,18 @@ export class GroupWorld {
     const number = ++this.lastAddress;
     site.crash();
     site.httpUrl = `http://h${number}:8081`;
-    site.raftUrl = `${RAFT}h${number}:7081`;
+    site.address = `h${number}:7081`;
     this.addresses.set(site.httpUrl, site);
-    this.addresses.set(site.raftUrl, site);
+    this.addresses.set(site.address, site);
   }
 
   /** Another machine has the addresses of this one from now on, and this one those. */
   swap(one: Site, other: Site): void {
     for (const site of [one, other]) site.crash();
-    [one.httpUrl, one.raftUrl, other.httpUrl, other.raftUrl] = [other.httpUrl, other.raftUrl, one.httpUrl, one.raftUrl];
+    [one.httpUrl, one.address, other.httpUrl, other.address] = [other.httpUrl, other.address, one.httpUrl, one.address];
     for (const site of [one, other]) {
       this.addresses.set(site.httpUrl, site);
-      this.addresses.set(site.raftUrl, site);
+      this.addresses.set(site.address, site);
     }
   }
 
@@ -129,9 +130,10 @@ export class GroupWorld {
     return this.sites.filter(() => isCalm || by.random.chance(settings.discoverRate)).map(({ httpUrl }) => httpUrl);
   }
 
-  overheard(wish: Wish): void {
-    this.wishes.push(wish);
-    if (this.wishes.length > WISHES_MAX) this.wishes.splice(this.work.nextInt(this.wishes.length), 1);
+  overheard(request: JoinRequest): void {
+    this.joinRequests.push(request);
+    if (this.joinRequests.length > JOIN_REQUESTS_MAX)
+      this.joinRequests.splice(this.work.nextInt(this.joinRequests.length), 1);
   }
 
   siteEnded(site: Site): void {
@@ -140,7 +142,7 @@ export class GroupWorld {
     this.onCrashed?.(site);
   }
 
-  newMember(site: Site, storeId: string, onCrashed: () => void): RaftMember {
+  newMember(site: Site, diskName: string, onCrashed: () => void): RaftMember {
     const { settings, clock } = this;
     const { electionTicks, heartbeatTicks } = settings;
     return new RaftMember(
@@ -149,19 +151,13 @@ export class GroupWorld {
       settings,
       { electionTicks, heartbeatTicks },
       1,
-      site.random.fork(storeId),
+      site.random.fork(diskName),
       {
         clock,
         send: (message) => this.send(site, message),
         onWriting: (of, raft, ready) => this.monitors.of(site)?.writing(of, raft, ready),
         onSaid: (_, message) => this.monitors.said(site, message),
-        onRestored: (_, snapshot) => site.membership?.restored(snapshot),
-        onApplied: (_, entries) => site.membership?.committed(entries),
-        onRead: () => undefined,
-        onTurned: (of, raft) => {
-          this.monitors.of(site)?.turned(of, raft);
-          site.membership?.turned(raft);
-        },
+        onTurned: (of, raft) => this.monitors.of(site)?.turned(of, raft),
         onCrashed,
       },
     );
@@ -169,30 +165,24 @@ export class GroupWorld {
 
   /** The one that leads the highest term as far as it knows itself. */
   leader(): Site | null {
-    let found: Site | null = null;
-    for (const site of this.sites) {
-      if (
-        site.isRunning &&
-        site.membership?.isLeader === true &&
-        site.membership.role.term > (found?.membership?.role.term ?? -1)
-      )
-        found = site;
-    }
-    return found;
+    const termOf = ({ disk }: Site): number => disk.member.raft?.term ?? 0;
+    return (
+      this.sites.filter(({ group }) => group?.isLeader() === true).toSorted((a, b) => termOf(b) - termOf(a))[0] ?? null
+    );
   }
 
   /** Whether bytes go to this member and back, and both admit the other. */
-  isConnected(from: Site, nodeId: string, address: string): boolean {
-    const to = this.addresses.get(`${RAFT}${address}`);
-    if (to === undefined || !to.isRunning || to.nodeId !== nodeId) return false;
+  isConnected(from: Site, { nodeId, address }: PeerAddress): boolean {
+    const to = this.addresses.get(address);
+    if (to === undefined || to === from || !to.isRunning || to.nodeId !== nodeId) return false;
     if (this.network.link(from.place, to.place).isCut || this.network.link(to.place, from.place).isCut) return false;
     return areAcquainted(from, to);
   }
 
   private send(from: Site, message: Message): void {
-    const address = from.membership?.addressOf(message) ?? null;
+    const address = from.platform?.thread?.peers.peers.find(({ nodeId }) => nodeId === message.to)?.address ?? null;
     if (address === null) return;
-    const to = this.addresses.get(`${RAFT}${address}`);
+    const to = this.addresses.get(address);
     if (to === undefined || to.nodeId !== message.to) return;
     const { disk: sent } = from;
     this.network.send(from.place, to.place, () => {
@@ -206,8 +196,7 @@ export class GroupWorld {
           (to.nodeId.charCodeAt(1) << 8) ^
           from.nodeId.charCodeAt(1),
       );
-      to.main.receive(() => to.membership?.met(from.nodeId, from.raftUrl.slice(RAFT.length)));
-      to.membership?.heard(from.nodeId);
+      to.platform?.thread?.connectedFrom(from.nodeId, from.address);
       to.disk.member.receive(message);
     });
   }
@@ -215,8 +204,11 @@ export class GroupWorld {
   private countLater(): void {
     this.clock.after(this.work.exponential(COUNT_EVERY_MS), () => {
       for (const site of this.sites)
-        if (site.membership?.isLeader === true)
-          site.membership.count(++this.commandId, () => (this.counts.acknowledged += 1));
+        if (site.group?.isLeader() === true)
+          site.order(
+            (group) => group.propose(commandOf(++this.commandId)),
+            () => (this.counts.acknowledged += 1),
+          );
       this.countLater();
     });
   }
@@ -224,7 +216,13 @@ export class GroupWorld {
 
 /** Both belong to a group, and each lets the other in. */
 function areAcquainted(from: Site, to: Site): boolean {
-  const [ours, theirs] = [from.membership, to.membership];
-  if (ours === null || theirs === null) return false;
-  return theirs.admits(ours.clusterId, from) && ours.admits(theirs.clusterId, to);
+  return from.disk.clusterId === to.disk.clusterId && admits(from, to) && admits(to, from);
+}
+
+function admits({ platform }: Site, { nodeId, disk, versionMax }: Site): boolean {
+  const peers = platform?.thread?.peers;
+  return (
+    peers !== undefined &&
+    connectionRefusal(peers, { nodeId, storeId: disk.storeId, stateVersionMax: versionMax }) === null
+  );
 }

@@ -1,7 +1,4 @@
-/**
- * Questions and answers over HTTP between machines: each way meets the weather, nobody listens where nobody runs, and
- * who waits too long goes on.
- */
+/** HTTP requests between machines: either direction may be delayed or lost, and a stopped process refuses them. */
 import { LOST, type SimulatedNetwork } from '../simulated-network.js';
 import type { SimulatedProcess } from '../simulated-process.js';
 import type { VirtualClock } from '../virtual-clock.js';
@@ -9,18 +6,8 @@ import type { VirtualClock } from '../virtual-clock.js';
 export interface Place {
   readonly place: string;
   readonly main: SimulatedProcess;
-  /** Grows with each start: an answer to an earlier life is heard by nobody. */
+  /** Grows with each start: an answer to an earlier process is dropped. */
   readonly life: number;
-}
-
-export interface Question<S extends Place, T> {
-  readonly from: Place;
-  readonly url: string;
-  readonly limitMs: number;
-  /** At whoever listens there; it may answer later, or never. */
-  readonly serve: (site: S, answer: (said: T) => void) => void;
-  /** Once, in the process that asked; null when there was no answer. */
-  readonly done: (said: T | null) => void;
 }
 
 export class HttpModel<S extends Place> {
@@ -31,24 +18,30 @@ export class HttpModel<S extends Place> {
     private readonly siteAt: (url: string) => S | null,
   ) {}
 
-  ask<T>({ from, url, limitMs, serve, done }: Question<S, T>): void {
-    const { life } = from;
-    let isDone = false;
-    const finish = (said: T | null): void => {
-      if (isDone || from.life !== life) return;
-      isDone = true;
-      patience.cancel();
-      done(said);
-    };
-    const patience = from.main.wakeAfter(limitMs, () => finish(null));
-    const answer = (by: Place, said: T | null): void =>
-      this.carry(by, from, () => from.main.receive(() => finish(said)));
-    const to = this.siteAt(url);
-    if (to === null) return;
-    this.carry(from, to, () => {
-      // Its kernel refuses the connection.
-      if (to.main.presence === 'gone') return answer(to, null);
-      to.main.receive(() => serve(to, (said) => answer(to, said)));
+  /** `serve` runs at whoever listens at `url`. Null: no answer in time. Never settles if the caller ends before. */
+  request<T>(from: Place, url: string, limitMs: number, serve: (site: S) => T | Promise<T>): Promise<T | null> {
+    const { life, main } = from;
+    return new Promise((resolve) => {
+      if (main.presence === 'gone') return;
+      const finish = (body: T | null): void => {
+        if (from.life !== life) return;
+        timeout.cancel();
+        this.clock.expectPromises();
+        resolve(body);
+      };
+      const timeout = main.wakeAfter(limitMs, () => finish(null));
+      const to = this.siteAt(url);
+      if (to === null) return;
+      const answer = (body: T | null): void => this.carry(to, from, () => main.receive(() => finish(body)));
+      this.carry(from, to, () => {
+        if (to.main.presence === 'gone') return answer(null);
+        to.main.receive(() => {
+          const body = serve(to);
+          if (!(body instanceof Promise)) return answer(body);
+          this.clock.expectPromises();
+          void body.then(answer);
+        });
+      });
     });
   }
 

@@ -7,12 +7,15 @@ import { GROUP_CORPUS } from './corpus.js';
 import { GroupFaults } from './group-faults.js';
 import { drawGroupSettings, type GroupSettings } from './group-settings.js';
 import { GroupWorld } from './group-world.js';
-import { sendWish } from './introducing.js';
+import { sendJoin } from './simulated-peer-client.js';
 import { type GroupRun, type GroupRunResult, simulateGroup } from './simulate-group.js';
 import type { GroupFault } from './site.js';
 
-const runs = (count: number, run: Omit<GroupRun, 'seed'>): GroupRunResult[] =>
-  Array.from({ length: count }, (_, at) => simulateGroup({ ...run, seed: at + 1 }));
+async function runs(count: number, run: Omit<GroupRun, 'seed'>): Promise<GroupRunResult[]> {
+  const results = [];
+  for (let seed = 1; seed <= count; seed++) results.push(await simulateGroup({ ...run, seed }));
+  return results;
+}
 const broken = (results: readonly GroupRunResult[]) =>
   results.filter(({ violations }) => violations.length > 0).map(({ violations, rerun }) => ({ violations, rerun }));
 const sum = (results: readonly GroupRunResult[], what: string): number =>
@@ -36,8 +39,8 @@ const QUIET: Partial<GroupSettings> = {
   delayMsTail: 1,
 };
 
-test('under every mix of faults coordinators come to one group, and all that should belong to it do in the end', () => {
-  const results = runs(16, { minutes: 1 });
+test('under every mix of faults coordinators come to one group, and all that should belong to it do in the end', async () => {
+  const results = await runs(16, { minutes: 1 });
   expect(broken(results)).toEqual([]);
   expect(sum(results, 'founded')).toBeGreaterThan(16);
   const expected = ['joined', 'wipes', 'moves', 'removals', 'replacements', 'replays', 'elections'];
@@ -45,7 +48,7 @@ test('under every mix of faults coordinators come to one group, and all that sho
   expect([...expected, 'raises', 'turnedAway'].filter((what) => sum(results, what) === 0)).toEqual([]);
 });
 
-test('four candidates for three seats, who start, crash at every step and see only some of the others, found one group', () => {
+test('four candidates for three seats, who start, crash at every step and see only some of the others, found one group', async () => {
   const settings = {
     ...QUIET,
     expect: 3,
@@ -57,19 +60,19 @@ test('four candidates for three seats, who start, crash at every step and see on
     cutEveryMs: 1500,
     cutMsMean: 1000,
   };
-  const results = runs(10, { minutes: 1, settings });
+  const results = await runs(10, { minutes: 1, settings });
   expect(broken(results)).toEqual([]);
   expect(sum(results, 'founded')).toBe(30);
 });
 
-test.each(GROUP_CORPUS)('seed $seed, which once failed, does not: $why', (run) => {
-  expect(broken([simulateGroup(run)])).toEqual([]);
+test.each(GROUP_CORPUS)('seed $seed, which once failed, does not: $why', async (run) => {
+  expect(broken([await simulateGroup(run)])).toEqual([]);
 });
 
-test('the same seed is the same run, and another seed is another one', () => {
-  const { hash, counts } = simulateGroup({ seed: 3, minutes: 1 });
-  expect(simulateGroup({ seed: 3, minutes: 1 })).toMatchObject({ hash, counts });
-  expect(simulateGroup({ seed: 4, minutes: 1 }).hash).not.toBe(hash);
+test('the same seed is the same run, and another seed is another one', async () => {
+  const { hash, counts } = await simulateGroup({ seed: 3, minutes: 1 });
+  expect(await simulateGroup({ seed: 3, minutes: 1 })).toMatchObject({ hash, counts });
+  expect((await simulateGroup({ seed: 4, minutes: 1 })).hash).not.toBe(hash);
 });
 
 /** Where a mistake shows. */
@@ -91,40 +94,41 @@ test.each<{ fault: GroupFault; words: RegExp }>([
   { fault: 'forgets its promise', words: /goes back from/ },
   { fault: 'tells before it writes', words: /never promised it|goes back from/ },
   { fault: 'founds alone', words: /there are \d groups/ },
-  { fault: 'raises unasked', words: /the state has version 2, and n\d \(.*\) never said that it reads it/ },
-])('that a coordinator $fault is noticed', ({ fault, words }) => {
-  const isNoticed = (seed: number): boolean =>
-    words.test(simulateGroup({ seed, minutes: 1, settings: HARSH, fault }).violations.join('\n'));
-  expect(Array.from({ length: 25 }, (_, at) => at + 1).some(isNoticed)).toBe(true);
+  { fault: 'raises unasked', words: /the state has version 2, and n\d \(.*\) never ran a release that reads it/ },
+])('that a coordinator $fault is noticed', async ({ fault, words }) => {
+  let found = '';
+  for (let seed = 1; seed <= 25 && !words.test(found); seed++)
+    found = (await simulateGroup({ seed, minutes: 1, settings: HARSH, fault })).violations.join('\n');
+  expect(found).toMatch(words);
 });
 
 test.each<{ fault: GroupFault | null; expected: readonly string[] }>([
   { fault: null, expected: [] },
   {
-    fault: 'takes wishes again',
+    fault: 'accepts a nonce twice',
     expected: [expect.stringContaining('is put out of the group, and nobody ordered it')],
   },
 ])(
-  'a wish to join that was captured buries nobody who is down then; where it does ($fault), that is noticed',
-  ({ fault, expected }) => {
+  'a replayed join request does not remove a member that is down; where it does ($fault), that is noticed',
+  async ({ fault, expected }) => {
     const random = new SeededRandom(1);
     const settings = { ...drawGroupSettings(random.fork('settings'), 3), ...QUIET, candidates: 3, discoverRate: 1 };
     const world = new GroupWorld(settings, random, fault);
     const faults = new GroupFaults(world, random.fork('faults'));
     faults.begin();
-    world.clock.runUntil(60_000);
+    await world.clock.settleUntil(60_000);
     faults.end();
     const leader = world.leader();
     const victim = world.sites.find((site) => site !== leader);
-    if (leader?.membership === null || leader === null || victim === undefined) throw new Error('nobody leads');
+    if (leader?.group === null || leader === null || victim === undefined) throw new Error('nobody leads');
     // Refused while the member is heard. What was sent is the same that would put it out when it is not.
-    const wish = { request: { ...victim.self, storeId: 'another' }, nonce: leader.membership.issueNonce() };
-    sendWish(leader, leader.httpUrl, wish, () => undefined);
-    world.clock.runUntil(62_000);
+    const captured = { request: { ...victim.self, storeId: 'another' }, nonce: await leader.group.joinNonce() };
+    void sendJoin(leader, leader.httpUrl, captured);
+    await world.clock.settleUntil(62_000);
     victim.crash();
-    world.clock.runUntil(65_000);
-    sendWish(leader, leader.httpUrl, wish, () => undefined);
-    world.clock.runUntil(66_000);
+    await world.clock.settleUntil(65_000);
+    void sendJoin(leader, leader.httpUrl, captured);
+    await world.clock.settleUntil(66_000);
     expect(world.monitors.violations.slice(0, 1)).toEqual(expected);
   },
 );

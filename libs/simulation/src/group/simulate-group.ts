@@ -37,7 +37,7 @@ export interface GroupRunResult {
 const SETTLE_MS = 90_000;
 const LAG_MAX = 20;
 
-export function simulateGroup(run: GroupRun): GroupRunResult {
+export async function simulateGroup(run: GroupRun): Promise<GroupRunResult> {
   const { seed, minutes, members, fault } = run;
   const random = new SeededRandom(seed);
   const settings = { ...drawGroupSettings(random.fork('settings'), members), ...run.settings };
@@ -46,9 +46,9 @@ export function simulateGroup(run: GroupRun): GroupRunResult {
   try {
     world.begin();
     faults.begin();
-    world.clock.runUntil(minutes * 60_000);
+    await world.clock.settleUntil(minutes * 60_000);
     faults.end();
-    recover(world);
+    await recover(world);
   } catch (error) {
     world.monitors.violate(error instanceof Error ? (error.stack ?? error.message) : String(error));
   }
@@ -66,13 +66,13 @@ export function simulateGroup(run: GroupRun): GroupRunResult {
   };
 }
 
-function recover(world: GroupWorld): void {
+async function recover(world: GroupWorld): Promise<void> {
   const { clock, sites, network, monitors, counts, settings } = world;
   world.isCalm = true;
   for (const from of sites) for (const to of sites) network.change(from.place, to.place, null);
   network.change(ANY, ANY, { lossRate: 0, delayMsTail: 1, delayMsMax: 50 });
   for (const { disk } of sites) disk.member.isCalm = true;
-  clock.runUntil(Math.max(clock.nowMs(), ...sites.map(({ disk }) => disk.member.stillUntilMs)) + 1);
+  await clock.settleUntil(Math.max(clock.nowMs(), ...sites.map(({ disk }) => disk.member.stillUntilMs)) + 1);
   const isRaised = settings.raiseEveryMs !== Infinity;
   for (const site of sites) {
     // In the end all run the new release.
@@ -88,8 +88,8 @@ function recover(world: GroupWorld): void {
     ...(isRaised && monitors.version === 1 ? ['the state still has version 1'] : []),
   ];
   while (problems().length > 0 && clock.nowMs() < deadlineMs) {
-    clock.runUntil(clock.nowMs() + 250);
-    if (isRaised && monitors.version === 1) world.leader()?.membership?.raising.raise(() => undefined);
+    await clock.settleUntil(clock.nowMs() + 250);
+    if (isRaised && monitors.version === 1) world.leader()?.order((group) => group.upgrade());
   }
   for (const problem of problems())
     monitors.violate(`${problem}, ${(SETTLE_MS / 1000).toFixed(0)} s after the faults ended`);
@@ -99,12 +99,16 @@ function recover(world: GroupWorld): void {
 function unsettled(world: GroupWorld): string[] {
   const leader = world.leader();
   const config = leader?.disk.member.raft?.config;
-  if (leader?.membership === null || leader === null || config === undefined)
+  if (leader === null || config === undefined)
     return [
       'nobody leads',
-      ...world.sites.map((site) => `${site.nodeId}: ${site.forming?.detail ?? `in ${site.disk.clusterId ?? ''}`}`),
+      ...world.sites.map((site) => `${site.nodeId}: ${site.group?.status().detail ?? 'does not run'}`),
     ];
-  const { directory, clusterId, appliedIndex } = leader.membership;
+  const {
+    directory,
+    appliedIndex,
+    disk: { clusterId },
+  } = leader;
   const problems: string[] = [];
   if (config.outgoing.length > 0 || config.learners.length > 0)
     problems.push(`the configuration is ${JSON.stringify(config)}`);
@@ -123,7 +127,7 @@ function unsettled(world: GroupWorld): string[] {
       names.includes(site.nodeId) &&
       (peer?.storeId !== site.disk.storeId ||
         peer.httpUrl !== site.httpUrl ||
-        peer.raftUrl !== site.raftUrl ||
+        peer.raftUrl !== site.self.raftUrl ||
         peer.leaving)
     )
       problems.push(`of ${site.nodeId} it is agreed ${JSON.stringify(peer)}`);
@@ -131,13 +135,13 @@ function unsettled(world: GroupWorld): string[] {
   return problems;
 }
 
-function troubleOf({ membership, forming }: Site, clusterId: string, index: number): string | null {
-  if (membership === null) return `belongs to no group: ${forming?.detail ?? ''}`;
-  if (membership.clusterId !== clusterId) return `belongs to ${membership.clusterId}, the leader to ${clusterId}`;
-  return index - membership.appliedIndex > LAG_MAX ? `has applied ${membership.appliedIndex} of ${index}` : null;
+function troubleOf({ group, disk, appliedIndex }: Site, clusterId: string | null, index: number): string | null {
+  if (disk.clusterId === null) return `belongs to no group: ${group?.status().detail ?? ''}`;
+  if (disk.clusterId !== clusterId) return `belongs to ${disk.clusterId}, the leader to ${clusterId}`;
+  return index - appliedIndex > LAG_MAX ? `has applied ${appliedIndex} of ${index}` : null;
 }
 
 /** Whoever was put out has to be told. */
-function ignorance({ membership }: Site): string | null {
-  return membership === null || membership.steward.removed !== null ? null : 'does not know that it was removed';
+function ignorance({ group, disk }: Site): string | null {
+  return disk.clusterId === null || group?.status().state === 'removed' ? null : 'does not know that it was removed';
 }

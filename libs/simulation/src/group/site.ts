@@ -1,49 +1,43 @@
-/**
- * One coordinator's machine: a disk, which may be wiped, addresses, which may change, and a process that forms or joins
- * a group and belongs to it then.
- *
- * What is on the disk survives every crash: the id of the store, what was promised, to which group it belongs, and the
- * log of the group.
- */
-import type { FoundingPromise, RaftIntroduction, RaftJoin } from '@muster/contracts';
-import { type Newcomer, StateTooNew } from '@muster/raft-node';
-import type { RaftMember } from '../raft/raft-member.js';
+/** One coordinator's machine: a disk that may be wiped, addresses that may change, and the real `RaftGroup`. */
+import type { RaftIntroduction, RaftJoin } from '@muster/contracts';
+import { type Directory, EMPTY_DIRECTORY, stateTooNew, stateVersionOf } from '@muster/raft-group';
+import type { RaftGroup } from '@muster/raft-node';
 import type { SeededRandom } from '../seeded-random.js';
 import { SimulatedProcess } from '../simulated-process.js';
+import { ThreadPlatform } from '../platform/thread-platform.js';
+import { VirtualTimers } from '../platform/virtual-timers.js';
+import { StateHash } from '../state-hash.js';
 import { CLUSTER } from './group-settings.js';
 import type { GroupWorld } from './group-world.js';
 import type { Place } from './http-model.js';
-import { SimulatedForming } from './simulated-forming.js';
-import { SimulatedMembership } from './simulated-membership.js';
+import { SimulatedDisk } from './simulated-disk.js';
+import { Tally } from './tally.js';
+import { openGroup } from './open-group.js';
 
 /** What a coordinator does that it must not, so that the monitors can show that they notice. */
 export type GroupFault =
   | 'forgets its promise'
   | 'tells before it writes'
   | 'founds alone'
-  | 'takes wishes again'
+  | 'accepts a nonce twice'
   | 'raises unasked';
-
-export interface Disk {
-  readonly storeId: string;
-  clusterId: string | null;
-  promise: FoundingPromise | null;
-  /** A build that does not read this version of the state does not open it. */
-  stateVersion: number;
-  readonly member: RaftMember;
-}
 
 export class Site implements Place {
   readonly main: SimulatedProcess;
   life = 0;
-  disk: Disk;
+  disk: SimulatedDisk;
   httpUrl = '';
-  raftUrl = '';
+  /** `host:port` of its Raft transport. */
+  address = '';
   fault: GroupFault | null = null;
   /** Highest version of the state that the build reads which is installed here. */
   versionMax = 1;
-  forming: SimulatedForming | null = null;
-  membership: SimulatedMembership | null = null;
+  /** Null until its process has opened it. */
+  group: RaftGroup | null = null;
+  platform: ThreadPlatform | null = null;
+  /** As its main thread has applied them. */
+  directory = EMPTY_DIRECTORY;
+  appliedIndex = 0;
   private stores = 0;
 
   constructor(
@@ -65,8 +59,8 @@ export class Site implements Place {
   }
 
   get self(): RaftJoin {
-    const { nodeId, httpUrl, raftUrl } = this;
-    return { cluster: CLUSTER, nodeId, storeId: this.disk.storeId, httpUrl, raftUrl };
+    const { nodeId, httpUrl, address } = this;
+    return { cluster: CLUSTER, nodeId, storeId: this.disk.storeId, httpUrl, raftUrl: `raft://${address}` };
   }
 
   start(): void {
@@ -74,10 +68,8 @@ export class Site implements Place {
     this.life += 1;
     this.main.begin();
     if (this.disk.stateVersion > this.versionMax) return this.endsAtNewerState();
-    if (this.disk.clusterId !== null) return this.belong([]);
-    if (this.fault === 'forgets its promise') this.disk.promise = null;
-    this.forming = new SimulatedForming(this);
-    this.forming.round();
+    this.world.monitors.reads(this.disk.storeId, this.versionMax);
+    this.open();
   }
 
   /** All of its threads end together. */
@@ -99,65 +91,82 @@ export class Site implements Place {
     this.disk = this.emptyDisk();
   }
 
-  /** False when its process ended at this very step. */
-  survives(): boolean {
-    const { world, random } = this;
-    if (world.isCalm || !random.chance(world.settings.crashInStepRate)) return true;
-    this.crash();
-    return false;
+  /** Runs an order of an operator or a client in the main thread. The group may refuse it. */
+  order(work: (group: RaftGroup) => Promise<unknown>, onDone?: () => void): void {
+    const { group, platform, world } = this;
+    if (group === null) return;
+    platform?.timers.immediately(
+      () => void work(group).then(onDone, (error: unknown) => world.monitors.rejected(error)),
+    );
   }
 
-  /** Its store is one of this group now, which is durable. */
-  found(clusterId: string, write: Parameters<RaftMember['store']['write']>[0]): void {
-    const { disk, world } = this;
-    disk.member.store.write(write);
-    disk.clusterId = clusterId;
-    world.monitors.belongs(this, clusterId);
+  introduceTo(asker: Site): RaftIntroduction | null {
+    if (this.group === null) return null;
+    const introduction = this.group.introduction();
+    if (asker.fault === 'founds alone')
+      return { ...introduction, clusterId: null, promise: asker.group?.introduction().promise ?? null };
+    if (asker.fault === 'raises unasked') return { ...introduction, stateVersionMax: 2 };
+    // The first release does not send this field.
+    return this.versionMax === 1 ? { ...introduction, stateVersionMax: undefined } : introduction;
   }
 
-  belong(initial: readonly Newcomer[]): void {
-    this.forming = null;
-    try {
-      this.membership = new SimulatedMembership(this, this.disk.clusterId ?? '', initial);
-    } catch (error) {
-      if (!(error instanceof StateTooNew)) throw error;
-      return this.endsAtNewerState();
-    }
-    this.membership.begin();
+  private open(): void {
+    const { world, disk, versionMax } = this;
+    const { monitors } = world;
+    const tally = new Tally();
+    let directoryHash: number | null = null;
+    const platform = new ThreadPlatform({
+      timers: new VirtualTimers(world.clock, this.main),
+      member: disk.member,
+      storeId: disk.storeId,
+      isConnected: (peer) => world.isConnected(this, peer),
+      onApplied: (index) => {
+        this.appliedIndex = index;
+        if (directoryHash === null) monitors.directory(this, this.directory);
+        directoryHash ??= new StateHash().text(JSON.stringify(this.directory)).uint32();
+        monitors.applied(this, index, tally.hash ^ directoryHash);
+      },
+    });
+    const onDirectory = (directory: Directory): void => {
+      this.directory = directory;
+      directoryHash = null;
+      disk.stateVersion = Math.max(disk.stateVersion, stateVersionOf(directory));
+    };
+    const onFailed = (reason: unknown): void => {
+      if (platform.isEnded) return;
+      if (String(reason).includes(stateTooNew(versionMax + 1, versionMax))) this.endsAtNewerState();
+      else monitors.violate(`${this.nodeId} fails: ${String(reason)}`);
+    };
+    this.platform = platform;
+    world.clock.expectPromises();
+    openGroup(this, platform, tally, { onDirectory, onFailed }).then((group) => {
+      if (!platform.isEnded) this.group = group;
+    }, onFailed);
   }
 
-  endsAtNewerState(): void {
+  private endsAtNewerState(): void {
     this.world.counts.turnedAway += 1;
     this.crash();
   }
 
-  introduce(): RaftIntroduction {
-    const { self, membership, forming, world, disk, versionMax } = this;
-    if (versionMax > 1) world.monitors.reads(disk.storeId, versionMax);
-    const leader = membership?.leader() ?? null;
-    const promise = membership === null ? (forming?.promised ?? null) : null;
-    return {
-      ...self,
-      clusterId: membership === null ? null : disk.clusterId,
-      expect: world.settings.expect,
-      promise,
-      leaderId: leader?.nodeId ?? null,
-      leaderHttpUrl: leader?.httpUrl ?? null,
-      // The first release says nothing of it.
-      ...(versionMax === 1 ? {} : { stateVersionMax: versionMax }),
-    };
-  }
-
   private ended(): void {
     this.main.end();
-    this.forming = null;
-    this.membership = null;
+    this.platform?.end();
+    this.platform = null;
+    this.group = null;
+    this.directory = EMPTY_DIRECTORY;
+    this.appliedIndex = 0;
     this.world.siteEnded(this);
   }
 
-  private emptyDisk(): Disk {
-    const storeId = `${this.nodeId}.${++this.stores}`;
-    const member = this.world.newMember(this, storeId, () => this.ended());
-    return { storeId, clusterId: null, promise: null, stateVersion: 1, member };
+  private emptyDisk(): SimulatedDisk {
+    const name = `${this.nodeId}.${++this.stores}`;
+    // A store id must be a UUID. This one begins with the number of the site and ends with the number of its disk.
+    const storeId = `${this.nodeId.slice(1).padStart(8, '0')}-0000-4000-8000-${String(this.stores).padStart(12, '0')}`;
+    return new SimulatedDisk(
+      this,
+      storeId,
+      this.world.newMember(this, name, () => this.ended()),
+    );
   }
 }

@@ -28,12 +28,23 @@ export interface MemberHost {
   /** Before a write is begun. */
   readonly onWriting: (member: RaftMember, raft: Raft, ready: Ready) => void;
   readonly onSaid: (member: RaftMember, message: Message) => void;
-  readonly onRestored: (member: RaftMember, snapshot: Snapshot | null) => void;
-  readonly onApplied: (member: RaftMember, entries: readonly Entry[]) => void;
-  readonly onRead: (member: RaftMember, answer: ReadAnswer) => void;
+  readonly onRestored?: (member: RaftMember, snapshot: Snapshot | null) => void;
+  readonly onApplied?: (member: RaftMember, entries: readonly Entry[]) => void;
+  readonly onRead?: (member: RaftMember, answer: ReadAnswer) => void;
   /** After everything that one `Ready` asked for. */
   readonly onTurned: (member: RaftMember, raft: Raft) => void;
   readonly onCrashed: (member: RaftMember) => void;
+}
+
+/** The thread of `raft-node` that this member stands for, in worlds that run the main thread too. */
+export interface LoopObserver {
+  sent(message: Message): void;
+  received(message: Message, raft: Raft): void;
+  restored(snapshot: Snapshot | null): void;
+  committed(entries: readonly Entry[]): void;
+  readable(answer: ReadAnswer): void;
+  /** The core has nothing more to do for now. */
+  idle(raft: Raft): void;
 }
 
 export interface MemberSettings {
@@ -79,6 +90,7 @@ export class RaftMember {
   diskStillUntilMs = 0;
   fault: Fault | null = null;
   private running: Raft | null = null;
+  private observer: LoopObserver | null = null;
   private life = 0;
   private pausedUntilMs = 0;
   private writing: Ready | null = null;
@@ -116,14 +128,15 @@ export class RaftMember {
     return this.writing === null ? this.pausedUntilMs : Math.max(this.pausedUntilMs, this.writtenAtMs);
   }
 
-  start(): void {
+  start(observer: LoopObserver | null = null): void {
     if (this.running !== null) return;
+    this.observer = observer;
     this.life += 1;
     this.pausedUntilMs = 0;
     this.forgetAsFaulty();
     this.running = new Raft({ id: this.id, random: () => this.random.next(), ...this.options }, this.store.restore());
     this.lastTickMs = this.localMs();
-    this.host.onRestored(this, this.store.snapshot);
+    this.restored(this.store.snapshot);
     this.planTick(new Ticker(this, this.life));
     this.turn();
   }
@@ -153,7 +166,7 @@ export class RaftMember {
       this.inbox.push(message);
       return;
     }
-    this.running.step(message);
+    this.step(this.running, message);
     this.turn();
   }
 
@@ -240,7 +253,7 @@ export class RaftMember {
   private takeWaiting(): void {
     const raft = this.running;
     if (raft === null) return;
-    for (const message of this.inbox.splice(0)) raft.step(message);
+    for (const message of this.inbox.splice(0)) this.step(raft, message);
     for (const work of this.orders.splice(0)) work(raft);
     this.turn();
   }
@@ -252,7 +265,7 @@ export class RaftMember {
   private turn(): void {
     for (let raft = this.running; raft !== null; raft = this.running) {
       const ready = raft.ready();
-      if (ready === null) return;
+      if (ready === null) return this.observer?.idle(raft);
       this.crashPoint =
         !this.isCalm && this.random.chance(this.settings.crashInTurnRate)
           ? (CRASH_POINTS[this.random.nextInt(CRASH_POINTS.length)] ?? null)
@@ -273,8 +286,14 @@ export class RaftMember {
   private handOn(ready: Ready): boolean {
     const { host } = this;
     if (this.crashPoint === 'before it applies') return this.isOver();
-    if (ready.committed.length > 0) host.onApplied(this, ready.committed);
-    for (const answer of ready.reads) host.onRead(this, answer);
+    if (ready.committed.length > 0) {
+      host.onApplied?.(this, ready.committed);
+      this.observer?.committed(ready.committed);
+    }
+    for (const answer of ready.reads) {
+      host.onRead?.(this, answer);
+      this.observer?.readable(answer);
+    }
     return true;
   }
 
@@ -322,7 +341,7 @@ export class RaftMember {
           return this.isOver();
       }
     }
-    if (ready.snapshot !== null) host.onRestored(this, ready.snapshot);
+    if (ready.snapshot !== null) this.restored(ready.snapshot);
     raft.advance(ready);
     host.onTurned(this, raft);
     return this.running !== null;
@@ -333,7 +352,18 @@ export class RaftMember {
     return false;
   }
 
+  private step(raft: Raft, message: Message): void {
+    raft.step(message);
+    this.observer?.received(message, raft);
+  }
+
+  private restored(snapshot: Snapshot | null): void {
+    this.host.onRestored?.(this, snapshot);
+    this.observer?.restored(snapshot);
+  }
+
   private say(message: Message): void {
+    this.observer?.sent(message);
     this.host.onSaid(this, message);
     this.host.send(message);
   }

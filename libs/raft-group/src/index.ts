@@ -1,0 +1,46 @@
+export { admissionOf } from './admission.js';
+export { hasToAnnounce, leaderUrlIn } from './announcing.js';
+export { type Application, type Applied, type SnapshotPieces, type StateMachine } from './application.js';
+export {
+  applyDirectory,
+  type Directory,
+  type DirectoryCommand,
+  directoryOf,
+  type DirectoryPeer,
+  EMPTY_DIRECTORY,
+  isAt,
+  type Newcomer,
+  peerNamed,
+  stateVersionOf,
+} from './directory.js';
+export { type Duty, nextDuty } from './duties.js';
+export { compareRank, firstVersionOf, formationStep, type Unformed } from './formation.js';
+export { statusBefore, statusOf } from './group-status.js';
+export { heirOf } from './heir.js';
+export { type Patience, patienceWith } from './in-touch.js';
+export { followersOf, KeepingUp } from './keeping-up.js';
+export { KnownPeers } from './known-peers.js';
+export { PeerContacts } from './peer-contacts.js';
+export { connectionRefusal, type PeerAddress, type Peers } from './peers.js';
+export {
+  agedAt,
+  type AgedPulse,
+  type LoopCounts,
+  NO_PULSE,
+  type Pulse,
+  PULSE_MS,
+  pulseOf,
+  type Role,
+  type TransportCounters,
+} from './pulse.js';
+export { RaftUnavailable } from './raft-errors.js';
+export { removalHindrance } from './removal.js';
+export {
+  raisingHindrance,
+  type Reader,
+  readsTooLittle,
+  STATE_VERSION_MAX,
+  StateTooNew,
+  stateTooNew,
+} from './state-version.js';
+export { Whereabouts } from './whereabouts.js';

@@ -1,0 +1,39 @@
+/** Whom the transport of a member calls, and whose connections it accepts. */
+import type { PeerId } from '@muster/raft';
+import { readsTooLittle } from './state-version.js';
+
+export interface PeerAddress {
+  readonly nodeId: PeerId;
+  /** `host:port` where it was last known to listen. */
+  readonly address: string;
+  /** The store it must have, when that is known: with another one it lost its memory, and is refused. */
+  readonly storeId: string | null;
+}
+
+export interface Peers {
+  readonly peers: readonly PeerAddress[];
+  /** Stores of members that were removed: they never come back. */
+  readonly removedStoreIds: readonly string[];
+  /** Version of the agreed state: whoever does not read it is refused, and our store is for builds that do. Default 1. */
+  readonly stateVersion?: number;
+}
+
+interface Caller {
+  readonly nodeId: PeerId;
+  readonly storeId: string;
+  readonly stateVersionMax?: number | undefined;
+}
+
+/** Why a connection with this member is refused; null if it is accepted. */
+export function connectionRefusal(
+  { peers, removedStoreIds, stateVersion = 1 }: Peers,
+  { nodeId, storeId, stateVersionMax = 1 }: Caller,
+): string | null {
+  if (stateVersionMax < stateVersion) return readsTooLittle(nodeId, stateVersionMax, stateVersion);
+  if (removedStoreIds.includes(storeId))
+    return `'${nodeId}' was removed from the group with the store ${storeId}: move its raft store away, and let it join as a new member`;
+  const known = peers.find((peer) => peer.nodeId === nodeId)?.storeId ?? null;
+  if (known !== null && known !== storeId)
+    return `'${nodeId}' is known with the store ${known} and comes with ${storeId}: it lost its memory, and has to be removed and to join as a new member`;
+  return null;
+}

@@ -1,0 +1,190 @@
+/** What the main thread is told of the loop without asking, and what it may conclude as time goes by. */
+import type { Configuration, PeerId, RaftStatus } from '@muster/raft';
+import type { PeerContacts } from './peer-contacts.js';
+
+export interface Role {
+  readonly role: RaftStatus['role'];
+  readonly term: number;
+  readonly leaderId: PeerId | null;
+}
+
+export interface TransportCounters {
+  sent: number;
+  received: number;
+  dropped: number;
+  refused: number;
+  /** Callers that were turned away before they said who they are, because others came. */
+  crowdedOut: number;
+}
+
+export interface PeerPulse {
+  readonly id: PeerId;
+  readonly voter: boolean;
+  /** Highest entry that it is known to hold; null where only the leader knows. */
+  readonly match: number | null;
+  /** When its latest message came, by `Timers.nowMs`; null when none did. */
+  readonly heardAtMs: number | null;
+  /** Round trip of a heartbeat, smoothed; null where only the leader knows. */
+  readonly rttMs: number | null;
+  readonly isConnected: boolean;
+}
+
+/** What the loop counts, from its start. */
+export interface LoopCounts {
+  /** Terms that this member tried to begin. */
+  elections: number;
+  /** Times that another leader was seen than the one before. */
+  leaderChanges: number;
+  /** Times that this member ceased to lead. */
+  stepDowns: number;
+  /** Times that it asked another to lead because of its disk. */
+  diskHandovers: number;
+  /** Durable writes, the sum of their times, the longest of them, and the bytes of their entries. */
+  writes: number;
+  writeMsSum: number;
+  writeMsMax: number;
+  writeBytes: number;
+  /** Times the loop stood still for longer than it can make good. */
+  stalls: number;
+  /** Snapshots of our own, and those that came from a leader. */
+  snapshotsMade: number;
+  snapshotsReceived: number;
+}
+
+/**
+ * What the main thread knows without asking: posted every `PULSE_MS` and with each change of role. All moments by
+ * `Timers.nowMs`.
+ */
+export interface Pulse extends Role {
+  readonly atMs: number;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly lastIndex: number;
+  readonly snapshotIndex: number;
+  readonly config: Configuration;
+  /**
+   * How old what is known here may be: at a leader when the latest question was sent that a majority answered, at
+   * others when their leader last spoke.
+   */
+  readonly contactAtMs: number | null;
+  /** The other members. */
+  readonly peers: readonly PeerPulse[];
+  readonly transport: TransportCounters;
+  readonly counts: Readonly<LoopCounts>;
+  /** Null when it is not known. */
+  readonly diskFreeBytes: number | null;
+}
+
+export const PULSE_MS = 100;
+
+/** Before the first. */
+export const NO_PULSE: Pulse = {
+  atMs: -Infinity,
+  role: 'follower',
+  term: 0,
+  leaderId: null,
+  commitIndex: 0,
+  appliedIndex: 0,
+  lastIndex: 0,
+  snapshotIndex: 0,
+  config: { voters: [], outgoing: [], learners: [] },
+  contactAtMs: null,
+  peers: [],
+  transport: { sent: 0, received: 0, dropped: 0, refused: 0, crowdedOut: 0 },
+  counts: {
+    elections: 0,
+    leaderChanges: 0,
+    stepDowns: 0,
+    diskHandovers: 0,
+    writes: 0,
+    writeMsSum: 0,
+    writeMsMax: 0,
+    writeBytes: 0,
+    stalls: 0,
+    snapshotsMade: 0,
+    snapshotsReceived: 0,
+  },
+  diskFreeBytes: null,
+};
+
+export interface PulseParts {
+  readonly status: RaftStatus;
+  readonly contacts: PeerContacts;
+  readonly connected: readonly string[];
+  readonly transport: TransportCounters;
+  readonly counts: LoopCounts;
+  readonly diskFreeBytes: number | null;
+  /** The latest contact that was told before: it happened, whoever leads since. */
+  readonly contactBeforeMs: number | null;
+  readonly nowMs: number;
+}
+
+export function pulseOf({
+  status,
+  contacts,
+  connected,
+  transport,
+  counts,
+  diskFreeBytes,
+  contactBeforeMs,
+  nowMs,
+}: PulseParts): Pulse {
+  const { id, role, term, leaderId, commitIndex, appliedIndex, lastIndex, snapshotIndex, config } = status;
+  const isLeader = role === 'leader';
+  const members = [...new Set([...config.voters, ...config.outgoing, ...config.learners])]
+    .toSorted()
+    .filter((peer) => peer !== id);
+  const peers = members.map((peer): PeerPulse => {
+    const contact = contacts.of(peer);
+    return {
+      id: peer,
+      voter: config.voters.includes(peer),
+      match: status.peers.find((known) => known.id === peer)?.match ?? null,
+      heardAtMs: contact?.heardAtMs ?? null,
+      rttMs: isLeader ? (contact?.rttMs ?? null) : null,
+      isConnected: connected.includes(peer),
+    };
+  });
+  const fromLeader = leaderId === null ? null : (contacts.of(leaderId)?.heardAtMs ?? null);
+  const contactNowMs = isLeader ? contacts.majorityAtMs(config, id, nowMs) : fromLeader;
+  const contactAtMs =
+    contactNowMs === null || contactBeforeMs === null
+      ? (contactNowMs ?? contactBeforeMs)
+      : Math.max(contactNowMs, contactBeforeMs);
+  return {
+    atMs: nowMs,
+    role,
+    term,
+    leaderId,
+    commitIndex,
+    appliedIndex,
+    lastIndex,
+    snapshotIndex,
+    config,
+    contactAtMs,
+    peers,
+    transport,
+    counts: { ...counts },
+    diskFreeBytes,
+  };
+}
+
+/** A pulse as it looks now: a loop that stands still sends no other, and must not look as if it were in touch. */
+export interface AgedPulse extends Pulse {
+  /** Null when nobody was ever in touch. Milliseconds. */
+  readonly contactAgeMs: number | null;
+  readonly hasQuorum: boolean;
+}
+
+/**
+ * After two election timeouts without contact a leader has stepped down, or would have if its loop ran; and a follower
+ * has left its leader.
+ */
+export function agedAt(pulse: Pulse, nowMs: number, electionTimeoutMs: number): AgedPulse {
+  const contactAgeMs = pulse.contactAtMs === null ? null : Math.max(0, nowMs - pulse.contactAtMs);
+  return {
+    ...pulse,
+    contactAgeMs,
+    hasQuorum: pulse.leaderId !== null && contactAgeMs !== null && contactAgeMs < 2 * electionTimeoutMs,
+  };
+}

@@ -1,0 +1,69 @@
+/** The thread that runs the Raft loop, as the main thread sees it. */
+import { Worker } from 'node:worker_threads';
+import { NO_PULSE, type Pulse } from '@muster/raft-group';
+import type { FromLoop, LoopSetup, ToLoop } from './messages.js';
+
+export interface RaftThread {
+  /** The state that the loop reported last. */
+  readonly pulse: Pulse;
+  post(message: ToLoop): void;
+  /** Asks the loop to close its store and its port, and resolves when the thread has ended. */
+  stop(): Promise<void>;
+  terminate(): Promise<unknown>;
+}
+
+/** The end of the thread is reported as `failed`. */
+export type ThreadListener = (message: Exclude<FromLoop, { readonly kind: 'pulse' }>) => void;
+
+const WORKER_ENTRY = new URL(
+  import.meta.url.endsWith('.ts') ? '../../dist/driver/worker-entry.js' : './worker-entry.js',
+  import.meta.url,
+);
+/**
+ * Most of what the loop makes is gone at the next turn: more room for it would only be memory that is never given back,
+ * and half of it twice the pauses.
+ */
+const YOUNG_MB = 8;
+
+export class WorkerThread implements RaftThread {
+  pulse = NO_PULSE;
+  private readonly worker: Worker;
+  /** Sent as one message at the end of the current turn. */
+  private outgoing: ToLoop[] = [];
+
+  constructor(setup: LoopSetup, listener: ThreadListener) {
+    this.worker = new Worker(WORKER_ENTRY, {
+      workerData: setup,
+      name: 'muster-raft',
+      execArgv: [],
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB },
+    });
+    this.worker.on('message', (messages: readonly FromLoop[]) => {
+      for (const message of messages) {
+        if (message.kind === 'pulse') this.pulse = message.pulse;
+        else listener(message);
+      }
+    });
+    this.worker.on('error', (error) => listener({ kind: 'failed', text: `its thread ended: ${error.message}` }));
+    this.worker.on('exit', () => listener({ kind: 'failed', text: 'its thread ended' }));
+  }
+
+  post(message: ToLoop): void {
+    if (this.outgoing.push(message) > 1) return;
+    process.nextTick(() => {
+      const messages = this.outgoing;
+      this.outgoing = [];
+      this.worker.postMessage(messages);
+    });
+  }
+
+  async stop(): Promise<void> {
+    const ended = new Promise((done) => this.worker.once('exit', done));
+    this.post({ kind: 'stop' });
+    await ended;
+  }
+
+  terminate(): Promise<unknown> {
+    return this.worker.terminate();
+  }
+}

@@ -1,0 +1,36 @@
+/** The timers of a simulated process, for shells that use promises. They never fire once the process has ended. */
+import type { Timers } from '@muster/base';
+import type { SimulatedProcess } from '../simulated-process.js';
+import type { Planned, VirtualClock } from '../virtual-clock.js';
+
+export class VirtualTimers implements Timers {
+  constructor(
+    private readonly clock: VirtualClock,
+    private readonly process: SimulatedProcess,
+  ) {}
+
+  nowMs(): number {
+    return this.clock.nowMs();
+  }
+
+  wakeAfter(delayMs: number, wake: () => void): Planned {
+    return this.process.wakeAfter(delayMs, this.withPromises(wake));
+  }
+
+  immediately(run: () => void): void {
+    this.process.immediately(this.withPromises(run));
+  }
+
+  /** Takes no signal: simulated processes are killed, never asked to stop. */
+  sleep(delayMs: number): Promise<void> {
+    return new Promise((wake) => this.wakeAfter(delayMs, wake));
+  }
+
+  private withPromises(run: () => void): () => void {
+    return () => {
+      if (this.process.presence === 'gone') return;
+      this.clock.expectPromises();
+      run();
+    };
+  }
+}
