@@ -10,6 +10,7 @@ const mixes: { name: string; chaos: Chaos }[] = [
   { name: 'ordinary faults', chaos: { members: 3, loss: 0.05, crash: 0.001, cut: 0.002, change: 0.002 } },
   { name: 'a lossy network and many crashes', chaos: { members: 5, loss: 0.25, crash: 0.01, cut: 0.001, change: 0 } },
   { name: 'members that come and go', chaos: { members: 3, loss: 0.02, crash: 0.001, cut: 0.001, change: 0.06 } },
+  { name: 'frequent cuts', chaos: { members: 3, loss: 0.1, crash: 0.002, cut: 0.01, change: 0.002 } },
   { name: 'a pair', chaos: { members: 2, loss: 0.1, crash: 0.002, cut: 0.002, change: 0.005 } },
 ];
 
