@@ -214,12 +214,12 @@ export class ControlCoordinator implements LaneServer {
   private submit(
     command: Command,
     options: ProposeOptions<Command>,
-    done: (proposed: Proposed<Outcome>) => void,
+    onSettled: (proposed: Proposed<Outcome>) => void,
   ): void {
     this.host.clock.expectPromises();
     this.log
       .propose(command, options)
-      .then((proposed) => this.isListening && done(proposed))
+      .then((proposed) => this.isListening && onSettled(proposed))
       .catch((error: unknown) => this.host.violate(String(error)));
   }
 
