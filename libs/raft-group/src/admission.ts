@@ -1,17 +1,17 @@
-/** What the leader answers to somebody who wants to belong. Pure. */
+/** Decides the leader's answer to a join request. */
 import type { RaftJoin } from '@muster/contracts';
-import { type Directory, hindranceTo, isAt, peerNamed } from './directory.js';
+import { type Directory, entryRefusal, isAt, peerNamed } from './directory.js';
 
 export type Admission =
-  /** It belongs, and where it is is known. */
+  /** The node is already a member, at this address. */
   | { readonly kind: 'known' }
   | { readonly kind: 'enter' }
-  /** Its disk was wiped: the member that it was has to be removed before it can come back. */
+  /** The node's disk was wiped: its old store must be removed before it can join again. */
   | { readonly kind: 'bury'; readonly storeId: string }
   | { readonly kind: 'later'; readonly reason: string }
   | { readonly kind: 'refuse'; readonly reason: string };
 
-/** `isInTouch`: the member of that name, with the store that is known, was heard lately. */
+/** `isInTouch`: the leader has recently heard the known member of that name. */
 export function admissionOf(directory: Directory, cluster: string, request: RaftJoin, isInTouch: boolean): Admission {
   const { nodeId, storeId } = request;
   if (request.cluster !== cluster)
@@ -19,11 +19,11 @@ export function admissionOf(directory: Directory, cluster: string, request: Raft
       kind: 'refuse',
       reason: `'${nodeId}' belongs to the cluster '${request.cluster}', this one is '${cluster}': correct cluster.name or cluster.coordinators`,
     };
-  if (directory.tombstones.includes(storeId)) return { kind: 'refuse', reason: hindranceTo(directory, request) ?? '' };
+  if (directory.tombstones.includes(storeId)) return { kind: 'refuse', reason: entryRefusal(directory, request) ?? '' };
   const named = peerNamed(directory, nodeId);
   if (named !== null && named.storeId !== storeId) return ofAnotherStore(named, request, isInTouch);
-  const hindrance = hindranceTo(directory, request);
-  if (hindrance !== null) return { kind: 'refuse', reason: hindrance };
+  const refusal = entryRefusal(directory, request);
+  if (refusal !== null) return { kind: 'refuse', reason: refusal };
   return named !== null && isAt(named, request) ? { kind: 'known' } : { kind: 'enter' };
 }
 

@@ -7,7 +7,7 @@ const well: Standing = {
   nodeId: 'a',
   leaderId: 'b',
   config: config('a', 'b', 'c'),
-  isWhereItSays: true,
+  isAddressCurrent: true,
   isLost: false,
 };
 
@@ -29,7 +29,7 @@ test.each<{ name: string; standing: Partial<Standing>; expected: boolean }>([
     expected: false,
   },
   { name: 'one without a leader does', standing: { leaderId: null }, expected: true },
-  { name: 'one that has moved does', standing: { isWhereItSays: false }, expected: true },
+  { name: 'one that has moved does', standing: { isAddressCurrent: false }, expected: true },
   { name: 'one that knows nobody does', standing: { isLost: true }, expected: true },
   {
     name: 'one that is no member in its own log does, though it knows a leader',

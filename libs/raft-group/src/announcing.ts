@@ -1,6 +1,6 @@
 /**
- * Whether a member that could not find everybody should tell the leader where it is, and hear whether it still belongs;
- * and whom it tells. Pure.
+ * Decides whether a member that cannot reach all peers announces its address, and to whom. The answer also tells it
+ * whether it is still a member.
  */
 import type { RaftIntroduction } from '@muster/contracts';
 import { type Configuration, membersOf } from '@muster/raft';
@@ -8,29 +8,27 @@ import { type Configuration, membersOf } from '@muster/raft';
 export interface Standing {
   readonly nodeId: string;
   /**
-   * Whom it takes for the leader; null as well when that one was not heard lately: a learner that nobody calls any more
-   * never gives it up by itself.
+   * Null also if the leader was not heard recently: a removed learner would otherwise keep its last leader for ever.
    */
   readonly leaderId: string | null;
-  /** As its log has it; empty before the log has come. */
+  /** The configuration in its own log; empty before it has received the log. */
   readonly config: Configuration;
-  /** The directory has it where it is, as far as it knows. */
-  readonly isWhereItSays: boolean;
-  /** It knows nobody. */
+  /** Its copy of the directory lists its current address. */
+  readonly isAddressCurrent: boolean;
+  /** It knows no peer. */
   readonly isLost: boolean;
 }
 
-export function hasToAnnounce({ nodeId, leaderId, config, isWhereItSays, isLost }: Standing): boolean {
-  if (isLost || leaderId === null || !isWhereItSays) return true;
-  // It may have read in its own log that it has no place any more. Then nobody calls it, it calls no election, and the
-  // leader that it knows stays for ever.
+export function hasToAnnounce({ nodeId, leaderId, config, isAddressCurrent, isLost }: Standing): boolean {
+  if (isLost || leaderId === null || !isAddressCurrent) return true;
+  // A member that has read of its own removal gets no messages and starts no election, so it never drops its leader.
   const members = membersOf(config);
   return members.length > 0 && !members.includes(nodeId);
 }
 
 /**
- * Where the leader answers as far as others know; who says that it leads itself is believed first, since others may
- * have been put out long ago.
+ * The leader's URL according to the others. A node that names itself is preferred, because removed members may remember
+ * an old leader.
  */
 export function leaderUrlIn(
   introductions: readonly RaftIntroduction[],

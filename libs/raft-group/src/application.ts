@@ -1,25 +1,19 @@
 /** The contract between a Raft group and the application whose commands it agrees on. */
 
-/**
- * The bytes of a state, piece after piece: the state as it was when they were asked for, whatever is applied while they
- * are taken.
- */
+/** A snapshot in pieces. It shows the state at the moment of the request, even if entries are applied meanwhile. */
 export type SnapshotPieces = Iterator<Uint8Array, void, void>;
 
-/** What the entries are about. It is called in order, one at a time; what it throws ends the member. */
+/** The replicated state. Calls come one at a time, in log order; an exception stops the member. */
 export interface StateMachine {
   apply(data: Uint8Array, index: number, term: number): unknown;
-  /** As it is now; of a large state the pieces, which are taken in between. */
+  /** The current state. A large one is returned in pieces, which are read over several turns of the event loop. */
   snapshot(): Uint8Array | SnapshotPieces;
   restore(data: Uint8Array, index: number): void;
 }
 
-/** What the application keeps, and what it is told beside its commands. */
+/** A state machine that is also told about new state versions. */
 export interface Application extends StateMachine {
-  /**
-   * Rules and commands of this version of the state hold from here on: told in the order of the log, and before
-   * `restore`. Until it is told, version 1 holds.
-   */
+  /** This state version is in force from now on. Called in log order, and before `restore`. The first version is 1. */
   raised?(version: number): void;
 }
 

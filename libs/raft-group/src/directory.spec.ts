@@ -6,7 +6,7 @@ import {
   type DirectoryCommand,
   directoryOf,
   EMPTY_DIRECTORY,
-  hindranceTo,
+  entryRefusal,
   type Newcomer,
   PEERS_MAX,
   peerNamed,
@@ -88,8 +88,8 @@ test('after the majority was lost only one is left, and the stores of the others
 
 test('members and tombstones are limited; the oldest tombstone goes', () => {
   const full = after(EMPTY_DIRECTORY, ...Array.from({ length: PEERS_MAX }, (_, index) => enter(at(`n${index}`))));
-  expect(hindranceTo(full, at('more'))).toContain(`the group has ${PEERS_MAX} members`);
-  expect(hindranceTo(full, at('n1'))).toBeNull();
+  expect(entryRefusal(full, at('more'))).toContain(`the group has ${PEERS_MAX} members`);
+  expect(entryRefusal(full, at('n1'))).toBeNull();
   let directory = EMPTY_DIRECTORY;
   for (let index = 0; index <= TOMBSTONES_MAX; index++)
     directory = after(directory, enter(at('x', `s${index}`)), { kind: 'bury', nodeId: 'x', storeId: `s${index}` });

@@ -1,9 +1,8 @@
 /**
- * Who belongs to the group and where each is, as all members agree on it. Pure: commands in, the next directory out,
- * the same everywhere.
+ * The replicated list of members and their addresses.
  *
- * Raft's own configuration says who has a vote; this says which store a name stands for, so that a wiped disk does not
- * pass for the member that it was. Stores that were removed are remembered: they never come back.
+ * Raft's configuration says which names vote. The directory says which store each name stands for, so that a node with
+ * a wiped disk cannot pass for its old self. Removed stores are remembered and never admitted again.
  */
 export interface Addresses {
   readonly httpUrl: string;
@@ -16,7 +15,7 @@ export interface Newcomer extends Addresses {
 }
 
 export interface DirectoryPeer extends Newcomer {
-  /** It is being removed: first its vote, then its name. */
+  /** The member is being removed: first from the voters, then from the directory. */
   readonly leaving: boolean;
   /** The member whose vote it takes over once it keeps up. */
   readonly replaces: string | null;
@@ -28,26 +27,26 @@ export interface Directory {
   /** Stores of removed members, the latest last. */
   readonly tombstones: readonly string[];
   /**
-   * Version of the whole agreed state, that of the application included; see `docs/upgrades.md`. Absent: 1, so that a
-   * state of version 1 is to the byte what the first release writes.
+   * Version of the whole agreed state, including the application's; see `docs/upgrades.md`. Omitted for version 1,
+   * which keeps the bytes identical to those of the first release.
    */
   readonly version?: number;
 }
 
 export type DirectoryCommand =
-  /** It belongs from now on; of a member that is known, where it is now. */
+  /** Adds a member, or updates its addresses. */
   | { readonly kind: 'enter'; readonly peer: Newcomer; readonly replaces: string | null }
   | { readonly kind: 'leave'; readonly nodeId: string; readonly storeId: string }
-  /** It has no vote any more and is gone for good. */
+  /** Deletes a member that no longer votes, and leaves a tombstone. */
   | { readonly kind: 'bury'; readonly nodeId: string; readonly storeId: string }
-  /** After the majority was lost: nobody else belongs. */
+  /** Removes all other members, after the majority was lost. */
   | { readonly kind: 'sole'; readonly nodeId: string }
-  /** The state has the next version from here on. `readBy`: the stores of all members, which were asked for this. */
+  /** Raises the state version by one. `readBy`: the stores of the members that confirmed their support. */
   | { readonly kind: 'raise'; readonly to: number; readonly readBy: readonly string[] };
 
 export interface DirectoryChange {
   readonly directory: Directory;
-  /** Why it was refused, in words; null when it was not. */
+  /** The reason for a refusal, or null. */
   readonly refused: string | null;
 }
 
@@ -82,8 +81,8 @@ export function stateVersionOf({ version = 1 }: Directory): number {
   return version;
 }
 
-/** Why a newcomer cannot be entered, in words for its operator; null when it can. */
-export function hindranceTo(
+/** Why a node cannot be added, for its operator; null if it can. */
+export function entryRefusal(
   { peers, tombstones }: Directory,
   { nodeId, storeId }: Pick<Newcomer, 'nodeId' | 'storeId'>,
 ): string | null {
@@ -115,17 +114,17 @@ function enter(
   { nodeId, storeId, httpUrl, raftUrl }: Newcomer,
   replaces: string | null,
 ): DirectoryChange {
-  const refused = hindranceTo(directory, { nodeId, storeId });
+  const refused = entryRefusal(directory, { nodeId, storeId });
   if (refused !== null) return { directory, refused };
   const before = peerNamed(directory, nodeId);
-  // Of a member that is gone by now nothing is left to take over: whoever comes under its name later is somebody else.
+  // If the replaced member is already gone, forget it: a later node of that name is a different member.
   const wanted = replaces ?? before?.replaces ?? null;
   const replaced = wanted === null || wanted === nodeId ? null : peerNamed(directory, wanted);
   const peer = entryOf({ nodeId, storeId, httpUrl, raftUrl }, replaced?.nodeId ?? null);
   return done({ ...directory, peers: sorted([...directory.peers.filter((other) => other.nodeId !== nodeId), peer]) });
 }
 
-/** Asked twice it is done once. */
+/** Idempotent. */
 function raise(
   directory: Directory,
   { to, readBy }: Extract<DirectoryCommand, { readonly kind: 'raise' }>,

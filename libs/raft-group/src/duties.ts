@@ -1,9 +1,8 @@
 /**
- * What the leader has to do so that Raft's configuration follows the directory, one thing at a time. Pure.
+ * Decides the leader's next step to bring Raft's configuration in line with the directory.
  *
- * Whoever is in the directory gets the log, and a vote once it keeps up; whoever leaves it loses its vote first and its
- * name then, so that no name ever stands for two stores that vote. Everything can be interrupted by a new leader, who
- * goes on from what is replicated.
+ * A new member becomes a learner, and a voter once it keeps up. A leaving member loses its vote before its name is
+ * freed, so that one name never stands for two voting stores. A new leader can resume after any step.
  */
 import { type ConfigChange, type Configuration, membersOf } from '@muster/raft';
 import {
@@ -24,43 +23,46 @@ export interface DutyFacts {
   readonly config: Configuration;
   /** Learners that have kept up for long enough. */
   readonly ready: ReadonlySet<string>;
-  /** Members that keep up and are heard, ourselves among them. */
+  /** Members that keep up and respond, including the leader. */
   readonly steady: ReadonlySet<string>;
-  /** Where members were found to be, when that is not what the directory says. */
+  /** Observed addresses that differ from the directory. */
   readonly found: ReadonlyMap<string, Addresses>;
 }
 
-/** Null when all is as it should be. */
+/** Null if there is nothing to do. */
 export function nextDuty({ directory, config, ready, steady, found }: DutyFacts): Duty | null {
   // The core ends a joint configuration by itself.
   if (config.outgoing.length > 0) return null;
   return (
-    farewell({ directory, config, ready, steady }) ?? welcome(directory, config, ready) ?? correction(directory, found)
+    nextRemoval({ directory, config, ready, steady }) ??
+    welcome(directory, config, ready) ??
+    correction(directory, found)
   );
 }
 
-function farewell({ directory: { peers }, config, ready, steady }: Omit<DutyFacts, 'found'>): Duty | null {
+function nextRemoval({ directory: { peers }, config, ready, steady }: Omit<DutyFacts, 'found'>): Duty | null {
   const members = membersOf(config);
   for (const { nodeId, storeId, leaving } of peers) {
     if (!leaving) continue;
     if (!members.includes(nodeId)) return { kind: 'directory', command: { kind: 'bury', nodeId, storeId } };
-    const heir = peers.find(
+    const successor = peers.find(
       (peer) => peer.replaces === nodeId && !peer.leaving && config.learners.includes(peer.nodeId),
     );
     // It hands its vote over in one step, which no crash can leave half done.
-    if (heir !== undefined) {
-      if (ready.has(heir.nodeId)) return { kind: 'change', change: { addVoters: [heir.nodeId], remove: [nodeId] } };
+    if (successor !== undefined) {
+      if (ready.has(successor.nodeId))
+        return { kind: 'change', change: { addVoters: [successor.nodeId], remove: [nodeId] } };
       continue;
     }
-    // Without a voter there is no group. It stays until another has a vote.
+    // A voter stays until the others have a majority without it.
     if (canGo(nodeId, config, steady)) return { kind: 'change', change: { remove: [nodeId] } };
   }
   return null;
 }
 
 /**
- * Whether the others can go on without it. That was asked when it was ordered to leave; since then another one may have
- * ended, and a vote that was given up cannot be taken back.
+ * Whether the others have a majority without this member. Checked again here, because another voter may have failed
+ * since the removal was ordered.
  */
 function canGo(nodeId: string, { voters }: Configuration, steady: ReadonlySet<string>): boolean {
   if (!voters.includes(nodeId)) return true;
@@ -73,7 +75,7 @@ function welcome(directory: Directory, config: Configuration, ready: ReadonlySet
   const stays = directory.peers.filter(({ leaving }) => !leaving);
   const newcomer = stays.find(({ nodeId }) => !members.includes(nodeId));
   if (newcomer !== undefined) return { kind: 'change', change: { addLearners: [newcomer.nodeId] } };
-  // Whoever replaces another may have got a vote of its own before anybody said so.
+  // A replacement may have become a voter before the replacement was ordered.
   const canVote = ({ nodeId }: DirectoryPeer): boolean =>
     config.voters.includes(nodeId) || (config.learners.includes(nodeId) && ready.has(nodeId));
   for (const { replaces } of stays.filter(canVote)) {

@@ -1,12 +1,12 @@
 /**
- * How coordinators without a group come to one, and never to two. Pure: what is seen now and was promised before in,
- * one step out.
+ * Decides the next step of a coordinator that has no group, such that only one group is ever founded.
  *
- * A group is founded by exactly `expect` of them, and only when each has durably promised this very set of members.
- * Promises are ranked: by round, then smaller names first. One is given up only for a higher one, and only once it
- * cannot be kept by all: when a member of its set has promised something higher without it, or has come back with
- * another store. So of two sets that share a member one is never founded, and where fewer than twice `expect`
- * coordinators run there is one group. Whoever sees a group that is formed joins it.
+ * Exactly `expect` coordinators found a group, after each has durably promised that same set of members. Promises are
+ * ranked by round, then by name. A coordinator gives up a promise only for a higher one, and only when it can no longer
+ * be fulfilled: a member of the set has promised a higher one, or has returned with another store.
+ *
+ * Of two overlapping sets, at most one is therefore founded. With fewer than twice `expect` coordinators, all sets
+ * overlap. A coordinator that sees an existing group joins it.
  */
 import type { FoundingPromise, RaftIntroduction } from '@muster/contracts';
 import type { Newcomer } from './directory.js';
@@ -19,7 +19,7 @@ export interface Unformed extends Newcomer {
 }
 
 export type FormationStep =
-  /** `promise` is to be made durable before it is told. */
+  /** `promise` must be durable before it is announced. */
   | { readonly kind: 'wait'; readonly promise: FoundingPromise | null; readonly detail: string }
   | { readonly kind: 'found'; readonly clusterId: string; readonly members: readonly Newcomer[] }
   | { readonly kind: 'join'; readonly clusterId: string; readonly via: readonly RaftIntroduction[] };
@@ -55,8 +55,8 @@ export function formationStep(
 }
 
 /**
- * The version of the agreed state with which a group begins: the newest that all of its founders read, as they said
- * when it was promised. 1 for a promise that another group came of.
+ * The state version of a new group: the highest that all founders supported when they promised. 1 if the group was not
+ * founded by this promise.
  */
 export function firstVersionOf(
   cluster: string,
@@ -119,7 +119,7 @@ function disagreement(self: Unformed, unformed: readonly RaftIntroduction[]): st
   return twice === undefined ? null : `two coordinators are called '${twice}': give each its own node.id`;
 }
 
-/** All whom it names have promised the same. */
+/** Whether all members of the set have made the same promise. */
 function isKept({ self, unformed }: Seen, promise: FoundingPromise): boolean {
   const isPromisedBy = (storeId: string): boolean => {
     if (storeId === self.storeId) return true;
@@ -129,7 +129,7 @@ function isKept({ self, unformed }: Seen, promise: FoundingPromise): boolean {
   return includes(promise, self.storeId) && promise.members.every(({ storeId }) => isPromisedBy(storeId));
 }
 
-/** Somebody whom it needs will never promise it. */
+/** Whether a member of the set can never make this promise. */
 function isVoid({ unformed }: Seen, promise: FoundingPromise): boolean {
   return promise.members.some((member) => {
     const named = unformed.find(({ nodeId }) => nodeId === member.nodeId);
@@ -139,8 +139,8 @@ function isVoid({ unformed }: Seen, promise: FoundingPromise): boolean {
 }
 
 /**
- * The first by name of all that are seen, with the addresses that somebody has promised already; ranked above what we
- * gave up.
+ * The next promise: the first `expect` coordinators by name, ranked above our previous promise. Reuses the addresses of
+ * an existing promise for the same stores.
  */
 function preferred({ self, promise, unformed }: Seen): FoundingPromise | null {
   const candidates = [self, ...unformed].toSorted((a, b) => compare(a.nodeId, b.nodeId));

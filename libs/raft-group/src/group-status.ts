@@ -1,4 +1,4 @@
-/** What `GET /raft/status` shows, put together from the directory and from what the loop tells. Pure. */
+/** Builds the answer to `GET /raft/status` from the directory and the loop's latest report. */
 import type { RaftPeer, RaftState, RaftStatus } from '@muster/contracts';
 import { isVoter, membersOf } from '@muster/raft';
 import type { AgedPulse } from './pulse.js';
@@ -19,7 +19,7 @@ export interface Belonging {
   readonly directory: Directory;
   readonly pulse: AgedPulse;
   readonly appliedIndex: number;
-  /** In words, when the group said that we were removed. */
+  /** The group's message, if it said that this member was removed. */
   readonly removed: string | null;
   readonly nowMs: number;
 }
@@ -49,7 +49,7 @@ export function statusOf(own: Own, belonging: Belonging): RaftStatus {
   const { clusterId, pulse, appliedIndex, directory } = belonging;
   const { term, leaderId, lastIndex, snapshotIndex, hasQuorum, contactAgeMs } = pulse;
   const { state, detail } = stateOf(own, belonging);
-  // The loop told where it was up to 100 ms ago; what is applied was committed.
+  // The report may be 100 ms old, and every applied entry is committed.
   const commitIndex = Math.max(pulse.commitIndex, appliedIndex);
   return {
     cluster,
@@ -72,8 +72,8 @@ export function statusOf(own: Own, belonging: Belonging): RaftStatus {
   };
 }
 
-/** Why we do not belong any more, in words; null while we may. */
-export function removalOf(
+/** A message if this member was removed, else null. */
+function removalOf(
   { nodeId, storeId }: Pick<Own, 'nodeId' | 'storeId'>,
   { directory, pulse, removed }: Pick<Belonging, 'directory' | 'pulse' | 'removed'>,
 ): string | null {

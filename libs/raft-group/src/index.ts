@@ -1,6 +1,7 @@
 export { admissionOf } from './admission.js';
 export { hasToAnnounce, leaderUrlIn } from './announcing.js';
 export { type Application, type Applied, type SnapshotPieces, type StateMachine } from './application.js';
+export { type ContactTimeouts, contactTimeouts } from './contact-timeouts.js';
 export {
   applyDirectory,
   type Directory,
@@ -16,8 +17,6 @@ export {
 export { type Duty, nextDuty } from './duties.js';
 export { compareRank, firstVersionOf, formationStep, type Unformed } from './formation.js';
 export { statusBefore, statusOf } from './group-status.js';
-export { heirOf } from './heir.js';
-export { type Patience, patienceWith } from './in-touch.js';
 export { followersOf, KeepingUp } from './keeping-up.js';
 export { KnownPeers } from './known-peers.js';
 export { PeerContacts } from './peer-contacts.js';
@@ -34,13 +33,14 @@ export {
   type TransportCounters,
 } from './pulse.js';
 export { RaftUnavailable } from './raft-errors.js';
-export { removalHindrance } from './removal.js';
+export { removalRefusal } from './removal.js';
 export {
-  raisingHindrance,
   type Reader,
-  readsTooLittle,
   STATE_VERSION_MAX,
   StateTooNew,
   stateTooNew,
+  unsupportedVersion,
+  upgradeRefusal,
 } from './state-version.js';
+export { successorOf } from './successor.js';
 export { Whereabouts } from './whereabouts.js';

@@ -1,12 +1,9 @@
-/**
- * Which members have kept up for long enough to be given a vote. Pure: what a leader sees of them goes in, with the
- * time.
- */
+/** Tracks which members have kept up with the leader for long enough to become voters. */
 import type { RaftStatus } from '@muster/raft';
 
 export interface Follower {
   readonly nodeId: string;
-  /** Entries that it has not got. Count. */
+  /** Number of entries that it lacks. */
   readonly lag: number;
   /** Time since it was heard. Milliseconds. */
   readonly silentMs: number;
@@ -15,7 +12,7 @@ export interface Follower {
 export interface KeepingUpLimits {
   readonly lagMax: number;
   readonly silentMsMax: number;
-  /** How long it has to be within both. */
+  /** How long a member must stay within both limits. */
   readonly steadyMs: number;
 }
 
@@ -24,7 +21,7 @@ export class KeepingUp {
 
   constructor(private readonly limits: KeepingUpLimits) {}
 
-  /** Names of those that do, now; whoever is not among `followers` begins anew when it comes back. */
+  /** Returns the members that qualify now. The time of a member that is missing from `followers` starts again. */
   observe(followers: readonly Follower[], nowMs: number): ReadonlySet<string> {
     const { lagMax, silentMsMax, steadyMs } = this.limits;
     const steady = followers
@@ -40,10 +37,7 @@ export class KeepingUp {
   }
 }
 
-/**
- * Whoever holds nothing was never heard: it does not keep up, however short the log is, and would be a vote that nobody
- * can get.
- */
+/** A member without any entry has never answered. It does not count as keeping up, however short the log is. */
 export function followersOf({ peers, lastIndex }: Pick<RaftStatus, 'peers' | 'lastIndex'>, tickMs: number): Follower[] {
   return peers.map(({ id, match, silentTicks }) => ({
     nodeId: id,

@@ -1,8 +1,8 @@
 /**
- * Whom a member calls, and where; tells the transport whenever that changes.
+ * Keeps the transport informed of the peers and their addresses.
  *
- * The directory of the log says who belongs. Before the log has brought one, the directory that the store knows to be
- * committed counts; where that is empty too, the members that we were told of when we joined.
+ * The sources, in order of preference: the applied directory, the committed directory in the store, and the members
+ * named in the answer to our join request.
  */
 import type { Peers } from './peers.js';
 import { type Directory, type Newcomer, stateVersionOf } from './directory.js';
@@ -17,7 +17,6 @@ export class KnownPeers {
     private initial: readonly Newcomer[],
   ) {}
 
-  /** As it is now. */
   peers(): Peers {
     return {
       peers: this.whereabouts.addresses(this.directory, this.initial),
@@ -26,7 +25,7 @@ export class KnownPeers {
     };
   }
 
-  /** The transport runs: it is told at once, and from now on. */
+  /** Calls the listener now and after each change. */
   follow(tell: (peers: Peers) => void): void {
     this.tell = tell;
     this.changed();
@@ -43,17 +42,17 @@ export class KnownPeers {
     this.whereabouts.connected(this.directory, nodeId, address);
   }
 
-  /** Something new is known of where they are. */
+  /** To be called when an address has changed. */
   changed(): void {
     this.tell?.(this.peers());
   }
 
-  /** We were taken in and ended before we had any of the log: we cannot even answer a leader that calls us. */
+  /** True after a crash between joining and receiving the log. Such a member cannot even answer its leader. */
   get isNobodyKnown(): boolean {
     return this.directory.peers.length === 0 && this.initial.length === 0;
   }
 
-  /** A leader said who belongs; believed only by a member that knows nobody. */
+  /** Takes the members from a leader's answer, if no peer is known yet. */
   taught(peers: readonly Newcomer[]): void {
     if (!this.isNobodyKnown) return;
     this.initial = peers;

@@ -1,9 +1,8 @@
 /**
- * When members were last in touch, and how long a heartbeat takes to them and back.
+ * Records the last contact with each member, and the round-trip time of heartbeats.
  *
- * What a leader knows is as old as the latest question that a majority has answered: it counts from when a heartbeat
- * was sent, since another leader may have been elected while the answer travelled. Decides nothing: elections and steps
- * down are Raft's own, in ticks.
+ * A leader's contact counts from when it sent a heartbeat, because another leader may have been elected while the reply
+ * travelled. Elections and step-downs do not use these times; the Raft core counts ticks.
  */
 import { committedIndex, type Configuration, type Message, type PeerId } from '@muster/raft';
 
@@ -15,7 +14,7 @@ const SMOOTHING = 1 / 8;
 export interface Contact {
   /** When its latest message arrived. */
   heardAtMs: number;
-  /** When we sent the latest of what it has answered in this term; null when it answered nothing yet. */
+  /** Send time of the latest heartbeat that it answered in this term, or null. */
   answeredAtMs: number | null;
   rttMs: number | null;
 }
@@ -47,7 +46,7 @@ export class PeerContacts {
     this.contacts.set(message.from, contact);
     contact.heardAtMs = nowMs;
     if (message.term !== term) return;
-    // Who voted for us knew of no later leader when he did.
+    // A member that voted for us knew of no later leader at that moment.
     if (message.kind === 'vote-reply' && message.granted && !message.isPre) contact.answeredAtMs ??= nowMs;
     if (message.kind !== 'heartbeat-reply') return;
     const sentAtMs = this.sentAtMs.get(message.round);
@@ -61,10 +60,7 @@ export class PeerContacts {
     return this.contacts.get(peer) ?? null;
   }
 
-  /**
-   * When the latest question was sent that a majority has answered, in both halves of a joint configuration; null when
-   * none was.
-   */
+  /** Send time of the latest heartbeat that a majority answered (both majorities, if joint), or null. */
   majorityAtMs(config: Configuration, self: PeerId, nowMs: number): number | null {
     // The same arithmetic as for a log: the latest moment that a majority has reached.
     const atMs = committedIndex(config, (peer) =>
@@ -73,7 +69,7 @@ export class PeerContacts {
     return Number.isFinite(atMs) ? atMs : null;
   }
 
-  /** Those that are no members any more are forgotten. */
+  /** Forgets all other peers. */
   keep(members: readonly PeerId[]): void {
     for (const peer of this.contacts.keys()) if (!members.includes(peer)) this.contacts.delete(peer);
   }

@@ -1,12 +1,12 @@
 /** Whom the transport of a member calls, and whose connections it accepts. */
 import type { PeerId } from '@muster/raft';
-import { readsTooLittle } from './state-version.js';
+import { unsupportedVersion } from './state-version.js';
 
 export interface PeerAddress {
   readonly nodeId: PeerId;
   /** `host:port` where it was last known to listen. */
   readonly address: string;
-  /** The store it must have, when that is known: with another one it lost its memory, and is refused. */
+  /** Its store, if known. A node of this name with another store has lost its data and is refused. */
   readonly storeId: string | null;
 }
 
@@ -14,7 +14,7 @@ export interface Peers {
   readonly peers: readonly PeerAddress[];
   /** Stores of members that were removed: they never come back. */
   readonly removedStoreIds: readonly string[];
-  /** Version of the agreed state: whoever does not read it is refused, and our store is for builds that do. Default 1. */
+  /** Peers and releases that do not support this state version are refused. Default 1. */
   readonly stateVersion?: number;
 }
 
@@ -29,7 +29,7 @@ export function connectionRefusal(
   { peers, removedStoreIds, stateVersion = 1 }: Peers,
   { nodeId, storeId, stateVersionMax = 1 }: Caller,
 ): string | null {
-  if (stateVersionMax < stateVersion) return readsTooLittle(nodeId, stateVersionMax, stateVersion);
+  if (stateVersionMax < stateVersion) return unsupportedVersion(nodeId, stateVersionMax, stateVersion);
   if (removedStoreIds.includes(storeId))
     return `'${nodeId}' was removed from the group with the store ${storeId}: move its raft store away, and let it join as a new member`;
   const known = peers.find((peer) => peer.nodeId === nodeId)?.storeId ?? null;

@@ -1,4 +1,4 @@
-/** What the main thread is told of the loop without asking, and what it may conclude as time goes by. */
+/** The pulse: the periodic status report from the Raft loop to the main thread. */
 import type { Configuration, PeerId, RaftStatus } from '@muster/raft';
 import type { PeerContacts } from './peer-contacts.js';
 
@@ -13,7 +13,7 @@ export interface TransportCounters {
   received: number;
   dropped: number;
   refused: number;
-  /** Callers that were turned away before they said who they are, because others came. */
+  /** Unauthenticated connections that were closed to make room for newer ones. */
   crowdedOut: number;
 }
 
@@ -44,17 +44,14 @@ export interface LoopCounts {
   writeMsSum: number;
   writeMsMax: number;
   writeBytes: number;
-  /** Times the loop stood still for longer than it can make good. */
+  /** Times that the loop stalled for so long that it skipped ticks. */
   stalls: number;
   /** Snapshots of our own, and those that came from a leader. */
   snapshotsMade: number;
   snapshotsReceived: number;
 }
 
-/**
- * What the main thread knows without asking: posted every `PULSE_MS` and with each change of role. All moments by
- * `Timers.nowMs`.
- */
+/** Posted every `PULSE_MS` and on each change of role. Times are those of `Timers.nowMs`. */
 export interface Pulse extends Role {
   readonly atMs: number;
   readonly commitIndex: number;
@@ -63,8 +60,8 @@ export interface Pulse extends Role {
   readonly snapshotIndex: number;
   readonly config: Configuration;
   /**
-   * How old what is known here may be: at a leader when the latest question was sent that a majority answered, at
-   * others when their leader last spoke.
+   * At a leader: the send time of the latest heartbeat that a majority answered. Elsewhere: when the leader was last
+   * heard.
    */
   readonly contactAtMs: number | null;
   /** The other members. */
@@ -77,7 +74,7 @@ export interface Pulse extends Role {
 
 export const PULSE_MS = 100;
 
-/** Before the first. */
+/** The value before the first report. */
 export const NO_PULSE: Pulse = {
   atMs: -Infinity,
   role: 'follower',
@@ -114,7 +111,7 @@ export interface PulseParts {
   readonly transport: TransportCounters;
   readonly counts: LoopCounts;
   readonly diskFreeBytes: number | null;
-  /** The latest contact that was told before: it happened, whoever leads since. */
+  /** The contact time of the previous pulse. It stays valid when the leader changes. */
   readonly contactBeforeMs: number | null;
   readonly nowMs: number;
 }
@@ -169,7 +166,7 @@ export function pulseOf({
   };
 }
 
-/** A pulse as it looks now: a loop that stands still sends no other, and must not look as if it were in touch. */
+/** A pulse with its current age, so that a stalled loop does not appear to be in contact. */
 export interface AgedPulse extends Pulse {
   /** Null when nobody was ever in touch. Milliseconds. */
   readonly contactAgeMs: number | null;

@@ -1,9 +1,9 @@
-/** Why something that was asked of a Raft group did not come about. */
+/** Why a request to a Raft group failed. */
 import type { PeerId } from '@muster/raft';
 
 /**
- * `not-leader`: ask `leaderId`. `busy`: again a little later. `refused`: never like this. `lost`: another entry took
- * its place, it did not happen. `unknown`: the time was up, or the member stopped; it may have happened or may yet.
+ * `not-leader`: ask `leaderId`. `busy`: retry later. `refused`: a retry will not help. `lost`: the entry was
+ * overwritten and had no effect. `unknown`: timed out or stopped; the request may still take effect.
  */
 export type UnavailableCode = 'not-leader' | 'busy' | 'refused' | 'lost' | 'unknown';
 

@@ -2,7 +2,7 @@
 import type { RaftStatus } from '@muster/raft';
 
 /** Why it cannot be removed now, in words; null when it can. `status` is the leader's. */
-export function removalHindrance(
+export function removalRefusal(
   { id, config, peers }: Pick<RaftStatus, 'id' | 'config' | 'peers'>,
   nodeId: string,
   silentTicksMax: number,

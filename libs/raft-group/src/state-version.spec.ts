@@ -1,5 +1,5 @@
 /** Who stands against the next version of the agreed state, in words for whoever wants it. */
-import { raisingHindrance, type Reader } from './state-version.js';
+import { upgradeRefusal, type Reader } from './state-version.js';
 
 const reads = (nodeId: string, versionMax: number | null): Reader => ({
   nodeId,
@@ -18,5 +18,5 @@ test.each<{ readers: readonly Reader[]; says: string | null }>([
     says: "version 2 of the agreed state has to wait: 'a' reads up to version 1: start it with a later release; 'b' does not say what it reads (http://h:1: connection refused): start it, or remove it from the group",
   },
 ])('$says', ({ readers, says }) => {
-  expect(raisingHindrance(2, readers)).toBe(says);
+  expect(upgradeRefusal(2, readers)).toBe(says);
 });

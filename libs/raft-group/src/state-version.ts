@@ -1,11 +1,11 @@
 /**
- * The version of the agreed state: which one this build reads, and what is said to those that read less. A build that
- * meets a newer state ends before it changes anything: to go on could mean to say what is not so.
+ * Which versions of the agreed state this release supports. A release that meets a newer state stops before it changes
+ * anything, because it could misread that state.
  */
 
 /**
- * Highest version that this build reads. The first release reads 1. A later one needs a line in `docs/upgrades.md`, and
- * whatever begins with it says so: commands in `libs/membership/src/command-versions.ts`.
+ * The first release supports version 1. A new version needs a line in `docs/upgrades.md`, and its commands are
+ * registered in `libs/membership/src/command-versions.ts`.
  */
 export const STATE_VERSION_MAX = 2;
 
@@ -21,27 +21,27 @@ export class StateTooNew extends Error {
   }
 }
 
-/** Why a coordinator of an older release is refused, in words for both sides. */
-export function readsTooLittle(nodeId: string, versionMax: number, version: number): string {
+/** The message with which a coordinator of an older release is refused. */
+export function unsupportedVersion(nodeId: string, versionMax: number, version: number): string {
   return `'${nodeId}' reads the agreed state up to version ${versionMax}, and the group has version ${version}: start it with a release that reads version ${version}, see docs/upgrades.md`;
 }
 
-/** In words for the operator, with the way back. */
+/** The message with which an older release refuses to start. */
 export function stateTooNew(version: number, versionMax: number): string {
   return `the agreed state has version ${version}, and this release reads it up to version ${versionMax}: start the newer release again, see docs/upgrades.md`;
 }
 
-/** What a member said of itself. */
+/** A member's answer to the question which versions it supports. */
 export interface Reader {
   readonly nodeId: string;
-  /** Highest version that it reads; null when it did not say. */
+  /** Null if it did not answer. */
   readonly versionMax: number | null;
-  /** Why it did not; empty when it did. */
+  /** Why it did not answer; otherwise empty. */
   readonly trouble: string;
 }
 
 /** Why the state cannot have that version now, in words for an operator; null when it can. */
-export function raisingHindrance(to: number, readers: readonly Reader[]): string | null {
+export function upgradeRefusal(to: number, readers: readonly Reader[]): string | null {
   const reasons = readers.flatMap(({ nodeId, versionMax, trouble }) => {
     if (versionMax === null)
       return [`'${nodeId}' does not say what it reads (${trouble}): start it, or remove it from the group`];

@@ -1,13 +1,10 @@
 /**
- * Where members are that are not where the directory says. Pure: keeps what was found out until the directory says the
- * same.
+ * Remembers addresses that differ from the directory, until the directory has caught up. A member reveals its address
+ * when it connects (the Raft address only) or in its introduction.
  *
- * Found out in two ways: a member says so when it connects (its Raft address only), or in its introduction.
- *
- * Whoever is behind may not know who leads, or know its name with a store that is gone: only that leader can help it
- * up, so it is talked to as it introduces itself. That is safe since it was elected: it has all that was ever agreed on
- * before, and forgot nothing of it. Of nobody else with a store that the directory does not know would a vote be worth
- * anything.
+ * A lagging member may not know the current leader, or may know its name with an old store. Only that leader can bring
+ * it up to date, so the leader's introduction is trusted. This is safe because an elected leader holds all committed
+ * entries. No other node with an unknown store is trusted.
  */
 import type { RaftIntroduction } from '@muster/contracts';
 import type { PeerAddress } from './peers.js';
@@ -18,7 +15,7 @@ interface Sighting {
   readonly raftUrl: string;
   /** Null while only its Raft address is known. */
   readonly httpUrl: string | null;
-  /** What the directory said then: once it says something else, that is the later news. */
+  /** The directory's addresses at that time. If they change, the directory is newer than this sighting. */
   readonly before: Addresses;
 }
 
@@ -34,7 +31,7 @@ const RAFT = 'raft://';
 
 export class Whereabouts {
   private readonly sightings = new Map<string, Sighting>();
-  /** Whom the directory will know like this, once we have caught up. */
+  /** A leader that our copy of the directory does not list yet. */
   private leading: Leading | null = null;
 
   /** It connected to us, and said where it listens. */
@@ -46,7 +43,7 @@ export class Whereabouts {
     else this.sightings.set(nodeId, { storeId: peer.storeId, raftUrl, httpUrl: null, before: peer });
   }
 
-  /** Members of our group introduced themselves. True when that was news. */
+  /** Records the addresses in these introductions. True if any was new. */
   introduced(directory: Directory, clusterId: string, introductions: readonly RaftIntroduction[]): boolean {
     let isNews = false;
     for (const introduction of introductions) {
@@ -67,7 +64,7 @@ export class Whereabouts {
     return isNews;
   }
 
-  /** Where to call everybody. Before there is a directory, where they were when we came to belong. */
+  /** The addresses of all peers. Uses `initial` until there is a directory. */
   addresses(directory: Directory, initial: readonly Newcomer[]): PeerAddress[] {
     const known = directory.peers.length > 0 ? directory.peers : initial;
     const addresses = known.map((peer) => ({
@@ -78,7 +75,7 @@ export class Whereabouts {
     const { leading } = this;
     if (leading === null) return addresses;
     const { nodeId, storeId, raftUrl, before } = leading;
-    // What the directory says later is believed.
+    // A later change of the directory takes precedence.
     const isNewer = (known.find((peer) => peer.nodeId === nodeId)?.storeId ?? null) !== before;
     if (isNewer || directory.tombstones.includes(storeId)) return addresses;
     return [
@@ -87,7 +84,7 @@ export class Whereabouts {
     ];
   }
 
-  /** What the directory should say; forgets what it says already. */
+  /** The addresses that the directory lacks. Drops sightings that are no longer needed. */
   differing(directory: Directory): ReadonlyMap<string, Addresses> {
     const found = new Map<string, Addresses>();
     for (const [nodeId, { raftUrl, httpUrl }] of this.sightings) {
@@ -109,7 +106,7 @@ export class Whereabouts {
     return true;
   }
 
-  /** Where this very member was seen, while nothing later is known. */
+  /** The sighting of this member and store, unless the directory is newer. */
   private of(peer: Newcomer): Sighting | null {
     const seen = this.sightings.get(peer.nodeId);
     return seen !== undefined && seen.storeId === peer.storeId && isAt(seen.before, peer) ? seen : null;

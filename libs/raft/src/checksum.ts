@@ -1,7 +1,4 @@
-/**
- * Whether the pieces of a snapshot are, put together, what the leader has: FNV-1a of 32 bits. Against mistakes, not
- * against malice.
- */
+/** Checksum of a reassembled snapshot: 32-bit FNV-1a. It detects accidents, not attacks. */
 
 export function checksumOf(data: Uint8Array): number {
   let hash = 0x811c9dc5;

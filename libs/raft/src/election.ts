@@ -1,7 +1,4 @@
-/**
- * Who becomes a leader: elections with pre-vote, loyalty to a leader that is heard, and the look at the quorum (thesis
- * 4.2.3, 6.2, 9.6).
- */
+/** Elections with pre-vote, leader stickiness and check-quorum (thesis 4.2.3, 6.2, 9.6). */
 import type { MessageOf } from './message.js';
 import { hasQuorum, voteResult } from './quorum.js';
 import { beginTerm, broadcastHeartbeat } from './replication.js';
@@ -62,13 +59,13 @@ export function campaign(state: State, kind: Campaign): void {
 }
 
 /** True while a leader was heard recently, in whatever term: the member then refuses to vote for another. */
-function isLoyal(state: State): boolean {
+function hasActiveLeader(state: State): boolean {
   return state.role === 'leader' || state.leaderTicks < state.settings.electionTicks;
 }
 
 /** Whether to consider a vote at all: not while a leader is heard, unless that leader itself wants it. */
 export function isWelcome(state: State, { from, isTransfer }: MessageOf<'vote'>): boolean {
-  return isTransfer || from === state.leaderId || !isLoyal(state);
+  return isTransfer || from === state.leaderId || !hasActiveLeader(state);
 }
 
 export function endLoyalty(state: State): void {

@@ -1,4 +1,4 @@
-/** A promise of the algorithm that was broken: going on would make it worse, so the process ends. */
+/** A broken invariant of the algorithm. It ends the process. */
 export class BrokenInvariant extends Error {
   override readonly name = 'BrokenInvariant';
 }

@@ -10,7 +10,7 @@ export interface RaftOptions {
   readonly electionTicks: number;
   /** Ticks between two heartbeats of a leader. Count, >= 1. */
   readonly heartbeatTicks: number;
-  /** A number in [0, 1), drawn anew on each call. The only chance that the core knows. */
+  /** Returns a number in [0, 1). The core's only source of randomness. */
   readonly random: () => number;
   /** Entries in one append. Bytes. Default 256 KiB. */
   readonly appendBytesMax?: number;

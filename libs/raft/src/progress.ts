@@ -26,7 +26,7 @@ export class Progress {
   match = 0;
   /** Next index to send. */
   next: number;
-  /** Heard of since the last look at the quorum. */
+  /** Whether it has responded since the last quorum check. */
   isActive = false;
   /** Tick at which the last message of it came. */
   heardAtTick = 0;
@@ -80,7 +80,7 @@ export class Progress {
     this.isWaiting = true;
   }
 
-  /** A window that is full of lost messages would stand still for ever: the oldest makes room. */
+  /** Frees one slot, because a window full of lost messages would block for ever. */
   freeOldest(): void {
     if (this.state === 'replicate' && this.isPaused) this.free(this.inFlight[0]?.lastIndex ?? 0);
   }

@@ -1,13 +1,10 @@
-/** Majorities, of one set of voters and of two at once. Pure arithmetic; every rule about "most" is here. */
+/** Majorities of simple and joint configurations. */
 import type { Configuration, PeerId } from './types.js';
 
 export type VoteResult = 'won' | 'lost' | 'pending';
 
-/**
- * Highest index that a majority has. No voters agree to everything, so that an empty half of a joint configuration does
- * not count.
- */
-export function majorityIndex(voters: readonly PeerId[], matchOf: (peer: PeerId) => number): number {
+/** Highest index that a majority has. An empty set agrees to everything, so an empty `outgoing` has no effect. */
+function majorityIndex(voters: readonly PeerId[], matchOf: (peer: PeerId) => number): number {
   if (voters.length === 0) return Infinity;
   const matches = voters.map(matchOf).toSorted((a, b) => b - a);
   return matches[Math.floor(voters.length / 2)] ?? 0;

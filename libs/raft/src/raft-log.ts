@@ -125,7 +125,7 @@ export class RaftLog {
     return bytes;
   }
 
-  /** Where the entries up to `index` begin of which at most so many, and so many bytes, are kept. */
+  /** The first index to keep, such that the entries up to `index` stay within both limits. */
   keptFrom(index: number, countMax: number, bytesMax: number): number {
     let first = index + 1;
     let bytes = 0;
@@ -154,10 +154,7 @@ export class RaftLog {
     }
   }
 
-  /**
-   * Takes what a leader sent: what is known stays, what conflicts goes with all that follows it (paper 5.3). Says what
-   * was added.
-   */
+  /** Merges a leader's entries, truncating the log at the first conflict (paper 5.3). Returns the added entries. */
   merge(entries: readonly Entry[]): readonly Entry[] {
     const from = entries.findIndex(
       (entry) => this.termAt(entry.index) !== entry.term && entry.index > this.snapshotIndex,
@@ -194,7 +191,7 @@ export class RaftLog {
     this.applied = index;
   }
 
-  /** What has to be written now; what was written from its first index on is void. */
+  /** The entries to write now. They replace all stored entries from their first index on. */
   takeUnwritten(): readonly Entry[] {
     const entries = this.slice(this.handedOut + 1, Infinity);
     this.handedOut = this.lastIndex;
@@ -210,7 +207,7 @@ export class RaftLog {
     if (index > this.durable && this.termAt(index) === term) this.durable = index;
   }
 
-  /** Replaces everything by a snapshot of somebody else's. */
+  /** Replaces the whole log with a leader's snapshot. */
   restore(snapshot: Snapshot): void {
     this.latestSnapshot = snapshot;
     this.entries = [];

@@ -45,7 +45,7 @@ export interface Ready {
   readonly snapshot: Snapshot | null;
   /** To be written; whatever is stored from the first index on is void. */
   readonly entries: readonly Entry[];
-  /** May be sent before or while all that is written: nothing of a term or vote that a crash could still forget. */
+  /** May be sent before or during the write: they depend on no term or vote that is not yet durable. */
   readonly early: readonly Message[];
   /** Must be sent after it is durable. */
   readonly messages: readonly Message[];
@@ -91,7 +91,7 @@ export class Raft {
   private written: HardState;
   private isReadyOut = false;
 
-  /** `restored` is what the store holds: of a first member at least `founded(...)`, of one that joins nothing. */
+  /** `restored` is the store's content: at least `founded(...)` for a founder, empty for a member that joins. */
   constructor(options: RaftOptions, restored: Restored) {
     this.state = newState(settingsOf(options), new RaftLog(restored), restored.hard);
     this.written = restored.hard;
@@ -114,8 +114,8 @@ export class Raft {
 
   propose(commands: readonly Uint8Array[]): Proposed {
     const { state } = this;
-    const hindrance = this.hindrance();
-    if (hindrance !== null) return hindrance;
+    const refusal = this.refusal();
+    if (refusal !== null) return refusal;
     if (commands.length === 0) return { kind: 'refused', reason: 'nothing was proposed' };
     const from = state.log.lastIndex + 1;
     const entries = commands.map((data, position): Entry => ({
@@ -145,8 +145,8 @@ export class Raft {
    */
   changeConfig(change: ConfigChange): Proposed {
     const { state } = this;
-    const hindrance = this.hindrance();
-    if (hindrance !== null) return hindrance;
+    const refusal = this.refusal();
+    if (refusal !== null) return refusal;
     const { log } = state;
     if (log.commitIndex < state.termStartIndex)
       return { kind: 'busy', reason: 'this leader has not committed an entry of its own term yet' };
@@ -160,8 +160,8 @@ export class Raft {
   /** Hands leadership over: takes no proposals until the other has it, or an election timeout has passed. */
   transferLeadership(to: PeerId): Proposed {
     const { state } = this;
-    const hindrance = this.hindrance();
-    if (hindrance !== null) return hindrance;
+    const refusal = this.refusal();
+    if (refusal !== null) return refusal;
     const progress = state.peers.get(to);
     if (to === state.id || progress === undefined || !isVoter(state.log.config, to))
       return {
@@ -212,7 +212,7 @@ export class Raft {
     return this.state.log.config;
   }
 
-  /** The transport knows that a peer's process is gone. That a leader is gone need not be found out by waiting. */
+  /** Hint that a peer's process has ended. If it was the leader, an election starts early. */
   peerGone(peer: PeerId): void {
     const { state } = this;
     const progress = state.peers.get(peer);
@@ -232,9 +232,9 @@ export class Raft {
   }
 
   /**
-   * Makes a snapshot of the state as it was after `upToIndex`, to be written by the driver. The log before it is
-   * forgotten, but for the last `keep` entries, as far as they are not too large, and those that follow a snapshot on
-   * its way to somebody: else he would need the next one as soon as he has it.
+   * Returns a snapshot at `upToIndex` for the driver to write, and drops the log before it. Keeps the last `keep`
+   * entries, within `keepBytesMax`. Also keeps those after a snapshot that is being sent, or its receiver would need
+   * another at once.
    */
   compact(upToIndex: number, data: Uint8Array, keep: number): Snapshot | null {
     const { log, peers, ticks, settings } = this.state;
@@ -321,15 +321,15 @@ export class Raft {
     };
   }
 
-  private hindrance(): Proposed | null {
+  private refusal(): Proposed | null {
     const { role, leaderId, transferTo } = this.state;
     if (role !== 'leader') return { kind: 'not-leader', leaderId };
     return transferTo === null ? null : { kind: 'busy', reason: `leadership is being handed to '${transferTo}'` };
   }
 
   /**
-   * A term above ours ends whatever we were, unless it is only asked about, or asked for by somebody whom a living
-   * leader does not reach: that is not even answered, and false.
+   * Steps down for a higher term, except for a pre-vote. Returns false for a vote request that is ignored because a
+   * leader is active.
    */
   private meetsHigherTerm(message: Message): boolean {
     const { state } = this;
@@ -344,7 +344,7 @@ export class Raft {
     return true;
   }
 
-  /** Of an older term: tell a leader or candidate of that time how late it is, so that it does not go on for ever. */
+  /** Answers a message of an older term with the current term, so that its sender steps down. */
   private answerPast(message: Message): void {
     const { id, term } = this.state;
     switch (message.kind) {

@@ -22,10 +22,10 @@ export function onReadIndexReply(state: State, { requestId, index }: MessageOf<'
 
 function admit(state: State, requestId: number, from: PeerId): void {
   const { log, settings } = state;
-  // Before an entry of our own term is committed we do not know what is.
+  // The commit index is not known to be current until an entry of this term is committed.
   if (log.commitIndex < state.termStartIndex || state.pendingReads.length >= settings.readsMax)
     return answerRead(state, from, { requestId, index: null });
-  // Its round begins after the read came in: an earlier one could vouch for an earlier time only.
+  // Only a round that begins after the read arrived can confirm leadership for it.
   state.pendingReads.push({ requestId, from, index: log.commitIndex, round: state.round + 1 });
   state.isRoundDue = true;
 }

@@ -28,7 +28,7 @@ export function appendConfig(state: State, config: Configuration): number {
   return index;
 }
 
-export function broadcastAppend(state: State): void {
+function broadcastAppend(state: State): void {
   for (const [peer, progress] of state.peers) if (peer !== state.id) fill(state, peer, progress);
 }
 
@@ -38,7 +38,7 @@ export function broadcastHeartbeat(state: State): void {
   state.isRoundDue = false;
   state.round += 1;
   for (const [to, progress] of state.peers) {
-    // Never beyond what it is known to have: it would commit what it has not, or what is another entry there.
+    // The commit index is capped at the follower's match index: beyond it, its log may differ.
     if (to !== state.id)
       state.early.push({
         kind: 'heartbeat',
@@ -158,8 +158,7 @@ export function maybeCommit(state: State): boolean {
     appendConfig(state, leaveJoint(log.config));
     return true;
   }
-  // Before any of them is forgotten: those that were removed learn so from it, and the rest that they can elect another
-  // (thesis 4.2.2).
+  // Sent before removed members are dropped, so that all learn that the change is committed (thesis 4.2.2).
   broadcastAppend(state);
   if (isCommitted && log.configIndex > before) settleConfig(state);
   return true;
@@ -169,9 +168,9 @@ function settleConfig(state: State): void {
   const { log } = state;
   syncPeers(state);
   if (isVoter(log.config, state.id)) return;
-  // One that has everything need not wait for a timeout to follow us.
-  const heir = log.config.voters.find((peer) => state.peers.get(peer)?.match === log.lastIndex);
-  if (heir !== undefined) handOver(state, heir);
+  // An up-to-date voter can take over without waiting for a timeout.
+  const successor = log.config.voters.find((peer) => state.peers.get(peer)?.match === log.lastIndex);
+  if (successor !== undefined) handOver(state, successor);
   becomeFollower(state, state.term, null);
 }
 

@@ -26,7 +26,7 @@ export function onSnapshot(state: State, message: MessageOf<'snapshot'>): void {
   if (done) {
     state.incoming = null;
     const data = joined(incoming);
-    // Not what the leader has: all of it again.
+    // The checksum differs: ask for the whole snapshot again.
     if (checksumOf(data) !== message.checksum) return reply(state, message, { nextOffset: 0, done: false });
     const snapshot = { index, term: indexTerm, config: message.config, data };
     log.restore(snapshot);
@@ -49,7 +49,7 @@ export function onSnapshotReply(state: State, { from, index, nextOffset, done }:
   fill(state, from, progress);
 }
 
-/** What is held of this very snapshot; another one begins anew. */
+/** The chunks received of this snapshot. A different snapshot starts from the beginning. */
 function incomingFor(
   state: State,
   { from, index, indexTerm, totalBytes, checksum }: MessageOf<'snapshot'>,

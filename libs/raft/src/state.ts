@@ -46,15 +46,12 @@ export interface State {
   role: Role;
   leaderId: PeerId | null;
   ticks: number;
-  /** Ticks that count towards an election of our own, or since the last look at the quorum as a leader. */
+  /** Ticks towards the next election; at a leader, since the last quorum check. */
   electionElapsed: number;
   heartbeatElapsed: number;
-  /** Ticks since any leader was heard: a promise to it, which outlives a change of the term. */
+  /** Ticks since any leader was heard. A change of term does not reset it. */
   leaderTicks: number;
-  /**
-   * The leader's process is known to have ended, and no other was heard since: elections need not wait long, the first
-   * nor the next.
-   */
+  /** The leader's process has ended and no other leader was heard since: election timeouts are short. */
   isLeaderGone: boolean;
   /** Drawn anew whenever the role changes. */
   electionTimeout: number;
@@ -119,16 +116,15 @@ export function newState(
   return state;
 }
 
-export function drawTimeout(state: State): void {
+function drawTimeout(state: State): void {
   const { electionTicks, goneTicksMax, random } = state.settings;
   const least = state.isLeaderGone ? goneTicksMax : electionTicks;
   state.electionTimeout = least + Math.floor(random() * least);
 }
 
 /**
- * Leaves any role. A greater term brings a new vote; the same term keeps the old one (paper, figure 2). A follower
- * stays as close to an election of its own: only a leader or a vote that it gives puts that off, or a candidate without
- * a chance could keep everybody waiting.
+ * A higher term resets the vote; the same term keeps it (paper, figure 2). A follower's election timer keeps running,
+ * so that a candidate that cannot win does not delay all others.
  */
 export function becomeFollower(state: State, term: number, leaderId: PeerId | null): void {
   if (term > state.term) {
@@ -182,10 +178,7 @@ function forgetRole(state: State): void {
   state.pendingReads = [];
 }
 
-/**
- * Follows the configuration: new members are fed, those that are gone only until their removal is committed, so that
- * they learn of it.
- */
+/** Replicates to the members of the configuration, and to removed ones until their removal is committed. */
 export function syncPeers(state: State): void {
   const { log, peers, settings } = state;
   const wanted = new Set(membersOf(log.config));
@@ -205,8 +198,7 @@ export function syncPeers(state: State): void {
 }
 
 /**
- * Also one that its own log removes, until that is committed: there may be nobody else who can lead (thesis 4.2.2,
- * figure 4.6).
+ * A member may campaign until its removal is committed: it may be the only one that can win (thesis 4.2.2, figure 4.6).
  */
 export function canCampaign({ log, id, role, received }: State): boolean {
   return (

@@ -64,9 +64,8 @@ export interface Restored {
 export const NO_PEERS: Configuration = { voters: [], outgoing: [], learners: [] };
 
 /**
- * What the first members of a group write before they start, each the same: a snapshot of nothing at index 0. Written
- * once, so that no later setting of theirs can contradict the log. Everybody else starts empty and learns who belongs
- * from the leader.
+ * The initial state of every founder: an empty snapshot at index 0. It is written once, so later settings cannot
+ * contradict the log. Other members start empty and learn the configuration from the leader.
  */
 export function founded(config: Configuration): Restored {
   return {

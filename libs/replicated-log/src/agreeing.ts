@@ -1,7 +1,4 @@
-/**
- * What of its group a coordinator that is about to go can still count on, and whether the group still counts on it.
- * Pure.
- */
+/** For a coordinator that shuts down: whether its group can still commit, and whether the group needs it to. */
 import type { RaftPeer, RaftStatus } from '@muster/contracts';
 
 type Seen = Pick<RaftStatus, 'state' | 'nodeId' | 'leaderId' | 'hasQuorum' | 'peers'>;
@@ -17,7 +14,7 @@ export function canAgree(status: Seen): boolean {
   return status.hasQuorum && status.peers.some((peer) => peer.nodeId === status.leaderId && isInTouch(peer));
 }
 
-/** Whether, as far as we see, those who stay could agree on nothing more without us. */
+/** Whether the others would lose their majority without this coordinator. */
 export function isNeeded(status: Seen): boolean {
   return canAgree(status) && votersInTouch(status) - 1 < majorityOf(status);
 }

@@ -1,4 +1,4 @@
-/** What the rest of the coordinator needs to know of its Raft group, in its own words. Pure. */
+/** Translates the status of the Raft group into that of the log. */
 import type { RaftState, RaftStatus } from '@muster/contracts';
 import type { LogRole, LogStatus } from './replicated-log.js';
 
@@ -39,9 +39,7 @@ export function logStatus(status: RaftStatus | null, isClosed: boolean): LogStat
   };
 }
 
-/**
- * Why this member is no part of a group that works, in words; empty when it is one. A minority is part of its group.
- */
+/** Why this coordinator is not a voting member of a group; empty if it is one, even in a minority. */
 export function whyNoPart({ state, nodeId, peers, detail }: RaftStatus): string {
   if (state === 'forming' || state === 'joining' || state === 'removed' || state === 'shutdown')
     return detail === '' ? state : `${state}: ${detail}`;

@@ -1,8 +1,7 @@
 /**
- * The replicated log over a Raft group: commands in, agreed entries into the machine, on every coordinator.
+ * The replicated log over a Raft group: the leader proposes commands, and every coordinator applies them.
  *
- * Only the leader proposes. What is proposed in one turn of the event loop is asked once more before it is handed over,
- * so that what was learnt meanwhile counts. Agreement, durability and elections are the group's.
+ * Proposals are queued until the end of the turn and revised once more, so that the latest input counts.
  */
 import { systemTimers, type Timers, withinMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
@@ -15,9 +14,9 @@ import type { LogStatus, Mandate, Proposed, ProposeOptions, ReplicatedLog, State
 
 export interface RaftLogOptions {
   readonly logger: Pick<Logger, 'info' | 'warn'>;
-  /** Told once, when all is applied here that had been agreed when we came. */
+  /** Called once, when everything that was committed before the start is applied here. */
   readonly onCaughtUp?: () => void;
-  /** Between two tries to get a word from the leader. Milliseconds. Default 100. */
+  /** Pause between two attempts to read. Default 100. */
   readonly retryMs?: number;
   readonly timers?: Timers;
 }
@@ -40,7 +39,7 @@ const CLOSE_MS_MAX = 2000;
 export class RaftLog<C, O> implements ReplicatedLog<C, O> {
   private group: LogGroup | null = null;
   private role: Role = { role: 'follower', term: 0, leaderId: null };
-  /** The term in which everything of before was applied here. */
+  /** The latest term as leader in which all entries of earlier terms were applied. */
   private readyTerm = 0;
   private askedTerm = 0;
   private told: Mandate = { isLeader: false, term: 0 };
@@ -176,9 +175,7 @@ export class RaftLog<C, O> implements ReplicatedLog<C, O> {
     }
   }
 
-  /**
-   * A new leader may not judge before it knows all that was agreed: a read that the group vouches for waits for that.
-   */
+  /** A new leader must apply all committed entries before it judges. A linearizable read waits for that. */
   private async takeOver(group: LogGroup, term: number): Promise<void> {
     const isStillOurs = (): boolean => !this.isClosed && this.role.role === 'leader' && this.role.term === term;
     if (!(await this.readUntil(group, () => !isStillOurs())) || !isStillOurs()) return;
@@ -190,14 +187,14 @@ export class RaftLog<C, O> implements ReplicatedLog<C, O> {
     if (await this.readUntil(group, () => this.isClosed)) this.options.onCaughtUp?.();
   }
 
-  /** False when it became pointless before. */
+  /** Retries until a read succeeds; false if it was no longer needed. */
   private async readUntil(group: LogGroup, isPointless: () => boolean): Promise<boolean> {
     while (!isPointless()) {
       try {
         await group.read(READ_MS_MAX);
         return true;
       } catch {
-        // No leader yet, or none that a majority vouches for.
+        // There is no leader with a majority yet.
         const { retryMs = RETRY_MS } = this.options;
         await new Promise<void>((again) => this.timers.wakeAfter(retryMs, again, { holdsProcess: false }));
       }

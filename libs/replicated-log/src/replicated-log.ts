@@ -4,7 +4,7 @@
  */
 
 export interface LogEntry<C> {
-  /** Grows from entry to entry, over restarts too; numbers that the log needs for itself are left out. >= 1. */
+  /** Increases, also over restarts. Has gaps where the group has entries of its own. */
   readonly index: number;
   readonly term: number;
   readonly command: C;
@@ -13,10 +13,7 @@ export interface LogEntry<C> {
 /** What committed entries are applied to. Deterministic; never fails but by a bug. */
 export interface StateMachine<C, O> {
   apply(entry: LogEntry<C>): O;
-  /**
-   * The whole state as plain JSON data, as it is now: what is applied later puts other objects in the place of these,
-   * and changes none of them.
-   */
+  /** The whole state as JSON data. Later entries must not mutate the returned objects. */
   snapshot(): object;
   /** Takes such a state in place of its own. */
   restore(state: unknown): void;
@@ -25,23 +22,22 @@ export interface StateMachine<C, O> {
 }
 
 /**
- * `not-leader`: ask the leader. `busy`: again a little later. `refused`: never like this. `lost`: another entry took
- * its place. `closed`: this process ends. Nothing happened then. `unknown`: it may have happened, or may yet.
+ * `not-leader`: ask the leader. `busy`: retry later. `refused`: a retry will not help. `lost`: the entry was
+ * overwritten. `closed`: this process is stopping. Only after `unknown` may the command still take effect.
  */
 export type UnavailableCode = 'not-leader' | 'busy' | 'refused' | 'lost' | 'unknown' | 'closed';
 
 export type Proposed<O> =
   /** Durable, and applied here. */
   | { readonly kind: 'applied'; readonly index: number; readonly term: number; readonly outcome: O }
-  /** What it rested on was no longer true when its turn came; it was not appended. */
+  /** `revise` withdrew the command; it was not appended. */
   | { readonly kind: 'withdrawn' }
   | { readonly kind: 'unavailable'; readonly code: UnavailableCode; readonly reason: string };
 
 export interface ProposeOptions<C> {
   /**
-   * Asked at the last moment before the command is appended, once, and without delay: what comes back is appended in
-   * its place; null withdraws it. So a command that stands for many loses the parts that no longer hold, and the rest
-   * goes on.
+   * Called once, just before the command is appended. Its result is appended instead; null withdraws the command. A
+   * batch can thus drop the parts that no longer hold.
    */
   readonly revise?: (command: C) => C | null;
 }
@@ -76,6 +72,6 @@ export interface ReplicatedLog<C, O> {
   status(): LogStatus;
   /** Lets another one lead, if this one does; in bounded time. Resolves with whom, or null. */
   handOver(): Promise<string | null>;
-  /** Lets what waits go through, then closes. */
+  /** Waits for pending proposals, then closes. */
   close(): Promise<void>;
 }

@@ -1,12 +1,10 @@
 /**
- * Entries and snapshots as bytes: JSON. An array of its own each time, because it is handed to another thread as a
- * whole.
+ * Encodes entries and snapshots as JSON. Each result owns its buffer, because it is posted to another thread.
  *
- * A whole state is written in pieces, between which others have their turn: the arrays right in it, which are what
- * grows, a few elements at a time.
+ * A snapshot is encoded in pieces: its top-level arrays, a few elements at a time.
  */
 
-/** Elements of an array that are written at once, and so many more until a piece is worth its while. */
+/** Array elements per call of `JSON.stringify`. */
 const ELEMENTS = 16;
 const PIECE_CHARS = 64 * 1024;
 
@@ -16,10 +14,7 @@ const decoder = new TextDecoder();
 export const encodeState = (value: unknown): Uint8Array => encoder.encode(JSON.stringify(value));
 export const decodeState = (bytes: Uint8Array): unknown => JSON.parse(decoder.decode(bytes));
 
-/**
- * The same bytes as `encodeState`, piece after piece. Nobody may change what is in it meanwhile; who puts something
- * else in its place does not.
- */
+/** The same bytes as `encodeState`, in pieces. The value must not be mutated meanwhile. */
 export function* encodePieces(value: object): Generator<Uint8Array, void, void> {
   let text = '';
   for (const piece of textPieces(value)) {
@@ -39,7 +34,7 @@ function* textPieces(value: object): Generator<string, void, void> {
       yield head;
       yield* arrayPieces(part);
     } else {
-      // Of what JSON does not have there is no name either.
+      // Like `JSON.stringify`, omit properties that JSON cannot represent.
       const text = JSON.stringify(part) as string | undefined;
       if (text === undefined) continue;
       yield head + text;

@@ -1,4 +1,4 @@
-/** When one observer could not observe what comes by one way, as it really was. */
+/** The true periods in which an observer could not receive heartbeats over one path. */
 interface Span {
   readonly fromMs: number;
   readonly toMs: number;
@@ -8,10 +8,10 @@ export class Attention {
   private readonly absences: Span[] = [];
   private provenAtMs = 0;
 
-  /** `proofMsMax`: time without proof that beats arrive after which the observer cannot be held to have seen. */
+  /** `proofMsMax`: after this time without any heartbeat, the observer counts as blind. */
   constructor(private readonly proofMsMax: number) {}
 
-  /** Beats reach the observer: proof that what it did not hear did not come. */
+  /** A heartbeat has reached the observer, which proves that the path works. */
   proven(atMs: number): void {
     if (this.isBlind(atMs)) this.absent(this.provenAtMs, atMs);
     this.provenAtMs = atMs;
@@ -35,8 +35,7 @@ export class Attention {
   }
 
   /**
-   * From when on silence since `heardAtMs` may be held against a node: a short absence moves that by its length, a long
-   * one begins anew.
+   * The time from which a node's silence counts. A short absence of the observer postpones it; a long one restarts it.
    */
   silentSince(heardAtMs: number, graceFromMs: number): number {
     let sinceMs = heardAtMs;

@@ -1,4 +1,4 @@
-/** What is told of many durations. */
+/** Percentiles of durations. */
 export interface Durations {
   readonly count: number;
   /** Milliseconds; null when there were none. */

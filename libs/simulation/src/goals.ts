@@ -1,7 +1,4 @@
-/**
- * What issue 4 wants of the whole, as limits on figures. A goal that is missed is a figure to improve, not a broken
- * run.
- */
+/** Targets for the measured figures. A missed goal is reported, and does not fail the run. */
 import type { Figures } from './quality-of-service.js';
 
 export interface Goal {
@@ -43,17 +40,17 @@ export const noWrongSuspect: Goal = {
   limit: '0',
   read: ({ wrongSuspects }) => ({ figure: String(wrongSuspects), isMet: wrongSuspects === 0 }),
 };
-export const crashP50 = atMost('kill -9 to DOWN, p50', 500, ({ processCrashToDown }) => processCrashToDown.p50Ms);
-export const crashP99 = atMost('kill -9 to DOWN, p99', 1000, ({ processCrashToDown }) => processCrashToDown.p99Ms);
-export const silenceP50 = atMost('host gone to DOWN, p50', 3000, ({ hostCrashToDown }) => hostCrashToDown.p50Ms);
-/** Four beats a second are to be worth something. */
-export const silenceP99Often: Goal = {
+const crashP50 = atMost('kill -9 to DOWN, p50', 500, ({ processCrashToDown }) => processCrashToDown.p50Ms);
+const crashP99 = atMost('kill -9 to DOWN, p99', 1000, ({ processCrashToDown }) => processCrashToDown.p99Ms);
+const silenceP50 = atMost('host gone to DOWN, p50', 3000, ({ hostCrashToDown }) => hostCrashToDown.p50Ms);
+/** Four heartbeats a second must give faster detection than one. */
+const silenceP99Often: Goal = {
   what: 'host gone to DOWN, p99, with a beat every 250 ms or less',
   limit: '2.50 s',
   read: ({ hostCrashToDown, intervalMs }) => (intervalMs > 250 ? null : within(hostCrashToDown.p99Ms, 2500)),
 };
-export const silenceP99 = atMost('host gone to DOWN, p99', 5000, ({ hostCrashToDown }) => hostCrashToDown.p99Ms);
-export const silenceMax = atMost(
+const silenceP99 = atMost('host gone to DOWN, p99', 5000, ({ hostCrashToDown }) => hostCrashToDown.p99Ms);
+const silenceMax = atMost(
   'host gone to DOWN, at most (failure.timeoutMs)',
   15_000,
   ({ hostCrashToDown }) => hostCrashToDown.maxMs,
@@ -97,9 +94,9 @@ export const oneChange: Goal = {
   read: ({ downEntries }) => (downEntries === 0 ? null : { figure: String(downEntries), isMet: downEntries === 1 }),
 };
 /** One deadline is about 2.5 s with a beat a second, and all that is silent is known a confirming round later. */
-export const brakeSoon = atMost('outage to brake, at most', 5000, ({ outageToBrake }) => outageToBrake.maxMs);
-export const releaseSoon = atMost('beats back to release, at most', 2000, ({ endToRelease }) => endToRelease.maxMs);
-export const didBrake: Goal = {
+const brakeSoon = atMost('outage to brake, at most', 5000, ({ outageToBrake }) => outageToBrake.maxMs);
+const releaseSoon = atMost('beats back to release, at most', 2000, ({ endToRelease }) => endToRelease.maxMs);
+const didBrake: Goal = {
   what: 'brakes',
   limit: 'at least 1',
   read: ({ brakes }) => ({ figure: String(brakes), isMet: brakes > 0 }),

@@ -1,6 +1,6 @@
 /**
- * What really happened, as nobody in the simulated cluster knows it: who lives, what arrived when, when the coordinator
- * could not see. Invariants and figures are judged by this, never by what the code under test says of itself.
+ * What really happened: which processes ran, what arrived when, and when the coordinator was blind. Invariants and
+ * figures rely on this, never on the code under test.
  */
 import { Attention } from './attention.js';
 import type { Ending } from './simulated-node.js';

@@ -1,7 +1,6 @@
 /**
- * What must hold in every weather. A break ends the run: it is a bug of the cores or of this simulation, never a
- * figure. What today's code merely does not reach is a goal, see goals.ts. Looked at when something was applied, and
- * when something ought to have been.
+ * What must hold under all faults. A violation ends the run: it is a defect of the cores or of the simulation. Targets
+ * that may be missed are in `goals.ts`.
  */
 import { type Change, type Command, type Entry, isGone, type Membership, type Outcome } from '@muster/membership';
 import type { Attention } from './attention.js';
@@ -27,15 +26,11 @@ export interface InvariantOptions {
 }
 
 /**
- * For the tick that notices, the write and the way of the last beat; and for the beat of somebody else that proves the
- * way, which is as slow as beats are.
+ * Allowance for the last heartbeat's delay, the tick, the write, and another member's heartbeat that proves the path.
  */
 const DETECTION_BOUND_MS = 2000;
 const DETECTION_BOUND_INTERVALS = 2;
-/**
- * Lateness of its loop that the coordinator does not notice, once per absence. Milliseconds. After each the way has to
- * be proven again, by a beat of its own.
- */
+/** Delay of its event loop that the coordinator may not notice, once per absence. */
 const UNNOTICED_MS = 750;
 /** An absence of so many intervals gives everybody a full deadline. Count. */
 const GRACE_INTERVALS = 5;
@@ -63,7 +58,7 @@ export class Invariants {
     this.boundMs = Math.max(DETECTION_BOUND_MS, DETECTION_BOUND_INTERVALS * options.limits.intervalMs);
   }
 
-  /** A process ended without a word. */
+  /** A process has crashed. */
   crashed(nodeId: string, incarnation: number): void {
     const { clock, limits } = this.options;
     clock.after(limits.failureTimeoutMs + this.boundMs, () => this.isNoticed(nodeId, incarnation));

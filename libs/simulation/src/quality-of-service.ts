@@ -1,10 +1,9 @@
 /**
- * How good the detection was, after Chen, Toueg and Aguilera ("On the quality of service of failure detectors", 2002):
- * detection time, mistake rate, mistake duration, by the class of what really happened.
+ * Quality of detection after Chen, Toueg and Aguilera ("On the quality of service of failure detectors", 2002):
+ * detection time, mistake rate and mistake duration.
  *
- * A mistake is a process that lives and runs, under no weather of its own, and is taken for SUSPECT or DOWN. One that
- * stands still at that moment is rightly out of service: SUSPECT of it is none, DOWN of it is, unless it stood still
- * for as long as the settings allow.
+ * A mistake is SUSPECT or DOWN for a running process without network faults of its own. For a paused process, SUSPECT
+ * is right, and DOWN is a mistake unless the pause exceeded the configured limit.
  */
 import { isLive, type MemberStatus } from '@muster/contracts';
 import type { Change } from '@muster/membership';
@@ -46,7 +45,7 @@ export interface Figures {
   readonly brakes: number;
   readonly outageToBrake: Durations;
   readonly endToRelease: Durations;
-  /** Nodes under a weather of their own: how they were kept out. */
+  /** How nodes with network faults of their own were kept out of service. */
   readonly impaired: {
     readonly nodes: number;
     readonly outAfterMs: Durations;
@@ -125,13 +124,13 @@ export class QualityOfService {
     private readonly node: (nodeId: string) => SimulatedNode | undefined,
   ) {}
 
-  /** From now on this node has a weather of its own. */
+  /** From now on this node has network faults of its own. */
   impair(nodeId: string, atMs: number): void {
     if (!this.impaired.has(nodeId))
       this.impaired.set(nodeId, { sinceMs: atMs, outAfterMs: null, inServiceMs: 0, changes: 0 });
   }
 
-  /** No way from it works until then: what is said of it meanwhile is no mistake, for nobody could know better. */
+  /** The node is unreachable on every path until then, so no verdict about it counts as a mistake. */
   isolated(nodeId: string, untilMs: number): void {
     this.isolatedUntilMs.set(nodeId, Math.max(untilMs, this.isolatedUntilMs.get(nodeId) ?? 0));
   }

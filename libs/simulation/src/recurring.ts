@@ -1,4 +1,4 @@
-/** What happens again and again, each at random times of its own, until it is over. */
+/** Events that recur at random intervals until `end`. */
 import type { SeededRandom } from './seeded-random.js';
 import type { VirtualClock } from './virtual-clock.js';
 

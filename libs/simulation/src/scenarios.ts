@@ -1,4 +1,4 @@
-/** The fault matrix: each scenario is a weather, and the goals that it is about. */
+/** The fault matrix: each scenario has a set of faults, and goals. */
 import {
   BRAKE,
   DETECTION,
@@ -247,9 +247,7 @@ function pauses1s(world: World): void {
   crashes(world, 30_000, 'either');
 }
 
-/**
- * The mixture of the issue. Who is stalled changes every minute: his probes for others start late, and so do his beats.
- */
+/** A mix of everyday faults. Each minute other nodes are overloaded, which delays their probes and heartbeats. */
 function soak(world: World): void {
   const random = world.random.fork('soak');
   pauses(world, 30_000, 1000);

@@ -1,5 +1,5 @@
 import { SeededRandom } from './seeded-random.js';
-import { ANY, type LinkWeather, SimulatedNetwork } from './simulated-network.js';
+import { ANY, type LinkConditions, SimulatedNetwork } from './simulated-network.js';
 import { SimulatedStream } from './simulated-stream.js';
 import { VirtualClock } from './virtual-clock.js';
 
@@ -11,7 +11,7 @@ const stream: Way = (network, clock) => {
 };
 
 function sent(
-  weather: Partial<LinkWeather>,
+  weather: Partial<LinkConditions>,
   way: Way = messages,
   count = 1000,
 ): { arrived: number[]; lastMs: number; back: number } {

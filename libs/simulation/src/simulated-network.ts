@@ -1,13 +1,12 @@
 /**
- * The ways between named places, each direction of each with a weather of its own: delay, loss, duplication,
- * reordering, cut, clogged. Says when a message arrives, if ever; knows nothing of what the messages say. A message
- * meets the weather of the moment it is sent.
+ * Links between named places. Each direction has its own delay, loss, duplication, reordering, cuts and jams. The
+ * conditions at the time of sending decide when a message arrives, if at all.
  */
 import type { SeededRandom } from './seeded-random.js';
 import type { VirtualClock } from './virtual-clock.js';
 
-export interface LinkWeather {
-  /** Least time of the way. Milliseconds. */
+export interface LinkConditions {
+  /** Minimum delay. */
   readonly delayMsMin: number;
   /** Mean of the exponential tail on top of it. Milliseconds. */
   readonly delayMsTail: number;
@@ -24,7 +23,7 @@ export interface LinkWeather {
   readonly cloggedUntilMs: number;
 }
 
-export const LAN: LinkWeather = {
+export const LAN: LinkConditions = {
   delayMsMin: 0.2,
   delayMsTail: 1,
   delayMsMax: 50,
@@ -43,7 +42,7 @@ export const LOST = Infinity;
 
 /** One direction between two places. */
 export class Link {
-  private weather: LinkWeather = LAN;
+  private weather: LinkConditions = LAN;
   private version = -1;
   private lastArrivalMs = 0;
   private reverse: Link | null = null;
@@ -81,7 +80,7 @@ export class Link {
     return this.network.random.chance(this.now().duplicationRate) ? this.arrivalMs(sentAtMs) : LOST;
   }
 
-  private now(): LinkWeather {
+  private now(): LinkConditions {
     if (this.version !== this.network.version) {
       this.weather = this.network.weather(this.from, this.to);
       this.version = this.network.version;
@@ -91,12 +90,12 @@ export class Link {
 }
 
 export class SimulatedNetwork {
-  /** Grows with each change of the weather. */
+  /** Grows with each change of the conditions. */
   version = 0;
-  private readonly changes = new Map<string, Partial<LinkWeather>>();
+  private readonly changes = new Map<string, Partial<LinkConditions>>();
   private readonly links = new Map<string, Map<string, Link>>();
   /** Of all links without a change of their own: one object for thousands of them. Null: to be found out. */
-  private usual: LinkWeather | null = LAN;
+  private usual: LinkConditions | null = LAN;
 
   constructor(
     private readonly clock: VirtualClock,
@@ -104,7 +103,7 @@ export class SimulatedNetwork {
   ) {}
 
   /** Changes one direction from now on; null gives back what is usual there. The more exact change wins. */
-  change(from: string, to: string, weather: Partial<LinkWeather> | null): void {
+  change(from: string, to: string, weather: Partial<LinkConditions> | null): void {
     this.version += 1;
     this.usual = null;
     const key = `${from}>${to}`;
@@ -113,7 +112,7 @@ export class SimulatedNetwork {
   }
 
   /** Changes every link of one place, in both directions. */
-  changeBoth(place: string, weather: Partial<LinkWeather> | null): void {
+  changeBoth(place: string, weather: Partial<LinkConditions> | null): void {
     this.change(place, ANY, weather);
     this.change(ANY, place, weather);
   }
@@ -136,19 +135,19 @@ export class SimulatedNetwork {
     return link;
   }
 
-  /** Weather between two places, the more exact change over the less exact one. */
-  weather(from: string, to: string): LinkWeather {
+  /** The conditions of one link. A more specific change overrides a more general one. */
+  weather(from: string, to: string): LinkConditions {
     const everywhere = this.changesAt([`${ANY}>${ANY}`]);
     const here = this.changesAt([`${ANY}>${to}`, `${from}>${ANY}`, `${from}>${to}`]);
     return here.length === 0 ? (this.usual ??= changed(everywhere)) : changed([...everywhere, ...here]);
   }
 
-  private changesAt(keys: readonly string[]): Partial<LinkWeather>[] {
+  private changesAt(keys: readonly string[]): Partial<LinkConditions>[] {
     return keys.flatMap((key) => this.changes.get(key) ?? []);
   }
 }
 
-function changed(changes: readonly Partial<LinkWeather>[]): LinkWeather {
+function changed(changes: readonly Partial<LinkConditions>[]): LinkConditions {
   // A clog that is over somewhere does not end one that is not.
   const cloggedUntilMs = Math.max(0, ...changes.map((change) => change.cloggedUntilMs ?? 0));
   return Object.assign({}, LAN, ...changes, { cloggedUntilMs });

@@ -144,7 +144,7 @@ export class SimulatedNode implements Target {
     this.beat(new BeatTimer(this, this.incarnation));
   }
 
-  /** Ends without a word: the process alone, or its host with it. */
+  /** Crashes the process, or its whole host. */
   crash(how: 'process' | 'host'): void {
     this.isHostUp = how === 'process';
     this.process.end();
@@ -152,7 +152,7 @@ export class SimulatedNode implements Target {
     this.lane.end(this.isHostUp);
   }
 
-  /** Says its last word, and ends. */
+  /** Sends a leave message and ends. */
   leave(): void {
     this.state = 'left';
     this.tell(this.makeBeat());

@@ -1,17 +1,16 @@
 /**
- * Time that passes only from happening to happening, in whole milliseconds. What is due at the same time happens in the
- * order in which it was planned, so a run depends on nothing but its seed.
+ * A discrete-event clock in whole milliseconds. Events with the same time run in the order in which they were planned,
+ * so a run depends only on its seed.
  *
- * A wheel with a slot for each of the next milliseconds, and a heap for what lies further off: planning and taking cost
- * the same however much is planned. A happening is a link of its slot's list, so nothing is allocated for one that is
- * planned again and again.
+ * Near events are in a timing wheel, later ones in a heap. An event is itself a node of its slot's list, so planning it
+ * again allocates nothing.
  */
 
-/** Something that will happen, once each time it is planned. It must not be planned again before it has happened. */
+/** An event. It must not be planned again before it has run. */
 export abstract class Happening {
-  /** The next one of the same millisecond: the clock's. */
+  /** The next event of the same millisecond; set by the clock. */
   next: Happening | null = null;
-  /** The clock's, while it is planned for later than the wheel reaches. */
+  /** Set by the clock while the event is in the heap. */
   dueAtMs = 0;
   order = 0;
 

@@ -1,7 +1,4 @@
-/**
- * What scenarios are made of: troubles that come again and again until the end of a run. All times are virtual
- * milliseconds.
- */
+/** Recurring faults from which scenarios are built. All times are virtual milliseconds. */
 import type { SeededRandom } from './seeded-random.js';
 import { ANY } from './simulated-network.js';
 import type { SimulatedNode } from './simulated-node.js';
@@ -61,7 +58,7 @@ export function lossEverywhere(world: World, lossRate: number): void {
   world.network.change(ANY, ANY, { lossRate });
 }
 
-/** Marks a node as one that has a weather of its own, and gives it that. */
+/** Gives a node network faults of its own, and marks it for the statistics. */
 export function impair(world: World, node: SimulatedNode, atMs: number, act: () => void): void {
   world.clock.at(atMs, () => {
     world.quality.impair(node.nodeId, world.clock.nowMs());

@@ -44,7 +44,7 @@ const CLOCK_RATE_ERROR = 1e-4;
 const START_SPREAD_MS = 3000;
 /** Version of the agreed state under which a world runs. */
 const STATE_VERSION = 2;
-/** Without anything through a partition for so long, nobody can be held to have seen what comes by it. Intervals. */
+/** After this many intervals without a record, a partition counts as unobserved. */
 const PROOF_INTERVALS = 2.5;
 /** Changes that are told of when an invariant breaks. Count. */
 const TRACE_MAX = 30;

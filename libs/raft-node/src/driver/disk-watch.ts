@@ -1,14 +1,12 @@
 /**
- * Whether the disk of a leader is too slow, or too nearly full, for it to go on: then another should lead while that
- * can still be arranged.
+ * Decides whether a leader should hand over because its disk is slow or nearly full.
  *
- * A disk that stands still needs no watch: the loop stands still with it, no heartbeat leaves, and the others elect.
- * This is about the one that works just well enough to keep a bad leader in its place. When every disk is like that,
- * leadership moves once in `PAUSE_MS` and no more.
+ * A disk that hangs needs no check: the loop hangs too, and the others elect a new leader. If all disks are slow,
+ * leadership moves at most once in `PAUSE_MS`.
  */
 
 const PAUSE_MS = 60_000;
-/** Slow writes count for so long. */
+/** How long a slow write is remembered. */
 const MEMORY_MS = 10_000;
 const SLOW_WRITES = 3;
 
@@ -43,7 +41,7 @@ export class DiskWatch {
       : null;
   }
 
-  /** It was acted upon. */
+  /** A handover has begun. */
   told(nowMs: number): void {
     this.toldAtMs = nowMs;
     this.slowAtMs.length = 0;

@@ -6,7 +6,7 @@ import type { Credentials, TlsOptions } from '../transport/channel.js';
 export interface LoopSetup {
   readonly nodeId: PeerId;
   readonly clusterId: string;
-  /** Known to all members; of several the first is brought, and all are accepted. */
+  /** The first secret is used to authenticate; all are accepted. */
   readonly secret: string | readonly string[];
   readonly tls: TlsOptions | null;
   readonly storePath: string;
@@ -16,10 +16,7 @@ export interface LoopSetup {
   /** How others reach us; null for host and port. */
   readonly advertise: string | null;
   readonly peers: Peers;
-  /**
-   * The first members, all the same, when the group is formed now; null to join one, or to go on with what the store
-   * holds.
-   */
+  /** The founding members, identical on each of them. Null to join a group, or to continue with the stored one. */
   readonly found: Configuration | null;
   readonly tickMs: number;
   readonly electionTicks: number;
@@ -28,10 +25,7 @@ export interface LoopSetup {
   readonly keepEntries: number;
   /** Free space under which a leader hands over while it still can write. Bytes. */
   readonly lowWaterBytes: number;
-  /**
-   * Entries that the main thread was given and has not applied, besides those that the store held: beyond that it
-   * stands still, and memory would run out. Count.
-   */
+  /** Limit of entries that wait for the main thread, besides those restored at the start. It bounds memory. */
   readonly unappliedMax: number;
   /** Highest version of the agreed state that is read here. */
   readonly stateVersionMax: number;
@@ -46,7 +40,7 @@ export type ToLoop =
   | { readonly kind: 'compact'; readonly id: number; readonly index: number; readonly data: Uint8Array }
   | { readonly kind: 'peers'; readonly peers: Peers }
   | { readonly kind: 'credentials'; readonly credentials: Credentials }
-  /** So far the main thread has applied; told now and then. */
+  /** Occasional progress report of the main thread. */
   | { readonly kind: 'applied'; readonly index: number }
   | { readonly kind: 'stop' };
 
@@ -84,5 +78,5 @@ export type FromLoop =
   | { readonly kind: 'pulse'; readonly pulse: Pulse }
   | { readonly kind: 'address'; readonly nodeId: PeerId; readonly address: string }
   | { readonly kind: 'trouble'; readonly text: string }
-  /** It cannot go on, and has stopped talking to anybody. */
+  /** The loop has stopped and closed its connections. */
   | { readonly kind: 'failed'; readonly text: string };

@@ -1,9 +1,8 @@
 /**
- * Runs the core: takes what came in, lets it decide, writes, sends, hands on; in this order and one Ready at a time.
+ * Drives the Raft core: feeds it input, then writes, sends and delivers each `Ready`, one at a time.
  *
- * Everything that comes in between two turns is one turn: proposals that wait for a write share the next one. What
- * cannot be written ends the loop: it stops listening, so that the others see at once that we are gone, and says why.
- * It decides nothing that is Raft's business.
+ * All input since the last turn is handled together, so waiting proposals share one write. A failed write ends the
+ * loop. It then closes its port, so that the others notice at once, and reports the reason.
  */
 import { statfs } from 'node:fs';
 import { dirname } from 'node:path';
@@ -11,7 +10,7 @@ import { systemTimers } from '@muster/base';
 import { entryBytes, founded, membersOf, type Message, type PeerId, Raft, type Ready } from '@muster/raft';
 import {
   connectionRefusal,
-  heirOf,
+  successorOf,
   type LoopCounts,
   NO_PULSE,
   PeerContacts,
@@ -26,7 +25,7 @@ import { RaftTransport } from '../transport/raft-transport.js';
 import { DiskWatch } from './disk-watch.js';
 import type { FromLoop, LoopSetup, ToLoop } from './messages.js';
 import { SnapshotSaving } from './snapshot-saving.js';
-import { Telling } from './telling.js';
+import { MessageBatcher } from './message-batcher.js';
 import { TickClock } from './tick-clock.js';
 
 const PROPOSAL_BYTES_MAX = 1024 * 1024;
@@ -59,7 +58,7 @@ export class RaftLoop {
   private given = 0;
   private applied = 0;
   private readonly unappliedMax: number;
-  private readonly telling: Telling;
+  private readonly batcher: MessageBatcher;
   private readonly saving: SnapshotSaving;
 
   private constructor(
@@ -67,7 +66,7 @@ export class RaftLoop {
     private readonly store: RaftStore,
     post: (messages: readonly FromLoop[]) => void,
   ) {
-    this.telling = new Telling(post);
+    this.batcher = new MessageBatcher(post);
     this.saving = new SnapshotSaving({
       stage: (index, part, bytes) => store.stage(index, part, bytes),
       finish: (index, data) => this.compact(index, data),
@@ -81,7 +80,7 @@ export class RaftLoop {
     this.raft = new Raft({ id: nodeId, electionTicks, heartbeatTicks, random: Math.random }, restored);
     this.given = restored.snapshot?.index ?? 0;
     this.applied = this.given;
-    // All of them are given at once when it starts: else one that ended for this would never start again.
+    // Restored entries are delivered at once. Counting them could keep a member from ever starting again.
     this.unappliedMax = setup.unappliedMax + restored.entries.length;
     if (restored.snapshot !== null && restored.snapshot.index > 0)
       this.tell({ kind: 'restore', index: restored.snapshot.index, data: restored.snapshot.data });
@@ -177,11 +176,11 @@ export class RaftLoop {
   private due(): void {
     if (this.isDue || this.isEnded) return;
     this.isDue = true;
-    // After all that has arrived by now: it becomes one turn, and one write.
+    // Waits for all input that has already arrived, so that it shares one write.
     setImmediate(() => {
-      this.telling.turnBegins();
+      this.batcher.turnBegins();
       this.attempt(() => this.turn());
-      this.telling.turnEnds();
+      this.batcher.turnEnds();
     });
   }
 
@@ -199,7 +198,7 @@ export class RaftLoop {
     for (const id of this.reads.splice(0)) this.raft.requestRead(id);
     this.proposeAll();
     for (let ready = this.raft.ready(); ready !== null; ready = this.raft.ready()) this.perform(ready);
-    this.sparesDisk();
+    this.handOverIfDiskIsBad();
     this.tellRole();
   }
 
@@ -209,10 +208,7 @@ export class RaftLoop {
     this.contacts.heard(message, this.raft.term, systemTimers.nowMs());
   }
 
-  /**
-   * A leader's snapshot is written as it comes, so that not all of it is to be written at its end. What is not of this
-   * leader is written for nothing.
-   */
+  /** Writes a leader's snapshot chunk by chunk, to keep the final write short. A stale chunk does no harm. */
   private stage({ index, offset, totalBytes, chunk }: Extract<Message, { readonly kind: 'snapshot' }>): void {
     const part = partOf({ offset, bytes: chunk.byteLength, totalBytes });
     if (part !== null && index > this.raft.status().snapshotIndex) this.store.stage(index, part, chunk);
@@ -221,7 +217,7 @@ export class RaftLoop {
   private perform(ready: Ready): void {
     this.contacts.sending(ready.early, systemTimers.nowMs());
     this.transport.send(ready.early);
-    // What is committed was written in an earlier turn: nobody has to wait for what is written now.
+    // Committed entries were written in an earlier turn, so they need not wait for this write.
     this.handOn(ready);
     if (ready.hard !== null || ready.snapshot !== null || ready.entries.length > 0) this.write(ready);
     this.contacts.sending(ready.messages, systemTimers.nowMs());
@@ -229,7 +225,7 @@ export class RaftLoop {
     if (ready.snapshot !== null) {
       this.counts.snapshotsReceived += 1;
       this.given = ready.snapshot.index;
-      // It comes as a whole, however far behind the main thread was.
+      // The snapshot replaces the main thread's backlog.
       this.applied = this.given;
       this.tell({ kind: 'restore', index: ready.snapshot.index, data: ready.snapshot.data });
       this.sweep();
@@ -255,7 +251,7 @@ export class RaftLoop {
   }
 
   private write(ready: Ready): void {
-    this.telling.writeBegins();
+    this.batcher.writeBegins();
     const startedMs = performance.now();
     this.store.write(ready);
     const tookMs = performance.now() - startedMs;
@@ -274,21 +270,21 @@ export class RaftLoop {
     });
   }
 
-  /** Another leads while this disk still lets us hand over. */
-  private sparesDisk(): void {
+  /** Hands leadership over while a slow or nearly full disk still works. */
+  private handOverIfDiskIsBad(): void {
     if (!this.raft.isLeader) return;
     const nowMs = performance.now();
     const trouble = this.disk.trouble(nowMs);
     if (trouble === null) return;
-    const heir = heirOf(this.raft.status(), 2 * this.setup.heartbeatTicks);
-    if (heir === null || this.raft.transferLeadership(heir).kind !== 'transferring') return;
+    const successor = successorOf(this.raft.status(), 2 * this.setup.heartbeatTicks);
+    if (successor === null || this.raft.transferLeadership(successor).kind !== 'transferring') return;
     this.disk.told(nowMs);
     this.counts.diskHandovers += 1;
-    this.tell({ kind: 'trouble', text: `leadership goes to '${heir}': ${trouble}` });
+    this.tell({ kind: 'trouble', text: `leadership goes to '${successor}': ${trouble}` });
     this.due();
   }
 
-  /** In as few appends as their bytes allow. */
+  /** Batches proposals up to `PROPOSAL_BYTES_MAX`. */
   private proposeAll(): void {
     const waiting = this.proposals.splice(0);
     while (waiting.length > 0) {
@@ -328,7 +324,7 @@ export class RaftLoop {
     }
   }
 
-  /** A snapshot of our own that is on the disk but for its last step. */
+  /** Completes a local snapshot whose parts are already on disk. */
   private compact(index: number, data: Uint8Array): void {
     const snapshot = this.raft.compact(index, data, this.setup.keepEntries);
     if (snapshot === null) return;
@@ -340,13 +336,13 @@ export class RaftLoop {
     if (this.saving.sweep()) this.saveOn();
   }
 
-  /** A step a turn: what comes in between is not kept waiting. */
+  /** One step per turn, so that other input is not delayed. */
   private saveOn(): void {
     setImmediate(() => this.attempt(() => this.saving.step() && this.saveOn()));
   }
 
   private tell(message: FromLoop): void {
-    this.telling.tell(message);
+    this.batcher.tell(message);
   }
 
   private tellRole(): void {
@@ -400,7 +396,7 @@ export class RaftLoop {
     };
   }
 
-  /** A fault ends the loop: to go on could mean to say what is not so. */
+  /** Any error ends the loop: continuing could acknowledge data that is not durable. */
   private attempt(work: () => void): void {
     if (this.isEnded) return;
     try {

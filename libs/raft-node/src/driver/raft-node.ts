@@ -87,11 +87,9 @@ const SNAPSHOT_ENTRIES = 10_000;
 const SNAPSHOT_BYTES = 64 * 1024 * 1024;
 const READ_AGAIN_MS = 25;
 const TIMEOUT_MS = 5000;
-/**
- * Of what may lie about unapplied, after how much the loop is told again how far we are: each time wakes its thread.
- */
+/** Progress is reported after this share of `unappliedMax`, because each report wakes the Raft thread. */
 const APPLIED_SHARE = 1 / 8;
-/** The id of what nobody waits for: ids of questions begin at 1. */
+/** The id of a request whose answer is not awaited. Other ids begin at 1. */
 const NOBODY = 0;
 
 export class RaftNode {
@@ -162,7 +160,7 @@ export class RaftNode {
     return this.latestRole;
   }
 
-  /** What the loop last told, at most 100 ms ago unless it stands still; ages are as of now. */
+  /** The loop's last report, at most 100 ms old unless the loop is stalled. */
   pulse(): AgedPulse {
     const { electionTicks, tickMs } = this.setup;
     return agedAt(this.thread.pulse, this.timers.nowMs(), electionTicks * tickMs);
@@ -170,7 +168,7 @@ export class RaftNode {
 
   /** Resolves when the entry is committed and was applied here. */
   propose(data: Uint8Array, timeoutMs = TIMEOUT_MS): Promise<Applied> {
-    // A view of something larger would take all of that along.
+    // Posting a view would copy its whole underlying buffer.
     const own = data.byteLength === data.buffer.byteLength ? data : new Uint8Array(data);
     return this.ask((id) => ({ kind: 'propose', id, data: own }), timeoutMs, 'the proposal was not committed');
   }
@@ -196,7 +194,7 @@ export class RaftNode {
         throw error;
       });
       if (index !== null) return index;
-      // No leader yet, or the question was lost. Each attempt is another question.
+      // There is no leader yet, or the request was lost. Each attempt has a new id.
       if (this.timers.nowMs() + READ_AGAIN_MS > endMs)
         throw new RaftUnavailable(
           'unknown',
@@ -207,7 +205,7 @@ export class RaftNode {
     }
   }
 
-  /** Resolves when somebody else leads, or we do no more. */
+  /** Resolves when the term has changed. */
   async transfer(to: PeerId, timeoutMs = TIMEOUT_MS): Promise<void> {
     const { term } = this.latestRole;
     await this.ask((id) => ({ kind: 'transfer', id, to }), timeoutMs, 'the handover did not begin');
@@ -296,7 +294,7 @@ export class RaftNode {
     }
   }
 
-  private takeUnasked(): void {
+  private takeAutomaticSnapshot(): void {
     void this.taken().then((taken) => taken !== null && this.post({ kind: 'compact', id: NOBODY, ...taken }));
   }
 
@@ -356,7 +354,7 @@ export class RaftNode {
       else this.settle(id, new RaftUnavailable('lost', `another entry took its place at ${index}`));
     }
     this.reached();
-    if (this.taking === null && this.pace.isDue(this.appliedIndex, this.timers.nowMs())) this.takeUnasked();
+    if (this.taking === null && this.pace.isDue(this.appliedIndex, this.timers.nowMs())) this.takeAutomaticSnapshot();
   }
 
   private restore(index: number, data: Uint8Array): void {

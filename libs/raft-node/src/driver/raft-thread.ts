@@ -20,8 +20,8 @@ const WORKER_ENTRY = new URL(
   import.meta.url,
 );
 /**
- * Most of what the loop makes is gone at the next turn: more room for it would only be memory that is never given back,
- * and half of it twice the pauses.
+ * Size of V8's young generation. The loop's objects are short-lived: more would waste memory, and half of it would
+ * double the number of collections.
  */
 const YOUNG_MB = 8;
 

@@ -1,10 +1,9 @@
-/** Where the ids of questions begin. */
+/** The first request id of a process. */
 import { randomInt } from 'node:crypto';
 
 /**
- * Somewhere else in each life of a member: a leader may answer a question of the life before only after a restart, and
- * that answer, which is about an earlier time, must not be taken for the one to a new question. Leaves room for 2^52
- * questions.
+ * Random, so that a late answer to a read from before a restart is not taken for the answer to a new read. Leaves room
+ * for 2^52 requests.
  */
 export function firstRequestId(): number {
   return randomInt(2 ** 47) + 1;

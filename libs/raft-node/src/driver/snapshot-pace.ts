@@ -1,15 +1,12 @@
 /** When to make the next snapshot of the state machine. Pure: entries and times go in. */
 
-/**
- * Of all time, how much may go into snapshots that nobody asked for, at most: the thread that makes them answers people
- * and judges members.
- */
+/** Largest share of the main thread's time that automatic snapshots may take. */
 const SHARE_MAX = 1 / 20;
 
 export interface PaceLimits {
   /** Entries applied after which one is due. Count. */
   readonly entries: number;
-  /** The same in bytes: they lie in memory until then. A state that is larger waits for as many as it has itself. */
+  /** The same limit in bytes of entries. If the state is larger, its size is the limit. */
   readonly bytes: number;
 }
 
@@ -25,7 +22,7 @@ export class SnapshotPace {
     this.appliedBytes += bytes;
   }
 
-  /** A state with a lot in it, under many writes, waits longer: the log grows instead, which is cheap. */
+  /** A large state under many writes gets fewer snapshots; a longer log is cheaper. */
   isDue(appliedIndex: number, nowMs: number): boolean {
     const { entries, bytes } = this.limits;
     return (
@@ -34,19 +31,19 @@ export class SnapshotPace {
     );
   }
 
-  /** One of ours is being made: what is applied from now on is not in it. */
+  /** A local snapshot has begun. It does not include later entries. */
   begun(): void {
     this.appliedBytes = 0;
   }
 
-  /** It has so many bytes, and took so long to put together. */
+  /** Records the size and the cost of a local snapshot. */
   made(index: number, stateBytes: number, tookMs: number, nowMs: number): void {
     this.atIndex = index;
     this.stateBytes = stateBytes;
     this.notBeforeMs = nowMs + tookMs * (1 / SHARE_MAX - 1);
   }
 
-  /** One that came from elsewhere, and is on the disk. */
+  /** Records a snapshot from the leader or the store. */
   received(index: number, stateBytes: number): void {
     this.atIndex = index;
     this.stateBytes = stateBytes;

@@ -1,7 +1,6 @@
 /**
- * Writes our own snapshots part by part, between the turns of the loop: one write of all of it would hold the loop, and
- * every commit with it, for as long as the disk takes for many megabytes. Decides in which order; a snapshot counts
- * once its last step is done, and what a crash leaves of the steps before is swept later.
+ * Writes local snapshots in parts between the turns of the loop, because one large write would delay all commits. A
+ * snapshot is valid only after its last step. Parts left by a crash are deleted later.
  */
 import { partAt, partsOf } from '../store/snapshot-parts.js';
 
@@ -16,27 +15,27 @@ export interface SavingPorts {
   stage(index: number, part: number, bytes: Uint8Array): void;
   /** Makes it the snapshot, unless there is a later one. */
   finish(index: number, data: Uint8Array): void;
-  /** Deletes some of what is of no use; false when there is nothing more. */
+  /** Deletes some obsolete rows; false when none are left. */
   sweep(): boolean;
   saved(id: number): void;
 }
 
 interface Job {
   readonly order: SaveOrder;
-  /** Who is told when it is saved: those too whose own snapshot was not worth saving any more. */
+  /** The requests to answer when it is saved, including those of snapshots that it superseded. */
   readonly ids: readonly number[];
 }
 
 export class SnapshotSaving {
   private job: Job | null = null;
   private part = 0;
-  /** The latest that came meanwhile. */
+  /** The newest snapshot that waits for its turn. */
   private next: Job | null = null;
   private isSweeping = false;
 
   constructor(private readonly ports: SavingPorts) {}
 
-  /** True when somebody has to call `step` until it says that all is done; false when somebody does already. */
+  /** True if the caller must start calling `step`; false if that is already under way. */
   save(order: SaveOrder): boolean {
     const isIdle = this.job === null && !this.isSweeping;
     if (this.job === null) this.begin({ order, ids: [order.id] });
@@ -44,10 +43,7 @@ export class SnapshotSaving {
     return isIdle;
   }
 
-  /**
-   * What others have left has to go, though no snapshot of ours is saved: after a crash, or when one came from
-   * elsewhere. True as for `save`.
-   */
+  /** Schedules the deletion of obsolete rows, after a crash or a received snapshot. Returns like `save`. */
   sweep(): boolean {
     const isIdle = this.job === null && !this.isSweeping;
     this.isSweeping = true;

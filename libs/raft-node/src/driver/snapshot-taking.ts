@@ -1,12 +1,11 @@
 /**
- * Takes a snapshot of the state machine over several turns of the event loop, a few milliseconds each: to write out a
- * large state at once would keep the main thread from its beats and its answers. What was applied meanwhile is not in
- * it; that is for the state machine to see to.
+ * Takes a snapshot over several turns of the event loop, so that a large state does not delay heartbeats and HTTP
+ * answers. The state machine must keep later entries out of the snapshot.
  */
 import { systemTimers } from '@muster/base';
 import type { SnapshotPieces } from '@muster/raft-group';
 
-/** After so long the others have their turn. Milliseconds. */
+/** Yields to the event loop after this time. */
 const SLICE_MS = 5;
 
 export interface Taken {
@@ -15,7 +14,7 @@ export interface Taken {
   readonly heldMs: number;
 }
 
-/** `isOver`: asked between slices; null comes out once it says so. */
+/** Returns null if `isOver` becomes true between two slices. */
 export async function takeSnapshot(
   snapshot: Uint8Array | SnapshotPieces,
   isOver: () => boolean,

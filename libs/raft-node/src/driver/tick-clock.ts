@@ -1,9 +1,8 @@
 /**
- * Turns a monotonic clock into ticks, and notices when we stood still.
+ * Turns a monotonic clock into ticks, and detects stalls.
  *
- * After a pause only a few ticks are given: what the others said meanwhile lies in the sockets and has to be heard
- * first, or a member that was stopped for seconds would stand for election although its leader never ceased to speak.
- * Time that is not ticked is counted as a stall.
+ * After a stall only a few ticks are made up for. Otherwise the member would start an election before it has read the
+ * leader's heartbeats that wait in its sockets.
  */
 export interface Due {
   readonly ticks: number;

@@ -1,14 +1,11 @@
 /**
- * A command of the application that is too large for one entry, put together again from the entries that hold its
- * parts. Pure, and the same everywhere: what is agreed on is the order of the parts, and the command counts at the
- * place of its last one.
+ * Reassembles a command that was split over several entries. It takes effect at the index of its last part.
  *
- * One at a time. A leader proposes the parts in their order; when they do not come so, because it was replaced or could
- * not go on, the command is lost as a whole. What was kept of it goes with the part that does not follow, when the next
- * one begins, or with the first entry of another term.
+ * Only one command is assembled at a time. It is discarded if a part is out of order, another command begins, or an
+ * entry of another term arrives.
  */
 export interface Part {
-  /** Of the command, made up by who proposed it. */
+  /** Id of the command, chosen by the proposer. */
   readonly id: string;
   readonly part: number;
   /** Parts in all. */
@@ -26,7 +23,7 @@ export interface Assembly {
 export type Assembled =
   /** More is to come. */
   | { readonly kind: 'part'; readonly assembly: Assembly | null }
-  /** It belongs to nothing that is being put together. */
+  /** The part does not continue the current command. */
   | { readonly kind: 'lost'; readonly assembly: Assembly | null }
   | { readonly kind: 'whole'; readonly bytes: Uint8Array };
 
@@ -45,7 +42,7 @@ export function partsOf(id: string, data: Uint8Array): Part[] {
   }));
 }
 
-/** A part that follows nothing: whoever gives up says so, and nothing of it is kept. */
+/** An out-of-order part, which makes all members discard the command. */
 export function abandoned({ id, of }: Part): Part {
   return { id, part: of, of, bytes: new Uint8Array(0) };
 }
@@ -61,7 +58,7 @@ export function assemble(before: Assembly | null, { id, part, of, bytes }: Part,
     : { kind: 'whole', bytes: Uint8Array.from(Buffer.concat(parts)) };
 }
 
-/** What is left of it when an entry of that term comes: its leader proposes no more once another one leads. */
+/** Discards an assembly of another term: its leader cannot complete it. */
 export function stillOf(assembly: Assembly | null, term: number): Assembly | null {
   return assembly?.term === term ? assembly : null;
 }

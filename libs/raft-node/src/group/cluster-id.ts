@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Newcomer } from '@muster/raft-group';
 
-/** The id of the group that these members found, whoever computes it. */
+/** The id of the group with these founders. Every release must compute the same one. */
 export function clusterIdOf(cluster: string, members: readonly Pick<Newcomer, 'nodeId' | 'storeId'>[]): string {
   const stores = members
     .toSorted((a, b) => (a.nodeId < b.nodeId ? -1 : 1))

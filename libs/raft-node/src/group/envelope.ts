@@ -1,4 +1,4 @@
-/** How entries and snapshots tell what is the directory's from what is the application's. Pure. */
+/** The byte formats of entries and snapshots, which hold both the directory and the application's data. */
 import type { Configuration, Restored } from '@muster/raft';
 import { type Directory, type DirectoryCommand, directoryOf, type Newcomer } from '@muster/raft-group';
 import type { Assembly, Part } from './assembly.js';
@@ -11,7 +11,7 @@ export type Enveloped =
 
 export interface GroupState {
   readonly directory: Directory;
-  /** What is there of a command whose last part has not come. */
+  /** The parts of an incomplete command. */
   readonly assembly: Assembly | null;
   /** Null before the application had any. */
   readonly application: Uint8Array | null;
@@ -20,7 +20,7 @@ export interface GroupState {
 const APPLICATION = 0;
 const DIRECTORY = 1;
 const PART = 2;
-/** A kind of its own, although it is the directory's: the first release ends at it with words, and not by accident. */
+/** A directory command with its own tag, so that the first release stops at it with a clear message. */
 const RAISE = 3;
 const HEAD_BYTES = 5;
 const LENGTH_BYTES = 4;
@@ -55,7 +55,7 @@ export function openEntry(bytes: Uint8Array): Enveloped {
   if (tag === DIRECTORY || tag === RAISE)
     return { kind: 'directory', command: JSON.parse(Buffer.from(payload).toString('utf8')) as DirectoryCommand };
   if (tag === PART) {
-    const { value, rest } = lengthened(payload);
+    const { value, rest } = readWithLength(payload);
     return { kind: 'part', part: { ...(value as Omit<Part, 'bytes'>), bytes: rest } };
   }
   throw new Error(
@@ -63,10 +63,7 @@ export function openEntry(bytes: Uint8Array): Enveloped {
   );
 }
 
-/**
- * Length of the directory, what else there is, the directory, a command that is being put together, the state of the
- * application.
- */
+/** Layout: length of the directory, flags, directory, incomplete command, application state. */
 export function sealSnapshot({ directory, assembly, application }: GroupState): Uint8Array {
   const text = Buffer.from(JSON.stringify(directory));
   const head = Buffer.alloc(HEAD_BYTES);
@@ -99,7 +96,7 @@ function sealedAssembly({ parts, ...head }: Assembly): Uint8Array[] {
 }
 
 function openAssembly(bytes: Uint8Array): { readonly assembly: Assembly; readonly rest: Uint8Array } {
-  const { value, rest } = lengthened(bytes);
+  const { value, rest } = readWithLength(bytes);
   const { sizes, ...head } = value as Omit<Assembly, 'parts'> & { readonly sizes: readonly number[] };
   let offset = 0;
   const parts = sizes.map((size) => rest.subarray(offset, (offset += size)));
@@ -113,15 +110,15 @@ function withLength(value: object): Uint8Array {
   return Buffer.concat([length, text]);
 }
 
-function lengthened(data: Uint8Array): { readonly value: unknown; readonly rest: Uint8Array } {
+function readWithLength(data: Uint8Array): { readonly value: unknown; readonly rest: Uint8Array } {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
   const end = LENGTH_BYTES + bytes.readUInt32BE(0);
   return { value: JSON.parse(bytes.toString('utf8', LENGTH_BYTES, end)), rest: data.subarray(end) };
 }
 
 /**
- * What each founder writes, all the same. As a snapshot of entry 1, which nobody holds, so that members who join later
- * get the directory as well; in term 1, in which nobody can lead, since the first election is for term 2.
+ * What every founder writes. It is a snapshot at index 1, so that later members receive the directory too. Its term is
+ * 1, which has no leader: the first election is for term 2.
  */
 export function foundingState(members: readonly Newcomer[]): Restored {
   const config: Configuration = { voters: members.map(({ nodeId }) => nodeId).toSorted(), outgoing: [], learners: [] };

@@ -1,4 +1,4 @@
-/** One question to a coordinator over HTTP or HTTPS, and its answer whole. */
+/** One HTTP or HTTPS request to a coordinator, with a buffered answer. */
 import { type IncomingHttpHeaders, type IncomingMessage, request as requestPlain } from 'node:http';
 import { request as requestTls } from 'node:https';
 
@@ -39,13 +39,13 @@ export async function exchange(question: Question, https?: HttpsAccess): Promise
     });
     return { status: response.statusCode ?? 0, headers: response.headers, text: await limitedText(response) };
   } catch (error) {
-    // What an abort says itself is only that it was one.
+    // An abort error does not name its cause; the signal does.
     const words = signal.aborted ? String((signal.reason as Error).message) : https?.fault(error);
     throw words === undefined || words === null ? error : new Error(words, { cause: error });
   }
 }
 
-/** Whoever answers on a port may answer without end. */
+/** Limits the size, because any program may be listening at the address. */
 async function limitedText(response: IncomingMessage): Promise<string> {
   const pieces: Uint8Array[] = [];
   let bytes = 0;

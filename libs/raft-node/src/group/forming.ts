@@ -1,9 +1,4 @@
-/**
- * Carries out `formation.ts`: asks around until there is a group, promises durably before it tells, and makes the store
- * one of the group.
- *
- * Ends with the store founded: what it belongs to is settled from then on, whatever settings say.
- */
+/** Carries out `formationStep` until the store belongs to a group. Settings cannot change that group afterwards. */
 import { backOffMs } from '@muster/base';
 import {
   type FoundingPromise,
@@ -20,18 +15,18 @@ import type { GroupStore, PeerClient, Platform } from './platform.js';
 
 export interface Formed {
   readonly clusterId: string;
-  /** Members as they were known when we came to belong. */
+  /** The members at the time of founding or joining. */
   readonly peers: readonly Newcomer[];
 }
 
 /** What forming counts. */
 export const NO_FORMATION = { formationRounds: 0, joinsRefused: 0 };
 const ROUND_MS = 300;
-/** Once all are seen it is a matter of a few answers; the sooner all have founded, the sooner they elect. */
+/** Shorter rounds after a promise: only a few answers are missing before the first election. */
 const PROMISED_ROUND_MS = 100;
-/** No answer takes so long, unless we stood still ourselves. */
+/** A round takes longer only if this process was stalled. */
 const HEARD_MS_MAX = 3000;
-/** Somebody has to do something before we are taken in: no need to ask often. */
+/** A refusal needs an operator, so retries back off up to this time. */
 const REFUSED_MS_MAX = 5000;
 const PROMISE = 'promise';
 
@@ -64,8 +59,7 @@ export class Forming {
       this.counts.formationRounds += 1;
       const found = await this.introductions.ask(signal);
       if (signal.aborted) break;
-      // Whoever stood still decides nothing by what it heard before: a disk may have been lost since, and what it
-      // promised with it.
+      // After a stall the answers are stale: a peer may since have lost its disk, and its promise with it.
       if (found.tookMs > HEARD_MS_MAX) continue;
       const formed = await this.step(found, signal);
       if (formed !== null) return formed;
@@ -82,7 +76,7 @@ export class Forming {
       case 'wait':
         this.state = 'forming';
         this.refusals = 0;
-        this.vow(step.promise);
+        this.savePromise(step.promise);
         this.tell(`${step.detail}${unanswered(found)}`);
         return null;
       case 'found':
@@ -98,7 +92,7 @@ export class Forming {
     }
   }
 
-  private vow(promise: FoundingPromise | null): void {
+  private savePromise(promise: FoundingPromise | null): void {
     if (promise === null || JSON.stringify(promise) === JSON.stringify(this.promised)) return;
     this.store.putNote(PROMISE, JSON.stringify(promise));
     this.promised = promise;
@@ -110,14 +104,14 @@ export class Forming {
     const reasons: string[] = [];
     let refusals = 0;
     for (const url of whereToAsk(via)) {
-      const reception = await this.introductions.join(url, request, signal);
-      if (reception.kind === 'welcome' && reception.answer.clusterId === clusterId) {
+      const outcome = await this.introductions.join(url, request, signal);
+      if (outcome.kind === 'welcome' && outcome.answer.clusterId === clusterId) {
         this.store.found(clusterId, { hard: { term: 0, votedFor: null, commit: 0 }, snapshot: null, entries: [] });
         this.logger.info({ clusterId, by: url }, 'Raft group joined');
-        return { clusterId, peers: reception.answer.peers };
+        return { clusterId, peers: outcome.answer.peers };
       }
-      if (reception.kind !== 'welcome') reasons.push(reception.reason);
-      if (reception.kind !== 'refused') continue;
+      if (outcome.kind !== 'welcome') reasons.push(outcome.reason);
+      if (outcome.kind !== 'refused') continue;
       this.counts.joinsRefused += 1;
       refusals = this.refusals + 1;
       break;
@@ -134,13 +128,13 @@ export class Forming {
   }
 }
 
-/** What was promised last, by whoever had this store; null for nothing. */
+/** The last promise in this store, or null. */
 export function promiseIn(store: GroupStore): FoundingPromise | null {
   const note = store.note(PROMISE);
   return note === null ? null : foundingPromiseSchema.parse(JSON.parse(note));
 }
 
-/** The leader first, then everybody: any member passes a wish on. */
+/** The leader first, then all others: any member forwards a join request. */
 function whereToAsk(via: readonly RaftIntroduction[]): string[] {
   const leaders = via.flatMap(({ leaderHttpUrl }) => (leaderHttpUrl === null ? [] : [leaderHttpUrl]));
   return [...new Set([...leaders, ...via.map(({ httpUrl }) => httpUrl)])];

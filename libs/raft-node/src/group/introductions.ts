@@ -1,6 +1,5 @@
 /**
- * Asks coordinators who they are, and to be taken in, over HTTP. Decides nothing; what is not signed with the secret of
- * the cluster was not said.
+ * HTTP client for introductions and join requests. An introduction counts only if it is signed with the cluster secret.
  */
 import { randomUUID } from 'node:crypto';
 import { isNativeError } from 'node:util/types';
@@ -20,16 +19,16 @@ import { isSigned, signatureOf } from './signature.js';
 
 export interface Found {
   readonly introductions: readonly RaftIntroduction[];
-  /** Why the others did not introduce themselves, in words, by address. */
+  /** Errors by address. */
   readonly troubles: ReadonlyMap<string, string>;
-  /** Age of the oldest of what they said, at most. Milliseconds. */
+  /** Upper bound for the age of the answers. */
   readonly tookMs: number;
 }
 
-/** What a member answered to a wish to be taken in. */
-export type Reception =
+/** The result of a join request. */
+export type JoinOutcome =
   | { readonly kind: 'welcome'; readonly answer: RaftJoinAnswer }
-  /** Never like this. */
+  /** A retry will not help. */
   | { readonly kind: 'refused'; readonly reason: string }
   | { readonly kind: 'later'; readonly reason: string };
 
@@ -41,7 +40,7 @@ const ADDRESSES_MAX = 64;
 const CONFLICT = 409;
 
 export class Introductions {
-  /** `secrets`: as they are now; the first is brought, all are accepted. */
+  /** `secrets` returns the current ones. The first signs; all are accepted. */
   constructor(
     private readonly secrets: () => readonly string[],
     private readonly discover: () => Promise<readonly string[]>,
@@ -70,8 +69,8 @@ export class Introductions {
     return { introductions: [...byStore.values()], troubles, tookMs: systemTimers.nowMs() - askedAtMs };
   }
 
-  /** Asks for a nonce of the leader first: nobody who hears this wish can use it again. */
-  async join(httpUrl: string, request: RaftJoin, signal: AbortSignal): Promise<Reception> {
+  /** Fetches a nonce from the leader first, so that the request cannot be replayed. */
+  async join(httpUrl: string, request: RaftJoin, signal: AbortSignal): Promise<JoinOutcome> {
     const body = JSON.stringify(request);
     try {
       const patience = (): AbortSignal => within(JOIN_TIMEOUT_MS, signal);
@@ -94,7 +93,7 @@ export class Introductions {
     }
   }
 
-  /** Who answers at that address, as it says now. Rejects with the reason when nobody does who knows the secret. */
+  /** Fetches the introduction at this address. Rejects if there is no correctly signed answer. */
   async of(address: string, signal: AbortSignal = new AbortController().signal): Promise<RaftIntroduction> {
     const nonce = randomUUID();
     const url = `${address}/raft/introduction?nonce=${nonce}`;
@@ -125,7 +124,7 @@ function messageIn(text: string): string | null {
   }
 }
 
-/** In words, of what went wrong on the way. An error that stands for several, one per address of a name, says nothing. */
+/** The message of an error. An `AggregateError` (one error per address of a host) has none of its own. */
 export function textOf(error: unknown): string {
   if (!isNativeError(error)) return String(error);
   return error instanceof AggregateError && error.message === '' ? error.errors.map(textOf).join('; ') : error.message;

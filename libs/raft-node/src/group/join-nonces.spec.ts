@@ -1,5 +1,5 @@
 /** Which wishes to join are carried out, and which came before. */
-import { JOIN_NONCE_MS, JOIN_NONCES_USED_MAX, JoinNonces, redemptionTrouble } from './join-nonces.js';
+import { JOIN_NONCE_MS, JOIN_NONCES_USED_MAX, JoinNonces, nonceRefusal } from './join-nonces.js';
 
 const changed = (nonce: string, at: number): string =>
   `${nonce.slice(0, at)}${nonce[at] === '0' ? '1' : '0'}${nonce.slice(at + 1)}`;
@@ -56,6 +56,6 @@ test('asking for nonces takes no room; using them does, and as many as fit are r
 
 test('each refusal says what to do', () => {
   for (const redemption of ['unknown', 'expired', 'used'] as const)
-    expect(redemptionTrouble(redemption)).toContain('GET /raft/join-nonce');
-  expect(redemptionTrouble('exhausted')).toContain('ask again later');
+    expect(nonceRefusal(redemption)).toContain('GET /raft/join-nonce');
+  expect(nonceRefusal('exhausted')).toContain('ask again later');
 });

@@ -1,11 +1,9 @@
 /**
- * Lets a signed wish to join be carried out once, soon, and by the leader that it was made for: it has to be signed
- * over a nonce of that leader. A wish that somebody captured is worth nothing later, when the member that it would put
- * out of the group is down.
+ * Protects join requests against replay: each is signed over a short-lived, single-use nonce of the leader. A replayed
+ * request could otherwise remove a member of that name while it is down.
  *
- * Pure: times go in, and chance where somebody wants to know it. Nonces that were given are not kept, since anybody may
- * ask for them; each proves itself that it was made here, and until when it holds. Only those that were used are
- * remembered until then, and using one takes the secret of the cluster.
+ * Anybody may ask for a nonce, so issued ones are not stored; each carries its expiry and an HMAC. Used ones are stored
+ * until they expire, and using one requires the cluster secret.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
@@ -13,15 +11,15 @@ export type Redemption = 'accepted' | 'unknown' | 'expired' | 'used' | 'exhauste
 
 /** How long a nonce holds: a joiner uses it at once. Milliseconds. */
 export const JOIN_NONCE_MS = 10_000;
-/** Nonces remembered as used; wishes beyond that wait until the first of them have expired. Count. */
+/** Limit of stored nonces. Further requests are refused until some have expired. */
 export const JOIN_NONCES_USED_MAX = 1000;
 
 export class JoinNonces {
   readonly counts = { joinNoncesIssued: 0, joinNoncesUsed: 0, joinNoncesRefused: 0 };
-  /** By nonce, until when it would hold; in the order in which they were used. */
+  /** Expiry times by nonce, in order of use. */
   private readonly used = new Map<string, number>();
 
-  /** `key`: of this process alone, so that what another one gave, or this one before it ended, is unknown here. */
+  /** `key` is private to this process, so nonces of other processes are rejected. */
   constructor(private readonly key: Uint8Array = randomBytes(32)) {}
 
   /** `salt`: 32 hexadecimal digits that were never drawn before. */
@@ -31,7 +29,7 @@ export class JoinNonces {
     return `${text}-${this.sealOf(text)}`;
   }
 
-  /** To be called for what is signed with the secret only: it takes room. */
+  /** Call only for correctly signed requests, because it takes memory. */
   redeem(nonce: string, nowMs: number): Redemption {
     const redemption = this.use(nonce, nowMs);
     if (redemption === 'accepted') this.counts.joinNoncesUsed += 1;
@@ -64,8 +62,8 @@ export class JoinNonces {
   }
 }
 
-/** Why a wish was not taken, for who sent it. */
-export function redemptionTrouble(redemption: Exclude<Redemption, 'accepted'>): string {
+/** The message for the sender of a rejected request. */
+export function nonceRefusal(redemption: Exclude<Redemption, 'accepted'>): string {
   switch (redemption) {
     case 'unknown':
       return 'its nonce was not given by this leader: ask for one (GET /raft/join-nonce) and sign with that';

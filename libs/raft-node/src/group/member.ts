@@ -1,7 +1,4 @@
-/**
- * A member whose store belongs to a group: starts its Raft node, tells it where the others are, and sees that somebody
- * looks after it.
- */
+/** A member whose store belongs to a group: starts its Raft node and its steward, and passes on peer addresses. */
 import type { Logger, RaftJoin } from '@muster/contracts';
 import type { Restored } from '@muster/raft';
 import {
@@ -23,8 +20,8 @@ import { type NodeOptions, RaftNode } from '../driver/raft-node.js';
 import type { TlsOptions } from '../transport/channel.js';
 import { openEntry, openSnapshot } from './envelope.js';
 import { GroupMachine } from './group-machine.js';
-import { NO_STEWARDSHIP, Steward } from './steward.js';
-import { TroubleLog } from './trouble-log.js';
+import { NO_STEWARD_COUNTS, Steward } from './steward.js';
+import { ProblemLog } from './problem-log.js';
 import type { GroupStore, HeldPort, PeerClient, Platform } from './platform.js';
 
 export interface MemberOptions {
@@ -45,7 +42,7 @@ export interface MemberOptions {
   readonly store: GroupStore;
   readonly hold: HeldPort;
   readonly platform: Platform;
-  /** The members as they were when we came to belong; empty when the store knows better. */
+  /** The members at the time of founding or joining; empty after a restart. */
   readonly initial: readonly Newcomer[];
   readonly introductions: PeerClient;
   readonly logger: Logger;
@@ -73,7 +70,7 @@ export class Member {
   static async start(options: MemberOptions, application: Application): Promise<Member> {
     const { self, clusterId, store, hold, introductions, electionTimeoutMs, stateVersionMax, logger, platform } =
       options;
-    // Whom to let in is known before anybody can call: nobody who was removed comes back while we start.
+    // Read before the port opens, so that a removed member cannot connect during the start.
     const known = new KnownPeers(directoryIn(store.restore(), stateVersionMax), options.initial);
     store.close();
     await hold.release();
@@ -127,9 +124,9 @@ export class Member {
   }
 }
 
-/** Before it is a member it has counted nothing; what it will count is known by name all the same. */
+/** All counters with their initial values, for a coordinator that has no group yet. */
 export function noCounters(): Record<string, number> {
-  return { ...countersIn(NO_PULSE), ...NO_STEWARDSHIP };
+  return { ...countersIn(NO_PULSE), ...NO_STEWARD_COUNTS };
 }
 
 function countersIn({
@@ -166,7 +163,7 @@ function nodeOptions(options: MemberOptions, known: KnownPeers): NodeOptions {
   const { self, clusterId, secrets, tls, storePath, host, hold, heartbeatMs, electionTimeoutMs, logger } = options;
   const { snapshotEntries, keepEntries, onRole, onFailed, stateVersionMax } = options;
   const { timers, tickMs } = options.platform;
-  const troubles = new TroubleLog(logger);
+  const troubles = new ProblemLog(logger);
   const heartbeatTicks = Math.max(1, Math.round(heartbeatMs / tickMs));
   return {
     nodeId: self.nodeId,

@@ -1,24 +1,24 @@
 /**
- * What others and operators ask of the leader about the members. Each returns once it is done; what has begun is
- * finished by whoever leads then.
+ * Membership requests at the leader: join, remove, replace, transfer. If the leader changes, its successor completes
+ * what was committed.
  */
 import type { Logger, RaftJoin, RaftJoinAnswer } from '@muster/contracts';
 import { membersOf } from '@muster/raft';
 import {
   admissionOf,
   type DirectoryCommand,
-  heirOf,
-  type Patience,
+  successorOf,
+  type ContactTimeouts,
   peerNamed,
   RaftUnavailable,
-  readsTooLittle,
-  removalHindrance,
+  unsupportedVersion,
+  removalRefusal,
   stateVersionOf,
 } from '@muster/raft-group';
 import { directoryEntry } from './envelope.js';
 import type { DirectoryAnswer } from './group-machine.js';
 import type { Member } from './member.js';
-import { TroubleLog } from './trouble-log.js';
+import { ProblemLog } from './problem-log.js';
 import type { PeerClient } from './platform.js';
 
 const DONE_MS_MAX = 15_000;
@@ -26,16 +26,16 @@ const LOOK_MS = 50;
 const LEADER_MS_MAX = 5000;
 
 export class Orders {
-  private readonly refusals: TroubleLog;
+  private readonly refusals: ProblemLog;
 
   constructor(
     private readonly self: RaftJoin,
     private readonly member: Member,
-    private readonly patience: Patience,
+    private readonly timeouts: ContactTimeouts,
     private readonly introductions: PeerClient,
     logger: Logger,
   ) {
-    this.refusals = new TroubleLog(logger, 'A coordinator was not taken into the Raft group');
+    this.refusals = new ProblemLog(logger, 'A coordinator was not taken into the Raft group');
   }
 
   async join(request: RaftJoin): Promise<RaftJoinAnswer> {
@@ -60,11 +60,11 @@ export class Orders {
     const names = directory.peers.map((other) => other.nodeId).join(', ');
     if (peer === null)
       throw new RaftUnavailable('refused', `'${nodeId}' is no member and cannot be removed: the members are ${names}`);
-    // Only who speaks from now on counts as in touch: one that has just died looks well for a while.
-    const { heardMs } = this.patience;
+    // Wait first: a member that has just died still looks responsive.
+    const { heardMs } = this.timeouts;
     await this.member.platform.timers.sleep(heardMs);
-    const hindrance = removalHindrance(await node.status(), nodeId, heardMs / this.member.platform.tickMs);
-    if (hindrance !== null) throw new RaftUnavailable('refused', hindrance);
+    const refusal = removalRefusal(await node.status(), nodeId, heardMs / this.member.platform.tickMs);
+    if (refusal !== null) throw new RaftUnavailable('refused', refusal);
     await this.command({ kind: 'leave', nodeId, storeId: peer.storeId });
     await this.until(`'${nodeId}' is removed`, () => this.isGone(nodeId, peer.storeId));
   }
@@ -95,11 +95,11 @@ export class Orders {
 
   async transfer(to?: string): Promise<string> {
     const { node } = this.member;
-    const heir = to ?? heirOf(await node.status(), this.patience.touchMs / this.member.platform.tickMs);
-    if (heir === null) throw new RaftUnavailable('refused', 'no other voter keeps up: nobody can take over');
-    await node.transfer(heir);
+    const successor = to ?? successorOf(await node.status(), this.timeouts.touchMs / this.member.platform.tickMs);
+    if (successor === null) throw new RaftUnavailable('refused', 'no other voter keeps up: nobody can take over');
+    await node.transfer(successor);
     await this.until('somebody leads', () => node.role.leaderId !== null, LEADER_MS_MAX);
-    return node.role.leaderId ?? heir;
+    return node.role.leaderId ?? successor;
   }
 
   private async admit(request: RaftJoin, replaces: string | null): Promise<void> {
@@ -109,14 +109,14 @@ export class Orders {
     const isInTouch =
       nodeId === this.self.nodeId ||
       peers.some(
-        (peer) => peer.id === nodeId && peer.silentTicks < this.patience.touchMs / this.member.platform.tickMs,
+        (peer) => peer.id === nodeId && peer.silentTicks < this.timeouts.touchMs / this.member.platform.tickMs,
       );
     const admission = admissionOf(directory, this.self.cluster, request, isInTouch);
     if (admission.kind === 'enter' || admission.kind === 'bury') await this.refuseOlder(request);
     switch (admission.kind) {
       case 'known':
       case 'enter':
-        // It may be known, and not yet whom it replaces.
+        // A known member still needs an entry if it is to replace another.
         if (admission.kind === 'known' && replaces === null) return;
         return this.command({ kind: 'enter', peer: { nodeId, storeId, httpUrl, raftUrl }, replaces });
       case 'bury':
@@ -132,14 +132,14 @@ export class Orders {
     }
   }
 
-  /** Where the first version does not hold any more: one that says nothing now is refused when it connects. */
+  /** Refuses a node that does not support the state version. One that does not answer is checked when it connects. */
   private async refuseOlder({ nodeId, httpUrl }: RaftJoin): Promise<void> {
     const version = stateVersionOf(this.member.directory);
     if (version === 1) return;
     const told = await this.introductions.of(httpUrl).catch(() => null);
     const versionMax = told === null ? version : (told.stateVersionMax ?? 1);
     if (versionMax >= version) return;
-    const reason = readsTooLittle(nodeId, versionMax, version);
+    const reason = unsupportedVersion(nodeId, versionMax, version);
     this.refusals.note(reason, this.member.platform.timers.nowMs());
     throw new RaftUnavailable('refused', reason);
   }
@@ -150,7 +150,7 @@ export class Orders {
     if (refused !== null) throw new RaftUnavailable('refused', refused);
   }
 
-  /** It has no vote, and its name is free; of ourselves only the first is seen here. */
+  /** Whether the removal is complete. A leader that removes itself sees only the loss of its vote. */
   private isGone(nodeId: string, storeId: string): boolean {
     const { directory, node } = this.member;
     if (nodeId === this.self.nodeId)

@@ -1,7 +1,4 @@
-/**
- * Holds the Raft port while there is no group yet: what we announce must be ours, and one that is taken shows at the
- * start. Whoever calls meanwhile is hung up on.
- */
+/** Reserves the Raft port until there is a group, so that a conflict shows at the start. Closes all connections. */
 import { type AddressInfo, createServer, type Server } from 'node:net';
 
 export class PortHold {
@@ -19,7 +16,7 @@ export class PortHold {
     return new PortHold(server, (server.address() as AddressInfo).port);
   }
 
-  /** More than once does no harm. */
+  /** Idempotent. */
   async release(): Promise<void> {
     if (this.server.listening) await new Promise((done) => this.server.close(done));
   }

@@ -1,7 +1,4 @@
-/**
- * Proposes a command that is too large for one entry as several, in their order, so that no write and no message is
- * larger than others are.
- */
+/** Splits a large command into several entries, to bound the size of writes and messages. */
 import { randomUUID } from 'node:crypto';
 import { type Applied, RaftUnavailable } from '@muster/raft-group';
 import type { RaftNode } from '../driver/raft-node.js';
@@ -9,17 +6,14 @@ import { abandoned, type Part, partsOf } from './assembly.js';
 import { partEntry } from './envelope.js';
 import type { PartAnswer } from './group-machine.js';
 
-/** Parts under way at once: a disk and a network are kept busy, and heartbeats are not kept waiting. Count. */
+/** Parts in flight: enough to keep disk and network busy without delaying heartbeats. */
 const UNDER_WAY_MAX = 8;
 
-/**
- * One after another: members put together one command at a time, and of two that come mixed each would take the place
- * of the other.
- */
+/** Serialises large commands, because members assemble only one at a time. */
 export class LargeCommands {
   private last: Promise<unknown> = Promise.resolve();
 
-  /** `node`: asked when its turn has come; throws when there is none any more. */
+  /** `node` is called when the command's turn has come, and throws if the member has stopped. */
   propose(node: () => Pick<RaftNode, 'propose'>, data: Uint8Array, timeoutMs?: number): Promise<Applied> {
     const proposed = this.last.then(() => proposeInParts(node(), data, timeoutMs));
     this.last = proposed.catch(() => undefined);
@@ -28,8 +22,8 @@ export class LargeCommands {
 }
 
 /**
- * Resolves with what the state machine said of the whole. `timeoutMs`: for each part. Whatever fails before the last
- * one was proposed, nothing has happened.
+ * Resolves with the state machine's result. `timeoutMs` applies to each part. After a failure before the last part, the
+ * command has no effect.
  */
 export async function proposeInParts(
   node: Pick<RaftNode, 'propose'>,
@@ -58,7 +52,7 @@ async function proposeAll(
   const underWay: Promise<void>[] = [];
   for (const part of parts) {
     const proposed = proposePart(node, part, timeoutMs);
-    // It is awaited below; until then its failure is nobody's.
+    // Prevents an unhandled rejection until it is awaited below.
     proposed.catch(() => undefined);
     underWay.push(proposed);
     if (underWay.length >= UNDER_WAY_MAX) await underWay.shift();

@@ -1,9 +1,6 @@
 /**
- * A coordinator's place in its Raft group: forms or joins it, keeps the directory of members, and gives the application
- * its log.
- *
- * Wiring only: who may found is `formation.ts`, who belongs `directory.ts`, what a leader has to do for that
- * `duties.ts`.
+ * A coordinator's Raft group: forms or joins it, keeps the directory of members, and gives the application its log. The
+ * rules are in `@muster/raft-group`.
  */
 import type {
   Logger,
@@ -19,7 +16,7 @@ import {
   type Directory,
   firstVersionOf,
   type Newcomer,
-  patienceWith,
+  contactTimeouts,
   peerNamed,
   RaftUnavailable,
   type Role,
@@ -33,7 +30,7 @@ import { PART_BYTES } from './assembly.js';
 import { applicationEntry } from './envelope.js';
 import { Forming, NO_FORMATION, promiseIn } from './forming.js';
 import type { HttpsAccess } from './exchange.js';
-import { JoinNonces, redemptionTrouble } from './join-nonces.js';
+import { JoinNonces, nonceRefusal } from './join-nonces.js';
 import { Member, noCounters } from './member.js';
 import { Orders } from './orders.js';
 import { LargeCommands } from './propose-in-parts.js';
@@ -45,7 +42,7 @@ import { type GroupStore, type HeldPort, type PeerClient, type Platform, SYSTEM_
 export interface GroupOptions {
   readonly nodeId: string;
   readonly cluster: string;
-  /** The first is brought to others, all are accepted; `renew` changes them. */
+  /** The first is used to authenticate; all are accepted. `renew` changes them. */
   readonly secrets: readonly string[];
   readonly tls: TlsOptions | null;
   /** For coordinators at `https://`. */
@@ -154,9 +151,7 @@ export class RaftGroup {
     return this.self.storeId;
   }
 
-  /**
-   * From now on new connections use these. Those that were proven with a secret that is not among them are made anew.
-   */
+  /** New connections use these credentials. Connections that were authenticated with a dropped secret are reopened. */
   renew(credentials: Partial<Credentials>): void {
     this.credentials = { ...this.credentials, ...credentials };
     this.member?.node.renew(this.credentials);
@@ -217,7 +212,7 @@ export class RaftGroup {
       : node.propose(applicationEntry(data), timeoutMs);
   }
 
-  /** Resolves with an index that is applied here, and everything with it that anybody was told before. */
+  /** Resolves with an index once everything that was committed before the call is applied here. */
   async read(timeoutMs?: number): Promise<number> {
     return this.present().node.read(timeoutMs);
   }
@@ -250,23 +245,20 @@ export class RaftGroup {
     };
   }
 
-  /** At the leader: what a wish to join has to be signed over. Rejects elsewhere with `not-leader`. */
+  /** Issues the nonce for a join request. Rejects with `not-leader` at a follower. */
   async joinNonce(): Promise<string> {
     this.leading();
     return this.joinNonces.issue(this.platform.timers.nowMs());
   }
 
-  /**
-   * Whether the body of `POST /raft/join` comes from somebody who knows the secret; whether it is a wish of now, only
-   * the leader knows.
-   */
+  /** Checks the signature of `POST /raft/join`. Only the leader can check that the nonce is fresh. */
   verify(signature: string, nonce: string, text: string): boolean {
     return this.credentials.secrets.some((secret) => isSigned(signature, secret, 'join', nonce, text));
   }
 
   /**
-   * At the leader; elsewhere rejects with `not-leader`. What was asked is verified, and uses up its nonce: `busy` when
-   * that is none that can be used, and nothing happened. The caller learns who belongs before it does itself.
+   * Executes a verified join request, and returns the members. Rejects with `not-leader` at a follower, and with `busy`
+   * if the nonce is not valid.
    */
   async join(request: RaftJoin, nonce: string): Promise<RaftJoinAnswer> {
     const orders = this.leading();
@@ -274,7 +266,7 @@ export class RaftGroup {
     if (redemption !== 'accepted')
       throw new RaftUnavailable(
         'busy',
-        `the wish of '${request.nodeId}' to join is not taken: ${redemptionTrouble(redemption)}`,
+        `the wish of '${request.nodeId}' to join is not taken: ${nonceRefusal(redemption)}`,
       );
     return orders.join(request);
   }
@@ -380,7 +372,7 @@ export class RaftGroup {
     );
     this.member = member;
     if (this.credentials !== credentials) member.node.renew(this.credentials);
-    this.orders = new Orders(this.self, member, patienceWith(this.options), this.introductions, logger);
+    this.orders = new Orders(this.self, member, contactTimeouts(this.options), this.introductions, logger);
     this.raising = new Raising(member, this.introductions, this.stateVersionMax, logger);
     void this.raising.begin(firstVersion, this.ending.signal);
   }

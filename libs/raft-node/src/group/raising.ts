@@ -1,10 +1,10 @@
 /**
- * Raises the version of the agreed state, at the leader: only while every member reads the next one, as it says itself
- * when it is asked for this. Those without a vote count too: they may get one before the entry is agreed on.
+ * Raises the version of the agreed state, after every member has confirmed that it supports the next one. Learners are
+ * asked too, because they may become voters before the entry commits.
  */
 import { backOffMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
-import { type DirectoryPeer, RaftUnavailable, raisingHindrance, type Reader, stateVersionOf } from '@muster/raft-group';
+import { type DirectoryPeer, RaftUnavailable, upgradeRefusal, type Reader, stateVersionOf } from '@muster/raft-group';
 import { directoryEntry } from './envelope.js';
 import type { DirectoryAnswer } from './group-machine.js';
 import { textOf } from './introductions.js';
@@ -22,14 +22,14 @@ export class Raising {
     private readonly logger: Logger,
   ) {}
 
-  /** Resolves once the state has that version, which it may have had before; one step after the other. */
+  /** Raises one version at a time, until the state has at least version `to`. */
   async raise(to: number, signal: AbortSignal): Promise<void> {
     const { node } = this.member;
     await node.read();
     while (this.version < to) await this.step(this.version + 1, signal);
   }
 
-  /** A group that was founded by builds that all read this version begins with it; nobody has to order that. */
+  /** Raises a new group to the version that all its founders support, without an operator's order. */
   async begin(version: number, signal: AbortSignal): Promise<void> {
     let attempts = 0;
     while (this.version < version && !signal.aborted) {
@@ -50,8 +50,8 @@ export class Raising {
   private async step(to: number, signal: AbortSignal): Promise<void> {
     const { node, directory } = this.member;
     const readers = await Promise.all(directory.peers.map((peer) => this.ask(peer, signal)));
-    const hindrance = raisingHindrance(to, readers);
-    if (hindrance !== null) throw new RaftUnavailable('refused', hindrance);
+    const refusal = upgradeRefusal(to, readers);
+    if (refusal !== null) throw new RaftUnavailable('refused', refusal);
     const readBy = directory.peers.map(({ storeId }) => storeId);
     const { result } = await node.propose(directoryEntry({ kind: 'raise', to, readBy }));
     const { refused } = result as DirectoryAnswer;

@@ -1,12 +1,9 @@
-/**
- * Proves that a text comes from somebody who knows the secret of the cluster. What it is for is part of it: one proof
- * is no other.
- */
+/** Signs a text with the cluster secret. The purpose is signed too, so a signature cannot be reused for another. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 
 export type Purpose = 'introduction' | 'join';
 
-/** `nonce` is what the other side made up, so that what was signed once cannot be shown again. */
+/** The other side chooses `nonce`, which prevents replay. */
 export function signatureOf(secret: string, purpose: Purpose, nonce: string, text: string): string {
   return createHmac('sha256', secret)
     .update(JSON.stringify(['muster', purpose, nonce, text]))

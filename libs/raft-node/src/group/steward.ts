@@ -1,6 +1,6 @@
 /**
- * Looks after a member of a group that is formed, twice a second: says where we are when the directory does not know,
- * looks for members that cannot be reached, and as the leader does what `duties.ts` asks. What fails is tried again.
+ * Background maintenance of a member, five times a second: announces a changed address, searches for unreachable peers,
+ * and at the leader performs `nextDuty`. Failures are retried.
  */
 import { backOffMs, type Timers } from '@muster/base';
 import type { Logger, RaftJoin } from '@muster/contracts';
@@ -38,20 +38,20 @@ export interface StewardOptions {
 }
 
 /** What a steward counts. */
-export const NO_STEWARDSHIP = { duties: 0, dutiesFailed: 0, searches: 0, announcements: 0 };
+export const NO_STEWARD_COUNTS = { duties: 0, dutiesFailed: 0, searches: 0, announcements: 0 };
 const ROUND_MS = 200;
 const LAG_MAX = 100;
 const SEARCH_BACK_OFF = { pauseMsMin: 500, pauseMsMax: 5000 };
 const CHANGE_MS_MAX = 3000;
 
 export class Steward {
-  /** Why the group will not have us, once it said so. */
+  /** The leader's reason, if it refused this member's announcement. */
   removed: string | null = null;
-  readonly counts = { ...NO_STEWARDSHIP };
+  readonly counts = { ...NO_STEWARD_COUNTS };
   private readonly keepingUp: KeepingUp;
   private seekAtMs = 0;
   private searchesInRow = 0;
-  private lastTrouble = '';
+  private lastProblem = '';
 
   constructor(private readonly options: StewardOptions) {
     this.keepingUp = new KeepingUp({
@@ -63,7 +63,7 @@ export class Steward {
 
   /** Resolves once it is told to end. */
   async run(signal: AbortSignal): Promise<void> {
-    // Each on its own: whoever does not answer must not keep a leader from its duties.
+    // Two independent loops, so that a slow search does not delay the leader's duties.
     await Promise.all([this.repeat(() => this.serve(), signal), this.repeat(() => this.seek(signal), signal)]);
   }
 
@@ -81,7 +81,7 @@ export class Steward {
     if (status.role !== 'leader') return;
     const ready = this.keepingUp.observe(followersOf(status, tickMs), timers.nowMs());
     const found = new Map(known.whereabouts.differing(machine.directory));
-    if (!this.isWhereItSays()) found.set(self.nodeId, self);
+    if (!this.isAddressCurrent()) found.set(self.nodeId, self);
     const duty = nextDuty({
       directory: machine.directory,
       config: status.config,
@@ -115,11 +115,11 @@ export class Steward {
     this.options.logger.info({ ...command }, 'Raft directory changed');
   }
 
-  /** Asks around while somebody cannot be reached, or the directory has us where we are not. */
+  /** Fetches introductions while a peer is unreachable or our address in the directory is outdated. */
   private async seek(signal: AbortSignal): Promise<void> {
     const { introductions, known, machine, clusterId, node, self, timers } = this.options;
     const isLost = known.isNobodyKnown;
-    if (!isLost && this.isWhereItSays() && !this.missesSomebody()) {
+    if (!isLost && this.isAddressCurrent() && !this.hasUnreachablePeer()) {
       this.searchesInRow = 0;
       return;
     }
@@ -128,31 +128,31 @@ export class Steward {
     const found = await introductions.ask(signal);
     this.seekAtMs = timers.nowMs() + backOffMs(SEARCH_BACK_OFF, this.searchesInRow++);
     if (known.whereabouts.introduced(machine.directory, clusterId, found.introductions)) known.changed();
-    // A leader that others have and we do not may have removed us while we were away.
+    // If the others have a leader and we do not, we may have been removed.
     const { config, hasQuorum, leaderId: heard } = node.pulse();
     const leaderId = hasQuorum ? heard : null;
-    const isWhereItSays = this.isWhereItSays();
-    if (!hasToAnnounce({ nodeId: self.nodeId, leaderId, config, isWhereItSays, isLost })) return;
+    const isAddressCurrent = this.isAddressCurrent();
+    if (!hasToAnnounce({ nodeId: self.nodeId, leaderId, config, isAddressCurrent, isLost })) return;
     const leaderUrl = leaderUrlIn(found.introductions, clusterId, self.storeId);
     if (leaderUrl !== null && node.role.role !== 'leader') await this.announce(leaderUrl, signal);
   }
 
   private async announce(url: string, signal: AbortSignal): Promise<void> {
     this.counts.announcements += 1;
-    const reception = await this.options.introductions.join(url, this.options.self, signal);
-    this.removed = reception.kind === 'refused' ? reception.reason : null;
-    if (reception.kind === 'welcome') this.options.known.taught(reception.answer.peers);
-    else this.trouble(reception.reason);
+    const outcome = await this.options.introductions.join(url, this.options.self, signal);
+    this.removed = outcome.kind === 'refused' ? outcome.reason : null;
+    if (outcome.kind === 'welcome') this.options.known.taught(outcome.answer.peers);
+    else this.trouble(outcome.reason);
   }
 
-  private isWhereItSays(): boolean {
+  private isAddressCurrent(): boolean {
     const { machine, self } = this.options;
     const entry = peerNamed(machine.directory, self.nodeId);
     // Before the log has come the directory knows nobody.
     return entry === null ? machine.directory.peers.length === 0 : entry.leaving || isAt(entry, self);
   }
 
-  private missesSomebody(): boolean {
+  private hasUnreachablePeer(): boolean {
     const { node, self } = this.options;
     const { leaderId, peers, config } = node.pulse();
     if (leaderId === null && config.voters.some((voter) => voter !== self.nodeId)) return true;
@@ -161,8 +161,8 @@ export class Steward {
 
   private trouble(error: unknown): void {
     const text = error instanceof Error ? error.message : String(error);
-    if (text === this.lastTrouble) return;
-    this.lastTrouble = text;
+    if (text === this.lastProblem) return;
+    this.lastProblem = text;
     this.options.logger.warn({ trouble: text }, 'Raft membership: tried again soon');
   }
 }

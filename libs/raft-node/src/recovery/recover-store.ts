@@ -1,11 +1,10 @@
 /**
- * The way out when most members are lost for good: one store becomes a group of its own, under a new cluster id, and
- * the others join it anew.
+ * Recovery after the majority is lost for good: one store becomes a new group with a new cluster id, which the others
+ * then join.
  *
- * Everything in the store counts as committed from then on, since nobody is left to ask; what the lost members had
- * beyond it is lost. Members of the old group are refused by their cluster id, so that a majority that was only away
- * cannot go on beside it unnoticed - but it can go on by itself: that they are gone for good is for the operator to
- * know. A dry run tells all of it and changes nothing.
+ * All entries in the store count as committed; entries that only the lost members had are lost. Members of the old
+ * group are refused by their cluster id. An old majority could still run on its own, so the operator must know that it
+ * is gone. A dry run reports the effects and changes nothing.
  */
 import { randomUUID } from 'node:crypto';
 import { type Entry, membersOf } from '@muster/raft';
@@ -43,8 +42,8 @@ export function recoverStore({ storePath, nodeId, isDryRun }: RecoveryOptions): 
   const store = RaftStore.openExisting(storePath);
   try {
     const before = reportOf(storePath, store);
-    const hindrance = hindranceTo(before, nodeId);
-    if (hindrance !== null) throw new RecoveryRefused(hindrance);
+    const refusal = entryRefusal(before, nodeId);
+    if (refusal !== null) throw new RecoveryRefused(refusal);
     const newClusterId = randomUUID();
     const backupPath = isDryRun ? null : `${storePath}.before-${newClusterId}`;
     if (backupPath !== null) {
@@ -65,7 +64,7 @@ export function recoverStore({ storePath, nodeId, isDryRun }: RecoveryOptions): 
   }
 }
 
-/** As a leader of a later term would have written it: the members, then who is gone; both committed. */
+/** Appends two committed entries in a later term: the new configuration, and the removal of the others. */
 function refound(store: RaftStore, { term, lastIndex }: StoreReport, nodeId: string, clusterId: string): void {
   const later = term + 1;
   const entries: Entry[] = [
@@ -75,7 +74,7 @@ function refound(store: RaftStore, { term, lastIndex }: StoreReport, nodeId: str
   store.refound(clusterId, { term: later, votedFor: nodeId, commit: lastIndex + 2 }, entries);
 }
 
-function hindranceTo({ path, storeId, clusterId, config, peers, damage }: StoreReport, nodeId: string): string | null {
+function entryRefusal({ path, storeId, clusterId, config, peers, damage }: StoreReport, nodeId: string): string | null {
   if (damage !== null) return damage;
   if (clusterId === null)
     return `the Raft store ${path} never was part of a group: start the coordinator, and it forms or joins one`;

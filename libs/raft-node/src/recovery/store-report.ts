@@ -32,7 +32,7 @@ export interface StoreReport {
   readonly peers: readonly Newcomer[];
   /** Version of the agreed state as of the last entry: an older release does not start on this store. */
   readonly stateVersion: number;
-  /** In words, when it does not read as it was written: then all of the above that needs reading is empty. */
+  /** Describes the damage, if any. The fields that depend on damaged data are then empty. */
   readonly damage: string | null;
 }
 
@@ -100,7 +100,7 @@ function configAfter(entries: readonly Entry[]): Configuration | null {
   );
 }
 
-/** Of a group that has none, which only tests make, it is empty. */
+/** Empty for a group without a directory, which only tests create. */
 function directoryAfter(snapshot: Uint8Array | null, entries: readonly Entry[]): Directory {
   try {
     let directory = snapshot === null || snapshot.byteLength === 0 ? EMPTY_DIRECTORY : openSnapshot(snapshot).directory;

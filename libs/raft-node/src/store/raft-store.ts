@@ -1,9 +1,8 @@
 /**
- * What a member must not forget, in SQLite: term, vote and entries in one durable transaction, each row with a
- * checksum.
+ * The durable state of a member, in SQLite: term, vote and entries in one transaction, with a checksum per row.
  *
- * Fails closed: what cannot be written throws, and the caller must not say that it was; what cannot be read back as it
- * was written keeps the member from starting, with the way out in the message. One process at a time.
+ * A failed write throws, and the caller must not acknowledge it. Damaged data prevents the start, with a message that
+ * says what to do. Only one process can open a store.
  */
 import { randomInt, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
@@ -43,17 +42,16 @@ const SCHEMA = `
 const PARTS_SWEPT = 4;
 const ENTRIES_SWEPT = 500;
 /**
- * Pages of the write-ahead log after which a commit copies them into the database and takes some milliseconds for it:
- * seldom, since a page that was written many times is copied once; and drawn anew by each store, since members write
- * the same and would all stand still at the same moment.
+ * WAL pages between checkpoints. Many, because a checkpoint takes milliseconds and copies each page only once. Each
+ * store draws its own value, so that members do not all pause together.
  */
 const WAL_PAGES = { min: 3000, max: 5000 };
-/** Parts of a snapshot are copied more often: each of their pages is another. Bytes. */
+/** Snapshot parts are checkpointed sooner, because they never rewrite a page. */
 const STAGED_BYTES_MAX = 2 * 1024 * 1024;
 
 export class RaftStore {
   private readonly statements = new Map<string, StatementSync>();
-  /** Checksums of the parts that this process has written of a snapshot that is none yet. */
+  /** Checksums of the staged parts of an incomplete snapshot. */
   private staged: { readonly index: number; readonly parts: Map<number, number> } = { index: 0, parts: new Map() };
   private stagedBytes = 0;
 
@@ -83,8 +81,7 @@ export class RaftStore {
       );
       database.exec(`PRAGMA wal_autocheckpoint = ${randomInt(WAL_PAGES.min, WAL_PAGES.max)}`);
       const { stateVersion, ...identity } = prepared(database, stateVersionMax);
-      // After a sync that failed what is read may be in memory only: it is written anew, elsewhere, before anything is
-      // built on it.
+      // After a failed sync, data may exist only in the page cache. The checkpoint writes it again.
       database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
       return new RaftStore(path, database, identity, stateVersion);
     } catch (error) {
@@ -116,7 +113,7 @@ export class RaftStore {
     }
   }
 
-  /** All of it, on the disk, or none. */
+  /** Atomic, and durable when it returns. */
   write({ hard, snapshot, entries }: Write): void {
     this.inTransaction(() => {
       if (hard !== null) this.putHard(hard);
@@ -131,12 +128,11 @@ export class RaftStore {
   }
 
   /**
-   * Writes a part of a snapshot beforehand, durably, in a transaction of its own; it counts once the whole is written
-   * (`compact`, `write`), which has less to do then. What comes of another index takes the place of what was written
-   * beforehand. Parts are those of `snapshot-parts.ts`, from 1.
+   * Writes one part of a snapshot in advance, so that `compact` or `write` has less to do. A part with another index
+   * replaces the staged ones. Parts are numbered from 1; see `snapshot-parts.ts`.
    */
   stage(index: number, part: number, bytes: Uint8Array): void {
-    // Never a part of the snapshot that holds.
+    // Never overwrite a part of the current snapshot.
     if (index <= this.snapshotIndex()) return;
     if (this.staged.index !== index) this.staged = { index, parts: new Map() };
     const checksum = checksumOf(bytes);
@@ -147,10 +143,7 @@ export class RaftStore {
     if (this.stagedBytes >= STAGED_BYTES_MAX) this.checkpoint();
   }
 
-  /**
-   * Deletes some of what is of no use: entries that the snapshot holds, and what others have left than it and the one
-   * that is written beforehand. False when there is nothing more.
-   */
+  /** Deletes some obsolete rows: compacted entries, and parts of old snapshots. False when none are left. */
   sweep(): boolean {
     const snapshotIndex = this.snapshotIndex();
     const first = Number(this.database.prepare('SELECT min(idx) AS first FROM entries').get()?.['first'] ?? Infinity);
@@ -171,17 +164,14 @@ export class RaftStore {
     return true;
   }
 
-  /** Saves a snapshot of our own: what it holds counts no more, and is deleted by and by. */
+  /** Saves a local snapshot. `sweep` deletes the entries that it covers. */
   compact(snapshot: Snapshot): void {
     this.inTransaction(() => {
       this.putSnapshot(snapshot);
     });
   }
 
-  /**
-   * The store becomes one of a group: the identity of the group and what its first members begin with, in one
-   * transaction. Once only.
-   */
+  /** Writes the cluster id and the initial state in one transaction. Allowed once. */
   found(clusterId: string, { hard, snapshot, entries }: Restored): void {
     if (this.known.clusterId !== null)
       throw new Error(
@@ -196,10 +186,7 @@ export class RaftStore {
     this.known = { ...this.known, clusterId };
   }
 
-  /**
-   * The store becomes one of another group, with what that begins with after all that is stored; in one transaction.
-   * See `recovery`.
-   */
+  /** Replaces the cluster id and appends the new group's first entries, in one transaction. See `recovery`. */
   refound(clusterId: string, hard: HardState, entries: readonly Entry[]): void {
     this.inTransaction(() => {
       this.run("UPDATE meta SET value = ? WHERE name = 'clusterId'", clusterId);
@@ -209,10 +196,7 @@ export class RaftStore {
     this.known = { ...this.known, clusterId };
   }
 
-  /**
-   * From now on only builds open it that read this version of the agreed state. Others leave it as it is, the first
-   * release too.
-   */
+  /** From now on, releases that do not support this state version refuse the store and leave it unchanged. */
   raise(stateVersion: number): void {
     if (stateVersion <= this.stateVersion) return;
     this.inTransaction(() => this.run("UPDATE meta SET value = ? WHERE name = 'format'", String(stateVersion)));
@@ -237,7 +221,7 @@ export class RaftStore {
     );
   }
 
-  /** More than once does no harm. */
+  /** Idempotent. */
   close(): void {
     if (this.database.isOpen) this.database.close();
   }
@@ -386,11 +370,11 @@ export class RaftStore {
   }
 }
 
-/** Before SQLite sees it, which would cut it off where it is damaged, and write on. */
+/** Runs before SQLite opens the file, which would silently truncate the log at the damage. */
 function refuseDamagedWal(path: string): void {
   const wal = `${path}-wal`;
   const look = (): string | null => (existsSync(path) && existsSync(wal) ? walDamage(readFileSync(wal)) : null);
-  // Twice: a member that runs on this store may have begun its log anew while it was read.
+  // Checked twice, because a running member may have restarted the log during the first read.
   const damage = look() === null ? null : look();
   if (damage !== null) throw new StoreDamaged(path, damage);
 }
@@ -400,7 +384,7 @@ function refuseNewer(path: string, stateVersionMax: number): void {
   if (existsSync(path)) readable(untouched(path, formatOf) ?? FIRST_FORMAT, stateVersionMax);
 }
 
-/** The version of the agreed state that one has to read; null in a store that is still to be made. */
+/** The state version that a release must support; null for a new store. */
 function formatOf(database: DatabaseSync): string | null {
   if (database.prepare("SELECT 1 FROM sqlite_master WHERE name = 'meta'").get() === undefined) return null;
   return metaIn(database, 'format') ?? 'none';
@@ -418,7 +402,7 @@ function metaIn(database: DatabaseSync, name: string): string | null {
   return typeof value === 'string' ? value : null;
 }
 
-/** Once more: until now somebody else may have written. */
+/** Checks again under the lock, because another process may have written since. */
 function prepared(database: DatabaseSync, stateVersionMax: number): StoreIdentity & { readonly stateVersion: number } {
   const stateVersion = readable(formatOf(database) ?? FIRST_FORMAT, stateVersionMax);
   database.exec(`BEGIN IMMEDIATE; ${SCHEMA}`);

@@ -1,9 +1,9 @@
 /**
- * The bytes of a snapshot in rows: the first beside what is known of it, the others in a table of their own, so that a
- * large one can be written over many transactions before a last one makes it the snapshot. Pure: cuts and counts.
+ * Splits a snapshot into rows, so that it can be written over many transactions. The first part is stored with the
+ * snapshot's metadata, the others in their own table.
  */
 
-/** One row. More of them take longer in all, larger ones hold the thread for longer at a time. Bytes. */
+/** Size of a row. Smaller rows take longer in total; larger ones block the thread for longer. */
 export const PART_BYTES = 256 * 1024;
 
 /** Rows beside the first one. */
@@ -16,7 +16,7 @@ export function partAt(data: Uint8Array, part: number): Uint8Array {
   return data.subarray(part * PART_BYTES, (part + 1) * PART_BYTES);
 }
 
-/** Which part a piece of `totalBytes` is; null when it is none beside the first, or not exactly one. */
+/** The number of the part that this chunk matches exactly; null for the first part or no match. */
 export function partOf({
   offset,
   bytes,

@@ -1,6 +1,6 @@
 /** Why a store cannot be used, and the way out. */
 
-/** It was read, and it is not what was written. Starting on it could forget a vote or an acknowledged write. */
+/** The stored data is corrupt. Starting on it could lose a vote or an acknowledged write. */
 export class StoreDamaged extends Error {
   override readonly name = 'StoreDamaged';
   constructor(path: string, what: string) {
@@ -23,7 +23,7 @@ export class StoreUnusable extends Error {
   }
 }
 
-/** What was to be written is not, and nothing more can be promised. */
+/** A write failed. */
 export class StoreUnwritable extends Error {
   override readonly name = 'StoreUnwritable';
 

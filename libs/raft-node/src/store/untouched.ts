@@ -1,15 +1,12 @@
 /**
- * Looks into a SQLite file and leaves it as it is to the byte, with all that lies beside it. Opened under its own name
- * it would be brought up to date with its write-ahead log, which is for a release that knows what it holds.
+ * Reads a SQLite file without changing it or its side files. Opening it under its own name would checkpoint the
+ * write-ahead log, which only a release that supports its format may do.
  */
 import { existsSync, linkSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 
-/**
- * Null when it cannot be read so: it is in use, damaged, or its file system has no hard links. Whoever opens it next
- * learns why.
- */
+/** Null if the file is in use or damaged, or the file system has no hard links. A normal open then gives the reason. */
 export function untouched<T>(path: string, read: (database: DatabaseSync) => T): T | null {
   let folder = '';
   let database: DatabaseSync | null = null;

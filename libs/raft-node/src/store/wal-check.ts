@@ -1,9 +1,9 @@
 /**
- * Whether the write-ahead log of a store was changed after it had been written. Pure; the file comes in as bytes.
+ * Detects corruption in the write-ahead log of a store.
  *
- * SQLite takes the first frame that does not match its checksum for the end of what was written: right for a write that
- * a power cut tore, and wrong for a bit that fell over later, behind which lie acknowledged entries and votes. The two
- * are told apart by what follows: every transaction is synced before the next begins, so only the last one can be torn.
+ * SQLite treats the first frame with a bad checksum as the end of the log. That is right for a write torn by a power
+ * cut, but after a flipped bit it drops acknowledged entries and votes. Every transaction is synced before the next
+ * begins, so only the last one can be torn: a bad frame before it is corruption.
  */
 const HEADER_BYTES = 32;
 const FRAME_HEAD_BYTES = 24;
@@ -12,7 +12,7 @@ const MAGIC = 0x377f0682;
 
 type Sums = readonly [number, number];
 
-/** Which frame is not as it was written, in words; null when nothing speaks against it. */
+/** Describes the corrupt frame; null if there is none. */
 export function walDamage(wal: Buffer): string | null {
   if (wal.byteLength <= HEADER_BYTES) return null;
   const magic = wal.readUInt32BE(0);
@@ -25,7 +25,7 @@ export function walDamage(wal: Buffer): string | null {
   let bad: number | null = null;
   let isPastCommit = false;
   for (let at = HEADER_BYTES; at + frameBytes <= wal.byteLength; at += frameBytes) {
-    // Others are what is left of a log that was saved elsewhere and begun anew.
+    // Frames with another salt are left over from before the last checkpoint.
     const isOfThisLog = wal.compare(wal, 16, 24, at + 8, at + 16) === 0;
     const stored = sumsAt(wal, at + 16);
     const isWhole =

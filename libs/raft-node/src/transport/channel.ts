@@ -7,13 +7,13 @@ export interface TlsOptions {
   readonly cert: string;
   readonly key: string;
   readonly ca: string;
-  /** Members without TLS are talked to as well, while a group is moved to it. Cannot be changed later. */
+  /** Also talks to members without TLS, while a group migrates to it. Cannot be changed at run time. */
   readonly allowPlain?: boolean;
 }
 
 /** What proves that members belong together. */
 export interface Credentials {
-  /** The first is brought to others, all are accepted. */
+  /** The first is used to authenticate; all are accepted. */
   readonly secrets: readonly string[];
   readonly tls: TlsOptions | null;
 }
@@ -30,7 +30,7 @@ export function dial(address: string, nodeId: string, tls: TlsOptions | null): S
 }
 
 export interface Arrivals {
-  /** A connection came, of which nothing is known. */
+  /** A new, unauthenticated connection. */
   readonly onStranger: (connection: Socket) => void;
   /** It can be read and written now. `connection` is the same one, below TLS. */
   readonly onSocket: (socket: Socket, connection: Socket) => void;
@@ -43,7 +43,7 @@ export function listener(tls: TlsOptions | null, { onStranger, onSocket }: Arriv
       onSocket(socket, socket);
     });
   }
-  // Two open connections never have the same.
+  // The key is unique among open connections.
   const byCaller = new Map<string, Socket>();
   const callerOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
   const server = createTlsServer({ ...tlsOf(tls), requestCert: true, rejectUnauthorized: true }, (socket) => {
@@ -71,7 +71,7 @@ export function renewListener(server: Server, tls: TlsOptions): void {
   (server as TlsServer).setSecureContext(tlsOf(tls));
 }
 
-/** Looks at what came first, and gives it back. */
+/** Peeks at the first byte without consuming it. */
 function firstByteOf(connection: Socket, take: (byte: number | undefined) => void): void {
   const fail = (): void => void connection.destroy();
   connection.on('error', fail);
@@ -88,7 +88,7 @@ export const speaksNoTls = (fault: Error | null): boolean =>
   /wrong version number|packet length too long|unexpected message|record layer failure/.test(fault?.message ?? '');
 
 /** What went wrong, for an operator. */
-export const troubleOf = (fault: Error): string =>
+export const problemOf = (fault: Error): string =>
   speaksNoTls(fault)
     ? 'it speaks no TLS: give it a certificate, and set tls.allowPlain at all coordinators until each has one'
     : fault.message;

@@ -30,7 +30,7 @@ export class FrameReader {
 
   constructor(private bytesMax: number) {}
 
-  /** Takes longer ones from now on: whoever sends them is known. */
+  /** Allows longer frames, once the sender is authenticated. */
   trust(): void {
     this.bytesMax = FRAME_BYTES_MAX;
   }

@@ -1,11 +1,9 @@
 /**
- * How two members make sure who the other is, before a word of Raft is said. Pure: takes and gives texts; opens and
- * closes nothing.
+ * Mutual authentication of two members, before any Raft message. No I/O.
  *
- * hello (caller, with a nonce) -> welcome (callee, with a nonce and a proof) -> confirm (caller's proof) -> accepted. A
- * proof is an HMAC with the secret of the cluster over both identities and both nonces, and over the side that makes
- * it: it can be neither replayed nor thrown back. It proves membership; that nobody listens or changes bytes later is
- * the business of TLS.
+ * hello (caller's nonce) -> welcome (callee's nonce and proof) -> confirm (caller's proof) -> accepted. A proof is an
+ * HMAC with the cluster secret over both identities, both nonces and the sender's side, so it can be neither replayed
+ * nor reflected. Only TLS protects the later traffic.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
@@ -46,7 +44,7 @@ export type Admits = (identity: Identity) => string | null;
 
 export interface Own {
   readonly identity: Identity;
-  /** The first is brought, all are accepted. They change while it runs. */
+  /** The first is used to authenticate; all are accepted. They can change at run time. */
   secrets: readonly string[];
   readonly admits: Admits;
 }
@@ -66,7 +64,7 @@ export class Caller {
   private hasConfirmed = false;
   /** Who answered, once that is proven. */
   callee: Identity | null = null;
-  /** What proved it. */
+  /** The secret that authenticated the callee. */
   secret = '';
   private readonly nonce = randomBytes(16).toString('hex');
 
@@ -93,12 +91,12 @@ export class Caller {
       );
     if (identity.nodeId !== this.to)
       throw new HandshakeRefused(`it is '${identity.nodeId}', not '${this.to}': correct the address`);
-    const reason = hindrance(this.own, identity);
+    const reason = refusal(this.own, identity);
     if (reason !== null) throw new HandshakeRefused(reason);
     this.callee = identity;
     this.secret = known;
     this.hasConfirmed = true;
-    // With the one that the other side has shown to know: it may know no other yet.
+    // Answer with the secret that the callee used: it may not know a newer one yet.
     return { kind: 'confirm', proof: proofOf('caller', known, ...parts) };
   }
 }
@@ -106,7 +104,7 @@ export class Caller {
 /** The side that was connected to. */
 export class Callee {
   private readonly nonce = randomBytes(16).toString('hex');
-  /** What proved who called. */
+  /** The secret that authenticated the caller. */
   secret = '';
   private hello: Extract<HandshakeMessage, { readonly kind: 'hello' }> | null = null;
 
@@ -143,14 +141,14 @@ export class Callee {
       throw new HandshakeRefused(
         'it does not know the secret of the cluster: give all members the same cluster.secret',
       );
-    const reason = hindrance(this.own, hello.identity);
+    const reason = refusal(this.own, hello.identity);
     if (reason !== null) throw new HandshakeRefused(reason);
     this.secret = known;
     return hello.identity;
   }
 }
 
-function hindrance({ identity: own, admits }: Own, other: Identity): string | null {
+function refusal({ identity: own, admits }: Own, other: Identity): string | null {
   if (other.clusterId !== own.clusterId)
     return `'${other.nodeId}' belongs to the cluster ${other.clusterId}, '${own.nodeId}' to ${own.clusterId}: one that missed a recovery joins again when its Raft store was moved away`;
   if (other.nodeId === own.nodeId) return `two members are called '${own.nodeId}': give each its own node.id`;
@@ -165,7 +163,7 @@ function proofOf(
   callerNonce: string,
   calleeNonce: string,
 ): string {
-  // Of what only one side knows nothing can be proven to the other.
+  // The versions are signed only if both sides know this field.
   const isKnown = caller.stateVersionMax !== undefined && callee.stateVersionMax !== undefined;
   const parts = [caller, callee].map(({ clusterId, nodeId, storeId, address, stateVersionMax }) => [
     clusterId,

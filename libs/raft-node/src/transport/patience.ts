@@ -1,9 +1,8 @@
 /**
- * When the connection to a peer is given up for a new one, because it leaves us without an answer. Pure.
+ * Decides when to replace a connection on which requests stay unanswered.
  *
- * TCP sends again what is lost after pauses that double, up to two minutes: when packets flow again after a minute
- * without any, an old connection stays silent for half a minute more. A new one works at once. A peer whose answers
- * take long, behind a slow line, is given more time, or a large message would begin anew each time.
+ * TCP's retransmission back-off grows to two minutes: after a one-minute outage, an old connection can stay silent for
+ * another 30 s, while a new one works at once. A slow peer gets a longer timeout, so that a large message can complete.
  */
 import type { Message } from '@muster/raft';
 
@@ -32,7 +31,7 @@ export class Patience {
     return this.askedAtMs !== null && nowMs - this.askedAtMs >= this.answerMs;
   }
 
-  /** The connection is closed: what was asked on it is lost. `wasOver`: for want of an answer. */
+  /** The connection was closed, and its requests are lost. `wasOver`: because of this timeout. */
   closed(wasOver: boolean): void {
     this.askedAtMs = null;
     if (wasOver) this.answerMs = Math.min(ANSWER_MS_MAX, 2 * this.answerMs);

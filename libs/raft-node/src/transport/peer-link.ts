@@ -1,15 +1,13 @@
 /**
- * The connection to one peer, over which we send. Reconnects by itself, with back-off; what cannot be sent is lost,
- * which Raft bears.
+ * The outgoing connection to one peer. It reconnects with back-off, and drops what it cannot send; Raft tolerates loss.
  *
- * A peer whose host refuses connections has ended: that is reported at once, since a leader need not be missed for a
- * whole timeout then.
+ * A refused connection is reported at once, so that an election need not wait for the timeout.
  */
 import type { Socket } from 'node:net';
 import { backOffMs } from '@muster/base';
 import type { Message } from '@muster/raft';
 import { Caller, decodeHandshake, encodeHandshake, HANDSHAKE_BYTES_MAX, type Identity, type Own } from './handshake.js';
-import { dial, speaksNoTls, type TlsOptions, troubleOf } from './channel.js';
+import { dial, speaksNoTls, type TlsOptions, problemOf } from './channel.js';
 import { frameOf, FrameReader } from './frames.js';
 import { encodeMessage } from './message-codec.js';
 import { Patience } from './patience.js';
@@ -19,7 +17,7 @@ export interface LinkEvents {
   /** Its host refuses connections. */
   readonly onGone: () => void;
   readonly onState: (isConnected: boolean) => void;
-  /** In words, once for each way in which it fails. */
+  /** Called once for each kind of failure. */
   readonly onTrouble: (text: string) => void;
 }
 
@@ -31,7 +29,7 @@ const WORKED_MS = 1000;
 const RENEWED_MS_MIN = 5000;
 /** A peer that takes no bytes for so long is dropped and called again. */
 const STALLED_MS_MAX = 5000;
-/** Bytes that the kernel and Node hold for us: few, so that a heartbeat waits for little. */
+/** Limit of buffered bytes. It is small, so that heartbeats are not delayed. */
 const SOCKET_BYTES_MAX = 256 * 1024;
 const QUEUE = { bulkBytesMax: 8 * 1024 * 1024, urgentMax: 1024 };
 
@@ -40,7 +38,7 @@ export class PeerLink {
   private socket: Socket | null = null;
   /** Whom we talk to. */
   private callee: Identity | null = null;
-  /** What proved who it is. */
+  /** The secret that authenticated the peer. */
   private secret = '';
   /** The peer may not speak TLS yet, where that is allowed. */
   private triesPlain = false;
@@ -52,7 +50,7 @@ export class PeerLink {
   private failures = 0;
   private retry: NodeJS.Timeout | undefined;
   private watch: NodeJS.Timeout | undefined;
-  private lastTrouble = '';
+  private lastProblem = '';
 
   constructor(
     private readonly peer: string,
@@ -77,7 +75,7 @@ export class PeerLink {
     this.flush();
     const nowMs = performance.now();
     this.patience.sent(message, nowMs);
-    // What came while this process stood still is read first.
+    // First read the input that arrived during a stall.
     if (this.patience.isOver(nowMs)) setImmediate(() => this.giveUpSilent());
   }
 
@@ -103,13 +101,15 @@ export class PeerLink {
     this.again(0);
   }
 
-  /** The peer gave up its connection to us: ours may be as dead, and answers alone would never show it. */
+  /**
+   * The peer has replaced its connection to us, so ours may be dead too. Sending only replies would not reveal that.
+   */
   renew(): void {
     if (this.isOpen && performance.now() - this.openedAtMs >= RENEWED_MS_MIN)
       this.socket?.destroy(new Error('it connected anew: so do we'));
   }
 
-  /** Whom we may talk to may have changed: a wiped disk is another member under the old name. */
+  /** Checks the peer again after the directory or the secrets have changed. */
   admitAnew(): void {
     if (!this.isOpen || this.callee === null) return;
     const reason = this.own.admits(this.callee);
@@ -152,7 +152,7 @@ export class PeerLink {
     socket.on('close', () => this.closed(socket, fault));
   }
 
-  /** Nothing comes this way after the handshake, but for a refusal in words. */
+  /** After the handshake, only a refusal can arrive on this connection. */
   private greeted(socket: Socket, caller: Caller, content: Buffer): void {
     const answer = caller.next(decodeHandshake(content));
     if (answer !== null) return void socket.write(frameOf(encodeHandshake(answer)));
@@ -160,7 +160,7 @@ export class PeerLink {
     this.callee = caller.callee;
     this.secret = caller.secret;
     this.openedAtMs = performance.now();
-    this.lastTrouble = '';
+    this.lastProblem = '';
     clearTimeout(this.watch);
     this.watch = undefined;
     this.events.onState(true);
@@ -217,7 +217,7 @@ export class PeerLink {
     const nowMs = performance.now();
     const hasWorked = wasOpen && nowMs - this.openedAtMs >= WORKED_MS;
     const pauseMs = backOffMs(BACK_OFF, this.failures) * (0.75 + Math.random() / 2);
-    // From one attempt to the next: one that waited in vain was pause enough, and packets may flow again.
+    // The time spent on the failed attempt counts towards the back-off.
     this.again(hasWorked ? 0 : Math.max(0, this.dialledAtMs + pauseMs - nowMs));
     this.failures = hasWorked ? 0 : this.failures + 1;
   }
@@ -228,9 +228,9 @@ export class PeerLink {
   }
 
   private tell(fault: NodeJS.ErrnoException | null): void {
-    const text = fault === null ? 'it closed the connection' : troubleOf(fault);
-    if (text === this.lastTrouble) return;
-    this.lastTrouble = text;
+    const text = fault === null ? 'it closed the connection' : problemOf(fault);
+    if (text === this.lastProblem) return;
+    this.lastProblem = text;
     this.events.onTrouble(`'${this.peer}' at ${this.address}: ${text}`);
   }
 }

@@ -17,7 +17,7 @@ import {
   type Identity,
   type Own,
 } from './handshake.js';
-import { type Credentials, isCertifiedAs, listener, renewListener, type TlsOptions, troubleOf } from './channel.js';
+import { type Credentials, isCertifiedAs, listener, renewListener, type TlsOptions, problemOf } from './channel.js';
 import { frameOf, FrameReader } from './frames.js';
 import { decodeMessage } from './message-codec.js';
 import { PeerLink } from './peer-link.js';
@@ -40,17 +40,17 @@ export interface TransportOptions {
   readonly onTrouble: (text: string) => void;
 }
 
-/** Connections of callers that are known. Count. */
+/** Limit of authenticated incoming connections. */
 const INCOMING_MAX = 64;
-/** Connections of callers that are not, yet. Count. */
+/** Limit of unauthenticated incoming connections. */
 const STRANGERS_MAX = 64;
 const HANDSHAKE_MS_MAX = 3000;
 
 export class RaftTransport {
   private readonly links = new Map<PeerId, PeerLink>();
-  /** Who calls, where that is proven. */
+  /** Authenticated connections. */
   private readonly incoming = new Map<Socket, Identity & { readonly secret: string }>();
-  /** Connections of those of whom it is not. */
+  /** Unauthenticated connections. */
   private readonly strangers = new Strangers<Socket>(STRANGERS_MAX);
   /** Peers that have called before. */
   private readonly callers = new Set<PeerId>();
@@ -68,7 +68,7 @@ export class RaftTransport {
       onSocket: (socket, connection) => this.accept(socket, connection),
     });
     // A peer with a wrong certificate, or a port scan.
-    this.server.on('tlsClientError', (error: Error) => this.refuse(`a caller was refused: ${troubleOf(error)}`));
+    this.server.on('tlsClientError', (error: Error) => this.refuse(`a caller was refused: ${problemOf(error)}`));
   }
 
   /** Where others reach us from now on. */
@@ -83,14 +83,11 @@ export class RaftTransport {
     return address;
   }
 
-  /**
-   * From now on new connections use these. Those that a secret has proven which holds no more are made anew, so that
-   * nobody stays who knows only that one.
-   */
+  /** New connections use these credentials. Connections that were authenticated with a dropped secret are closed. */
   renew({ secrets, tls }: Credentials): void {
     if (this.own === null) return;
     this.own.secrets = secrets;
-    // A port that speaks TLS goes on to, and one that does not cannot begin.
+    // TLS cannot be turned on or off at run time.
     if (tls !== null && this.tls !== null) {
       this.tls = tls;
       renewListener(this.server, tls);
@@ -99,10 +96,7 @@ export class RaftTransport {
     for (const [socket, { secret }] of this.incoming) if (!secrets.includes(secret)) socket.destroy();
   }
 
-  /**
-   * Those to talk to and where they are; others are forgotten. Who is not admitted any more loses the connections that
-   * he has.
-   */
+  /** Replaces the peers and their addresses, and closes the connections of peers that are no longer admitted. */
   setPeers(addresses: ReadonlyMap<PeerId, string>): void {
     for (const [peer, link] of this.links) {
       if (addresses.has(peer)) continue;
@@ -146,7 +140,7 @@ export class RaftTransport {
     return [...this.links].filter(([, link]) => link.isConnected).map(([peer]) => peer);
   }
 
-  /** At once: whoever calls from now on is refused, which tells him that we have ended. */
+  /** Closes the port at once: refused connections tell the peers that this member has stopped. */
   stop(): void {
     for (const link of this.links.values()) link.stop();
     for (const socket of [...this.incoming.keys(), ...this.strangers.all()]) socket.destroy();
@@ -170,7 +164,7 @@ export class RaftTransport {
       this.options.onGone(peer);
   }
 
-  /** It has so long to say who it is, and less when many come. */
+  /** A new connection has limited time to authenticate, and may be evicted by newer ones. */
   private meet(connection: Socket): void {
     const crowdedOut = this.strangers.came(connection, connection.remoteAddress ?? '');
     if (crowdedOut !== null) {
@@ -225,7 +219,7 @@ export class RaftTransport {
     });
   }
 
-  /** A member calls once: what it had before is a connection that it has lost. */
+  /** A member has one connection to us, so its earlier ones are dead. */
   private know(socket: Socket, caller: Identity & { readonly secret: string }): void {
     const before = [...this.incoming].filter(([, { nodeId }]) => nodeId === caller.nodeId);
     if (before.length === 0 && this.incoming.size >= INCOMING_MAX)
@@ -236,7 +230,7 @@ export class RaftTransport {
     for (const [lost] of before) lost.destroy();
   }
 
-  /** Tells why, and hears no more. */
+  /** Sends the reason and closes the connection. */
   private dismiss(socket: Socket, error: unknown): void {
     this.incoming.delete(socket);
     socket.removeAllListeners('data').resume();

@@ -1,8 +1,8 @@
 /**
- * What waits to be sent to one peer: small messages overtake large ones, and neither may grow without end.
+ * The bounded send queue of one peer. Small messages overtake large ones.
  *
- * Raft bears loss, so that what has no room is lost and counted: the newest of the large ones (an older append has to
- * come first anyway), the oldest of the small ones (a newer heartbeat says more).
+ * When it is full it drops the newest large message (appends must arrive in order) or the oldest small one (a newer
+ * heartbeat supersedes it). Drops are counted.
  */
 import type { Message } from '@muster/raft';
 

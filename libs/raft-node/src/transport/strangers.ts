@@ -1,9 +1,8 @@
 /**
- * Connections of callers that have not proven yet who they are: who has to go when there are too many. Pure.
+ * Decides which unauthenticated connection to close when there are too many.
  *
- * The room is not for whoever comes first: silent sockets would fill it, and a member that calls then could not say who
- * it is. The one that goes is the oldest of the address that has most of them; a member needs two round trips, and is
- * the only one of its address, or the youngest.
+ * It is the oldest one of the address that has the most. Idle sockets therefore cannot lock out a member, which needs
+ * only two round trips to authenticate.
  */
 export class Strangers<S> {
   /** Addresses by connection, the oldest first. */
@@ -11,7 +10,7 @@ export class Strangers<S> {
 
   constructor(private readonly countMax: number) {}
 
-  /** Whom to turn away for it, if anybody. */
+  /** Returns the connection to evict, if any. */
   came(stranger: S, address: string): S | null {
     this.addresses.set(stranger, address);
     if (this.addresses.size <= this.countMax) return null;
@@ -20,7 +19,7 @@ export class Strangers<S> {
     return leaving;
   }
 
-  /** It is gone, or no stranger any more. */
+  /** The connection was closed or authenticated. */
   left(stranger: S): void {
     this.addresses.delete(stranger);
   }

@@ -1,4 +1,4 @@
-/** Ours and a plain SWIM group in the same world: the same processes, network and weather, at the same time. */
+/** Runs Muster and plain SWIM on the same processes, network and faults. */
 import type { Figures } from '../quality-of-service.js';
 import { seconds } from '../goals.js';
 import { table } from '../report.js';

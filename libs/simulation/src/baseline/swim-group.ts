@@ -1,7 +1,4 @@
-/**
- * A plain SWIM group on the processes of a world: it meets the very weather that ours does. Judged by what really
- * happened, as ours is.
- */
+/** A plain SWIM group on the processes of a world, measured against the same ground truth as Muster. */
 import { type Durations, durations } from '../durations.js';
 import type { Life } from '../ground-truth.js';
 import type { SimulatedNode } from '../simulated-node.js';
@@ -14,8 +11,8 @@ export interface SwimFigures {
   readonly processCrashToDown: Durations;
   readonly hostCrashToDown: Durations;
   /**
-   * Processes that live, have no weather of their own, and were called dead by somebody; of those, the ones that were
-   * not starved, called so by somebody who was well too. Count.
+   * Running processes without network faults of their own that were declared dead; and the cases among them in which
+   * neither side was starved.
    */
   readonly wrongDowns: number;
   readonly wrongDownsOfWell: number;

@@ -135,7 +135,7 @@ export class ControlAgent implements Target {
     this.process.wakeAfter((Math.floor(sinceMs / intervalMs) + 1) * intervalMs - sinceMs, () => this.beat());
   }
 
-  /** To the bus for everybody who reads it; by the lanes when the bus does not say in time that it has it. */
+  /** Publishes the heartbeat, and falls back to the direct lanes if the bus does not confirm it in time. */
   private tell(beat: SimulatedBeat): void {
     const { buses, clock, intervalMs, onBeat } = this.options;
     onBeat?.(beat);

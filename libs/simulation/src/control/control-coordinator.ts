@@ -1,7 +1,6 @@
 /**
- * One coordinator of several: the real observer and state machine in its main thread, the real Raft core in another, an
- * agent of its own, and the end of everybody's lane to it. Performs effects in the order of apps/coordinator and
- * decides nothing.
+ * One of several coordinators: the real observer, state machine, log and Raft node. Performs the observer's effects in
+ * the same order as apps/coordinator.
  */
 import type { Beat } from '@muster/contracts';
 import {
@@ -57,7 +56,7 @@ export interface CoordinatorHost {
   readonly violate: (what: string) => void;
 }
 
-/** For the way to a helper and back, beyond its time to look. Milliseconds. */
+/** Allowance for the round trip to a helper, on top of the probe's time limit. */
 const HELPER_EXTRA_MS = 250;
 
 export class ControlCoordinator implements LaneServer {
@@ -167,7 +166,7 @@ export class ControlCoordinator implements LaneServer {
     this.main.receive(() => this.asked.get(report.id)?.(report));
   }
 
-  /** A beat of its own agent; through each partition as well: that it comes back proves that others would be heard. */
+  /** Its own heartbeat is also sent through each partition: its return proves that the partition works. */
   ownBeat(beat: SimulatedBeat, ownPartition: number): void {
     this.main.receive(() => this.give({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'local', partition: null }));
     const { network } = this.host;

@@ -12,7 +12,7 @@ const PAUSE_MS_MAX = 8000;
 const SLOW_DISK_MS_MAX = 4000;
 const KAFKA_AWAY_MS_MAX = 60_000;
 const AGENT_AWAY_MS_MEAN = 20_000;
-/** Fewer are gone at the same time than a brake would be for. Count. */
+/** Stays below the threshold of a brake. */
 const AGENTS_GONE_MAX = 3;
 
 export class ControlFaults {
@@ -99,9 +99,8 @@ export class ControlFaults {
   }
 
   /**
-   * Some members and one coordinator, or all of them but one, lose sight of each other, in one direction or both, or by
-   * halves. No excuse for anybody: the bus, another coordinator and other members still see who lives. Several may be
-   * at once.
+   * Cuts or degrades the links between some members and one coordinator, or all coordinators but one. This excuses no
+   * DOWN, because other paths still work.
    */
   private lanes(): void {
     const { network, clock, settings, counts } = this.world;

@@ -1,14 +1,11 @@
-/**
- * What the coordinators together promise about members: the same history everywhere, nobody declared dead who is well,
- * no word of an old leader.
- */
+/** Invariants of the control plane: one history everywhere, no healthy member DOWN, no decision of a deposed leader. */
 import type { Change, Entry, Outcome } from '@muster/membership';
 import type { Life } from '../ground-truth.js';
 import { traceLine } from '../trace-line.js';
 import type { VirtualClock } from '../virtual-clock.js';
 import type { ControlAgent } from './control-agent.js';
 
-/** After trouble of its own a process may be judged by what was seen of it before. Milliseconds. */
+/** For this long after a fault of its own, a process may be declared DOWN. */
 const AFTER_TROUBLE_MS = 30_000;
 
 export interface ControlMonitorOptions {
@@ -24,7 +21,7 @@ export class ControlMonitors {
   readonly trace: string[] = [];
   private readonly lives = new Map<string, Map<number, Life>>();
   private readonly troubledUntilMs = new Map<string, number>();
-  /** What each entry did, as whoever was first has it. */
+  /** The outcome of each entry at the coordinator that applied it first. */
   private readonly effects = new Map<number, string>();
   private lastIndex = 0;
   /** By term: how far its leader had applied the log when it began to judge. */
@@ -39,7 +36,7 @@ export class ControlMonitors {
     ofNode.set(life.incarnation, life);
   }
 
-  /** Something was done to it: for a while nothing is promised about it. */
+  /** A fault was injected into this process, which excuses a DOWN for a while. */
   troubled(nodeId: string, forMs: number): void {
     const untilMs = this.options.clock.nowMs() + forMs + AFTER_TROUBLE_MS;
     this.troubledUntilMs.set(nodeId, Math.max(untilMs, this.troubledUntilMs.get(nodeId) ?? 0));

@@ -36,7 +36,7 @@ export interface ControlSettings {
   readonly crashInTurnRate: number;
   readonly crashAfterVoteRate: number;
   readonly writeErrorRate: number;
-  /** Publishes that fail, of those nobody knows whether the broker kept them half. Share. */
+  /** Share of publishes that fail. The broker keeps half of them all the same. */
   readonly publishErrorRate: number;
   /** Changes that are kept while Kafka is away. Count. */
   readonly outboxMax: number;

@@ -1,7 +1,4 @@
-/**
- * Coordinators, agents, Kafka and the network between them, put together from a seed and watched. What goes wrong when
- * is `control-faults.ts`'s.
- */
+/** Coordinators, agents, Kafka and their network, built from a seed. `control-faults.ts` injects the faults. */
 import { detectorConfig } from '@muster/failure-detector';
 import { SCORE_DEFAULTS } from '@muster/health-score';
 import { type Change, changesOf, membershipRules } from '@muster/membership';

@@ -1,6 +1,6 @@
 /**
- * Seeds of the whole control plane that once broke a promise, and why. They are run for ever. A change of what is drawn
- * makes them other runs.
+ * Seeds that once broke an invariant. A seed fixes settings and fault rates; the exact run changes with the simulated
+ * code.
  */
 import type { ControlRun } from './simulate-control.js';
 

@@ -1,5 +1,5 @@
 /** The real `RaftNode` in a group whose members never change. `../group` simulates how groups form and change. */
-import { type Application, directoryOf, heirOf, type Role, statusOf } from '@muster/raft-group';
+import { type Application, directoryOf, successorOf, type Role, statusOf } from '@muster/raft-group';
 import { RaftNode } from '@muster/raft-node';
 import type { LogGroup } from '@muster/replicated-log';
 import type { ThreadPlatform } from '../platform/thread-platform.js';
@@ -39,10 +39,10 @@ export async function openFixedGroup(
     read: (timeoutMs) => node.read(timeoutMs),
     stop: () => node.stop(),
     async transfer() {
-      const heir = heirOf(await node.status(), electionTicks);
-      if (heir === null) throw new Error('no other voter is up to date');
-      await node.transfer(heir);
-      return heir;
+      const successor = successorOf(await node.status(), electionTicks);
+      if (successor === null) throw new Error('no other voter is up to date');
+      await node.transfer(successor);
+      return successor;
     },
     status() {
       const pulse = node.pulse();

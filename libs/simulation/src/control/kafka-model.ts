@@ -1,16 +1,11 @@
 /**
- * The topic of changes as a broker keeps it: an order of its own, records that come twice, acknowledgements that are
- * slow or get lost. Watches over the outbox: no change is first seen before an earlier one was, whoever leads.
+ * The topic of changes, with duplicates and slow or lost acknowledgements. Checks that changes first appear in log
+ * order, whoever leads.
  */
 import type { MemberRecord } from '@muster/contracts';
 import type { Change } from '@muster/membership';
 import type { SeededRandom } from '../seeded-random.js';
 import type { VirtualClock } from '../virtual-clock.js';
-
-export interface Acknowledgement {
-  readonly isKept: boolean;
-  readonly afterMs: number;
-}
 
 const ACK_MS_MEAN = 5;
 const SLOW_ACK_MS_MEAN = 2000;

@@ -1,7 +1,6 @@
 /**
- * One run of the whole control plane from one seed: faults, in which nothing may break; then peace, in which the
- * coordinators must agree, know who lives and who does not, notice two more deaths in time, and have told Kafka
- * everything.
+ * One seeded run of the control plane. Invariants must hold during the faults. Afterwards the coordinators must agree,
+ * know which members run, detect two more crashes in time, and have published everything.
  */
 import { isGone } from '@muster/membership';
 import { SeededRandom } from '../seeded-random.js';

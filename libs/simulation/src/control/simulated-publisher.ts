@@ -31,7 +31,7 @@ export class SimulatedPublisher {
     this.perform(this.publishing.wake());
   }
 
-  /** The mandate is another. */
+  /** The mandate has changed. */
   hurry(): void {
     this.pause?.cancel();
     this.perform(this.publishing.hurry());

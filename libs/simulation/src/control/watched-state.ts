@@ -49,10 +49,7 @@ export class WatchedState implements StateMachine<Command, Outcome> {
   }
 }
 
-/**
- * What happened between two states, as the shell tells its readers; where the history does not reach back, who is
- * there.
- */
+/** The changes between two states; all current members if the history does not reach back far enough. */
 function missedBetween(before: Membership, after: Membership): readonly Change[] {
   if (before.index >= after.forgottenIndex) return after.changesAfter(before.index, Number.MAX_SAFE_INTEGER);
   return [...after.all()].map(({ record }, ordinal): Change => ({

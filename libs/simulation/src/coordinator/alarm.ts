@@ -1,7 +1,4 @@
-/**
- * The one timer of an observer. Set again with each beat, so it is only looked at when it may have come: a later time
- * is waited for when the earlier one is reached.
- */
+/** The observer's timer. Each heartbeat postpones it, so it is rescheduled only when the earlier time is reached. */
 import type { SimulatedProcess } from '../simulated-process.js';
 import { Happening, type VirtualClock } from '../virtual-clock.js';
 

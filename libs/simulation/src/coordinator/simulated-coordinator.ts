@@ -42,7 +42,7 @@ export interface SimulatedCoordinatorOptions {
   readonly onAnswer: (nodeId: string, askedAtMs: number) => void;
 }
 
-/** For the way to a helper and back, beyond its time to look. Milliseconds. */
+/** Allowance for the round trip to a helper, on top of the probe's time limit. */
 const HELPER_EXTRA_MS = 250;
 /** So many beats are compared with each other at less cost than a map. Count. */
 const FEW_BEATS = 8;
@@ -142,7 +142,7 @@ export class SimulatedCoordinator implements LaneServer {
   closed(connection: LaneConnection): void {
     const { nodeId, incarnation } = connection;
     this.process.receive(() => {
-      // The one before it, of which the agent had given up: no news.
+      // Ignore an earlier connection that the agent has already replaced.
       if (this.lanes.get(nodeId) !== connection) return;
       this.lanes.delete(nodeId);
       this.step({ kind: 'lane', nodeId, incarnation, is: 'closed' });

@@ -1,6 +1,6 @@
 /**
- * The log of one coordinator, as its local log on disk is: what waits together is written one after the other, and the
- * process stands still while that is done. Stands for the log of apps/coordinator.
+ * A model of a single coordinator's log, for the detection scenarios: queued commands are written in order, and the
+ * process blocks meanwhile. The `control` runs use the real log.
  */
 import type { Observer } from '@muster/evidence';
 import {

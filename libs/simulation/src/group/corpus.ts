@@ -1,6 +1,6 @@
 /**
- * Seeds of coordinators without a group that once broke a promise, and why. They are run for ever. A change of what is
- * drawn makes them other runs.
+ * Seeds that once broke an invariant. A seed fixes settings and fault rates; the exact run changes with the simulated
+ * code.
  */
 import { ONE_BUILD } from './group-settings.js';
 import type { GroupRun } from './simulate-group.js';

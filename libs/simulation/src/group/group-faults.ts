@@ -13,7 +13,7 @@ import { sendJoin } from './simulated-peer-client.js';
 import type { Site } from './site.js';
 
 const PAUSE_MS_MAX = 8000;
-/** No answer that it gave with its old disk is used any more then. Milliseconds. */
+/** Long enough for all answers that it gave with its old disk to expire. */
 const WIPE_AWAY_MS = 6000;
 const SITES_MAX = 8;
 
@@ -91,7 +91,7 @@ export class GroupFaults {
     });
   }
 
-  /** All of one, only what it sends, a side against the other, or links drawn one by one. */
+  /** Shapes: one node in both directions, one node outbound, a partition, or random links. */
   private isCut(shape: number, from: Site, to: Site, lonely: Site, side: ReadonlySet<Site>): boolean {
     switch (shape) {
       case 0:
@@ -105,10 +105,7 @@ export class GroupFaults {
     }
   }
 
-  /**
-   * A machine fails, and comes back with an empty disk: never so many that the group has no majority left, since nobody
-   * promises anything then.
-   */
+  /** A machine returns with an empty disk, unless that would destroy the majority. */
   private wipe(): void {
     const { world } = this;
     const site = this.any();
@@ -127,7 +124,7 @@ export class GroupFaults {
     });
   }
 
-  /** One, two with each other, or all of them. */
+  /** Changes the address of one machine or of all, or swaps two. */
   private move(): void {
     const { world, random } = this;
     world.counts.moves += 1;
@@ -187,14 +184,12 @@ export class GroupFaults {
   }
 }
 
-/** That belong to no group. Enough of them would found one, where they see nobody else. */
+/** Counts the machines without a group. `expect` of them could found a second one. */
 function strangers({ sites }: GroupWorld): number {
   return sites.filter(({ disk }) => disk.clusterId === null).length;
 }
 
-/**
- * Whatever any of them may think that the members are, the others are a majority, and their disks are what they were.
- */
+/** Whether the intact others are a majority in every configuration that any member may hold. */
 function canLose(world: GroupWorld, lost: Site): boolean {
   const { sites, monitors } = world;
   const founded = sites.filter(({ disk }) => disk.clusterId !== null);

@@ -1,7 +1,6 @@
 /**
- * What is promised about the founding of a group and about who belongs to it, watched from outside: never two groups,
- * no promise taken back, founded only by what all had promised, one name never two votes, nobody put out whom nobody
- * ordered out. What Raft promises is watched for each group beside it.
+ * Invariants of formation and membership: only one group, no promise taken back, no founding without all promises, one
+ * vote per name, no removal without an order. Includes the invariants of Raft.
  */
 import type { FoundingPromise } from '@muster/contracts';
 import type { Message, Snapshot } from '@muster/raft';
@@ -44,7 +43,7 @@ export class GroupMonitors {
     return [...this.groups.values()].reduce((sum, { raft }) => sum + raft.elections, 0);
   }
 
-  /** As whoever has applied most knows it. */
+  /** The directory with the highest applied index. */
   get directoryNow(): Directory | null {
     return this.latest?.directory ?? null;
   }
@@ -63,7 +62,7 @@ export class GroupMonitors {
     return clusterId === null ? null : (this.groups.get(clusterId)?.raft ?? null);
   }
 
-  /** On its disk, and so forever. */
+  /** A promise has become durable. */
   promised({ nodeId, disk: { storeId } }: Site, promise: FoundingPromise): void {
     const before = this.promises.get(storeId) ?? [];
     const last = before.at(-1);
@@ -72,7 +71,7 @@ export class GroupMonitors {
     this.promises.set(storeId, [...before, promise]);
   }
 
-  /** It goes by what it heard: that all have promised, or that somebody else has founded. */
+  /** Every founder must have promised this set of members. */
   founds(site: Site, { data, index }: Snapshot): void {
     const machine = new GroupMachine(new Tally(), () => undefined);
     machine.restore(data, index);
@@ -149,7 +148,7 @@ export class GroupMonitors {
       if (!this.mayGo.has(storeId)) this.violate(`the store ${storeId} was removed, and nobody ordered it`);
   }
 
-  /** A store of whose member it is known that it read this version. */
+  /** The member with this store has run a release that supports this version. */
   reads(storeId: string, versionMax: number): void {
     this.readers.set(storeId, Math.max(versionMax, this.readers.get(storeId) ?? 1));
   }

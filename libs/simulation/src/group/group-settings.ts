@@ -30,7 +30,7 @@ export interface GroupSettings extends MemberSettings {
   readonly removeEveryMs: number;
   readonly replaceEveryMs: number;
   readonly handOverEveryMs: number;
-  /** A wish to join that somebody captured is sent again. */
+  /** A captured join request is sent again. */
   readonly replayEveryMs: number;
   /** Share of the starts with an older build, which reads version 1 of the state only. 1: nobody has another. */
   readonly olderRate: number;

@@ -1,7 +1,4 @@
-/**
- * Coordinators with empty disks, the network between them and those who use and run them. What goes wrong when is
- * `group-faults.ts`'s.
- */
+/** Coordinators with empty disks, their network and their clients. `group-faults.ts` injects the faults. */
 import type { Message } from '@muster/raft';
 import { connectionRefusal, type PeerAddress } from '@muster/raft-group';
 import { RaftMember } from '../raft/raft-member.js';
@@ -62,7 +59,7 @@ export class GroupWorld {
   isCalm = false;
   /** Told of each crash. */
   onCrashed: ((site: Site) => void) | null = null;
-  /** Who has an address now; nobody gives one back to whom it belonged. */
+  /** The machine behind each address. An old address still leads to its last machine. */
   private readonly addresses = new Map<string, Site>();
   private readonly hash = new StateHash();
   private readonly work: SeededRandom;
@@ -114,7 +111,7 @@ export class GroupWorld {
     this.addresses.set(site.address, site);
   }
 
-  /** Another machine has the addresses of this one from now on, and this one those. */
+  /** Swaps the addresses of two machines. */
   swap(one: Site, other: Site): void {
     for (const site of [one, other]) site.crash();
     [one.httpUrl, one.address, other.httpUrl, other.address] = [other.httpUrl, other.address, one.httpUrl, one.address];
@@ -124,7 +121,7 @@ export class GroupWorld {
     }
   }
 
-  /** What a list or DNS gives it: of those that are, and not all of them each time. */
+  /** A discovery result, which may be incomplete. */
   discover(by: Site): string[] {
     const { settings, isCalm } = this;
     return this.sites.filter(() => isCalm || by.random.chance(settings.discoverRate)).map(({ httpUrl }) => httpUrl);
@@ -176,7 +173,7 @@ export class GroupWorld {
     const to = this.addresses.get(address);
     if (to === undefined || to === from || !to.isRunning || to.nodeId !== nodeId) return false;
     if (this.network.link(from.place, to.place).isCut || this.network.link(to.place, from.place).isCut) return false;
-    return areAcquainted(from, to);
+    return admitEachOther(from, to);
   }
 
   private send(from: Site, message: Message): void {
@@ -187,7 +184,7 @@ export class GroupWorld {
     const { disk: sent } = from;
     this.network.send(from.place, to.place, () => {
       // A connection ends with the process that opened it, on either side.
-      if (from.disk !== sent || !areAcquainted(from, to)) return;
+      if (from.disk !== sent || !admitEachOther(from, to)) return;
       this.counts.messages += 1;
       this.hash.word(
         Math.imul(message.term, 31) ^
@@ -215,7 +212,7 @@ export class GroupWorld {
 }
 
 /** Both belong to a group, and each lets the other in. */
-function areAcquainted(from: Site, to: Site): boolean {
+function admitEachOther(from: Site, to: Site): boolean {
   return from.disk.clusterId === to.disk.clusterId && admits(from, to) && admits(to, from);
 }
 

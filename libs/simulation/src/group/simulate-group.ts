@@ -1,7 +1,6 @@
 /**
- * One run of coordinators with empty disks from one seed: faults from the first moment on, in which no second group may
- * come about and nobody may lose its place by itself; then peace, in which all belong to one group, know where
- * everybody is, and agree on more.
+ * One seeded run of coordinators with empty disks. Invariants must hold during the faults. Afterwards all must belong
+ * to one group, know each other's addresses, and commit new entries.
  */
 import { membersOf } from '@muster/raft';
 import { SeededRandom } from '../seeded-random.js';
@@ -17,7 +16,7 @@ export interface GroupRun {
   /** Coordinators that found the group, instead of a number that is drawn. */
   readonly members?: number;
   readonly settings?: Partial<GroupSettings>;
-  /** What all of them do wrong, to see it noticed. */
+  /** A planted defect, which the monitors must detect. */
   readonly fault?: GroupFault;
 }
 
@@ -30,10 +29,7 @@ export interface GroupRunResult {
   readonly rerun: string;
 }
 
-/**
- * To found, elect, find each other, take in who is new and see off who goes: one after the other, each with its pauses.
- * Milliseconds.
- */
+/** Time to found, elect, find each other, and complete all joins and removals. */
 const SETTLE_MS = 90_000;
 const LAG_MAX = 20;
 
@@ -118,7 +114,7 @@ function unsettled(world: GroupWorld): string[] {
   for (const stranger of membersOf(config).filter((member) => !names.includes(member)))
     problems.push(`${stranger} has a place and should have none`);
   for (const site of world.sites) {
-    const problem = names.includes(site.nodeId) ? troubleOf(site, clusterId, appliedIndex) : ignorance(site);
+    const problem = names.includes(site.nodeId) ? problemOf(site, clusterId, appliedIndex) : unawareOfRemoval(site);
     const peer = directory.peers.find(({ nodeId }) => nodeId === site.nodeId);
     if (problem !== null) problems.push(`${site.nodeId} ${problem}`);
     else if (names.includes(site.nodeId) && !config.voters.includes(site.nodeId))
@@ -135,13 +131,13 @@ function unsettled(world: GroupWorld): string[] {
   return problems;
 }
 
-function troubleOf({ group, disk, appliedIndex }: Site, clusterId: string | null, index: number): string | null {
+function problemOf({ group, disk, appliedIndex }: Site, clusterId: string | null, index: number): string | null {
   if (disk.clusterId === null) return `belongs to no group: ${group?.status().detail ?? ''}`;
   if (disk.clusterId !== clusterId) return `belongs to ${disk.clusterId}, the leader to ${clusterId}`;
   return index - appliedIndex > LAG_MAX ? `has applied ${appliedIndex} of ${index}` : null;
 }
 
-/** Whoever was put out has to be told. */
-function ignorance({ group, disk }: Site): string | null {
+/** A removed member must learn of its removal. */
+function unawareOfRemoval({ group, disk }: Site): string | null {
   return disk.clusterId === null || group?.status().state === 'removed' ? null : 'does not know that it was removed';
 }

@@ -14,7 +14,7 @@ import { SimulatedDisk } from './simulated-disk.js';
 import { Tally } from './tally.js';
 import { openGroup } from './open-group.js';
 
-/** What a coordinator does that it must not, so that the monitors can show that they notice. */
+/** Planted defects, which the monitors must detect. */
 export type GroupFault =
   | 'forgets its promise'
   | 'tells before it writes'
@@ -30,7 +30,7 @@ export class Site implements Place {
   /** `host:port` of its Raft transport. */
   address = '';
   fault: GroupFault | null = null;
-  /** Highest version of the state that the build reads which is installed here. */
+  /** Highest state version that the installed release supports. */
   versionMax = 1;
   /** Null until its process has opened it. */
   group: RaftGroup | null = null;

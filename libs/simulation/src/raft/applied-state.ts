@@ -37,7 +37,7 @@ export class AppliedState {
   }
 }
 
-/** A command that is told from all others. */
+/** A command with a unique id. */
 export function commandOf(id: number): Uint8Array {
   const data = new Uint8Array(HEAD_BYTES);
   putWord(data, 0, id);
@@ -48,7 +48,7 @@ export function idOf(data: Uint8Array): number {
   return wordAt(data, 0);
 }
 
-/** A word for what an entry says. */
+/** A 32-bit hash of an entry's content. */
 export function contentOf(entry: Entry): number {
   switch (entry.kind) {
     case 'command':

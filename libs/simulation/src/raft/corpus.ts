@@ -1,6 +1,6 @@
 /**
- * Seeds that once broke a promise, and why. They are run for ever. A change of what is drawn makes them other runs:
- * still fine ones.
+ * Seeds that once broke an invariant. A seed fixes settings and fault rates; the exact run changes with the simulated
+ * code.
  */
 import type { RaftRun } from './simulate-raft.js';
 

@@ -1,4 +1,4 @@
-/** Majorities by definition, tried out: slow, and without a line in common with those of the core. */
+/** Majorities by brute force, independent of the core's implementation. */
 import type { Configuration, PeerId } from '@muster/raft';
 
 const halvesOf = ({ voters, outgoing }: Configuration): (readonly PeerId[])[] =>

@@ -57,7 +57,7 @@ export interface MemberSettings {
   readonly writeErrorRate: number;
 }
 
-/** What a member does that it must not, so that the monitors can show that they notice. */
+/** Planted defects, which the monitors must detect. */
 export type Fault = 'forgets its vote' | 'loses its last entries' | 'speaks before it writes' | 'forgets its term';
 
 type CrashPoint = 'before it applies' | 'before the write' | 'in the write' | 'after the write' | 'between messages';
@@ -84,7 +84,7 @@ class Ticker extends Happening {
 
 export class RaftMember {
   readonly store: StoreModel;
-  /** Chances for its faults; `calm` ends them. */
+  /** True once fault injection has ended. */
   isCalm = false;
   /** Its disk answers nothing before then. */
   diskStillUntilMs = 0;
@@ -170,7 +170,7 @@ export class RaftMember {
     this.turn();
   }
 
-  /** Something that others of its process ask for, when the loop gets to it. */
+  /** Runs a request of the main thread as soon as the loop is free. */
   order(work: (raft: Raft) => void): void {
     if (this.running === null) return;
     if (this.writing !== null || this.isStill) {

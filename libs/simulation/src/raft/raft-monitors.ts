@@ -19,7 +19,7 @@ import type { RaftMember } from './raft-member.js';
 import type { StoreModel } from './store-model.js';
 
 const VIOLATIONS_MAX = 10;
-/** Terms and indices stay below; two of them make one number. */
+/** Upper bound for terms and indexes, so that both fit into one number. */
 const PACK = 2 ** 26;
 
 interface Written {

@@ -1,7 +1,4 @@
-/**
- * A group of the real core in one thread: members, network, those who propose and read, and the monitors. What goes
- * wrong when is `raft-faults.ts`'s.
- */
+/** A Raft group with the real core, its network, clients and monitors. `raft-faults.ts` injects the faults. */
 import type { ConfigChange, Configuration, Entry, Message, PeerId, Raft, ReadAnswer, RaftOptions } from '@muster/raft';
 import type { SeededRandom } from '../seeded-random.js';
 import { ANY, LOST, SimulatedNetwork } from '../simulated-network.js';

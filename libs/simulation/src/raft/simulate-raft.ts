@@ -1,6 +1,6 @@
 /**
- * One run of a group from one seed, in two parts: faults without end, in which nothing that was promised may break;
- * then peace, in which whoever is left of it must elect, commit and catch up within a time that can be said beforehand.
+ * One seeded run of a Raft group. Invariants must hold during the faults. Afterwards the remaining members must elect a
+ * leader, commit and catch up within a known time.
  */
 import type { PeerId } from '@muster/raft';
 import { SeededRandom } from '../seeded-random.js';
@@ -17,7 +17,7 @@ export interface RaftRun {
   readonly members?: number;
   /** In place of what is drawn. */
   readonly settings?: Partial<RaftSettings>;
-  /** What all members do wrong, to see it noticed. */
+  /** A planted defect, which the monitors must detect. */
   readonly fault?: Fault;
 }
 
@@ -71,7 +71,7 @@ export function simulateRaft(run: RaftRun): RaftRunResult {
   };
 }
 
-/** Peace, but for those who stay away for good; the rest are a majority. */
+/** Ends the faults. A minority may stay down. */
 function recover(world: RaftWorld, random: SeededRandom): number {
   const { clock, monitors, settings, members } = world;
   world.calm();
@@ -109,7 +109,7 @@ function recover(world: RaftWorld, random: SeededRandom): number {
   return recoveryMs;
 }
 
-/** Some that no configuration of anybody needs. */
+/** Chooses members that no configuration needs for its majority. */
 function staysAway({ members, ids }: RaftWorld, random: SeededRandom): ReadonlySet<PeerId> {
   const away = new Set<PeerId>();
   if (random.chance(0.5)) return away;

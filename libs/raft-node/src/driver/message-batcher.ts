@@ -1,18 +1,18 @@
 /**
- * Gathers what the loop has to tell the main thread, so that one turn wakes it once and not once for every word.
+ * Batches the loop's messages, so that a turn wakes the main thread once.
  *
- * Decides when to speak, not what: results of earlier work before a write, which may take long; all else when the turn
- * is over. Where a proposal was appended is told with what comes next: nobody can use it before its entry is applied.
+ * Results are sent before a write, which may be slow; everything else at the end of the turn. `appended` waits for the
+ * next message, because it is of no use before its entry is applied.
  */
 import type { FromLoop } from './messages.js';
 
-export class Telling {
+export class MessageBatcher {
   private waiting: FromLoop[] = [];
   private isInTurn = false;
 
   constructor(private readonly post: (messages: readonly FromLoop[]) => void) {}
 
-  /** At once outside of a turn. */
+  /** Outside a turn, the message is sent at once. */
   tell(message: FromLoop): void {
     this.waiting.push(message);
     if (!this.isInTurn) this.speak();
@@ -22,7 +22,7 @@ export class Telling {
     this.isInTurn = true;
   }
 
-  /** The thread will stand still for a while. */
+  /** The thread is about to block. */
   writeBegins(): void {
     if (this.waiting.some(({ kind }) => kind === 'apply' || kind === 'readable')) this.speak();
   }

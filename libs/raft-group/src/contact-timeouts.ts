@@ -1,12 +1,9 @@
-/**
- * How long a leader listens before it takes a member for gone. Pure: by what it does its heartbeats come, not by a
- * clock of its own.
- */
+/** How long a leader waits before it considers a member unreachable, derived from its heartbeat interval. */
 
-export interface Patience {
-  /** Whoever lives is heard within this from any moment on. Milliseconds. */
+export interface ContactTimeouts {
+  /** A running member answers within this time. */
   readonly heardMs: number;
-  /** Who was not heard for so long is not in touch: another with its name is believed. Milliseconds. */
+  /** After this much silence, another node may claim the member's name. */
   readonly touchMs: number;
 }
 
@@ -15,13 +12,13 @@ const HEARTBEATS = 4;
 const HEARD_MS_MIN = 300;
 const TOUCH_MS_MIN = 1000;
 
-export function patienceWith({
+export function contactTimeouts({
   heartbeatMs,
   electionTimeoutMs,
 }: {
   readonly heartbeatMs: number;
   readonly electionTimeoutMs: number;
-}): Patience {
+}): ContactTimeouts {
   return {
     heardMs: Math.max(HEARD_MS_MIN, HEARTBEATS * heartbeatMs),
     touchMs: Math.max(TOUCH_MS_MIN, HEARTBEATS * heartbeatMs, electionTimeoutMs),

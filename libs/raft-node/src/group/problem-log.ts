@@ -1,17 +1,16 @@
 /**
- * Which troubles of connections are told in the log: each text once a minute, and no more than a few lines in that
- * time, however many ports are scanned and however often a link comes and goes. What is not told is counted in the next
- * line. Reads no clock.
+ * Logs each connection problem once a minute. Unlike `LogThrottle` it also limits the lines of all texts together,
+ * because a port scan produces many different ones. The next line counts the suppressed ones.
  */
 import type { Logger } from '@muster/contracts';
 
-/** How long a text that was told is not told again. Milliseconds. */
+/** How long a logged text is suppressed. */
 export const QUIET_MS = 60_000;
 /** Lines in that time, of all texts together. Count. */
 export const LINES_MAX = 10;
 
-export class TroubleLog {
-  /** When texts were told, the oldest first. */
+export class ProblemLog {
+  /** When each text was logged, oldest first. */
   private readonly toldAtMs = new Map<string, number>();
   private untold = 0;
 

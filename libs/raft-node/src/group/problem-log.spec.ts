@@ -1,8 +1,8 @@
-import { LINES_MAX, QUIET_MS, TroubleLog } from './trouble-log.js';
+import { LINES_MAX, QUIET_MS, ProblemLog } from './problem-log.js';
 
 function world() {
   const told: object[] = [];
-  const log = new TroubleLog({ warn: (facts: object) => void told.push(facts) });
+  const log = new ProblemLog({ warn: (facts: object) => void told.push(facts) });
   return { log, told };
 }
 
