@@ -26,11 +26,11 @@ const database = z.strictObject({
     .regex(/^[A-Za-z_][A-Za-z0-9_]{0,62}$/, 'must be a name of letters, digits and _')
     .optional()
     .meta({
-      doc: 'Schema of the tables, for a user that owns nothing else; made when it is missing and the user may. Also `?schema=NAME` in the URL.',
+      doc: 'Schema of the tables. It is created if it is missing and the user has the privilege. Can also be set as `?schema=NAME` in the URL.',
       defaultDoc: 'what `search_path` of the server says, usually `public`',
     }),
   poolMax: z.int().min(2).max(100).default(8).meta({
-    doc: 'Connections to the server at most. The embedded database has one.',
+    doc: 'Maximum number of connections to the server. The embedded database has one.',
     unit: 'count',
     range: '2 to 100',
     raising: 'More queries at once; more load on the server.',
@@ -64,14 +64,14 @@ const consumer = z.strictObject({
     raising: 'Longer backlogs count as normal.',
   }),
   logsKeepHours: z.int().min(0).max(HOURS_MAX).optional().meta({
-    doc: 'How long log records are kept, by the time in them; older ones are deleted. 0 keeps all.',
+    doc: 'Retention of log records, measured by their timestamps; older ones are deleted. 0 keeps all.',
     unit: 'h',
     range: '0 to 876000',
     raising: 'More history; a larger database.',
-    defaultDoc: 'what the database was made with, else all are kept',
+    defaultDoc: 'the retention that the database was created with, else unlimited',
   }),
   newLogsKeepHours: z.int().min(0).max(HOURS_MAX).default(0).meta({
-    doc: 'The limit that a database gets when this consumer makes it, and keeps from then on. One that is there already keeps its own, or everything. 0 sets none.',
+    doc: 'Retention to store in a database that this consumer creates. An existing database is not affected. 0 means unlimited.',
     unit: 'h',
     range: '0 to 876000',
   }),

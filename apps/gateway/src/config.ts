@@ -8,19 +8,19 @@ export const GATEWAY_PORT_DEFAULT = 8080;
 
 const gateway = z.strictObject({
   quorumDoubtMs: z.int().min(500).max(600_000).default(5000).meta({
-    doc: 'Silence of all coordinators after which the gateway says `hasQuorum: false`.',
+    doc: 'Time without contact to any coordinator after which the gateway reports `hasQuorum: false`.',
     unit: 'ms',
     range: '500 to 600000',
     raising: 'Short outages do not show; long ones show later.',
   }),
   viewStaleMs: z.int().min(1000).max(3_600_000).default(30_000).meta({
-    doc: 'Silence of all coordinators after which members that were DOWN are tried again as a last resort.',
+    doc: 'Time without contact to any coordinator after which DOWN members are tried again as a last resort.',
     unit: 'ms',
     range: '1000 to 3600000',
-    raising: 'The last view is believed longer.',
+    raising: 'The last view is trusted for longer.',
   }),
   watchSilenceMs: z.int().min(500).max(60_000).default(3000).meta({
-    doc: 'Silence of one coordinator after which it is given up. Another one is tried beside it when its pulse is late, after 1300 ms.',
+    doc: 'Time without a message after which the stream from a coordinator is closed. A second coordinator is tried in parallel after 1300 ms.',
     unit: 'ms',
     range: '500 to 60000',
     raising: 'Busy coordinators are waited for; hung ones are left later.',
@@ -32,13 +32,13 @@ const gateway = z.strictObject({
     raising: 'More memory and more copies of each change.',
   }),
   cacheSaveMs: z.int().min(100).max(600_000).default(2000).meta({
-    doc: 'Least time between two savings of the view for the next start.',
+    doc: 'Minimum time between two saves of the view for the next start.',
     unit: 'ms',
     range: '100 to 600000',
     raising: 'Less writing; a gateway starts with an older view.',
   }),
   routesFile: z.string().min(1).optional().meta({
-    doc: 'YAML file with routes to services of yours, read anew when it changes. See [gateway](gateway.md).',
+    doc: 'YAML file with routes to your services, reloaded when it changes. See [gateway](gateway.md).',
   }),
   connectTimeoutMs: z.int().min(50).max(60_000).default(1000).meta({
     doc: 'Longest wait for a connection to a member, after which another one is tried.',
@@ -47,13 +47,13 @@ const gateway = z.strictObject({
     raising: 'Slow networks are waited for; lost hosts cost more.',
   }),
   headersTimeoutMs: z.int().min(500).max(600_000).default(15_000).meta({
-    doc: 'Longest wait for the head of an answer.',
+    doc: 'Longest wait for the response headers.',
     unit: 'ms',
     range: '500 to 600000',
     raising: 'Slow queries are waited for.',
   }),
   doubtTimeoutMs: z.int().min(100).max(600_000).default(2000).meta({
-    doc: 'Longest wait for the head of an answer from a member in doubt (silent under a brake, a last resort, or one that answers none of several requests), while another one is left to ask and the request may be repeated.',
+    doc: 'Longest wait for response headers from a doubtful member: one that is silent under a brake, is a last resort, or has left several requests unanswered. Applies only if the request can be retried at another member.',
     unit: 'ms',
     range: '100 to 600000',
     raising: 'Slow answers are waited for; a frozen member costs more.',
@@ -65,25 +65,25 @@ const gateway = z.strictObject({
     raising: 'Slow streams live longer.',
   }),
   inflightMax: z.int().min(1).max(100_000).default(1000).meta({
-    doc: 'Proxied requests under way at once; above it they are answered with 503.',
+    doc: 'Maximum number of proxied requests in flight; further ones get 503.',
     unit: 'count',
     range: '1 to 100000',
     raising: 'More memory and more load on members.',
   }),
   upgradesMax: z.int().min(0).max(1_000_000).default(10_000).meta({
-    doc: 'WebSockets and other upgraded connections at once; above it new ones are answered with 503.',
+    doc: 'Maximum number of WebSockets and other upgraded connections; further ones get 503.',
     unit: 'count',
     range: '0 to 1000000',
     raising: 'More memory, and more open files: the system has a limit on them, too.',
   }),
   upgradeIdleMs: z.int().min(1000).max(86_400_000).default(3_600_000).meta({
-    doc: 'Time without a byte in either direction after which a WebSocket or its like is closed.',
+    doc: 'Time without traffic in either direction after which a WebSocket or other upgraded connection is closed.',
     unit: 'ms',
     range: '1000 to 86400000',
-    raising: 'Connections that say little live longer; forgotten ones cost memory.',
+    raising: 'Quiet connections stay open longer; abandoned ones cost memory.',
   }),
   upgradeDrainMs: z.int().min(0).max(6000).default(3000).meta({
-    doc: 'How long WebSockets and their like may go on when the gateway shuts down, before they are closed with code 1001.',
+    doc: 'How long upgraded connections may stay open when the gateway shuts down. WebSockets are then closed with code 1001.',
     unit: 'ms',
     range: '0 to 6000',
     raising: 'More of them end by themselves; a shutdown takes longer.',

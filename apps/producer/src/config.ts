@@ -10,13 +10,13 @@ const isEncoding = (label: string): boolean => label === 'auto' || decoderOf(lab
 
 const producer = z.strictObject({
   ratePerSecond: z.number().min(0).max(100_000).default(5).meta({
-    doc: 'Log records made up per second. 0 makes none.',
+    doc: 'Sample log records generated per second. 0 generates none.',
     unit: 'records/s',
     range: '0 to 100000',
     raising: 'More load on bus and database.',
   }),
   inFlightMax: z.int().min(1).max(1_000_000).default(20_000).meta({
-    doc: 'Records on their way to the bus at once; above it requests are answered with 503.',
+    doc: 'Maximum number of records that await acknowledgement by the bus; further requests get 503.',
     unit: 'count',
     range: '1 to 1000000',
     raising: 'Longer stalls of the bus are bridged; more memory.',
@@ -35,15 +35,15 @@ const producer = z.strictObject({
     .string()
     .regex(/^[a-z][a-z0-9-]{0,62}$/, 'must be 1-63 lower-case letters, digits or "-", starting with a letter')
     .default('files')
-    .meta({ doc: 'Service of lines that name none.' }),
+    .meta({ doc: 'Service name for lines that contain none.' }),
   filePollMs: z.int().min(10).max(60_000).default(250).meta({
-    doc: 'Time between looks at the followed file while it does not grow.',
+    doc: 'Polling interval for the followed file while it does not grow.',
     unit: 'ms',
     range: '10 to 60000',
     raising: 'Less work; lines arrive later.',
   }),
   fileLineBytesMax: z.int().min(256).max(1_048_576).default(65_536).meta({
-    doc: 'Longest line of the followed file that is taken whole; of a longer one the beginning is kept and marked `truncated`.',
+    doc: 'Maximum length of a line in the followed file; a longer one is cut and marked `truncated`.',
     unit: 'bytes',
     range: '256 to 1048576',
     raising: 'More memory.',

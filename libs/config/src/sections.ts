@@ -40,9 +40,9 @@ const node = z.strictObject({
     .regex(NODE_ID, 'must be 1-128 letters, digits, ".", "_" or "-", starting with a letter or digit')
     .optional()
     .meta({
-      doc: 'Name of this member, the same after every restart and used by no other member. Of several coordinators on one host each must be given one.',
+      doc: 'Unique name of this member, the same after every restart. Required if several coordinators run on one host.',
       defaultDoc:
-        '`<service>-<host name>`; for further processes of the service on the host the lowest free of `-2`, `-3`, … behind it',
+        '`<service>-<host name>`; further processes of the service on the host append the lowest free of `-2`, `-3`, …',
     }),
   zone: z
     .string()
@@ -62,7 +62,7 @@ const node = z.strictObject({
     .string()
     .min(1)
     .default('.muster/data')
-    .meta({ doc: 'Folder for what must survive a restart. Made when it is missing.' }),
+    .meta({ doc: 'Folder for data that must survive a restart. Created if it is missing.' }),
   advertiseHost: z
     .string()
     .regex(/^[A-Za-z0-9._:[\]-]+$/, 'must be a host name or an IP address, without scheme and port')
@@ -94,7 +94,7 @@ const bus = z.strictObject({
 
 const heartbeat = z.strictObject({
   intervalMs: z.int().min(10).max(60_000).default(1000).meta({
-    doc: 'Time between two beats of a member.',
+    doc: 'Time between two heartbeats of a member.',
     unit: 'ms',
     range: '10 to 60000',
     raising: 'Less traffic; failures are noticed later.',
@@ -106,32 +106,32 @@ const failure = z.strictObject({
     doc: 'Longest silence before a member is DOWN, whatever else is known. More than three beat intervals.',
     unit: 'ms',
     range: '100 to 600000, sensible 10000 to 30000',
-    raising: 'Longer pauses are forgiven; a dead member stays in the view longer.',
+    raising: 'Longer pauses are tolerated; a dead member stays in the view longer.',
   }),
   preset: z.enum(['local', 'lan', 'wan']).default('lan').meta({
-    doc: 'How patient detection is with the network: `local` for one machine, `lan` for one site, `wan` for members far apart.',
+    doc: 'How much network delay detection tolerates: `local` for one machine, `lan` for one site, `wan` for members far apart.',
     range: 'local, lan, wan',
   }),
 });
 
 const hung = z.strictObject({
   timeoutMs: z.int().min(1000).max(3_600_000).default(60_000).meta({
-    doc: 'How long the main loop of a member may stand still, while its process answers, before it is DOWN. It gets no traffic long before.',
+    doc: 'How long the main loop of a member may be blocked, while its process answers, before it is DOWN. Its traffic stops much earlier.',
     unit: 'ms',
     range: '1000 to 3600000',
-    raising: 'Longer freezes are forgiven.',
+    raising: 'Longer freezes are tolerated.',
   }),
 });
 
 const brake = z.strictObject({
   fraction: z.number().min(0.01).max(1).default(0.3).meta({
-    doc: 'Share of a zone, or of the cluster, that may fall silent at once; when it is more (and at least two), none of them is declared DOWN for silence. 1 turns the brake off.',
+    doc: 'If more than this share of a zone or of the cluster (and at least two members) falls silent at once, none of them is declared DOWN for silence. 1 turns the brake off.',
     unit: 'ratio',
     range: '0.01 to 1',
     raising: 'More members may be removed at once.',
   }),
   holdMs: z.int().min(1000).max(3_600_000).default(60_000).meta({
-    doc: 'How long the same members must stay silent, while others are well, before the brake lets go and they are removed one after the other.',
+    doc: 'How long the brake protects the same silent members while others are healthy. After that they are removed one by one.',
     unit: 'ms',
     range: '1000 to 3600000',
     raising: 'Outages of a whole zone are left alone for longer.',
@@ -140,19 +140,19 @@ const brake = z.strictObject({
 
 const flap = z.strictObject({
   halfLifeMs: z.int().min(1000).max(86_400_000).default(60_000).meta({
-    doc: 'Time in which half of what a member did wrong is forgotten.',
+    doc: 'Half-life of the penalty that a member gets for each failure.',
     unit: 'ms',
     range: '1000 to 86400000',
     raising: 'Members that flap stay without traffic for longer.',
   }),
   suppress: z.number().min(0.5).max(100).default(1.5).meta({
-    doc: 'Failures, older ones counting less, above which a member is damped: it stays a member and gets no traffic.',
+    doc: 'Penalty (recent failures, decayed by `flap.halfLifeMs`) above which a member is damped: it stays a member and gets no traffic.',
     unit: 'failures',
     range: '0.5 to 100',
     raising: 'More flapping is tolerated.',
   }),
   reuse: z.number().min(0.1).max(100).default(0.75).meta({
-    doc: 'Failures, older ones counting less, below which a damped member is believed again. Less than `flap.suppress`.',
+    doc: 'Penalty below which a damped member is trusted again. Less than `flap.suppress`.',
     unit: 'failures',
     range: '0.1 to 100',
     raising: 'Damped members come back sooner.',
@@ -167,7 +167,7 @@ const reap = z.strictObject({
     raising: 'Old members are listed for longer.',
   }),
   replacedAfterMs: z.int().min(1000).max(31_536_000_000).default(600_000).meta({
-    doc: 'The same for a member that was replaced: its service has as many HEALTHY members as before it went. From `reap.afterMs` on it has no effect. Needs version 2 of the agreed state.',
+    doc: 'Time after which a replaced member is forgotten. It counts as replaced when its service has as many HEALTHY members as before. Has no effect unless it is below `reap.afterMs`. Needs version 2 of the agreed state.',
     unit: 'ms',
     range: '1000 to 31536000000',
     raising: 'Replaced members need attention for longer.',
@@ -193,7 +193,7 @@ const stabilisation = z.strictObject({
 
 const raft = z.strictObject({
   expect: z.int().min(1).max(7).optional().meta({
-    doc: 'Coordinators that have to see each other before they form a group, once; a formed group knows its members. Odd.',
+    doc: 'Number of coordinators that must see each other to form the group; odd. Not used once the group is formed.',
     unit: 'count',
     range: '1 to 7, sensible 3 or 5',
     defaultDoc: 'the number of `cluster.coordinators`',
@@ -212,13 +212,13 @@ const raft = z.strictObject({
     raising: 'Less traffic; `raft.electionTimeoutMs` has to rise as well.',
   }),
   electionTimeoutMs: z.int().min(50).max(60_000).default(500).meta({
-    doc: 'Silence of the leader after which another is elected, at the earliest; at the latest after twice this. At least five heartbeats.',
+    doc: 'Time without a message from the leader before an election starts; the actual wait is random, up to twice this. At least five heartbeats.',
     unit: 'ms',
     range: '50 to 60000, sensible 500 to 5000',
     raising: 'Slow networks and disks cause fewer elections; a dead leader is replaced later.',
   }),
   tlsCaFile: z.string().min(1).optional().meta({
-    doc: 'PEM file of the authority that signed the certificates of all coordinators. With it, `raft.tlsCertFile` and `raft.tlsKeyFile`, coordinators talk over mutual TLS. Without them the three files of `tls` are used, where all are named. Read anew when they change.',
+    doc: 'PEM file of the CA that signed the certificates of all coordinators. Together with `raft.tlsCertFile` and `raft.tlsKeyFile` it enables mutual TLS between coordinators. Without them the three files of `tls` are used, if all are set. Reloaded when they change.',
   }),
   tlsCertFile: z
     .string()
@@ -234,7 +234,7 @@ const log = z.strictObject({
   level: z
     .enum(LOG_SETTING_LEVELS)
     .default('info')
-    .meta({ doc: 'Least severe entry that is written.', range: LOG_SETTING_LEVELS.join(', ') }),
+    .meta({ doc: 'Lowest level that is logged.', range: LOG_SETTING_LEVELS.join(', ') }),
   format: z
     .enum(['json', 'pretty'])
     .default('json')

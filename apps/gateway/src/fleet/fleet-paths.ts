@@ -55,7 +55,7 @@ const STATUS = object({
 });
 const REFUSED = {
   401: { description: 'the gateway has users or tokens, and the caller is not signed in' },
-  403: { description: 'the token has not the role viewer' },
+  403: { description: 'the token lacks the role viewer' },
 };
 
 const ROUTES: Readonly<Record<string, Described>> = {
@@ -63,7 +63,7 @@ const ROUTES: Readonly<Record<string, Described>> = {
     operationId: 'getClusterHealth',
     summary: 'Whether this gateway should get requests: for load balancers, without a token.',
     responses: {
-      200: json('it routes; `backend` says what is away all the same', HEALTH),
+      200: json('it can route; `backend` reports an outage of the backend', HEALTH),
       503: json('it drains or cannot route, as `reason` says', HEALTH),
     },
   },

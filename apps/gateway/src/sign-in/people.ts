@@ -113,7 +113,7 @@ export function storeIsAway(error: unknown): unknown {
   if (!(error instanceof StoreError)) return error;
   return new AppError(
     'SESSIONS_AWAY',
-    `who is signed in cannot be looked up now (${error.message}): try again in a few seconds`,
+    `the session cannot be looked up now (${error.message}): try again in a few seconds`,
     { statusCode: 503, cause: error },
   );
 }

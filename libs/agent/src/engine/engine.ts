@@ -98,7 +98,7 @@ export class Engine {
     this.duty = new ProbeDuty(this.shared, () => new Reach([this.facts.httpUrl, this.probeServer?.url ?? null]));
     this.spoken = setup.isResumed && this.isSettled ? null : new Set();
     const tls = new ClientTls(setup.tls, (reason) =>
-      this.log('error', { reason }, `the certificates cannot be read anew: those that were good still are (${reason})`),
+      this.log('error', { reason }, `the certificates cannot be reloaded: the previous ones stay in use (${reason})`),
     );
     this.lanes = new DirectLanes({
       nodeId: setup.identity.nodeId,
@@ -187,7 +187,7 @@ export class Engine {
       this.log(
         'warn',
         { host: probe.host, error: String(error) },
-        'the probe port cannot be opened: others will look at the HTTP port alone',
+        'the probe port cannot be opened: others will probe only the HTTP port',
       );
     }
   }

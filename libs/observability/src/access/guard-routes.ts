@@ -41,11 +41,11 @@ export function accessOf({ access, cluster }: AccessConfig, logger: Logger, onCh
       path,
       read: tokensIn,
       onChange: (tokens) => {
-        logger.info({ path, tokens: tokens.length }, 'the tokens were read anew');
+        logger.info({ path, tokens: tokens.length }, 'the tokens were reloaded');
         onChange();
       },
       onFault: (reason) =>
-        logger.error({ path, reason }, 'the tokens cannot be read anew: those that were good before still are'),
+        logger.error({ path, reason }, 'the tokens cannot be reloaded: the previous ones stay valid'),
     });
     return new Access({ tokens: () => file.value, secrets: clusterSecrets(cluster) });
   } catch (error) {
