@@ -87,8 +87,8 @@ function declare(context: CliContext, done: (code: ExitCode) => void): Command {
       writeErr: (text) => context.terminal.complain(text.trimEnd()),
     })
     .addHelpText('after', EXIT_CODES_HELP)
-    .option('--ca-file <file>', 'authorities to trust at https:// (default: MUSTER_TLS_CA_FILE, else those of Node)')
-    .option('--cert-file <file>', 'certificate to show at https:// (default: MUSTER_TLS_CERT_FILE)')
+    .option('--ca-file <file>', 'CA certificates to trust for HTTPS (default: MUSTER_TLS_CA_FILE, else those of Node)')
+    .option('--cert-file <file>', 'client certificate for HTTPS (default: MUSTER_TLS_CERT_FILE)')
     .option('--key-file <file>', 'key of that certificate (default: MUSTER_TLS_KEY_FILE)')
     .hook('preAction', (root) => readTlsFiles(context, root.opts<TlsFlags>()))
     .showSuggestionAfterError()
@@ -131,17 +131,17 @@ function declareUp(program: Command, context: CliContext, done: (code: ExitCode)
     .description('start a cluster on this machine and show what happens to it')
     .option(
       '--coordinators <count>',
-      `those who decide together: ${COORDINATOR_COUNTS.join(', ')}`,
+      `number of coordinators: ${COORDINATOR_COUNTS.join(', ')}`,
       coordinatorCount,
       COORDINATOR_COUNT,
     )
-    .option('--nodes <count>', 'bare members beside the services', count(0, NODE_COUNT_MAX), 0)
+    .option('--nodes <count>', 'number of extra members that only send heartbeats', count(0, NODE_COUNT_MAX), 0)
     .option('--producers <count>', 'producers', count(0, PRODUCER_COUNT_MAX), 2)
-    .option('--gateways <count>', 'equal gateways, on ports ten apart', count(1, GATEWAY_COUNT_MAX), 1)
-    .option('--rate <number>', 'log records per second that each producer makes up', count(0, 100_000))
+    .option('--gateways <count>', 'number of gateways, on ports ten apart', count(1, GATEWAY_COUNT_MAX), 1)
+    .option('--rate <number>', 'sample log records that each producer generates per second', count(0, 100_000))
     .option('--port-offset <number>', 'added to every port', count(0, PORT_OFFSET_MAX), 0)
     .option('--data <folder>', 'folder of the cluster', '.muster')
-    .option('--fresh', 'begin without what earlier runs left')
+    .option('--fresh', 'start without the data of earlier runs')
     .action(async (flags: UpFlags) => {
       const { runUp } = await import('./commands/up.js');
       done(await runUp(context, { ...flags, rate: flags.rate ?? null, data: flags.data, fresh: flags.fresh === true }));
@@ -192,7 +192,7 @@ function declareReading(program: Command, context: CliContext, done: (code: Exit
       .addOption(tokenOption())
       .addOption(dataOption())
       .addOption(jsonOption());
-  command('status', 'is the cluster well').action(async (flags: ReadFlags) =>
+  command('status', 'show whether the cluster is healthy').action(async (flags: ReadFlags) =>
     done(await (await load()).runStatus(context, reading(flags))),
   );
   command('members', 'every member, with its status and health score').action(async (flags: ReadFlags) =>
@@ -201,10 +201,10 @@ function declareReading(program: Command, context: CliContext, done: (code: Exit
   command('watch', 'one line per change of membership, until Ctrl-C').action(async (flags: ReadFlags) =>
     done(await (await load()).runWatch(context, reading(flags))),
   );
-  command('routes', 'where a gateway sends requests, and how it fares there').action(async (flags: ReadFlags) =>
+  command('routes', 'show the routes of a gateway, with request counts per member').action(async (flags: ReadFlags) =>
     done(await (await import('./commands/routes.js')).runRoutes(context, reading(flags))),
   );
-  command('why <node>', 'why a member is what it is: evidence, probes, and what would change it').action(
+  command('why <node>', 'explain the status of a member: evidence, probes, and what would change it').action(
     async (node: string, flags: ReadFlags) => {
       const { runWhy } = await import('./commands/why.js');
       done(await runWhy(context, { ...reading(flags), node }));
@@ -217,7 +217,7 @@ function declareOrders(program: Command, context: CliContext, done: (code: ExitC
     program
       .command(`${order} <node>`)
       .description(description)
-      .option('--reason <text>', 'kept with the change and shown to whoever asks why', text(256), '')
+      .option('--reason <text>', 'reason to record with the change; `why` shows it', text(256), '')
       .option('--yes', 'do not ask first (only evict asks)')
       .addOption(urlOption())
       .addOption(tokenOption())
@@ -236,14 +236,14 @@ function declareOrders(program: Command, context: CliContext, done: (code: ExitC
         );
       });
   command('drain', 'give a member no new work and let it finish what it has');
-  command('cordon', 'give a node no new work, over restarts too');
-  command('uncordon', 'take back cordon and drain').alias('undrain');
-  command('evict', 'declare a member DOWN; only a new boot of it joins again');
+  command('cordon', 'give a node no new work, even after restarts');
+  command('uncordon', 'undo cordon and drain').alias('undrain');
+  command('evict', 'declare a member DOWN; it must restart to join again');
   program
     .command('forget [nodes...]')
     .description('drop members that are DOWN or LEFT and will not come back')
     .option('--down <time>', 'all that have been DOWN for that long, such as 30m, 2h or 1d', duration)
-    .option('--reason <text>', 'kept with the change', text(256), '')
+    .option('--reason <text>', 'reason to record with the change', text(256), '')
     .addOption(urlOption())
     .addOption(tokenOption())
     .addOption(dataOption())

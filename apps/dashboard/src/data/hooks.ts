@@ -4,7 +4,7 @@ import type { Brake } from '@muster/contracts';
 import type { Link } from '../live/link.js';
 import { ask, type Fault } from './ask.js';
 import { nowUnixMs, onTick } from './clock.js';
-import { type LiveChange, type Member, type Standing, store } from './store.js';
+import { type LiveChange, type Member, store } from './store.js';
 
 const onState = (listener: () => void): (() => void) => store.listen('state', listener);
 const onScores = (listener: () => void): (() => void) => store.listen('scores', listener);
@@ -30,7 +30,6 @@ export const useLeaderId = (): string | null => useSyncExternalStore(onState, ()
 export const useClusterName = (): string => useSyncExternalStore(onState, () => store.picture.cluster);
 /** True where whoever reaches a coordinator can change members. */
 export const useIsExposed = (): boolean => useSyncExternalStore(onState, () => store.picture.isExposed);
-export const useStanding = (): Standing => useSyncExternalStore(onScores, () => store.picture.standing);
 export const useBrakes = (): readonly Brake[] => useSyncExternalStore(onState, () => store.picture.brakes);
 export const useLink = (): Link => useSyncExternalStore(onLink, () => store.link);
 

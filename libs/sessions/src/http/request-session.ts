@@ -48,7 +48,8 @@ export class RequestSession {
 
   /** Before the answer begins: the new id travels in its head. */
   async signIn(who: SignIn): Promise<Session> {
-    if (this.response.headersSent) throw new Error('sign in before the response headers are sent: they carry the new cookie');
+    if (this.response.headersSent)
+      throw new Error('sign in before the response headers are sent: they carry the new cookie');
     const found = await this.sessions.signIn(who, this.token);
     this.found = Promise.resolve(found);
     this.keep(found.token);
