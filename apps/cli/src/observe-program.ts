@@ -39,11 +39,11 @@ export function declareObserving(program: Command, context: CliContext, done: (c
   asking(
     program
       .command('events')
-      .description('what happened to members of late')
-      .option('--follow', 'go on with what happens, until Ctrl-C')
+      .description('show recent membership events')
+      .option('--follow', 'keep printing new events, until Ctrl-C')
       .option('--last <count>', 'how many', atLeast(0), 20)
       .option('--node <node...>', 'of these members')
-      .option('--service <service...>', 'of members of these services')
+      .option('--service <service...>', 'only members of these services')
       .option('--zone <zone...>', 'in these zones')
       .addOption(new Option('--state <state...>', 'only changes to these').choices(STATES).argParser(state)),
   ).action(async ({ node = [], service = [], zone = [], state: states = [], last, follow, ...flags }: EventsFlags) => {
@@ -54,7 +54,7 @@ export function declareObserving(program: Command, context: CliContext, done: (c
   asking(
     program
       .command('doctor')
-      .description('what is wrong with the cluster, and what to do; exit code 4 when something is'),
+      .description('diagnose the cluster and suggest remedies; exit code 4 if there is a problem'),
   ).action(async (flags: Flags) => done(await (await import('./commands/doctor.js')).runDoctor(context, asked(flags))));
   asking(
     program
@@ -67,7 +67,7 @@ export function declareObserving(program: Command, context: CliContext, done: (c
   asking(
     program
       .command('wait')
-      .description('return when the cluster is well; exit code 4 when it is not in time')
+      .description('wait until the cluster is healthy; exit code 4 on timeout')
       .addOption(new Option('--for <what>', 'what to wait for').choices(['healthy']).default('healthy'))
       .option('--service <service...>', 'look at members of these services only')
       .option('--count <count>', 'this many HEALTHY members (of each --service) are enough (default: all)', atLeast(1))

@@ -136,7 +136,7 @@ function databaseOf(config: ConsumerConfig, logger: Logger): Database {
   if (mode !== null)
     logger.warn(
       { sslmode: mode },
-      `with sslmode=${mode} any server is believed to be the database, in the clear if it wants: sslmode=verify-full in database.url makes it prove itself`,
+      `with sslmode=${mode} the database server is not authenticated, and may choose an unencrypted connection: set sslmode=verify-full in database.url`,
     );
   return new Database({ url, poolMax, statementTimeoutMs, schema, whenMade }, logger);
 }
