@@ -22,7 +22,11 @@ export const late = (nodeId: string, result: Failure, timeoutMs: number): Client
 
 /** `fault`: why nobody tells who is there. */
 export function noMember(service: string, view: ClusterView, fault: string): ClientError {
-  if (view.index === null) return new ClientError('VIEW_UNKNOWN', `nobody tells where ${service} is (${fault})`);
+  if (view.index === null)
+    return new ClientError(
+      'VIEW_UNKNOWN',
+      `cannot look up ${service}: the cluster has not been reached yet (${fault})`,
+    );
   const members = [...view.members.values()];
   const own = members.filter((member) => member.service === service);
   if (own.length > 0 && own.every(({ url }) => url === null))

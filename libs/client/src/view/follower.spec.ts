@@ -41,9 +41,21 @@ test('with the whole cluster gone calls go on with what was known last, and it i
   later(() => again.close());
   await until('the cluster again', () => muster.status().source !== null);
   expect(logger.lines).toEqual([
-    expect.stringMatching(/^warning: nobody tells any more which instances there are: going on with what was known/),
-    'the cluster is heard again',
+    expect.stringMatching(/^warning: no updates from the cluster: using the instances known/),
+    'the cluster is reachable again',
   ]);
+});
+
+test('a gateway without coordinators is warned of once, however often it is asked again', async () => {
+  const { teller } = await clusterOf(1);
+  teller.hasQuorum = false;
+  const logger = log();
+  const muster = clientOf(teller.url, { logger });
+  muster.service('billing');
+  await until('it is followed again', () => logger.lines.length > 0 && muster.status().source !== null);
+  expect(logger.lines).toEqual([expect.stringMatching(/^warning: /)]);
+  teller.hasQuorum = true;
+  await until('the quorum is back', () => logger.lines.includes('the cluster is reachable again'));
 });
 
 test('one that lost its quorum is left for one that has it', async () => {

@@ -117,6 +117,7 @@ export class Follower {
       const isChanged = hearing.take(news, nowMs);
       if (hearing.isBelieved && this.source !== address) this.believe(address, hearing.view);
       else if (hearing.isBelieved && isChanged) this.options.onChange();
+      if (hearing.isBelieved && hearing.view.hasQuorum) this.tellReturn(address);
       if (hearing.unsoundForMs(nowMs) <= Math.min(UNSOUND_MS_MAX, UNSOUND_MS * 2 ** this.unsoundInARow)) return;
       leftFor = 'it has no quorum';
       leaving.abort();
@@ -146,12 +147,15 @@ export class Follower {
   private believe(address: string, view: ClusterView): void {
     this.view = view;
     this.source = address;
-    if (this.isLossTold) this.options.logger.info({ from: address }, 'the cluster is heard again');
-    this.isLossTold = false;
     this.options.onChange();
   }
 
-  /** Once until somebody is heard again. */
+  private tellReturn(address: string): void {
+    if (this.isLossTold) this.options.logger.info({ from: address }, 'the cluster is reachable again');
+    this.isLossTold = false;
+  }
+
+  /** Once until a source with a quorum is followed again. */
   private tellLoss(): void {
     if (this.isLossTold) return;
     this.isLossTold = true;
@@ -159,8 +163,8 @@ export class Follower {
     this.options.logger.warn(
       {},
       ageMs === Number.POSITIVE_INFINITY
-        ? `nobody tells yet which instances there are (${this.fault})`
-        : `nobody tells any more which instances there are: going on with what was known ${(ageMs / 1000).toFixed(1)} s ago (${this.fault})`,
+        ? `cannot reach the cluster, so no instances are known yet (${this.fault})`
+        : `no updates from the cluster: using the instances known ${(ageMs / 1000).toFixed(1)} s ago (${this.fault})`,
     );
   }
 
