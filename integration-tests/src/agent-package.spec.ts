@@ -61,3 +61,10 @@ test('gossip is loaded only by its own entry, and runs from there', async () => 
     seed.close(() => console.log('it called its seed'));`);
   expect(printed).toBe('false\nit called its seed\n');
 });
+
+test('what `npm pack -w` writes needs no private library of the workspace', async () => {
+  const checkout = new UserProject(repositoryFile(''));
+  const file = await checkout.run('npm', 'pack', '--silent', '-w', '@muster/agent', '--pack-destination', user.folder);
+  const manifest = await user.run('tar', '-xzOf', /\S+\.tgz/.exec(file)?.[0] ?? file, 'package/package.json');
+  expect(manifest.match(/@muster\/\w+/g)).toEqual(['@muster/agent', '@muster/contracts']);
+}, 120_000);

@@ -25,16 +25,16 @@ import { statedVersion } from './version.mjs';
 const PACKAGES = ['contracts', 'agent'];
 /** Private libraries: a package that uses one gets a copy in `dist/NAME`. */
 const PRIVATE = ['base', 'consumption'];
-const OF_THE_WORKSPACE = ['private', 'files', 'devDependencies', 'nx'];
+const OF_THE_WORKSPACE = ['private', 'files', 'scripts', 'devDependencies', 'nx'];
 
 /** Resolves with what npm says of each package: its file name, size and files. */
-export async function packPackages(root, folder, version = statedVersion(root)) {
+export async function packPackages(root, folder, version = statedVersion(root), names = PACKAGES) {
   const drafts = mkdtempSync(join(tmpdir(), 'muster-packages-'));
   try {
     mkdirSync(folder, { recursive: true });
-    for (const name of PACKAGES) draft(root, name, join(drafts, name), version);
+    for (const name of names) draft(root, name, join(drafts, name), version);
     return await npmPack(
-      PACKAGES.map((name) => join(drafts, name)),
+      names.map((name) => join(drafts, name)),
       folder,
     );
   } finally {
