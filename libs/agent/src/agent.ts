@@ -38,7 +38,7 @@ import { type HeldNodeId, heldOrGiven } from './held-node-id.js';
 import { loggerOf } from './logger.js';
 import { MainFactsSource } from './main-facts.js';
 import { type AgentOptions, type DrainListener, intervalMsOf, probeHostsOf } from './options.js';
-import { requireOptions } from './require-options.js';
+import { requireOptions, warningsAbout } from './require-options.js';
 import type { CheckFunction } from './vitals/checks.js';
 import { HostLimits } from './vitals/host-limits.js';
 import { ClientTls } from './tls/client-tls.js';
@@ -114,6 +114,7 @@ export class Agent {
     this.id = heldOrGiven(options.nodeId ?? undefined, options.service);
     this.nodeId = this.id.nodeId;
     this.latest = { ...draft, nodeId: this.nodeId };
+    for (const warning of warningsAbout(options)) this.logger.warn({}, warning);
   }
 
   /** Which boot of the node this is; may grow once, when the cluster knows a greater one. */

@@ -58,8 +58,8 @@ export interface AgentOptions {
     | false
     | undefined;
   /**
-   * Whether beats are made in a thread of their own, so that they go on while the main loop stands still; costs about 9
-   * MB. Default true, but false when TypeScript sources are run without being built.
+   * Whether beats are made in a thread of their own, so that they go on while the main loop stands still.
+   * Default true, but false when TypeScript sources are run without being built.
    */
   readonly worker?: boolean | undefined;
   /** For a host that knows itself which incarnation of the node the cluster holds: nobody is asked. Null: none. */

@@ -38,3 +38,15 @@ test('a second agent on the same registry of metrics is told to take its own', (
   new Agent({ ...good, metrics }).stop();
   expect(() => new Agent({ ...good, metrics })).toThrow(/give each agent a Registry of its own/);
 });
+
+test.each([
+  [{}, [/cannot be probed.*set httpUrl/]],
+  [{ probe: false, gossip: {} }, [/ignores options that it does not have: gossip$/]],
+  [{ probe: { host: '127.0.0.1' }, timeoutMs: 5 }, []],
+  [{ httpUrl: 'http://127.0.0.1:2' }, []],
+])('%j gets the warnings %p', (options, expected) => {
+  const lines: string[] = [];
+  const logger = { log: () => {}, error: () => {}, warn: (line: string) => void lines.push(line) };
+  new Agent({ ...good, ...options, logger } as AgentOptions).stop();
+  expect(lines).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
+});

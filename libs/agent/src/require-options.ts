@@ -44,13 +44,15 @@ const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
   onIncarnation: [isFunction, 'give it a function'],
   onDrain: [isFunction, 'give it a function'],
 };
+/** One object may configure both. */
+const OF_A_CLIENT = new Set(['url', 'timeoutMs', 'waitMs']);
 const REQUIRED = new Set(['service', 'coordinators']);
 /** Null has always meant "not given" for these. */
 const NULLABLE = new Set('nodeId zone tags resources httpUrl heartbeat probe worker logger onIncarnation'.split(' '));
 /** Their values stay out of messages. */
 const SECRET = new Set(['token', 'tls', 'bus']);
 
-/** Unknown names are allowed unless they are a misspelt option: one object may also configure a client. */
+/** Unknown names are allowed unless they are a misspelt option: programs pass in whole configurations. */
 export function requireOptions(options: unknown): asserts options is AgentOptions {
   if (!isFields(options)) throw new Error(`an agent needs options: { service: 'billing', coordinators: ${EXAMPLE} }`);
   for (const [name, [fits, remedy]] of Object.entries(RULES)) {
@@ -60,6 +62,18 @@ export function requireOptions(options: unknown): asserts options is AgentOption
     const isLeftOut = value === undefined ? !REQUIRED.has(name) : value === null && NULLABLE.has(name);
     if (!isLeftOut && !fits(value)) throw new Error(`${name} is ${describe(name, value)}: ${remedy}`);
   }
+}
+
+/** What is allowed, but probably not meant. */
+export function warningsAbout(options: AgentOptions): string[] {
+  const unknown = Object.keys(options).filter((name) => !Object.hasOwn(RULES, name) && !OF_A_CLIENT.has(name));
+  const warnings =
+    unknown.length === 0 ? [] : [`the agent ignores options that it does not have: ${unknown.join(', ')}`];
+  if (!options.httpUrl && options.probe !== false && options.probe?.host === undefined)
+    warnings.push(
+      "this node cannot be probed, so a crash is noticed late: set httpUrl, or probe: { host: '<its address>' }; probe: false accepts that",
+    );
+  return warnings;
 }
 
 const stemOf = (name: string): string => name.toLowerCase().replaceAll(/[-_]|s$/g, '');

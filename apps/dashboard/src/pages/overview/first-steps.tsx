@@ -18,6 +18,7 @@ export function FirstSteps(): ReactNode {
 
 const agent = new Agent({
   service: 'orders',
+  httpUrl: 'http://127.0.0.1:9000',
   coordinators: [
 ${addresses.map((url) => `    '${url}',\n`).join('')}  ],
 });
