@@ -34,8 +34,13 @@ for (const { nodeId, service, httpUrl } of JSON.parse(readFileSync(0, 'utf8'))) 
     const metrics = wanted.length === 0 ? '' : await (await get(`${httpUrl}/metrics`)).text();
     for (const name of wanted)
       if (!new RegExp(`^${name}(\\{| )`, 'm').test(metrics)) problems.push(`${nodeId}: /metrics lacks ${name}`);
-    if (service === 'coordinator') groups.push(await (await get(`${httpUrl}/raft/status`)).json());
-    console.log(`    ${nodeId.padEnd(28)} ${httpUrl}`);
+    // Members choose the addresses that they announce, so no token is sent there.
+    const group = service === 'coordinator' ? await get(`${httpUrl}/raft/status`) : null;
+    const isClosed = group?.status === 401;
+    if (group !== null && !isClosed) groups.push(await group.json());
+    console.log(
+      `    ${nodeId.padEnd(28)} ${httpUrl}${isClosed ? '  (reading is closed: its group is not compared)' : ''}`,
+    );
   } catch (error) {
     problems.push(`${nodeId}: ${httpUrl} does not answer: ${error.cause?.message ?? error.message}`);
   }

@@ -52,7 +52,8 @@ json() {
 
 probe() { "$NODE" "$here/lib/cluster-probe.mjs" "$@"; }
 muster() { "$NODE" "$root/apps/cli/dist/main.js" "$@"; }
-status() { curl -sf -m 10 "$BASE_URL/cluster/status"; }
+# The token goes in by stdin: other users can see the arguments of a process.
+status() { curl -sf -m 10 -H @- "$@" "$BASE_URL/cluster/status" <<<"${MUSTER_TOKEN:+Authorization: Bearer $MUSTER_TOKEN}"; }
 member_status() { status | json "(d.membership['$1'] ?? {}).status ?? 'GONE'"; }
 
 # Whether BASE_URL leads here: a cluster elsewhere may use the same port and names, and nothing of ours is killed for it.
@@ -88,7 +89,12 @@ describe_mode() {
 
 # Ends the script unless the cluster answers; prints where it is.
 require_cluster() {
-  status >/dev/null || {
+  local code
+  code=$(status -o /dev/null -w '%{http_code}') || {
+    if [[ $code == 40[13] ]]; then
+      echo "The cluster at $BASE_URL answers $code: set MUSTER_TOKEN to a token with the role viewer or operator." >&2
+      exit "$EXIT_NO_CLUSTER"
+    fi
     echo "No cluster answers at $BASE_URL/cluster/status." >&2
     echo 'Start one with `npm start` or `docker compose up -d --wait`, or set BASE_URL.' >&2
     exit "$EXIT_NO_CLUSTER"

@@ -4,6 +4,9 @@ import { Agent, request } from 'node:http';
 const ANSWER_MS_MAX = 5000;
 export const IN_FLIGHT_MAX = 200;
 const agent = new Agent({ keepAlive: true, maxSockets: IN_FLIGHT_MAX });
+const token = process.env.MUSTER_TOKEN?.trim() ?? '';
+/** `ask` is for the gateway and the coordinators of this machine, not for addresses that members announce. */
+const credential = token === '' ? {} : { authorization: `Bearer ${token}` };
 
 /** Resolves with {code, text, headers}; rejects when there is no answer in time. */
 export function ask(url, method = 'GET', body, answerMsMax = ANSWER_MS_MAX) {
@@ -11,7 +14,7 @@ export function ask(url, method = 'GET', body, answerMsMax = ANSWER_MS_MAX) {
     const payload = body === undefined ? undefined : JSON.stringify(body);
     const headers =
       payload === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(payload) };
-    const call = request(url, { method, agent, headers }, (response) => {
+    const call = request(url, { method, agent, headers: { ...headers, ...credential } }, (response) => {
       const chunks = [];
       response.on('data', (chunk) => chunks.push(chunk));
       response.on('error', reject);

@@ -1,6 +1,9 @@
 /** A14: what the scripts promise to whoever calls them, without a cluster. With one they prove themselves. */
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { freePort } from '@muster/testing';
 
 const SCRIPTS = [
@@ -71,4 +74,27 @@ test.each([
     env: { ...process.env, BASE_URL: baseUrl },
   });
   expect(status).toBe(isHere ? 0 : 1);
+});
+
+test('scripts bring MUSTER_TOKEN, and ask for it when the cluster wants one', async () => {
+  const server = createServer(({ headers }, response) => {
+    const body = { membership: { a: { nodeId: 'a', status: 'HEALTHY' } } };
+    response.writeHead(headers.authorization === 'Bearer of-a-viewer' ? 200 : 401).end(JSON.stringify(body));
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const BASE_URL = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const call = (command: string, MUSTER_TOKEN: string) =>
+    promisify(execFile)('bash', ['-c', `. "${folder}/lib/common.sh"; ${command}`], {
+      env: { ...process.env, BASE_URL, MUSTER_TOKEN },
+    });
+  try {
+    await expect(call('require_cluster', '')).rejects.toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('answers 401: set MUSTER_TOKEN'),
+    });
+    const { stdout } = await call('member_status a && probe healthy "$BASE_URL" --within 20000', 'of-a-viewer');
+    expect(stdout).toMatch(/^HEALTHY\n/);
+  } finally {
+    await new Promise((resolve) => server.close(resolve).closeAllConnections());
+  }
 });

@@ -16,7 +16,7 @@ import { StandIn } from './stand-in.ts';
 
 const FILES = fileURLToPath(new URL('../dist/web/', import.meta.url));
 const SIZE = { width: 1440, height: 900 };
-const LOADS = 15;
+const LOADS = 7;
 const CHANGES_PER_SECOND = 100;
 const WHEEL_EVERY_MS = 100;
 /** Tasks that block the page for longer are told by the browser. Milliseconds. */

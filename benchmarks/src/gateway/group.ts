@@ -1,5 +1,5 @@
 /**
- * One gateway alone, and three behind HAProxy with the file of `docker/haproxy`: requests a second, what one costs, and
+ * B10: One gateway alone, and three behind HAProxy with the file of `docker/haproxy`: requests a second, what one costs, and
  * what clients notice when a gateway is killed and comes back.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
