@@ -1,5 +1,5 @@
 /**
- * What readers of the live view cost a gateway: a thousand members of which a tenth change their score each second, and
+ * What readers of the live view cost a gateway: a thousand members of which a tenth have a peak of CPU each second, and
  * a thousand readers in brief; then a hundredth of them in full, which is more than enough.
  */
 import { readFileSync } from 'node:fs';
@@ -19,13 +19,19 @@ export interface WatchersOptions {
 
 /** Beats in one request. Count. */
 const BATCH = 500;
-/** Of so many members one changes its score with each beat. Count. */
+/** Of so many members one has a peak of CPU with each beat. Count. */
 const CHANGING_ONE_OF = 10;
 /** Ticks in a second of processor time, as Linux counts them. */
 const TICKS = 100;
 
 export async function watchers({ members, readers, seconds }: WatchersOptions): Promise<BenchReport> {
-  const conditions = { ...machineConditions(), members, readers, seconds, 'scores that change': '10 % a second' };
+  const conditions = {
+    ...machineConditions(),
+    members,
+    readers,
+    seconds,
+    'members with a peak of CPU': '10 % a second',
+  };
   const results: BenchResult[] = [];
   const cluster = await TestCluster.start({ isApart: false, env: {} });
   let beating: NodeJS.Timeout | null = null;
@@ -46,7 +52,9 @@ export async function watchers({ members, readers, seconds }: WatchersOptions): 
       // All that a browser costs at first is told apart from what it costs then.
       const wanted = detail === 'brief' ? readers : Math.ceil(readers / 100);
       await open.add(wanted);
+      await until('all readers have their snapshot', 60_000, async () => (open.loading.size === 0 ? true : undefined));
       open.bytes = 0;
+      open.scores = 0;
       const { core, mebibytes } = await watched(pid, seconds);
       const title = `${wanted} readers, ${detail}`;
       const perReader = open.bytes / open.count / seconds;
@@ -57,6 +65,14 @@ export async function watchers({ members, readers, seconds }: WatchersOptions): 
         { case: title, metric: 'readers that stayed', unit: 'count', n: wanted, value: open.count },
         { case: title, metric: 'memory', unit: 'MiB', n: 1, value: mebibytes },
       );
+      if (detail === 'brief')
+        results.push({
+          case: title,
+          metric: 'changed scores in it',
+          unit: '1/s',
+          n: seconds,
+          value: open.scores / seconds,
+        });
       open.close();
     }
   } finally {
@@ -84,7 +100,11 @@ function ticksOf(pid: number): number {
 
 class Readers {
   private readonly answers = new Set<IncomingMessage>();
+  /** Readers that have had no pulse yet: their snapshot is still under way. */
+  readonly loading = new Set<IncomingMessage>();
   bytes = 0;
+  /** Changed scores that the first reader was sent. */
+  scores = 0;
 
   constructor(
     private readonly url: string,
@@ -109,7 +129,13 @@ class Readers {
     return new Promise((resolve, reject) => {
       get(this.url, { agent: false }, (answer) => {
         if (answer.statusCode !== 200) return reject(new Error(`a reader was answered ${answer.statusCode}`));
+        if (this.count === 0)
+          answer.on('data', (chunk: Buffer) => (this.scores += chunk.toString().split('["member-').length - 1));
         this.answers.add(answer);
+        this.loading.add(answer);
+        answer.on('data', (chunk: Buffer) => {
+          if (this.loading.has(answer) && chunk.includes('event: pulse')) this.loading.delete(answer);
+        });
         answer.on('error', () => {}).on('close', () => this.answers.delete(answer));
         answer.on('data', (chunk: Buffer) => (this.bytes += chunk.length)).once('data', () => resolve());
         return undefined;

@@ -42,7 +42,7 @@ export function closedService(service: string, why: 'no-member' | 'no-tag' | 'no
     code: 'SERVICE_CLOSED',
     message:
       why === 'no-member'
-        ? `no member of a service '${service}' that answers HTTP is known here: one that was just started joins within seconds, GET /cluster/status tells who is there`
+        ? `no member of a service '${service}' with an HTTP address is known here: its agent needs the option httpUrl, and one that was just started joins within seconds; GET /cluster/status lists the members`
         : `no member opens the service '${service}' here: give its members the tag ${EXPOSE_TAG}=true${token}, or write a route to it into gateway.routesFile`,
   };
 }
