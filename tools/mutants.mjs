@@ -97,7 +97,8 @@ function copyOf(project, lane, mutants) {
   cpSync(join(root, project), folder, { recursive: true, filter });
   for (const file of readdirSync(root).filter((name) => /^(jest\.preset|tsconfig).*\.(mjs|json)$/.test(name)))
     cpSync(join(root, file), join(home, file));
-  cpSync(join(root, 'tools', 'property-seed.mjs'), join(home, 'tools', 'property-seed.mjs'));
+  for (const file of ['property-seed.mjs', 'jest-environment.mjs'])
+    cpSync(join(root, 'tools', file), join(home, 'tools', file));
   symlinkSync(join(root, 'node_modules'), join(home, 'node_modules'));
   if (existsSync(join(root, project, 'node_modules')))
     symlinkSync(join(root, project, 'node_modules'), join(folder, 'node_modules'));
