@@ -27,7 +27,7 @@ const progress = {
   lagSeconds: z.number().nullable(),
 };
 
-const groupPartitionSchema = z.object({
+export const groupPartitionSchema = z.object({
   topic: z.string(),
   partition: z.int(),
   ...progress,
@@ -37,7 +37,7 @@ const groupPartitionSchema = z.object({
 });
 export type GroupPartition = z.infer<typeof groupPartitionSchema>;
 
-const consumerGroupSchema = z.object({
+export const consumerGroupSchema = z.object({
   /** Name in `groups.kafka`; null for a group that only its members tell of. */
   kafka: z.string().nullable(),
   group: z.string(),
