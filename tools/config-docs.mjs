@@ -110,7 +110,7 @@ const text = `<!-- Written by tools/config-docs.mjs from the schemas; change tho
 # Configuration
 
 A setting comes from its environment variable, else from the YAML file that \`MUSTER_CONFIG\` names, else from its default.
-One file may serve all services: each reads its own sections and skips those of the others. What nobody knows is an error.
+One file may serve all services: each reads its own sections and skips those of the others. An unknown section or setting is an error.
 \`muster init\` writes such a file, with every setting explained.
 
 \`\`\`yaml
@@ -125,7 +125,7 @@ node:
 
 Lists may be written \`a,b\` and maps \`key=value,key=value\`, as they must be in the environment; an empty variable counts as
 absent. Blanks and quotes around the value of a variable are no part of it, except for \`MUSTER_CLUSTER_SECRET\`, which
-counts as it is written: coordinators of all releases must read the same. In both places, \`\${NAME}\` and
+is used exactly as written, so that all releases read the same secret. In both places, \`\${NAME}\` and
 \`\${NAME:-otherwise}\` stand for a variable of the environment, and \`$\${\` for the text \`\${\`. What Kubernetes and Docker
 inject for a service whose name begins with \`muster-\` is skipped.
 

@@ -72,9 +72,9 @@ const LAST_WORDS_MS_MAX = 4000;
 /** How long our last words may take where nobody can agree on them. Milliseconds. */
 const UNHEARD_MS_MAX = 500;
 /** How long others, told to stop together with us, may take to say so. Milliseconds. */
-const COMPANY_MS = 2000;
+const OTHERS_LEAVE_MS = 2000;
 /** How long we stay for them once they did. Milliseconds. */
-const COMPANY_MS_MAX = 3000;
+const OTHERS_LEAVE_MS_MAX = 3000;
 
 const EXPOSED =
   'whoever reaches this port can change members: set access.rolesFile, or tls.clientCerts to require, or http.host to 127.0.0.1, or keep others away from the port (docs/security.md)';
@@ -260,11 +260,11 @@ export class Coordinator {
   private async stayForOthers(): Promise<void> {
     const { nodeId } = this.parts;
     const startedMs = this.clock.nowMs();
-    const isCompany = (): boolean =>
+    const areOthersLeaving = (): boolean =>
       [...this.cluster.membership.all()].some(
         ({ record }) => record.service === 'coordinator' && record.nodeId !== nodeId && record.status === 'LEAVING',
       );
-    const limitMs = (): number => (isCompany() ? COMPANY_MS_MAX : COMPANY_MS);
+    const limitMs = (): number => (areOthersLeaving() ? OTHERS_LEAVE_MS_MAX : OTHERS_LEAVE_MS);
     const hasOthers = (): boolean => this.group.status().peers.length > 1;
     await this.waitWhile(
       () => hasOthers() && isNeeded(this.group.status()) && this.clock.nowMs() - startedMs < limitMs(),

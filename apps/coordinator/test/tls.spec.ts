@@ -70,7 +70,7 @@ test(
       for (const [round, secrets] of [[OLD, NEW], [NEW, OLD], [NEW]].entries()) {
         cluster.writeSecrets(...secrets);
         const count = (name: string): number =>
-          cluster.services.get(name)?.service.output.split('the secrets of the cluster were read anew').length ?? 0;
+          cluster.services.get(name)?.service.output.split('the secrets of the cluster were reloaded').length ?? 0;
         await eventually(
           'all read the secrets anew',
           () => Promise.resolve(COORDINATORS.map(count)),

@@ -7,7 +7,7 @@ const TOKEN_CHARACTERS_MIN = 16;
 
 export const access = z.strictObject({
   rolesFile: z.string().min(1).optional().meta({
-    doc: 'File of accepted tokens, with a role and a token per line; reloaded when it changes. Without it no token is required. Coordinators use it, and so do gateways if `access.openReads` is false. See [security](security.md).',
+    doc: 'File of accepted tokens, with a role and a token per line; reloaded when it changes. Without it no token is required. Coordinators and gateways accept these tokens; reading the state of the cluster needs one only if `access.openReads` is false. See [security](security.md).',
   }),
   openReads: z.boolean().default(true).meta({
     doc: 'Whether the state of the cluster can be read without a token. False requires `access.rolesFile`.',

@@ -2,7 +2,7 @@
 import type { Setting } from './starting-config.js';
 
 export const SETTINGS: readonly Setting[] = [
-  {"key":"access.rolesFile","env":"MUSTER_ACCESS_ROLES_FILE","defaultText":"none","doc":"File of accepted tokens, with a role and a token per line; reloaded when it changes. Without it no token is required. Coordinators use it, and so do gateways if `access.openReads` is false. See [security](security.md)."},
+  {"key":"access.rolesFile","env":"MUSTER_ACCESS_ROLES_FILE","defaultText":"none","doc":"File of accepted tokens, with a role and a token per line; reloaded when it changes. Without it no token is required. Coordinators and gateways accept these tokens; reading the state of the cluster needs one only if `access.openReads` is false. See [security](security.md)."},
   {"key":"access.openReads","env":"MUSTER_ACCESS_OPEN_READS","defaultValue":true,"doc":"Whether the state of the cluster can be read without a token. False requires `access.rolesFile`."},
   {"key":"access.token","env":"MUSTER_ACCESS_TOKEN","defaultText":"none","doc":"Token that this service sends to coordinators.","range":"16 to 512 characters"},
   {"key":"access.tokenFile","env":"MUSTER_ACCESS_TOKEN_FILE","defaultText":"none","doc":"File that contains the token instead; reloaded when it changes."},

@@ -23,13 +23,13 @@ export class GroupCredentials {
     this.allowPlain = tls.allowPlain;
     this.known = clusterSecrets(cluster, {
       onChange: (secrets) => {
-        logger.info({ secrets: secrets.length }, 'the secrets of the cluster were read anew');
+        logger.info({ secrets: secrets.length }, 'the secrets of the cluster were reloaded');
         this.group?.renew({ secrets });
       },
       onFault: (reason) =>
         logger.error(
           { file: cluster.secretFile, reason },
-          `the secrets of the cluster cannot be read anew: those that were good still are (${reason})`,
+          `the secrets of the cluster cannot be reloaded: the previous ones stay in use (${reason})`,
         ),
     });
     const ofRaft = { caFile: raft.tlsCaFile, certFile: raft.tlsCertFile, keyFile: raft.tlsKeyFile };
@@ -46,7 +46,7 @@ export class GroupCredentials {
         if (hasOwn)
           logger.error(
             { reason },
-            `the certificates of the Raft port cannot be read anew: those that were good still are (${reason})`,
+            `the certificates of the Raft port cannot be reloaded: the previous ones stay in use (${reason})`,
           );
       },
     });

@@ -109,7 +109,7 @@ export class Snapshots {
     if (confirm !== this.source.name)
       throw new AppError(
         'RESTORE_UNCONFIRMED',
-        `confirm is '${confirm}', and the cluster whose members would be replaced is '${this.source.name}': nothing was restored. Say its name to mean it`,
+        `confirm is '${confirm}', and the cluster whose members would be replaced is '${this.source.name}': nothing was restored. Confirm with that name`,
         { statusCode: 400 },
       );
     // As it was sent: what was checked has its fields in another order.
