@@ -1,7 +1,8 @@
 /**
  * What `docker-compose.yml` promises, read from the file: A11 (start order, health, scaling) without starting anything.
  */
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
+import { matchesGlob } from 'node:path';
 import { IMAGES, SERVER_KINDS } from '@muster/test-servers';
 import { parse } from 'yaml';
 import { repositoryFile } from './repository.js';
@@ -168,4 +169,13 @@ describe('Prometheus', () => {
     );
     expect(discovered.map(({ names, type, port }) => ({ names, type, port })).sort(byName)).toEqual(once.sort(byName));
   });
+});
+
+test('.dockerignore leaves out no source that the image compiles', () => {
+  const lines = readFileSync(repositoryFile('.dockerignore'), 'utf8').split('\n');
+  const ignored = lines.slice(lines.findLastIndex((line) => line.startsWith('!')) + 1).filter((line) => line !== '');
+  const sources = globSync('{apps,libs}/*/src/**', { cwd: repositoryFile('.') });
+  const leftOut = sources.filter((path) => ignored.some((pattern) => matchesGlob(path, pattern)));
+  expect(leftOut.length).toBeGreaterThan(0);
+  expect(leftOut.filter((path) => !path.endsWith('.spec.ts'))).toEqual([]);
 });
