@@ -1,4 +1,4 @@
-/** Under which incarnation an agent beats, by what coordinators know of its node. */
+/** How an agent picks its incarnation from what coordinators know of its node. */
 import { until } from '@muster/testing';
 import { CALM_MS, agentFixture, recorder, undisturbed } from '../testing/agents.js';
 import { FakeBus } from '../testing/fake-bus.js';

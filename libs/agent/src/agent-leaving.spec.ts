@@ -1,4 +1,4 @@
-/** How an agent ends: announced, with a last word, or like a crash. */
+/** How an agent ends: with an announcement and a final beat, or like a crash. */
 import type { Beat } from '@muster/contracts';
 import { until } from '@muster/testing';
 import { CALM_MS, agentFixture, recorder, undisturbed } from '../testing/agents.js';
@@ -6,7 +6,7 @@ import { FakeBus } from '../testing/fake-bus.js';
 
 const { agentWith, coordinator } = agentFixture();
 
-/** States in the order in which they were told, repetitions left out: a busy machine may fit in a beat more. */
+/** The reported states in order, without repeats: a busy machine may send an extra beat. */
 const changesOf = ({ beats }: { readonly beats: readonly Beat[] }) =>
   beats.map((beat) => beat.state).filter((state, index, all) => state !== all[index - 1]);
 

@@ -1,7 +1,7 @@
 /**
- * Ties the agent to the life of a NestJS application: beats from listening on, leaves when it shuts down.
+ * Ties the agent to a NestJS application: it starts once the application listens, and leaves on shutdown.
  *
- * Loaded by `AgentModule` when it is used, so that members without NestJS do not carry it.
+ * `AgentModule` loads this file on demand, so that members without NestJS do not load it.
  */
 import {
   type BeforeApplicationShutdown,
@@ -31,8 +31,8 @@ export class AgentLifecycle implements OnApplicationBootstrap, OnModuleDestroy, 
   ) {}
 
   /**
-   * Whoever hears of a node may send it requests, so an HTTP application beats only once it listens. Its server may
-   * have been opened before the application was made, which Nest does not tell.
+   * A known member may get requests, so an HTTP application sends heartbeats only once it listens. Its server may have
+   * been opened before the application was created, which Nest does not report.
    */
   onApplicationBootstrap(): void {
     const adapter: AbstractHttpAdapter | null | undefined = this.host.httpAdapter;
@@ -43,7 +43,7 @@ export class AgentLifecycle implements OnApplicationBootstrap, OnModuleDestroy, 
     else void this.agent.start();
   }
 
-  /** First of all: requests stop coming while the rest is being closed. */
+  /** The first shutdown hook, so that requests stop arriving while the rest closes. */
   async onModuleDestroy(): Promise<void> {
     this.listening?.unsubscribe();
     await this.agent.announceLeaving();

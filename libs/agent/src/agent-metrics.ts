@@ -1,4 +1,4 @@
-/** What an agent counts. Without a registry it counts nothing, and does not load what it would count with. */
+/** The agent's metrics. Without a registry nothing is counted and prom-client is not loaded. */
 import { createRequire } from 'node:module';
 import type { Counter as CounterType, Gauge as GaugeType, Registry } from 'prom-client';
 import { LANE_CODES } from './engine/lane-note.js';
@@ -12,7 +12,7 @@ export interface AgentMetrics {
   workerDied(): void;
 }
 
-/** What the engine counts is read when somebody asks: the engine runs in another thread. */
+/** The engine's counters are read at scrape time, because the engine runs in another thread. */
 export function agentMetrics(registry: Registry | undefined, shared: SharedCounters): AgentMetrics {
   if (registry === undefined) return { sentByBus: () => {}, failedByBus: () => {}, workerDied: () => {} };
   if (registry.getSingleMetric('cluster_heartbeats_sent_total') !== undefined)

@@ -13,7 +13,7 @@ export interface AgentAsyncOptions extends Pick<ModuleMetadata, 'imports'> {
 }
 
 export class AgentModule {
-  /** Goes into `imports` as it is: Nest waits for it. */
+  /** Put the promise into `imports` as it is: Nest awaits it. */
   static forRoot(options: AgentOptions): Promise<DynamicModule> {
     return AgentModule.forRootAsync({ useFactory: () => options });
   }

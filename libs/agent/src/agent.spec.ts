@@ -1,4 +1,4 @@
-/** What an agent beats, by which lane, and what it takes from its host. */
+/** The content of an agent's beats, their lanes, and the input from its host. */
 import { beatSchema } from '@muster/contracts';
 import { eventually, until } from '@muster/testing';
 import { Registry } from 'prom-client';

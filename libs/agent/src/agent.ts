@@ -1,10 +1,9 @@
 /**
- * What a service embeds to be a member: beats once per interval with its vitals, and says good-bye when it leaves.
+ * Makes a service a member: sends a heartbeat with vitals each interval, and announces when it leaves.
  *
- * The beats are made by an engine beside the main loop; here is what only the main thread can do: the bus, the
- * application's checks, and the words at the end. Decides nothing about health. Never throws into the service that
- * embeds it once it has been made: a cluster that cannot be reached is a line in the log, not an error of the
- * application.
+ * The engine makes the heartbeats off the main loop. This file does what needs the main thread: the bus, the
+ * application's checks and the leave messages. It does not judge health. Once constructed, the agent never throws into
+ * the service: an unreachable cluster is only logged.
  */
 import { hostname } from 'node:os';
 import { withinMs } from '@muster/base';
@@ -45,7 +44,7 @@ import { ClientTls } from './tls/client-tls.js';
 
 type State = 'idle' | 'starting' | 'running' | 'leaving' | 'left' | 'stopped';
 
-/** Longest wait for the last word to be taken. Milliseconds. */
+/** Longest wait for a `leaving` or `left` beat to be acknowledged. Milliseconds. */
 const LAST_WORD_LIMIT_MS = 1500;
 const WIRE = { path: LANE_PATH, protocol: LANE_PROTOCOL, lineBytesMax: LANE_LINE_BYTES_MAX };
 
@@ -56,7 +55,7 @@ export class Agent {
   private state: State = 'idle';
   private isDrainOrdered = false;
   private leaveUnderway: Promise<void> | null = null;
-  /** As it was last made; what the main thread says itself is made from it. */
+  /** The template for the beats that the main thread makes itself. */
   private latest: Beat;
   private facts: MainFacts;
   private watches: Watches | null = null;
@@ -110,14 +109,14 @@ export class Agent {
       onMessage: (message) => this.take(message),
       onDeath: () => this.metrics.workerDied(),
     });
-    // Last: an agent that cannot be made holds no id.
+    // Comes last, so that a constructor that throws holds no node id.
     this.id = heldOrGiven(options.nodeId ?? undefined, options.service);
     this.nodeId = this.id.nodeId;
     this.latest = { ...draft, nodeId: this.nodeId };
     for (const warning of warningsAbout(options)) this.logger.warn({}, warning);
   }
 
-  /** Which boot of the node this is; may grow once, when the cluster knows a greater one. */
+  /** The number of this boot. It grows if the cluster knows a greater one. */
   get incarnation(): number {
     return this.currentIncarnation;
   }
@@ -127,9 +126,7 @@ export class Agent {
     return this.isDrainOrdered;
   }
 
-  /**
-   * Calls `listener` whenever an operator drains the node or takes that back. Returns a function that takes it away.
-   */
+  /** Calls `listener` whenever an operator drains the node or cancels the drain. Returns a function to remove it. */
   onDrain(listener: DrainListener): () => void {
     this.drainListeners.add(listener);
     return () => void this.drainListeners.delete(listener);
@@ -147,7 +144,7 @@ export class Agent {
     await this.begun.promise;
   }
 
-  /** Says on every lane that the node is about to go, and goes on beating so until `leave`. */
+  /** Announces on every lane that the node is leaving. Heartbeats continue in that state until `leave`. */
   async announceLeaving(): Promise<void> {
     if (this.state === 'starting') this.stop();
     if (this.state !== 'running') return;
@@ -155,13 +152,13 @@ export class Agent {
     await this.say('leaving');
   }
 
-  /** Leaves the cluster: announces it, then says its last word. Resolves in bounded time, heard or not. */
+  /** Announces the leave, then sends the final beat. Resolves in bounded time, even without acknowledgement. */
   leave(): Promise<void> {
     this.leaveUnderway ??= this.leaveOnce();
     return this.leaveUnderway;
   }
 
-  /** Falls silent without a word, as a crash would. */
+  /** Stops without notifying the cluster, like a crash. */
   stop(): void {
     this.state = 'stopped';
     this.engine.stop();
@@ -180,10 +177,7 @@ export class Agent {
     return this.source.checks.register(name, run, options.timeLimitMs ?? this.intervalMs);
   }
 
-  /**
-   * Tells with each beat to which members this one wants to pass requests and cannot connect; `source` is asked for
-   * them. For gateways.
-   */
+  /** For gateways: each beat calls `source` and reports the members that this one cannot connect to. */
   reportUnreached(source: () => readonly Unreached[]): void {
     this.source.unreached = source;
   }
@@ -263,15 +257,12 @@ export class Agent {
     }
   }
 
-  /**
-   * Completes a beat with what is known here and publishes it; the engine is told, so that it takes the other lane when
-   * the bus does not.
-   */
+  /** Completes and publishes a beat, then reports to the engine, which falls back to the direct lanes on failure. */
   private async publish(draft: Beat, dueMonoMs: number): Promise<void> {
     if (this.state === 'starting') this.state = 'running';
     this.begun.resolve();
     const nowMs = monoMs();
-    // It lay before a main loop that stood still: by now the direct lane has brought it, and the next one says more.
+    // An old draft waited for a stalled main loop. The direct lanes have sent it, and a newer one follows.
     const isOld = nowMs - draft.sentMonoMs > this.intervalMs;
     const isOverruled = this.state !== 'running' && draft.state !== this.state;
     if (isOld || isOverruled)
@@ -287,7 +278,7 @@ export class Agent {
     this.engine.post({ kind: 'confirmed', seq: draft.seq, reason: await this.sendByBus(this.latest), facts });
   }
 
-  /** Null when the bus took it, else why not. */
+  /** Returns null on success, otherwise the reason for the failure. */
   private async sendByBus(beat: Beat): Promise<string | null> {
     if (this.bus === null) return 'there is no bus';
     try {
@@ -315,8 +306,8 @@ export class Agent {
   }
 
   /**
-   * On both lanes at once, made here: it must not wait for an engine that is slow, or dead. True when at least one took
-   * it.
+   * Sends a beat by bus and direct lanes at once; true if either accepted it. The main thread makes this beat because
+   * it must not wait for a slow or dead engine.
    */
   private async say(state: 'leaving' | 'left'): Promise<boolean> {
     const beat: Beat = {
@@ -355,7 +346,7 @@ export class Agent {
     this.tell('onIncarnation', () => this.options.onIncarnation?.(this.currentIncarnation));
   }
 
-  /** A fault of the host must not end the beats of a node that is well. */
+  /** A callback that throws must not stop the heartbeats of a healthy node. */
   private tell(name: string, call: () => void): void {
     try {
       call();
@@ -390,7 +381,7 @@ function firstBeat(nodeId: string, intervalMs: number, incarnation: number, opti
   };
 }
 
-/** Files that are of no use are told to whoever named them, and not only to the log. */
+/** Throws for unusable TLS files, so that the error reaches the caller and not only the log. */
 function requireTls({ tls }: AgentOptions): void {
   try {
     new ClientTls(tls).check();
@@ -399,7 +390,7 @@ function requireTls({ tls }: AgentOptions): void {
   }
 }
 
-/** A beat that nobody could read is refused here, with the field named, and not by every coordinator. */
+/** Rejects an invalid beat here, naming the field, before every coordinator would reject it. */
 function requireValid(beat: Beat): void {
   if (readBeat(beat) !== null) return;
   if (beat.httpUrl !== null && !urlSchema.safeParse(beat.httpUrl).success)

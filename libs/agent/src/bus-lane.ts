@@ -2,7 +2,7 @@
 import { withinMsOrThrow } from '@muster/base';
 import { type Beat, encodeBeat, HEARTBEATS_TOPIC, type MessageBus } from '@muster/contracts';
 
-/** Publishes that may be under way; beyond it the bus is taken for stuck. */
+/** With this many publishes in flight, the bus counts as stuck. */
 const UNDERWAY_MAX = 3;
 
 export class BusLane {
@@ -21,7 +21,7 @@ export class BusLane {
     await withinMsOrThrow(this.publish(beat), this.timeLimitMs, late);
   }
 
-  /** Whatever goes wrong, a beat that cannot be written included, the place it took is free again. */
+  /** Frees its in-flight slot on any failure, including an encoding error. */
   private async publish(beat: Beat): Promise<void> {
     this.underway += 1;
     try {

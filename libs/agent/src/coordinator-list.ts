@@ -1,7 +1,6 @@
 /**
- * The coordinators as they are known now: a list that stays as it is, or one that is asked for again and again, because
- * names in it may get other addresses. An answer that is empty, late or an error changes nothing: the last good one
- * holds.
+ * The current coordinators: a fixed list, or one that is polled because its names may resolve to new addresses. After
+ * an empty, late or failed lookup the last good list stays in use.
  */
 import { withinMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
@@ -12,7 +11,7 @@ export type CoordinatorSource = readonly string[] | (() => Promise<readonly stri
 
 export interface CoordinatorListOptions {
   readonly source: CoordinatorSource;
-  /** True while some of them cannot be reached: they may have moved. */
+  /** True while some coordinators are unreachable: they may have moved. */
   readonly isShort: () => boolean;
   readonly onChange: (urls: readonly string[]) => void;
   readonly logger: Pick<Logger, 'warn'>;
@@ -22,11 +21,11 @@ export interface CoordinatorListOptions {
 const FIRST_MS_MAX = 1000;
 /** Longest wait for a later one. Milliseconds. */
 const ANSWER_MS_MAX = 5000;
-/** Between two questions while all is well. Milliseconds. */
+/** Time between lookups while all coordinators are reachable. Milliseconds. */
 const ASK_MS = 15_000;
-/** The same while some cannot be reached, spread by a quarter either way. Milliseconds. */
+/** Time between lookups while some are unreachable, with 25 % jitter. Milliseconds. */
 const ASK_MS_SHORT = 2000;
-/** Names that are looked at; further ones are left out. Count. */
+/** Further entries of a list are ignored. */
 const URLS_MAX = 64;
 
 export class CoordinatorList {
@@ -36,7 +35,7 @@ export class CoordinatorList {
   private isClosed = false;
   private isReported = false;
 
-  /** Throws when a list that stays as it is has an address in it that is none. */
+  /** Throws if a fixed list contains an invalid address. */
   constructor(private readonly options: CoordinatorListOptions) {
     const { source } = options;
     this.current = typeof source === 'function' ? [] : source.map(coordinatorUrl);
@@ -91,7 +90,7 @@ export class CoordinatorList {
     this.options.onChange(urls);
   }
 
-  /** Once: whoever is asked every few seconds fails every few seconds. */
+  /** Logs only once, because a failing source fails every few seconds. */
   private report(error: unknown): void {
     if (!this.isReported)
       this.options.logger.warn(
@@ -102,7 +101,7 @@ export class CoordinatorList {
   }
 }
 
-/** An error is a value: nothing here may reject. */
+/** Returns errors instead of rejecting. */
 async function asked(source: () => Promise<readonly string[]>): Promise<readonly string[] | Error> {
   try {
     return await source();

@@ -1,4 +1,4 @@
-/** Ids of nodes that were given none. Locks are those of the kernel, and the processes real ones. */
+/** Default node ids, with real kernel locks and processes. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { randomUUID } from 'node:crypto';

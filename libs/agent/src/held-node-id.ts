@@ -1,7 +1,7 @@
 /**
- * The id of a node that was given none: `<service>-<host>` for the first process of a service on a host, and the lowest
- * free number behind it for each further one. It is held until the process ends, so that whoever starts next finds it
- * free or taken, and a restart finds the same one.
+ * The default node id: `<service>-<host>` for the first process of a service on a host, with the lowest free number
+ * appended for further ones. The id is locked until the process ends, so that no other process takes it and a restart
+ * gets the same one.
  */
 import { hostname } from 'node:os';
 import { defaultNodeId } from './incarnation.js';
@@ -9,15 +9,15 @@ import { lockProcess, type Locking } from './process-lock.js';
 
 export interface HeldNodeId {
   readonly nodeId: string;
-  /** Lets another process have it. */
+  /** Frees the id for other processes. */
   release(): void;
 }
 
-/** Processes of one service on one host that are told apart. Count. */
+/** Limit of distinct ids for one service on one host. */
 const NUMBER_MAX = 1000;
 const NODE_ID_LENGTH_MAX = 128;
 
-/** One that was given is used as it is. */
+/** A configured id is used unchanged and is not locked. */
 export const heldOrGiven = (given: string | undefined, service: string): HeldNodeId =>
   given === undefined ? holdNodeId(service) : { nodeId: given, release: () => {} };
 

@@ -1,7 +1,7 @@
 /**
- * Numbers the boots of a node, so that a restarted node is told from the one that died.
+ * Numbers the boots of a node, to distinguish a restarted node from the one that died.
  *
- * Decides the number only; asking the cluster which one it knows is the business of the HTTP lane.
+ * Only computes numbers; the direct lanes learn which one the cluster knows.
  */
 
 const RANDOM_VALUES = 1024;
@@ -12,8 +12,8 @@ export function incarnationAt(nowUnixMs: number, random: number): number {
 }
 
 /**
- * Which number to go on with, now that the cluster said which one it knows. Before the first beat an equal number must
- * belong to somebody else; after it, it is our own.
+ * The incarnation to use, given the one that the cluster knows. Before the first beat an equal number belongs to
+ * another process; afterwards it is our own.
  */
 export function incarnationBeyond(facts: {
   readonly own: number;
@@ -27,8 +27,8 @@ export function incarnationBeyond(facts: {
 }
 
 /**
- * The number with which a process goes on when a newer one of its name has ended. Several may do so at once: the random
- * part keeps them apart, whatever their clocks say.
+ * The incarnation for a process after a newer one with its node id has ended. The random part separates processes that
+ * do this at the same time, whatever their clocks say.
  */
 export function incarnationAfter(ended: number, nowUnixMs: number, random: number): number {
   return Math.max(incarnationAt(nowUnixMs, random), ended + 1 + Math.floor(random * RANDOM_VALUES));

@@ -1,4 +1,4 @@
-/** What an agent meets is printed, whatever logger it was given, and none. */
+/** An agent's problems are logged with any logger, and without one. */
 import { spawn } from 'node:child_process';
 import { Logger as NestLogger } from '@nestjs/common';
 import { until } from '@muster/testing';

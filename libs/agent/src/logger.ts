@@ -3,7 +3,7 @@ import { LogThrottle } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import { monoMs } from './engine/mono-clock.js';
 
-/** Takes texts alone, as NestJS' own `Logger` does. */
+/** A logger that takes only strings, like NestJS' `Logger`. */
 export interface TextLogger {
   log(message: string): void;
   warn(message: string): void;
@@ -12,7 +12,7 @@ export interface TextLogger {
 }
 
 const LINE_LENGTH_MAX = 2000;
-/** Others are for programs. */
+/** Fields appended to text messages; the others are only for structured logs. */
 const TOLD_FACTS: ReadonlySet<string> = new Set(['reason', 'err', 'error', 'coordinator', 'host']);
 
 const silent: Logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
@@ -43,7 +43,7 @@ function stderrLogger(nodeId: () => string, writeLine: (line: string) => void): 
   const say =
     (level: 'warning' | 'error') =>
     (facts: object, message: string): void => {
-      // Numbers in a text, such as how long something took, make no other text of it.
+      // Messages that differ only in numbers, such as durations, are throttled together.
       const text = message.replaceAll(/\d+/g, '0');
       const untold = throttle.admit(text, monoMs())?.suppressed;
       if (untold === undefined) return;
@@ -53,7 +53,7 @@ function stderrLogger(nodeId: () => string, writeLine: (line: string) => void): 
   return { debug: () => {}, info: () => {}, warn: say('warning'), error: say('error') };
 }
 
-/** The message with the causes and places that it does not name itself, on one line. */
+/** The message on one line, followed by the causes and addresses that it does not already contain. */
 function inWords(facts: object, message: string): string {
   const untold = Object.entries(facts).flatMap(([name, value]: [string, unknown]) => {
     const text = value instanceof Error ? value.message : String(value);

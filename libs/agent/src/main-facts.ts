@@ -25,9 +25,7 @@ export class MainFactsSource {
     this.delay = new LoopDelay(onTick);
   }
 
-  /**
-   * Since the last call; begins a new window and a new run of the checks. `lateMs`: how late the main loop comes to it.
-   */
+  /** Returns the facts since the last call and reruns the checks. `lateMs` is the delay of this call. */
   take(lateMs: number): MainFacts {
     this.checks.runAll();
     return {
@@ -41,7 +39,7 @@ export class MainFactsSource {
     };
   }
 
-  /** A host that fails to tell it must not end the beats. */
+  /** A callback that throws must not stop the heartbeats. */
   private unreachedNow(): Unreached[] | undefined {
     try {
       const unreached = this.unreached().slice(0, UNREACHED_MAX);
@@ -60,7 +58,7 @@ export class MainFactsSource {
     this.delay.close();
   }
 
-  /** A host that fails to tell it must not end the beats. A token read from a file ends with a line break. */
+  /** A callback that throws must not stop the heartbeats. Trims the line break of a token read from a file. */
   private tokenNow(): string | undefined {
     if (typeof this.token !== 'function') return this.token?.trim();
     try {
@@ -70,7 +68,7 @@ export class MainFactsSource {
     }
   }
 
-  /** Null while it is not known: a server that does not listen has no port to tell. */
+  /** Null while unknown: a server has no port until it listens. */
   url(): string | null {
     const { httpUrl } = this;
     if (typeof httpUrl !== 'function') return httpUrl ?? null;
@@ -81,7 +79,7 @@ export class MainFactsSource {
       return null;
     }
     if (url === undefined || isPlainUrl(url) || urlSchema.safeParse(url).success) return url ?? null;
-    // No coordinator reads a beat with it: better a member that gets no requests than one that is taken for dead.
+    // Coordinators reject a beat with an invalid URL. Getting no requests is better than being declared dead.
     if (!this.isUrlReported)
       this.logger.error(
         { httpUrl: url },

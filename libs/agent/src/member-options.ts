@@ -1,6 +1,4 @@
-/**
- * The options of an agent inside one of our services: what their hosts and configurations have in common, in one place.
- */
+/** Builds the agent options of Muster's own services from their host and configuration. */
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { Registry } from 'prom-client';
 import type { CoordinatorSource } from './coordinator-list.js';
@@ -31,7 +29,7 @@ export interface MemberParts {
   readonly host: MemberHost;
   /** Without one, beats go over direct lanes alone. */
   readonly bus?: MessageBus | undefined;
-  /** Where the names that are configured lead; see `coordinatorSource` of the configuration. */
+  /** Resolves the configured names; see `coordinatorSource` of the configuration. */
   readonly coordinators: CoordinatorSource;
   /** See `tokenSource` of the configuration. */
   readonly token?: AgentOptions['token'];

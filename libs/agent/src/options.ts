@@ -1,4 +1,4 @@
-/** What an agent is told by the service that embeds it. */
+/** Agent options and their defaults. */
 import { inspect } from 'node:util';
 import type { Logger, MessageBus, Resources } from '@muster/contracts';
 import type { Registry } from 'prom-client';
@@ -19,7 +19,7 @@ export interface AgentOptions {
   readonly service: string;
   /** Failure domain, such as a rack. Default `default`. */
   readonly zone?: string | undefined;
-  /** Free words on the node, at most 32. Default none. */
+  /** Free-form labels, at most 32. Default none. */
   readonly tags?: Readonly<Record<string, string>> | undefined;
   /** What the node may use. Default: the limits of its control group, else the host's. */
   readonly resources?: Resources | undefined;
@@ -33,13 +33,13 @@ export interface AgentOptions {
    */
   readonly coordinators: CoordinatorSource;
   /**
-   * What coordinators with tokens want to see before they open a direct lane: one with the role `agent`. A function is
-   * asked at every beat, so that a token can be renewed. Default: none.
+   * A token with the role `agent`, for coordinators that require one to open a direct lane. A function is called at
+   * every beat, so that the token can be renewed. Default: none.
    */
   readonly token?: string | (() => string | undefined) | undefined;
   /**
-   * For coordinators at `https://`: whom to trust, and what to show to those who ask for a certificate. Files are read
-   * anew when they change. Default: the authorities that Node knows, and no certificate.
+   * Trusted CAs and client certificate for coordinators at `https://`. Files are reloaded when they change. Default:
+   * Node's CAs, and no client certificate.
    */
   readonly tls?: ClientTlsOptions | undefined;
   readonly heartbeat?:
@@ -49,8 +49,8 @@ export interface AgentOptions {
       }
     | undefined;
   /**
-   * Where the node answers "are you there", beside its main loop; false: nowhere. `host` is the address to listen on,
-   * `advertiseHost` the name under which others reach it; the port is any free one. Default for both: the host of
+   * Where the node answers probes, independently of its main loop; false disables it. `host` is the address to listen
+   * on, `advertiseHost` the name under which others reach it; the port is any free one. Default for both: the host of
    * `httpUrl`; no port without `httpUrl`.
    */
   readonly probe?:
@@ -62,7 +62,7 @@ export interface AgentOptions {
    * Default true, but false when TypeScript sources are run without being built.
    */
   readonly worker?: boolean | undefined;
-  /** For a host that knows itself which incarnation of the node the cluster holds: nobody is asked. Null: none. */
+  /** Returns the incarnation that the cluster knows, or null. If set, the first beat waits for no coordinator. */
   readonly knownIncarnation?: (() => number | null) | undefined;
   /** For `AgentModule`: watch the consumers of all Kafka microservices of the application. Default false. */
   readonly watchConsumers?: boolean | WatchOptions | undefined;
@@ -73,8 +73,8 @@ export interface AgentOptions {
   /** Called when an operator wants the node to take no new work, and when that is taken back. */
   readonly onDrain?: DrainListener | undefined;
   /**
-   * Takes what the agent meets: a logger such as pino, or one that takes texts alone, such as NestJS' `Logger`; false:
-   * nowhere. Default: warnings and errors go to standard error, each once a minute at most.
+   * A structured logger such as pino, a text logger such as NestJS' `Logger`, or false for none. Default: warnings and
+   * errors go to standard error, each at most once a minute.
    */
   readonly logger?: Logger | TextLogger | false | undefined;
 }

@@ -16,10 +16,10 @@ export interface ProcessLock {
 /** `unsupported`: nobody can tell whether another process has it. */
 export type Locking = ProcessLock | 'taken' | 'unsupported';
 
-/** All bytes of an address behind its first: Node 20 fills up what is missing, later ones do not. */
+/** The full address length after the leading NUL. Node 20 pads shorter names; later versions do not. */
 const SOCKET_NAME_BYTES = 107;
 const NAME_LENGTH_MAX = 96;
-/** Before this version all abstract names are the same one to Node. */
+/** Older versions of Node treat all abstract names as the same name. */
 const NODE_MIN = { major: 20, minor: 8 } as const;
 /** `O_EXLOCK` of macOS: with `O_NONBLOCK` it fails where another process holds the lock. */
 const O_EXLOCK = 0x20;
@@ -39,7 +39,7 @@ export function knowsAbstractNames(version: string): boolean {
 function lockBySocket(name: string): Locking {
   const lock = listenOn(name.length <= NAME_LENGTH_MAX ? name : digestOf(name));
   if (lock !== null) return lock;
-  // The reason comes too late for us. Where a name that nobody has is refused as well, it is not that somebody has it.
+  // The error code arrives asynchronously, too late. If an unused name fails as well, locking is unsupported.
   const free = listenOn(`free/${process.pid}/${Math.random()}`);
   free?.release();
   return free === null ? 'unsupported' : 'taken';
@@ -54,14 +54,14 @@ function digestOf(name: string): string {
 function listenOn(name: string): ProcessLock | null {
   const server = createServer((socket) => socket.destroy());
   server.on('error', () => {});
-  // Exclusive: the workers of a cluster would share it. There is no name to look up: it listens at once, or never.
+  // Without `exclusive`, cluster workers would share the socket. No lookup is needed, so `listen` is synchronous.
   server.listen({ path: `\0${`muster/${name}`.padEnd(SOCKET_NAME_BYTES, '/')}`, exclusive: true });
   if (!server.listening) return null;
   server.unref();
   return { release: () => void server.close() };
 }
 
-/** `open` is that of the system but in tests. */
+/** Tests replace `open`. */
 export function lockByFile(path: string, open: typeof openSync = openSync): Locking {
   const { O_RDONLY, O_CREAT, O_NONBLOCK, O_NOFOLLOW } = constants;
   try {

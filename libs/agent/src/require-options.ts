@@ -1,4 +1,4 @@
-/** Refuses mistaken options in one line each: for programs that no compiler checks, and values from the environment. */
+/** Validates options at run time, with one-line errors: for untyped callers and values from the environment. */
 import { inspect } from 'node:util';
 import type { AgentOptions } from './options.js';
 
@@ -44,7 +44,7 @@ const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
   onIncarnation: [isFunction, 'give it a function'],
   onDrain: [isFunction, 'give it a function'],
 };
-/** One object may configure both. */
+/** Client options: one object may configure both an agent and a client. */
 const OF_A_CLIENT = new Set(['url', 'timeoutMs', 'waitMs']);
 const REQUIRED = new Set(['service', 'coordinators']);
 /** Null has always meant "not given" for these. */

@@ -5,15 +5,9 @@ import { Agent } from '../src/agent.js';
 import type { AgentOptions } from '../src/options.js';
 import { FakeCoordinator } from './fake-coordinator.js';
 
-/**
- * Between beats where the first one matters: a beat that is older than this when the bus is asked goes another way.
- * Milliseconds.
- */
+/** Beat interval for tests that need the first beat: an older beat skips the bus. Milliseconds. */
 export const CALM_MS = 2000;
-/**
- * How long an agent waits for the first words of coordinators: nothing is shown when this machine stands still for
- * longer. Milliseconds.
- */
+/** How long an agent waits for welcomes. A longer stall of the machine invalidates a test. Milliseconds. */
 const WELCOME_MS_MAX = 1000;
 
 export interface AgentFixture {
@@ -51,7 +45,7 @@ export function agentFixture(): AgentFixture {
   };
 }
 
-/** Repeats what shows nothing because this machine stood still meanwhile. */
+/** Repeats an attempt that a stall of the machine made inconclusive. */
 export async function undisturbed<T>(attempt: () => Promise<T>): Promise<T> {
   const { seen } = await until('a machine that does not stand still', async () => {
     const startedMs = performance.now();

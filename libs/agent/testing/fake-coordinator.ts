@@ -39,7 +39,7 @@ export class FakeCoordinator {
     const fake = new FakeCoordinator(server, nodeId);
     server.on('upgrade', (request, socket) => fake.upgrade(request.url ?? '', socket as Socket));
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    // Agents go on calling an address that it left: nobody else may listen there, nor get it before it is opened again.
+    // Agents keep calling a closed address, so no other server may get this port before it is reopened.
     server.once('error', reject).listen(port === 0 ? await freePort() : port, '127.0.0.1', resolve);
     await promise;
     return fake;
@@ -85,7 +85,7 @@ export class FakeCoordinator {
     socket.on('end', () => socket.end());
     socket.on('close', () => this.ends.push(latest));
     const lines = createInterface({ input: socket, crlfDelay: 0 });
-    // It passes on what the socket suffers: a connection that was reset would end the whole suite.
+    // The line reader re-emits socket errors; an unhandled reset would end the whole suite.
     lines.on('error', () => {});
     lines.on('line', (line) => {
       const decoded = decodeAgentMessage(JSON.parse(line));

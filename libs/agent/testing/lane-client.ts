@@ -1,4 +1,4 @@
-/** An agent's end of a direct lane, for tests: says what it is told to, keeps what it hears. */
+/** An agent's end of a direct lane, for tests: sends given messages and records those received. */
 import { connect, type Socket } from 'node:net';
 import {
   type AgentMessage,

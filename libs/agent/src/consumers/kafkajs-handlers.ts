@@ -1,4 +1,4 @@
-/** Wraps the handlers given to `consumer.run`: the events of kafkajs tell of neither single records nor errors. */
+/** Wraps the handlers given to `consumer.run`, because kafkajs events report neither single records nor errors. */
 import type { ConsumerJudge, PartitionWork } from '@muster/consumption';
 import type { TopicPartition } from '@muster/contracts';
 import { errorText } from './watch.js';

@@ -1,4 +1,4 @@
-/** What an application sees of the watch over its consumers. See `docs/consumers.md`. */
+/** The public types for watching consumers. See `docs/consumers.md`. */
 import type { TopicPartition } from '@muster/contracts';
 
 export interface WatchOptions {
@@ -14,7 +14,7 @@ export interface WatchOptions {
   readonly remedy?: 'exit' | ((reason: string) => unknown) | undefined;
 }
 
-/** Offsets are taken as each client gives them. */
+/** Kafka clients differ in the type of their offsets. */
 type Offset = string | number | bigint;
 
 export interface RecordPlace extends TopicPartition {
@@ -28,7 +28,7 @@ export interface ConsumerWatch {
   close(): void;
 }
 
-/** For any client: the application tells what its consumer does. */
+/** For any Kafka client: the application reports what its consumer does. */
 export interface ConsumerPort extends ConsumerWatch {
   /** All partitions that the consumer holds now. */
   assigned(partitions: readonly TopicPartition[]): void;

@@ -23,7 +23,7 @@ export class Remedies {
 
   constructor(private readonly host: RemedyHost) {}
 
-  /** Called at every look while the consumer is stuck. Never rejects. */
+  /** Called at every evaluation while the consumer is stuck. Never rejects. */
   async consider(watch: Watch): Promise<void> {
     const { remedy } = watch.options;
     if (remedy === undefined || performance.now() < (this.notBeforeMs.get(watch) ?? 0)) return;
@@ -33,7 +33,7 @@ export class Remedies {
     this.notBeforeMs.set(watch, Infinity);
     try {
       const { granted, waitMs } = await this.askForTurn(group);
-      // Who has had its turn asks after those who are waiting for theirs.
+      // A member that has had its turn asks again later than those still waiting.
       if (Number.isFinite(waitMs)) pauseMs = granted ? waitMs + ASK_EVERY_MS : waitMs;
       const { verdict } = watch;
       if (granted !== true || verdict.state !== 'stuck') return;
@@ -51,7 +51,7 @@ export class Remedies {
     }
   }
 
-  /** Each time at the next coordinator; it passes the question on to the leader. */
+  /** Asks the coordinators round-robin; they forward the request to the leader. */
   private async askForTurn(group: string): Promise<RemedyTurn> {
     const { host } = this;
     const urls = host.coordinators();

@@ -39,7 +39,7 @@ interface Consumer extends KafkaJsConsumer {
   disconnect: () => Promise<void>;
 }
 
-/** Brokers that take longer count as away. Less than the judge asks ahead. */
+/** Brokers that take longer count as away. Shorter than the lead time with which the judge requests an answer. */
 const ANSWER_MS_MAX = 3000;
 const ASK_EVERY_MS = 2000;
 
@@ -147,7 +147,7 @@ class KafkaJsWatch implements ConsumerWatch {
     });
   }
 
-  /** One question at a time: the library repeats it by itself while brokers are away. */
+  /** One request at a time: kafkajs retries it while brokers are unreachable. */
   private askBrokers(): void {
     const { judge } = this.watch;
     const sinceMs = performance.now() - this.askedAtMs;

@@ -1,4 +1,4 @@
-/** Passes what an application tells of its consumer to the judge. */
+/** Passes an application's reports about its consumer to the judge. */
 import { inspect } from 'node:util';
 import type { PartitionWork } from '@muster/consumption';
 import type { ConsumerPort, RecordPlace } from './port.js';

@@ -7,9 +7,9 @@ import type { WatchOptions } from './port.js';
 
 export interface WatchHost {
   readonly logger: Logger;
-  /** Adds the check of a watch to the heartbeats; returns what takes it away. Null once the agent has stopped. */
+  /** Adds a watch's check to the heartbeats and returns its remover. Null if that fails or the agent has stopped. */
   enrol(watch: Watch, check: CheckFunction): (() => void) | null;
-  /** Called at every look while the consumer is stuck. */
+  /** Called at every evaluation while the consumer is stuck. */
   stuck(watch: Watch): void;
 }
 

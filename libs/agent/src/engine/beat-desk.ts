@@ -1,8 +1,7 @@
 /**
- * Which lane each beat takes: through the main thread onto the bus, and by the direct lanes when that is not confirmed
- * in time.
+ * Routes each beat: through the main thread to the bus, and over the direct lanes if that is not confirmed in time.
  *
- * A main loop that stands still is not waited for, and at most a few beats lie before it.
+ * A stalled main loop is not waited for, and only a few beats can queue for it.
  */
 import type { Beat, BeatResult } from '@muster/contracts';
 import type { DirectLanes } from '../lane/direct-lanes.js';
@@ -19,37 +18,36 @@ export interface BeatDeskOptions {
   readonly onFailed: () => void;
 }
 
-/** Beats that may lie before the main thread. Count. */
+/** Limit of beats that await confirmation by the main thread. */
 const UNCONFIRMED_MAX = 3;
-/** Carried beats that are remembered until they are answered. Count. */
+/** Limit of direct-lane beats that are tracked until their answer. */
 const CARRIED_MAX = 16;
-/** How long the bus may take before a beat goes the other way as well: half an interval, within these. Milliseconds. */
+/**
+ * Bounds of the time, half an interval, that the bus may take before the direct lanes send the beat too. Milliseconds.
+ */
 const CONFIRM_MS_MIN = 50;
 const CONFIRM_MS_MAX = 2000;
-/** A direct lane that carried nothing for so long carries a beat to show that it does. Milliseconds. */
+/** A direct lane that has been idle this long is tested with a beat. Milliseconds. */
 const LANE_CHECK_MS = 5000;
 
 interface Unconfirmed {
   readonly beat: Beat;
   readonly limit: NodeJS.Timeout;
-  /** It took too long, and the direct lane has it. */
+  /** The confirmation timed out, and the beat went to the direct lanes. */
   isLate: boolean;
 }
 
 export class BeatDesk {
   readonly confirmMs: number;
   private readonly unconfirmed = new Map<number, Unconfirmed>();
-  /**
-   * By sequence number, the newest beats that the direct lane carries, and why the bus does not; null when it was not
-   * asked.
-   */
+  /** Recent direct-lane beats by sequence number, each with why the bus failed; null if the bus was not tried. */
   private readonly carried = new Map<number, string | null>();
 
   constructor(private readonly options: BeatDeskOptions) {
     this.confirmMs = Math.min(CONFIRM_MS_MAX, Math.max(CONFIRM_MS_MIN, options.intervalMs / 2));
   }
 
-  /** A beat that fell due. `mainLagMs`: how long the main loop has not moved. */
+  /** Sends a scheduled beat. */
   hand(beat: Beat, dueMonoMs: number): void {
     if (this.unconfirmed.size >= UNCONFIRMED_MAX)
       return this.carry(beat, `${this.unconfirmed.size} beats wait for the main loop already`);
@@ -63,13 +61,13 @@ export class BeatDesk {
     this.options.post({ kind: 'draft', beat, dueMonoMs });
   }
 
-  /** One that must be known now: it does not wait for the main loop. */
+  /** Sends an urgent beat, bypassing the main loop if a direct lane is open. */
   handAtOnce(beat: Beat): void {
     if (this.options.lanes.isOpen) this.carry(beat, null);
     else this.hand(beat, beat.sentMonoMs);
   }
 
-  /** What became of a beat on the bus; `reason` is null when the bus took it. A word that comes late is no news. */
+  /** Handles the result of a publish; `reason` is null on success. A late result is ignored. */
   confirmed(seq: number, reason: string | null, facts: MainFacts): void {
     const waiting = this.unconfirmed.get(seq);
     if (waiting === undefined) return;
@@ -118,7 +116,7 @@ export class BeatDesk {
     lanes.send(beat);
   }
 
-  /** Answers come in order: what is older was overtaken. */
+  /** Answers arrive in order, so older beats are superseded. */
   private forgetBefore(seq: number): void {
     for (const earlier of this.carried.keys()) if (earlier < seq) this.carried.delete(earlier);
   }

@@ -2,7 +2,7 @@
  * Keeps an engine running: in a worker thread, in a new one when that dies, and in the main thread when workers keep
  * dying.
  *
- * The next engine goes on with the same incarnation and sequence, which lie in the shared numbers.
+ * The next engine continues the same incarnation, and takes the sequence number from the shared counters.
  */
 import { Worker } from 'node:worker_threads';
 import type { Logger } from '@muster/contracts';
@@ -17,7 +17,7 @@ export interface EngineHostOptions {
   readonly useWorker: boolean;
   readonly shared: SharedCounters;
   readonly logger: Logger;
-  /** How the engine begins; asked again for each new one. */
+  /** Called for each new engine. */
   readonly setup: () => Omit<EngineSetup, 'watchesMain' | 'shared'>;
   readonly onMessage: (message: FromEngine) => void;
   readonly onDeath: () => void;
@@ -41,11 +41,11 @@ export class EngineHost {
 
   post(message: ToEngine): void {
     this.engine?.receive(message);
-    // With `worker.terminate` under way, or dead, the message is lost as the engine is.
+    // If the worker is terminating or dead, the message is lost with it.
     this.worker?.postMessage(message);
   }
 
-  /** At once and without a word. */
+  /** Stops immediately, without notifying the cluster. */
   stop(): void {
     this.isStopped = true;
     this.engine?.stop();
@@ -65,7 +65,7 @@ export class EngineHost {
   private startWorker(): void {
     const { options } = this;
     const workerData: EngineSetup = { ...options.setup(), watchesMain: true, shared: options.shared.buffer };
-    // Flags of the process, such as a debugger's, are not for this thread.
+    // The worker must not inherit process flags, such as a debugger's.
     const worker = new Worker(WORKER_PROGRAM, {
       eval: IS_PROGRAM_TEXT,
       workerData,
@@ -86,7 +86,7 @@ export class EngineHost {
     if (this.isStopped) return;
     const { logger, onDeath } = this.options;
     this.worker = null;
-    // What it held open is gone with it, and what it saw is old.
+    // The worker's lanes closed with it, and its measurements are stale.
     for (const slot of ['lanesOpen', 'laneInUse', 'mainLagMs'] as const) this.options.shared.set(slot, 0);
     onDeath();
     switch (this.deaths.next(monoMs())) {

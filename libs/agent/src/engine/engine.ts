@@ -1,8 +1,8 @@
 /**
- * Makes the beats of a node: numbers and schedule, the direct lanes, the probe port, and the watch over the main loop.
+ * Makes a node's beats. Owns their numbers and schedule, the direct lanes, the probe port and the main-loop watchdog.
  *
- * Runs in a thread of its own, so that it goes on while the main loop stands still, or in the main thread where that is
- * not wanted. Decides nothing about health, and knows the bus only as "the main thread said it was published".
+ * Runs in a worker thread, so that it continues while the main loop is stalled, or optionally in the main thread. It
+ * does not judge health, and knows the bus only through the main thread's confirmations.
  */
 import { LogThrottle, withinMs } from '@muster/base';
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
@@ -24,36 +24,33 @@ import type { EngineSetup, FromEngine, LogLevel, MainFacts, ToEngine } from './m
 import { monoMs } from './mono-clock.js';
 import { SharedCounters } from './shared-counters.js';
 
-/** How often the main loop, the lanes and our own lateness are looked at. Milliseconds. */
+/** Time between checks of the main loop, the lanes and this thread's own delay. Milliseconds. */
 const LOOK_MS = 50;
 /** The same while the main loop moves and no probe is under way: every wake-up costs an idle process CPU. */
 const LOOK_MS_AT_REST = 200;
-/** Three marks that were not made. Milliseconds. */
+/** Three missed marks of the main loop. Milliseconds. */
 const MAIN_GRACE_MS = 150;
-/** A main loop that does not move for so long is told of at once. Milliseconds. */
+/** A main-loop stall of this length is reported immediately. Milliseconds. */
 const STALLED_MS = 700;
-/**
- * Coming so late is worth a line in the log: neither this thread nor, most likely, any other of the process ran.
- * Milliseconds.
- */
+/** A timer delay of this length is logged: most likely the whole process was paused. Milliseconds. */
 const PAUSE_TOLD_MS = 1000;
-/** Longest wait for the cluster's word on our incarnation before the first beat goes out without it. Milliseconds. */
+/** Longest time that the first beat waits for the incarnation that the cluster knows. Milliseconds. */
 const WELCOME_MS_MAX = 1000;
-/** How long a word that must arrive waits for its answer. Milliseconds. */
+/** How long a `leaving` or `left` beat waits for an answer. Milliseconds. */
 const SAY_MS_MAX = 1000;
 /**
- * How much longer the last word waits for the coordinators that did not hear it first: those who did not would look for
- * a crash. Milliseconds.
+ * Extra wait for the other coordinators to answer the final beat. One that missed it would suspect a crash.
+ * Milliseconds.
  */
 const LAST_WORD_MS_MAX = 250;
-/** Coordinators whose first word may make the incarnation grow. Count. */
+/** Limit of coordinators whose first message may raise the incarnation. */
 const FIRST_WORDS_MAX = 16;
-/** Lines that may lie before the main thread. Count. */
+/** Limit of log lines queued for the main thread. */
 const LOGS_WAITING_MAX = 32;
 
 interface Word {
   readonly heard: Deferred<boolean>;
-  /** By all who could. */
+  /** Resolves when no lane's answer is outstanding. */
   readonly answered: Deferred<void>;
 }
 
@@ -67,7 +64,7 @@ export class Engine {
   private readonly warnings = new LogThrottle<'pause' | 'stall'>();
   private readonly welcomed = deferred();
   private readonly words = new Map<number, Word>();
-  /** Coordinators that told what they hold; null: this engine goes on for another one that asked them. */
+  /** Coordinators that have reported their known incarnation. Null if a previous engine already asked them. */
   private readonly spoken: Set<string> | null;
   private probeServer: ProbeServer | null = null;
   private state: Beat['state'] | 'stopped';
@@ -76,7 +73,7 @@ export class Engine {
   private hasBeaten: boolean;
   private isStalled = false;
   private stalledSinceMs = 0;
-  /** What was ordered last, so far as this engine knows. */
+  /** The latest drain order that this engine received. */
   private isDraining: boolean | null = null;
   private isRivalReported = false;
   private logsPosted: number;
@@ -155,7 +152,7 @@ export class Engine {
     }
   }
 
-  /** At once and without a word, as a crash would. */
+  /** Stops without notifying the cluster, like a crash. */
   stop(): void {
     this.fallSilent();
     clearTimeout(this.looking);
@@ -245,7 +242,7 @@ export class Engine {
     this.looking = setTimeout(() => this.look(), delayMs);
   }
 
-  /** A look that is due sooner stays, and so does the lateness it will find. */
+  /** Keeps a check that is due sooner, so that the delay it measures is not lost. */
   private lookSoon(): void {
     if (this.lookDueMs > monoMs() + LOOK_MS) this.lookIn(LOOK_MS);
   }
@@ -282,7 +279,7 @@ export class Engine {
   }
 
   /**
-   * A word that must arrive. The lanes end after the last one was answered, so that a leave does not look like a crash.
+   * Sends a `leaving` or `left` beat. Lanes close only after the answer, so that a leave does not look like a crash.
    */
   private async say(beat: Beat): Promise<void> {
     this.state = beat.state;
@@ -316,8 +313,8 @@ export class Engine {
   }
 
   /**
-   * The first word of each coordinator counts: one that lags behind knows less. Later surprises are another process
-   * under our name.
+   * The first report of each coordinator counts, because a lagging one knows less. A greater incarnation in a later
+   * report means that another process uses this node id.
    */
   private noteKnown(known: number | null, coordinatorId: string, isGone: boolean): void {
     const isFirstWord = this.spoken !== null && !this.spoken.has(coordinatorId) && this.spoken.size < FIRST_WORDS_MAX;
@@ -334,10 +331,7 @@ export class Engine {
     }
   }
 
-  /**
-   * A newer process of this name ended: what was said of it is not about us. Whoever is about to end itself leaves it at
-   * that.
-   */
+  /** Renumbers after a newer process with this node id ended, so that its verdict does not apply. Not while leaving. */
   private outlive(ended: number): void {
     if (this.state !== 'running') return;
     const own = this.incarnation;
@@ -350,7 +344,7 @@ export class Engine {
     );
   }
 
-  /** All have told what they hold, as far as they can be reached: nothing is left to wait for. */
+  /** Ends the wait for welcomes once every reachable coordinator has answered. */
   private noteTried(): void {
     if (this.isSettled && this.lanes.haveAllTried) this.welcomed.resolve();
   }
@@ -368,7 +362,7 @@ export class Engine {
     );
   }
 
-  /** Goes on as another boot: beats are counted anew. */
+  /** Continues as a new incarnation; sequence numbers restart. */
   private renumber(incarnation: number): void {
     this.incarnation = incarnation;
     this.shared.set('seq', 0);
@@ -392,7 +386,7 @@ export class Engine {
     });
   }
 
-  /** What a busy machine does to us is told once a minute, not each time. */
+  /** Logs pauses and stalls at most once a minute each. */
   private warnRarely(kind: 'pause' | 'stall', facts: object, nowMs: number, message: string): void {
     const untold = this.warnings.admit(kind, nowMs)?.suppressed;
     if (untold !== undefined)
@@ -403,7 +397,7 @@ export class Engine {
       );
   }
 
-  /** A main loop that stands still takes nothing: lines beyond the limit are left out. */
+  /** Drops lines beyond the limit, because a stalled main loop reads none. */
   private log(level: LogLevel, facts: object, message: string): void {
     if (this.logsPosted - this.shared.get('logsTaken') >= LOGS_WAITING_MAX) return;
     this.logsPosted += 1;

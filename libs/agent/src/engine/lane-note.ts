@@ -22,7 +22,7 @@ export class LaneNote {
 
   constructor(private readonly options: LaneNoteOptions) {}
 
-  /** `beat` is the one whose fate tells. */
+  /** Records which lane carried `beat`. */
   note(lane: LaneInUse, reason: string, beat: { readonly sentMonoMs: number }): void {
     if (beat.sentMonoMs < this.notedMonoMs) return;
     this.notedMonoMs = beat.sentMonoMs;

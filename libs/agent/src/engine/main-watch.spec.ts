@@ -2,7 +2,7 @@ import { MainWatch, markAt } from './main-watch.js';
 
 const WRAP_MS = 2 ** 31;
 
-/** Each look is "time:time of the last mark", with ":lateness" where it came late. */
+/** Each check is "time:time of the last mark", with ":lateness" if it ran late. */
 test.each([
   ['a loop that moves between two looks has no lag', '0:0 200:160 400:400', [0, 0, 0]],
   ['standing still for less than the grace is moving', '0:0 200:100 299:100', [0, 0, 0]],

@@ -1,17 +1,16 @@
 /**
- * How long the main loop has not moved, from a mark that it makes while it moves: the time, in 32 bits.
+ * Measures main-loop stalls from a mark, a 32-bit timestamp, that the loop keeps updating.
  *
- * Only time is counted in which the watcher itself was awake: when the whole process was paused, nobody stood still in
- * it.
+ * Only time in which the watcher itself ran counts: a pause of the whole process is not a stall.
  */
 export interface MainWatchConfig {
   /** Time between two marks. Milliseconds, > 0. */
   readonly markMs: number;
-  /** Standing still for less is moving. Milliseconds. */
+  /** Shorter stalls are reported as 0. Milliseconds. */
   readonly graceMs: number;
 }
 
-/** A look that is later than this may follow a pause of the whole process. Milliseconds. */
+/** A check delayed by more than this may follow a pause of the whole process. Milliseconds. */
 const LATE_MS_MAX = 100;
 
 /** Wraps around after 49 days; differences stay right. */
@@ -29,12 +28,12 @@ export class MainWatch {
     return this.stillMs < this.config.graceMs ? 0 : this.stillMs;
   }
 
-  /** The next mark should be there already. Until then, rare looks miss nothing. */
+  /** True if the next mark is overdue. Until then, infrequent checks miss nothing. */
   get isOverdue(): boolean {
     return this.stillMs > 0;
   }
 
-  /** `lateMs`: how much later than planned this look is. */
+  /** Returns the lag. `lateMs` is the delay of this check. */
   look(mark: number, nowMs: number, lateMs: number): number {
     const { markMs } = this.config;
     const isLate = lateMs > LATE_MS_MAX;

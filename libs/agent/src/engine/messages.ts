@@ -1,4 +1,4 @@
-/** What the main thread and the engine that makes the beats tell each other. Plain data: it crosses threads. */
+/** Messages between the main thread and the engine. Plain data, because they cross threads. */
 import type { Beat, Vitals } from '@muster/contracts';
 import type { ClientTlsOptions } from '../tls/client-tls.js';
 
@@ -17,18 +17,16 @@ export type BeatIdentity = Pick<Beat, 'v' | 'nodeId' | 'intervalMs' | 'service' 
 export interface EngineSetup {
   readonly identity: BeatIdentity;
   readonly incarnation: number;
-  /** Beats of this incarnation went out before: do not wait for anybody. */
+  /** This incarnation has already sent beats, so the engine does not wait for a welcome. */
   readonly isResumed: boolean;
   readonly state: Beat['state'];
   readonly facts: MainFacts;
   /** Base URLs, each with a slash at its end; `coordinators` changes them. */
   readonly coordinators: readonly string[];
-  /**
-   * From the contracts: the engine names them as types only, because loading them would double what its thread weighs.
-   */
+  /** Constants of the contracts, passed in because importing them would double the worker's memory. */
   readonly wire: { readonly path: string; readonly protocol: string; readonly lineBytesMax: number };
   readonly probe: { readonly host: string; readonly advertiseHost: string } | null;
-  /** The engine reads the files itself: they are looked at with each connection. */
+  /** File names only: the engine checks the files at each connection. */
   readonly tls?: ClientTlsOptions | undefined;
   /** Whether the main loop is another thread's, and can stand still while the engine runs. */
   readonly watchesMain: boolean;
@@ -40,7 +38,7 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 export type FromEngine =
   /** To be completed with the facts of the main thread and published; answered by `confirmed`. */
   | { readonly kind: 'draft'; readonly beat: Beat; readonly dueMonoMs: number }
-  /** Before the first beat, and when it grows. */
+  /** Sent before the first beat, and whenever the incarnation grows. */
   | { readonly kind: 'incarnation'; readonly incarnation: number }
   | { readonly kind: 'drain'; readonly isDraining: boolean; readonly reason: string }
   /** The result of a `say`; after the final heartbeat the lanes are closed. */
@@ -50,7 +48,7 @@ export type FromEngine =
 export type ToEngine =
   | { readonly kind: 'confirmed'; readonly seq: number; readonly reason: string | null; readonly facts: MainFacts }
   | { readonly kind: 'coordinators'; readonly urls: readonly string[] }
-  /** A word that must arrive, made by the main thread; with `left` the engine falls silent. */
+  /** A `leaving` or `left` beat made by the main thread. After `left` the engine stops beating. */
   | { readonly kind: 'say'; readonly beat: Beat };
 
 export const completed = (beat: Beat, facts: MainFacts): Beat => ({

@@ -1,21 +1,20 @@
 /**
- * Numbers that the main thread and the worker both see at any time, also while the other one stands still.
+ * Counters that the main thread and the worker can both read, even while the other is stalled.
  *
- * Counting here costs no messages, so nothing piles up before a main loop that is frozen, and a worker that died leaves
- * its counts to the next one.
+ * They need no messages, so nothing queues up for a frozen main loop, and they survive the death of a worker.
  */
 const SLOTS = [
   /** When the main loop last moved; see `markAt`. */
   'mainMark',
-  /** Of the last beat that was made. */
+  /** Sequence number of the latest beat. */
   'seq',
-  /** 1 once the cluster told which incarnation it holds. */
+  /** 1 once the cluster has reported its known incarnation. */
   'incarnationSettled',
-  /** 0 none, 1 bus, 2 direct: what takes beats now. */
+  /** The lane that carries beats: 0 none, 1 bus, 2 direct. */
   'laneInUse',
-  /** Coordinators that hear us directly. */
+  /** Direct lanes that are open. */
   'lanesOpen',
-  /** Coordinators that should. */
+  /** Direct lanes that should be open. */
   'lanesWanted',
   'laneOpens',
   'sentDirect',

@@ -1,6 +1,6 @@
 /** Whether another worker is worth trying. Pure. */
 
-/** So many deaths within the window, and workers are given up. */
+/** After this many deaths within the window, no more workers are started. */
 const DEATHS_MAX = 3;
 const WINDOW_MS = 60_000;
 

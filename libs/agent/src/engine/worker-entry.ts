@@ -5,5 +5,5 @@ import type { EngineSetup, ToEngine } from './messages.js';
 
 const engine = new Engine(workerData as EngineSetup, (message) => parentPort?.postMessage(message));
 parentPort?.on('message', (message: ToEngine) => engine.receive(message));
-// Without `await`, which a worker made of a text could not have at its top level. A failure ends the thread all the same.
+// A worker started from source text cannot use top-level `await`. A rejection still ends the thread.
 void engine.start();

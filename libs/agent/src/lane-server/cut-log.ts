@@ -1,7 +1,4 @@
-/**
- * Says in the log which lanes were cut off, and why: a line per reason now and then, however many there are. Each one
- * is counted elsewhere.
- */
+/** Logs which lanes were cut off and why, throttled per reason. Metrics count every cut. */
 import { LogThrottle } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import type { CutReason } from './lane.js';
@@ -14,9 +11,9 @@ export class CutLog {
 
   constructor(private readonly logger: Pick<Logger, 'warn'>) {}
 
-  /** `member` is who it said to be, if it did. */
+  /** `member` is the node id from the lane's hello, if any. */
   note(cut: CutReason, member: string | undefined, nowMs: number): void {
-    // What is part of an orderly life.
+    // These are part of normal operation.
     if (cut === 'ending' || cut === 'replaced' || cut === 'idle') return;
     const line = this.throttle.admit(cut, nowMs);
     if (line === null) return;

@@ -1,7 +1,7 @@
 /**
- * How much one lane may bring: more than any agent does, less than what would keep this coordinator busy. Pure.
+ * The rate limit of one lane: above any agent's traffic, below what would overload a coordinator. Pure.
  *
- * An agent sends at most a hundred beats a second and answers to the probes that it was asked for.
+ * An agent sends at most a hundred beats a second, plus the results of requested probes.
  */
 const WINDOW_MS = 1000;
 const MESSAGES_MAX = 1000;
@@ -12,7 +12,7 @@ export class LaneRate {
   private messages = 0;
   private bytes = 0;
 
-  /** False when that is too much within a second. */
+  /** False if the limit for this second is exceeded. */
   take(messages: number, bytes: number, nowMs: number): boolean {
     if (nowMs - this.windowFromMs >= WINDOW_MS) {
       this.windowFromMs = nowMs;

@@ -20,7 +20,7 @@ export interface LaneRoom {
   readonly state: 'starting' | 'open' | 'ending';
   readonly isFull: boolean;
   readonly lanesMax: number;
-  /** What else can be done when that many are open. */
+  /** Advice for the error message when `lanesMax` is reached. */
   readonly whenFull: string;
 }
 

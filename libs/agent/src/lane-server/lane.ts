@@ -1,7 +1,7 @@
 /**
- * One direct lane: the connection, who is at its other end, and what was asked over it.
+ * The server end of one direct lane: its socket, the agent's identity and pending probe requests.
  *
- * Reads and writes messages, and keeps to the limits; what messages mean is decided by whoever made it.
+ * Reads and writes messages and enforces the limits; the listener interprets the messages.
  */
 import type { Socket } from 'node:net';
 import {
@@ -30,13 +30,13 @@ export type CutReason =
 
 export interface LaneListener {
   message(lane: Lane, message: AgentMessage): void;
-  /** A message that nobody here understands; it was skipped. */
+  /** A message could not be decoded and was skipped. */
   unreadable(lane: Lane, reason: string): void;
-  /** Once, whoever ended it; `cut` is null when it was not us. */
+  /** Called once. `cut` is null unless this side closed the lane. */
   closed(lane: Lane, cut: CutReason | null): void;
 }
 
-/** What a helper found; `lateMs` says how late it was itself. */
+/** A witness's probe result; `lateMs` is its own event-loop delay. */
 export type HelperAnswer = Pick<Extract<AgentMessage, { kind: 'probed' }>, 'result' | 'mainLagMs' | 'lateMs'>;
 
 export interface LaneIdentity {
@@ -44,27 +44,25 @@ export interface LaneIdentity {
   readonly incarnation: number;
 }
 
-/** An agent says who it is in its first message; until then it has this long. Milliseconds. */
+/** Time limit for the hello, in which an agent identifies itself. Milliseconds. */
 const HELLO_MS_MAX = 3000;
 /** Unread bytes at which an agent is disconnected: far more than a few answers and all its pending probes need. */
 const UNREAD_BYTES_MAX = 128 * 1024;
 /** Pending probes per witness. Count. */
 const ASKED_MAX = 64;
-/** What a helper's answer may need beyond the probe itself. Milliseconds. */
+/** Time allowed for a witness's answer beyond the probe's own limit. Milliseconds. */
 const ANSWER_SLACK_MS = 250;
-/** Messages that we do not understand, from one agent. Count. */
+/** A lane is cut after this many undecodable messages. */
 const UNREADABLE_MAX = 100;
-/** After this long without a word the kernel looks whether the other host is still there. Milliseconds. */
+/** Idle time before TCP keep-alive probes begin. Milliseconds. */
 const KEEP_ALIVE_MS = 15_000;
-/**
- * A lane that brings nothing for so long is of no use: a live agent sends a beat at least once a minute. Milliseconds.
- */
+/** A lane idle for this long is cut: a live agent sends a beat at least once a minute. Milliseconds. */
 const IDLE_MS_MAX = 180_000;
 
 export class Lane {
   /** The node at the other end; null before its hello. */
   identity: LaneIdentity | null = null;
-  /** What it was told last about draining; null before. */
+  /** The drain state last sent to the agent; null if none. */
   toldDraining: boolean | null = null;
   private readonly lines = new LineSplitter(LANE_LINE_BYTES_MAX);
   private readonly rate = new LaneRate();
@@ -89,13 +87,13 @@ export class Lane {
       .setKeepAlive(true, KEEP_ALIVE_MS)
       .setTimeout(IDLE_MS_MAX, () => this.cut('idle'));
     socket.on('data', (bytes: Buffer) => this.read(bytes));
-    // Its side is over; nothing that we could still say would be heard.
+    // The agent has closed its side and reads nothing more.
     socket.on('end', () => socket.destroy());
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.end());
   }
 
-  /** Bytes that came before there was a lane. */
+  /** Reads the bytes that arrived with the upgrade request. */
   begin(head: Buffer): void {
     if (head.length > 0) this.read(head);
   }
@@ -106,7 +104,7 @@ export class Lane {
     if (this.socket.writableLength > UNREAD_BYTES_MAX) this.cut('slow-reader');
   }
 
-  /** Asks the agent to look at a member for us. Null: it has no opinion, or cannot be asked. */
+  /** Asks the agent to probe a member. Null if it cannot be asked or does not answer in time. */
   ask(target: ProbeTarget, timeLimitMs: number): Promise<HelperAnswer | null> {
     if (!this.isOpen || this.asked.size >= ASKED_MAX) return Promise.resolve(null);
     const id = this.askedCount++;
@@ -120,14 +118,14 @@ export class Lane {
     });
   }
 
-  /** What nobody waits for any more is dropped. */
+  /** Late and unrequested answers are dropped. */
   answered(id: number, answer: HelperAnswer | null): void {
     const resolve = this.asked.get(id);
     this.asked.delete(id);
     resolve?.(answer);
   }
 
-  /** Ends it for a reason of ours. The other side learns it at once. */
+  /** Closes the lane from this side; the agent notices immediately. */
   cut(reason: CutReason): void {
     this.cutReason ??= reason;
     this.socket.destroy();

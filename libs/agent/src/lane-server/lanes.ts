@@ -20,10 +20,10 @@ import { CutLog } from './cut-log.js';
 import { type CutReason, type HelperAnswer, Lane, type LaneListener } from './lane.js';
 import { acceptUpgrade, type LaneRoom, refuseUpgrade, whyNoLane } from './lane-upgrade.js';
 
-/** What an older process of the same name has to know of the newer one. */
+/** States of a newer process that are reported to older ones with the same node id. */
 const TOLD_TO_OLDER: ReadonlySet<MemberStatus> = new Set(['JOINING', 'LEFT', 'DOWN']);
 
-/** What was agreed on. Only news of one member concerns its lane. */
+/** An agreed change. Only changes of a single member concern lanes. */
 export type LaneNews =
   | { readonly kind: 'transition' | 'updated'; readonly member: MemberRecord; readonly reason?: string }
   | { readonly kind: 'removed' | 'brake' };
@@ -37,19 +37,19 @@ export interface LaneCounts {
 }
 
 export interface LanesOptions {
-  /** Whose lanes these are. */
+  /** The node id of this server. */
   readonly coordinatorId: string;
   readonly lanesMax: number;
-  /** What else can be done when that many are open. Default: what a coordinator says. */
+  /** Advice for the error message when `lanesMax` is reached. Default: the advice for coordinators. */
   readonly whenFull?: string;
-  /** Why an agent with that credential may not speak, or not for these nodes; null when it may. */
+  /** Why this credential may not open a lane or act for these nodes; null if it may. */
   readonly whyNot: (authorization: string | undefined, nodeIds: readonly string[]) => ErrorBody | null;
   /** Takes a beat that came over a lane, with the credential of the lane. */
   readonly beat: (beat: Beat, authorization: string | undefined) => BeatResult;
   readonly knownIncarnation: (nodeId: string) => number | null;
   /** Whether that process of the node left or failed, and no operator took the node out. */
   readonly isGone: (nodeId: string, incarnation: number) => boolean;
-  /** Told when a lane to a process opened, and when the last one closed. */
+  /** Called when a process opens a lane, and when its last one closes. */
   readonly changed: (nodeId: string, incarnation: number, is: 'open' | 'closed') => void;
   readonly member: (nodeId: string) => MemberRecord | null;
   readonly metrics: LaneCounts;
@@ -58,7 +58,7 @@ export interface LanesOptions {
 
 export class Lanes implements LaneListener {
   private readonly connected = new Set<Lane>();
-  /** Those that said who they are: one per process, the newest. */
+  /** Identified lanes by node id and incarnation: the newest of each process. */
   private readonly byNode = new Map<string, Map<number, Lane>>();
   private state: LaneRoom['state'] = 'starting';
 
@@ -68,7 +68,7 @@ export class Lanes implements LaneListener {
     this.cutLog = new CutLog(options.logger);
   }
 
-  /** Takes lanes from here on. */
+  /** Starts accepting lanes. */
   open(): void {
     this.state = 'open';
   }
@@ -77,7 +77,7 @@ export class Lanes implements LaneListener {
     return this.connected.size;
   }
 
-  /** Nodes that have one. Count. */
+  /** Number of nodes with a lane. */
   get nodeCount(): number {
     return this.byNode.size;
   }
@@ -104,7 +104,7 @@ export class Lanes implements LaneListener {
     lane.begin(head);
   }
 
-  /** Asks a member to look at another one. Null: it has no lane to us, or no opinion. */
+  /** Asks member `by` to probe `target`. Null if it has no lane here or gives no answer. */
   ask(by: string, target: ProbeTarget, timeLimitMs: number): Promise<HelperAnswer | null> {
     const lane = this.laneOf(by);
     if (lane === null) return Promise.resolve(null);
@@ -112,10 +112,7 @@ export class Lanes implements LaneListener {
     return lane.ask(target, timeLimitMs);
   }
 
-  /**
-   * Tells members what operators want of them, and a process that a newer one of its name took its place, or gave it
-   * up.
-   */
+  /** Sends drain orders to members, and notifies a process when a newer one with its node id joins or ends. */
   follow(changes: readonly LaneNews[]): void {
     for (const change of changes) {
       if (change.kind !== 'updated' && change.kind !== 'transition') continue;
@@ -138,7 +135,7 @@ export class Lanes implements LaneListener {
     for (const lane of this.connected) if (!this.mayStay(lane, lane.identity?.nodeId)) lane.cut('not-allowed');
   }
 
-  /** Ends all of them, so that agents look for another coordinator at once, and takes no more. */
+  /** Closes all lanes and refuses new ones, so that agents turn to another coordinator at once. */
   close(): void {
     this.state = 'ending';
     for (const lane of this.connected) lane.cut('ending');
@@ -167,7 +164,7 @@ export class Lanes implements LaneListener {
       this.options.metrics.laneCut(cut);
       this.cutLog.note(cut, lane.identity?.nodeId, performance.now());
     }
-    // Our own end says nothing about anybody.
+    // Our own shutdown is no evidence about a member.
     this.leave(lane, cut !== 'ending');
   }
 
@@ -178,7 +175,7 @@ export class Lanes implements LaneListener {
    */
   private greet(lane: Lane, nodeId: string, incarnation: number): void {
     const { member, changed, coordinatorId } = this.options;
-    // Our own agent, which found us among the coordinators: what it has to say is heard without a lane.
+    // This server's own agent found it in the coordinator list; its beats arrive without a lane.
     if (nodeId === coordinatorId) return this.welcome(lane, nodeId);
     if (!this.mayStay(lane, nodeId)) return lane.cut('not-allowed');
     const claimed = lane.identity;
@@ -213,7 +210,7 @@ export class Lanes implements LaneListener {
     const { identity } = lane;
     if (identity === null) return;
     const ofNode = this.byNode.get(identity.nodeId);
-    // Another one took its place: the process has a lane as before.
+    // The lane was replaced, so the process is still connected.
     if (ofNode?.get(identity.incarnation) !== lane) return;
     ofNode.delete(identity.incarnation);
     if (ofNode.size === 0) this.byNode.delete(identity.nodeId);
@@ -230,9 +227,7 @@ export class Lanes implements LaneListener {
     };
   }
 
-  /**
-   * `index` is where the log says so: agents hear it from every coordinator, and some of them know more than others.
-   */
+  /** `index` is the order's log index. Agents need it because every coordinator sends the order, and some lag. */
   private tellDraining(
     lane: Lane,
     {

@@ -21,33 +21,33 @@ export interface DirectLaneOptions {
 export type Welcome = Extract<CoordinatorMessage, { kind: 'welcome' }>;
 
 export interface LaneListener {
-  /** The coordinator took us in; or, when it `isAgain`, says anew which incarnation it holds. */
+  /** The coordinator accepted the lane or, if `isAgain`, reports its known incarnation again. */
   welcomed(lane: DirectLane, welcome: Welcome, isAgain: boolean): void;
   heard(lane: DirectLane, seq: number, result: BeatResult): void;
   told(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' }>): void;
   unread(): void;
-  /** For want of a token that is good for it; once until it is welcomed. */
+  /** The address, token or certificate is wrong. Called once until the next welcome. */
   refused(lane: DirectLane, reason: string): void;
-  /** A try failed, or it was open and ended. */
+  /** A connection attempt failed, or the open lane closed. */
   ended(lane: DirectLane): void;
 }
 
-/** Beats without an answer at any time. Count. */
+/** Limit of unanswered beats. */
 const UNHEARD_MAX = 8;
-/** A lane that leaves a beat unanswered for so long carries nothing. Milliseconds. */
+/** A lane that leaves a beat unanswered this long counts as dead. Milliseconds. */
 const SILENT_MS_MAX = 1500;
 
 export class DirectLane {
   /** The coordinator that answered last; null before the first answer. */
   coordinatorId: string | null = null;
-  /** It was welcomed, or failed to be, at least once. */
+  /** At least one connection attempt has succeeded or failed. */
   hasTried = false;
   private readonly backOff = new LaneBackOff();
   private connection: LaneConnection | null = null;
   /** Null while it is not open. */
   private openedMs: number | null = null;
   private heardMs = 0;
-  /** By sequence number, when it was sent. */
+  /** Send times by sequence number. */
   private readonly unheard = new Map<number, number>();
   private retry: NodeJS.Timeout | undefined;
   private isResting = true;
@@ -60,7 +60,7 @@ export class DirectLane {
     return this.openedMs !== null;
   }
 
-  /** It is not wanted now, and tries nothing. */
+  /** True while the lane is suspended and does not reconnect. */
   get isAtRest(): boolean {
     return this.isResting;
   }
@@ -74,19 +74,19 @@ export class DirectLane {
     return new URL(this.options.url).origin;
   }
 
-  /** When the coordinator last proved that it reads what we say. */
+  /** When the coordinator last answered. */
   get lastHeardMs(): number {
     return this.heardMs;
   }
 
-  /** Begins, or goes on after a rest. */
+  /** Starts connecting, also after `rest`. */
   open(): void {
     if (!this.isResting) return;
     this.isResting = false;
     this.dial();
   }
 
-  /** False when it cannot go now: not open, or too many are unanswered. */
+  /** False if the lane is not open or is backed up. */
   send(beat: Beat): boolean {
     if (
       !this.isOpen ||
@@ -104,8 +104,8 @@ export class DirectLane {
   }
 
   /**
-   * To be called often: notices a lane that is open and dead. `lateMs`: how much later than it should this is called,
-   * because we stood still ourselves: answers that came meanwhile were not read yet, since timers run before sockets.
+   * Closes an open lane that gets no answers; call it often. `lateMs`, the delay of this call, is not counted as
+   * silence: timers run before socket reads, so answers may still be unread.
    */
   look(nowMs: number, lateMs: number): void {
     const oldestMs = this.unheard.values().next().value;
@@ -113,7 +113,7 @@ export class DirectLane {
       this.connection?.close(`no answer within ${SILENT_MS_MAX} ms`);
   }
 
-  /** At once, and not again until it is opened. */
+  /** Closes the lane and stops reconnecting until `open`. */
   rest(reason: string): void {
     this.isResting = true;
     clearTimeout(this.retry);

@@ -20,34 +20,32 @@ export interface DirectLanesOptions {
   readonly token?: () => string | undefined;
   readonly tls?: () => TlsConnectOptions;
   readonly shared: SharedCounters;
-  /**
-   * What a coordinator holds; told with each welcome and each answer. `isGone`: the process with that incarnation ended.
-   */
+  /** Called at each welcome and answer with the coordinator's known incarnation. `isGone`: that process has ended. */
   readonly onKnown: (knownIncarnation: number | null, coordinatorId: string, isGone: boolean) => void;
   /** A lane was welcomed or failed. */
   readonly onTried: () => void;
-  /** Once for each beat: as soon as one coordinator took it, or all that were asked refused it. */
+  /** Called once per beat, when the first coordinator accepts it or all have rejected it. */
   readonly onHeard: (beat: Beat, result: BeatResult) => void;
-  /** Nobody is left who could still answer it. */
+  /** Called when no answer to the beat is outstanding. */
   readonly onAnswered: (beat: Beat) => void;
-  /** A coordinator wants another token, or any; told once for each, until it takes one. */
+  /** The address, token or certificate is wrong. Called once per coordinator until its next welcome. */
   readonly onRefused?: (coordinator: string, reason: string) => void;
   /** The answer goes back over the same lane. */
   readonly onProbe: (
     message: Extract<CoordinatorMessage, { kind: 'probe' }>,
     answer: (message: AgentMessage) => boolean,
   ) => void;
-  /** An order that no later one has overtaken; may come several times. */
+  /** Called with the newest drain order, possibly more than once. */
   readonly onDrain: (isDraining: boolean, reason: string) => void;
 }
 
-/** A waiting beat older than this says nothing any more. Milliseconds, at least, and two intervals. */
+/** A waiting beat is dropped after this time or two intervals, whichever is longer. Milliseconds. */
 const WAITING_MS_MIN = 1000;
 
 interface Underway {
   readonly beat: Beat;
   readonly awaiting: Set<DirectLane>;
-  /** One took it. */
+  /** A coordinator accepted the beat. */
   isHeard: boolean;
   rejection: BeatResult | null;
 }
@@ -60,35 +58,35 @@ export class DirectLanes implements LaneListener {
   private waiting: Beat | null = null;
   private isOpened = false;
   private isClosed = false;
-  /** Log index of the order that holds. */
+  /** Log index of the current drain order. */
   private orderedAtIndex = 0;
 
   constructor(private readonly options: DirectLanesOptions) {
     this.keepTo(options.coordinators);
   }
 
-  /** Some coordinator hears us. */
+  /** True if any lane is open. */
   get isOpen(): boolean {
     return this.openLanes.length > 0;
   }
 
-  /** Lanes that there are, open or not. Count. */
+  /** Number of lanes, open or not. */
   get count(): number {
     return this.lanes.size;
   }
 
-  /** Each was welcomed, or failed to be. */
+  /** True once every lane has connected or failed. */
   get haveAllTried(): boolean {
     return [...this.lanes.values()].every(({ hasTried }) => hasTried);
   }
 
-  /** Why those that are not open are not. */
+  /** Why the closed lanes are closed. */
   get fault(): string {
     if (this.lanes.size === 0) return 'no coordinator is known';
     return [...this.lanes.values()].flatMap(({ isOpen, fault }) => (isOpen ? [] : [fault])).join('; ');
   }
 
-  /** When the one of the open lanes that was silent for longest last proved that it carries. */
+  /** Time of the last answer on the open lane that has been silent longest. */
   get lastHeardMs(): number {
     return Math.min(...this.openLanes.map(({ lastHeardMs }) => lastHeardMs));
   }
@@ -99,7 +97,7 @@ export class DirectLanes implements LaneListener {
     this.tellCounts();
   }
 
-  /** The coordinators are these now. A lane to one that is not among them lasts while it works and there is room. */
+  /** Sets the coordinator list. A lane to an unlisted coordinator is kept while it is open and there is room. */
   keepTo(urls: readonly string[]): void {
     if (this.isClosed) return;
     this.chosen = chosenCoordinators(this.options.nodeId, urls);
@@ -123,7 +121,7 @@ export class DirectLanes implements LaneListener {
     this.tellCounts();
   }
 
-  /** Sends it now to all who hear us, or as soon as somebody does, unless a newer one comes before. */
+  /** Sends the beat on all open lanes. If none takes it, it waits until one does or a newer beat replaces it. */
   send(beat: Beat): void {
     if (this.lanes.size === 0) return;
     const awaiting = new Set([...this.lanes.values()].filter((lane) => lane.send(beat)));
@@ -132,17 +130,16 @@ export class DirectLanes implements LaneListener {
     this.waiting = beat;
   }
 
-  /** Again, because the incarnation grew. */
+  /** Repeats the hello after the incarnation grew. */
   greet(): void {
     for (const lane of this.lanes.values()) lane.say(this.hello());
   }
 
-  /** To be called often: notices lanes that are open and dead; see `DirectLane.look`. */
+  /** Closes open lanes that get no answers; see `DirectLane.look`. */
   look(nowMs: number, lateMs: number): void {
     for (const lane of this.lanes.values()) lane.look(nowMs, lateMs);
   }
 
-  /** At once. */
   close(): void {
     this.isClosed = true;
     for (const lane of this.lanes.values()) lane.rest('the agent stopped');
@@ -170,7 +167,7 @@ export class DirectLanes implements LaneListener {
   told(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' }>): void {
     if (message.kind === 'probe') return this.options.onProbe(message, (answer) => lane.say(answer));
     const index = message.index ?? 0;
-    // Somebody who lags behind, or knows nothing yet.
+    // This coordinator lags behind, or has no state yet.
     if (index < this.orderedAtIndex) return;
     this.orderedAtIndex = index;
     this.options.onDrain(message.isDraining, message.reason);
@@ -187,7 +184,7 @@ export class DirectLanes implements LaneListener {
   ended(lane: DirectLane): void {
     this.tellCounts();
     if (this.isClosed) return;
-    // Nobody is left to compare with: a cluster that was made anew counts from the beginning.
+    // Forget the index when no lane is open: a re-created cluster starts its log anew.
     if (!this.isOpen) this.orderedAtIndex = 0;
     this.keepNewestOf(lane);
     if (!lane.isAtRest) this.wakeTwinsOf(lane);
@@ -199,14 +196,14 @@ export class DirectLanes implements LaneListener {
   private opened(lane: DirectLane): void {
     this.options.shared.add('laneOpens');
     if (lane.coordinatorId === this.options.nodeId) lane.rest('it leads to this node itself');
-    // A coordinator that is listed under two addresses took the newer lane for the older one.
+    // A coordinator listed under two addresses replaces the older lane with the newer one.
     for (const other of this.openLanes)
       if (other !== lane && other.coordinatorId === lane.coordinatorId)
         other.rest(`${lane.coordinatorId} is reached under another address`);
     this.tellCounts();
   }
 
-  /** What rested in its favour is tried as well. */
+  /** Reopens the lanes that were suspended as duplicates of this one. */
   private wakeTwinsOf(lane: DirectLane): void {
     for (const other of this.lanes.values())
       if (other !== lane && other.isAtRest && other.coordinatorId === lane.coordinatorId && this.isOpened) other.open();
@@ -232,7 +229,7 @@ export class DirectLanes implements LaneListener {
     this.options.onAnswered(beat);
   }
 
-  /** What was under way over it alone may not have arrived: the newest of it is said again. */
+  /** Beats in flight only on this lane may be lost, so the newest is queued again. */
   private keepNewestOf(lane: DirectLane): void {
     let newest: Beat | null = null;
     for (const underway of this.underway.values()) {

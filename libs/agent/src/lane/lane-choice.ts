@@ -1,14 +1,14 @@
 /**
  * Which coordinators an agent keeps a lane to. Pure.
  *
- * Rendezvous hashing: each node has its own order of the coordinators, so that where there are more of them than one
- * keeps lanes to, they share the nodes evenly, and one that goes leaves its nodes to all others alike.
+ * Rendezvous hashing gives each node its own order of the coordinators. With more than `LANES_MAX` coordinators the
+ * nodes spread evenly, and so do the nodes of a coordinator that is removed.
  */
 
 /** Enough for every coordinator of a group of the usual size to observe each node directly. Count. */
 export const LANES_MAX = 5;
 
-/** Each once, at most `LANES_MAX`, the preferred one first. The choice does not depend on how the list was written. */
+/** At most `LANES_MAX` distinct URLs, the preferred one first. The order of `urls` does not matter. */
 export function chosenCoordinators(nodeId: string, urls: readonly string[]): string[] {
   const weighed = [...new Set(urls)].map((url) => ({ url, weight: weight(`${nodeId}\n${url}`) }));
   return weighed

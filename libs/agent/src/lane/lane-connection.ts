@@ -1,7 +1,7 @@
 /**
  * One connection to one coordinator: upgraded from HTTP, then JSON lines both ways.
  *
- * Says what came and that it ended; which coordinator to take, and what to send, is decided by the lane.
+ * Reports messages and its end. The lane decides where to connect and what to send.
  */
 import { type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http';
 import { createRequire } from 'node:module';
@@ -20,20 +20,20 @@ export interface ConnectionOptions {
   readonly token?: string | undefined;
   readonly tls?: TlsConnectOptions | undefined;
   readonly onMessage: (message: CoordinatorMessage) => void;
-  /** A line that this version does not read; it is passed over. */
+  /** Called for a line that is unreadable or precedes the welcome; it is skipped. */
   readonly onUnread: () => void;
   /** The address, our token or a certificate has to be changed; the end follows. */
   readonly onRefused?: (reason: string) => void;
-  /** Once, whatever the cause. */
+  /** Called once, whatever the cause. */
   readonly onEnd: (reason: string) => void;
 }
 
-/** Longest way to a welcome. Milliseconds. */
+/** Time limit from connecting to the welcome. Milliseconds. */
 const OPEN_MS_MAX = 2000;
 /** More than this waits in the socket only when the other side does not read. Bytes. */
 const UNSENT_BYTES_MAX = 64 * 1024;
 const KEEP_ALIVE_MS = 5000;
-/** How a coordinator words a 403 to those who showed no certificate, or a bad one. */
+/** Status text of a coordinator's 403 for a missing or invalid client certificate. */
 const CERTIFICATE_REQUIRED = 'Certificate Required';
 /** What Node allows in a header; it throws on anything else. */
 const SENDABLE = /^[\t\x20-\x7e\x80-\xff]*$/;
@@ -72,7 +72,7 @@ export class LaneConnection {
     return true;
   }
 
-  /** At once; what the socket took before still arrives. */
+  /** Closes immediately; data already sent still arrives. */
   close(reason: string): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
@@ -118,7 +118,7 @@ export class LaneConnection {
     if (this.hasEnded) return;
     const message = readCoordinatorMessage(line);
     if (message === null) return this.options.onUnread();
-    // Whatever comes before it is not for us: we are not known there yet.
+    // Before the welcome the coordinator does not know this node, so other messages are ignored.
     if (message.kind !== 'welcome' && !this.isWelcomed) return this.options.onUnread();
     this.isWelcomed = true;
     clearTimeout(this.openLimit);
@@ -126,7 +126,7 @@ export class LaneConnection {
   }
 }
 
-/** What the user has to change; null for answers that may pass, such as 503. */
+/** What the user has to change; null for possibly transient answers, such as 503. */
 function whyRefused({ statusCode, statusMessage }: IncomingMessage, token: string | undefined): string | null {
   switch (statusCode ?? 0) {
     case 200:
@@ -145,7 +145,7 @@ function whyRefused({ statusCode, statusMessage }: IncomingMessage, token: strin
   }
 }
 
-/** TLS is loaded by those who use it: it weighs more than the rest of an agent. */
+/** Loads TLS on demand: it takes more memory than the rest of an agent. */
 export function requestOf({ protocol }: URL): typeof httpRequest {
   if (protocol === 'http:') return httpRequest;
   return (createRequire(import.meta.url)('node:https') as typeof import('node:https')).request;

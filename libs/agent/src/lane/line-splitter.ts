@@ -1,9 +1,6 @@
 /** Cuts a stream of bytes into lines, with a limit on what is kept of an unfinished one. */
 const NEW_LINE = 10;
-/**
- * Pieces of an unfinished line beyond which they become one: each weighs far more than the byte that somebody may send
- * in it. Count.
- */
+/** Beyond this count the pieces of an unfinished line are merged: a buffer per byte would waste much memory. */
 const PARTS_MAX = 64;
 
 export class LineSplitter {
@@ -13,7 +10,7 @@ export class LineSplitter {
   /** Longest line, its end included. Bytes. */
   constructor(private readonly lineBytesMax: number) {}
 
-  /** Of the unfinished line. Count. */
+  /** Number of pieces of the unfinished line. */
   get pieceCount(): number {
     return this.parts.length;
   }
@@ -36,7 +33,7 @@ export class LineSplitter {
 
   private keep(part: Buffer): void {
     if (part.length === 0) return;
-    // A piece may be a view of something larger, which would be kept with it.
+    // Copy, because a view would keep its whole underlying buffer alive.
     this.parts.push(Buffer.from(part));
     this.byteCount += part.length;
     if (this.parts.length > PARTS_MAX) this.parts = [Buffer.concat(this.parts)];

@@ -1,8 +1,8 @@
 /**
- * Reads what a coordinator, or another agent's probe port, says.
+ * Parses messages from coordinators and from probe ports.
  *
- * By hand, as far as an agent uses it: the schemas of the contracts would double the memory of the thread that reads
- * it. A test holds both to the same answers. What cannot be read is null, never an exception.
+ * Hand-written, for the fields that an agent uses, because the contract schemas would double the worker's memory. A
+ * test checks that both agree. Invalid input gives null, never an exception.
  */
 import type { BeatResult, CoordinatorMessage, ProbeAnswer, ProbeTarget } from '@muster/contracts';
 

@@ -1,6 +1,6 @@
 /**
- * Looks at other members when a coordinator asks, a few at a time, and says how late our own loop was meanwhile: a late
- * one has no opinion.
+ * Probes other members for a coordinator, a few at a time. Each result includes this thread's event-loop delay, because
+ * the result of a delayed witness is unreliable.
  */
 import type { ProbeTarget } from '@muster/contracts';
 import type { SharedCounters } from '../engine/shared-counters.js';
@@ -8,7 +8,7 @@ import type { ProbeFinding } from './probe-finding.js';
 import { probe } from './probe.js';
 import type { Reach } from './reach.js';
 
-/** Looks at any time; what is asked beyond is not answered. Count. */
+/** Limit of concurrent probes; further requests get no answer. */
 const LOOKS_MAX = 16;
 
 export class ProbeDuty {
@@ -16,7 +16,7 @@ export class ProbeDuty {
 
   constructor(
     private readonly shared: SharedCounters,
-    /** From where we look: asked each time, because our own address may be known later. */
+    /** Called for each probe, because our own address may become known later. */
     private readonly reach: () => Reach,
   ) {}
 
@@ -24,7 +24,7 @@ export class ProbeDuty {
     return this.running.size > 0;
   }
 
-  /** Null when there is too much to do, or nothing that we may look at. Never rejects. */
+  /** Null if too many probes are running or no address of the target is allowed. Never rejects. */
   async look(target: ProbeTarget, timeLimitMs: number): Promise<(ProbeFinding & { readonly lateMs: number }) | null> {
     const reach = this.reach();
     const { probeUrl, httpUrl } = reach.within(target);
@@ -40,7 +40,7 @@ export class ProbeDuty {
     return { ...finding, lateMs: Math.round(own.lateMs) };
   }
 
-  /** Our own loop came late by so much. */
+  /** Records an event-loop delay for all running probes. */
   noteLate(lateMs: number): void {
     for (const look of this.running) look.lateMs = Math.max(look.lateMs, lateMs);
   }

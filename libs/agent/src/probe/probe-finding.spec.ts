@@ -1,7 +1,7 @@
 import { isRefusal } from './probe-finding.js';
 
 const fault = (code: string): Error => Object.assign(new Error(code), { code });
-/** As Node makes it of a name with several addresses: it takes over the code of the first. */
+/** Node's error for a name with several addresses, which has the code of the first. */
 const all = (...codes: string[]): Error => Object.assign(new AggregateError(codes.map(fault)), { code: codes[0] });
 
 test.each([

@@ -1,4 +1,4 @@
-/** What an attempt to reach a member found, and what a broken connection says of it. */
+/** Probe results, and how connection errors map to them. */
 import type { LookupFunction } from 'node:net';
 import type { ProbeResult, ProbeTarget } from '@muster/contracts';
 
@@ -14,22 +14,22 @@ export type ProbeAttempt = (target: ProbeTarget, signal: AbortSignal, lookup: Lo
 export const found = (result: ProbeResult, mainLagMs = 0): ProbeFinding => ({ result, mainLagMs });
 
 /**
- * What a fault of the connection says before anything was heard: nobody listens there, or nothing. Null when somebody
- * took it and let it break: that may be the last moment of a process, so it is worth another try.
+ * Maps a connection error before any answer to `refused` or `silent`. Null if the connection was accepted and then
+ * broke: the process may be exiting, so a retry is worthwhile.
  */
 export function foundByFault(error: NodeJS.ErrnoException, isConnected: boolean): ProbeFinding | null {
   if (isRefusal(error)) return found('refused');
   return isConnected || error.code === 'ECONNRESET' ? null : found('silent');
 }
 
-/** A name may stand for several addresses: that one of them refuses says nothing of the others. */
+/** A name may resolve to several addresses; all of them must refuse. */
 export function isRefusal(error: NodeJS.ErrnoException): boolean {
   if (error instanceof AggregateError)
     return error.errors.length > 0 && error.errors.every((one: NodeJS.ErrnoException) => one.code === 'ECONNREFUSED');
   return error.code === 'ECONNREFUSED';
 }
 
-/** Makes an attempt again, once, when it came to nothing; never after its time. */
+/** Retries an inconclusive attempt once, unless `signal` has aborted. */
 export async function twice(attempt: () => Promise<ProbeFinding | null>, signal: AbortSignal): Promise<ProbeFinding> {
   const first = signal.aborted ? found('silent') : await attempt();
   if (first !== null) return first;

@@ -1,4 +1,4 @@
-/** Asks a member by HTTP, `GET /health/live`: that is its main loop, whatever its other threads do. */
+/** Probes a member with `GET /health/live`, which tests its main loop regardless of other threads. */
 import { get, type IncomingMessage } from 'node:http';
 import { createRequire } from 'node:module';
 import type { LookupFunction } from 'node:net';
@@ -14,10 +14,7 @@ export const probeHttp: ProbeAttempt = (target, signal, lookup) => {
   return twice(() => once(url, { target, signal, lookup }), signal);
 };
 
-/**
- * Whether a process is there is no secret, and its answer names it: whose certificate it shows, and until when that is
- * good, says nothing about its life.
- */
+/** Liveness is no secret, and the answer identifies the process. A certificate's validity says nothing about it. */
 const ANY_CERTIFICATE = { rejectUnauthorized: false };
 
 interface Attempt {
@@ -25,7 +22,7 @@ interface Attempt {
   readonly lookup: LookupFunction;
 }
 
-/** Null when the connection was taken and broke before a word. */
+/** Null if the connection was accepted and broke before any answer. */
 function once(
   url: URL,
   { target, signal, lookup }: Attempt & { readonly target: ProbeTarget },
@@ -54,7 +51,7 @@ function once(
   });
 }
 
-/** TLS is loaded by those who use it. */
+/** Loads TLS on demand. */
 function getterFor({ protocol }: URL): typeof get {
   if (protocol === 'http:') return get;
   return (createRequire(import.meta.url)('node:https') as typeof import('node:https')).get;
@@ -71,7 +68,7 @@ async function bodyOf(response: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-/** An answer that names nobody is no proof of anything: another program may have taken the port. */
+/** An answer without a node id proves nothing: another program may have taken the port. */
 function identified(body: string, target: ProbeTarget): ProbeFinding {
   const live = readJson(body);
   if (typeof live !== 'object' || live === null || !('nodeId' in live) || typeof live.nodeId !== 'string')

@@ -9,7 +9,7 @@ const ANSWER_BYTES_MAX = 1024;
 
 export const probePort: ProbeAttempt = (target, signal, lookup) => twice(() => once(target, signal, lookup), signal);
 
-/** Null when the connection was taken and broke before a word. */
+/** Null if the connection was accepted and broke before any answer. */
 function once(target: ProbeTarget, signal: AbortSignal, lookup: LookupFunction): Promise<ProbeFinding | null> {
   const address = addressOf(target.probeUrl);
   if (address === null) return Promise.resolve(found('silent'));
@@ -35,7 +35,7 @@ function once(target: ProbeTarget, signal: AbortSignal, lookup: LookupFunction):
   });
 }
 
-/** What is no answer of a probe port proves nothing: another program may have taken the port. */
+/** An invalid answer proves nothing: another program may have taken the port. */
 function identified(line: string, target: ProbeTarget): ProbeFinding {
   const answer = readProbeAnswer(line);
   if (answer === null) return found('silent');

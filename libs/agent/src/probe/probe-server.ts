@@ -1,7 +1,7 @@
 /**
- * Answers whoever asks "are you there" with who is, on one line, beside the main loop.
+ * The probe port: answers each connection with one line that identifies the member, off the main loop.
  *
- * Reads nothing and closes at once, so that it costs little whoever comes.
+ * It discards input and closes at once, so that any client costs little.
  */
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 
@@ -16,12 +16,9 @@ export interface ProbeServerOptions {
   readonly onServed: () => void;
 }
 
-/**
- * Askers that are waited for until they close. Beyond it the one that was answered longest ago is let go, so that the
- * next is answered too. Count.
- */
+/** Limit of answered connections that are still open. Beyond it the oldest is destroyed to make room. */
 const CONNECTIONS_MAX = 64;
-/** Time after which an asker that does not close is let go, whatever it says. Milliseconds. */
+/** A connection still open after this time is destroyed, even if it is active. Milliseconds. */
 const LINGER_MS_MAX = 1000;
 
 export class ProbeServer {
@@ -55,7 +52,7 @@ export class ProbeServer {
       server.listen(port, options.host, resolve);
     });
     server.removeAllListeners('error');
-    // Out of descriptors, for example: those who ask find it silent, and the agent goes on.
+    // For example, out of file descriptors: probes get no answer, and the agent continues.
     server.on('error', () => {});
     return new ProbeServer(server, options.advertiseHost, answered);
   }
@@ -81,7 +78,7 @@ export class ProbeServer {
 function serve(socket: Socket, { answer, onServed }: ProbeServerOptions): void {
   const limit = setTimeout(() => socket.destroy(), LINGER_MS_MAX);
   socket.on('close', () => clearTimeout(limit));
-  // An asker that resets the connection has what it came for, or does not want it.
+  // A reset is harmless: the prober has its answer or does not want it.
   socket.on('error', () => socket.destroy());
   socket.resume();
   socket.end(`${answer()}\n`);

@@ -137,7 +137,7 @@ async function answeringProcess(): Promise<{ readonly child: ChildProcess; reado
 
 test('an answer that came in time counts, although we ourselves stood still until after the limit', async () => {
   const { probeUrl } = await answeringProcess();
-  // Again when the other process had no turn meanwhile.
+  // Retry if the other process was not scheduled in time.
   await until('its answer counts', async () => {
     const looking = probe(target({ probeUrl }), 50, here);
     // It is asked in the first turn of the loop; then nothing runs here for a while.

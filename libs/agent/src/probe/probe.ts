@@ -10,20 +10,20 @@ import { probeHttp } from './probe-http.js';
 import { probePort } from './probe-port.js';
 import type { Reach } from './reach.js';
 
-/** Time that the probe port has for itself: it answers at once, and the main loop is spared then. Milliseconds. */
+/**
+ * The HTTP probe starts this much later. The probe port normally answers first, which spares the main loop.
+ * Milliseconds.
+ */
 const HEAD_START_MS = 100;
 
-/** Turns of the loop in which a connection that stands is noticed, read, and its answer taken. Count. */
+/** Event-loop turns needed to notice an established connection and read its answer. */
 const READ_TURNS = 3;
 
-/**
- * Never rejects; resolves within `timeLimitMs` and a moment. An address that is out of reach is as one that is not
- * known.
- */
+/** Never rejects; resolves at most slightly after `timeLimitMs`. Addresses that `reach` forbids count as unknown. */
 export async function probe(asked: ProbeTarget, timeLimitMs: number, reach: Reach): Promise<ProbeFinding> {
   const target = reach.within(asked);
   const limit = new AbortController();
-  // An answer that arrived while our own loop was busy is read before its time is taken for over.
+  // Before timing out, read any answer that arrived while our own loop was busy.
   const timer = setTimeout(() => afterTurns(READ_TURNS, () => limit.abort()), timeLimitMs);
   try {
     const { probeUrl, httpUrl } = target;
@@ -61,7 +61,7 @@ function firstAnswer(findings: readonly Promise<ProbeFinding>[]): Promise<ProbeF
   return Promise.any(answers).catch(() => null);
 }
 
-/** What two addresses say together when neither answered. */
+/** Combines the results of two addresses when neither answered. */
 function together(one: ProbeFinding, other: ProbeFinding): ProbeFinding {
   if (one.result === 'refused' && other.result === 'refused') return found('refused');
   return one.result === 'accepted' || other.result === 'accepted' ? found('accepted') : found('silent');

@@ -33,7 +33,7 @@ export class Reach {
     this.isLocal = [...this.ownHosts].some(isLoopback);
   }
 
-  /** The target with those of its addresses that may be looked at. */
+  /** The target with forbidden addresses set to null. */
   within(target: ProbeTarget): ProbeTarget {
     return {
       ...target,
@@ -42,7 +42,7 @@ export class Reach {
     };
   }
 
-  /** What a name stands for is only known when it is looked up: for whoever connects to that URL. */
+  /** A DNS lookup for connecting to `url` that filters out forbidden addresses. */
   lookupFor(url: string | null): LookupFunction {
     // A member with our host name is on our machine, whatever that name resolves to.
     const isOwn = this.ownHosts.has(hostOf(url));

@@ -10,14 +10,14 @@ import type { SecureContext } from 'node:tls';
 export interface ClientTlsOptions {
   /** Authorities that signed the certificates of others. Default: those that Node knows. */
   readonly caFile?: string | undefined;
-  /** Own certificate and its key, for who asks for one. */
+  /** Client certificate and key, for servers that require one. */
   readonly certFile?: string | undefined;
   readonly keyFile?: string | undefined;
-  /** Name that the certificates of others have, in place of the host that is called. */
+  /** The name expected in server certificates, instead of the host name. */
   readonly serverName?: string | undefined;
 }
 
-/** As `node:https` and `node:tls` take them, beside an address. */
+/** Connection options for `node:https` and `node:tls`. */
 export interface TlsConnectOptions {
   readonly secureContext?: SecureContext;
   readonly servername?: string;
@@ -30,7 +30,7 @@ export class ClientTls {
   private latest: TlsConnectOptions;
   private seen = '';
 
-  /** `onFault`: told once for each change that makes no sense. */
+  /** `onFault` is called once for each invalid change. */
   constructor(
     private readonly options: ClientTlsOptions = {},
     private readonly onFault: (reason: string) => void = () => {},
@@ -39,7 +39,7 @@ export class ClientTls {
     this.latest = options.serverName === undefined ? {} : { servername: options.serverName };
   }
 
-  /** Throws when the files are of no use now. */
+  /** Throws if the files are unusable. */
   check(): void {
     if (this.names.length > 0) this.read();
   }
@@ -61,7 +61,7 @@ export class ClientTls {
   private read(): TlsConnectOptions {
     const { serverName } = this.options;
     const texts = Object.fromEntries(this.names.map((name) => [KINDS[name], readFileSync(this.path(name), 'utf8')]));
-    // Loaded by those who use it: it weighs more than the rest of an agent.
+    // Loaded on demand: TLS takes more memory than the rest of an agent.
     const { createSecureContext } = createRequire(import.meta.url)('node:tls') as typeof import('node:tls');
     try {
       return {

@@ -1,6 +1,4 @@
-/**
- * Says in plain words why a connection over TLS, or one that should have been, did not come about, and what to do. Pure.
- */
+/** Explains why a TLS connection failed, and what to do. Pure. */
 
 const EXPIRED = 'its certificate has expired, or is not valid yet: renew it there, and look at the clocks';
 const UNKNOWN_AUTHORITY =
@@ -25,10 +23,10 @@ const WORDS: Readonly<Record<string, string>> = {
   ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED: 'it refuses our certificate, which has expired: renew it',
 };
 
-/** What comes in place of an answer to our first word is not TLS. */
+/** Errors that mean that the reply to the ClientHello was not TLS. */
 const NOT_TLS = /wrong version number|packet length too long|unexpected message|record layer failure/;
 
-/** Null for any other fault. By shape, as errors of the system may be of another realm. */
+/** Null for other errors. Checks the shape, because system errors may come from another realm. */
 export function tlsFault(error: unknown): string | null {
   const { code, message, cause, cert } = error as {
     readonly code?: unknown;

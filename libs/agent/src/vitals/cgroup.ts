@@ -9,7 +9,7 @@
 export interface MemoryGroup {
   /** Bytes; null: no limit. */
   readonly limitBytes: number | null;
-  /** Bytes that cannot be had back for the asking: page cache that nobody used lately is not counted. */
+  /** The working set: usage without inactive page cache, which can be reclaimed. */
   readonly usedBytes: number;
 }
 

@@ -10,7 +10,7 @@ import type { CheckResult } from '@muster/contracts';
 export type CheckOutcome = boolean | { readonly ok: boolean; readonly detail?: string };
 export type CheckFunction = () => CheckOutcome | Promise<CheckOutcome>;
 
-/** What a beat can carry. */
+/** Limits of the heartbeat format. */
 const CHECK_COUNT_MAX = 32;
 const NAME_LENGTH_MAX = 64;
 const DETAIL_LENGTH_MAX = 256;
@@ -70,14 +70,11 @@ async function runOnce(check: Check): Promise<void> {
   }
   clearTimeout(limit);
   check.isRunning = false;
-  // An answer past its limit is not used: the run after it shows whether the check got well.
+  // A late result is discarded; the next run shows whether the check has recovered.
   if (performance.now() - startedMs <= check.timeLimitMs) check.result = resultOf(check.name, outcome);
 }
 
-/**
- * What came out of somebody else's code may be anything: a result that no coordinator reads would silence the whole
- * node.
- */
+/** A check may return anything, and an invalid result would make coordinators reject the whole beat. */
 function resultOf(name: string, outcome: unknown): CheckResult {
   if (typeof outcome === 'boolean') return { name, ok: outcome };
   const { ok, detail } = Object(outcome) as { readonly ok?: unknown; readonly detail?: unknown };

@@ -5,7 +5,7 @@
  */
 import type { CpuInfo } from 'node:os';
 
-/** Time that all cores together were busy, and in all. Any unit, growing. */
+/** Cumulative busy and total time of all cores, in any unit. */
 export interface CpuTimes {
   readonly busy: number;
   readonly total: number;

@@ -95,10 +95,7 @@ export class HostLimits {
       }));
   }
 
-  /**
-   * In a container the path of the group may be the host's, of which only the mounted root is to be seen: levels that
-   * are not there are harmless.
-   */
+  /** A container may see the host's cgroup path while only the root is mounted. Missing levels are harmless. */
   private folders(mount: string, path: string): readonly string[] {
     return groupAndParents(path).map((level) => join(mount, level));
   }

@@ -8,7 +8,7 @@ import { monoMs } from '../engine/mono-clock.js';
 
 /** Time between two samples; a delay is underestimated by up to so much. Milliseconds. */
 export const TICK_MS = 50;
-/** Those of the longest interval between beats. Count. */
+/** Enough for the longest heartbeat interval. */
 const SAMPLES_MAX = 1200;
 
 export class LoopDelay {

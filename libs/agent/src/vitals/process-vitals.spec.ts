@@ -15,7 +15,7 @@ async function pause(durationMs: number): Promise<void> {
 
 test('A6: an event loop that was held up is seen as late', async () => {
   const delay = new LoopDelay();
-  // The first look only begins to measure, and may come late on a busy machine: what was held up before it is not seen.
+  // The first sample only starts the measurement, and may be late on a busy machine: earlier delays are missed.
   await until('it was held up for more than 100 ms', async () => {
     burn(300);
     await pause(60);
@@ -29,7 +29,7 @@ test('A6: the CPU share of the process is what it really spent', async () => {
   const limits = new HostLimits();
   const probe = new ProcessVitals(limits);
   burn(20);
-  // Two looks at one time: again when this machine stood still between them.
+  // Two simultaneous measurements; retry if the machine stalled between them.
   await until('both see the same', () => {
     probe.read();
     const [cpuBefore, wallBefore] = [process.cpuUsage(), performance.now()];
