@@ -1,5 +1,5 @@
 /**
- * The bus of one of our services: what its configuration says, turned into options in one place.
+ * Creates the bus of a Muster service from its configuration.
  *
  * Secrets in files are read at every log-in, so that a new one needs no restart.
  */
@@ -74,7 +74,7 @@ function saslOf(settings: KafkaSettings): KafkaSasl | undefined {
   return { mechanism, token };
 }
 
-/** A line break at the end is an editor's, not the secret's. */
+/** Strips the trailing line break that editors add. */
 function secretIn(setting: string, file: string): () => string {
   const read = (): string => {
     try {

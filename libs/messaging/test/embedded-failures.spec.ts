@@ -5,7 +5,7 @@ import { createMessageBus } from '../src/index.js';
 import { BrokerProcess } from '../testing/broker-process.js';
 
 const TOPIC: TopicSpec = { name: 'durable', partitionCount: 3, cleanup: 'delete', retentionMs: 3_600_000 };
-/** How long a call waits whose refusal is to come at once: a stalled machine takes less. */
+/** The timeout of calls that should fail at once; longer than any stall of the machine. */
 const REQUEST_MS_MAX = 30_000;
 const text = (value: string): Uint8Array => Buffer.from(value);
 
@@ -60,7 +60,7 @@ describe('an embedded broker in a process of its own', () => {
           const value = `${round}-${n}`;
           const sent = bus.publish(TOPIC.name, [{ key: `k${n % 10}`, value: text(value) }]).then(
             () => acknowledged.push(value),
-            // A refusal comes at once: without a turn of the loop here, the news that the broker has ended never would.
+            // A refusal is immediate, so yield to the event loop, or the broker's exit would never be noticed.
             () => new Promise<void>((resolve) => setImmediate(resolve)),
           );
           if (n % 50 === 0) await sent;
@@ -126,7 +126,7 @@ describe('an embedded broker in a process of its own', () => {
 
   it('is given up when it hangs, and taken back when it wakes', async () => {
     await broker.start();
-    // Patient with what the disk takes; the one under test gives up soon.
+    // The setup client allows for a slow disk; the client under test has a short timeout.
     await connect().ensureTopics([TOPIC]);
     const bus = connect(500);
     await until('the bus is up', () => bus.status().state === 'up');

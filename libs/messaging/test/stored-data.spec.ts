@@ -1,4 +1,4 @@
-/** What the first release kept on the embedded bus, this one reads whole, and its groups go on where they were. */
+/** This release reads all embedded-bus data of the first release, and groups resume at their offsets. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

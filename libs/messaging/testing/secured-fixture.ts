@@ -1,4 +1,4 @@
-/** Clients of a Kafka that asks who they are, and the rights that they have there. */
+/** Clients of a Kafka that requires authentication, and their ACLs. */
 import { randomUUID } from 'node:crypto';
 import type { MessageBus } from '@muster/contracts';
 import type { SecuredKafka } from '@muster/test-servers';

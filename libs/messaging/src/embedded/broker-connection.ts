@@ -1,8 +1,8 @@
 /**
- * One client at the broker: its bytes in and out, within limits.
+ * The broker's side of one client connection, with bounded buffers.
  *
- * A client that does not read its answers is not read from either; one that sends no frames is cut off, alone. What
- * requests mean is decided by the `serve` it is given.
+ * The broker stops reading from a client that does not read its answers. Invalid frames disconnect only their sender.
+ * `serve` interprets the requests.
  */
 import type { Socket } from 'node:net';
 import { BusError } from '@muster/contracts';

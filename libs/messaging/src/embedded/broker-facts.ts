@@ -1,4 +1,4 @@
-/** Reads the facts of a request, which anybody who reaches the socket may have written. */
+/** Validates the fields of a request, which are untrusted input. */
 import type { TopicSpec } from '@muster/contracts';
 import { type Frame, FrameError } from './frames.js';
 

@@ -1,8 +1,7 @@
 /**
- * The one connection of a client to the embedded broker: pairs answers with requests, and comes back by itself for
- * ever.
+ * A client's single connection to the embedded broker: matches answers to requests, and reconnects indefinitely.
  *
- * When the connection goes, whatever waits is rejected with `BUS_DOWN`: nobody can tell whether it was done.
+ * When the connection is lost, pending requests are rejected with `BUS_DOWN`; their outcome is unknown.
  */
 import { connect, type Socket } from 'node:net';
 import { type BackOff, jitteredBackOffMs } from '@muster/base';
@@ -21,7 +20,7 @@ interface PendingRequest {
 }
 
 export interface LinkListener {
-  /** The broker knows us; called after every connect. */
+  /** Called after every successful handshake. */
   onUp(): void;
   onDown(): void;
   onNotice(frame: Frame): void;
@@ -61,7 +60,7 @@ export class BrokerLink {
     return this.#isGreeted;
   }
 
-  /** Asks the broker; `isPatient` requests wait without end. Rejects with a `BusError`. */
+  /** Sends a request; `isPatient` disables the timeout. Rejects with a `BusError`. */
   request(kind: RequestKind, facts: object, body?: Uint8Array, isPatient = false): Promise<Frame> {
     if (!this.#isGreeted && kind !== REQUEST.hello) return Promise.reject(this.#downError());
     const id = (this.#ids = (this.#ids % 0xfffffff0) + 1);
@@ -85,7 +84,7 @@ export class BrokerLink {
     }
   }
 
-  /** Resolves when the first attempt to connect came to something; rejects when that was nothing. */
+  /** Waits for the first connection attempt; rejects unless connected. */
   async untilDecided(): Promise<void> {
     while (this.#status.state === 'connecting') await this.changed.wait(this.settings.requestTimeoutMs);
     if (!this.#isGreeted) throw this.#downError();
@@ -203,9 +202,7 @@ export class BrokerLink {
     socket.write(bytes);
   }
 
-  /**
-   * Keeps the session, and gives up what has waited too long: a broker that is silent for that long is as good as away.
-   */
+  /** Keeps the session alive and times out overdue requests. A timeout also drops the connection. */
   #beat(): void {
     const nowMs = performance.now();
     let isOverdue = false;

@@ -1,4 +1,4 @@
-/** What the embedded broker may be told, and what it assumes otherwise. */
+/** Options of the embedded broker, and their defaults. */
 import type { Logger } from '@muster/contracts';
 
 export interface EmbeddedBrokerOptions {

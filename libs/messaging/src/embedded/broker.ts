@@ -22,7 +22,7 @@ interface Member extends Seat {
   readonly group: ConsumerGroup;
 }
 
-/** A fetch that waits for its partition to grow. */
+/** A fetch that waits for new records. */
 interface PendingFetch {
   readonly member: Member;
   readonly requestId: number;
@@ -32,7 +32,7 @@ interface PendingFetch {
   readonly bytesMax: number;
 }
 
-/** Something to write, and what to tell its sender afterwards. */
+/** A pending write, and the request to answer afterwards. */
 interface Write {
   readonly connection: BrokerConnection;
   readonly requestId: number;
@@ -65,19 +65,19 @@ export class Broker {
     }
   };
 
-  /** Its partitions go to others at once. */
+  /** Reassigns the client's partitions immediately. */
   readonly disconnected = (connection: BrokerConnection): void => {
     for (const member of this.#members.get(connection)?.values() ?? []) this.#remove(member);
     this.#members.delete(connection);
   };
 
-  /** Work that is due by the clock; cheap, called about once a second. */
+  /** Cheap periodic work, called twice a second. */
   tick(): void {
     for (const group of this.#groups.values()) group.expire(performance.now(), this.settings.releaseTimeoutMs);
     this.#sendWatermarks();
   }
 
-  /** One step of forgetting old records; true when another is due. */
+  /** One step of retention; true if more remains to delete. */
   forget(): boolean {
     return forget(this.#store, this.settings, Date.now(), (group) => this.#groups.has(group));
   }
@@ -134,7 +134,7 @@ export class Broker {
   #ensure(spec: TopicSpec): void {
     const topic = this.#store.topics.get(spec.name);
     if (topic === undefined) return this.#store.createTopic(spec);
-    // What is kept for longer than asked for does no harm.
+    // Keeping more records than compaction would is harmless.
     if (topic.cleanup === 'delete' && spec.cleanup === 'compact') return;
     if (topic.cleanup !== spec.cleanup)
       throw new BusError(
@@ -152,7 +152,7 @@ export class Broker {
     const keyless = topic.cleanup === 'compact' && records.some((record) => record.key === null);
     if (keyless)
       throw new BusError('BUS_FAILED', false, `topic '${topic.name}' is compacted: every record needs a key`);
-    // Before anything is written: one record without a place refuses the whole call, and no other.
+    // Place all records before writing, so that an invalid partition fails this whole call and no other.
     const placed = records.map((record) => ({ record, at: this.#place(topic, record) }));
     this.#write({
       connection,
@@ -204,9 +204,7 @@ export class Broker {
     connection.answer(frame.id, { expected: group.join(member, performance.now()) });
   }
 
-  /**
-   * A group that begins at the end is written down there, so that it misses nothing if it dies before its first commit.
-   */
+  /** Commits the start offset of a `latest` group, so that it misses nothing if it dies before its first commit. */
   #grant(member: Member, at: StoredPartition, startsLate: boolean): Grant {
     let committed = this.#store.committed(member.group.name, at);
     if (committed === null && startsLate) {
@@ -250,7 +248,7 @@ export class Broker {
       bytesMax: Math.min(READ_BYTES_MAX, facts.count('bytesMax')),
     };
     if (this.#answerFetch(waiting)) return;
-    // One at a time: each would be answered with the same records.
+    // Keep one pending fetch per member: all would get the same records.
     this.#dropWaiting(member, at);
     const others = this.#waiting.get(at) ?? new Set();
     this.#waiting.set(at, others.add(waiting));
@@ -282,7 +280,7 @@ export class Broker {
 
   #release(connection: BrokerConnection, frame: Frame, facts: Facts): void {
     const member = this.#member(connection, facts);
-    // After the writes that wait: the next holder must begin where this one committed.
+    // Flush pending commits first: the next holder must start where this one committed.
     this.#flush();
     member.group.release(member, this.#partition(facts));
     connection.answer(frame.id, {});
@@ -363,7 +361,7 @@ export class Broker {
   }
 }
 
-/** Readers parse them: what is stored must be an object of texts. */
+/** Consumers parse stored headers, so they must be a JSON object of strings. */
 function checkHeaders(headers: string | null): void {
   if (headers === null) return;
   let parsed: unknown;

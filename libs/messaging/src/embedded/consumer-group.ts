@@ -1,13 +1,13 @@
 /**
- * One consumer group at the broker: who holds which partition, and how a partition passes from one member to the next.
+ * One consumer group at the broker: partition ownership and hand-over. It does not manage offsets.
  *
- * A partition is never held by two members: it is asked back (`revoke`), and given on once it was released, once its
- * holder is gone, or when the holder took too long (`lost`). Offsets are not its business.
+ * A partition never has two holders. It is first revoked, and is reassigned once its holder releases it, leaves or
+ * times out (`lost`).
  */
 import type { StoredPartition, StoredTopic } from './record-store.js';
 import { type GroupMember, shareOut } from './share-out.js';
 
-/** A member and how to tell it things. */
+/** A group member and its notification callbacks. */
 export interface Seat extends GroupMember {
   granted(partitions: readonly StoredPartition[]): void;
   revoke(partition: StoredPartition): void;
@@ -17,7 +17,7 @@ export interface Seat extends GroupMember {
 interface Holding {
   readonly seat: Seat;
   readonly partition: StoredPartition;
-  /** When it was asked back, by the monotonic clock; null while it is not. */
+  /** Monotonic time of the revocation; null if not revoked. */
   revokedAtMs: number | null;
 }
 
@@ -37,7 +37,7 @@ export class ConsumerGroup {
     return this.#seats.size === 0;
   }
 
-  /** Takes the member in; returns how many partitions it will hold once others have let go. */
+  /** Adds the member; returns how many partitions it will hold after the rebalance. */
   join(seat: Seat, nowMs: number): number {
     this.#seats.set(seat.id, seat);
     this.#rebalance(nowMs);

@@ -140,7 +140,7 @@ export class EmbeddedBus implements MessageBus {
 
   async #deadLetter(at: TopicPartition, record: BusRecord, reason: string): Promise<void> {
     const spec = deadLetterTopic(at.topic);
-    // Of another shape is as good: what counts is that the letter is kept.
+    // A topic with other settings will do, as long as it stores the dead letter.
     await this.ensureTopics([spec]).catch((error: unknown) => {
       if (!(error instanceof BusError && error.code === 'BUS_TOPIC_SHAPE')) throw error;
     });

@@ -108,7 +108,7 @@ export class EmbeddedSubscription implements Subscription {
     return (this.#closed ??= this.#close());
   }
 
-  /** The broker is there (again): whatever was held before is not held any more. */
+  /** Called after every connect. Earlier assignments are void. */
   onUp(): void {
     this.#dropAll();
     void this.#join(++this.#joins);
@@ -138,7 +138,7 @@ export class EmbeddedSubscription implements Subscription {
           group,
           startAt,
         });
-        // A member for whom nothing is left is ready too.
+        // A member that gets no partitions is ready too.
         if (facts['expected'] === 0) this.#ready.resolve();
         return;
       } catch (error) {
@@ -195,7 +195,7 @@ export class EmbeddedSubscription implements Subscription {
     }
   }
 
-  /** Asks the handler's own store where it stands; null when the bus remembers. Never rejects. */
+  /** Reads positions from the handler's own store; null if the bus keeps them. Never rejects. */
   async #storedPositions(taken: readonly Held[]): Promise<Positions | null> {
     const { positions } = this.options;
     if (typeof positions !== 'function') return null;
@@ -221,8 +221,7 @@ export class EmbeddedSubscription implements Subscription {
       this.#start(held, positions);
       for (let failures = 0; this.#mayGoOn(held);)
         failures = (await this.#readSafely(held, failures)) ? 0 : failures + 1;
-      // On a close the leave frees everything at once; what a member releases while it is in the group may come back to
-      // it.
+      // On close, `leave` frees all partitions instead: a released one could be granted to this member again.
       if (held.state === 'revoked') await this.context.link.request(REQUEST.release, this.#at(held));
     } catch (error) {
       // The link went down or the partition is no longer ours: a new grant brings a new reader.
@@ -256,7 +255,7 @@ export class EmbeddedSubscription implements Subscription {
     this.#ready.resolve();
   }
 
-  /** False when the broker refused something, after a pause; the partition is still ours, so its reader must live. */
+  /** After a broker error, backs off and returns false. The partition is still held, so its reader must continue. */
   async #readSafely(held: Held, failures: number): Promise<boolean> {
     try {
       await this.#readOnce(held);
@@ -288,7 +287,7 @@ export class EmbeddedSubscription implements Subscription {
     await this.#slots.use(() => this.#handle(held, records));
   }
 
-  /** A gap may be one of those that are normal, or what the bus deleted while a handler was at work. */
+  /** An offset gap may be normal, or may mean that retention deleted unread records. */
   async #lookForLoss(held: Held, first: bigint): Promise<void> {
     const position = BigInt(held.position ?? 0);
     if (first <= position || !this.#lost.areCounted) return;
@@ -331,7 +330,7 @@ export class EmbeddedSubscription implements Subscription {
       records,
       highWatermark: BigInt(held.high),
       isStale: () => held.state === 'gone',
-      // The link beats for the whole process, so a handler keeps its partitions as long as the process lives.
+      // The link sends heartbeats for the whole process, so a handler keeps its partitions while the process lives.
       heartbeat: () => Promise.resolve(),
       deadLetter: (record, reason) => this.context.deadLetter(held, record, reason),
     };

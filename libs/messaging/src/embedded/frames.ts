@@ -13,7 +13,7 @@ export interface Frame {
   readonly body: Buffer;
 }
 
-/** Bytes that are no frame: the connection cannot be trusted any more. */
+/** A malformed frame: the connection can no longer be trusted. */
 export class FrameError extends Error {
   override readonly name = 'FrameError';
 }

@@ -1,4 +1,4 @@
-/** What client and broker of the embedded bus say to each other. Names and shapes only. */
+/** The message kinds and types of the embedded bus protocol. */
 
 /** Raised whenever an old client could misunderstand a new broker, or the reverse. */
 export const PROTOCOL_VERSION = 2;
@@ -20,12 +20,12 @@ export const REQUEST = {
   end: 10,
 } as const;
 export const ANSWER = { ok: 100, error: 101 } as const;
-/** What the broker says unasked. */
+/** Messages that the broker pushes. */
 export const NOTICE = { assigned: 110, revoke: 111, lost: 112, watermarks: 113 } as const;
 
 export type RequestKind = (typeof REQUEST)[keyof typeof REQUEST];
 
-/** A partition that a member was given, and where its group stands. */
+/** An assigned partition, and its group's position. */
 export interface Grant {
   readonly topic: string;
   readonly partition: number;

@@ -1,4 +1,4 @@
-/** Which files the bus takes for its own, and what it does to the others: nothing. */
+/** Which data files the bus accepts, and that it leaves the others unchanged. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -37,7 +37,7 @@ export interface StoredTopic {
 /** Version of the tables below; goes up when they change, and with it `docs/stored-data.md`. */
 const FORMAT_VERSION = 1;
 
-/** All of it or nothing: a file whose making was cut off is one that is still to be made. */
+/** One transaction, so that an interrupted creation leaves the file uninitialized. */
 const SCHEMA = `
   BEGIN IMMEDIATE;
   CREATE TABLE IF NOT EXISTS topic (name TEXT PRIMARY KEY, partition_count INTEGER NOT NULL, cleanup TEXT NOT NULL, retention_ms INTEGER) STRICT;
@@ -95,7 +95,7 @@ export class RecordStore {
     topic.retentionMs = retentionMs;
   }
 
-  /** Runs `work` so that all of it is kept or nothing; what it appended is forgotten again when it throws. */
+  /** Runs `work` atomically. If it throws, the in-memory positions are rolled back too. */
   transaction(work: () => void): void {
     const before = new Map<StoredPartition, StoredPartition>();
     this.db.exec('BEGIN IMMEDIATE');
@@ -118,8 +118,7 @@ export class RecordStore {
   /** Inside `transaction` only. */
   append(at: StoredPartition, record: SentRecord, nowUnixMs: number): void {
     this.touch(at);
-    // Never backwards, even when the wall clock steps: retention reads from the oldest on and stops at the first young
-    // one.
+    // Timestamps never decrease, even if the wall clock does: retention stops at the first recent record.
     at.lastTimestampUnixMs = Math.max(at.lastTimestampUnixMs, nowUnixMs);
     this.#insert.run(rowId(at, at.high), at.lastTimestampUnixMs, record.key, record.value, record.headers);
     at.high++;
@@ -162,7 +161,7 @@ export class RecordStore {
     this.#commit.run(group, at.id, nextOffset, nowUnixMs);
   }
 
-  /** Forgets what groups committed before then and not since; those that have members now are kept. */
+  /** Deletes the offsets of groups that have no members and last committed before `beforeUnixMs`. */
   forgetGroups(beforeUnixMs: number, isActive: (group: string) => boolean): void {
     const groups = this.db
       .prepare('SELECT consumer_group AS name FROM group_offset GROUP BY consumer_group HAVING max(committed_at) < ?')
@@ -190,7 +189,7 @@ export class RecordStore {
   }
 }
 
-/** Of a newer format nothing is changed, which opening it for writing would do. */
+/** Checks the format read-only first: opening for writing would modify a file of a newer format. */
 function opened(file: string): DatabaseSync {
   refuseNewer(existsSync(file) ? untouched(file, formatOf) : null);
   const db = new DatabaseSync(file);

@@ -1,7 +1,4 @@
-/**
- * Forgets records of the embedded bus: too old, superseded by a later one of the same key, or simply too many for the
- * file.
- */
+/** Retention for the embedded bus: deletes records that are too old, superseded by key, or over the size limit. */
 import { type RecordStore, rowId, type StoredPartition, type StoredTopic } from './record-store.js';
 
 export interface RetentionRules {

@@ -1,4 +1,4 @@
-/** Opens the socket of the embedded bus and keeps its broker's clock. What requests mean is the broker's business. */
+/** Opens the socket of the embedded bus and runs the broker's timers. `Broker` handles the requests. */
 import { chmodSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { dirname } from 'node:path';
@@ -65,7 +65,7 @@ function openBroker(settings: BrokerSettings): Broker {
   }
 }
 
-/** A socket file whose broker was killed refuses connections; one that answers belongs to somebody. */
+/** The socket file of a killed broker refuses connections; one that accepts them is in use. */
 async function removeStaleSocket(address: string): Promise<void> {
   if (!existsSync(address)) return;
   const isTaken = await new Promise<boolean>((resolve) => {
@@ -82,7 +82,7 @@ function listen(server: Server, address: string): Promise<void> {
     server.once('error', reject);
     server.listen(address, () => {
       server.off('error', reject);
-      // Whoever may write to the socket may write to every topic: the owner only.
+      // Owner only: access to the socket allows writing to every topic.
       chmodSync(address, 0o600);
       resolve();
     });
@@ -103,7 +103,7 @@ function startClock(settings: BrokerSettings, broker: Broker, connections: Reado
     const wasPaused = nowMs - lastTickMs > 4 * TICK_MS;
     lastTickMs = nowMs;
     for (const connection of connections) {
-      // After a pause of our own, nobody could have been heard.
+      // The broker's own pause does not count as a client's silence.
       if (wasPaused) connection.lastHeardMs = nowMs;
       else if (nowMs - connection.lastHeardMs > settings.sessionTimeoutMs) connection.destroy();
     }

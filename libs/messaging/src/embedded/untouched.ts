@@ -6,15 +6,12 @@ import { existsSync, linkSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 
-/**
- * Null when it cannot be read so: it is in use, damaged, or its file system has no hard links. Whoever opens it next
- * learns why.
- */
+/** Null if the file is in use or damaged, or hard links are unsupported. A normal open then reports any error. */
 export function untouched<T>(path: string, read: (database: DatabaseSync) => T): T | null {
   let folder = '';
   let database: DatabaseSync | null = null;
   try {
-    // SQLite puts files of its own beside the name that it is given: they go with this folder.
+    // SQLite creates companion files beside the path; they are deleted with this folder.
     folder = mkdtempSync(`${path}.look-`);
     const other = join(folder, 'store');
     for (const end of ['', '-wal']) if (existsSync(`${path}${end}`)) linkSync(`${path}${end}`, `${other}${end}`);

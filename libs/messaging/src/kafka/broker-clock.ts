@@ -4,20 +4,20 @@
  */
 import type { Logger } from '@muster/contracts';
 
-/** Clocks that are kept in step differ by less. Milliseconds. */
+/** Synchronized clocks differ by less. Milliseconds. */
 const STRANGE_MS = 30_000;
 
 export class BrokerClock {
-  /** Milliseconds, below zero when it is behind; null before a broker told its time. */
+  /** Milliseconds; negative if our clock is behind. Null before the first broker timestamp. */
   aheadMs: number | null = null;
   #isStrange = false;
 
   constructor(private readonly logger: Logger) {}
 
-  /** A record was sent and acknowledged at these times of ours, and got that time at the broker. Milliseconds since 1970. */
+  /** Takes a record's local send and acknowledgement times, and its broker timestamp. Milliseconds since 1970. */
   told(sentUnixMs: number, acknowledgedUnixMs: number, brokerUnixMs: number): void {
     const [least, most] = [sentUnixMs - brokerUnixMs, acknowledgedUnixMs - brokerUnixMs];
-    // Somewhere in between: nothing is wrong where that may be nothing.
+    // The skew lies between these bounds; take the value closest to zero.
     this.aheadMs = least > 0 ? least : Math.min(0, most);
     const isStrange = Math.abs(this.aheadMs) > STRANGE_MS;
     if (isStrange === this.#isStrange) return;

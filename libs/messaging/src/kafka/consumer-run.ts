@@ -1,9 +1,8 @@
 /**
- * One life of a Kafka consumer, from joining the group until it crashes or is stopped; `KafkaSubscription` starts the
- * next.
+ * One run of a Kafka consumer, from joining until it crashes or stops; `KafkaSubscription` starts the next.
  *
- * Reads only from positions it was told, hands out batches, commits what was handled, and vouches for a handler in the
- * group while that takes its time. A consumer that shows no sign of life is declared crashed.
+ * It reads only from explicit positions, delivers batches, commits handled records, and sends group heartbeats while a
+ * handler runs. A consumer without any activity is treated as crashed.
  */
 import { jitteredBackOffMs, withinMsOrThrow } from '@muster/base';
 import type { SubscribeOptions } from '@muster/contracts';
@@ -26,7 +25,7 @@ export interface RunContext {
   readonly changed: Signal;
   isPaused(): boolean;
   isClosing(): boolean;
-  /** Handles what was fetched; the run keeps the group informed meanwhile. */
+  /** Handles a fetched batch while group heartbeats continue. */
   handle(run: ConsumerRun, held: HeldPartition, payload: EachBatchPayload): Promise<void>;
   /** Resolves when no handler is at work on these partitions. */
   untilIdle(partitions: readonly HeldPartition[]): Promise<void>;
@@ -36,11 +35,11 @@ export interface RunContext {
 const HEARTBEAT_MS = 1000;
 /** New partitions of a topic are read after this long. Milliseconds. */
 const METADATA_MS_MAX = 15_000;
-/** No request of any kind for this many session timeouts: the library has lost its way. */
+/** After this many session timeouts without any request, kafkajs counts as stuck. */
 const SILENT_SESSIONS_MAX = 4;
 /**
- * The library waits for a group that shares anew before it leaves; after this long it is cut off, and the group notices
- * by itself. Milliseconds.
+ * kafkajs awaits a running rebalance before it leaves. After this time it is cut off, and its session expires.
+ * Milliseconds.
  */
 const LEAVE_MS_MAX = 3000;
 
@@ -49,13 +48,13 @@ export class ConsumerRun {
   readonly crashed: Promise<never>;
   readonly #crash = deferred<never>();
   readonly #consumer: Consumer;
-  /** When the group last heard of us. Monotonic milliseconds. */
+  /** Time of the last group heartbeat. Monotonic milliseconds. */
   #lastBeatMs = performance.now();
   #lastSignMs = performance.now();
   #isOver = false;
   #joins = 0;
   #handling = 0;
-  /** Why the group will have us join again; null while it does not. */
+  /** The heartbeat error that requires a rejoin, or null. */
   #unrest: unknown = null;
   #watchdog: NodeJS.Timeout | undefined;
 
@@ -73,8 +72,8 @@ export class ConsumerRun {
       maxBytes: 8 * 1024 * 1024,
       maxWaitTimeInMs: 100,
       metadataMaxAge: METADATA_MS_MAX,
-      // Patient, because a new consumer is a new member: the group would wait for the old one until its session ends.
-      // Crashes are answered by a new consumer, here and nowhere else.
+      // Many retries, because a new consumer is a new member and the group would wait for the old session to expire.
+      // kafkajs must not restart after a crash: the subscription creates a new consumer.
       retry: {
         initialRetryTime: 50,
         maxRetryTime: 1000,
@@ -101,14 +100,14 @@ export class ConsumerRun {
     });
   }
 
-  /** True once another member may have what we hold. */
+  /** True once another member may own this partition. */
   isStale(held: HeldPartition, payload: EachBatchPayload): boolean {
     if (held.isGone || payload.isStale()) return true;
     if (performance.now() - this.#lastBeatMs > this.context.link.settings.sessionTimeoutMs) return true;
     return !this.context.isClosing() && !payload.isRunning();
   }
 
-  /** The group is about to share anew: begin nothing new. */
+  /** True while a rebalance is pending: start no new work. */
   isUnrest(): boolean {
     return this.#unrest !== null;
   }
@@ -129,7 +128,7 @@ export class ConsumerRun {
   }
 
   resume(): void {
-    // Partitions whose position is not known yet begin when it is.
+    // A partition without a position resumes once it has one.
     this.#quietly(() =>
       this.#consumer.resume(byTopic(this.context.held.all().filter((held) => held.position !== null))),
     );
@@ -217,7 +216,7 @@ export class ConsumerRun {
     }
   }
 
-  /** A group that begins at the end writes that down, so that it misses nothing if it dies before its first batch. */
+  /** Commits the start offsets of a `latest` group, so that it misses nothing if it dies before its first batch. */
   async #commitFirst(positions: readonly { topic: string; partition: number; position: bigint }[]): Promise<void> {
     const { options, link } = this.context;
     if (positions.length === 0 || options.from !== 'latest' || typeof options.positions === 'function') return;
@@ -248,12 +247,12 @@ export class ConsumerRun {
       this.#handling--;
       this.#lastSignMs = performance.now();
     }
-    // The library must learn of it, or it would fetch the same again at once.
+    // kafkajs must see the error, or it would refetch the same records at once.
     if (this.#unrest !== null && this.#unrest !== unrestBefore) throw this.#unrest;
   }
 
   #watch(): void {
-    // While the brokers are away it can do nothing, and is better left alone: it may keep its place in the group.
+    // Inactivity is expected while brokers are down, and the consumer may still keep its membership.
     if (!this.context.link.isUp()) this.#lastSignMs = performance.now();
     const silentMs = performance.now() - this.#lastSignMs;
     const limitMs = SILENT_SESSIONS_MAX * this.context.link.settings.sessionTimeoutMs;
@@ -263,7 +262,7 @@ export class ConsumerRun {
       );
   }
 
-  /** The library throws when it is between two states; the next join sets things right. */
+  /** kafkajs throws during state transitions; the next join restores the state. */
   #quietly(work: () => void): void {
     try {
       work();

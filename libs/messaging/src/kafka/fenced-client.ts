@@ -13,7 +13,7 @@ export type KafkaLibrary = typeof import('kafkajs');
 
 export interface FencedClient {
   readonly kafka: Kafka;
-  /** What the brokers refused last, in their words; the library tells it to its log and loses it on the way to us. */
+  /** The latest authorization error. kafkajs logs it but does not pass it on. */
   refusal(): string | null;
   retire(): void;
 }
@@ -37,7 +37,7 @@ export function fencedClient(
       if (isRetired) return deadSocket();
       const socket = openSocket({ host, port, onConnect });
       socket.setKeepAlive(true, KEEP_ALIVE_MS);
-      // Requests that wait for the connection listen for it, one each.
+      // Each request that waits for the connection adds a listener.
       socket.setMaxListeners(LISTENERS_MAX);
       sockets.add(socket);
       socket.once('close', () => sockets.delete(socket));
@@ -63,9 +63,7 @@ function deadSocket(): Socket {
   return socket;
 }
 
-/**
- * The library calls states errors from which it recovers by itself; what matters reaches the caller as an exception.
- */
+/** Logs at debug level: kafkajs also logs errors that it recovers from, and throws those that matter. */
 function logsTo(logger: Logger, onRefusal: (words: string) => void): logCreator {
   return () =>
     ({ namespace, log }) => {

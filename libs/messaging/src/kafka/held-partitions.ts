@@ -1,11 +1,11 @@
-/** The partitions a consumer holds, and where it stands in each. Bookkeeping only. */
+/** The partitions a consumer holds, and its position in each. Bookkeeping only. */
 import { partitionKey, type TopicPartition } from '@muster/contracts';
 
 export interface HeldPartition extends TopicPartition {
-  /** Next offset to handle; null until it was asked for. */
+  /** Next offset to handle; null until it has been looked up. */
   position: bigint | null;
   high: bigint;
-  /** It was taken away, or may have been. */
+  /** True once the partition was, or may have been, revoked. */
   isGone: boolean;
 }
 
@@ -53,7 +53,7 @@ export class HeldPartitions {
   }
 }
 
-/** As the client library wants it: partitions by topic. */
+/** Groups partitions by topic, as kafkajs expects. */
 export function byTopic(partitions: readonly TopicPartition[]): { topic: string; partitions: number[] }[] {
   const topics = new Map<string, number[]>();
   for (const { topic, partition } of partitions) topics.set(topic, [...(topics.get(topic) ?? []), partition]);

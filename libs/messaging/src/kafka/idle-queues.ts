@@ -1,6 +1,6 @@
 /**
- * Stops kafkajs from polling empty request queues. It arms a timer with a negative delay after every look at a queue,
- * so each open connection wakes the process every millisecond, and Node prints a warning.
+ * Stops kafkajs from polling empty request queues. It arms a timer with a negative delay after every queue check, so
+ * each open connection wakes the process every millisecond, and Node prints a warning.
  */
 
 interface RequestQueue {

@@ -108,7 +108,7 @@ export class KafkaBus implements MessageBus {
   async #deadLetter(at: TopicPartition, record: BusRecord, reason: string): Promise<void> {
     const spec = deadLetterTopic(at.topic);
     await this.#ensureDeadLetterTopic(spec);
-    // By the name under which whoever reads the letter can publish the record again.
+    // Without the prefix, so that a reader of the dead letter can republish under this name.
     const topic = withoutPrefix(at.topic, this.#link.settings.kafka.prefix ?? '');
     const letter = deadLetterRecord({ topic, partition: at.partition }, record, reason, Date.now());
     try {
@@ -128,7 +128,7 @@ export class KafkaBus implements MessageBus {
     const known = this.#deadLetterTopics.get(spec.name);
     if (known !== undefined) return known;
     const ensured = ensureKafkaTopics(this.#link, [spec]).catch((error: unknown) => {
-      // Of another shape is as good: what counts is that the letter is kept.
+      // A topic with other settings will do, as long as it stores the dead letter.
       if (error instanceof BusError && error.code === 'BUS_TOPIC_SHAPE') return;
       this.#deadLetterTopics.delete(spec.name);
       throw error;

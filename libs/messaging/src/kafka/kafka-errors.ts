@@ -1,4 +1,4 @@
-/** What a fault of the Kafka client means to whoever called the bus. */
+/** Maps errors of the Kafka client to bus errors. */
 import { BusError } from '@muster/contracts';
 
 interface ClientFault {
@@ -29,7 +29,7 @@ const REFUSED = new Set([
 
 export const RIGHTS_HINT = 'The rights that each service needs: docs/kafka.md';
 
-/** The fault under the wrappers that say how often it was tried. */
+/** Unwraps retry errors to their cause. */
 export function rootFault(error: unknown): ClientFault {
   let fault = error as ClientFault;
   for (
@@ -67,11 +67,11 @@ export function busErrorOf(error: unknown, doing: string): BusError {
   return new BusError('BUS_FAILED', fault.retriable !== false, why, { cause: error });
 }
 
-/** The brokers know who asks, and do not let it. */
+/** True for an authorization failure. */
 export const isForbidden = (error: unknown): boolean =>
   rootFault(error).type?.endsWith('_AUTHORIZATION_FAILED') === true;
 
-/** What to look at when a connection is not made, by the words of the fault. */
+/** Advice for connection failures, by error message. */
 const REMEDIES: readonly (readonly [RegExp, string])[] = [
   [/before secure TLS connection|wrong version number|packet length too long/, 'this port may not speak TLS'],
   [/unable to (verify|get)|self-signed/, 'name the authority of the brokers in kafka.tlsCaFile'],
@@ -83,13 +83,13 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
   [/requested SASL mechanism/, 'choose another kafka.saslMechanism'],
 ];
 
-/** The words of a fault on one line, with what to do about it. */
+/** The first line of an error message, with advice if there is any. */
 export function withRemedy(message: string): string {
   const [line = ''] = message.replace(/^BUS_[A-Z_]+: /, '').split('\n');
   const remedy = REMEDIES.find(([words]) => words.test(line))?.[1];
   return remedy === undefined ? line : `${line}; ${remedy}`;
 }
 
-/** The group went on without us: somebody else may have our partitions. */
+/** True if the group expelled this member; others may own its partitions. */
 export const isExpelled = (error: unknown): boolean =>
   ['UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION', 'FENCED_INSTANCE_ID'].includes(rootFault(error).type ?? '');

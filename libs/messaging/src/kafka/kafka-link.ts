@@ -1,8 +1,7 @@
 /**
- * Knows whether the brokers are there, by asking them: one small request every few seconds, more often while they are
- * away.
+ * Tracks whether the brokers are reachable: one small request every few seconds, more often while they are down.
  *
- * Owns the administrative client; producers and consumers get clients of their own from here.
+ * Owns the admin client, and creates separate clients for producers and consumers.
  */
 import { type BackOff, jitteredBackOffMs, withinMsOrThrow } from '@muster/base';
 import { BusError, type BusStatus } from '@muster/contracts';
@@ -80,7 +79,7 @@ export class KafkaLink {
     return this.#status.state === 'up';
   }
 
-  /** Somebody met a fault: look now instead of at the next turn. */
+  /** Probes the brokers now, because a caller saw a failure. */
   suspect(): void {
     this.#suspicion.ring();
   }
@@ -104,7 +103,7 @@ export class KafkaLink {
     }
   }
 
-  /** Resolves when the first look at the brokers came to something; rejects when that was nothing. */
+  /** Waits for the first probe of the brokers; rejects unless they are up. */
   async untilDecided(timeoutMs: number): Promise<void> {
     const dueMs = performance.now() + timeoutMs;
     while (this.#status.state === 'connecting' && performance.now() < dueMs)
@@ -112,7 +111,7 @@ export class KafkaLink {
     if (!this.isUp()) throw this.downError();
   }
 
-  /** A client for one purpose, to be retired by whoever asked for it. */
+  /** Creates a dedicated client, which the caller must retire. */
   async client(retry: {
     readonly initialRetryTime: number;
     readonly maxRetryTime: number;

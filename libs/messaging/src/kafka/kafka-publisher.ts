@@ -1,15 +1,13 @@
 /**
- * Sends records through an idempotent producer per topic, in batches: what arrives within a few milliseconds goes in
- * one request.
+ * Sends records through one idempotent producer per topic, batching those that arrive within a few milliseconds.
  *
- * One request per partition is under way at a time, so order holds; and a request never holds more than one partition,
- * because the client library takes a broker that answered once for done, and forgets the partitions that moved to it
- * while it retried. Everything is bounded: records and bytes that wait, and how long a caller waits. After any failure
- * the producer is replaced, because nobody can tell which of its sequence numbers the brokers have seen, and a number
- * used twice would make them drop a record as a copy.
+ * Each partition has one request in flight, which preserves order. A request covers only one partition, because on a
+ * retry kafkajs skips brokers that have answered, and so misses partitions that moved to them. Queued records, queued
+ * bytes and waiting time are bounded. After any failure the producer is replaced: it is unknown which sequence numbers
+ * the brokers saw, and reusing one would make them drop a record as a duplicate.
  *
- * Topics share no producer: one that is gone or hangs would take its producer, and with it the requests of the others,
- * down; and beats would wait in line behind logs.
+ * Topics do not share a producer. A missing or hanging topic would fail the requests of the others, and beats would
+ * queue behind logs.
  */
 import { withinMsOrThrow } from '@muster/base';
 import { BusError, type OutgoingRecord } from '@muster/contracts';
@@ -53,18 +51,18 @@ interface Generation {
   /** Requests under way. Count. */
   inFlight: number;
   isRetired: boolean;
-  /** Cuts it off at once. */
+  /** Destroys the producer's connections immediately. */
   fence(): void;
 }
 
 /** Brokers take about 1 MiB per partition in one request. */
 const SEND_BYTES_MAX = 900 * 1024;
 const SEND_RECORDS_MAX = 10_000;
-/** An acknowledgement that takes longer is a reason to look whether the brokers are there. Milliseconds. */
+/** A slower acknowledgement triggers a probe of the brokers. Milliseconds. */
 const SLOW_MS = 500;
-/** A producer that takes longer to say good-bye is cut off. Milliseconds. */
+/** A producer that takes longer to disconnect is cut off. Milliseconds. */
 const CLOSE_MS_MAX = 1000;
-/** As the protocol writes that a record has none. */
+/** The protocol's value for "no timestamp". */
 const NO_TIME = '-1';
 const RETRY_MS = { first: 100, longest: 1000 };
 
@@ -73,10 +71,10 @@ export class KafkaPublisher {
   readonly #lanes = new Map<string, Lane>();
   readonly #idle = new Signal();
   readonly counts: PartitionCounts;
-  /** As the client library numbers it. */
+  /** The codec number of kafkajs. */
   readonly #compression: number;
   readonly clock: BrokerClock;
-  /** Topics whose brokers refused our time: their records go without one. */
+  /** Topics that rejected our timestamps; their records are sent without one. */
   readonly #timeless = new Set<string>();
   #spread = 0;
   /** The producer in use, by topic. As many as the program has topics to write to. */
@@ -114,13 +112,13 @@ export class KafkaPublisher {
     }
   }
 
-  /** The brokers are away: whoever only waits for a turn learns it now. */
+  /** Rejects all queued records that are not yet in flight. */
   rejectWaiting(): void {
     for (const lane of this.#lanes.values())
       for (const entry of lane.queue.splice(0)) entry.reject(this.link.downError());
   }
 
-  /** Sends what waits, then closes the producer. */
+  /** Flushes the queue, then closes the producers. */
   async close(): Promise<void> {
     const dueMs = performance.now() + this.link.settings.requestTimeoutMs;
     while (this.queued.records > 0 && performance.now() < dueMs) await this.#idle.wait(dueMs - performance.now());
@@ -150,7 +148,7 @@ export class KafkaPublisher {
     );
   }
 
-  /** Counts the records as waiting from the first moment on. */
+  /** Counts the records as queued for the whole of `work`. */
   async #inLine(count: number, bytes: number, work: () => Promise<void>): Promise<void> {
     this.#checkRoom(count, bytes);
     this.queued.records += count;
@@ -193,7 +191,7 @@ export class KafkaPublisher {
         failure = await this.#send(lane.topic, batch);
       }
       if (failure === null) for (const entry of batch) entry.resolve();
-      // One record may be to blame for all: the others get a chance of their own.
+      // One record may have failed the whole batch, so retry each entry separately.
       else if (failure.retriable || batch.length === 1) for (const entry of batch) entry.reject(failure);
       else for (const entry of batch) settle(entry, await this.#send(lane.topic, [entry]));
     }
@@ -264,7 +262,7 @@ export class KafkaPublisher {
     if (generation.isRetired && generation.inFlight === 0) generation.fence();
   }
 
-  /** Other partitions may have requests under way: unless this one hangs, they may end first. */
+  /** Lets in-flight requests of other partitions finish, unless this request timed out. */
   #retire(generation: Generation, isLate: boolean): void {
     generation.isRetired = true;
     if (isLate) generation.fence();

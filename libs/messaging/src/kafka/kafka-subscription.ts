@@ -1,9 +1,8 @@
 /**
- * One subscription on Kafka, for as long as its owner wants it: when a consumer crashes the next one is made, without
- * end.
+ * One subscription on Kafka. Until it is closed, a crashed consumer is always replaced.
  *
- * Turns what the library fetched into batches, sees to it that a partition is handled by one call at a time even across
- * consumers, and commits. What happens when a handler fails is decided in `batch-handling`.
+ * Turns fetched records into batches, runs one handler at a time per partition, even across consumers, and commits.
+ * `batch-handling` decides what happens when a handler fails.
  */
 import { type BackOff, jitteredBackOffMs } from '@muster/base';
 import {
@@ -36,7 +35,7 @@ export interface KafkaSubscriptionContext {
 const RESTART: BackOff = { pauseMsMin: 200, pauseMsMax: 5000 };
 const VOUCH_EVERY_MS = 1000;
 const LAG_EVERY_MS = 5000;
-/** A consumer that lived this long had recovered: the next restart is quick again. Milliseconds. */
+/** A consumer that ran this long resets the restart back-off. Milliseconds. */
 const RECOVERED_AFTER_MS = 30_000;
 
 export class KafkaSubscription implements Subscription {
@@ -45,7 +44,7 @@ export class KafkaSubscription implements Subscription {
   readonly #held = new HeldPartitions();
   readonly #changed = new Signal();
   readonly #lost: LostRecords;
-  /** Handlers at work, by partition; kept over the lives of consumers. */
+  /** Running handlers by partition; kept across consumer restarts. */
   readonly #working = new Map<string, Promise<void>>();
   readonly #living: Promise<void>;
   readonly #lagTimer: NodeJS.Timeout;
@@ -191,7 +190,7 @@ export class KafkaSubscription implements Subscription {
     const sign = (): void => {
       lastSignMs = performance.now();
     };
-    // A handler at work is vouched for, but not for ever: one that hangs loses its partitions.
+    // Send heartbeats for a running handler, but only up to a limit: one that hangs loses its partitions.
     const vouching = setInterval(() => {
       if (performance.now() - lastSignMs < handlerSilenceMsMax) run.heartbeat(payload).catch(() => undefined);
     }, VOUCH_EVERY_MS);
@@ -206,9 +205,7 @@ export class KafkaSubscription implements Subscription {
     }
   }
 
-  /**
-   * A gap may be one of those that are normal, or what the bus deleted while a handler was at work. Never rejects.
-   */
+  /** An offset gap may be normal, or may mean that retention deleted unread records. Never rejects. */
   async #lookForLoss(held: HeldPartition, first: bigint): Promise<void> {
     const { position } = held;
     if (position === null || first <= position || !this.#lost.areCounted) return;
@@ -252,7 +249,7 @@ export class KafkaSubscription implements Subscription {
     const rules = this.#rules(run, held, payload, sign);
     if (!(await setUnreadableAside(batch, slice, rules))) return false;
     const done = records.length === 0 ? 0 : await handleBatch(batch, this.options.onBatch, rules);
-    // What was set aside at the end of the slice is dealt with as well.
+    // Also commit dead-lettered records at the end of the slice.
     const last = done === records.length ? slice.at(-1)?.offset : records[done - 1]?.offset;
     if (last === undefined) return false;
     this.context.metrics.handled(held.topic, this.group, done, (performance.now() - startMs) / 1000);
@@ -281,9 +278,9 @@ export class KafkaSubscription implements Subscription {
     };
   }
 
-  /** While partitions are paused or slow nothing is fetched, and the ends seen last grow old. Never rejects. */
+  /** Refreshes high watermarks, which go stale while paused or slow partitions are not fetched. Never rejects. */
   async #refreshLag(): Promise<void> {
-    // The right to read is asked for with the first fetch, a moment after everything else went well.
+    // Wait before clearing: brokers check read permission only at the first fetch.
     if (performance.now() - this.#readingSinceMs > LAG_EVERY_MS)
       this.context.link.refusals.clear('read', this.options.topics);
     const isBehind = this.#isPaused || this.#working.size > 0;
@@ -306,7 +303,7 @@ export class KafkaSubscription implements Subscription {
 const unreadableOf = (message: KafkaMessage): string | undefined =>
   (message as KafkaMessage & Pick<FetchedRecord, 'unreadable'>).unreadable;
 
-/** False when the partition or the bus went first. */
+/** Dead-letters unreadable batches. False if handling had to stop first. */
 async function setUnreadableAside(
   batch: RecordBatch,
   slice: readonly KafkaMessage[],

@@ -10,7 +10,7 @@ import type { KafkaLink } from './kafka-link.js';
 export interface StartPosition extends TopicPartition {
   readonly position: bigint;
   readonly high: bigint;
-  /** The group had committed nothing: where it starts was just decided. */
+  /** True if no position was stored or committed before. */
   readonly isFirst: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** What a handler is told beside the record: where it came from, and what it may do with the batch. */
+/** A handler's context: the origin of the record, and operations on its batch. */
 import type { BusRecord, RecordBatch } from '@muster/contracts';
 
 export class BusContext {

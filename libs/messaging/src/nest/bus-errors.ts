@@ -13,11 +13,11 @@ export class BusErrors {
   }
 }
 
-// What `@Catch()` would write down; Nest itself is not loaded for it.
+// Sets the metadata of `@Catch()` without loading Nest.
 for (const target of [BusErrors, BusErrors.prototype]) Reflect.defineMetadata('__filterCatchExceptions__', [], target);
 Reflect.defineMetadata('__catch__', true, BusErrors);
 
-/** True for what Nest makes of an error that no filter took. */
+/** True for the generic error that Nest substitutes when no filter matches. */
 export function isMasked(error: unknown): boolean {
   return (
     typeof error === 'object' &&

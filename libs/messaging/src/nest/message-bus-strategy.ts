@@ -28,7 +28,7 @@ export interface MessageBusStrategyOptions extends Pick<
   SubscribeOptions,
   'group' | 'from' | 'positions' | 'partitionsConcurrent'
 > {
-  /** Created before the subscription begins; asked for again and again while the bus is away. */
+  /** Topics to create before subscribing; retried while the bus is down. */
   readonly ensureTopics?: readonly TopicSpec[];
   readonly logger?: Logger;
   /** Subscribes in place of the bus, such as `agent.watchBus(bus)`. */
@@ -39,7 +39,7 @@ const ENSURE_PAUSES = { pauseMsMin: 200, pauseMsMax: 5000 };
 
 export class MessageBusStrategy implements CustomTransportStrategy {
   readonly transportId = Symbol('message-bus');
-  /** Tells Nest that failures of handlers are somebody's business. */
+  /** Tells Nest that this transport deals with handler errors. */
   readonly propagatesEventHandlerErrors = true;
   readonly #handlers = new Map<string, MessageHandler[]>();
   readonly #changed = new Signal();
@@ -81,8 +81,8 @@ export class MessageBusStrategy implements CustomTransportStrategy {
   }
 
   /**
-   * Ends the subscription and begins a new one, which asks for positions anew: for a store of positions that is not what
-   * it was. Returns at once, so that a handler may call it; that handler is not waited for by anybody else.
+   * Resubscribes and reads the positions again, for when their store has changed. Returns immediately, so that a
+   * handler may call it without waiting for itself.
    */
   restart(): void {
     const subscription = this.#subscription;

@@ -1,7 +1,7 @@
 /**
- * What happens when a handler fails: wait and come again, try record by record, put what stays broken aside.
+ * When a handler fails: retry with back-off, then record by record, then dead-letter the records that still fail.
  *
- * Decides the order of attempts for one batch; fetching, committing and the group belong to the adapters.
+ * Orders the attempts for one batch; fetching, committing and the group belong to the adapters.
  */
 import { type BackOff, jitteredBackOffMs } from '@muster/base';
 import { type BusRecord, type Logger, type RecordBatch, RetryLater } from '@muster/contracts';
@@ -10,9 +10,9 @@ export interface HandlingRules extends BackOff {
   /** Tries of the whole batch before its records are tried one by one. Count, >= 1. */
   readonly attemptsMax: number;
   readonly logger: Logger;
-  /** True when no further attempt may begin: the partition goes, or the subscription closes. */
+  /** True when no further attempt may begin: the partition is revoked, or the subscription closes. */
   isOver(): boolean;
-  /** Waits, while it keeps the group informed; returns early when `isOver` becomes true. */
+  /** Waits while group heartbeats continue; returns early when `isOver` becomes true. */
   pause(ms: number): Promise<void>;
   onRetry(why: 'later' | 'failed'): void;
 }
@@ -30,7 +30,7 @@ const isRetryLater = (error: unknown): boolean =>
 const reasonOf = (error: unknown): string =>
   error instanceof Error ? `${error.name}: ${error.message}` : String(error);
 
-/** Handles the batch as far as it may; returns how many records, counted from the first, are dealt with. */
+/** Returns how many records, from the start of the batch, were handled or dead-lettered. */
 export async function handleBatch(batch: RecordBatch, onBatch: OnBatch, rules: HandlingRules): Promise<number> {
   for (let failures = 0; ;) {
     const attempt = await attemptPatiently(batch, onBatch, rules);
@@ -68,7 +68,7 @@ async function handleOneByOne(
   return batch.records.length;
 }
 
-/** One attempt, repeated for as long as the handler asks for time. */
+/** One attempt, repeated while the handler throws `RetryLater`. */
 async function attemptPatiently(batch: RecordBatch, onBatch: OnBatch, rules: HandlingRules): Promise<Attempt> {
   for (let waits = 0; ; waits++) {
     if (rules.isOver()) return { kind: 'over' };
@@ -88,7 +88,7 @@ async function attemptPatiently(batch: RecordBatch, onBatch: OnBatch, rules: Han
   }
 }
 
-/** True once the dead letter is acknowledged; false when the partition or the bus went first. */
+/** True once the dead letter is acknowledged; false if `rules.isOver()` came first. */
 export async function putAside(
   batch: RecordBatch,
   record: BusRecord,

@@ -1,8 +1,8 @@
-/** The numbers a bus shows of itself, the same for both adapters. Keeps none when it was given no registry. */
+/** Bus metrics, the same for both adapters. Without a registry nothing is recorded. */
 import { createRequire } from 'node:module';
 import type { Counter, Gauge, Histogram, Registry } from 'prom-client';
 
-// Loaded where metrics are kept only: the embedded broker is smaller without it.
+// Loaded on demand: the embedded broker is smaller without prom-client.
 const require = createRequire(import.meta.url);
 const library = (): typeof import('prom-client') => require('prom-client') as typeof import('prom-client');
 
@@ -40,7 +40,7 @@ const NONE: BusMetrics = {
 };
 const SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-/** `own` gives topics and groups the names that the program knows. */
+/** `own` maps topic and group names to those that the application uses. */
 export function busMetrics(registry: Registry | undefined, own: (name: string) => string = (name) => name): BusMetrics {
   if (registry === undefined) return NONE;
   const registers = [registry];
@@ -94,7 +94,7 @@ export function busMetrics(registry: Registry | undefined, own: (name: string) =
   };
 }
 
-/** Gauges that read instead of being told; with several buses in one registry the last one made is shown. */
+/** Gauges that are read at scrape time. With several buses in one registry, the newest is shown. */
 function observeLive(registry: Registry, live: LiveState, own: (name: string) => string): void {
   const { Gauge } = library();
   const gauge = (name: string, help: string, labelNames: string[], read: (gauge: Gauge) => void): void => {

@@ -1,4 +1,4 @@
-/** What a bus on Kafka may be told beside what holds for every bus. The embedded one passes it over. */
+/** Kafka-specific bus options. The embedded bus ignores them. */
 
 export const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 export type Compression = (typeof COMPRESSIONS)[number];
@@ -9,7 +9,7 @@ export interface KafkaOptions {
    * Letters, digits, `.`, `_`, `-`. Default none.
    */
   readonly prefix?: string | undefined;
-  /** How records are packed when they are written; whatever others packed is read. Default `none`. */
+  /** Compression of written records; all codecs can be read. Default `none`. */
   readonly compression?: Compression | undefined;
   /**
    * Copies of each topic that is created. Count, >= 1. Default: 3 where there are three brokers or more, else what the
@@ -18,7 +18,7 @@ export interface KafkaOptions {
   readonly replicationFactor?: number | undefined;
   /** Encrypts connections; with files, in which a change is noticed at the next connection. Default false. */
   readonly tls?: boolean | KafkaTlsFiles | undefined;
-  /** How this process says who it is. Default: it does not, or by its certificate. */
+  /** SASL authentication. Default: none, apart from any client certificate. */
   readonly sasl?: KafkaSasl | undefined;
 }
 
@@ -40,6 +40,6 @@ export type KafkaSasl =
     }
   | {
       readonly mechanism: 'oauthbearer';
-      /** Asked for a token at every log-in: keep one for as long as it is valid. */
+      /** Called at every log-in, so it should cache a token while it is valid. */
       readonly token: () => string | Promise<string>;
     };

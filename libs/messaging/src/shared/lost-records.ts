@@ -6,7 +6,7 @@ import { type Logger, partitionKey, type SubscribeOptions, type TopicPartition }
 import type { BusMetrics } from './bus-metrics.js';
 
 export class LostRecords {
-  /** Up to where losses were told, by partition: an assignment that comes again tells nothing twice. */
+  /** The offset up to which losses were reported, by partition, so that a reassignment does not repeat them. */
   private readonly told = new Map<string, bigint>();
 
   constructor(

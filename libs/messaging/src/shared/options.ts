@@ -1,4 +1,4 @@
-/** What a bus may be told when it is made, and what it assumes otherwise. Holds numbers only; decides nothing. */
+/** Options of a bus, and their defaults. */
 import type { Logger } from '@muster/contracts';
 import type { Registry } from 'prom-client';
 import type { KafkaOptions } from './kafka-options.js';
@@ -35,15 +35,15 @@ export interface MessageBusOptions {
   readonly retryPauseMsMin?: number;
   readonly retryPauseMsMax?: number;
   /**
-   * How long a handler may run before the bus stops vouching for it in the group; its own `heartbeat()` starts the time
-   * anew. Milliseconds. Default 300000.
+   * How long the bus sends group heartbeats for a running handler; the handler's own `heartbeat()` restarts this time.
+   * Milliseconds. Default 300000.
    */
   readonly handlerSilenceMsMax?: number;
   /**
    * How long a consumer may be silent before the group gives its partitions away. Milliseconds, >= 1000. Default 10000.
    */
   readonly sessionTimeoutMs?: number;
-  /** What only Kafka asks for: log-ins, certificates, names. */
+  /** Kafka-specific options: authentication, certificates, prefix. */
   readonly kafka?: KafkaOptions;
 }
 
@@ -65,7 +65,7 @@ const DEFAULTS = {
   sessionTimeoutMs: 10_000,
 } as const;
 
-/** Defaults filled in; a number that makes no sense is named with its rule. */
+/** Fills in defaults. Throws for an invalid number. */
 export function busSettings(options: MessageBusOptions): BusSettings {
   const { metrics: _, ...given } = options;
   const present = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));

@@ -29,7 +29,7 @@ export function murmur2(key: string): number {
 export const partitionOf = (key: string, partitionCount: number): number =>
   (murmur2(key) & 0x7fffffff) % partitionCount;
 
-/** `nextPlace` spreads what names neither partition nor key. Throws when the partition that is named does not exist. */
+/** `nextPlace` spreads records without partition and key. Throws if the given partition does not exist. */
 export function placeOf(
   record: Pick<OutgoingRecord, 'key' | 'partition'>,
   at: { readonly topic: string; readonly partitionCount: number },

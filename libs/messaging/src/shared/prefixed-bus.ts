@@ -1,6 +1,6 @@
 /**
- * A bus on which every topic and every group has a prefix that nobody who uses it sees: clusters with different ones
- * share a Kafka and never meet. Faults and logs name things as the brokers do.
+ * Transparently prefixes every topic and group, so that clusters with different prefixes can share one Kafka. Errors
+ * and logs show the prefixed names.
  */
 import {
   type BusStatus,

@@ -1,4 +1,4 @@
-/** What a record weighs on the wire, and which records are refused before they are sent. */
+/** The wire size of records, and the size check before sending. */
 import { BusError, type OutgoingRecord } from '@muster/contracts';
 
 /** Bytes that offsets, lengths and checksums add to a record. */

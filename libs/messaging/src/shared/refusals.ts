@@ -1,4 +1,4 @@
-/** What the brokers do not let this process do, until they do: for whoever asks whether it can work. */
+/** Tracks operations that the brokers refuse, until they succeed, for readiness checks. */
 import type { BusRefusal, BusStatus } from '@muster/contracts';
 
 export class Refusals {
@@ -12,7 +12,7 @@ export class Refusals {
     if (this.#known.size > 0) for (const topic of topics) this.#known.delete(`${action} ${topic}`);
   }
 
-  /** The status with what is refused, if anything is. */
+  /** Adds the current refusals to a status. */
   in(status: BusStatus): BusStatus {
     return this.#known.size === 0 ? status : { ...status, refusals: [...this.#known.values()] };
   }

@@ -1,7 +1,7 @@
 /**
- * A bell that wakes everybody who waits: pauses that end early when a partition is taken away or the bus closes.
+ * Wakes all waiters, so that pauses end early when a partition is revoked or the bus closes.
  *
- * Unlike a race of promises it keeps nothing behind when the wait is over.
+ * Unlike `Promise.race`, it retains nothing after a wait.
  */
 export class Signal {
   readonly #waiting = new Set<() => void>();
@@ -25,7 +25,7 @@ export class Signal {
   }
 }
 
-/** A promise and its two ends; `Promise.withResolvers` is not in Node 20. */
+/** A promise with its resolvers; `Promise.withResolvers` is not in Node 20. */
 export interface Deferred<T> {
   readonly promise: Promise<T>;
   resolve(value: T): void;
@@ -63,8 +63,8 @@ export class Slots {
 }
 
 /**
- * Lets timers and sockets have their turn. A refusal must take at least that long: a caller who tries again at once
- * would otherwise keep the process busy with promises, and never see the bus come back.
+ * Yields to timers and sockets. A failed publish must do so: otherwise a caller that retries at once would starve the
+ * event loop, and the bus could never reconnect.
  */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));

@@ -1,4 +1,4 @@
-/** Records that are deleted before a group has read them: told, never passed over in silence. */
+/** Records that are deleted before a group has read them are always reported. */
 import { randomUUID } from 'node:crypto';
 import { type RecordBatch, RetryLater } from '@muster/contracts';
 import { eventually, until } from '@muster/testing';
@@ -53,7 +53,7 @@ export function lossContract(world: BusWorld): void {
         },
       });
       await reader.ready;
-      // What is published may be deleted before it is read: once more, until some of it was.
+      // Records may be deleted before they are read, so publish until some are read.
       const publishUntilBatch = (count: number): Promise<number> =>
         eventually(
           `batch ${count} is read`,

@@ -1,4 +1,4 @@
-/** Handlers that remember by themselves where they stand. */
+/** Handlers that store their own positions. */
 import { randomUUID } from 'node:crypto';
 import { partitionKey } from '@muster/contracts';
 import { until } from '@muster/testing';

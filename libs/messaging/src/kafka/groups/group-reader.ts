@@ -26,7 +26,7 @@ export class GroupReader {
     this.#link = new KafkaLink(brokers, busSettings(options), () => undefined);
   }
 
-  /** One round of questions. Never rejects: what went wrong is part of the reading. */
+  /** Polls the brokers once. Never rejects: errors are part of the result. */
   async read(): Promise<KafkaReading> {
     try {
       const reading = await this.#read(await this.#open());
@@ -38,7 +38,7 @@ export class GroupReader {
     }
   }
 
-  /** Never rejects: a doubt that stays comes again in the next round. */
+  /** Never rejects: an unresolved doubt returns in the next round. */
   async resolve(doubts: readonly Doubt[]): Promise<void> {
     for (let at = 0; at < doubts.length && this.#session !== null; at += PEEKS_AT_ONCE) {
       const { logs } = this.#session;
@@ -99,7 +99,7 @@ export class GroupReader {
 const problemOf = (error: unknown, doing: string): string => withRemedy(busErrorOf(error, doing).message);
 
 function limitOf(answers: readonly ListedGroup[][]): string {
-  // Brokers leave out what may not be seen, without saying so.
+  // Brokers silently omit groups that this client may not describe.
   if (answers.every(({ length }) => length === 0))
     return `no consumer group is visible: there is none, or Describe is not allowed on any. ${RIGHTS_HINT}`;
   const isCut = answers.some(({ length }) => length === GROUPS_PER_BROKER_MAX);

@@ -86,7 +86,7 @@ class CompactReader {
     return byte < 128 ? byte : byte - 128 + 128 * this.#varint();
   }
 
-  /** Returns where the bytes that it passes begin. */
+  /** Skips `count` bytes and returns their start offset. */
   #pass(count: number): number {
     return (this.#at += count) - count;
   }

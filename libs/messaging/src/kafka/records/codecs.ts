@@ -1,8 +1,7 @@
 /**
- * Packs and unpacks the records of a batch, by the number that Kafka gives each codec.
+ * Compresses and decompresses record batches by Kafka's codec number.
  *
- * Bounds what comes out: a batch of a megabyte may claim to hold thousands of them. Libraries are loaded when a codec is
- * met for the first time.
+ * Output is bounded, because a one-megabyte batch may expand to gigabytes. Each library is loaded on first use.
  */
 import { createRequire } from 'node:module';
 import { promisify } from 'node:util';
@@ -11,7 +10,7 @@ import type { CompressionCodecs } from 'kafkajs';
 import { type Compression, COMPRESSIONS } from '../../shared/kafka-options.js';
 import { lz4BytesMax, snappyBlocks } from './packed-sizes.js';
 
-/** Records of one batch, unpacked. Bytes; what producers send is a hundredth of it. */
+/** Limit for one decompressed batch, about a hundred times what producers send. Bytes. */
 export const UNPACKED_BYTES_MAX = 128 * 1024 * 1024;
 
 /** This process cannot read the codec at all, whatever is in the batch. */
@@ -82,14 +81,14 @@ export function codecOf(compression: Exclude<Compression, 'none'>): Codec {
   return known;
 }
 
-/** Unpacks what a batch says it was packed with. */
+/** Decompresses with the codec that the batch names. */
 export async function unpack(codecNumber: number, bytes: Buffer): Promise<Buffer> {
   const compression = COMPRESSIONS[codecNumber];
   if (compression === undefined) throw new RangeError(`codec ${codecNumber} is none of Kafka's`);
   return compression === 'none' ? bytes : codecOf(compression).unpack(bytes);
 }
 
-/** Teaches the client library the codecs that it lacks, for what it writes and for the older formats that it reads. */
+/** Registers the codecs with kafkajs, for writing and for reading older formats. */
 export function teachCodecs(codecs: typeof CompressionCodecs): void {
   for (const [number, compression] of COMPRESSIONS.entries()) {
     if (compression === 'none') continue;

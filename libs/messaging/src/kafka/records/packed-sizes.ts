@@ -1,18 +1,18 @@
 /**
- * How large packed bytes may become, told from their frames before a library makes room for them.
+ * Bounds the decompressed size from the frame headers, before a library allocates memory.
  *
- * Formats: LZ4 frame 1.6; raw snappy, and blocks of it behind the header that Java's producers write.
+ * Formats: LZ4 frame 1.6; raw snappy, and snappy blocks with the header that Java producers write.
  */
 import { Buffer } from 'node:buffer';
 
 const LZ4_MAGIC = 0x184d2204;
 const LZ4_BLOCK_BYTES: Readonly<Record<number, number>> = { 4: 0x1_0000, 5: 0x4_0000, 6: 0x10_0000, 7: 0x40_0000 };
-/** A byte of a compressed block stands for at most so many. */
+/** Maximum expansion of a compressed block. */
 const LZ4_RATIO_MAX = 255;
 const JAVA_SNAPPY = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0]);
 const JAVA_SNAPPY_HEAD_BYTES = 16;
 
-/** Most bytes that the frames hold unpacked; throws when that is more than `bytesMax`, or when they are cut. */
+/** Upper bound of the decompressed size. Throws if it exceeds `bytesMax` or a frame is truncated. */
 export function lz4BytesMax(packed: Buffer, bytesMax: number): number {
   let [at, sum] = [0, 0];
   while (at < packed.length) {
@@ -52,7 +52,7 @@ export function snappyBlocks(packed: Buffer, bytesMax: number): Buffer[] {
   return blocks;
 }
 
-/** What a raw block says of itself in its first bytes: base 128, least group first. */
+/** The decompressed size that a raw block declares, as a little-endian varint. */
 function snappyBytes(block: Buffer): number {
   let size = 0;
   for (let at = 0; at < 5; at++) {

@@ -1,9 +1,9 @@
 /**
- * Reads the record batches of a fetch, in place of the client library's own reader: the same result for less than half
- * of the time, since a record is read by numbers and not by objects for each of its fields.
+ * Decodes fetched record batches in place of kafkajs: the same result in less than half the time, because fields are
+ * read as plain numbers instead of objects.
  *
- * A batch that nobody can read becomes one record that says why, so that the records around it go on. Takes batches of
- * format 2; older ones it leaves to the library. Format: KIP-98, "RecordBatch".
+ * An unreadable batch becomes one record with the reason, so that other records are unaffected. Handles format 2
+ * (KIP-98, "RecordBatch") and leaves older formats to kafkajs.
  */
 import { Buffer } from 'node:buffer';
 import { CodecMissing, unpack } from './codecs.js';
@@ -14,11 +14,11 @@ export interface FetchCursor {
   offset: number;
 }
 
-/** What is named here of the fields that the library expects. */
+/** A record as kafkajs expects it; only the fields used here are named. */
 export interface FetchedRecord {
   readonly [field: string]: unknown;
   readonly offset: string;
-  /** Why the batch could not be read; the value is the batch as it was then. */
+  /** Why the batch is unreadable; `value` then holds the raw batch. */
   readonly unreadable?: string;
 }
 export type FetchReader = (cursor: FetchCursor) => Promise<readonly FetchedRecord[]>;
@@ -104,7 +104,7 @@ function factsOf(bytes: Buffer, attributes: number): BatchFacts {
   };
 }
 
-/** Stands at the end of its batch, so that reading goes on behind it. */
+/** A placeholder with the batch's last offset, so that reading continues after it. */
 function unreadable(bytes: Buffer, facts: BatchFacts, error: unknown): FetchedRecord {
   const why = error instanceof Error ? error.message : String(error);
   return {
@@ -155,7 +155,7 @@ class RecordReader {
     const value = this.bytes();
     const headers = this.headers();
     if (this.at > end) throw new RangeError('a record is longer than it says');
-    // A later build of the format may have more to say of a record.
+    // Skip fields that a later version of the format may add.
     this.at = end;
     return {
       magicByte: MAGIC,
@@ -174,7 +174,7 @@ class RecordReader {
   }
 
   private headers(): Record<string, Buffer | null | (Buffer | null)[]> {
-    // Without a prototype: names come from whoever writes to the topic.
+    // No prototype: header names are untrusted.
     const headers = Object.create(null) as Record<string, Buffer | null | (Buffer | null)[]>;
     for (let left = this.varint(); left > 0; left--) {
       const name = this.bytes()?.toString('utf8') ?? '';

@@ -1,8 +1,8 @@
 /**
- * How a connection says who it is (SASL), in the words of the client library.
+ * SASL options for kafkajs.
  *
- * Passwords are asked for at each log-in, so that a new one needs no restart. Bearer tokens are sent here: the library
- * takes a refusal of them for consent, and only wonders later why the broker hangs up.
+ * The password is read at each log-in, so a new one needs no restart. OAUTHBEARER is implemented here because kafkajs
+ * treats a rejected token as success, and fails only when the broker disconnects.
  */
 import { Buffer } from 'node:buffer';
 import type { KafkaConfig, Mechanism } from 'kafkajs';
@@ -23,7 +23,7 @@ export function logInOf(sasl: KafkaSasl): NonNullable<KafkaConfig['sasl']> {
   } as NonNullable<KafkaConfig['sasl']>;
 }
 
-/** RFC 7628, without an identity to act for. */
+/** RFC 7628, without an authorization identity. */
 function bearer(token: () => string | Promise<string>): Mechanism {
   return {
     mechanism: 'oauthbearer',

@@ -13,7 +13,7 @@ export type OpenSocket = (to: {
 
 const LITERAL = '.ipv6-literal.net';
 
-/** The client library cuts an address at its first colon: those of IPv6 go through it under the name of Windows. */
+/** kafkajs splits an address at its first colon, so IPv6 addresses are passed as Windows-style literal names. */
 export const seedOf = (broker: string): string =>
   broker.replace(/^\[(.*)\]/, (_, address: string) => `${address.replaceAll(':', '-')}${LITERAL}`);
 const addressOf = (host: string): string =>

@@ -1,7 +1,4 @@
-/**
- * Gets bearer tokens from an identity provider by the client's own name and secret (RFC 6749, 4.4), and keeps one for as
- * long as it is good.
- */
+/** Fetches bearer tokens with the client credentials grant (RFC 6749, 4.4), and caches each while it is valid. */
 
 export interface TokenClientOptions {
   readonly url: string;
@@ -11,7 +8,7 @@ export interface TokenClientOptions {
 }
 
 const ANSWER_WITHIN_MS = 5000;
-/** A token is replaced when a fifth of its time is left: brokers end sessions with it. */
+/** Renew a token with a fifth of its lifetime left: brokers end sessions when it expires. */
 const USED_SHARE = 0.8;
 const LIFE_S_DEFAULT = 300;
 

@@ -1,6 +1,6 @@
 /**
- * Makes topics that are missing, and takes those that exist as they are, as long as no record would be lost there. Says
- * what people may want to change, and what only they can.
+ * Creates missing topics, and accepts existing ones unless they would lose records. Reports the settings that an
+ * operator should or must change.
  */
 import { BusError, type TopicSpec } from '@muster/contracts';
 import type { Admin, ITopicMetadata } from 'kafkajs';
@@ -20,9 +20,9 @@ import {
 } from './wanted-topic.js';
 
 const POLL_MS = 50;
-/** As the protocol numbers where a setting comes from. */
+/** The protocol's config source for a topic-level setting. */
 const SET_FOR_THE_TOPIC = 1;
-/** Topics of which was told already, by client. */
+/** Topics already reported, per link. */
 const told = new WeakMap<KafkaLink, Set<string>>();
 
 export async function ensureKafkaTopics(link: KafkaLink, topics: readonly TopicSpec[]): Promise<void> {
@@ -46,7 +46,7 @@ async function create(link: KafkaLink, missing: readonly TopicSpec[], brokers: B
   const faults = await tryToCreate(link, missing, copiesFor(brokers));
   const unfit = missing.filter(({ name }) => faults.get(name)?.type === 'INVALID_REPLICATION_FACTOR');
   if (unfit.length > 0 && brokers.copies === undefined) {
-    // Some services know better how many copies there are to be.
+    // Some Kafka services dictate the replication factor, so retry with their default.
     for (const { name } of unfit) faults.delete(name);
     for (const [name, fault] of await tryToCreate(link, unfit, -1)) faults.set(name, fault);
   }
@@ -62,7 +62,7 @@ async function create(link: KafkaLink, missing: readonly TopicSpec[], brokers: B
   );
 }
 
-/** What went wrong, by topic; another process that was faster is no fault. */
+/** Returns errors by topic. A topic that another process created first is not an error. */
 async function tryToCreate(
   link: KafkaLink,
   topics: readonly TopicSpec[],
@@ -95,7 +95,7 @@ function named(error: unknown): { readonly type: string; readonly message: strin
   return { type, message };
 }
 
-/** Else it is not for us: we have no right to it, or the service has no such request. */
+/** Other errors mean that permission is missing, or that the service does not support the request. */
 const isRetriable = (error: unknown): boolean => !(error instanceof BusError) || error.retriable;
 
 const errorsOf = (error: unknown): readonly unknown[] => {
@@ -103,12 +103,12 @@ const errorsOf = (error: unknown): readonly unknown[] => {
   return Array.isArray(several) && several.length > 0 ? several : [error];
 };
 
-/** Sets what nobody has set yet, if we may; returns the topic as it is then. */
+/** Applies settings that the topic does not set itself, if permitted. Returns the resulting topic. */
 async function complete(link: KafkaLink, topic: TopicSpec, found: ExistingTopic): Promise<ExistingTopic> {
   const missing = missingSettings(topic, found);
   if (found.settings === null || Object.keys(missing).length === 0) return found;
   const { ConfigResourceTypes } = await link.library();
-  // The request replaces all that was set for the topic: it has to repeat what is to stay.
+  // The request replaces all topic-level settings, so it must repeat the existing ones.
   const own = [...found.settings].filter(([, { isOwn }]) => isOwn).map(([name, { value }]) => [name, value] as const);
   const configEntries = [...own, ...Object.entries(missing)].map(([name, value]) => ({ name, value }));
   try {
@@ -183,7 +183,7 @@ async function readyTopics(admin: Admin, names: readonly string[]): Promise<read
   }
 }
 
-/** Null where we may not read them: the topics may be as good as ours. */
+/** Null if reading them is not permitted; the topics may still be fine. */
 async function settingsOf(
   link: KafkaLink,
   names: readonly string[],

@@ -1,4 +1,4 @@
-/** How many partitions a topic has, asked once in a while. */
+/** A cache of the partition count of each topic. */
 import { BusError } from '@muster/contracts';
 import { Signal } from '../../shared/signal.js';
 import { rootFault } from '../kafka-errors.js';
@@ -6,7 +6,7 @@ import type { KafkaLink } from '../kafka-link.js';
 
 /** A topic that was given more partitions is noticed after this long, later than by consumers. Milliseconds. */
 const KEEP_MS = 60_000;
-/** A topic that was just created may not be known to every broker yet: so often, and so long apart, it is asked for. */
+/** Retries, because a new topic may not be known to every broker yet. */
 const TRIES_MAX = 5;
 const TRY_EVERY_MS = 100;
 

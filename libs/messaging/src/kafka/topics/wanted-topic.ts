@@ -1,10 +1,7 @@
-/**
- * How a topic should be set, what of that is missing in one that exists, and the commands with which people mend it.
- * Pure.
- */
+/** The desired settings of a topic, how an existing one differs, and the commands to fix it. Pure. */
 import type { TopicSpec } from '@muster/contracts';
 
-/** What is set for one topic, and whether somebody set it for this topic alone. */
+/** `isOwn` is true for a topic-level setting, false for an inherited one. */
 export interface TopicSetting {
   readonly value: string;
   readonly isOwn: boolean;
@@ -13,7 +10,7 @@ export interface TopicSetting {
 export interface ExistingTopic {
   readonly name: string;
   readonly partitionCount: number;
-  /** Copies of the partition that has the fewest. Count. */
+  /** The lowest replica count of any partition. */
   readonly replicaCount: number;
   /** Null when this process may not read them. */
   readonly settings: ReadonlyMap<string, TopicSetting> | null;
@@ -21,17 +18,17 @@ export interface ExistingTopic {
 
 /** The brokers as far as topics depend on them. */
 export interface BrokerFacts {
-  /** As a client is told of them: `host:port,host:port`. */
+  /** Bootstrap addresses: `host:port,host:port`. */
   readonly addresses: string;
   readonly count: number;
-  /** Copies that the settings ask for. */
+  /** The configured replication factor. */
   readonly copies?: number | undefined;
 }
 
-/** With three copies one broker may be lost, and what was acknowledged is still held twice. */
+/** With three replicas, acknowledged records still have two after the loss of one broker. */
 const COPIES = { wanted: 3, inSyncMin: 2 } as const;
 
-/** Copies for a new topic; -1 leaves it to the brokers. */
+/** Replication factor for a new topic; -1 uses the brokers' default. */
 export const copiesFor = ({ count, copies }: BrokerFacts): number =>
   copies ?? (count >= COPIES.wanted ? COPIES.wanted : -1);
 
@@ -46,7 +43,7 @@ export function settingsFor(spec: TopicSpec, copies: number): Readonly<Record<st
   };
 }
 
-/** What may be changed in an existing topic without overruling anybody. */
+/** Settings to apply to an existing topic without overriding explicit ones. */
 export function missingSettings(spec: TopicSpec, { settings }: ExistingTopic): Readonly<Record<string, string>> {
   const wanted = settingsFor(spec, -1);
   const names = ['cleanup.policy', 'message.timestamp.type'];
@@ -65,7 +62,7 @@ export function whyUnusable(spec: TopicSpec, { name, settings }: ExistingTopic, 
   return `topic '${name}' has cleanup ${cleanup}, wanted is delete: it would keep only the latest record of each key. Change it: ${alterCommand(name, 'cleanup.policy', 'delete', brokers)}`;
 }
 
-/** What people should know of a topic that is used as it is. */
+/** Warnings about an existing topic that is used unchanged. */
 export function remarksOn(spec: TopicSpec, existing: ExistingTopic, brokers: BrokerFacts): readonly string[] {
   const { name, partitionCount, replicaCount, settings } = existing;
   const remarks: string[] = [];
