@@ -1,4 +1,4 @@
-/** Where style and script of the page `/docs` lie: they ship with the generator. Bundles bring them along. */
+/** The folder with the style and script of `/docs`, found through `@nestjs/swagger`. Bundles include a copy. */
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 

@@ -1,8 +1,8 @@
 /**
- * What a service says of itself: where to look at `/`, OpenAPI at `/docs` (page) and `/docs-json` (document).
+ * Serves links at `/`, and OpenAPI at `/docs` (page) and `/docs-json` (document).
  *
- * The document is made when first asked for, of what the service describes and the routes that Fastify knows. Nest's
- * generator would find nothing more, and held up the main loop for 0.7 s, or 3 s on a busy machine, while it was loaded.
+ * The document is built on first request from the service's description and Fastify's routes. Nest's generator would
+ * add nothing, and loading it blocks the main loop for 0.7 s, or 3 s on a busy machine.
  */
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
@@ -35,7 +35,7 @@ export function serveApiDocs(
   server.get('/docs', (_, reply) => reply.type('text/html; charset=utf-8').send(page(host.service)));
   server.get<{ Params: { asset: string } }>('/docs/:asset', (request, reply) => {
     const type = ASSETS[request.params.asset];
-    // The page, as some type it.
+    // `/docs/` with a trailing slash.
     if (request.params.asset === '') return reply.redirect('../docs');
     if (type === undefined) return reply.callNotFound();
     return reply
@@ -43,7 +43,7 @@ export function serveApiDocs(
       .header('Cache-Control', 'max-age=86400')
       .send(createReadStream(join(assetsFolder(), request.params.asset)));
   });
-  // From here on: those of the application.
+  // Routes added from here on are the application's.
   server.addHook('onRoute', ({ url, method }) => {
     const path = url.replaceAll(/:([^/]+)/g, '{$1}');
     for (const each of [method].flat())
@@ -51,7 +51,7 @@ export function serveApiDocs(
   });
 }
 
-/** What is known of a route that the service says nothing about. */
+/** The default entry for an undocumented route. */
 const undescribed = (path: string): object => ({
   parameters: [...path.matchAll(/\{([^}]+)\}/g)].map(([, name]) => ({
     name,
@@ -62,7 +62,7 @@ const undescribed = (path: string): object => ({
   responses: { 200: { description: '' } },
 });
 
-/** For somebody who knows no more than the address. What only some services have is asked for. */
+/** Entry links for `/`. The cluster link appears only if the service has that route. */
 function linksOf(hasRoute: (url: string) => boolean): Record<string, string> {
   const common = { docs: '/docs', ready: '/health/ready', metrics: '/metrics' };
   return hasRoute('/cluster/status') ? { cluster: '/cluster/status', ...common } : common;
@@ -87,7 +87,7 @@ async function createDocument(
     info: { title: `Muster ${service}`, version },
     servers: [],
     ...document,
-    // What all services have stands last.
+    // The group common to all services comes last.
     tags: [...groups, COMMON].map((name) => ({ name })),
   };
 }

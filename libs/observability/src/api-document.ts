@@ -23,7 +23,7 @@ export function* operationsOf({ paths }: ApiDocument): Iterable<{
       yield { path, method, operation: operation as Operation };
 }
 
-/** Names what has no name, describes refusals, and adds the schemas that are referred to. */
+/** Adds missing operation ids, error bodies and referenced schemas. */
 export function complete(document: ApiDocument): void {
   for (const { path, method, operation } of operationsOf(document)) {
     operation.operationId ??= idOf(method, path);
@@ -48,7 +48,7 @@ function idOf(method: string, path: string): string {
 const refusal = (description: string): { readonly description: string; readonly content?: object } =>
   answerOf(description, errorBodySchema) as { readonly description: string; readonly content?: object };
 
-/** By name, with those that they refer to themselves. */
+/** The schemas that `part` references, directly or indirectly, by name. */
 function referredIn(part: object): Record<string, object> {
   const all = namedSchemas();
   const found = new Set<string>();

@@ -1,4 +1,4 @@
-/** Answers what the HTTP parser refuses, in the form of all other errors: no request ever comes of it. */
+/** Answers HTTP parser errors, which never become requests, in the standard error format. */
 import type { ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { errorResponse } from './error-response.js';
@@ -13,10 +13,10 @@ const REASONS: Readonly<Record<string, readonly [statusCode: number, reason: str
   ERR_HTTP_REQUEST_TIMEOUT: [408, 'the request did not arrive whole in time'],
 };
 
-/** A greeting that failed: there is nothing yet that an answer could go over. */
+/** TLS handshake failures: no response can be sent. */
 const OF_TLS = /^(ERR_SSL|ERR_TLS|EPROTO)/;
 
-/** `answering` is the answer under way on that connection; one that has begun can only be cut. */
+/** `answering` is the connection's current response; if it has started, the socket is only destroyed. */
 export function answerClientError(error: Error, socket: Duplex, answering: ServerResponse | undefined): void {
   const code = 'code' in error ? String(error.code) : '';
   if (code !== 'ECONNRESET' && !OF_TLS.test(code) && socket.writable && answering?.headersSent !== true) {

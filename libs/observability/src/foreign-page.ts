@@ -1,9 +1,8 @@
 /**
- * Tells whether a request comes from a web page of somebody else, which a browser sends with the rights of whoever sits
- * before it: inside the network, and past every firewall. Pure.
+ * Detects cross-site requests (CSRF), which a browser sends with its user's rights and from behind the firewall. Pure.
  *
  * A browser names the page in `Origin`, and over HTTPS or at `localhost` in `Sec-Fetch-Site` too; pages can forge
- * neither. Programs send none of them, and are not judged here.
+ * neither. Programs send neither header and are not checked.
  */
 import { isIP } from 'node:net';
 
@@ -16,7 +15,7 @@ export interface PageRequest {
 
 /** Methods that change nothing (RFC 9110, section 9.2.1). */
 const SAFE_METHODS = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE']);
-/** What a page of our own sends, and a person who typed the address. */
+/** `Sec-Fetch-Site` values for our own pages and for a typed address. */
 const OWN_SITES = new Set(['same-origin', 'none']);
 
 /** Null when the request may go on; else why not. `ownNames`: host names under which this service is reached. */
@@ -31,9 +30,9 @@ export function whyForeign(request: PageRequest, ownNames: readonly string[]): s
   if (origin === undefined && site === undefined) return null;
   if (site !== undefined && !OWN_SITES.has(site)) return `it comes from a web page of another origin${named(origin)}`;
   const isOwnPage = site === 'same-origin';
-  // Only the service itself, or its proxy, has a certificate for its name: nobody can lead that name elsewhere.
+  // DNS rebinding fails over HTTPS: only the service or its proxy has a certificate for the name.
   if (isOwnPage && origin?.startsWith('https://') === true) return null;
-  // A proxy puts its own address into `Host`. Pages of others cannot send the other header unasked.
+  // A proxy rewrites `Host`. Foreign pages cannot send `X-Forwarded-Host` without a preflight.
   const hosts = [header('host'), header('x-forwarded-host')];
   if (origin !== undefined && !isOwnPage && !hosts.some((host) => isOriginOf(origin, host)))
     return `it comes from a web page of another origin${named(origin)}`;
@@ -50,7 +49,7 @@ function isOriginOf(origin: string, host: string | undefined): boolean {
   if (host === undefined || !URL.canParse(origin)) return false;
   const { protocol, host: originHost } = new URL(origin);
   const url = `${protocol}//${host.trim()}`;
-  // Without the port where it is the usual one of the scheme.
+  // `URL` drops the default port of the scheme.
   return originHost !== '' && URL.canParse(url) && new URL(url).host === originHost;
 }
 
@@ -62,6 +61,6 @@ function hostNameOf(host: string | undefined): string | null {
 
 const plain = (name: string): string => name.toLowerCase().replaceAll(/^\[|\]$|\.$/g, '');
 
-/** Nobody outside can give an address to a name without a dot, and an address is what it is. */
+/** An outsider can rebind neither an IP address nor a name without a dot. */
 const isOurs = (name: string, ownNames: readonly string[]): boolean =>
   isIP(name) !== 0 || !name.includes('.') || name.endsWith('.localhost') || ownNames.some((own) => plain(own) === name);

@@ -1,12 +1,12 @@
 /**
- * What a service knows of its own state, read at once when somebody asks.
+ * The readiness checks and lifecycle phase of a service.
  *
- * Holds no results: a check reads live state and never waits, so that a health answer costs nothing and is never old.
+ * Nothing is cached: checks read live state synchronously, so that a health response is cheap and never stale.
  */
 
 export interface CheckState {
   readonly ok: boolean;
-  /** Why not, or a word on how it is. */
+  /** The reason for a failure, or a short status. */
   readonly detail?: string;
 }
 
@@ -37,7 +37,7 @@ export class HealthRegistry {
     this.checks.delete(name);
   }
 
-  /** Tells which boot of this node answers, so that whoever probes knows it met the one it looked for. */
+  /** Sets the incarnation in liveness responses, so that a prober can identify this process. */
   announceIncarnation(incarnation: number): void {
     this.incarnation = incarnation;
   }

@@ -1,4 +1,4 @@
-/** Gives the parts of the host to whoever injects them, in every module. */
+/** Makes the parts of the host injectable in every module. */
 import { type DynamicModule, Module } from '@nestjs/common';
 import { HealthRegistry } from './health-registry.js';
 import { METRICS } from './metrics.js';

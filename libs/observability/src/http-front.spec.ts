@@ -40,7 +40,7 @@ test('a connection that was made before the end is still taken, and its request 
   const client = connect(port, '127.0.0.1');
   client.write('GET / HTTP/1.1\r\nHost: front\r\n\r\n');
   const answered = new Promise((resolve, reject) => client.once('data', resolve).once('error', reject));
-  // The system has made it by then; the server has not heard of it.
+  // By then the kernel has established the connection, but the server has not accepted it.
   await new Promise<void>((resolve) => process.nextTick(resolve));
   await Promise.all([answered, front.close()]);
   expect(String(await answered)).toMatch(/^HTTP\/1\.1 503 /);

@@ -1,9 +1,9 @@
 /**
  * The listening socket of a service, open before the application exists and until it is gone.
  *
- * Answers health and metrics itself, so that they work while the application starts, waits for its bus or drains;
- * offers a request to the raw handler next (data path), and gives the rest to the application. What a web page of
- * somebody else sends reaches neither, unless it is a mere question.
+ * It serves health and metrics itself, so that they work while the application starts, waits for its bus or drains.
+ * Other requests go to the raw handler (data path) first, then to the application. Cross-site requests reach neither
+ * unless they are read-only.
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
@@ -23,7 +23,7 @@ import { httpsServer } from './tls/https-server.js';
 /** Gets a request before the application; true means that it has taken it, false that it left it untouched. */
 export type RawHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
-/** Gets a connection that is to speak another protocol, with what came of it already. */
+/** Takes over a connection for an HTTP upgrade; `head` holds the bytes already read. */
 export type UpgradeHandler = (request: IncomingMessage, stream: Duplex, head: Buffer) => void;
 
 export interface FrontIdentity extends SelfIdentity {
@@ -40,16 +40,16 @@ export interface FrontTls {
   readonly allowPlain: boolean;
 }
 
-/** Longer than the idle time of usual proxies (60 s), so that it is them who close idle connections. Milliseconds. */
+/** Longer than the usual proxy idle timeout (60 s), so that the proxy closes first. Milliseconds. */
 const KEEP_ALIVE_MS = 72_000;
 /**
- * How long requests under way may go on after the end of the service began. Milliseconds. The rest of the time that an
- * end may take is for what comes after them, such as the bus.
+ * How long in-flight requests may continue after shutdown begins. Milliseconds. The rest of the shutdown time is for
+ * later steps, such as closing the bus.
  */
 const DRAIN_MS = 8_000;
-/** What they get of it in any case, however long the application took to leave. Milliseconds. */
+/** The minimum time for in-flight requests, however long the application took to leave. Milliseconds. */
 const DRAIN_MS_MIN = 2_000;
-/** How long a connection without a request may live on then: its request may be on the way. Milliseconds. */
+/** Grace period for idle connections at close, because a request may be in transit. Milliseconds. */
 const IDLE_DRAIN_MS = 200;
 
 export class HttpFront {
@@ -60,15 +60,12 @@ export class HttpFront {
   private application: RequestListener | null = null;
   private takesUpgrade: (request: IncomingMessage) => boolean = () => false;
   private isOpen = false;
-  /** When the end began, by the monotonic clock; null before. */
+  /** Monotonic time at which shutdown began; null before. */
   private drainsSinceMs: number | null = null;
   private isClosing = false;
-  /**
-   * Every connection with the answer that it waits for; null: none. The server's own notion of idle leaves out those that
-   * never had a request.
-   */
+  /** Each connection with its pending response, or null. Node's idle tracking misses never-used connections. */
   private readonly connections = new Map<Duplex, ServerResponse | null>();
-  /** Connections that speak TLS, or are about to. The server's own notion of all leaves out those that greet. */
+  /** The raw sockets of the HTTPS server. `closeAllConnections` misses those still in the handshake. */
   private readonly beneathTls = new Set<Socket>();
 
   /** `drainMs` is how long requests under way may go on after `drain`. Milliseconds. */
@@ -119,7 +116,7 @@ export class HttpFront {
     this.rawHandler = handler;
   }
 
-  /** Without it, and where `takes` says no, a request to upgrade is one like any other. */
+  /** Without a handler, or if `takes` returns false, an upgrade request is treated as a normal request. */
   offerUpgrades(handler: UpgradeHandler, takes: (request: IncomingMessage) => boolean = () => true): void {
     this.takesUpgrade = takes;
     this.server.on('upgrade', (request: IncomingMessage, stream: Duplex, head: Buffer) => {
@@ -144,18 +141,18 @@ export class HttpFront {
     this.isOpen = true;
   }
 
-  /** From here on every answer asks its client to come back on another connection, best to another node. */
+  /** Adds `Connection: close` to all further responses, so that clients reconnect, ideally to another node. */
   drain(): void {
     this.drainsSinceMs ??= performance.now();
   }
 
-  /** Takes no new connections, lets requests end as long as there is time, then cuts what is left. */
+  /** Stops accepting, lets requests finish within the drain time, then closes the remaining connections. */
   close(): Promise<void> {
     if (this.isClosing || !this.server.listening) return Promise.resolve();
     this.isClosing = true;
     this.drain();
     return new Promise((resolve) => {
-      // Not within the timer: on a late one, requests that came meanwhile are read only after it.
+      // Deferred, because a late timer runs before requests that arrived meanwhile are read.
       const cutIdle = setTimeout(
         () => setImmediate(() => this.connections.forEach((answer, socket) => answer === null && socket.destroy())),
         IDLE_DRAIN_MS,
@@ -169,7 +166,7 @@ export class HttpFront {
         clearTimeout(cutAll);
         resolve();
       };
-      // The system cuts connections that are made and not yet taken. They are taken between two immediates.
+      // Closing resets connections in the accept backlog. Node accepts them between two immediates.
       setImmediate(() => setImmediate(() => this.server.close(closed)));
     });
   }
@@ -196,7 +193,7 @@ export class HttpFront {
   }
 
   private track(socket: Socket, response: ServerResponse): void {
-    // One that came without TLS to a server that speaks it.
+    // A plain connection to the HTTPS server.
     if (!this.connections.has(socket)) this.greet(socket);
     this.connections.set(socket, response);
     response.on('close', () => {
@@ -207,7 +204,7 @@ export class HttpFront {
   private route(request: IncomingMessage, response: ServerResponse): void {
     if (this.drainsSinceMs !== null) response.setHeader('Connection', 'close');
     const path = pathOf(request.url ?? '/');
-    // Health checks within a container, and no others, may do without TLS.
+    // Only local callers, such as container health checks, may skip TLS.
     const mayAskSelf =
       !this.isPlainHere(request.socket) || isLoopback((request.socket.remoteAddress ?? '').replace('::ffff:', ''));
     if (
@@ -236,12 +233,12 @@ export class HttpFront {
     this.application(request, response);
   }
 
-  /** It came without TLS to a service that speaks it. */
+  /** True for a plain connection to a service that requires TLS. */
   private isPlainHere(socket: Socket): boolean {
     return this.tls !== null && !this.tls.allowPlain && !('encrypted' in socket);
   }
 
-  /** Null when the request may go on, else what answers it. */
+  /** Null if the request is allowed, otherwise a function that sends the refusal. */
   private refusalOf(
     { method = '', headers, socket }: IncomingMessage,
     isUpgrade: boolean,
@@ -253,7 +250,7 @@ export class HttpFront {
     return foreign === null ? null : (response) => refuseForeign(response, foreign);
   }
 
-  /** An exception of the data path costs one request, not the process with all its others. */
+  /** An exception in the data path fails one request, not the whole process. */
   private answerRaw(handler: RawHandler, request: IncomingMessage, response: ServerResponse): boolean {
     try {
       return handler(request, response);
@@ -276,7 +273,7 @@ export class HttpFront {
   }
 }
 
-/** An offer that any client may make on the way (`curl --http2`), and that is declined by an ordinary answer. */
+/** Any client may offer an h2c upgrade (`curl --http2`); a normal response declines it. */
 const isToHttp2 = (upgrade = ''): boolean => /(^|[\s,])h2c([\s,]|$)/i.test(upgrade);
 
 const refusePlain = (response: ServerResponse): void =>
@@ -289,7 +286,7 @@ const refusePlain = (response: ServerResponse): void =>
 const refuseForeign = (response: ServerResponse, reason: string): void =>
   json(response, 403, { statusCode: 403, code: 'FOREIGN_PAGE', message: `nothing was done: ${reason}` });
 
-/** The phrase tells agents what is meant, who read no body. */
+/** Agents read no body, so the status text gives the reason. */
 function refuseUncertified(response: ServerResponse, message: string): void {
   response.statusMessage = 'Certificate Required';
   json(response, 403, { statusCode: 403, code: 'CERTIFICATE_REQUIRED', message });

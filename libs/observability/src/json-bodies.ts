@@ -1,6 +1,6 @@
 /**
- * Has JSON bodies read as Fastify does, but none that is nested without end: that would stop the service for seconds.
- * Other bodies are refused: any web page can send text and forms.
+ * Parses JSON bodies as Fastify does, but rejects deep nesting, which would block the service for seconds. Other
+ * content types are refused, because any web page can send text and forms.
  */
 import { JSON_NESTING_MAX, surveyJson } from '@muster/contracts';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';

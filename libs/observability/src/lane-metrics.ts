@@ -1,4 +1,4 @@
-/** What is counted of direct lanes, under the name of the service whose lanes they are. */
+/** Metrics of direct lanes, prefixed with the name of the service. */
 import { Counter, type Registry } from 'prom-client';
 
 export class LaneMetrics {

@@ -1,8 +1,8 @@
 /**
  * The logger of a process: JSON lines for machines, or one readable line each for a terminal.
  *
- * Writes beside the event loop: a reader of standard output that stops reading (a paused terminal, a full log driver)
- * costs log entries, which are counted, and never the beats of a member that is well.
+ * Writes are asynchronous. If standard output blocks (a paused terminal, a full log driver), entries are dropped and
+ * counted, and heartbeats are never delayed.
  */
 import { destination, type Logger as PinoLogger, pino } from 'pino';
 import { prettyLine } from './pretty-line.js';
@@ -12,21 +12,21 @@ export interface LoggingOptions {
   readonly nodeId: string;
   readonly level: string;
   readonly format: 'json' | 'pretty';
-  /** Called for every entry that is given up because nobody reads. */
+  /** Called for every entry that is dropped because the buffer is full. */
   readonly onDrop?: () => void;
   /** Where to write. Default: standard output. */
   readonly fd?: number;
-  /** How long the end waits for a slow reader, or a slow disk. Milliseconds, > 0. Default 500. */
+  /** How long `close` waits for a slow reader or disk. Milliseconds, > 0. Default 500. */
   readonly closeMsMax?: number;
 }
 
 export interface Logging {
   readonly logger: PinoLogger;
-  /** Writes what waits, for a moment at most; entries that come later are lost. */
+  /** Flushes for at most `closeMsMax`; later entries are lost. */
   readonly close: () => Promise<void>;
 }
 
-/** What may wait for a slow reader. Bytes. */
+/** Buffer limit for a slow reader. Bytes. */
 const WAITING_BYTES_MAX = 1024 * 1024;
 const CLOSE_MS_MAX = 500;
 
@@ -56,7 +56,7 @@ export function createLogging({
   );
   return {
     logger,
-    // Whoever asks again waits for the same end: a second fault must not cut off what the first one logged.
+    // Repeated calls share one promise: a second fault must not cut off what the first one logged.
     close: () =>
       (closing ??= new Promise((resolve) => {
         const giveUp = setTimeout(() => {

@@ -5,14 +5,14 @@ import { AppError } from './app-error.js';
 const FILTERS = ['service', 'status', 'zone'] as const;
 type Filter = (typeof FILTERS)[number];
 
-/** Beside the filters: how sure the answer is. */
+/** Accepted parameters that are not filters. */
 const OTHERS: readonly string[] = ['consistency'];
 
 export type MemberTest = (member: Pick<MemberStatusView, Filter>) => boolean;
 
 /**
- * Several values of one filter, repeated or after commas, are alternatives; several filters hold together. An empty one
- * filters nothing. What is no parameter is refused: whoever filters by it would take all members for the answer.
+ * Values of one filter, repeated or comma-separated, are ORed; filters are ANDed. An empty filter matches all. Unknown
+ * parameters are rejected, because the caller would mistake the unfiltered list for a result.
  */
 export function memberQuery(url: string): MemberTest {
   const at = url.indexOf('?');

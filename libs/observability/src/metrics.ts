@@ -1,8 +1,8 @@
 /**
- * The metrics registry of a service, with what every process tells of itself.
+ * The metrics registry of a service, with the standard process metrics.
  *
- * Measured when scraped: the library's own defaults sample the event loop a hundred times a second, which adds up over
- * many small processes.
+ * They are measured at scrape time: prom-client's defaults sample the event loop a hundred times a second, which adds
+ * up over many small processes.
  */
 import { Counter, Gauge, Registry } from 'prom-client';
 import type { HealthRegistry } from './health-registry.js';
@@ -67,7 +67,7 @@ export function createMetrics({ service, nodeId, version }: MetricsLabels): Regi
   return registry;
 }
 
-/** Readiness as dashboards and alerts want it: the whole, and each check. */
+/** Exposes overall readiness and each check as gauges. */
 export function exposeReadiness(registry: Registry, health: HealthRegistry): void {
   read(registry, 'muster_service_ready', 'Whether the service takes traffic, 1 or 0.', () =>
     health.readiness().ready ? 1 : 0,

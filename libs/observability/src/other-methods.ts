@@ -1,4 +1,4 @@
-/** Tells whoever takes the wrong method for a path that there is such a path, and which methods it takes. */
+/** Answers 405 with an `Allow` header when a known path is requested with the wrong method. */
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { AppError } from './app-error.js';
 import { pathOf, SELF_PATHS } from './self-answers.js';

@@ -1,6 +1,6 @@
 /**
- * `GET http://host/path`, as clients write that take a server for their proxy, means `GET /path` with that host: the
- * header `Host` does not count then (RFC 9112, 3.2.2).
+ * Rewrites the absolute form `GET http://host/path`, which clients send to proxies, to `GET /path`. Its host replaces
+ * the `Host` header (RFC 9112, 3.2.2).
  */
 import type { IncomingMessage } from 'node:http';
 

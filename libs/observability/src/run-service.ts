@@ -31,7 +31,7 @@ const system: ProcessPort = {
   say: (line) => void process.stderr.write(`${line}\n`),
 };
 
-/** `startGraceMs`: how long an end waits for a start that is under way. Milliseconds, > 0. */
+/** `startGraceMs`: how long a shutdown waits for a start in progress. Milliseconds, > 0. */
 export async function runService<C extends HostedConfig>(
   definition: ServiceDefinition<C>,
   at: ProcessPort = system,
@@ -59,7 +59,7 @@ export async function runService<C extends HostedConfig>(
   }
 }
 
-/** The log is written beside the event loop: it gets a moment to catch up. */
+/** Logging is asynchronous, so flush before exiting. */
 async function leave(running: RunningService | null, code: number, at: ProcessPort): Promise<void> {
   await running?.closeLog();
   at.exit(code);
@@ -83,7 +83,7 @@ function endOnSignals(starting: Promise<RunningService>, at: ProcessPort, startG
   at.on('SIGINT', () => end('SIGINT'));
 }
 
-/** A signal that comes during the start waits for it, so that what has begun is ended in order. */
+/** A signal during the start waits for it to finish, so that the shutdown is orderly. */
 async function close(
   starting: Promise<RunningService>,
   signal: string,
@@ -96,7 +96,7 @@ async function close(
   }, startGraceMs);
   const running = await starting.catch(() => null);
   clearTimeout(startIsLate);
-  // A start that failed says so itself and ends the process.
+  // `runService` reports a failed start and exits.
   if (running === null) return;
   try {
     await running.close();

@@ -1,6 +1,6 @@
 /**
- * What a service says of itself whatever state it is in: whether it runs, whether it should get traffic, its metrics.
- * `/health` and `/actuator/health` are where tools look that know other systems.
+ * The liveness, readiness and metrics endpoints, which answer in every state of a service. `/health` and
+ * `/actuator/health` are for tools that expect the conventions of other systems.
  */
 import type { ServerResponse } from 'node:http';
 import type { Registry } from 'prom-client';
@@ -23,7 +23,7 @@ export const SELF_PATHS: readonly string[] = [
   '/metrics',
 ];
 
-/** True when the path is one of these. */
+/** Answers and returns true if the path is in `SELF_PATHS`. */
 export function answerSelf(path: string, identity: SelfIdentity, response: ServerResponse): boolean {
   const { service, nodeId, health, metrics } = identity;
   switch (path) {

@@ -1,4 +1,4 @@
-/** What a service is told about the process it runs in. */
+/** The identity and facilities that a service gets from its process. */
 import { hostname } from 'node:os';
 import type { TlsSettings } from '@muster/config';
 import type { Logger } from '@muster/contracts';
@@ -38,13 +38,12 @@ export function httpUrlOf(config: HostedConfig, port: number): string {
   return `${scheme}://${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`;
 }
 
-/** Under which browsers may reach the service; addresses need no name. */
+/** Host names under which browsers may reach the service; IP addresses are always allowed. */
 export const ownNamesOf = ({ http, node }: HostedConfig): string[] => [
   hostname(),
   ...(node.advertiseHost === undefined ? [] : [node.advertiseHost]),
   ...(http.names ?? []),
 ];
 
-/** Whether only this machine reaches what listens there. */
 export const isLoopback = (host: string): boolean => host === 'localhost' || host === '::1' || host.startsWith('127.');
 const loopbackOf = (host: string): string => (host === 'localhost' ? '127.0.0.1' : host);

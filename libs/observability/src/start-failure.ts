@@ -30,7 +30,7 @@ export function listenFailure(
   }
 }
 
-/** Errors with a code were written for people; of others the stack is worth more than the sentence. */
+/** Errors with a code have a message for users; for others the stack is more useful. */
 export function startFailure(error: unknown): string {
   if (error instanceof AppError) return `${error.code}: ${error.message}`;
   if (!(error instanceof Error)) return String(error);

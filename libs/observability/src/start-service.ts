@@ -36,10 +36,7 @@ export interface ServiceDefinition<C extends HostedConfig> {
   /** Default: the version of the workspace. */
   readonly version?: string;
   readonly schema: ConfigSchema<C>;
-  /**
-   * Finds an id for a node that was given none, and keeps others from it until it is released. Default: every process of
-   * the service on a host has the same one.
-   */
+  /** Picks and locks a node id if none is configured. Default: all processes of the service on a host share one. */
   readonly holdNodeId?: (service: string) => { readonly nodeId: string; release(): void };
   /** Makes the root module; the port is open already, so `host.httpUrl` is final. */
   readonly build: (config: C, host: ServiceHost) => Type | DynamicModule | Promise<Type | DynamicModule>;
@@ -47,16 +44,16 @@ export interface ServiceDefinition<C extends HostedConfig> {
   readonly configure?: (app: NestFastifyApplication, config: C, host: ServiceHost) => void | Promise<void>;
   /** A data path in front of Nest. */
   readonly rawHandler?: (config: C, host: ServiceHost) => RawHandler;
-  /** Whether the upgrade handler gets a request to leave HTTP behind; else it is one like any other. Default: it does. */
+  /** Whether an upgrade request goes to `upgradeHandler`; otherwise it is a normal request. Default: always. */
   readonly takesUpgrade?: (request: IncomingMessage) => boolean;
-  /** Takes connections that leave HTTP behind, which Nest knows nothing of. */
+  /** Handles HTTP upgrades, bypassing Nest. */
   readonly upgradeHandler?: (app: NestFastifyApplication, config: C) => UpgradeHandler;
   /**
    * Adds to the OpenAPI document what Nest cannot know, such as bodies that zod describes. Called when it is first
    * asked for.
    */
   readonly describeApi?: (document: ApiDocument) => void | Promise<void>;
-  /** How long requests under way may go on after the end began. Milliseconds. Default: 8 s of the 10 s an end may take. */
+  /** How long in-flight requests may continue during shutdown. Milliseconds. Default: 8 s of its 10 s limit. */
   readonly requestsEndMs?: number;
 }
 
@@ -73,7 +70,7 @@ export interface RunningService {
   readonly subscribed: Promise<void>;
   /** Not ready -> the hooks of the application -> close. */
   close(): Promise<void>;
-  /** Writes what waits to be logged, for a moment at most. The last step before the process ends. */
+  /** Flushes the log within a time limit. The last step before the process ends. */
   closeLog(): Promise<void>;
 }
 
@@ -144,7 +141,7 @@ async function startBehind<C extends HostedConfig>(
   front.openApplication();
   health.enter('running');
   const subscribed = startMessageHandlers(app, health);
-  // Whoever waits for it gets the failure; it must not end the process of somebody who does not.
+  // Callers that await it get the failure; this prevents an unhandled rejection for the others.
   subscribed.catch(() => undefined);
   logger.info({ url: host.httpUrl, version, pid: process.pid }, `${service} is up`);
   return {
@@ -169,7 +166,7 @@ async function createApp(front: HttpFront, root: DynamicModule, host: ServiceHos
     return503OnClosing: false,
     // The longest name of a member has 128 letters, each of which a client may percent-encode.
     routerOptions: { maxParamLength: 512 },
-    // The front answers them, which is there before and after Fastify.
+    // `HttpFront` answers client errors, because it exists before and after Fastify.
     clientErrorHandler: () => undefined,
     frameworkErrors: (error: Error, _request: unknown, reply: object) => {
       const { body } = errorResponse(error);

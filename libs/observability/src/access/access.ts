@@ -1,16 +1,13 @@
-/**
- * Holds what a service may be asked to do against the credential that was brought. Without tokens everybody may do
- * everything.
- */
+/** Checks a request's credential against the required role. Without configured tokens everything is allowed. */
 import type { ErrorBody } from '@muster/contracts';
 import { AppError } from '../app-error.js';
 import { errorResponse } from '../error-response.js';
 import { type Grant, grantFor, mayAct, maySpeakFor, type Role, type Token, tokensOfSecret } from './tokens.js';
 
 export interface AccessOptions {
-  /** As they are now; null where access is open to all. */
+  /** The current tokens; null if access is open. */
   readonly tokens: () => readonly Token[] | null;
-  /** Those of the cluster as they are now, where the service knows any. */
+  /** The current cluster secrets, if the service has any. */
   readonly secrets?: () => readonly string[];
 }
 
@@ -32,7 +29,7 @@ export class Access {
     return this.options.tokens() === null;
   }
 
-  /** What a credential grants; null without one, for one that nobody knows, and where nobody needs one. */
+  /** What a credential grants; null if it is missing or unknown, or if access is open. */
   grant(authorization: string | undefined): Grant | null {
     const tokens = this.options.tokens();
     if (tokens === null || authorization === undefined || authorization === '') return null;
@@ -45,7 +42,7 @@ export class Access {
     if (refusal !== null) throw refusal;
   }
 
-  /** Null when it is granted. */
+  /** The refusal, or null if access is granted. */
   why(role: Role, authorization: string | undefined, nodeIds: readonly string[] = []): AppError | null {
     const tokens = this.options.tokens();
     if (tokens === null) return null;
@@ -72,7 +69,7 @@ export class Access {
     return null;
   }
 
-  /** The same as the body of an answer. */
+  /** Like `why`, as a response body. */
   whyBody(role: Role, authorization: string | undefined, nodeIds: readonly string[] = []): ErrorBody | null {
     const refusal = this.why(role, authorization, nodeIds);
     return refusal === null ? null : errorResponse(refusal).body;

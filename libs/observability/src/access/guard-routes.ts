@@ -1,4 +1,4 @@
-/** Holds the tokens of a service against its routes, before a body is read. Which role a route takes, the service says. */
+/** Checks tokens on a service's routes before the body is read. The service supplies the role for each route. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { clusterSecrets, ConfigError, WatchedText } from '@muster/config';
 import type { Logger } from '@muster/contracts';
@@ -12,7 +12,7 @@ export interface AccessConfig {
   readonly cluster: { readonly secret?: string | undefined; readonly secretFile?: string | undefined };
 }
 
-/** Null: anybody. `route` is the pattern that matched, so that no spelling of a path gets around it. */
+/** The required role, or null for none. `route` is the matched pattern, so no spelling of a path can bypass it. */
 export type RoleFor = (method: string, route: string, headers: IncomingHttpHeaders) => Role | null;
 
 /** To be called before the application starts. */
@@ -27,7 +27,7 @@ export function guardRoutes(app: NestFastifyApplication, access: Access, roleFor
   });
 }
 
-/** `onChange`: other tokens hold from now on. Throws a `ConfigError` when the file is of no use. */
+/** `onChange` is called after the tokens were reloaded. Throws a `ConfigError` if the file is unusable. */
 export function accessOf({ access, cluster }: AccessConfig, logger: Logger, onChange = (): void => {}): Access {
   const { rolesFile: path, openReads } = access;
   if (path === undefined) {

@@ -1,5 +1,5 @@
 /**
- * Who may do what: a credential in, what it grants out. Pure but for hashing.
+ * Maps credentials to roles. Pure except for hashing.
  *
  * Tokens are kept as digests, so that none can get into a log or an error.
  */
@@ -7,15 +7,15 @@ import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { listedLines } from '@muster/config';
 
 /**
- * `agent`: beats and direct lanes. `viewer`: reads what is not open. `operator`: gives orders, and reads. `gateway`: gives
- * orders about members for people who signed in at it, whom it names.
+ * `agent`: beats and direct lanes. `viewer`: protected reads. `operator`: orders and reads. `gateway`: orders about
+ * members on behalf of a named, signed-in user.
  */
 export const ROLES = ['agent', 'viewer', 'operator', 'gateway'] as const;
 export type Role = (typeof ROLES)[number];
 
 export interface Grant {
   readonly roles: readonly Role[];
-  /** Nodes that an agent may speak for: names, or beginnings with `*` at the end. Null: any. */
+  /** Node ids that an agent may use: exact, or prefixes ending in `*`. Null: any. */
   readonly nodes: readonly string[] | null;
 }
 export interface Token extends Grant {
@@ -29,8 +29,8 @@ export const TOKEN_CHARACTERS_MIN = 16;
 const NODE = /^[A-Za-z0-9._-]{0,127}[A-Za-z0-9._*-]$/;
 
 /**
- * Lines of `ROLE,ROLE TOKEN`, where an agent's role may name its nodes: `agent:producer-*`. Blank lines and those that
- * begin with `#` are passed over. Problems name lines and never what is in the place of a token.
+ * Parses lines of `ROLE,ROLE TOKEN`; the agent role may name its nodes: `agent:producer-*`. Skips blank lines and `#`
+ * comments. Problems give line numbers and never quote a token.
  */
 export function readTokens(text: string): ReadTokens {
   const problems: string[] = [];
@@ -80,8 +80,8 @@ export const maySpeakFor = ({ nodes }: Grant, nodeId: string): boolean =>
   nodes === null || nodes.some((node) => (node.endsWith('*') ? nodeId.startsWith(node.slice(0, -1)) : nodeId === node));
 
 /**
- * Whoever knows the secret of the cluster may do everything. What coordinators bring each other is derived from it: it
- * is worth less, should somebody read it on its way.
+ * The cluster secret grants every role. Coordinators send each other a derived token with fewer roles, which limits the
+ * damage if it is intercepted.
  */
 export const tokensOfSecret = (secret: string): readonly Token[] => [
   { roles: ROLES, nodes: null, digest: digestOf(secret) },

@@ -1,4 +1,4 @@
-/** Checks the credential of a long response again and again, so that a stream ends with the right to read it. */
+/** Rechecks the credential of a long response periodically, so that a stream ends when access is revoked. */
 import type { ServerResponse } from 'node:http';
 
 const CHECK_EVERY_MS = 2000;

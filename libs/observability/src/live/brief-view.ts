@@ -19,16 +19,16 @@ type BriefPulse = Extract<BriefMessage, { kind: 'pulse' }>;
 type ShortChange = Exclude<BriefMessage, { kind: 'snapshot' | 'pulse' }>;
 type Head = Omit<ClusterStatus, 'membership' | 'totalNodes' | 'healthyNodes'>;
 
-/** A deadline that moved by less is the same one. Milliseconds. */
+/** A deadline that moved by less counts as unchanged. Milliseconds. */
 const SAME_MS = 500;
 
 export class BriefView {
   private head: Head | null = null;
-  /** When `head` was right, on the caller's clock. Milliseconds. */
+  /** When `head` was current, on the caller's clock. Milliseconds. */
   private asOfMs = 0;
   private readonly members = new Map<string, BriefMember>();
 
-  /** A change as it was told. */
+  /** The brief form of a change. */
   static inShort(change: Exclude<WatchMessage, { kind: 'snapshot' | 'pulse' }>): ShortChange {
     return change.kind === 'member' ? { ...change, member: briefMember(change.member) } : change;
   }
@@ -58,7 +58,7 @@ export class BriefView {
     }
   }
 
-  /** All that was told; null before the first snapshot. */
+  /** The state sent so far; null before the first snapshot. */
   snapshot(nowMs: number): Extract<BriefMessage, { kind: 'snapshot' }> | null {
     if (this.head === null) return null;
     const members = [...this.members.values()];
@@ -74,7 +74,7 @@ export class BriefView {
     };
   }
 
-  /** A pulse with the scores and facts of all: for who was told the changes, and may have missed pulses. */
+  /** A pulse with all scores and facts, for a reader that has the changes but may have missed pulses. */
   wholePulse(nowMs: number): BriefPulse | null {
     if (this.head === null) return null;
     const members = [...this.members.values()];
@@ -110,7 +110,7 @@ export class BriefView {
     const facts: BriefFacts[] = [];
     for (const pulse of message.pulses) {
       const before = this.members.get(pulse.nodeId);
-      // Of an incarnation that is gone.
+      // The reading is for another incarnation.
       if (before?.incarnation !== pulse.incarnation) continue;
       const now = { ...before, ...shownOf(pulse), lastHeartbeatTime: pulse.lastHeartbeatTime };
       if (isSameNext(before.next, now.next)) now.next = before.next;
@@ -150,7 +150,7 @@ function shownOf(reading: Reading): Shown {
   return {
     healthScore: Math.round(healthScore),
     worst: worstTerm(reading),
-    // What is not known stays so.
+    // Absent fields stay absent.
     ...(next === undefined ? {} : { next }),
     ...(healthGate === undefined ? {} : { healthGate: isWell ? null : healthGate }),
   };

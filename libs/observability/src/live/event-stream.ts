@@ -4,9 +4,7 @@
  */
 import type { ServerResponse } from 'node:http';
 
-/**
- * What may wait for a slow reader beyond the largest message that it was sent, which it could not have refused. Bytes.
- */
+/** Buffer limit for a slow reader, on top of its largest message, so that one message always fits. Bytes. */
 const WAITING_BYTES_MAX = 1024 * 1024;
 /** How long a client should wait before it comes back. Milliseconds. */
 const RETRY_MS = 1000;
@@ -25,8 +23,8 @@ export function frame({ event, id, data }: StreamEvent): string {
 }
 
 /**
- * The events of one log entry. Only the last has the id: a reader that broke off between two of them resumes before the
- * entry, and is told all of it again, rather than never the rest of it.
+ * The events of one log entry. Only the last has the id, so a reader that disconnects between them gets the whole entry
+ * again instead of missing the rest.
  */
 export function entryFrames(index: number, events: readonly Omit<StreamEvent, 'id'>[]): string {
   return events.map((event, at) => frame(at === events.length - 1 ? { ...event, id: index } : event)).join('');
@@ -51,7 +49,7 @@ export class EventStream {
       this.isOpenNow = false;
       onClose();
     });
-    // Gone before we began: `close` was told already and does not come again.
+    // The client is already gone, so `close` will not fire again.
     if (response.destroyed) {
       this.isOpenNow = false;
       queueMicrotask(onClose);
@@ -67,7 +65,7 @@ export class EventStream {
     if (this.response.writableLength > WAITING_BYTES_MAX + this.largestBytes) this.response.destroy();
   }
 
-  /** The reader has not taken yet what it was sent. */
+  /** True while the write buffer needs to drain. */
   get isBehind(): boolean {
     return this.response.writableNeedDrain;
   }

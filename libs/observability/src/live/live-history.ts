@@ -1,8 +1,8 @@
 /**
- * What the live view told of late, for readers who come back. Pure.
+ * Recent changes of the live view, for readers that reconnect. Pure.
  *
- * A snapshot from a source that goes on where the one before ended, as when another coordinator is followed, is turned
- * into the changes that it brings: readers need not begin anew because their gateway did.
+ * A snapshot that continues the same log, as after a switch of coordinators, is converted into changes. Readers
+ * therefore need not start over when their gateway does.
  */
 import {
   type Brake,
@@ -22,7 +22,7 @@ type Known = readonly [status: MemberStatus, index: number];
 
 /** Changes that are remembered. Count. */
 const REMEMBERED_MAX = 1000;
-/** Stands for the cluster in ids while the view is by gossip, whose changes have no index: nobody resumes from there. */
+/** The cluster part of event ids while the view comes from gossip, which has no index to resume from. */
 const NO_LOG = '00000000';
 
 export class LiveHistory {
@@ -36,7 +36,7 @@ export class LiveHistory {
   private hasBegun = false;
   private isByGossip = false;
 
-  /** What readers are to be told: the message, or the changes that a snapshot brings. */
+  /** Returns what to send to readers: the message, or the changes that a snapshot contains. */
   take(message: WatchMessage): readonly WatchMessage[] {
     if (message.kind === 'snapshot') return this.begin(message);
     this.latestIndex = Math.max(this.latestIndex, message.index);
@@ -45,13 +45,13 @@ export class LiveHistory {
     return [message];
   }
 
-  /** Changes of before the first snapshot, oldest first, if all of them after `forgottenIndex` are there. */
+  /** Preloads changes from before the first snapshot, oldest first; they must be complete after `forgottenIndex`. */
   recall(forgottenIndex: number, changes: readonly Change[]): void {
     this.changes = [...changes];
     this.forgottenIndex = forgottenIndex;
   }
 
-  /** Null where that is forgotten, or was never so here. */
+  /** The changes after a position; null if it is too old or not in this log. */
   since({ index, cluster }: Place): readonly Change[] | null {
     const isOurs = !this.isByGossip && cluster === clusterPart(this.clusterId);
     if (!isOurs || index < this.forgottenIndex || index > this.latestIndex) return null;
@@ -106,7 +106,7 @@ export class LiveHistory {
     else if (change.kind === 'removed') this.known.delete(change.nodeId);
     else this.brakes = change.brakes;
     this.changes.push(change);
-    // Whole entries: of one that is partly gone nothing can be told.
+    // Drop whole log entries: a partial one cannot be replayed.
     if (this.changes.length > REMEMBERED_MAX * 1.25) {
       this.forgottenIndex = this.changes[this.changes.length - REMEMBERED_MAX]?.index ?? this.latestIndex;
       this.changes = this.changes.filter(({ index }) => index > this.forgottenIndex);

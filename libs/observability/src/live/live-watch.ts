@@ -12,24 +12,24 @@ import { type Change, LiveHistory, pulseOf, type Snapshot } from './live-history
 import type { Place } from './place.js';
 
 export interface LiveWatchOptions {
-  /** What is known now; null: nothing. */
+  /** The current snapshot, or null if there is none. */
   readonly snapshot: () => Snapshot | null;
-  /** Changes of before the first reader, oldest first, and the index up to which they are forgotten. */
+  /** Changes from before the first reader, oldest first, and the index up to which they were dropped. */
   readonly past?: () => { readonly forgottenIndex: number; readonly changes: readonly Change[] };
-  /** Remembers from the first message on, for readers who come from elsewhere. Default: from the first reader on. */
+  /** Records history from the first message, not the first reader, for readers that switch from another server. */
   readonly isEager?: boolean;
-  /** Told whenever a reader left. */
+  /** Called when a reader disconnects. */
   readonly onLeave?: () => void;
 }
 
 export class LiveWatch {
   private readonly readers = { full: new Set<EventStream>(), brief: new Set<EventStream>() };
-  /** Readers that were spared a pulse. */
+  /** Readers that skipped a pulse. */
   private readonly lagging = new WeakSet<EventStream>();
   private readonly history = new LiveHistory();
   private readonly view = new BriefView();
   private hasBegun = false;
-  /** Of this moment, for all who come before the next message. */
+  /** Serialised snapshots, cached until the next message. */
   private snapshots: { [Detail in WatchDetail]?: Buffer } = {};
 
   constructor(private readonly options: LiveWatchOptions) {}
@@ -38,14 +38,14 @@ export class LiveWatch {
     return this.readers.full.size + this.readers.brief.size;
   }
 
-  /** Before that nothing needs to be taken. */
+  /** True once history is being recorded. */
   get isInUse(): boolean {
     return this.hasBegun;
   }
 
   take(message: WatchMessage): void {
     if (!this.hasBegun) {
-      // What is known now has the message in it.
+      // The current snapshot already includes this message.
       if (this.options.isEager === true) this.begin();
       return;
     }
@@ -57,7 +57,7 @@ export class LiveWatch {
     }
   }
 
-  /** `place`: where the reader broke off; null when it begins. */
+  /** `place` is where the reader resumes; null for a new reader. */
   add(response: ServerResponse, detail: WatchDetail, place: Place | null): void {
     this.begin();
     const readers = this.readers[detail];
@@ -94,7 +94,7 @@ export class LiveWatch {
     for (const reader of readers) reader.send(text);
   }
 
-  /** A brief pulse tells only what is new, so who missed one gets a whole one. */
+  /** A brief pulse is a delta, so a reader that missed one gets a complete one. */
   private pulse(detail: WatchDetail, text: string): void {
     let whole: string | null = null;
     for (const reader of this.readers[detail]) {
@@ -119,9 +119,7 @@ export class LiveWatch {
     return told.map((message) => this.frameOf(message)).join('');
   }
 
-  /**
-   * Only snapshots and pulses say where to resume: none of them comes between two changes that were agreed on together.
-   */
+  /** Only snapshots and pulses carry an event id, because they never fall between the changes of one log entry. */
   private frameOf(message: BriefMessage | WatchMessage | null): string {
     if (message === null) return '';
     const event = { event: message.kind, data: message };

@@ -6,7 +6,7 @@ import { AppError } from '../app-error.js';
 
 export interface Place {
   readonly index: number;
-  /** Begin of the cluster's id; empty where that has none. */
+  /** Prefix of the cluster id; empty if there is none. */
   readonly cluster: string;
 }
 
@@ -20,7 +20,7 @@ export function eventIdOf(index: number, clusterId: string | null | undefined): 
 
 export const clusterPart = (clusterId: string | null | undefined): string => (clusterId ?? '').slice(0, 8);
 
-/** Null where nothing is said. Throws on what no stream of ours gave. */
+/** Null for a missing or empty id. Throws for a malformed one. */
 export function placeOf(lastEventId: string | undefined): Place | null {
   if (lastEventId === undefined || lastEventId === '') return null;
   const [, index, cluster = ''] = PLACE.exec(lastEventId) ?? [];

@@ -1,13 +1,13 @@
-/** What a request for `/cluster/watch` asks for: how much, and from where on. Pure. */
+/** Parses the detail level and resume position of a `/cluster/watch` request. Pure. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { WATCH_DETAILS, type WatchDetail, watchDetailSchema } from '@muster/contracts';
 import { AppError } from '../app-error.js';
 import { type Place, placeOf } from './place.js';
 
 export interface WatchAsked {
-  /** Null where nothing is said: everything, from a snapshot on, as the first release told it. */
+  /** Null if not given: full detail, always starting with a snapshot, as in the first release. */
   readonly detail: WatchDetail | null;
-  /** Where the reader broke off; null to begin with a snapshot. */
+  /** Where the reader resumes; null to begin with a snapshot. */
   readonly place: Place | null;
 }
 
@@ -29,7 +29,7 @@ export function watchAsked({
   return { detail: detail.data, place: placeOf(Array.isArray(id) ? id[0] : id) };
 }
 
-/** As the OpenAPI documents describe them. */
+/** OpenAPI descriptions of the parameters. */
 export const WATCH_DETAIL = {
   name: 'detail',
   in: 'query',

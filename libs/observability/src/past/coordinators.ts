@@ -1,7 +1,7 @@
 /** Summarises the Raft status of a coordinator for display. Pure. */
 import type { CoordinatorsView, CoordinatorView, RaftPeer, RaftStatus } from '@muster/contracts';
 
-/** Followers answer the leader several times a second: who says nothing for so long does not answer. Milliseconds. */
+/** Followers answer several times a second, so this long without a message counts as silent. Milliseconds. */
 const SILENT_MS = 2000;
 
 export function coordinatorsOf(status: RaftStatus): CoordinatorsView {

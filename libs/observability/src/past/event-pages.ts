@@ -1,6 +1,6 @@
 /**
- * Pages of past events, newest first: what is asked for, and the page from a list. The same at coordinators, gateways
- * and wherever events are stored. Pure.
+ * Parses queries for past events and builds their pages, newest first. Shared by coordinators, gateways and event
+ * stores. Pure.
  */
 import {
   type ClusterEvent,
@@ -14,27 +14,27 @@ import { AppError } from '../app-error.js';
 import { wholeIn } from './whole.js';
 
 export interface PastAsked {
-  /** Only what was agreed before that index of the log; `NEWEST` for all. */
+  /** Only events before this log index; `NEWEST` for all. */
   readonly before: number;
   readonly limit: number;
   readonly filters: PastFilters;
 }
-/** An empty list filters nothing; several of one list are alternatives, and several lists hold together. */
+/** Values in one list are ORed, and lists are ANDed. An empty list matches all. */
 export interface PastFilters {
   readonly nodeId: readonly string[];
   readonly service: readonly string[];
   readonly zone: readonly string[];
-  /** What members became. */
+  /** The status that a member changed to. */
   readonly status: readonly string[];
 }
 
 export const NEWEST = Number.MAX_SAFE_INTEGER;
 const FILTERS = ['nodeId', 'service', 'zone', 'status'] as const;
 const KNOWN: readonly string[] = ['before', 'limit', 'format', 'consistency', ...FILTERS];
-/** An index so far ahead of ours was counted elsewhere: coordinators are never so far apart. Count. */
+/** An index this far ahead belongs to another cluster: coordinators never differ by so many entries. */
 const AHEAD_MAX = 10_000;
 
-/** Null where neither a place to go back from nor a filter is given: the first release gave pages onwards then. */
+/** Null without `before` or a filter: such requests page forwards, as in the first release. */
 export function pastAsked(url: string): PastAsked | null {
   const query = new URL(url, 'http://here').searchParams;
   if (!['before', ...FILTERS].some((name) => query.has(name))) return null;
@@ -72,8 +72,8 @@ export function refuseForeign({ before }: PastAsked, latestIndex: number): void 
 }
 
 /**
- * Whole entries: more than `limit` where one entry alone has more. `kept` is newest first; `forgottenIndex`: up to there
- * more happened that is not in it.
+ * A page never splits a log entry, so it may exceed `limit`. `kept` is newest first, and lacks the events up to
+ * `forgottenIndex`.
  */
 export function pageOf(
   { before, limit, filters }: PastAsked,
@@ -91,7 +91,7 @@ export function pageOf(
     lastIndex = index;
   }
   if (forgottenIndex === 0) return { events, nextBefore: null, missing: null };
-  // Who asks on from there gets the same answer again, and knows that it is the end.
+  // A request for the next page gets `missing` again with no `nextBefore`, which marks the end.
   return { events, nextBefore: before > forgottenIndex + 1 ? forgottenIndex + 1 : null, missing: whereElse };
 }
 
@@ -106,7 +106,7 @@ function isAsked(event: ClusterEvent, { nodeId, service, zone, status }: PastFil
     const became = update === undefined ? to : null;
     return has(nodeId, member.nodeId) && has(service, member.service) && has(zone, member.zone) && has(status, became);
   }
-  // A brake is about many; it answers for its zone, and for each member that it protects.
+  // A brake event matches its zone and each member that it protects.
   const { brake } = event.data;
   const isAbout = nodeId.length === 0 || nodeId.some((one) => brake.nodeIds.includes(one));
   return isAbout && has(service, null) && has(zone, brake.zone) && has(status, null);

@@ -1,4 +1,4 @@
-/** How many members were not well, minute by minute, from the changes that are kept and who is there now. Pure. */
+/** Counts unhealthy members per time step, from the retained changes and the current members. Pure. */
 import {
   type ClusterHistory,
   type MemberStatus,
@@ -7,11 +7,11 @@ import {
 } from '@muster/contracts';
 import { wholeIn } from './whole.js';
 
-/** A member became something else; null: it was not known before, or is forgotten from then on. */
+/** A status change. `from` is null for a new member, and `to` for a forgotten one. */
 export interface Turn {
   readonly nodeId: string;
   readonly atUnixMs: number;
-  /** Undefined where that is not told: it was what it had become before. */
+  /** If undefined, it is taken from the member's previous change. */
   readonly from?: MemberStatus | null;
   readonly to: MemberStatus | null;
 }
@@ -24,7 +24,7 @@ export interface Past {
   readonly minutes: number;
 }
 
-/** More steps than this are no picture any more. Count. */
+/** More steps would make the chart unreadable. */
 const STEPS_MAX = 60;
 const MINUTE_MS = 60_000;
 
@@ -34,12 +34,12 @@ export const minutesAsked = (url: string): number =>
 export function historyOf({ turns, now, nowUnixMs, minutes }: Past): ClusterHistory {
   const stepMs = Math.ceil(minutes / STEPS_MAX) * MINUTE_MS;
   const count = Math.ceil((minutes * MINUTE_MS) / stepMs);
-  // On whole steps, so that a picture that is drawn anew each minute moves by one.
+  // Align to whole steps, so that a redrawn chart shifts by whole steps.
   const fromUnixMs = Math.max(0, (Math.floor(nowUnixMs / stepMs) - count + 1) * stepMs);
   const steps = Array.from({ length: count }, () => ({ notWell: 0, down: 0 }));
   const tally = new Tally(now);
   const stepAt = (unixMs: number): number => Math.min(count - 1, Math.floor((unixMs - fromUnixMs) / stepMs));
-  /** What the tally says held from then until the time that was looked at before. */
+  /** Walking backwards in time: the tally applies from `sinceUnixMs` to `untilUnixMs`. */
   let untilUnixMs = nowUnixMs;
   const held = (sinceUnixMs: number): void => {
     for (let step = Math.max(0, stepAt(sinceUnixMs)); step <= stepAt(untilUnixMs); step++) {
@@ -66,7 +66,7 @@ export function historyOf({ turns, now, nowUnixMs, minutes }: Past): ClusterHist
   };
 }
 
-/** One that is forgotten was DOWN or LEFT; where neither is kept, it counts as LEFT. */
+/** A forgotten member was DOWN or LEFT; if its last change is not retained, assume LEFT. */
 function becameBefore(turns: readonly Turn[], at: number): MemberStatus {
   const { nodeId } = turns[at] ?? {};
   return turns.slice(0, at).findLast((turn) => turn.nodeId === nodeId)?.to ?? 'LEFT';

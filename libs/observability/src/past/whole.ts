@@ -1,7 +1,7 @@
-/** Whole numbers in a query, for people who mistype them. Pure. */
+/** Parses and validates integer query parameters. Pure. */
 import { AppError } from '../app-error.js';
 
-/** Undefined where the query says nothing, or an empty text. */
+/** Undefined if the parameter is missing or empty. */
 export function wholeIn(
   url: string,
   name: string,

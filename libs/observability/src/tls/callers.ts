@@ -1,10 +1,10 @@
-/** Whether a caller may go on with the certificate that it showed, or with none. Judged once for each connection. */
+/** Decides whether a caller's client certificate, or its absence, is acceptable. TLS verifies it per connection. */
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 
 export type ClientCerts = 'off' | 'ask' | 'require';
 
-/** Null when it may; else why not, and what to do. */
+/** Null if the caller is accepted, otherwise the reason with advice. */
 export function whyUncertified(socket: Socket | TLSSocket, asked: ClientCerts): string | null {
   if (asked === 'off' || !('authorized' in socket) || socket.authorized) return null;
   const certificate = socket.getPeerCertificate();

@@ -1,6 +1,6 @@
 /**
- * A server for HTTPS that can tell plain HTTP from it, by the first byte. It takes both: what may be asked without TLS,
- * and that it should have been used, is said over HTTP.
+ * An HTTPS server that also accepts plain HTTP, detected by the first byte. The request handler decides what is allowed
+ * without TLS, and can explain a refusal in an HTTP response.
  */
 import type { RequestListener } from 'node:http';
 import { createServer, type Server, type ServerOptions } from 'node:https';
@@ -9,7 +9,7 @@ import type { TlsTexts } from '@muster/config';
 
 export interface HttpsServerOptions {
   readonly texts: TlsTexts;
-  /** Callers are asked for a certificate; what becomes of those without one is for others to say. */
+  /** Requests a client certificate, but does not enforce one. */
   readonly asksCallers: boolean;
   readonly http: ServerOptions;
 }
@@ -35,7 +35,7 @@ export function httpsServer(options: HttpsServerOptions, listener: RequestListen
       socket.setTimeout(0).off('timeout', fail).off('error', fail);
       socket.unshift(first);
       if (first[0] === HANDSHAKE) takeTls?.call(server, socket);
-      // The HTTP part of the server begins where TLS is through.
+      // The server's HTTP layer starts at `secureConnection`.
       else server.emit('secureConnection', socket);
       process.nextTick(() => socket.resume());
     });

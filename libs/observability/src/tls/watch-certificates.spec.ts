@@ -7,7 +7,7 @@ test.each([
   { days: 365, left: 20, isSoon: true },
   { days: 90, left: 19, isSoon: false },
   { days: 90, left: 17, isSoon: true },
-  // Those that a machine renews by itself when a third is left are no reason to call anybody.
+  // A certificate that is renewed automatically with a third left needs no alert.
   { days: 1, left: 0.3, isSoon: false },
   { days: 1, left: 0.1, isSoon: true },
   { days: 90, left: -1, isSoon: true },

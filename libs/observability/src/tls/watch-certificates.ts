@@ -1,22 +1,22 @@
-/** Tells in the log and in a metric how long the certificates of a service hold, and when their files were changed. */
+/** Reports certificate expiry in logs and metrics, and logs reloads. */
 import { LogThrottle } from '@muster/base';
 import type { TlsFiles, Validity } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import { Gauge, type Registry } from 'prom-client';
 
 const DAY_MS = 86_400_000;
-/** Between two looks at what is about to end. Milliseconds. */
+/** Time between expiry checks. Milliseconds. */
 const LOOK_MS = 3_600_000;
-/** Whoever renews by himself does so when a third is left. */
+/** Below a third, the share at which automatic renewal usually happens. */
 const SHARE_LEFT_MIN = 0.2;
 const DAYS_LEFT_MIN = 21;
 
-/** Whether it is time to renew it. Wall time, as certificates have it. */
+/** Whether a certificate is due for renewal. Uses wall time, as certificates do. */
 export function endsSoon({ fromUnixMs, toUnixMs }: Validity, nowUnixMs: number): boolean {
   return toUnixMs - nowUnixMs < Math.min(DAYS_LEFT_MIN * DAY_MS, SHARE_LEFT_MIN * (toUnixMs - fromUnixMs));
 }
 
-/** Returns what ends it. */
+/** Returns a function that stops the checks. */
 export function watchCertificates(
   files: TlsFiles,
   { metrics, logger }: { readonly metrics: Registry; readonly logger: Logger },
