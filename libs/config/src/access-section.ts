@@ -28,7 +28,7 @@ export const access = z.strictObject({
   }),
 });
 
-/** The token to bring, as it is now. Throws a `ConfigError` when its file cannot be read. */
+/** Returns a getter for the current token to send. Throws a `ConfigError` if its file is unusable. */
 export function tokenSource({ token, tokenFile }: z.output<typeof access>): () => string | undefined {
   if (tokenFile === undefined) return () => token;
   try {

@@ -1,6 +1,5 @@
 /**
- * The secrets of the cluster as they are now: the first is brought to others, all are accepted. With two of them a group
- * moves from one to the other while it runs.
+ * The current cluster secrets: the first is sent, and all are accepted. Two secrets allow rotation without downtime.
  */
 import { ConfigError } from './config-error.js';
 import { listedLines } from './listed-lines.js';
@@ -8,16 +7,16 @@ import { WatchedText } from './watched-text.js';
 
 const CHARACTERS_MIN = 16;
 const CHARACTERS_MAX = 256;
-/** More are a mistake: each is tried in turn. Count. */
+/** Limited, because each secret is tried in turn. */
 const SECRETS_MAX = 8;
 
 export interface ClusterSecretsOptions {
   readonly onChange?: (secrets: readonly string[]) => void;
-  /** The file was changed, and what held before still does. */
+  /** Called for an invalid change; the previous secrets stay in use. */
   readonly onFault?: (reason: string) => void;
 }
 
-/** Empty where there is none. Throws a `ConfigError` when the file cannot be used. */
+/** Returns a getter for the secrets, which may be none. Throws a `ConfigError` if the file is unusable. */
 export function clusterSecrets(
   { secret, secretFile }: { readonly secret?: string | undefined; readonly secretFile?: string | undefined },
   options: ClusterSecretsOptions = {},
@@ -36,7 +35,7 @@ export function clusterSecrets(
   }
 }
 
-/** Problems name lines and never what is in them. */
+/** Errors give line numbers and never quote a secret. */
 function secretsIn(text: string): readonly string[] {
   const secrets: string[] = [];
   for (const { number, text: secret } of listedLines(text)) {

@@ -1,4 +1,4 @@
-/** What belongs to the cluster as a whole: its name, and who keeps the members. */
+/** Cluster-wide settings: its name, and its coordinators or backend. */
 import { z } from 'zod';
 
 const coordinatorUrl = z.url({

@@ -1,6 +1,4 @@
-/**
- * Turns what `cluster.coordinators` says into addresses: a name behind `dns+` stands for all addresses that it has now.
- */
+/** Resolves `cluster.coordinators`: a `dns+` URL expands to all current addresses of its name. */
 import { lookup } from 'node:dns/promises';
 
 export type Lookup = (host: string) => Promise<readonly string[]>;
@@ -11,10 +9,7 @@ export async function coordinatorAddresses(urls: readonly string[], resolve: Loo
   return [...new Set(found.flat().map((url) => url.replace(/\/$/, '')))];
 }
 
-/**
- * For whoever keeps to all coordinators: the list itself, or what to ask now and then because names in it may get other
- * addresses.
- */
+/** Returns the list itself or, if it has `dns+` names whose addresses may change, a function to poll. */
 export function coordinatorSource(urls: readonly string[]): readonly string[] | (() => Promise<readonly string[]>) {
   return urls.some((url) => url.startsWith('dns+')) ? () => coordinatorAddresses(urls) : urls;
 }

@@ -1,6 +1,6 @@
 /** Finds the name somebody probably meant. */
 
-/** Letters that may be wrong in a name of this length before a guess would be a joke. */
+/** The largest edit distance at which a suggestion is still plausible. */
 const editsMax = (name: string): number => (name.length <= 4 ? 1 : Math.max(2, Math.floor(name.length / 4)));
 
 /** ` (did you mean "x"?)`, or nothing when no candidate is near. */

@@ -1,6 +1,6 @@
 /**
- * The environment as it was meant: without what Kubernetes and Docker put into it, and without the blanks and quotes
- * that `docker run --env-file` and others leave around values.
+ * Cleans the environment: removes the variables that Kubernetes and Docker inject, and the blanks and quotes that
+ * `docker run --env-file` and others leave around values.
  */
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -8,15 +8,15 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 /** Names that Kubernetes and Docker's links form from the name of a service; `muster-http` gives `MUSTER_HTTP_…`. */
 const LINK_NAME =
   /_SERVICE_(HOST|PORT)(_[A-Z0-9_]+)?$|_PORT_\d+_(TCP|UDP|SCTP)(_(PROTO|ADDR|START|END|PORT(_START|_END)?))?$/;
-/** Names that settings have, too: only the value tells that nobody wrote it. */
+/** Settings have these suffixes too, so only the value shows that a variable was injected. */
 const LINK_VALUES: readonly (readonly [ending: string, value: RegExp])[] = [
   ['_PORT', /^(tcp|udp|sctp):\/\//],
   ['_NAME', /^\/[^/]+\/[^/]+$/],
 ];
 
 /**
- * The first release took this one with its quotes and blanks. Coordinators of two releases have to mean the same by it,
- * or a cluster falls apart in the middle of its upgrade.
+ * The first release read this variable with its quotes and blanks. All releases must read the same secret, or a cluster
+ * splits during an upgrade.
  */
 const AS_WRITTEN = new Set(['MUSTER_CLUSTER_SECRET']);
 
@@ -31,12 +31,12 @@ export function plainEnvironment(env: Environment): Environment {
 function isLink(name: string, value: string, env: Environment): boolean {
   if (LINK_NAME.test(name) || LINK_VALUES.some(([ending, form]) => name.endsWith(ending) && form.test(value)))
     return true;
-  // A link of Docker passes on the whole environment of its other end, and says its name beside it.
+  // A Docker link injects the linked container's environment as `<alias>_ENV_…`, along with `<alias>_NAME`.
   const [alias = '', ...rest] = name.split('_ENV_');
   return rest.length > 0 && LINK_VALUES[1]?.[1].test(env[`${alias}_NAME`] ?? '') === true;
 }
 
-/** Value of a variable as it was meant; empty when there is none. */
+/** The cleaned value of a variable; empty if it is unset. */
 export function plainValue(env: Environment, name: string): string {
   const value = env[name] ?? '';
   return AS_WRITTEN.has(name) ? value : unquoted(value);

@@ -1,7 +1,4 @@
-/**
- * Turns the text of an environment variable into the kind of value its setting has; judging the value is the schema's
- * part.
- */
+/** Converts the text of an environment variable to its setting's type. The schema validates the result. */
 import { unquoted } from './environment.js';
 import type { LeafKind } from './leaf.js';
 

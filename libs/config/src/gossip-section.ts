@@ -66,7 +66,7 @@ export type GossipSettings = z.output<typeof gossip>;
 export const isGossipOn = ({ enabled, key, keyFile, join, joinDir }: GossipSettings): boolean =>
   enabled ?? (key ?? keyFile ?? join ?? joinDir) !== undefined;
 
-/** The keys as they are now. Throws a `ConfigError` when there is none: services never gossip in clear text. */
+/** Returns a getter for the current keys. Throws a `ConfigError` without a key: gossip is always encrypted. */
 export function gossipKeys(
   { key, keyFile }: GossipSettings,
   onFault: (reason: string) => void,
@@ -85,7 +85,7 @@ export function gossipKeys(
   }
 }
 
-/** Not by `JSON.parse`, whose errors quote the text. */
+/** Avoids `JSON.parse`, whose errors would quote the keys. */
 function keysIn(file: string): readonly string[] {
   const keys = listedLines(file).flatMap(({ text }) => text.match(/[^\s[\]",]+/g) ?? []);
   if (keys.length === 0) throw new Error('it holds no key');

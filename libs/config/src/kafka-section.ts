@@ -1,6 +1,4 @@
-/**
- * What only Kafka asks for: names, codecs, certificates and log-ins. `messaging` turns it into the options of a bus.
- */
+/** Kafka settings: prefix, codecs, certificates and authentication. `messaging` turns them into bus options. */
 import { z } from 'zod';
 
 const file = (doc: string) => z.string().min(1).optional().meta({ doc });
@@ -70,7 +68,7 @@ const fields = z.strictObject({
 });
 
 type Fields = z.output<typeof fields>;
-/** Names a setting and what is wrong with it beside the others. */
+/** Reports a setting that conflicts with others. */
 type Refuse = (name: keyof Fields, rule: string) => void;
 
 export const kafka = fields.superRefine((given, context) => {

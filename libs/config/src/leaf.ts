@@ -5,7 +5,7 @@
  */
 import type { z } from 'zod';
 
-/** A schema of sections, named by what it yields. */
+/** A schema of sections that yields `C`. */
 export type ConfigSchema<C> = z.ZodType<C>;
 
 /** Documentation of a setting, given to zod by `.meta()`. */

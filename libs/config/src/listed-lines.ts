@@ -1,7 +1,7 @@
-/** The lines of a file in which people keep a list: blank ones and remarks, which begin with `#`, say nothing. Pure. */
+/** The lines of a list file, without blank lines and `#` comments. Pure. */
 
 export interface ListedLine {
-  /** As an editor counts. >= 1. */
+  /** Line number, from 1. */
   readonly number: number;
   /** Without blanks around it. */
   readonly text: string;

@@ -117,7 +117,7 @@ describe('A7: a good value is taken from', () => {
         },
       },
       {
-        // As written: a coordinator of the first release means the same by it.
+        // Quotes are kept, so that a coordinator of the first release reads the same secret.
         cluster: { secret: '"a secret of many letters"', coordinators: ['http://a:1', 'http://b:1'] },
         http: { port: 8090 },
         node: { zone: 'west' },

@@ -29,9 +29,9 @@ type Values = Record<string, Record<string, unknown>>;
 interface Given {
   readonly value: unknown;
   readonly from: string;
-  /** With the names of variables in it, whose values may be secrets. */
+  /** The value before placeholders were expanded, because variables may hold secrets. */
   readonly written: unknown;
-  /** Variables that it names and nobody set. */
+  /** Referenced variables that are not set. */
   readonly missing: readonly string[];
 }
 
@@ -92,7 +92,7 @@ function find(leaf: Leaf, env: Environment, file: Values): Given | null {
   return value === undefined || value === null ? null : givenBy(leaf, value, 'the file', env);
 }
 
-/** Settings that other systems call otherwise. The name of ours wins. */
+/** The names that other systems use for settings. Muster's own name takes precedence. */
 const ALIASES: Readonly<Record<string, string>> = {
   'node.id': 'cluster.nodeId',
   'node.advertiseHost': 'cluster.hostname',
@@ -104,7 +104,7 @@ function findAlias({ key }: Leaf, leaves: readonly Leaf[], env: Environment, fil
   return found === null || found.value === 'auto' ? null : found;
 }
 
-/** Text is read as the kind of its setting, but for text in the file where YAML has a plain form: `"8"` is no number. */
+/** Converts text to the setting's type, except literal scalars in the file: `"8"` in YAML is not a number. */
 function givenBy(leaf: Leaf, written: unknown, from: string, env: Environment): Given | null {
   const { value, missing } = filled(written, env);
   if (value === '' && value !== written) return null;

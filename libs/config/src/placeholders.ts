@@ -1,6 +1,6 @@
 /**
- * Puts variables of the environment where a value names them: `${NAME}`, `${NAME:-otherwise}`, and `$(NAME)` as a whole
- * value, which Kubernetes leaves when it does not know the name. `$${` stands for the text `${`.
+ * Expands environment variables in values: `${NAME}`, `${NAME:-default}`, and `$(NAME)` as a whole value, which
+ * Kubernetes leaves when it does not know the name. `$${` stands for the text `${`.
  */
 import { type Environment, plainValue } from './environment.js';
 
@@ -12,7 +12,7 @@ export interface Filled<T = unknown> {
   readonly missing: readonly string[];
 }
 
-/** Looks into lists and maps as well. The same value comes back where nothing was named. */
+/** Recurses into lists and maps. Returns the identical value if it has no placeholders. */
 export function filled(value: unknown, env: Environment): Filled {
   if (typeof value === 'string') return filledText(value, env);
   if (typeof value !== 'object' || value === null) return { value, missing: [] };
@@ -38,7 +38,7 @@ function filledText(text: string, env: Environment): Filled<string> {
   return { value, missing };
 }
 
-/** A variable of the environment as services read it; null where it says nothing. */
+/** An environment variable, cleaned and expanded; null if it is empty or cannot be expanded. */
 export function variableOf(env: Environment, name: string): string | null {
   const { value, missing } = filledText(plainValue(env, name), env);
   return value === '' || missing.length > 0 ? null : value;

@@ -1,7 +1,4 @@
-/**
- * Reads a YAML document that people write, by a schema: its value, or every problem with the line it is on. Knows no
- * file.
- */
+/** Parses YAML text against a schema. Returns its value, or every problem with its line number. */
 import { createRequire } from 'node:module';
 import type { Document, LineCounter } from 'yaml';
 import type { z } from 'zod';
@@ -12,12 +9,12 @@ export type ReadDocument<T> =
   | {
       readonly kind: 'read';
       readonly value: T;
-      /** Where a part of it stands, for problems that no schema finds. */
+      /** The line of a path, for problems found outside the schema. */
       readonly lineOf: (path: readonly PropertyKey[]) => number;
     }
   | { readonly kind: 'unreadable'; readonly problems: readonly string[] };
 
-/** `names`: all that may stand before a colon, so that a slip can be told from it; first the one that begins it all. */
+/** `names` lists all valid keys, for typo suggestions; the first is the top-level key. */
 export function readDocument<S extends z.ZodType>(
   schema: S,
   text: string,
@@ -67,7 +64,7 @@ function valueAt(document: Document, path: readonly PropertyKey[]): string {
   return isPlain ? `is ${shown(node)}: ` : '';
 }
 
-/** Of the key where there is one; of the nearest part around it where something is missing. */
+/** The line of the key or, if it is missing, of its nearest ancestor. */
 function lineIn(document: Document, lines: LineCounter, path: readonly PropertyKey[]): number {
   const yaml = createRequire(import.meta.url)('yaml') as typeof import('yaml');
   for (let length = path.length; length > 0; length -= 1) {

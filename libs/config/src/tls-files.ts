@@ -1,6 +1,6 @@
 /**
- * The certificate of a service, its key and the authorities it trusts, as their files are now. A certificate and a key
- * that do not belong together, or a file without a certificate in it, change nothing.
+ * The current certificate, key and trusted CAs of a service, reloaded from their files. A change is ignored if the key
+ * does not match the certificate, or if a certificate file has no certificate.
  */
 import { createRequire } from 'node:module';
 import { ConfigError } from './config-error.js';
@@ -28,13 +28,13 @@ export interface Validity {
 
 export interface TlsState {
   readonly texts: TlsTexts;
-  /** Of each file with certificates: of our own and those between, the one that ends first; of authorities, the last. */
+  /** One per certificate file: the earliest expiry in our own chain, and the latest among the CAs. */
   readonly validities: readonly Validity[];
 }
 
 export interface TlsListener {
   readonly onChange?: (state: TlsState) => void;
-  /** Files were changed, and what held before still does. */
+  /** Called for an invalid change; the previous state stays in use. */
   readonly onFault?: (reason: string) => void;
 }
 
@@ -46,7 +46,7 @@ export class TlsFiles {
   private readonly files: WatchedFiles<TlsState>;
   private readonly listeners: TlsListener[] = [];
 
-  /** Throws when they are of no use. `intervalMs`: time between two looks at them. */
+  /** Throws if the files are unusable. `intervalMs` is the polling interval. */
   constructor(names: TlsFileNames, intervalMs?: number) {
     const given = [
       ['cert', names.certFile],
@@ -92,7 +92,7 @@ interface Given {
 }
 
 function stateOf(given: readonly Given[]): TlsState {
-  // Loaded by those who use it: it weighs more than the rest of a small service.
+  // Loaded on demand: TLS takes more memory than the rest of a small service.
   const load = createRequire(import.meta.url);
   const { X509Certificate, createPrivateKey } = load('node:crypto') as typeof import('node:crypto');
   const { createSecureContext } = load('node:tls') as typeof import('node:tls');

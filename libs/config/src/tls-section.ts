@@ -1,4 +1,4 @@
-/** How our own parts talk to each other over TLS: what a service shows, whom it trusts, and what it wants to see. */
+/** TLS settings of Muster's services: own certificate, trusted CAs and client certificates. */
 import { z } from 'zod';
 
 const file = (doc: string) => z.string().min(1).optional().meta({ doc });

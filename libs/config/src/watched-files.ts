@@ -1,35 +1,34 @@
 /**
- * What some files say together, while others may change them at any time, as somebody does who renews a certificate and
- * its key: read anew within about a second, without a restart. What cannot be read, or makes no sense, changes nothing:
- * the last good value holds.
+ * A value parsed from files that may change at any time, such as a certificate and its key. It is reloaded within about
+ * a second. If the files are unreadable or invalid, the last good value stays in use.
  */
 import { type BigIntStats, readFileSync, statSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 
 export interface WatchedFilesOptions<T> {
   readonly paths: readonly string[];
-  /** Makes a value of their texts, in the order of `paths`; throws for texts that make no sense. */
+  /** Parses the contents, given in the order of `paths`; throws if they are invalid. */
   readonly read: (texts: readonly string[]) => T;
   readonly onChange?: ((value: T) => void) | undefined;
-  /** They were changed, and the last good value holds on. Told once for each change. */
+  /** Called once for each invalid change; the last good value stays in use. */
   readonly onFault?: ((reason: string) => void) | undefined;
-  /** Time between two looks. Milliseconds. Default 1000. */
+  /** Polling interval. Milliseconds. Default 1000. */
   readonly intervalMs?: number | undefined;
 }
 
-/** By looking, not by events: those are lost where a file is replaced through links, as in Kubernetes. */
+/** Polls, because file events are lost when a file is replaced through symlinks, as in Kubernetes. */
 const LOOK_MS = 1000;
 
 export class WatchedFiles<T> {
   private current: T;
-  /** Which files the value is from. Taken before they are read: `fs.watchFile` would miss a change right after. */
+  /** The files' last stamps, taken before reading them: `fs.watchFile` would miss a change right after. */
   private seen: string;
-  /** They made no sense at the last look: somebody may still be writing, or have replaced only the first of them. */
+  /** The last poll found an invalid change: a writer may not have finished all files yet. */
   private isInDoubt = false;
   private isLooking = false;
   private readonly timer: NodeJS.Timeout;
 
-  /** Throws when there is nothing to begin with. */
+  /** Throws if the first read fails. */
   constructor(private readonly options: WatchedFilesOptions<T>) {
     const { paths, read, intervalMs = LOOK_MS } = options;
     this.seen = paths.map((path) => stampOf(statSync(path, { bigint: true }))).join('\n');

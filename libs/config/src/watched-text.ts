@@ -3,19 +3,19 @@ import { WatchedFiles } from './watched-files.js';
 
 export interface WatchedTextOptions<T> {
   readonly path: string;
-  /** Makes a value of it; throws for a text that makes no sense. */
+  /** Parses the content; throws if it is invalid. */
   readonly read: (text: string) => T;
   readonly onChange?: (value: T) => void;
-  /** It was changed, and the last good value holds on. */
+  /** Called for an invalid change; the last good value stays in use. */
   readonly onFault?: (reason: string) => void;
-  /** Time between two looks. Milliseconds. Default 1000. */
+  /** Polling interval. Milliseconds. Default 1000. */
   readonly intervalMs?: number;
 }
 
 export class WatchedText<T> {
   private readonly file: WatchedFiles<T>;
 
-  /** Throws when there is nothing to begin with. */
+  /** Throws if the first read fails. */
   constructor({ path, read, ...options }: WatchedTextOptions<T>) {
     this.file = new WatchedFiles({ ...options, paths: [path], read: ([text = '']) => read(text) });
   }

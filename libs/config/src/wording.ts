@@ -6,9 +6,9 @@ type Issue = z.core.$ZodIssue;
 const VALUE_LENGTH_MAX = 120;
 const PASSWORD_ENTRY = /("[^"]*password":)(?:"(?:[^"\\]|\\.)*"|[^,}]*)/gi;
 
-/** A value as a person would write it; passwords in URLs and in maps are covered. */
+/** Formats a value for a message; masks passwords in URLs and maps. */
 export function shown(value: unknown): string {
-  // JSON has no word for NaN and the infinities.
+  // JSON cannot represent NaN or infinities.
   const text = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? String(value));
   const covered = text.replaceAll(/(:\/\/[^:/@\s"]*):[^@\s"]+@/g, '$1:***@').replaceAll(PASSWORD_ENTRY, '$1"***"');
   return covered.length > VALUE_LENGTH_MAX ? `${covered.slice(0, VALUE_LENGTH_MAX)}…` : covered;
