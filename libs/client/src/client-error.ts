@@ -1,6 +1,6 @@
-/** Why a call has no answer. Codes are those that a gateway gives for the same (`docs/errors.md`). */
+/** Errors of calls without an answer. The codes match those of gateways (`docs/errors.md`). */
 export type ClientErrorCode =
-  /** Nobody told yet who is there. */
+  /** No view of the cluster has arrived yet. */
   | 'VIEW_UNKNOWN'
   /** No instance takes requests, or none that was tried could be reached: the request was not acted on. */
   | 'NO_MEMBER'

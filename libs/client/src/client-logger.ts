@@ -1,4 +1,4 @@
-/** Where a client says that it lost the cluster, and found it again: rarely, so no line is held back. */
+/** Logs when the client loses and regains the cluster. That is rare, so nothing is throttled. */
 import type { Logger } from '@muster/contracts';
 import type { ClientOptions } from './options.js';
 

@@ -12,15 +12,15 @@ import { Tls } from './tls.js';
 import { Changes } from './view/changes.js';
 import { Follower } from './view/follower.js';
 
-/** How well the client knows who is there. */
+/** The state of the client's view. */
 export interface ClientStatus {
-  /** Who tells it now; null while nobody can be reached. */
+  /** The coordinator or gateway being followed; null while none is reachable. */
   readonly source: string | null;
-  /** Time since what it knows was right; infinite before the first word. Milliseconds. */
+  /** Age of the view; infinite before the first snapshot. Milliseconds. */
   readonly ageMs: number;
-  /** False while those who tell it cannot vouch for it. */
+  /** False without a source, or while the source reports no quorum. */
   readonly hasQuorum: boolean;
-  /** Why nobody tells it; null while somebody does. */
+  /** Why there is no source; null while there is one. */
   readonly fault: string | null;
 }
 
@@ -34,7 +34,7 @@ export class Muster {
   private readonly connections: Connections;
   private readonly timeoutMs: number;
 
-  /** Throws with one line when an option makes no sense. */
+  /** Throws a one-line error for an invalid option. */
   constructor(options: ClientOptions = {}, env: NodeJS.ProcessEnv = process.env) {
     const settings = settingsOf(options, env);
     const tls = new Tls(settings.tls);
@@ -60,7 +60,7 @@ export class Muster {
     });
   }
 
-  /** The same object each time. */
+  /** Returns the same object for the same name. */
   service(name: string): Service {
     this.changes.check();
     const known = this.services.get(name);
@@ -91,7 +91,7 @@ export class Muster {
     return { source, ageMs, hasQuorum: view.hasQuorum && source !== null, fault: source === null ? fault : null };
   }
 
-  /** Calls under way run to their end; what waits for an instance fails, and `watch` ends. */
+  /** Calls in flight finish, calls that wait for an instance fail, and `watch` ends. */
   close(): void {
     this.follower.close();
     this.changes.close();

@@ -1,11 +1,8 @@
-/**
- * What a client is told by the program that embeds it, or else by the environment: by the names that an agent and the
- * services of Muster have for the same. Pure.
- */
+/** Client options, with defaults from the environment. Names match those of the agent and Muster's services. Pure. */
 import type { Logger } from '@muster/contracts';
 import type { ClientTlsOptions } from './tls.js';
 
-/** Takes texts alone, as NestJS' own `Logger` does. */
+/** A logger that takes only strings, like NestJS' `Logger`. */
 export interface TextLogger {
   log(message: string): void;
   warn(message: string): void;
@@ -17,16 +14,13 @@ export interface ClientOptions {
    * `MUSTER_CLUSTER_COORDINATORS`, else the cluster that `npm start` runs on this machine.
    */
   readonly url?: string | readonly string[] | undefined;
-  /** The same under the name that an agent has for it, so that one object serves both. */
+  /** The agent's name for `url`, so that one object can configure both. */
   readonly coordinators?: readonly string[] | (() => Promise<readonly string[]>) | undefined;
-  /**
-   * Brought to the addresses that are given, where reading takes a token with the role `viewer`. Default:
-   * `MUSTER_TOKEN`.
-   */
+  /** A token with the role `viewer`, if required. Sent only to the configured hosts. Default: `MUSTER_TOKEN`. */
   readonly token?: string | (() => string | undefined) | undefined;
   /**
-   * For addresses and instances at `https://`: whom to trust, and what to show. Default: `MUSTER_TLS_CA_FILE`,
-   * `MUSTER_TLS_CERT_FILE`, `MUSTER_TLS_KEY_FILE` and `MUSTER_TLS_SERVER_NAME`, else the authorities that Node knows.
+   * Trusted CAs and client certificate for addresses and instances at `https://`. Default: `MUSTER_TLS_CA_FILE`,
+   * `MUSTER_TLS_CERT_FILE`, `MUSTER_TLS_KEY_FILE` and `MUSTER_TLS_SERVER_NAME`, else Node's CAs.
    */
   readonly tls?: ClientTlsOptions | undefined;
   /** Instances of this zone come first while they have room. Default: `MUSTER_NODE_ZONE`, else no zone. */
@@ -41,10 +35,7 @@ export interface ClientOptions {
    * 5000. After that they fail at once until there is an instance.
    */
   readonly waitMs?: number | undefined;
-  /**
-   * Told when the cluster is lost and found: a logger such as pino, or one that takes texts alone; false: nobody.
-   * Default: standard error.
-   */
+  /** Logs losing and regaining the cluster: pino or the like, a text logger, or false. Default: standard error. */
   readonly logger?: Logger | TextLogger | false | undefined;
 }
 
@@ -93,7 +84,7 @@ function requireShape(options: unknown): void {
     throw new TypeError("logger has no method warn: give it pino() or Nest's new Logger('muster'), or false");
 }
 
-/** With a slash at its end. */
+/** Normalizes an address to end with a slash. */
 export function addressOf(text: unknown): string {
   const trimmed = typeof text === 'string' ? text.trim().replace(/^dns\+/, '') : '';
   if (!/^https?:\/\//i.test(trimmed) || !URL.canParse(trimmed))
@@ -122,7 +113,7 @@ function addressesOf(given: unknown, env: Environment): readonly string[] {
   return [...new Set(listed.map(addressOf))];
 }
 
-/** Of names that are looked up now and then those that are none are left out. */
+/** Drops invalid addresses from a lookup result. */
 const usable = (found: readonly string[]): readonly string[] =>
   found.flatMap((text) => {
     try {

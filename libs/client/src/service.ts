@@ -12,7 +12,7 @@ import { duration } from './options.js';
 import type { Changes } from './view/changes.js';
 import type { Instance } from './view/instance.js';
 
-/** As `fetch` takes it, but for what only browsers know. */
+/** The options of `fetch`, without the browser-only ones. */
 export interface CallInit {
   readonly method?: string | undefined;
   readonly headers?: RequestInit['headers'] | undefined;
@@ -39,11 +39,11 @@ export class Service {
   ) {}
 
   /**
-   * Sends a request to an instance that is alive, well and near, and gives its answer, whatever it says. `target` is a
-   * path; `http://<name of the service>/…` is taken too, so that this can stand in for `fetch`.
+   * Sends a request to a healthy, nearby instance and returns its response, whatever the status. `target` is a path, or
+   * `http://<name of the service>/…`, so that this can replace `fetch`.
    *
-   * When an instance fails, another one is tried if that is safe: the request never arrived, or its method is idempotent
-   * and its body can be sent again.
+   * When an instance fails, another one is tried if that is safe: the request never arrived, or its method is
+   * idempotent and its body can be sent again.
    */
   readonly fetch = async (target: string | URL | Request, init: CallInit = {}): Promise<Response> => {
     const request = target instanceof Request ? target : null;
@@ -60,7 +60,7 @@ export class Service {
     return responseOf(answered, path, signal);
   };
 
-  /** For `axios.create`, from axios 1.12 on: `fetch` answers what axios asks. */
+  /** For `axios.create` (axios 1.12 or later): sends its requests through `fetch`. */
   get axios(): AxiosConfig {
     return axiosConfigOf(this);
   }
@@ -77,14 +77,14 @@ export class Service {
     return nestClientOf(TcpClient, options, { service: this.name, caller, timeoutMs });
   }
 
-  /** An instance as `fetch` would choose it, for whoever speaks to it in another way. */
+  /** Picks an instance as `fetch` would, for callers that use another protocol. */
   pick(): Promise<Instance> {
     return this.parts.caller.pick(this.name);
   }
 
   /**
-   * Tells those instances that get requests: now, if any is known, and whenever they change. What it returns ends that.
-   * Without a listener it is to be read with `for await`; who reads slowly gets the latest.
+   * Reports the instances that get requests: now, if any is known, and on every change. Returns a function to stop.
+   * Without a listener, read it with `for await`; a slow reader gets only the latest list.
    */
   watch(listener: InstancesListener): () => void;
   watch(): AsyncGenerator<readonly Instance[], void, undefined>;
@@ -133,9 +133,9 @@ export class Service {
   }
 }
 
-/** What makes a list another one; scores change all the time. */
+/** The fields that count as a change. Scores do not: they change all the time. */
 const FACTS = ['nodeId', 'incarnation', 'url', 'status', 'zone', 'marks'];
 
-/** Of a request that was made elsewhere; null for none. */
+/** Buffers the body of a `Request`; null if it has none. */
 const bytesOf = async (request: Request): Promise<ArrayBuffer | null> =>
   request.body === null ? null : request.arrayBuffer();

@@ -1,6 +1,6 @@
 /**
- * TLS with the options of an agent: whom we trust, and what we show. The files are looked at now and then, and read anew
- * when they changed; a change that makes no sense, such as a key that does not fit its certificate, changes nothing.
+ * Trusted CAs and client certificate, with the same options as an agent. The files are checked periodically and
+ * reloaded if changed. An invalid change, such as a key that does not match its certificate, is ignored.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -10,14 +10,14 @@ import type { SecureContext } from 'node:tls';
 export interface ClientTlsOptions {
   /** Authorities that signed the certificates of others. Default: those that Node knows. */
   readonly caFile?: string | undefined;
-  /** Own certificate and its key, for who asks for one. */
+  /** Client certificate and key, for servers that require one. */
   readonly certFile?: string | undefined;
   readonly keyFile?: string | undefined;
-  /** Name that the certificates of others have, in place of the host that is called. */
+  /** The name expected in server certificates, instead of the host name. */
   readonly serverName?: string | undefined;
 }
 
-/** As `node:https` takes it. The same object until a file changes. */
+/** Options for `node:https`. The same object until a file changes. */
 export interface TlsConnectOptions {
   readonly secureContext: SecureContext;
   readonly servername?: string;
@@ -31,7 +31,7 @@ export class Tls {
 
   constructor(private readonly options: ClientTlsOptions) {}
 
-  /** For a connection that is made now. Throws when the files were never of use. */
+  /** Options for a new connection. Throws if the files have never loaded. */
   connect(): TlsConnectOptions {
     const nowMs = performance.now();
     if (this.latest !== null && nowMs - this.lookedMs < LOOK_MS) return this.latest.connect;
@@ -53,7 +53,7 @@ export class Tls {
     };
     const texts = JSON.stringify(read);
     if (this.latest?.texts === texts) return this.latest;
-    // Loaded by those who use it: it weighs more than the rest of a client.
+    // Loaded on demand: TLS takes more memory than the rest of a client.
     const { createSecureContext } = createRequire(import.meta.url)('node:tls') as typeof import('node:tls');
     try {
       const secureContext = createSecureContext(read);
@@ -67,7 +67,7 @@ export class Tls {
 
 const UNKNOWN_AUTHORITY = /^(UNABLE_TO_|SELF_SIGNED_|DEPTH_ZERO_SELF_SIGNED_)/;
 
-/** Says what to do about a connection over TLS that did not come about; null for any other fault. */
+/** Advice for a failed TLS connection; null for other errors. */
 export function tlsFault({ code = '', message }: Error & { readonly code?: string }): string | null {
   if (UNKNOWN_AUTHORITY.test(code))
     return `its certificate is signed by an authority that is not known here: name that one in tls.caFile (${code})`;

@@ -16,7 +16,7 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 afterEach(closeAll);
 
-/** An instance at `https://` that wants to see a certificate, and somebody who tells of it. */
+/** An HTTPS instance that requires a client certificate, and a fake coordinator that lists it. */
 async function secured(options: ServerOptions = {}): Promise<FakeTeller> {
   const { certFile, keyFile } = await authority.issue('billing');
   const [cert, key, ca] = [certFile, keyFile, authority.caFile].map((file) => readFileSync(file));

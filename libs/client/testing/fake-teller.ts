@@ -1,4 +1,4 @@
-/** Tells who is there, as a coordinator or gateway does under `/cluster/watch?detail=brief`. */
+/** Serves the membership as a coordinator or gateway does at `/cluster/watch?detail=brief`. */
 import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
 import type { BriefMember, BriefMessage } from '@muster/contracts';
 import { TestServer } from './servers.js';
@@ -62,7 +62,7 @@ export class FakeTeller {
     return this.readers.size;
   }
 
-  /** Tells each of them as changed; who is not among them is removed. */
+  /** Reports each given member as changed, and all others as removed. */
   set(members: readonly BriefMember[]): void {
     const gone = this.members.filter(({ nodeId }) => !members.some((member) => member.nodeId === nodeId));
     this.members = members;

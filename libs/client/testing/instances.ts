@@ -11,7 +11,7 @@ export type Behaviour =
   | 'cutting'
   /** Cuts the connection in the middle of a short answer. */
   | 'half'
-  /** Answers after longer than it takes to find out who stands still. */
+  /** Answers more slowly than the stall limit. */
   | 'slow'
   /** Sends an answer that has no end. */
   | 'endless';

@@ -1,7 +1,7 @@
 /**
- * One attempt: sends a request to one instance. Until an answer is handed over it can be called off.
+ * One attempt to send a request to one instance. It can be cancelled until the response is handed over.
  *
- * A short answer is read to its end first, so that one that breaks off within can still be had from another instance.
+ * A short response is buffered first, so that a truncated one can be retried on another instance.
  */
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
@@ -21,7 +21,7 @@ export interface Outgoing {
   readonly body: Body | null;
 }
 
-/** Sends it by connections of our own. */
+/** Sends a request over the client's own connections. */
 export const httpCarrier = (outgoing: Outgoing, connections: Connections): Carrier<HttpAnswer> => ({
   method: outgoing.method,
   isBodyUsed: () => outgoing.body?.isUsed === true,
@@ -37,17 +37,17 @@ interface AttemptOptions {
   readonly onHead: () => void;
 }
 
-/** `body`: all of it, or a stream. */
+/** `body` is either fully buffered or a stream. */
 export interface HttpAnswer {
   readonly head: IncomingMessage;
   readonly body: Buffer | IncomingMessage;
 }
 
-/** Others are tried after it. Milliseconds. */
+/** After this time another instance is tried. Milliseconds. */
 const CONNECT_MS_MAX = 2000;
-/** Longer answers are handed over as they come. Bytes. */
+/** Longer responses are streamed. Bytes. */
 const WHOLE_BYTES_MAX = 65_536;
-/** Longest pause within an answer that is handed over. Milliseconds. */
+/** Idle timeout of a streamed response. Milliseconds. */
 const PAUSE_MS_MAX = 300_000;
 
 export class Attempt implements Running<HttpAnswer> {
@@ -99,7 +99,7 @@ export class Attempt implements Running<HttpAnswer> {
     if (body?.bytes !== null || body === null) return;
     const given = body.open();
     given.once('error', (error) => this.finish({ kind: 'body-failed', error }));
-    // Whoever fails is heard above, or by the request itself.
+    // Errors are handled by the listener above, or by the request's.
     pipeline(given, this.request, () => {});
   }
 

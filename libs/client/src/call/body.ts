@@ -1,17 +1,17 @@
 /**
- * The body of a request. What is there as a whole can be sent again; a stream can only be had once, and is left
- * untouched until an instance takes it.
+ * A request body. A buffered body can be resent. A stream can be read only once, so it stays untouched until an
+ * instance accepts the connection.
  */
 import { Readable } from 'node:stream';
 
 export interface Body {
   /** Null for a stream. */
   readonly bytes: Uint8Array | null;
-  /** What its kind implies, such as that of a form. */
+  /** The content type implied by the body, such as a form's. */
   readonly contentType: string | null;
-  /** A stream was begun and cannot be had again. */
+  /** True once a stream was opened; it cannot be resent. */
   isUsed: boolean;
-  /** Once, for a stream. */
+  /** For a stream, call this only once. */
   open(): Readable;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Sends requests to instances until one answers, as far as that is safe. Whom to choose and whether to try again is
- * decided in `@muster/routing`; here that is put together with connections, time limits and the view.
+ * Tries instances until one answers, as far as retries are safe. `@muster/routing` picks instances and decides on
+ * retries; this file adds connections, time limits and the view.
  */
 import { type Chosen, type Moment, type Random, type Tier, TIERS, Tries, PendingAttempts } from '@muster/routing';
 import type { Settings } from '../options.js';
@@ -19,11 +19,11 @@ export interface Answered<T> {
 
 /** A view older than this may call instances DOWN that have come back. Milliseconds. */
 const VIEW_STALE_MS = 30_000;
-/** Time between two looks for instances that stand still, while somebody waits. Milliseconds. */
+/** Time between checks for stalled instances while requests are pending. Milliseconds. */
 const LOOK_MS = 100;
-/** After a longer time between two looks our own loop was busy, with answers unread. Milliseconds. */
+/** A longer gap between checks means that our own loop was busy, and responses may be unread. Milliseconds. */
 const LATE_MS = 200;
-/** How long silence is no evidence after that, and how long one that is not well is waited for. Milliseconds. */
+/** How long stall detection pauses after such a gap, and how long an unhealthy instance is waited for. Milliseconds. */
 const DOUBT_MS = 1000;
 
 const random: Random = { nextInt: (bound) => Math.floor(Math.random() * bound) };
@@ -32,7 +32,7 @@ export interface CallerOptions {
   readonly settings: Settings;
   readonly view: () => ClusterView;
   readonly changes: Changes;
-  /** Why nobody tells who is there. */
+  /** Why the view gets no updates. */
   readonly fault: () => string;
 }
 
@@ -42,7 +42,7 @@ export class Caller {
   private lookout: NodeJS.Timeout | null = null;
   private lookedMs = 0;
   private doubtsItselfUntilMs = 0;
-  /** Until when each service is waited for that had no instance when it was last looked at. */
+  /** For each service without an instance: until when calls wait for one. */
   private readonly awaitedUntilMs = new Map<string, number>();
 
   constructor(private readonly options: CallerOptions) {}
@@ -68,12 +68,12 @@ export class Caller {
     });
   }
 
-  /** All that are known, by node id. */
+  /** All known instances, by node id. */
   instancesOf(service: string): ReadonlyMap<string, Instance> {
     return this.services.of(service, this.options.view()).instances;
   }
 
-  /** Those that get requests now. */
+  /** The instances that currently get requests. */
   usable(service: string): readonly Instance[] {
     const { router, instances } = this.services.of(service, this.options.view());
     const standings = router.standings(performance.now());
@@ -81,7 +81,7 @@ export class Caller {
     return standings.flatMap(({ nodeId, tier }) => (tier === best ? (instances.get(nodeId) ?? []) : []));
   }
 
-  /** What `choose` finds; waits for it when the last instance has just gone, and rejects when there is still nobody. */
+  /** Returns the result of `choose`. Waits up to `waitMs` for an instance to appear, then rejects. */
   private async awaited<T>(service: string, choose: () => T | null): Promise<T> {
     for (;;) {
       this.options.changes.check();
@@ -104,7 +104,7 @@ export class Caller {
     const limits = new Limits(options);
     try {
       const next = (): Chosen | null => tries.next(this.moment());
-      // No promise where somebody is there, as nearly always.
+      // Avoids a promise in the usual case that an instance is available.
       let chosen: Chosen | null =
         next() ?? (await limits.within(this.awaited(service, next), () => this.noMember(service)));
       let last: Failure | null = null;
@@ -118,7 +118,7 @@ export class Caller {
         if (result.kind === 'body-failed') throw result.error;
         [last, lastNodeId] = [result, instance.nodeId];
         const failed = { wasSent: result.wasSent, isBodyUsed: carrier.isBodyUsed() };
-        // A retry for one that was called off is paid for already.
+        // The retry of a cancelled attempt is already charged to the budget.
         if (result.kind === 'failed' && !tries.mayGoOn(failed, performance.now())) break;
         chosen = next();
       }
@@ -151,10 +151,7 @@ export class Caller {
     return result;
   }
 
-  /**
-   * Calls an attempt off when the instance falls into doubt and the request is better tried elsewhere; until what it
-   * returns is called.
-   */
+  /** Cancels the attempt if its instance becomes suspect and a retry is allowed. The returned function ends this. */
   private watch<T>({ chosen, tries, carrier }: Trial<T>, attempt: Running<T>): () => void {
     const mayLeave = (worst: Tier): boolean =>
       tries.mayLeave({ wasSent: attempt.wasSent, isBodyUsed: carrier.isBodyUsed() }, worst, this.moment());
@@ -173,7 +170,7 @@ export class Caller {
     };
   }
 
-  /** One clock for all that wait: most requests are answered before it strikes. It stops when nobody waits. */
+  /** One timer serves all pending requests, since most finish before it fires. It stops when none is pending. */
   private lookForStalled(): void {
     const nowMs = performance.now();
     if (nowMs - this.lookedMs > LATE_MS) this.doubtsItselfUntilMs = nowMs + DOUBT_MS;

@@ -1,13 +1,13 @@
 /**
- * How one request travels to an instance: over HTTP by ourselves, or by a library that the program brings along. Who
- * gets it, and whether another one is tried, is decided in the same place for all.
+ * The transport of one request: the client's own HTTP, or a library of the application. `Caller` picks instances and
+ * retries for all transports.
  */
 import type { Instance } from '../view/instance.js';
 
 export interface Carrier<T> {
-  /** In capitals: it tells whether the request may be sent twice. */
+  /** Upper case. Determines whether the request may be sent twice. */
   readonly method: string;
-  /** Bytes of the body were taken from the caller and cannot be had again. */
+  /** True once the body was partly consumed and cannot be resent. */
   readonly isBodyUsed: () => boolean;
   /** `onHead` is called when an answer begins. */
   readonly begin: (instance: Instance, onHead: () => void) => Running<T>;
@@ -22,7 +22,7 @@ export interface Running<T> {
   callOff(doubt: Doubt): void;
 }
 
-/** `isFault`: by what we saw of the instance ourselves. */
+/** Why an attempt is cancelled. `isFault`: this client itself saw the instance fail. */
 export interface Doubt {
   readonly isFault: boolean;
   readonly fault: string;
@@ -34,5 +34,5 @@ export type Failure =
   /** The body that the caller gave broke off: no fault of the instance. */
   | { readonly kind: 'body-failed'; readonly error: Error }
   | { readonly kind: 'failed'; readonly wasSent: boolean; readonly fault: string }
-  /** Somebody lost patience. */
+  /** The attempt was cancelled. */
   | ({ readonly kind: 'called-off'; readonly wasSent: boolean } & Doubt);

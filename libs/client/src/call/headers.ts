@@ -2,7 +2,7 @@
 import type { OutgoingHttpHeaders } from 'node:http';
 import type { Body } from './body.js';
 
-/** These speak of the connection, or are reckoned from the body: whoever sends it sets them. */
+/** Hop-by-hop headers and headers derived from the body: the transport sets them. */
 const OWN = [
   'connection',
   'keep-alive',

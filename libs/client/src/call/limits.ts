@@ -21,13 +21,13 @@ export class Limits {
     this.timer = setTimeout(() => this.end({ isFault: true, fault: 'it is too late' }), options.timeoutMs);
   }
 
-  /** Calls the attempt off when the call ends. */
+  /** Cancels the attempt on timeout or abort. */
   hold(attempt: Pick<Running<unknown>, 'callOff'>): void {
     this.running = attempt;
     if (this.doubt !== null) attempt.callOff(this.doubt);
   }
 
-  /** What is waited for, or `explain` when the time is over before. */
+  /** Awaits `promise`; throws the error from `explain` on timeout. */
   async within<T>(promise: Promise<T>, explain: () => Error): Promise<T> {
     const stopped = new Promise<null>((resolve) => {
       this.stop = () => resolve(null);
@@ -41,7 +41,7 @@ export class Limits {
     throw explain();
   }
 
-  /** Throws when this is why an attempt ended. */
+  /** Throws if the call has timed out or was aborted. */
   check(nodeId: string, result: Failure): void {
     if (this.doubt === null) return;
     this.options.signal?.throwIfAborted();

@@ -1,9 +1,9 @@
-/** What a caller is told when no instance answered. */
+/** The errors for calls that no instance answered. */
 import { ClientError } from '../client-error.js';
 import type { ClusterView } from '../view/cluster-view.js';
 import type { Failure } from './carrier.js';
 
-/** Services that a message names. Count. */
+/** Limit of services or instances listed in a message. */
 const NAMED_MAX = 12;
 
 export function unanswered(service: string, count: number, nodeId: string, last: Failure | null): ClientError {
@@ -20,7 +20,7 @@ export function unanswered(service: string, count: number, nodeId: string, last:
 export const late = (nodeId: string, result: Failure, timeoutMs: number): ClientError =>
   new ClientError('MEMBER_TIMEOUT', `${nodeId} did not answer within ${timeoutMs} ms.${warningFor(result)}`);
 
-/** `fault`: why nobody tells who is there. */
+/** `fault` says why the view gets no updates. */
 export function noMember(service: string, view: ClusterView, fault: string): ClientError {
   if (view.index === null)
     return new ClientError(

@@ -5,9 +5,9 @@ import { pipeline, Readable } from 'node:stream';
 import type { HttpAnswer } from './attempt.js';
 import type { Answered } from './caller.js';
 
-/** Which instance answered, as a gateway tells it. */
+/** Names the instance that answered, as gateways do. */
 const NODE_HEADER = 'x-muster-node';
-/** Answers that have no body whatever is read. */
+/** Statuses that never have a body. */
 const BODILESS = new Set([204, 205, 304]);
 const UNPACK = {
   gzip: 'createGunzip',
@@ -18,7 +18,7 @@ const UNPACK = {
 /** Loaded at its first use: every process with an agent loads this file. */
 const zlib = () => createRequire(import.meta.url)('node:zlib') as typeof import('node:zlib');
 
-/** `signal` ends the answer as long as it comes. */
+/** `signal` aborts a body that is still streaming. */
 export function responseOf(
   { answer, instance }: Answered<HttpAnswer>,
   path: string,
@@ -49,11 +49,11 @@ function endWith(signal: AbortSignal, answer: IncomingMessage): void {
   answer.on('close', () => signal.removeEventListener('abort', end));
 }
 
-/** We ask for nothing packed, but some servers pack whatever they send. */
+/** We request no compression, but some servers compress anyway. */
 function unpacked(answer: IncomingMessage): ReadableStream<Uint8Array> {
   const coding = answer.headers['content-encoding']?.trim().toLowerCase() ?? '';
   const unpack = Object.hasOwn(UNPACK, coding) ? UNPACK[coding as keyof typeof UNPACK] : null;
-  // Whoever fails ends the other, and with it what the caller reads.
+  // An error in either stream destroys both, and so reaches the caller.
   const stream = unpack === null ? answer : pipeline(answer, zlib()[unpack](), () => {});
   return Readable.toWeb(stream) as ReadableStream<Uint8Array>;
 }

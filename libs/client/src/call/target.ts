@@ -1,7 +1,7 @@
-/** The path of a request, from whatever a caller names. Pure. It can never name another host. */
+/** Turns a caller's target into a request path, which can never name another host. Pure. */
 import { leadsElsewhere, pathIn } from '@muster/routing';
 
-/** Path and query as they go out. Throws with what to change. */
+/** Returns path and query. Throws with advice if the target is invalid. */
 export function targetOf(service: string, given: string | URL): string {
   const text = String(given);
   const base = new URL(`http://${service}/`);

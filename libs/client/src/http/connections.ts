@@ -1,9 +1,9 @@
-/** Connections of our own to instances, kept open between requests. TLS is loaded by those who use it. */
+/** Keep-alive connections to instances. TLS is loaded on demand. */
 import { Agent, type AgentOptions } from 'node:http';
 import type { TlsConnectOptions, Tls } from '../tls.js';
 import { secureHttp } from './secure-http.js';
 
-/** Below the 5 s after which Node servers close idle connections: who closes last loses requests. Milliseconds. */
+/** Below the 5 s idle timeout of Node servers: requests can be lost if the server closes first. Milliseconds. */
 const KEEP_ALIVE_MS = 4000;
 const CONNECTIONS_PER_INSTANCE = 256;
 const OPTIONS: AgentOptions = { keepAlive: true, timeout: KEEP_ALIVE_MS, maxSockets: CONNECTIONS_PER_INSTANCE };
@@ -15,7 +15,7 @@ export class Connections {
 
   constructor(private readonly tls: Tls) {}
 
-  /** What a request to `http:` or `https:` goes out with. Throws when the certificates were never of use. */
+  /** The HTTP agent for `http:` or `https:`. Throws if the certificates have never loaded. */
   agentFor(protocol: string): Agent {
     if (protocol === 'http:') return this.plain;
     const tls = this.tls.connect();

@@ -1,4 +1,4 @@
-/** Loaded when somebody asks for it: TLS weighs more than the rest of a client. */
+/** Loaded on demand: TLS takes more memory than the rest of a client. */
 import { createRequire } from 'node:module';
 
 export const secureHttp = (): typeof import('node:https') =>

@@ -1,4 +1,4 @@
-/** What makes axios ask instances of a service: its own `fetch` adapter, with our `fetch` under it. */
+/** Routes axios requests to a service's instances: axios' `fetch` adapter, with our `fetch` under it. */
 import type { Service } from '../service.js';
 
 /** For `axios.create`. */

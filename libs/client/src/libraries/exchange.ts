@@ -1,8 +1,7 @@
 /**
- * One attempt over the connections of undici. What it tells is held until the request is settled on this instance, then
- * passed on as it comes.
+ * One attempt over undici. Its events are buffered until the request is committed to this instance, then streamed.
  *
- * A short answer is held to its end, so that one that breaks off within can still be had from another instance.
+ * A short response is buffered completely, so that a truncated one can be retried on another instance.
  */
 import type { AttemptResult, Doubt, Running } from '../call/carrier.js';
 import { tlsFault } from '../tls.js';
@@ -15,7 +14,7 @@ import type {
   DispatchOptions,
 } from './undici-types.js';
 
-/** Longer answers are handed over as they come. Bytes. */
+/** Longer responses are streamed. Bytes. */
 const WHOLE_BYTES_MAX = 65_536;
 
 export class Exchange implements Running<Exchange>, DispatchHandler {
@@ -48,7 +47,7 @@ export class Exchange implements Running<Exchange>, DispatchHandler {
     this.controller?.abort(new Error(fault));
   }
 
-  /** From now on the caller's handler hears it all. */
+  /** Forwards buffered and future events to the caller's handler. */
   passTo(relay: Relay): void {
     relay.follow(this.controller);
     this.relay = relay;

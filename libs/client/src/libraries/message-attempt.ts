@@ -16,20 +16,20 @@ export interface MessageClient {
   dispatchEvent(packet: object): Promise<unknown>;
 }
 
-/** Hands the message over, and returns what forgets it. */
+/** Sends the message and returns a function that stops listening for answers. */
 export type Deliver = (client: MessageClient, onAnswer: OnAnswer) => () => void;
 
 export interface MessageAttemptOptions {
   readonly client: MessageClient;
   readonly deliver: Deliver;
-  /** Gets what the instance says, however often. */
+  /** Called for each answer of the instance. */
   readonly onAnswer: OnAnswer;
   readonly onHead: () => void;
 }
 
-/** Others are tried after it. Milliseconds. */
+/** After this time another instance is tried. Milliseconds. */
 const CONNECT_MS_MAX = 2000;
-/** What the client of NestJS says to everybody who waits when the connection is lost. */
+/** The error that NestJS' client gives all pending messages when the connection is lost. */
 const LOST = 'Connection closed';
 
 export class MessageAttempt implements Running<true> {
@@ -63,7 +63,7 @@ export class MessageAttempt implements Running<true> {
     this.settle({ kind: 'called-off', wasSent: this.wasSent, isFault, fault });
   }
 
-  /** Nobody listens any more. */
+  /** Stops listening for answers. */
   end(): void {
     this.state = 'over';
     this.forget();

@@ -1,6 +1,6 @@
 /**
- * A client of NestJS for messages (`@MessagePattern`), which go to an instance that is alive, well and near. Made from
- * the client for TCP that the program has: nothing of NestJS is loaded here.
+ * A NestJS client that sends messages (`@MessagePattern`) to a healthy, nearby instance. It extends the application's
+ * `ClientTCP`, so nothing of NestJS is loaded here.
  */
 import type { Caller } from '../call/caller.js';
 import type { Instance } from '../view/instance.js';
@@ -9,12 +9,12 @@ import { type Deliver, MessageAttempt, type MessageClient, type OnAnswer } from 
 /** `ClientTCP` of `@nestjs/microservices`. */
 export type TcpClientClass = new (options: never) => { close(): unknown };
 
-/** Those of `ClientTCP`, but for the address. */
+/** The options of `ClientTCP`, without the address. */
 export type NestClientOptions<C extends TcpClientClass> = Omit<
   NonNullable<ConstructorParameters<C>[0]>,
   'host' | 'port'
 > & {
-  /** `port` of `Transport.TCP` in the service, or what tells it of an instance. Default 3000, as in NestJS. */
+  /** The service's `Transport.TCP` port, or a function that returns it per instance. Default 3000, as in NestJS. */
   readonly port?: number | ((instance: Instance) => number) | undefined;
 };
 
@@ -35,7 +35,7 @@ export function nestClientOf<C extends TcpClientClass>(
   const Base = TcpClient as unknown as new (options: object) => MessageClient;
   const connections = new MessageConnections(Base, options);
 
-  /** Returns what forgets the message. */
+  /** Returns a function that abandons the message. */
   const send = (deliver: Deliver, onAnswer: OnAnswer): (() => void) => {
     const stopping = new AbortController();
     let latest: MessageAttempt | null = null;
@@ -43,7 +43,7 @@ export function nestClientOf<C extends TcpClientClass>(
       const client = connections.to(instance, caller.instancesOf(service));
       return (latest = new MessageAttempt({ client, deliver, onAnswer, onHead }));
     };
-    // Nobody knows whether a message may be handled twice: it is sent again only if it did not arrive.
+    // A message may not be idempotent, so it is retried only if it was not sent.
     caller
       .send(service, { method: 'POST', isBodyUsed: () => false, begin }, { signal: stopping.signal, timeoutMs })
       .catch((err: unknown) => {
@@ -56,7 +56,7 @@ export function nestClientOf<C extends TcpClientClass>(
   };
 
   class MusterClient extends Base {
-    /** Connections are made to whoever is chosen. */
+    /** Does nothing: a connection opens when an instance is chosen. */
     override connect(): Promise<void> {
       return Promise.resolve();
     }
@@ -90,7 +90,7 @@ export function nestClientOf<C extends TcpClientClass>(
   return new MusterClient(options) as unknown as InstanceType<C>;
 }
 
-/** One to each instance that got a message, for as long as it is known. */
+/** One connection per instance that got a message, kept while the instance is known. */
 class MessageConnections {
   private readonly clients = new Map<string, MessageClient>();
 

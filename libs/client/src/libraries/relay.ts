@@ -1,4 +1,4 @@
-/** What a handler of undici sees of its request, whichever instance it is with. */
+/** The controller that an undici handler sees; it stays the same across attempts. */
 import type { DispatchController, DispatchHandler } from './undici-types.js';
 
 export class Relay implements DispatchController {
@@ -13,7 +13,7 @@ export class Relay implements DispatchController {
     return this.stopping.signal;
   }
 
-  /** An instance answered: the rest is between it and the caller. */
+  /** Delegates to the controller of the attempt that was answered. */
   follow(controller: DispatchController | null): void {
     this.target = controller;
   }

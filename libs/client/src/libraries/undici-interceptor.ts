@@ -1,4 +1,4 @@
-/** Lets undici, and the `fetch` of Node, ask `http://billing/…`: its connections and options, our choice of instance. */
+/** Lets undici and Node's `fetch` request `http://billing/…`. Muster picks the instance; undici does the rest. */
 import type { Caller } from '../call/caller.js';
 import type { Carrier } from '../call/carrier.js';
 import { targetOf } from '../call/target.js';
@@ -6,7 +6,7 @@ import { Exchange } from './exchange.js';
 import { Relay } from './relay.js';
 import type { Dispatch, DispatchHandler, DispatchOptions } from './undici-types.js';
 
-/** For `compose` of a dispatcher, whatever its release calls the types. */
+/** For a dispatcher's `compose`; generic, to fit the types of any undici release. */
 export type Interceptor = <D extends (options: never, handler: never) => boolean>(dispatch: D) => D;
 
 export interface InterceptorParts {
@@ -15,7 +15,7 @@ export interface InterceptorParts {
   readonly timeoutMs: number;
 }
 
-/** As long as a timer can, for requests that want no limit. Milliseconds. */
+/** The longest timer delay, for requests without a limit. Milliseconds. */
 const UNLIMITED_MS = 2 ** 31 - 1;
 
 /** Requests to other hosts go on as they are. */
@@ -69,7 +69,7 @@ function carrierOf(dispatch: Dispatch, options: DispatchOptions): Carrier<Exchan
   };
 }
 
-/** A stream that undici knows nothing of until a connection takes it: it would end it when there is none. */
+/** Hides a stream until undici reads it, because undici would destroy it if connecting fails. */
 const whenAsked = (body: AsyncIterable<unknown>, onAsked: () => void): AsyncIterable<unknown> => ({
   [Symbol.asyncIterator]() {
     onAsked();
@@ -80,7 +80,7 @@ const whenAsked = (body: AsyncIterable<unknown>, onAsked: () => void): AsyncIter
 const isOnce = (body: unknown): body is AsyncIterable<unknown> =>
   typeof body === 'object' && body !== null && Symbol.asyncIterator in body;
 
-/** It stays open and belongs to whoever asked for it, as a WebSocket does. */
+/** True for requests that hand an open connection to the caller, such as a WebSocket. */
 const isConnection = ({ method, upgrade }: DispatchOptions): boolean => method === 'CONNECT' || Boolean(upgrade);
 
 function hostOf(origin: string | URL | undefined): string {

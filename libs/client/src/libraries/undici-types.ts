@@ -1,4 +1,4 @@
-/** What undici 7 and later agree on with interceptors: its own types would make everybody install it. */
+/** The interceptor interface of undici 7 and later, declared here so that users need not install undici. */
 export interface DispatchController {
   readonly aborted: boolean;
   readonly paused: boolean;

@@ -1,10 +1,7 @@
-/**
- * Those who wait for news of the cluster. While there is one the process does not end: the connection that brings the
- * news would not hold it.
- */
+/** Listeners for view changes. A listener keeps the process alive, which the watch connection does not. */
 import { ClientError } from '../client-error.js';
 
-/** As long as a timer can. Milliseconds. */
+/** The longest timer delay. Milliseconds. */
 const LONG_MS = 2 ** 31 - 1;
 
 interface Listener {
@@ -17,10 +14,10 @@ export class Changes {
   private holding: NodeJS.Timeout | undefined;
   private isClosed = false;
 
-  /** `onThrow` gets what a listener throws, which must not end the stream that brought the news. */
+  /** `onThrow` gets the errors of listeners, which must not end the watch stream. */
   constructor(private readonly onThrow: (error: unknown) => void) {}
 
-  /** Until what it returns is called. Throws when the client is closed. */
+  /** Returns a function that removes the listener. Throws if the client is closed. */
   listen(onChange: () => void, onClose?: () => void): () => void {
     this.check();
     const listener = { onChange, onClose };

@@ -1,6 +1,4 @@
-/**
- * Who is there, as one coordinator or gateway tells it, and how old that is. Pure: news and the time go in.
- */
+/** The membership as one coordinator or gateway reports it, and its age. Pure: the caller supplies the time. */
 import type { Member, News } from './read-news.js';
 
 export class ClusterView {
@@ -11,10 +9,10 @@ export class ClusterView {
   /** Null before the first snapshot. */
   index: number | null = null;
   hasQuorum = false;
-  /** When this was right, on the caller's clock. */
+  /** When the view was last current, on the caller's clock. */
   private asOfMs = Number.NEGATIVE_INFINITY;
 
-  /** True when who is there changed, or how well. */
+  /** True if members, brakes or scores may have changed. */
   apply(news: News, nowMs: number): boolean {
     if (news.kind === 'snapshot') {
       this.members.clear();

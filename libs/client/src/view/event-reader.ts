@@ -1,4 +1,4 @@
-/** Takes server-sent events apart, as far as Muster sends them: the data of each, whatever else it has. */
+/** Parses the server-sent events that Muster sends. Reads only their `data` fields. */
 
 /** A snapshot of ten thousand members fits. Characters. */
 const EVENT_LENGTH_MAX = 32 * 1024 * 1024;
@@ -11,7 +11,7 @@ export class EventReader {
 
   constructor(private readonly onData: (data: string) => void) {}
 
-  /** Throws when an event is longer than any that is meant for us. */
+  /** Throws if an event exceeds the length limit. */
   push(text: string): void {
     const end = text.lastIndexOf('\n');
     this.restLength += text.length;

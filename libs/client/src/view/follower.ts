@@ -1,8 +1,8 @@
 /**
- * Follows the cluster: one coordinator or gateway at a time, and the next one when that is gone, silent, or cut off from
- * the others. Whom to believe is decided by `isPreferred`.
+ * Follows one coordinator or gateway at a time, and moves to the next when it is gone, silent or without a quorum.
+ * `isPreferred` decides whether to trust a source.
  *
- * What was known last stays known, however long nobody can be reached. Who else tells is learnt from the view.
+ * The last view is kept however long no source is reachable. Further sources are learnt from the view.
  */
 import { type BackOff, jitteredBackOffMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
@@ -14,31 +14,34 @@ import type { News } from './read-news.js';
 import { readWatchStream } from './watch-stream.js';
 
 const BACK_OFF: BackOff = { pauseMsMin: 200, pauseMsMax: 5000 };
-/** A stream that lasted this long was a good one. Milliseconds. */
+/** A stream that lasted this long resets the back-off. Milliseconds. */
 const STEADY_MS = 1000;
-/** How long one without a quorum is followed before others are asked; doubles while none has one. Milliseconds. */
+/**
+ * How long a source without a quorum is followed before others are tried. Doubles while none has a quorum.
+ * Milliseconds.
+ */
 const UNSOUND_MS = 2000;
 const UNSOUND_MS_MAX = 60_000;
 /** Longest wait for addresses that are looked up. Milliseconds. */
 const ADDRESSES_MS_MAX = 5000;
-/** Services of Muster that tell who is there, in the order in which they are asked. */
+/** The services that serve the view, in the order in which they are tried. */
 const TELLING = ['gateway', 'coordinator'];
 
 export interface FollowerOptions extends Pick<Settings, 'addresses' | 'token'> {
   readonly tls: Tls;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
-  /** The view changed, or is another one. */
+  /** Called when the view changes or is replaced. */
   readonly onChange: () => void;
 }
 
 export class Follower {
   view = new ClusterView();
-  /** Who is heard now; null while nobody is. */
+  /** The address being followed, or null. */
   source: string | null = null;
   private readonly stopping = new AbortController();
   private named: readonly string[] = [];
   private latest = '';
-  /** Why each did not tell us when it was last asked. */
+  /** The latest failure of each address. */
   private readonly faults = new Map<string, string>();
   private unsoundInARow = 0;
   private isLossTold = false;
@@ -55,7 +58,7 @@ export class Follower {
     this.stopping.abort();
   }
 
-  /** Why nobody is heard, for people. */
+  /** Why there is no source, as readable text. */
   get fault(): string {
     const faults = [...this.faults].map(([address, fault]) => `${address.replace(/\/$/, '')}: ${fault}`);
     return faults.length === 0 ? 'nobody was asked yet' : faults.slice(0, 3).join('; ');
@@ -71,7 +74,7 @@ export class Follower {
     }
   }
 
-  /** Asks one after the other, and follows the first that is of use until it ends. False when none was. */
+  /** Tries the addresses in turn, and follows the first usable one until its stream ends. False if none was usable. */
   private async round(): Promise<boolean> {
     const all = await this.known();
     const from = all.indexOf(this.latest) + 1;
@@ -84,7 +87,7 @@ export class Follower {
     return false;
   }
 
-  /** Those that were named, then those that are members. */
+  /** The configured addresses, then those learnt from the view. */
   private async known(): Promise<readonly string[]> {
     const asked = await Promise.race([
       this.options.addresses().catch((error: unknown) => {
@@ -97,7 +100,7 @@ export class Follower {
       this.pause(ADDRESSES_MS_MAX).then((): readonly string[] => []),
     ]);
     const isSame = asked.length === this.named.length && asked.every((address) => this.named.includes(address));
-    // Many clients that are given the same list do not all begin with the same one.
+    // Shuffle, so that clients with the same list start at different addresses.
     if (!isSame && asked.length > 0) this.named = asked.toSorted(() => Math.random() - 0.5);
     const members = [...this.view.members.values()].filter(({ status }) => status !== 'DOWN' && status !== 'LEFT');
     const learnt = TELLING.flatMap((service) =>
@@ -106,7 +109,7 @@ export class Follower {
     return [...new Set([...this.named, ...learnt])];
   }
 
-  /** Resolves when it ends, with whether it was of use. */
+  /** Resolves when the stream ends; true if the source was usable. */
   private async follow(address: string): Promise<boolean> {
     const startedMs = performance.now();
     const leaving = new AbortController();
@@ -138,7 +141,7 @@ export class Follower {
     }
   }
 
-  /** Members give their addresses themselves: only hosts that were named get the token. */
+  /** Members report their own addresses, so only configured hosts get the token. */
   private tokenFor(address: string): string | undefined {
     const { hostname } = new URL(address);
     return this.named.some((one) => new URL(one).hostname === hostname) ? this.options.token() : undefined;
@@ -155,7 +158,7 @@ export class Follower {
     this.isLossTold = false;
   }
 
-  /** Once until a source with a quorum is followed again. */
+  /** Warns once, until a source with a quorum is followed again. */
   private tellLoss(): void {
     if (this.isLossTold) return;
     this.isLossTold = true;
@@ -183,7 +186,7 @@ export class Follower {
   }
 }
 
-/** What one of them says, and whether to believe it. */
+/** The view from one source, and whether to trust it. */
 class Hearing {
   readonly view = new ClusterView();
   isBelieved = false;
@@ -191,7 +194,7 @@ class Hearing {
   private unsoundSinceMs: number | null = null;
 
   constructor(
-    /** Index of what is known already. */
+    /** Log index of the client's current view. */
     private readonly knownIndex: number | null,
     private readonly startedMs: number,
   ) {}

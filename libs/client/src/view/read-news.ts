@@ -1,13 +1,13 @@
 /**
- * Reads what `/cluster/watch` tells, in each of its details and of any release, as far as a client uses it.
+ * Parses the events of `/cluster/watch`, at any detail level and from any release.
  *
- * By hand: the schemas of the contracts would weigh more than all the rest of a client. A test holds both to the same.
- * What cannot be read is left out, never an exception.
+ * Hand-written, for the fields that a client uses, because the contract schemas would outweigh the rest of the client.
+ * A test checks that both agree. Invalid input is skipped and never throws.
  */
 import type { MemberMark, MemberStatus } from '@muster/contracts';
 import type { Instance } from './instance.js';
 
-/** `index`: of the log, which only grows. */
+/** `index` is the log index, which only grows. */
 export type News =
   | {
       readonly kind: 'snapshot';
@@ -28,11 +28,11 @@ export type News =
       readonly scores: readonly (readonly [nodeId: string, healthScore: number])[];
     };
 
-/** One that answers no HTTP has no address. */
+/** `url` is null for a member that serves no HTTP. */
 export type Member = Omit<Instance, 'url'> & { readonly url: string | null };
 
 type Fields = Readonly<Record<string, unknown>>;
-/** Checked by the compiler to be all there are. */
+/** Records, so that the compiler checks for completeness. */
 const STATUSES: Readonly<Record<MemberStatus, true>> = {
   JOINING: true,
   HEALTHY: true,
@@ -44,7 +44,7 @@ const STATUSES: Readonly<Record<MemberStatus, true>> = {
 };
 const MARKS: Readonly<Record<MemberMark, true>> = { cordoned: true, draining: true, damped: true };
 
-/** Null for what is of no use here. */
+/** Null for invalid and unknown events. */
 export function readNews(data: string): News | null {
   let from: Fields | null;
   try {
@@ -119,14 +119,14 @@ function originOf(httpUrl: unknown): string | null {
 const brakedIn = (brakes: unknown): readonly string[] =>
   list(brakes).flatMap((brake) => list(asFields(brake)?.['nodeIds']).filter((nodeId) => typeof nodeId === 'string'));
 
-/** As `detail=brief` tells them. */
+/** Scores in the format of `detail=brief`. */
 const scoresIn = (scores: unknown): readonly (readonly [string, number])[] =>
   list(scores).flatMap((pair) => {
     const [nodeId, score] = list(pair);
     return typeof nodeId === 'string' ? [[nodeId, count(score)] as const] : [];
   });
 
-/** As they are told to who asks for no detail, and by releases that know none. */
+/** Scores as sent without `detail`, and by releases that do not support it. */
 const readingsIn = (pulses: unknown): readonly (readonly [string, number])[] =>
   list(pulses).flatMap((pulse) => {
     const { nodeId, healthScore } = asFields(pulse) ?? {};

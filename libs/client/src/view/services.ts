@@ -12,8 +12,8 @@ export interface ServiceRoute {
 }
 
 /**
- * A member that took requests and says nothing for this long is taken to stand still. Milliseconds. Half of what a
- * gateway allows: a client has only its own requests to lose.
+ * A member with pending requests that is silent this long counts as stalled. Half of a gateway's limit, because a
+ * client risks only its own requests. Milliseconds.
  */
 const STALL_MS = 1000;
 const CONFIG: RoutingConfig = { ...ROUTING_DEFAULTS, stallMs: STALL_MS };
@@ -21,7 +21,7 @@ const CONFIG: RoutingConfig = { ...ROUTING_DEFAULTS, stallMs: STALL_MS };
 export class Services {
   private readonly routes = new Map<string, ServiceRoute>();
 
-  /** Grows by the services that the program names, and no others. */
+  /** Creates routes on demand, only for services that the application names. */
   of(service: string, view: ClusterView): ServiceRoute {
     const known = this.routes.get(service);
     if (known !== undefined) return known;

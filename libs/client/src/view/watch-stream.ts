@@ -1,7 +1,7 @@
 /**
- * One connection to `/cluster/watch` of one coordinator or gateway: opens it, reads news, notices when it goes silent.
+ * One connection to `/cluster/watch` of a coordinator or gateway: reads events and detects silence.
  *
- * Ends with a reason and never rejects; what to do then is the follower's business. Holds no process.
+ * Resolves with a reason and never rejects; the follower decides what comes next. Does not keep the process alive.
  */
 import type { IncomingMessage } from 'node:http';
 import { requestOf } from '../http/request-of.js';
@@ -39,7 +39,7 @@ export function readWatchStream({ address, token, tls, signal, onNews }: WatchSt
       resolve(reason);
     };
     let heard = 0;
-    // Who stood still himself has the news unread in his socket: they are read before anybody is called silent.
+    // If this process was stalled, events may be unread in the socket. Read them before reporting silence.
     const silence = setTimeout(() => {
       const before = heard;
       setImmediate(() => {
@@ -53,7 +53,7 @@ export function readWatchStream({ address, token, tls, signal, onNews }: WatchSt
     outgoing.on('socket', (socket) => socket.unref());
     outgoing.on('error', (error) => end(tlsFault(error) ?? wordsFor(error)));
     outgoing.on('response', (answer) => {
-      // The message would be `aborted`, whoever did it.
+      // Node's message is only `aborted`, whichever side caused it.
       answer.setEncoding('utf8').on('error', () => end('it broke off the stream'));
       if (isStream(answer)) readNewsOf(answer, { hear, onNews, end });
       else void whyRefused(answer, token !== undefined).then(end);
@@ -84,7 +84,7 @@ function readNewsOf(
   answer.on('close', () => to.end('it closed the stream'));
 }
 
-/** What to change, where that is known. */
+/** Explains a refusal, with advice where possible. */
 async function whyRefused(answer: IncomingMessage, hasToken: boolean): Promise<string> {
   const { statusCode } = answer;
   let text = '';
@@ -111,7 +111,7 @@ function messageIn(text: string): string | null {
   }
 }
 
-/** Several addresses of one name fail together, with a message that is empty. */
+/** When all addresses of a name fail, the aggregate error has an empty message. */
 function wordsFor(error: Error & { readonly code?: string; readonly errors?: readonly Error[] }): string {
   const { message, code, errors } = error;
   if (code === 'ECONNREFUSED') return 'nobody listens there (ECONNREFUSED)';
