@@ -1,7 +1,4 @@
-/**
- * What Nest cannot know of the consumer's API, for `/docs`: parameters and answers. Loaded when the document is first
- * asked for.
- */
+/** Parameters and responses for `/docs` that Nest cannot infer. Loaded on the first request for the document. */
 import { answerOf, LOG_LEVELS, logCountSchema, storedEventsSchema, storedLogsSchema } from '@muster/contracts';
 import type { ApiDocument } from '@muster/observability';
 import { z } from 'zod';

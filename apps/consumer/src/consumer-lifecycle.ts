@@ -1,7 +1,4 @@
-/**
- * Starts and ends what the consumer does in the background. The bus stops handing out batches before the database
- * closes.
- */
+/** Starts and stops the consumer's background work. Batch delivery stops before the database closes. */
 import type { Agent } from '@muster/agent';
 import type { ServiceHost } from '@muster/observability';
 import type { BeforeApplicationShutdown, OnApplicationBootstrap, OnApplicationShutdown } from '@nestjs/common';
@@ -33,7 +30,7 @@ export class ConsumerLifecycle implements OnApplicationBootstrap, BeforeApplicat
     this.expiry.start();
   }
 
-  /** From here on the subscription closes, which waits for the batch that is being stored. */
+  /** The subscription closes next, and waits for the batch that is being stored. */
   beforeApplicationShutdown(): void {
     this.expiry.stop();
     this.limit = setTimeout(() => this.database.giveUp(), LAST_BATCH_MS_MAX);

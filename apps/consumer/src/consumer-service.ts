@@ -1,6 +1,4 @@
-/**
- * What the consumer is: its settings, its modules, its subscription; started by `main` and, in one process, by tests.
- */
+/** The consumer's service definition: settings, modules, subscription. Used by `main` and by in-process tests. */
 import { holdNodeId } from '@muster/agent';
 import { serviceBus } from '@muster/messaging';
 import type { ServiceDefinition } from '@muster/observability';

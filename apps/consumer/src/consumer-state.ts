@@ -12,7 +12,7 @@ export interface ConsumerParts {
   readonly database: Database;
   readonly metrics: SinkMetrics;
   readonly bus: Pick<MessageBus, 'status'>;
-  /** What is read and written. */
+  /** The topics that the consumer reads or writes. */
   readonly topics: readonly string[];
   /** Null until the subscription could be made. */
   readonly subscription: () => Subscription | null;
@@ -83,7 +83,7 @@ export class ConsumerState {
     return { ok: state === 'up', detail: detail === '' ? state : detail };
   }
 
-  /** For the health score: that the database is still being opened is no fault. */
+  /** For the health score: a database that is still opening counts as healthy. */
   memberDatabaseCheck(): Check {
     const check = this.databaseCheck();
     return this.parts.database.state().state === 'opening' ? { ...check, ok: true } : check;

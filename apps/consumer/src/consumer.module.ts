@@ -33,7 +33,7 @@ export interface ConsumerAppParts {
   readonly bus: MessageBus;
 }
 
-/** What stands outside Nest: made once, given to the module and to the transport strategy. */
+/** The Nest module and its transport strategy. They share parts that are created once, outside Nest. */
 export interface ConsumerApp {
   readonly module: DynamicModule;
   readonly strategy: MessageBusStrategy;
@@ -112,7 +112,7 @@ export function consumerApp({ config, host, bus }: ConsumerAppParts): ConsumerAp
   return { module, strategy };
 }
 
-/** A batch that waits for the database ends at the time limits of its statements: only one that outlasts them hangs. */
+/** A batch counts as stuck only if it outlasts the statement timeouts, which end any wait for the database. */
 const patienceMsOf = ({ database }: ConsumerConfig): number => Math.max(60_000, 3 * database.statementTimeoutMs);
 
 const importsOf = ({ config, host, bus }: ConsumerAppParts): NonNullable<DynamicModule['imports']> => [

@@ -85,7 +85,7 @@ describe.each(DATABASE_KINDS)('transactions on %s', (kind) => {
     await expect(database.use((dataSource) => dataSource.query('SELECT * FROM nothing'))).rejects.toMatchObject({
       code: '42P01',
     });
-    // Tables that are not there are a sign of another server: it was opened anew.
+    // Missing tables indicate another server, so the database is reopened.
     await until('it is open again', () => database.state().state === 'up');
     expect(await countOf(database, 'bus_position')).toBe(0);
     await Promise.all(Array.from({ length: 20 }, () => countOf(database, 'log_record')));

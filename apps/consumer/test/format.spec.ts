@@ -1,4 +1,4 @@
-/** Databases of other releases: gone on with, or refused in one line and left as they are. */
+/** Databases of other releases are either used, or refused in one line and left unchanged. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Servers that are there and cannot store: what the state says, how often, and what ends it. */
+/** Reachable servers that cannot store: the reported state, how often it is logged, and recovery. */
 import { type Logger, LOGS_TOPIC, RetryLater } from '@muster/contracts';
 import { Cable, eventually, until } from '@muster/testing';
 import { Database } from '../src/database/database.js';
@@ -10,7 +10,7 @@ import { countOf, quiet, replica, SETTINGS } from '../testing/sink-fixture.js';
 const P0 = { topic: LOGS_TOPIC.name, partition: 0 };
 const P1 = { topic: LOGS_TOPIC.name, partition: 1 };
 
-/** Writes down each change of the state that is told. */
+/** Records each logged change of state. */
 function openWatched(url: string): { database: Database; told: string[]; looks: () => number } {
   const told: string[] = [];
   const logger: Logger = { ...quiet, info: (_, text) => told.push(text), warn: (_, text) => told.push(text) };

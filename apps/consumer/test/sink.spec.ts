@@ -205,7 +205,7 @@ describe.each(DATABASE_KINDS)('the sink on %s', (kind) => {
     ];
     await writer.write(eventBatch(entry.slice(0, 1)));
     await writer.write(eventBatch(entry.slice(1), 1));
-    // A publisher that was interrupted tells the whole entry again, behind what it had told.
+    // An interrupted publisher repeats the whole entry, after the part that it had already sent.
     const again = eventBatch(entry, 5);
     await writer.write(again);
     expect(again.deadLetters).toEqual([]);

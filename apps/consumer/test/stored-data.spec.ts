@@ -1,4 +1,4 @@
-/** What the consumer of the first release stored, this one reads whole, and goes on where that one was. */
+/** This release reads all data of the first release, and resumes at its positions. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Batches as a bus would hand them out, and what became of their dead letters. */
+/** Test batches as a bus would deliver them. Each records its dead letters. */
 import { randomUUID } from 'node:crypto';
 import {
   type BrakeEvent,

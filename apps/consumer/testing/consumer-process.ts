@@ -45,7 +45,7 @@ export class ConsumerProcess {
     this.child = child;
   }
 
-  /** Kills it without a chance to say anything. */
+  /** Sends the signal, SIGKILL by default, and returns the exit code. */
   async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<number | null> {
     const { child } = this;
     this.child = null;

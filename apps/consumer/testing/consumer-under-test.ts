@@ -1,7 +1,4 @@
-/**
- * A whole consumer in this process, on a bus of its own (embedded, or topics of its own on Kafka), with what was published
- * and what is stored.
- */
+/** A whole consumer in this process, on its own embedded bus or Kafka topics. Tracks published and stored records. */
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -24,7 +24,7 @@ export async function openDatabase(url: string): Promise<Database> {
   return database;
 }
 
-/** Of a database that cannot be opened: how it stands once that is known. */
+/** Waits until opening the database has failed, and returns its state. */
 export async function unopened(url: string): Promise<DatabaseState> {
   const database = new Database({ ...SETTINGS, url }, quiet);
   database.start();

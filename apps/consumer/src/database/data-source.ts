@@ -15,7 +15,7 @@ const MIGRATION_LOCK = 7_316_508_312;
 
 export const SHARED_OPTIONS: PostgresDataSourceOptions = {
   type: 'postgres',
-  // Else TypeORM looks for it in folders, and an installed package has none: it is within the bundle.
+  // Otherwise TypeORM searches the disk for the driver, which an installed package has only inside its bundle.
   driver: pg,
   entities: [LogRecordEntity, ClusterEventEntity, MemberStateEntity, BusPositionEntity],
   migrations: [LogStore1763500000000, SeveralChangesPerEntry1763700000000],
@@ -25,11 +25,11 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
 };
 
 /**
- * Brings the schema to what this build needs. Replicas start together: one migrates, the others wait for it. The lock
- * is part of the transaction, because behind a pooler one of a session would outlive it.
+ * Migrates the schema. When replicas start together, one migrates and the others wait. The lock is scoped to the
+ * transaction, because behind a pooler a session lock would outlive the client.
  *
  * @param begin SQL that the transaction begins with.
- * @param whenMade SQL for tables that were not there before.
+ * @param whenMade SQL to run only if the tables were just created.
  */
 export async function migrate(
   dataSource: DataSource,
@@ -38,7 +38,7 @@ export async function migrate(
   const runner = dataSource.createQueryRunner();
   try {
     await runner.startTransaction();
-    // A large table takes its time.
+    // Migrating a large table can be slow.
     await runner.query(`${begin}; SET LOCAL statement_timeout = 0`);
     await runner.query('SELECT pg_advisory_xact_lock($1)', [MIGRATION_LOCK]);
     await claimFormat((sql, parameters) => runner.query(sql, parameters));

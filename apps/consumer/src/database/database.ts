@@ -1,9 +1,9 @@
 /**
- * The database as the rest of the consumer sees it: there, or away with a reason, never a reason to stop.
+ * The consumer's access to its database. An outage is reported with a reason and never stops the process.
  *
- * Opens in the background and tries again for ever. What it was opened with is given up as soon as a connection is lost
- * or leads to a server that only reads: after a failover old sessions lead nowhere, new ones do. It is looked at
- * regularly, so that an outage is known while nothing is being written; only a write ends one.
+ * The database is opened in the background, with unlimited retries. The whole pool is replaced when a connection is
+ * lost or the server is read-only, because after a failover only new sessions work. A periodic probe detects outages
+ * while nothing is being written. Only a successful write ends an outage.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type BackOff, backOffMs, withinMs } from '@muster/base';
@@ -23,26 +23,26 @@ export interface DatabaseState {
 }
 
 export interface UseOptions {
-  /** When a connection that gave no answer is given up. Default: what a slow query of a user may take. Milliseconds. */
+  /** Timeout after which the connection is dropped. The default allows for a slow user query. Milliseconds. */
   readonly withinMs?: number;
-  /** Who writes: while it fails the database is down, until `stored` says that it did not. */
+  /** Name of the writer. After its write fails, the database counts as down until it calls `stored`. */
   readonly writer?: string;
 }
 
 const OPEN_RETRY: BackOff = { pauseMsMin: 200, pauseMsMax: 2000 };
-/** What was lost sooner after its opening counts as an attempt that failed. Milliseconds. */
+/** A database that is lost within this time of opening counts as a failed attempt. Milliseconds. */
 const PROVED_AFTER_MS = 10_000;
 const LOOK_EVERY_MS = 2000;
 /** How long a short statement may take before its connection counts as dead. Milliseconds. */
 export const SHORT_MS_MAX = 5000;
-/** How much later than the server we give a statement up ourselves. Milliseconds. */
+/** Margin by which the client's timeout exceeds the server's statement timeout. Milliseconds. */
 const SERVER_FIRST_MS = 5000;
 /** How long a stop waits for a database that is just being opened, and for one that is open. Milliseconds. */
 const STOP_OPENING_MS_MAX = 500;
 const STOP_OPEN_MS_MAX = 5000;
 
 const LOOKER = 'look';
-/** A write of our own, for when nobody who failed has anything left to write. */
+/** A test write, used when no failed writer is retrying any more. */
 const WRITE = `INSERT INTO bus_position (consumer_group, topic, topic_partition, epoch) VALUES ('', '', 0, 0)
   ON CONFLICT (consumer_group, topic, topic_partition) DO UPDATE SET updated_at = now()`;
 const DAMAGED =
@@ -51,9 +51,9 @@ const DAMAGED =
 export class Database {
   private opened: OpenDatabase | null = null;
   private openedAtMs = 0;
-  /** Openings in a row that came to nothing. */
+  /** Consecutive failed attempts to open the database. */
   private failures = 0;
-  /** The end of what was open before. */
+  /** Resolves when the previous pool has closed. */
   private closing: Promise<void> = Promise.resolve();
   private current: DatabaseState;
   private readonly failedWrites = new FailedWrites();
@@ -65,9 +65,9 @@ export class Database {
   private running: Promise<void> | null = null;
   private closed: Promise<void> | null = null;
 
-  /** Asked of the open database every two seconds, and after each opening. */
+  /** The probe. It runs after each opening, and every two seconds while the database is open. */
   look: Work<unknown> = (manager) => manager.query(MAY_WRITE);
-  /** Told of each opening: whoever waits may go on. */
+  /** Called after each opening, so that waiting batches can resume. */
   onOpened: () => void = () => undefined;
 
   constructor(
@@ -77,24 +77,19 @@ export class Database {
     this.current = { kind: databaseKind(settings.url), state: 'opening', detail: '', sinceUnixMs: Date.now() };
   }
 
-  /** Begins to open and to watch; returns at once. */
+  /** Starts opening and probing in the background. */
   start(): void {
     this.running ??= this.run();
   }
 
-  /**
-   * Resolves in bounded time; an opening that is under way is given up, and closed again should it come about after
-   * all.
-   */
+  /** Resolves in bounded time. An opening in progress is aborted; if it still succeeds, the database is closed. */
   async stop(): Promise<void> {
     this.stopping.abort();
     this.closed ??= this.close();
     await withinMs(this.closed, this.opened === null ? STOP_OPENING_MS_MAX : STOP_OPEN_MS_MAX);
   }
 
-  /**
-   * Whoever still waits for an answer learns that none will come: a database that hangs must not hold up a shutdown.
-   */
+  /** Rejects all pending calls, so that a hung database cannot block shutdown. */
   giveUp(): void {
     this.givenUp.abort();
   }
@@ -103,7 +98,7 @@ export class Database {
     return this.current;
   }
 
-  /** Runs `work` on a connection of its own and keeps in mind how it failed; fails at once while nothing is open. */
+  /** Runs `work` on its own connection and records failures. Fails at once while the database is not open. */
   async use<T>(work: Work<T>, { withinMs, writer }: UseOptions = {}): Promise<T> {
     const { opened } = this;
     if (opened === null)
@@ -120,13 +115,13 @@ export class Database {
     }
   }
 
-  /** What this writer had to write is written. */
+  /** Records a successful write by this writer. */
   stored(writer: string): void {
     this.failures = 0;
     if (this.failedWrites.succeeded(writer)) this.settle();
   }
 
-  /** Nobody else has anything to write any more. */
+  /** Forgets the failures of all other writers, which have nothing left to write. */
   onlyWriters(writers: readonly string[]): void {
     this.failedWrites.only(new Set(writers));
     this.settle();
@@ -146,7 +141,7 @@ export class Database {
     if (fault === 'lost') this.lose(opened, isDamaged ? reason : null);
   }
 
-  /** What still runs on it fails: connections of one age share their fate. */
+  /** Closes the whole pool, as its other connections are likely broken too. Work in progress fails. */
   private lose(opened: OpenDatabase, damage: string | null): void {
     if (this.opened !== opened) return;
     this.opened = null;
@@ -235,7 +230,7 @@ export class Database {
       this.failedWrites.succeeded(LOOKER);
       this.settle();
     } catch {
-      // Noted where it happened.
+      // `use` has recorded the failure.
     }
   }
 

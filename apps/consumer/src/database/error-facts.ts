@@ -1,17 +1,18 @@
-/** What an error of the database means for the work at hand; judged by its SQLSTATE where it has one. */
+/** Classifies database errors, by SQLSTATE where there is one. */
 
 /**
- * `data`: this very record can never be stored. `timeout`: the statement took too long. `refused`: the server is there
- * and cannot do it now, as with a full disk or a missing right. `lost`: the connection, or the server behind it, is not
- * what it was: it has to be opened anew.
+ * - `data`: this record can never be stored.
+ * - `timeout`: the statement took too long.
+ * - `refused`: the server is reachable but cannot do it now (a full disk, a missing privilege).
+ * - `lost`: the connection broke or the server changed, so the database must be reopened.
  */
 export type DatabaseFault = 'data' | 'timeout' | 'refused' | 'lost';
 
 const QUERY_CANCELED = '57014';
 /**
- * 08: connection exceptions. 57P: the server ends or starts, the database is gone, the session was idle. 25006: it only
- * reads, as the old primary does after a failover. 25P03: it ended the session within a transaction. 3D000, 3F000,
- * 42P01: another server, without our tables.
+ * 08: connection exceptions. 57P: server shutdown or startup, dropped database, idle session. 25006: read-only server,
+ * such as the old primary after a failover. 25P03: idle-in-transaction timeout. 3D000, 3F000, 42P01: another server,
+ * without our tables.
  */
 const LOST = /^(08...|57P..|25006|25P03|3D000|3F000|42P01)$/;
 const DAMAGED = /^XX00[12]$/;
@@ -28,7 +29,7 @@ export function faultOf(error: unknown): DatabaseFault {
 /** The files of the database are damaged. */
 export const isDamage = (error: unknown): boolean => DAMAGED.test(sqlState(error) ?? '');
 
-/** Codes of the system and of Node have five letters too (`EPIPE`), and no digit. */
+/** Requires a digit, because system and Node error codes can have five letters too (`EPIPE`). */
 export function sqlState(error: unknown): string | null {
   const code = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
   return typeof code === 'string' && /^(?=.*\d)[0-9A-Z]{5}$/.test(code) ? code : null;

@@ -1,14 +1,11 @@
 /**
  * The writers whose last write failed. Pure.
  *
- * A full disk lets small writes through and refuses the next large one. So a database that failed a batch is well again
- * when that batch is stored, and not when something else succeeds.
+ * A full disk lets small writes through and refuses the next large one. So a database that failed a batch counts as
+ * recovered only when that batch is stored.
  */
 
-/**
- * A batch comes again after 10 s at the latest. Whoever has not tried for this long has given its partition away.
- * Milliseconds.
- */
+/** Batches are retried within 10 s, so a writer that is silent this long has lost its partition. Milliseconds. */
 const FORGOTTEN_MS = 30_000;
 
 interface FailedWrite {
@@ -23,7 +20,7 @@ export class FailedWrites {
     this.failedWrites.set(writer, { reason, atMs: nowMs });
   }
 
-  /** True when it was the last one. */
+  /** True if this was the last failing writer. */
   succeeded(writer: string): boolean {
     return this.failedWrites.delete(writer) && this.failedWrites.size === 0;
   }
@@ -33,7 +30,7 @@ export class FailedWrites {
     for (const writer of this.failedWrites.keys()) if (!writers.has(writer)) this.failedWrites.delete(writer);
   }
 
-  /** The latest reason; null when nobody waits. */
+  /** The reason for the latest failure; null if no writer is failing. */
   reason(): string | null {
     let latest: FailedWrite | null = null;
     for (const write of this.failedWrites.values()) if (latest === null || write.atMs >= latest.atMs) latest = write;

@@ -1,6 +1,6 @@
 /**
- * Which databases this release goes on with. The numbers are kept in the database itself, so that an older release
- * knows whether it may take over again: most changes do it no harm.
+ * Decides which database formats this release can use. The format numbers are stored in the database, so that an older
+ * release can tell whether a downgrade is safe. Most changes are backward compatible.
  */
 import { AppError } from '@muster/observability';
 
@@ -11,18 +11,18 @@ export interface Format {
   readonly readableFrom: number;
 }
 
-/** Of a database that says nothing, such as those of the first release. */
+/** The format of a database that records none, such as those of the first release. */
 export const FIRST: Format = { format: 1, readableFrom: 1 };
 
 /**
- * What this release makes of a database. A new migration raises `format`; and `readableFrom` to the same number when
- * the release before would fail on the new tables, or write into them what is wrong.
+ * The format that this release writes. A new migration raises `format`. It also raises `readableFrom` to the same
+ * number if the previous release would fail on the new tables or write wrong data to them.
  */
 export const OWN: Format = FIRST;
 
 export type Query = (sql: string, parameters?: unknown[]) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
-/** Throws `DATABASE_FORMAT` where a later release changed too much. `what`: the database, in words. */
+/** Throws `DATABASE_FORMAT` if the format is too new for this release. `what` names the database in the message. */
 export function refuseNewer(what: string, { format, readableFrom }: Format, own: Format): void {
   if (readableFrom > own.format)
     throw new AppError(
@@ -32,15 +32,15 @@ export function refuseNewer(what: string, { format, readableFrom }: Format, own:
     );
 }
 
-/** What is to be noted of a database that has `found`; null when it is as new as this release, or newer. */
+/** The format to record in place of `found`; null if `found` is at least as new as this release. */
 export function raised(found: Format, own: Format): Format | null {
   if (found.format >= own.format) return null;
   return { format: own.format, readableFrom: Math.max(found.readableFrom, own.readableFrom) };
 }
 
 /**
- * Before anything is migrated: refuses what is too new, then notes what the tables are about to become. So a migration
- * that was cut off is finished by this release, and refused by those that could not read its end.
+ * Runs before migrations: refuses a format that is too new, then records the target format. An interrupted migration is
+ * thus finished by this release, and refused by releases that could not read its result.
  */
 export async function claimFormat(query: Query, own = OWN): Promise<void> {
   const found = await formatIn(query);

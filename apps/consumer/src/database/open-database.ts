@@ -1,22 +1,22 @@
 /**
- * A database that is open. Each piece of work has a connection to itself, which is destroyed when no answer comes in
- * time: left in the pool it would keep everybody waiting who gets it next.
+ * An open database. Each piece of work gets its own connection. A connection that times out is destroyed, because in
+ * the pool it would block its next user.
  */
 import { type DataSource, type EntityManager, type QueryRunner, TypeORMError } from 'typeorm';
 import { reasonOf, sqlState } from './error-facts.js';
 
 export type Work<T> = (manager: EntityManager) => Promise<T>;
 
-/** Changes nothing, and fails where nothing can be written. */
+/** Changes nothing, but fails on a read-only server. */
 export const MAY_WRITE = 'UPDATE bus_position SET updated_at = updated_at WHERE false';
 
-/** No connection was to be had, or none that answered in time. */
+/** No connection could be obtained, or it did not answer in time. */
 class Unreachable extends Error {}
 
 /** Work may fail for other reasons than the database. */
 export const isOfDatabase = (error: unknown): boolean => error instanceof TypeORMError || error instanceof Unreachable;
 
-/** What the pool hands out. */
+/** A connection from the pool. */
 interface Connection {
   end(): Promise<void>;
 }
@@ -27,7 +27,7 @@ export interface OpenFacts {
    * each transaction may be on another session.
    */
   readonly begin: string | null;
-  /** The engine is in this process: it answers, or the process stands still. */
+  /** The engine runs in this process and blocks it while working, so timeouts do not apply. */
   readonly isEmbedded: boolean;
 }
 
@@ -68,14 +68,14 @@ export class OpenDatabase {
       await runner.query('COMMIT');
       return result;
     } catch (error) {
-      // A connection that cannot even do that must not go back to the pool within a transaction.
+      // If the rollback fails, close the connection: it must not return to the pool inside a transaction.
       await runner.query('ROLLBACK').catch(() => end(connection));
       throw error;
     }
   }
 }
 
-/** In two halves: when this process stood still, the answer may be there and wants to be read first. */
+/** A timeout in two halves, so that an answer that arrived during a stall of this process is read first. */
 class Limit {
   isOver = false;
   private timer: NodeJS.Timeout;
@@ -103,7 +103,7 @@ async function connectionOf(runner: QueryRunner): Promise<Connection> {
   }
 }
 
-/** At once when a statement is under way, which fails then. The pool does not take it back. */
+/** Closes the connection and removes it from the pool. A running statement fails at once. */
 function end(connection: Connection): void {
   connection.end().catch(() => undefined);
 }

@@ -8,7 +8,7 @@ export type DatabaseSettings = ServerSettings;
 
 export const databaseKind = (url: string): DatabaseKind => (url.startsWith('pglite://') ? 'pglite' : 'postgres');
 
-/** Connected, with the schema of this build, and able to write. The options are for the embedded one. */
+/** Returns a connected, migrated, writable database. `options` apply only to the embedded database. */
 export async function openDatabase(settings: DatabaseSettings, options: EngineOptions = {}): Promise<OpenDatabase> {
   if (databaseKind(settings.url) === 'postgres') return openServer(settings);
   const { openEmbedded } = await import('./pglite/open-embedded.js');

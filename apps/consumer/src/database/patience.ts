@@ -1,8 +1,8 @@
 /**
- * How long a short statement may go unanswered before its connection counts as dead. Pure.
+ * An adaptive timeout for short statements, after which the connection counts as dead. Pure.
  *
- * Begins low, because a connection that a firewall forgot never answers; grows while answers fail to come, because a
- * slow server would otherwise never get one finished.
+ * It starts low, because a connection that a firewall dropped never answers. It grows after each timeout, because a
+ * slow server would otherwise never finish a statement.
  */
 export class Patience {
   private currentMs: number;

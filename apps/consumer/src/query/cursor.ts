@@ -1,4 +1,4 @@
-/** The place in a list where the next page begins, as text that clients pass back unread. Pure. */
+/** The opaque cursor that marks where the next page begins. Pure. */
 
 export interface Cursor {
   /** Milliseconds since 1970. */
@@ -9,7 +9,7 @@ export interface Cursor {
 export const encodeCursor = ({ timeUnixMs, id }: Cursor): string =>
   Buffer.from(JSON.stringify([timeUnixMs, id])).toString('base64url');
 
-/** Null for text that no page of ours ended with. */
+/** Null if the text is not a valid cursor. */
 export function decodeCursor(text: string): Cursor | null {
   try {
     const value: unknown = JSON.parse(Buffer.from(text, 'base64url').toString('utf8'));

@@ -1,4 +1,4 @@
-/** What a list of records may be asked for, and a message that names every value that makes no sense. Pure. */
+/** Parses the query parameters of record lists. A rejection names every invalid value. Pure. */
 import {
   BRAKE_STEPS,
   LOG_LEVELS,
@@ -13,7 +13,7 @@ import { type Cursor, decodeCursor } from './cursor.js';
 
 export const LIMIT_DEFAULT = 100;
 export const LIMIT_MAX = 1000;
-/** What an event can be found by: the status after a transition, or what else happened. */
+/** Values of the `status` filter: the status after a transition, or the kind of any other event. */
 export const EVENT_STATUSES: readonly string[] = [
   ...MEMBER_STATUSES,
   'UPDATED',
@@ -114,7 +114,7 @@ export interface EventFilter {
   readonly nodeId?: readonly string[] | undefined;
   readonly service?: readonly string[] | undefined;
   readonly zone?: readonly string[] | undefined;
-  /** `source` of the events: one cluster, as it was founded once. */
+  /** `source` of the events, which identifies one cluster since its founding. */
   readonly source?: string | undefined;
   /** Only what was agreed before that index of the log. */
   readonly before?: number | undefined;

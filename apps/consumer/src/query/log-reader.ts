@@ -91,7 +91,7 @@ function eventsAsked(
   if (before !== undefined) query.andWhere('event.logIndex < :before', { before });
   if (source !== undefined) query.andWhere(`event.event ->> 'source' = :source`, { source });
   if (service !== undefined) query.andWhere(`event.event #>> '{data,member,service}' IN (:...service)`, { service });
-  // That of the member, or of the brake.
+  // Matches the zone of the member or of the brake.
   if (zone !== undefined)
     query.andWhere(
       `COALESCE(event.event #>> '{data,member,zone}', event.event #>> '{data,brake,zone}') IN (:...zone)`,

@@ -1,8 +1,8 @@
 /**
- * How long log records are kept: what the settings say, else what the database was made with, else for ever. Pure.
+ * Retention of log records: as configured, else as the database was created with, else unlimited. Pure.
  *
- * A database remembers its limit in the comment on its table, where its administrator sees it too. One that was made
- * without a limit never gets one by an upgrade.
+ * A database stores its retention in the table comment, where administrators can see it. An upgrade never adds a limit
+ * to a database that was created without one.
  */
 
 export const LIMIT_OF_DATABASE = `
@@ -15,12 +15,12 @@ const HOUR_MS = 3_600_000;
 export const limitNew = (hours: number): string =>
   hours === 0 ? '' : `COMMENT ON TABLE log_record IS 'Muster keeps these records for ${hours} hours.'`;
 
-/** Hours; null keeps all. `wanted` is the setting, of which 0 keeps all too. */
+/** Retention in hours; null keeps all records. `wanted` is the setting, in which 0 keeps all. */
 export function hoursKept(wanted: number | null, comment: string | null): number | null {
   const hours = wanted ?? Number(COMMENT.exec(comment ?? '')?.[1] ?? 0);
   return hours === 0 ? null : hours;
 }
 
-/** Records from before are neither stored nor kept. */
+/** The retention cutoff: older records are neither stored nor kept. */
 export const keptFromUnixMs = (hours: number | null, nowUnixMs: number): number =>
   hours === null ? -Infinity : nowUnixMs - hours * HOUR_MS;

@@ -1,8 +1,8 @@
 /**
- * Deletes log records that are older than they are kept, a few at a time, and measures the tables.
+ * Deletes expired log records in small batches, and measures the tables.
  *
- * Most of the time it waits, so that the database serves others. One replica at a time deletes. The embedded database has
- * nobody who makes deleted rows reusable, so that is done here as well.
+ * It pauses between batches to leave the database free for other work. Only one replica deletes at a time. The embedded
+ * database has no autovacuum, so it is vacuumed here.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from '@muster/contracts';
@@ -23,9 +23,9 @@ export interface LogExpiryParts {
 
 const SWEEP_EVERY_MS = 60_000;
 const BATCH_ROWS = 1000;
-/** Share of the time in which it may delete. */
+/** Share of the time that may be spent deleting. */
 const DUTY = 0.2;
-/** Deleted rows after which the embedded database reclaims their space, for which it stands still. */
+/** Number of deleted rows that triggers a vacuum of the embedded database. A vacuum blocks it. */
 const RECLAIM_AFTER_ROWS = 20_000;
 /** Any number, the same in all replicas. */
 const LOCK = 7_316_508_313;
@@ -46,7 +46,7 @@ const SIZES = `SELECT name, pg_total_relation_size(name::regclass)::text AS byte
 
 export class LogExpiry {
   private hours: number | null = null;
-  /** The database's time, and when it was asked for: a clock of ours that is ahead must not delete anything. */
+  /** The database's time, and when it was read. A local clock that runs ahead must not cause deletions. */
   private clock = { unixMs: 0, atMs: 0 };
   private isTold = false;
   private unreclaimed = 0;
@@ -76,7 +76,7 @@ export class LogExpiry {
     void this.run();
   }
 
-  /** What is under way ends with the database. */
+  /** A running statement ends when the database closes. */
   stop(): void {
     this.stopping.abort();
   }

@@ -1,10 +1,9 @@
 /**
- * Stores a batch exactly once: its rows and its position in one statement, which happens as a whole or not at all.
+ * Stores a batch exactly once, by writing its rows and its position in one atomic statement.
  *
- * Repeats after a crash find the position moved and store nothing; a record sent twice by its producer is dropped by
- * its id; a consumer that was replaced is refused by its epoch. Records that can never be stored go to the dead-letter
- * topic, their neighbours are stored. While the database is away the batch waits; when it comes back without what it
- * had stored last, that is read again.
+ * A batch repeated after a crash finds the position advanced and stores nothing. A record sent twice is dropped by its
+ * id. A replaced consumer is fenced by its epoch. Records that can never be stored go to the dead-letter topic, and the
+ * rest is stored. The batch waits during an outage. Commits that the database lost are read from the bus again.
  */
 import { type BusRecord, partitionKey, type RecordBatch, RetryLater } from '@muster/contracts';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
@@ -20,7 +19,7 @@ export interface BatchWriterParts {
   readonly positions: PositionStore;
   readonly table: SinkTable;
   readonly metrics: SinkMetrics;
-  /** Told of each batch, so that failures lower the health score. */
+  /** Called for each batch, so that failures lower the health score. */
   readonly operation: (ok: boolean) => void;
   /** How long one statement may take at most. Milliseconds. */
   readonly statementMsMax: number;
@@ -37,14 +36,12 @@ interface Attempt {
   readonly stored: number;
 }
 
-/** Times that a span is tried when the position is not where it was expected; each time the position is read anew. */
+/** Maximum attempts for a span while the stored position is not the expected one. Each failure rereads it. */
 const SURPRISES_MAX = 5;
 
 export class BatchWriter {
   private readonly statement: string;
-  /**
-   * Dead letters of batches that are not stored yet, by partition: a batch that comes again does not send them again.
-   */
+  /** Dead-lettered offsets of unfinished batches, by partition, so that a retry does not send them again. */
   private readonly setAside = new Map<string, Set<bigint>>();
   private readonly patience = new Map<string, Patience>();
 
@@ -113,7 +110,7 @@ export class BatchWriter {
     let span = whole;
     for (let surprises = 0; surprises < SURPRISES_MAX; surprises++) {
       if (span.records.length === 0) {
-        // An earlier write came through although its answer did not.
+        // An earlier write succeeded, but its response was lost.
         this.database.stored(partitionKey(batch));
         return;
       }
@@ -163,7 +160,7 @@ export class BatchWriter {
     return { moved: true, stored: answer.stored };
   }
 
-  /** A slow server gets more time for what it did not finish. */
+  /** Runs `write` with an adaptive timeout, so that a slow server gets more time on the retry. */
   private async patiently<T>(key: string, write: (withinMs: number) => Promise<T>): Promise<T> {
     const patience = this.patience.get(key) ?? new Patience(SHORT_MS_MAX, this.parts.statementMsMax);
     this.patience.set(key, patience);
@@ -195,7 +192,7 @@ export class BatchWriter {
     this.positions.moved(batch, nextOffset);
     if (nextOffset === null) return span;
     if (batch.highWatermark < nextOffset) {
-      // The partition ends before what was stored from it: its topic was made anew, and its offsets are new ones.
+      // The partition ends before the stored position: the topic was recreated and its offsets restarted.
       this.metrics.topicRecreated(batch, nextOffset);
       await this.positions.beginGeneration(batch, known.epoch);
       return span;

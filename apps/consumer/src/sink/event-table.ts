@@ -1,16 +1,15 @@
 /**
  * How cluster events become rows of `cluster_event`, and bring `member_state` up to date in the same statement.
  *
- * An event is known by its id: one log entry may hold many. Brakes are kept as history like everything else, and are
- * the state of no member.
+ * An event is identified by its id, since one log entry may hold many. Brake events are stored as history but do not
+ * change `member_state`.
  */
 import { type BusRecord, type ClusterEvent, decodeClusterEvent, isMemberEvent } from '@muster/contracts';
 import type { DecodedRow, SinkTable } from './sink-table.js';
 
 export const EVENT_TABLE: SinkTable = {
   decode: decodeEventRow,
-  // Of several events of one member only the latest counts, and a state never goes back: what arrives late changes
-  // nothing.
+  // Only the latest event of a member counts. A late event never overwrites a newer state.
   insert: `incoming AS (
     SELECT r.*, moved.topic_generation
     FROM moved, jsonb_to_recordset($8::jsonb)
@@ -58,14 +57,11 @@ function placeOf(event: ClusterEvent): object {
   return { term: member.term, log_index: member.index, incarnation: member.incarnation, status: to, member };
 }
 
-/**
- * What `GET /events?status=` finds it by: the status after a transition, else what happened, as `UPDATED` or
- * `BRAKE_ENGAGED`.
- */
+/** The value for `GET /events?status=`: the new status, or the kind of event (`UPDATED`, `BRAKE_ENGAGED`). */
 function becameOf(event: ClusterEvent): string {
   const [, , about, what] = event.type.split('.');
   return `${about === 'brake' ? 'brake_' : ''}${what}`.toUpperCase();
 }
 
-/** Place among the changes of its log entry: the last part of an id that has four. */
+/** Position among the changes of the log entry: the fourth part of the id, or 0. */
 const ordinalOf = ({ id }: ClusterEvent): number => Number(id.split('/')[3] ?? 0);

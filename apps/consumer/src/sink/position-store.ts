@@ -1,9 +1,9 @@
 /**
- * Where each partition stands, kept in the database beside what was stored from it.
+ * The position of each partition, kept in the same database as its records.
  *
- * Each assignment raises the partition's epoch. Only the holder of the newest one can move the position, and only from
- * where it knows it to be. So a consumer that slept through a rebalance cannot write any more, and a database that lost
- * its latest commits, as after a failover, is noticed: what it lost is read from the bus again.
+ * Each assignment raises the partition's epoch. Only the holder of the newest epoch can advance the position, and only
+ * from the value that it last saw. This fences a consumer that missed a rebalance. It also detects a database that lost
+ * its latest commits, as after a failover; the lost records are read from the bus again.
  */
 import { partitionKey, type TopicPartition } from '@muster/contracts';
 import type { EntityManager } from 'typeorm';
@@ -28,7 +28,7 @@ const ASSIGN = `
   ON CONFLICT (consumer_group, topic, topic_partition) DO UPDATE SET epoch = bus_position.epoch + 1, updated_at = now()
   RETURNING topic, topic_partition, next_offset, epoch`;
 
-/** Fails where nothing can be written, too. */
+/** Reads the positions of the group, and fails on a read-only server. */
 const LOOK = `
   WITH may_write AS (UPDATE bus_position SET updated_at = updated_at WHERE false)
   SELECT topic, topic_partition, next_offset, epoch FROM bus_position WHERE consumer_group = $1`;
@@ -43,14 +43,14 @@ const BEGIN_GENERATION = `
 const ASSIGNER = 'assignment';
 
 export interface PositionStoreOptions {
-  /** Told when the database is older than it was: positions have to be asked for again. */
+  /** Called when the database has lost commits, so that positions must be fetched again. */
   readonly onWentBack?: () => void;
-  /** That of the topics on the bus: under another one there are other records. */
+  /** The topic prefix on the bus. Topics with another prefix hold other records. */
   readonly prefix?: string;
 }
 
 export class PositionStore {
-  /** As this process last knew them; the database may be ahead when the answer to a write was lost. */
+  /** The last known positions. The database may be ahead if the response to a write was lost. */
   private readonly known = new Map<string, StoredPosition>();
 
   constructor(
@@ -59,15 +59,12 @@ export class PositionStore {
     private readonly options: PositionStoreOptions = {},
   ) {}
 
-  /** The name under which a topic stands in the database. */
+  /** The name of a topic in the database. */
   topicOf({ topic }: Pick<TopicPartition, 'topic'>): string {
     return `${this.options.prefix ?? ''}${topic}`;
   }
 
-  /**
-   * Takes the partitions over and says where to read on. What a former holder still tries to write is refused from here
-   * on.
-   */
+  /** Takes over the partitions and returns the offsets to resume at. Fences their previous holders. */
   async assign(assigned: readonly TopicPartition[]): Promise<ReadonlyMap<string, bigint>> {
     const topics = assigned.map((at) => this.topicOf(at));
     const partitions = assigned.map(({ partition }) => partition);
@@ -86,7 +83,7 @@ export class PositionStore {
     );
   }
 
-  /** What this process knows of a partition that it holds; null when it never did. */
+  /** The last known position of an assigned partition; null if there is none. */
   knownOf(at: TopicPartition): StoredPosition | null {
     return this.known.get(this.keyOf(at)) ?? null;
   }
@@ -105,7 +102,7 @@ export class PositionStore {
     return row === undefined ? null : positionOf(row);
   }
 
-  /** Counts the offsets of a topic that was made anew as new ones. */
+  /** Starts a new generation of offsets for a recreated topic. */
   async beginGeneration(at: TopicPartition, epoch: bigint): Promise<void> {
     await this.database.use(
       (manager) => manager.query(BEGIN_GENERATION, [this.group, this.topicOf(at), at.partition, String(epoch)]),
@@ -114,10 +111,7 @@ export class PositionStore {
     this.moved(at, null);
   }
 
-  /**
-   * Compares the database with what was known before it was asked. Partitions that get no records would never notice
-   * otherwise.
-   */
+  /** Detects lost commits, even on idle partitions, by comparing with the positions known before the query. */
   async look(manager: EntityManager): Promise<void> {
     const before = [...this.known];
     const rows = await queryRows<PositionRow>(manager, LOOK, [this.group]);
@@ -128,7 +122,7 @@ export class PositionStore {
   }
 
   wentBack(): void {
-    // Asked for once: what comes next are new assignments.
+    // Clearing reports the loss only once. New assignments refill the map.
     this.known.clear();
     this.options.onWentBack?.();
   }
@@ -141,7 +135,7 @@ export class PositionStore {
 /** Whether the database has lost what was known to be in it. */
 export function isOlder(stored: StoredPosition | null, known: StoredPosition): boolean {
   if (stored === null || stored.epoch < known.epoch) return true;
-  // Somebody else holds the partition, and may have begun anew.
+  // With a newer epoch, another consumer holds the partition and may have reset its position.
   if (stored.epoch > known.epoch || known.nextOffset === null) return false;
   return stored.nextOffset === null || stored.nextOffset < known.nextOffset;
 }

@@ -68,7 +68,7 @@ export class SinkMetrics {
     );
   }
 
-  /** Told by the store of positions. */
+  /** Called when `PositionStore` detects lost commits. */
   wentBack(): void {
     this.metrics.wentBack.inc();
     this.logger.warn(

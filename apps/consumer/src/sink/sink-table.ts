@@ -4,7 +4,7 @@ import type { BusRecord } from '@muster/contracts';
 export type DecodedRow =
   | { readonly kind: 'row'; readonly row: Readonly<Record<string, unknown>> }
   | { readonly kind: 'poison'; readonly reason: string }
-  /** Older than such records are kept: it would be deleted at once. */
+  /** Older than the retention period, so it would be deleted at once. */
   | { readonly kind: 'expired' };
 
 export interface SinkTable {

@@ -1,4 +1,4 @@
-/** What happened to a member, or to a brake, as the CloudEvent it came in. */
+/** An event about a member or a brake, stored as the original CloudEvent. */
 import type { ClusterEvent } from '@muster/contracts';
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
@@ -7,7 +7,7 @@ export class ClusterEventEntity {
   @PrimaryColumn('text', { name: 'event_id' })
   eventId!: string;
 
-  /** Part of the key: a cluster whose log began anew counts from one again, and its events are new ones. */
+  /** Part of the key: a cluster with a new log restarts its indexes, so new events can repeat old ids. */
   @PrimaryColumn('timestamptz')
   time!: Date;
 

@@ -31,7 +31,7 @@ export class LogRecordEntity {
   @Column('text', { select: false })
   topic!: string;
 
-  /** Counts how often the topic was made anew: its offsets begin again then. */
+  /** How often the topic was recreated. Offsets restart with each generation. */
   @Column('int', { name: 'topic_generation', select: false })
   topicGeneration!: number;
 

@@ -1,4 +1,4 @@
-/** The latest state of each member that the events told of. */
+/** The latest state of each member, derived from the events. */
 import type { MemberRecord, MemberStatus } from '@muster/contracts';
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
@@ -16,7 +16,7 @@ export class MemberStateEntity {
   @Column('bigint', { name: 'log_index' })
   logIndex!: string;
 
-  /** Place among the changes of that entry. */
+  /** Position among the changes of the same log entry. */
   @Column('int', { name: 'log_ordinal' })
   logOrdinal!: number;
 

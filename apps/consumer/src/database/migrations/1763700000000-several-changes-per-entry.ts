@@ -1,4 +1,4 @@
-/** One log entry may change a member more than once: its latest state is known by the place in the entry as well. */
+/** Adds the position within a log entry to `member_state`, because one entry may change a member several times. */
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
 export class SeveralChangesPerEntry1763700000000 implements MigrationInterface {

@@ -1,9 +1,9 @@
 /**
- * Tells a damaged folder of the embedded database from one that merely cannot be opened now, and moves it aside.
+ * Distinguishes a damaged embedded database from one that cannot be opened right now, and moves the former aside.
  *
- * The engine does not sync to disk, so a power cut may leave files that do not fit together. What it says then goes to
- * its log alone: a child process opens the folder once more and reads that. A folder is given up for what the engine
- * itself finds wrong with its content, never for what time, space, rights or another release can mend.
+ * The engine does not sync to disk, so a power cut may leave inconsistent files. The engine reports that only in its
+ * log, so a child process reopens the folder to capture the log. A folder is abandoned only if the engine finds its
+ * content corrupt, never for a problem that time, disk space, permissions or another release can fix.
  */
 import { execFile } from 'node:child_process';
 import { renameSync } from 'node:fs';
@@ -14,7 +14,7 @@ const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 const OPEN =
   'const [module, dataDir] = process.argv.slice(1); const { PGlite } = await import(module); await (await PGlite.create({ dataDir, debug: 1 })).close();';
 
-/** The engine's last words: `… [42] PANIC:  could not locate a valid checkpoint record`. */
+/** The engine's fatal message: `… [42] PANIC:  could not locate a valid checkpoint record`. */
 const VERDICT = /\b(?:FATAL|PANIC): {2}(.+)/g;
 const DETAIL = /\bDETAIL: {2}(.+)/g;
 const CAN_BE_MENDED =
@@ -22,11 +22,11 @@ const CAN_BE_MENDED =
 
 export interface Diagnosis {
   readonly isDamaged: boolean;
-  /** In the engine's words; empty when it gave none. */
+  /** The engine's message; empty if there was none. */
   readonly reason: string;
 }
 
-/** Asked after the folder could not be opened. */
+/** Finds out why the folder could not be opened. */
 export async function diagnose(folder: string, module: string, signal?: AbortSignal): Promise<Diagnosis> {
   const log = await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', OPEN, module, folder], {
     timeout: OPEN_MS_MAX,

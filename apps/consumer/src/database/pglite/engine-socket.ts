@@ -6,7 +6,7 @@
  */
 import { Duplex } from 'node:stream';
 
-/** The streaming call: the plain one keeps every answer it ever gave. */
+/** Uses the streaming call, because the plain call retains every response in memory. */
 export interface ProtocolEngine {
   execProtocolRawStream(
     message: Uint8Array,
@@ -61,7 +61,7 @@ export class EngineSocket extends Duplex {
     void settle(this.rollBack(), () => done(error));
   }
 
-  /** The whole messages at the front of what was written; the goodbye is ours, not the engine's. */
+  /** Takes the complete messages from the buffer. Terminate is handled here and never reaches the engine. */
   private takeWhole(): { messages: Buffer; isLast: boolean } {
     let end = 0;
     for (;;) {
@@ -100,7 +100,7 @@ export class EngineSocket extends Duplex {
     if (length > 0) this.push(bytes);
   }
 
-  /** A connection that goes leaves no transaction to the next one. */
+  /** Keeps a closing connection from leaving an open transaction to the next one. */
   private async rollBack(): Promise<void> {
     if (!this.isInTransaction) return;
     this.isInTransaction = false;

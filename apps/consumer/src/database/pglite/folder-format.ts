@@ -1,6 +1,6 @@
 /**
- * Whether this release can go on with the folder of an embedded database. Told from two small files in it, because an
- * engine that is started on a folder changes it.
+ * Checks whether this release can use the folder of an embedded database. Reads two small files instead of starting the
+ * engine, which would modify the folder.
  */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { FIRST, type Format, OWN, raised, refuseNewer } from '../format.js';
 export const ENGINE_MAJOR = '18';
 const FORMAT_FILE = 'MUSTER_FORMAT';
 
-/** Throws `DATABASE_FORMAT`, and has changed nothing then; lets a folder pass that is still to be made. */
+/** Throws `DATABASE_FORMAT` for an incompatible folder, without changing it. A missing folder passes. */
 export function refuseOtherFormat(folder: string, own = OWN): void {
   const major = textIn(folder, 'PG_VERSION');
   // A file without a number is damaged, which the engine finds out.
@@ -42,7 +42,7 @@ function textIn(folder: string, name: string): string | null {
   try {
     return readFileSync(join(folder, name), 'utf8').trim();
   } catch {
-    // There is none, or the engine will say why it cannot be read.
+    // Either the file is missing, or the engine will report why it is unreadable.
     return null;
   }
 }

@@ -48,7 +48,7 @@ export async function openEmbedded({
   }
 }
 
-/** Closes the engine with its last connection; left open it would keep the process and the folder. */
+/** Closes the engine with the pool. An open engine would keep the process alive and the folder locked. */
 class EmbeddedDataSource extends DataSource {
   constructor(
     options: PostgresDataSourceOptions,

@@ -26,18 +26,15 @@ export interface Engine {
 }
 
 export interface EngineOptions {
-  /** Ends the preparation of a new folder, which takes the longest. */
+  /** Aborts the preparation of a new folder, which is the slowest step. */
   readonly signal?: AbortSignal;
-  /** What was found wrong with the folder while it was used; null while nothing was. */
+  /** Damage that was detected while the folder was in use; null if none. */
   readonly damage?: string | null;
-  /** Told when a damaged folder was moved aside. */
+  /** Called when a damaged folder was moved aside. */
   readonly onDamaged?: (facts: { readonly reason: string; readonly keptIn: string }) => void;
 }
 
-/**
- * Memory for what one process needs: with PostgreSQL's own defaults the process takes 450 MB at once, with these 250
- * MB.
- */
+/** Memory settings for a single client. They reduce the process from 450 MB (PostgreSQL's defaults) to 250 MB. */
 const SMALL_MEMORY = [
   'shared_buffers=4MB',
   'wal_buffers=256kB',
@@ -76,7 +73,7 @@ export async function openEngine(folder: string, options: EngineOptions = {}): P
   }
 }
 
-/** A database without its version would be taken for none, and stand in the way of a new one. */
+/** A folder without `PG_VERSION` would be mistaken for empty, yet its files would block creating a new database. */
 const missingPart = (folder: string): string | null =>
   existsSync(join(folder, 'global')) && !existsSync(join(folder, 'PG_VERSION')) ? 'PG_VERSION is missing' : null;
 
@@ -92,7 +89,7 @@ async function create(folder: string, signal?: AbortSignal): Promise<PGlite> {
   });
 }
 
-/** An engine that broke down may not come to an end; the folder is free all the same. */
+/** A crashed engine may never finish closing. The lock is released regardless. */
 async function closeBoth(pglite: PGlite, lock: DirectoryLock): Promise<void> {
   try {
     await withinMs(pglite.close(), CLOSE_MS_MAX);

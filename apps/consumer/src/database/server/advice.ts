@@ -1,7 +1,7 @@
-/** Says what to do about a server that refuses us, beside its own words. */
+/** Adds advice to the error of a server that refuses the consumer. */
 import { reasonOf, sqlState } from '../error-facts.js';
 
-/** The server, or a pooler before it, wants TLS, or will not have it. */
+/** Whether the server, or a pooler in front of it, requires or rejects TLS. */
 export const isAboutEncryption = (error: unknown): boolean =>
   /\b(SSL|TLS)\b|no encryption|EPROTO/i.test(reasonOf(error));
 

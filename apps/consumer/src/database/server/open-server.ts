@@ -1,7 +1,4 @@
-/**
- * Opens the server that a URL names, on the first of its ways that leads to one that can write: each host, and each
- * kind of encryption that the URL allows.
- */
+/** Connects to the first writable server in a URL, trying each host with each encryption mode that the URL allows. */
 import pg from 'pg';
 import { DataSource } from 'typeorm';
 import { migrate, SHARED_OPTIONS } from '../data-source.js';
@@ -13,21 +10,19 @@ import { sslOption } from './tls-options.js';
 
 export interface ServerSettings {
   readonly url: string;
-  /** Connections at most. */
+  /** Maximum number of connections. */
   readonly poolMax: number;
   readonly statementTimeoutMs: number;
-  /** Where tables are; null leaves it to the URL, then to the server. */
+  /** Schema of the tables; null falls back to the URL, then to the server's default. */
   readonly schema: string | null;
-  /** What is done with tables that were just made, in SQL; empty for nothing. */
+  /** SQL to run if the tables were just created; may be empty. */
   readonly whenMade?: string;
 }
 
 const CONNECT_MS_MAX = 5000;
-/** Idle connections are asked for a sign of life, so that a firewall does not forget them. Milliseconds. */
+/** TCP keep-alive delay, so that firewalls do not drop idle connections. Milliseconds. */
 const KEEP_ALIVE_MS = 10_000;
-/**
- * A process that stands still within a transaction must not keep its locks from the one that took over. Milliseconds.
- */
+/** Keeps a process that stalls in a transaction from holding locks that its successor needs. Milliseconds. */
 const IDLE_IN_TRANSACTION_MS_MAX = 10_000;
 
 export async function openServer(settings: ServerSettings): Promise<OpenDatabase> {
@@ -98,7 +93,7 @@ async function openWith(
   }
 }
 
-/** Poolers refuse settings at the start of a session, or pass over them. */
+/** Poolers reject or ignore session settings at startup. After a rejection, this connects without them. */
 async function connected(
   startOptions: string,
   session: SessionSettings,
@@ -126,7 +121,7 @@ const setLocal = (session: SessionSettings): string =>
     .map(([name, value]) => `set_config(${pg.escapeLiteral(name)}, ${pg.escapeLiteral(value)}, true)`)
     .join(', ')}`;
 
-/** Whoever may make schemas need not do it by hand; to others it says what is missing. */
+/** Creates the schema if it is missing. Without the privilege, the server's error says so. */
 async function makeSchema(dataSource: DataSource, schema: string): Promise<void> {
   const [row]: { missing: boolean }[] = await dataSource.query('SELECT to_regnamespace($1) IS NULL AS missing', [
     `"${schema}"`,

@@ -1,28 +1,28 @@
 /**
- * What `postgres://…` says, read as libpq reads it where the driver differs: several hosts, a schema. Pure.
+ * Parses `postgres://…` URLs. Follows libpq where the driver differs: several hosts, a schema. Pure.
  *
- * Not so `sslmode=require` and `verify-ca`: the driver wants a certificate for the name of the server, where libpq wants
- * less. Whoever relies on that proof must not lose it, so libpq's rules hold only with `uselibpqcompat=true`, as there.
+ * The exceptions are `sslmode=require` and `verify-ca`, for which the driver verifies the host name and libpq does not.
+ * Users may rely on that check, so libpq's rules apply only with `uselibpqcompat=true`, as in the driver.
  *
  * https://www.postgresql.org/docs/current/libpq-connect.html#LIBPQ-CONNSTRING and …/libpq-ssl.html
  */
 
-/** How far the server has to prove who it is: not at all, by its certificate, or by a certificate for its name. */
+/** How the server is verified: not at all, by its certificate, or by certificate and host name. */
 export type Proof = 'none' | 'certificate' | 'name';
 
 /** One way to talk to a server: in the clear, through TLS, or as the driver finds it in its environment. */
 export type Encryption = 'off' | 'environment' | { readonly proof: Proof };
 
 export interface ServerUrl {
-  /** The same address for each host, with what only the driver understands. In the order in which they are tried. */
+  /** One URL per host, in the order of attempts, with the parameters that are left to the driver. */
   readonly hosts: readonly { readonly name: string; readonly url: string }[];
-  /** Tried in this order, the later ones only when the server will not have the one before. */
+  /** Tried in this order; the next is used only if the server rejects the previous one. */
   readonly encryptions: readonly Encryption[];
   /** Files with certificates, by the names that libpq gives them. */
   readonly files: { readonly sslrootcert?: string; readonly sslcert?: string; readonly sslkey?: string };
   readonly sslpassword?: string;
   readonly sslnegotiation?: string;
-  /** Where tables are; null leaves it to the server. */
+  /** Schema of the tables; null uses the server's default. */
   readonly schema: string | null;
   /** Settings of the server, from `options=-c name=value` and from parameters of their names. */
   readonly session: SessionSettings;
@@ -38,7 +38,7 @@ class UrlInvalid extends Error {}
 const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 
 const URL_PARTS = /^(postgres(?:ql)?:\/\/)((?:[^/?#]*@)?)([^/?#@]*)([^?#]*)\??([^#]*)/;
-/** What we answer for ourselves, so that the driver does not judge it by other rules. */
+/** Parameters handled here. They are hidden from the driver, which would interpret them differently. */
 const OURS = /^(ssl.*|uselibpqcompat|target_session_attrs|schema|options|.*_timeout)$/;
 const TIMEOUTS = ['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout'] as const;
 const SCHEMA = /^[A-Za-z_][A-Za-z0-9_]{0,62}$/;
@@ -64,7 +64,7 @@ export function parseServerUrl(text: string): ServerUrl {
   };
 }
 
-/** Why it cannot be understood; null when it can, or is for another kind of database. */
+/** Why the URL is invalid; null if it is valid or is for another kind of database. */
 export function problemOf(url: string): string | null {
   if (!url.startsWith('postgres')) return null;
   try {
@@ -76,8 +76,8 @@ export function problemOf(url: string): string | null {
 }
 
 /**
- * The mode that leaves it open who the server is although it reads as if it cared; null for any other. The driver would
- * want a proof here, too.
+ * Returns an `sslmode` that sounds secure but does not authenticate the server; null for any other mode. The driver on
+ * its own would authenticate it in these modes.
  */
 export function modeWithoutProof(url: string): string | null {
   const mode = new URLSearchParams(url.split('?')[1]).get('sslmode');
@@ -105,13 +105,13 @@ function parseOptions(text: string): { readonly settings: SessionSettings; reado
   return { settings, rest: rest.trim() };
 }
 
-/** The same the other way round. */
+/** The inverse of `parseOptions`. */
 export const toOptions = (settings: SessionSettings): string =>
   Object.entries(settings)
     .map(([name, value]) => `-c ${name}=${value.replaceAll(/[\s\\]/g, String.raw`\$&`)}`)
     .join(' ');
 
-/** Without proof: whoever answers is believed, as libpq does. */
+/** TLS without verification of the server, as in libpq. */
 const UNPROVED: Encryption = { proof: 'none' };
 
 function encryptionsFor(params: URLSearchParams): readonly Encryption[] {
@@ -128,7 +128,7 @@ function encryptionsFor(params: URLSearchParams): readonly Encryption[] {
     case 'require':
       return [!isLibpq ? { proof: 'name' } : rootCert === '' ? UNPROVED : { proof: 'certificate' }];
     case 'verify-ca':
-      // Any certificate of a public authority would do: without one of your own that proves nothing.
+      // Any publicly signed certificate would pass, so without a private CA the host name is verified too.
       return [{ proof: !isLibpq || rootCert === '' || rootCert === 'system' ? 'name' : 'certificate' }];
     case 'verify-full':
       return [{ proof: 'name' }];
@@ -146,6 +146,6 @@ function withoutMode(params: URLSearchParams): readonly Encryption[] {
   if (ssl === 'no-verify') return [UNPROVED];
   if (ssl === '0' || ssl === 'false') return ['off'];
   const isAsked = ssl !== '' || ['sslrootcert', 'sslcert', 'sslkey', 'sslnegotiation'].some((name) => params.has(name));
-  // A server that wants TLS gets it, as from psql.
+  // Like psql, use TLS if the server requires it.
   return isAsked ? [{ proof: 'name' }] : ['environment', UNPROVED];
 }

@@ -5,7 +5,7 @@ import type { Encryption, ServerUrl } from './server-url.js';
 
 type Ssl = boolean | tls.ConnectionOptions | undefined;
 
-/** Read anew each time: certificates are replaced while a service runs. */
+/** Rereads the files on each call, because certificates are replaced while a service runs. */
 export function sslOption({ files, sslpassword }: ServerUrl, encryption: Encryption): Ssl {
   if (encryption === 'off') return false;
   if (encryption === 'environment') return undefined;
