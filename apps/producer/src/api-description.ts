@@ -1,7 +1,4 @@
-/**
- * What Nest cannot know of the producer's API, for `/docs`: bodies and answers. Loaded when the document is first asked
- * for.
- */
+/** Request bodies and responses for `/docs` that Nest cannot infer. Loaded on the first request for the document. */
 import { answerOf, JSON_NESTING_MAX, logInputSchema, logsAcceptedSchema } from '@muster/contracts';
 import type { ApiDocument } from '@muster/observability';
 import { z } from 'zod';

@@ -1,6 +1,4 @@
-/**
- * Starts and ends the work of the producer: topics first, then records; on the way out no new records, then the bus.
- */
+/** Startup creates the topic before records flow. Shutdown stops new records before the bus closes. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Agent } from '@muster/agent';
 import { type BackOff, backOffMs } from '@muster/base';
@@ -45,7 +43,7 @@ export class ProducerLifecycle implements OnApplicationBootstrap, OnModuleDestro
     await this.parts.follow.stop();
   }
 
-  /** What is on its way gets its answer, within a limit, so that the counts at the end are final. */
+  /** Waits a bounded time for records in flight, so that the logged totals are final. */
   async beforeApplicationShutdown(): Promise<void> {
     const { publisher, host } = this.parts;
     for (const endMs = performance.now() + FLUSH_MS_MAX; publisher.pending() > 0 && performance.now() < endMs;)
@@ -62,7 +60,7 @@ export class ProducerLifecycle implements OnApplicationBootstrap, OnModuleDestro
     return { ok: state === 'up', detail: detail === '' ? state : detail };
   }
 
-  /** The service answers before the bus is there; records begin to flow once it is. */
+  /** Runs in the background: HTTP is served before the bus is available, and records flow once it is. */
   private async begin(): Promise<void> {
     const { signal } = this.stopping;
     for (let attempt = 0; !signal.aborted; attempt++) {

@@ -1,4 +1,4 @@
-/** What the producer is: its settings, its modules, its limits; started by `main` and, in one process, by tests. */
+/** The producer's service definition: settings, modules, limits. Used by `main` and by in-process tests. */
 import { holdNodeId } from '@muster/agent';
 import { serviceBus } from '@muster/messaging';
 import type { ServiceDefinition } from '@muster/observability';

@@ -83,7 +83,7 @@ class Scene {
     const ids = new Set(this.acknowledged.map((record) => record.id));
     if (ids.size !== this.acknowledged.length)
       throw new Error(`${this.acknowledged.length} records share ${ids.size} ids`);
-    // In the order of their ids they are read back.
+    // Queries return records in the order of their ids.
     if ([...ids].toSorted().join() !== [...ids].join()) throw new Error('the ids are not in the order of the lines');
     return this.messages();
   }
@@ -168,7 +168,7 @@ test('a writer that goes on for a while in the file that was renamed is read to 
   renameSync(scene.path, `${scene.path}.1`);
   scene.write('new\n');
   for (let count = 2; count <= 6; count++) {
-    // Many looks at the file later, but before it has been quiet for long enough.
+    // Many polls later, but before the file has been quiet for long enough.
     await pause(20);
     appendFileSync(`${scene.path}.1`, `late ${count}\n`);
     await until('it is read', () => scene.acknowledged.length >= count);
@@ -236,7 +236,7 @@ test('lines whose acknowledgement was not noted come again under the same ids', 
   scene.start();
   expect(await scene.allOf(3)).toEqual(['one', 'two', 'three']);
   await scene.stop();
-  // As after a kill between the acknowledgement and the note of it.
+  // Simulates a kill between the acknowledgement and saving the position.
   renameSync(`${state}.old`, state);
   scene.start();
   await until('the line came again', () => scene.acknowledged.length === 4);
@@ -452,7 +452,7 @@ test('whatever order of writes, rotations, truncations and restarts: every line 
             at.write(`is whole\n`);
             expected.push(`line ${count} is whole`);
           } else if (act === 'rotate' && existsSync(at.path)) {
-            // A file that comes and goes before anybody looked was never followed.
+            // A file that appears and is rotated between two polls is never followed.
             await until('the path is followed', () => existsSync(at.statePath));
             await pause(12);
             renameSync(at.path, `${at.path}.${++rotations}`);

@@ -1,9 +1,9 @@
 /**
- * Follows one file and publishes its records in order: read, publish, remember the place once acknowledged.
+ * Follows one file and publishes its records in order. The position is saved after each acknowledgement.
  *
- * Survives rotation by rename (the old file is read to its end first), by copy and by truncation, also while nobody was
- * following. Reads no further than it has published, so a slow bus slows the reading. A repeat after a crash gives
- * every record the id it had before. What lines mean is decided by `record-maker`, where files went by `rotation`.
+ * Handles rotation by rename (the old file is finished first), copy and truncation, even while the producer was down.
+ * Reading waits for publishing, so a slow bus slows it. Records repeated after a crash keep their ids. `record-maker`
+ * interprets lines, and `rotation` finds rotated files.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { TextDecoder } from 'node:util';
@@ -16,17 +16,17 @@ import { factsOf, fileAfter, type FileFacts, findCopy, findFile, isSameFile, typ
 
 export interface FileFollowerOptions {
   readonly path: string;
-  /** Where the place is kept. */
+  /** File that stores the read position. */
   readonly statePath: string;
   readonly producerId: string;
-  /** Service of lines that name none. */
+  /** Default service for lines that name none. */
   readonly service: string;
   /** Longest line that is taken whole. Bytes. */
   readonly lineBytesMax: number;
-  /** Null takes what the bytes show. */
+  /** Null detects the encoding. */
   readonly decoder: TextDecoder | null;
   readonly records: RecordMode;
-  /** Time between looks at a file that did not grow. Milliseconds. */
+  /** Polling interval while the file does not grow. Milliseconds. */
   readonly pollMs: number;
   /**
    * How long a renamed file must be quiet before the next one is read. Milliseconds. Raising it waits for slow writers.
@@ -40,7 +40,7 @@ export interface FileFollowerOptions {
 const BATCH_LINES_MAX = 500;
 /** Pause after a fault of the file system. */
 const FAULT_PAUSE_MS = 1000;
-/** A program writes a stack trace at once: this long after its last line it is whole. */
+/** Programs write a stack trace in one go, so it counts as complete this long after its last line. */
 const HOLD_MS_MAX = 100;
 
 interface Followed {
@@ -64,14 +64,14 @@ export class FileFollower {
     this.running ??= this.run();
   }
 
-  /** Stops after the batch that is being published, or gives that up: it is published again after the next start. */
+  /** Finishes or abandons the current batch. An abandoned batch is published again after the next start. */
   async stop(): Promise<void> {
     this.stopping.abort();
     await this.running;
     await this.close();
   }
 
-  /** Acknowledged place, bytes left to read, and what is wrong, if anything. */
+  /** The acknowledged offset, the bytes left to read, and the current error, if any. */
   progress(): { readonly offset: number; readonly lagBytes: number; readonly fault: string | null } {
     const offset = this.followed?.state.offset ?? 0;
     return { offset, lagBytes: Math.max(0, (this.followed?.file.sizeBytes() ?? 0) - offset), fault: this.fault };
@@ -106,7 +106,7 @@ export class FileFollower {
     }
   }
 
-  /** One look at the file. True when there may be more to read at once. */
+  /** Polls the file once. True when there may be more to read at once. */
   private async step(): Promise<boolean> {
     this.followed ??= await this.openFirst();
     if (this.followed === null) return false;
@@ -120,7 +120,7 @@ export class FileFollower {
     const nowMs = performance.now();
     if (read !== 'quiet') {
       this.quietSinceMs = null;
-      // Records are made as they are sent: what waits in memory costs the garbage collector.
+      // Create records one batch at a time: records that wait in memory burden the garbage collector.
       for (let from = 0; from < read.length; from += BATCH_LINES_MAX)
         await this.publish(this.followed, maker.push(read.slice(from, from + BATCH_LINES_MAX), file.lastSeen()));
       return true;
@@ -140,7 +140,7 @@ export class FileFollower {
     this.options.logger.info({ path: file.path, offset: state.offset, generation: state.generation }, 'following');
   }
 
-  /** The file that the saved place belongs to, wherever it is now; else the path itself, from its beginning. */
+  /** Opens the file of the saved position, even if rotated, or else its successor. With no position, opens `path`. */
   private async openFirst(): Promise<Followed | null> {
     const { path, statePath, logger } = this.options;
     const saved = await loadFollowState(statePath);
@@ -162,14 +162,14 @@ export class FileFollower {
     return this.openNew(next, saved);
   }
 
-  /** The place is saved before anything is published, so that a repeat counts the same generation. */
+  /** Saves the state before publishing, so that a repeat after a crash uses the same generation. */
   private async openNew(facts: FileFacts, before: FollowState | null): Promise<Followed> {
     const state = firstState(this.options.path, facts, before);
     await saveFollowState(this.options.statePath, state);
     return this.openAt(facts, state);
   }
 
-  /** Goes on where the original ended: the lines keep the ids that they had there. */
+  /** Continues in a copy at the original's offset. Lines keep the ids that they had in the original. */
   private async openCopy(facts: FileFacts, original: FollowState): Promise<Followed> {
     const { device, inode } = facts;
     const state = { ...original, origin: originOf(original), device, inode };
@@ -188,7 +188,7 @@ export class FileFollower {
     return new RecordMaker({ ...this.options, onDoubt }, state);
   }
 
-  /** The file was truncated or written anew. What was not read of it may be in a copy that its rotation made. */
+  /** Handles a truncated or rewritten file. Its unread part may be in a copy made by rotation. */
   private async goOnAfterChange(followed: Followed): Promise<void> {
     const { path, statePath, logger } = this.options;
     const { file, state } = followed;
@@ -221,7 +221,7 @@ export class FileFollower {
       this.quietSinceMs = null;
       return false;
     }
-    // Nobody writes to a copy.
+    // A copy has no writers, so it needs no quiet period.
     if (quietMs < rotatedQuietMs && state.origin === undefined) return false;
     const next = await fileAfter(path, { ...state, ...(await file.look()) });
     if (next === null) return false;
@@ -231,14 +231,14 @@ export class FileFollower {
     return true;
   }
 
-  /** What waits for more, the unfinished last line included: there will be none. */
+  /** Publishes all buffered lines, including an unfinished last one, when no more data will follow. */
   private async publishRest(followed: Followed): Promise<void> {
     const { file, maker } = followed;
     const rest = file.rest();
     await this.publish(followed, [...(rest === null ? [] : maker.push([rest], file.lastSeen())), ...maker.flush()]);
   }
 
-  /** Keeps an eye on the size while the bus is away: what is cut off the file meanwhile can then be named. */
+  /** Polls the file size while waiting for the bus, so that bytes lost to truncation can be reported. */
   private async deliver(file: OpenFile, records: readonly LogRecord[]): Promise<void> {
     const looking = setInterval(() => void file.look().catch(() => undefined), this.options.pollMs);
     try {
@@ -274,7 +274,7 @@ const DOUBTS: Readonly<Record<Doubt, string>> = {
 
 const originOf = ({ origin, device, inode }: FollowState): string => origin ?? `${device}:${inode}`;
 
-/** The beginning of the file or the content that comes after `before`. */
+/** The state at offset 0 of the generation that follows `before`. */
 function firstState(
   path: string,
   { device, inode }: Pick<FileFacts, 'device' | 'inode'>,

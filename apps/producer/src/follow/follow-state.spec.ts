@@ -1,4 +1,4 @@
-/** The place in a followed file outlives an upgrade: else all of the file would be read again, or nothing. */
+/** The saved position must survive an upgrade, or the file would be read again in full or not at all. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

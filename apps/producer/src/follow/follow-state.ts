@@ -1,7 +1,7 @@
 /**
- * Where reading of a followed file goes on after a restart: one small JSON file in the data directory.
+ * The position at which a followed file is resumed after a restart: one small JSON file in the data directory.
  *
- * Written beside and renamed, after a sync: a crash leaves the old or the new state, never half of one.
+ * It is written to a temporary file, synced and renamed, so a crash leaves either the old or the new state.
  */
 import { mkdir, open, readFile, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -18,13 +18,13 @@ const followStateSchema = z.object({
   generation: z.int().min(0),
   /** Everything before was acknowledged. Bytes. */
   offset: z.int().min(0),
-  /** The last bytes before `offset`, in base64: if they differ now, the file was written anew. */
+  /** The last bytes before `offset`, in base64: if they differ now, the file was rewritten. */
   anchor: z.string(),
-  /** When the file was last written to, as far as it was read. Nanoseconds since 1970, decimal. */
+  /** The file's modification time at the last read. Nanoseconds since 1970, decimal. */
   modifiedUnixNs: z.string(),
-  /** Bytes of all earlier generations. Absent in what release 0.1.0 wrote, as all below. */
+  /** Bytes of all earlier generations. Release 0.1.0 wrote neither this field nor those below. */
   bytesBefore: z.int().min(0).optional(),
-  /** The file's first bytes, in base64: a copy of it is known by them. */
+  /** The file's first bytes, in base64. Used to recognise a copy. */
   head: z.string().optional(),
   /** Device and inode of the file that the lines were written to, when a copy of it is read. Part of each record's id. */
   origin: z.string().optional(),

@@ -17,7 +17,7 @@ export interface FollowServiceOptions {
   readonly producerId: string;
   readonly service: string;
   readonly lineBytesMax: number;
-  /** Null takes what the bytes show. */
+  /** Null detects the encoding. */
   readonly decoder: TextDecoder | null;
   readonly records: RecordMode;
   readonly pollMs: number;
@@ -80,7 +80,7 @@ export class FollowService {
     return this.follower === null || this.path === null ? null : { path: this.path, ...this.follower.progress() };
   }
 
-  /** Tries until the bus acknowledges. A record that the bus will never take is counted and left out, alone. */
+  /** Retries until the bus acknowledges. A record that is too large is counted and skipped; the rest is sent. */
   private async deliver(records: readonly LogRecord[], signal: AbortSignal): Promise<void> {
     for (let attempt = 0; ; attempt++) {
       signal.throwIfAborted();

@@ -1,14 +1,14 @@
 /**
- * Puts those lines together that are one record: a stack trace and the line it explains, JSON that is indented. Pure.
+ * Joins lines that form one record: a message with its stack trace, or indented JSON. Pure.
  *
- * Knows what runtimes print, and does not go by indentation as such: prose that is indented stays a record of its own.
- * The last record is held until the next line shows that it is whole.
+ * It recognises the formats of common runtimes. Indentation alone does not join lines, so indented prose stays
+ * separate. The last record is buffered until the next line shows that it is complete.
  */
 import { beginsWithTime, isThrown, levelOfHead } from '../reader/text.js';
 
 /**
- * What is one record: each line; a line with the stack trace that follows it, and indented JSON; or all that stands
- * between two lines which begin with a time.
+ * How lines are grouped into records. `lines`: not at all. `traces`: stack traces and indented JSON are joined.
+ * `timed`: so are all lines from one leading timestamp to the next.
  */
 export const RECORD_MODES = ['lines', 'traces', 'timed'] as const;
 export type RecordMode = (typeof RECORD_MODES)[number];
@@ -26,7 +26,7 @@ export interface TextLine {
 /** A record that would grow beyond this ends, and the next line begins another one. */
 const RECORD_CHARS_MAX = 32_768;
 
-/** What may come next. `text` follows any line that begins nothing longer; `json` goes on to a line with the brace. */
+/** The expected continuation. `text` follows an ordinary line; `json` lasts until the closing brace. */
 type State = 'text' | 'json' | 'python' | 'python-thrown' | 'go' | 'indented' | 'java-level';
 
 const FRAME =
@@ -47,12 +47,12 @@ export class LineJoiner<Line extends TextLine = TextLine> {
   private texts: string[] = [];
   private chars = 0;
   private state: State = 'text';
-  /** The name of an error after a line that may belong to it: the next line tells. */
+  /** A line that names an error. It joins the current record only if a stack frame follows. */
   private doubtful: Line | null = null;
 
   constructor(private readonly mode: RecordMode) {}
 
-  /** Returns the records that this line shows to be whole. */
+  /** Returns the records that are now known to be complete. */
   push(line: Line): Line[] {
     if (this.mode === 'lines') return [line];
     const whole: Line[] = [];
@@ -69,7 +69,7 @@ export class LineJoiner<Line extends TextLine = TextLine> {
     return whole;
   }
 
-  /** What is held, for a file that has been quiet for a while. */
+  /** Returns the buffered records. Used when the file has been quiet for a while. */
   flush(): Line[] {
     const held = [this.take(), this.doubtful].filter((line) => line !== null);
     this.doubtful = null;
@@ -83,7 +83,7 @@ export class LineJoiner<Line extends TextLine = TextLine> {
   private begin(line: Line): Line[] {
     const before = this.take();
     const whole = before === null ? [] : [before];
-    // Nothing continues an object that is closed.
+    // A one-line JSON object has no continuation.
     if (line.text.startsWith('{') && line.text.endsWith('}')) return [...whole, line];
     this.first = line;
     this.append(line, stateAfter(line.text));
@@ -135,7 +135,7 @@ export class LineJoiner<Line extends TextLine = TextLine> {
     return text.endsWith(' {') ? 'json' : 'text';
   }
 
-  /** Whether the record tells of trouble, so that the name of an error below it belongs to it. */
+  /** Whether the record has level warn or higher, so that an error name below it may belong to it. */
   private isTrouble(): boolean {
     const [first = '', second = ''] = this.texts;
     const level = isThrown(first) ? undefined : levelOfHead(`${first}\n${second}`);

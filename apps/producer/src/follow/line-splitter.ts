@@ -1,9 +1,8 @@
 /**
- * Cuts a stream of bytes into lines and knows where in the file each began.
+ * Splits a byte stream into lines and tracks their file offsets. Pure.
  *
- * A line that is longer than the limit keeps its beginning only; its rest is passed over up to the line break. NULs in
- * front of a line are no part of it: a program leaves them that goes on writing at its old place in a file that was
- * truncated. Bytes of an unfinished line stay here until more arrive. Pure: reads nothing.
+ * A line above the length limit is truncated. Leading NULs are dropped: they appear when a program keeps writing at its
+ * old offset in a truncated file. An unfinished line is buffered until more bytes arrive.
  */
 import type { WideEncoding } from '../reader/encoding.js';
 

@@ -1,6 +1,6 @@
 /**
- * One file that is being read from a place on: hands out its lines, and notices when the bytes before them are others
- * than those that were read. Publishes nothing, and keeps nothing for the next start.
+ * Reads the lines of one file from an offset, and detects when the bytes before that offset change. It neither
+ * publishes nor saves state.
  */
 import { type FileHandle, open } from 'node:fs/promises';
 import type { TextDecoder } from 'node:util';
@@ -12,20 +12,20 @@ const CHUNK_BYTES = 262_144;
 const ANCHOR_BYTES = 64;
 const HEAD_BYTES = 128;
 
-/** Bytes as they were read: by now the file may hold others. */
+/** Bytes as they were read. The file may have changed since. */
 export interface Seen {
   readonly bytes: Buffer;
   /** Offset of the first one. */
   readonly start: number;
 }
 
-/** The last bytes before a place. If they differ later, the file was written anew. */
+/** The last bytes before an offset. If they differ later, the file was rewritten. */
 export const anchorAt = ({ bytes, start }: Seen, offset: number): Buffer =>
   bytes.subarray(Math.max(0, offset - ANCHOR_BYTES - start), offset - start);
 
 export interface OpenFileOptions {
   readonly lineBytesMax: number;
-  /** Null takes what the bytes show. */
+  /** Null detects the encoding. */
   readonly decoder: TextDecoder | null;
 }
 
@@ -35,7 +35,7 @@ export class OpenFile {
   private seen: Seen;
   private size = 0;
   private largestSize = 0;
-  /** Of the file when its lines were read. By now it may have been written anew, after a copy of it was made. */
+  /** Modification time at the last read. The file may since have been copied and rewritten. */
   private modifiedUnixNs: bigint;
 
   private constructor(
@@ -67,9 +67,9 @@ export class OpenFile {
   }
 
   /**
-   * The lines that were finished since the last call; `quiet` when the file did not grow, `changed` when the bytes before
-   * the place are gone or others, so that it means nothing any more. The bytes before it and after it come from one
-   * read: a file that is truncated between two would pass the check and be read from its middle.
+   * Returns the lines completed since the last call, `quiet` if the file did not grow, or `changed` if the bytes before
+   * the offset are gone or differ. One read fetches both these bytes and the new ones. With two reads, a file truncated
+   * in between would pass the check and be read from its middle.
    */
   async read(): Promise<readonly Line[] | 'quiet' | 'changed'> {
     const { modifiedUnixNs } = await this.look();
@@ -99,7 +99,7 @@ export class OpenFile {
     return this.splitter.flush();
   }
 
-  /** Goes back to the beginning, after the file was written anew. */
+  /** Goes back to the beginning, after the file was rewritten. */
   rewind(): void {
     this.seen = { bytes: Buffer.alloc(0), start: 0 };
     this.splitter = new LineSplitter(0, this.options.lineBytesMax, this.wideEncoding(this.head));
@@ -113,19 +113,19 @@ export class OpenFile {
     return this.seen;
   }
 
-  /** How far it was read, and by what a copy of it is known. */
+  /** The read offset, and the bytes that identify a copy of the file. */
   place(): Omit<Place, 'device' | 'inode'> {
     const { head, modifiedUnixNs } = this;
     const offset = this.splitter.offset();
     return { offset, head, anchor: anchorAt(this.seen, offset), modifiedUnixNs };
   }
 
-  /** As of the latest look. */
+  /** The size at the latest `look`. */
   sizeBytes(): number {
     return this.size;
   }
 
-  /** Of all looks since it began. */
+  /** The largest size seen since the file was opened or rewound. */
   largestBytes(): number {
     return this.largestSize;
   }
@@ -141,7 +141,7 @@ export class OpenFile {
     return this.handle.close();
   }
 
-  /** Its first bytes say what a file is. NULs say nothing: they stand where the beginning was cut off. */
+  /** Detects the format from the first bytes. Leading NULs are left by truncation and indicate no encoding. */
   private recognise(chunk: Buffer): void {
     const form = binaryFormOf(chunk);
     if (form !== null) throw new Error(`${this.path} is ${form}: only text can be followed`);

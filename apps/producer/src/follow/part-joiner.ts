@@ -1,15 +1,15 @@
 /**
- * Puts lines together again that the runtime of a container cut into parts. Pure.
+ * Reassembles lines that a container runtime split into parts. Pure.
  *
- * Lines come out in the order in which they begin. While a line is not complete, those of the other stream wait behind
- * it: a place in the file stands for all that is before it.
+ * Lines are returned in the order in which they begin. Lines of the other stream wait behind an incomplete line,
+ * because a saved offset acknowledges everything before it.
  */
 import { type Part, partOf } from '../reader/container-parts.js';
 import type { TextLine } from './line-joiner.js';
 
-/** What a record cannot hold is not kept, either. */
+/** Text beyond this length is dropped, since no record could hold it. */
 const LINE_CHARS_MAX = 262_144;
-/** Lines of the other stream that wait at most. */
+/** Maximum number of lines that wait behind an incomplete one. */
 const WAITING_MAX = 1000;
 
 interface PendingLine<Line> {
@@ -46,7 +46,7 @@ export class PartJoiner<Line extends TextLine> {
     return this.waiting.length > 0;
   }
 
-  /** All that waits, complete or not. Whoever goes on behind one of them meets the next one. */
+  /** Returns all waiting lines, complete or not. Each ends where the next starts, so resuming skips none. */
   flush(): Line[] {
     const { waiting, last } = this;
     this.waiting = [];

@@ -1,7 +1,4 @@
-/**
- * Makes records of the lines of one file: text of their bytes, one record of those that belong together, and ids that
- * sort as the lines stand. Reads no file.
- */
+/** Turns the lines of one file into records: decodes them, joins them and assigns ids in file order. No I/O. */
 import { TextDecoder } from 'node:util';
 import type { LogRecord } from '@muster/contracts';
 import { placedId, unplacedId } from '../publish/record-id.js';
@@ -17,18 +14,18 @@ import { PartJoiner } from './part-joiner.js';
 export interface RecordMakerOptions {
   readonly path: string;
   readonly producerId: string;
-  /** Service of lines that name none. */
+  /** Default service for lines that name none. */
   readonly service: string;
-  /** Null takes what the bytes show. */
+  /** Null detects the encoding. */
   readonly decoder: TextDecoder | null;
   readonly records: RecordMode;
-  /** Told what could not be read for certain, once per file and kind. */
+  /** Called when an encoding or a time is ambiguous, once per file and kind. */
   readonly onDoubt: (doubt: Doubt, example: string) => void;
 }
 
 export type Doubt = 'encoding' | 'time';
 
-/** A record, or none for a line without content, and the place behind it. */
+/** A record (null for a blank line) and the offset after it. */
 export interface Piece {
   readonly record: LogRecord | null;
   readonly end: number;
@@ -42,14 +39,14 @@ interface SeenLine extends TextLine {
 const WIDE = { 'utf-16le': new TextDecoder('utf-16le'), 'utf-16be': new TextDecoder('utf-16be') };
 const SOURCE_CHARS_MAX = 256;
 const EXAMPLE_CHARS_MAX = 60;
-/** Release 0.1.0 noted its place after so many lines: those of the last batch may be on the bus under older ids. */
+/** The batch size of release 0.1.0. After an upgrade, its last batch may already be on the bus with old-style ids. */
 const UNPLACED_LINES = 500;
 
 export class RecordMaker {
   private readonly parts = new PartJoiner<SeenLine>();
   private readonly joiner: LineJoiner<SeenLine>;
   private readonly doubts = new Set<Doubt>();
-  /** Which content of which file the lines stand in, for their ids. */
+  /** Identifies the file and its generation in record ids. */
   private readonly origin: string;
   private unplacedLines: number;
 
@@ -79,7 +76,7 @@ export class RecordMaker {
     return pieces;
   }
 
-  /** What waits for a line that may continue it. */
+  /** Returns the records that were waiting for a continuation line. */
   flush(): Piece[] {
     return [...this.join(this.parts.flush()), ...this.joiner.flush()].map((line) => this.pieceOf(line));
   }

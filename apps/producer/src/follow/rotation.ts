@@ -16,7 +16,7 @@ export interface FileFacts {
 
 type FileIdentity = Pick<FileFacts, 'device' | 'inode'>;
 
-/** How far a file was read, and by which bytes it is known. */
+/** How far a file was read, and the bytes that identify it. */
 export interface Place extends FileIdentity {
   readonly offset: number;
   /** The first bytes of the file. */
@@ -45,7 +45,7 @@ export async function factsOf(path: string): Promise<FileFacts | null> {
 
 export const isSameFile = (a: FileIdentity, b: FileIdentity): boolean => a.device === b.device && a.inode === b.inode;
 
-/** The file whatever its name is now. Under a name that tells nothing, its bytes have to be those that were read. */
+/** Finds a file by inode. Unless it has the path's name or a rotated form of it, its content must match too. */
 export async function findFile(path: string, wanted: Place): Promise<FileFacts | null> {
   const folder = await Folder.of(path);
   const known = (await folder.facts((name) => folder.isOfPath(name))).find((facts) => isSameFile(facts, wanted));
@@ -54,7 +54,7 @@ export async function findFile(path: string, wanted: Place): Promise<FileFacts |
   return renamed !== undefined && (await holds(renamed, wanted)) ? renamed : null;
 }
 
-/** Another file with the same bytes up to the place: what `copytruncate` leaves. */
+/** Finds another file whose head and anchor match, as `copytruncate` leaves one. */
 export async function findCopy(path: string, wanted: Place): Promise<FileFacts | null> {
   const folder = await Folder.of(path);
   for (const facts of await folder.facts((name) => folder.isNamedLike(name))) {
@@ -64,14 +64,14 @@ export async function findCopy(path: string, wanted: Place): Promise<FileFacts |
   return null;
 }
 
-/** The file to read after `done`: the oldest of those written later, which is the path itself at the latest. */
+/** The file to read after `done`: the oldest rotated file that is newer, or else the path itself. */
 export async function fileAfter(
   path: string,
   done: FileIdentity & Pick<FileFacts, 'modifiedUnixNs'>,
 ): Promise<FileFacts | null> {
   const folder = await Folder.of(path);
   const all = await folder.facts(() => true);
-  // The name that this one was given shows how the others are called: `app.1.log`, `app-2026-01-02.log`.
+  // The rotated name of `done` shows the naming pattern: `app.1.log`, `app-2026-01-02.log`.
   const own = all.find((facts) => isSameFile(facts, done));
   const isAlike = own === undefined ? () => false : namesLike(basename(own.path));
   const later = all.filter(
@@ -98,7 +98,7 @@ class Folder {
   private readonly base: string;
 
   private constructor(
-    /** Where the path leads: programs may point a link at the file of the day. */
+    /** The resolved path: some programs point a symlink at the current day's file. */
     readonly path: string,
     private readonly names: readonly string[],
   ) {

@@ -1,7 +1,7 @@
 /**
  * Runs the generator at the set rate: one timer, armed for the moment when the next record is due.
  *
- * Gives records up, and counts them, while too many wait for the bus: made-up records are worth no memory.
+ * Skips and counts records while too many wait for the bus, since sample records are not worth buffering.
  */
 import { setTimeout as later, clearTimeout } from 'node:timers';
 import type { Logger, LogRecord } from '@muster/contracts';
@@ -85,8 +85,7 @@ export class GeneratorService {
       this.failing = false;
       this.takenBatch = Math.max(this.takenBatch, batch);
     } catch (error) {
-      // Counted by the publisher; said once per outage, not once per record: what was sent in an outage fails long
-      // after it ended.
+      // The publisher counts failures. Log once per outage, and ignore old batches that fail after it has ended.
       if (batch < this.takenBatch) return;
       if (!this.failing)
         this.options.logger.warn(

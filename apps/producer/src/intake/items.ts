@@ -4,7 +4,7 @@ import type { ReceivedBody } from './received-body.js';
 
 /** Most records that one array may carry. */
 export const ITEMS_MAX = 1000;
-/** Shippers of logs count bytes, not lines. */
+/** Higher than `ITEMS_MAX`, because log shippers limit batches by bytes, not lines. */
 export const LINES_MAX = 10_000;
 
 export type Items =
@@ -21,7 +21,7 @@ export function itemsOf({ text, isLines }: ReceivedBody): Items {
   if (isLines) return itemsOfLines(text);
   const parsed = parseJson(text);
   if (parsed.kind === 'rejected') {
-    // Many send lines under the name of JSON.
+    // Many clients send newline-delimited JSON as `application/json`.
     const lines = text.trimEnd().includes('\n') ? itemsOfLines(text) : null;
     return lines?.kind === 'items' ? lines : unreadable(`the body is ${parsed.reason}`);
   }

@@ -1,9 +1,8 @@
 /**
- * Turns what was posted to `/logs` into records, all of it or nothing.
+ * Turns the items posted to `/logs` into records, either all or none. Pure.
  *
- * An object with our own fields only is held to their rules: its client can be told what is wrong. Any other is what a
- * logger wrote, and is read as a line of a followed file is. Names the first items at fault by index, field and value.
- * Pure.
+ * An object with only Muster's fields is validated strictly, since its client can act on an error. Any other object is
+ * read as logger output, like a line of a followed file. A rejection names the first faults by index, field and value.
  */
 import { LOG_FORMAT, LOG_LEVELS, logInputSchema, type LogRecord } from '@muster/contracts';
 import { eachLeaf, setAttribute } from '../reader/attributes.js';
@@ -22,7 +21,7 @@ export interface IntakeContext {
   /** Time of arrival. Milliseconds since 1970. */
   readonly nowUnixMs: number;
   readonly producerId: string;
-  /** Of records that name none. */
+  /** Default service for records that name none. */
   readonly service: string | undefined;
   readonly newId: () => string;
 }
@@ -33,7 +32,7 @@ export type Intake =
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** What is wrong with one item: names of fields down to the value, and the sentence about it. */
+/** A fault in one item: the path to the value, and a message. */
 interface Problem {
   readonly path: readonly string[];
   readonly text: string;
@@ -41,7 +40,7 @@ interface Problem {
 
 const OWN_FIELDS: ReadonlySet<string> = new Set(Object.keys(logInputSchema.shape));
 const LEVELS: ReadonlySet<unknown> = new Set(LOG_LEVELS);
-/** Rules where the schema's own words would not tell what to write. */
+/** Replacements for schema messages that do not say what is valid. */
 const RULES: Readonly<Record<string, string>> = {
   id: 'must be a UUID',
   time: 'must be a time between 1970 and 9999 with its zone, such as 2026-01-02T03:04:05Z',
@@ -97,7 +96,7 @@ function takeOwn(item: Fields, context: IntakeContext): LogRecord | readonly Pro
     : record;
 }
 
-/** Spells level, time and attributes as the schema wants them, where it is certain what they mean. */
+/** Normalises level, time and attributes for the schema, where their meaning is unambiguous. */
 function canonical(item: Fields, { nowUnixMs, service }: IntakeContext): Fields {
   const { level = 'info', time, attributes } = item;
   const isFlat =

@@ -34,7 +34,7 @@ export class LogsController {
   }
 
   private recordsOf(body: unknown, service: unknown): readonly LogRecord[] {
-    // Anything else was parsed by somebody who knows nothing of logs: a form, or text.
+    // Any other body came from a default parser, for forms or plain text.
     if (!(body instanceof ReceivedBody) && body !== undefined && body !== null)
       throw new AppError('UNSUPPORTED_MEDIA_TYPE', 'records are JSON: send Content-Type: application/json', {
         statusCode: 415,
@@ -64,7 +64,7 @@ function serviceOfQuery(service: unknown): string | undefined {
   });
 }
 
-/** What a client may do about it. The status is that of the code, as `docs/errors.md` says for every service. */
+/** Adds advice to a retriable bus error. Its code still determines the status; see `docs/errors.md`. */
 export function withAdvice(error: unknown): unknown {
   if (!(error instanceof BusError) || !error.retriable) return error;
   const advice = 'try again; records that carry an id of their own are stored once however often they are sent';

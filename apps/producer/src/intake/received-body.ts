@@ -1,7 +1,4 @@
-/**
- * Makes text of the bodies that clients send: unpacked within the limit on bodies, and in the encoding that their header
- * names. What the text says is decided by `items`.
- */
+/** Decompresses request bodies within the size limit and decodes their charset. `items` parses the text. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip, inflate, inflateRaw, zstdDecompress } from 'node:zlib';
@@ -18,7 +15,7 @@ export class ReceivedBody {
   ) {}
 }
 
-/** A record per line, as shippers of logs call it. */
+/** Content types that log shippers use for one record per line. */
 export const LINE_TYPES = [
   'application/x-ndjson',
   'application/ndjson',
@@ -46,7 +43,7 @@ const inflatedRaw: Unpack = promisify(inflateRaw);
 export const UNPACKERS: Readonly<Record<string, Unpack>> = {
   gzip: gunzipped,
   'x-gzip': gunzipped,
-  // Some send the bare stream under this name (RFC 9110, section 8.4.1.2); the standard form begins with 8 in four bits.
+  // Some clients send raw deflate (RFC 9110, section 8.4.1.2). In the standard form, byte 0 has the low nibble 8.
   deflate: (body, options) => ((body[0] ?? 0) % 16 === 8 ? inflated : inflatedRaw)(body, options),
   br: promisify(brotliDecompress),
   zstd: promisify(zstdDecompress),
@@ -103,7 +100,7 @@ const CHARSET = /;\s*charset\s*=\s*"?([^\s;"]+)/i;
 
 function textOf(bytes: Buffer, contentType: string): string {
   const charset = CHARSET.exec(contentType)?.[1];
-  // What is called UTF-8 and is none is read as what it shows: most clients add the name without asking.
+  // Detect the encoding even if it is declared as UTF-8: most clients declare that without checking.
   const decoder = charset === undefined || /^utf-?8$/i.test(charset) ? null : decoderOf(charset);
   if (decoder === null && charset !== undefined && !/^utf-?8$/i.test(charset))
     throw new AppError('UNSUPPORTED_MEDIA_TYPE', `charset is ${JSON.stringify(charset)}: send UTF-8`, {

@@ -1,8 +1,8 @@
 /**
- * Sends log records to the bus and counts what became of them.
+ * Publishes log records to the bus and counts the outcomes.
  *
- * Holds the one limit on records that are on their way: above it a call fails at once, so that memory is bounded and
- * the caller feels the pressure. Does not retry: each origin knows best what a failure means to it.
+ * Enforces the single limit on records in flight. Above it a call fails at once, which bounds memory and gives the
+ * caller backpressure. It does not retry, because each origin handles failures differently.
  */
 import { BusError, encodeLog, LOGS_TOPIC, type LogRecord, type MessageBus } from '@muster/contracts';
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
@@ -12,9 +12,9 @@ export type Origin = 'generated' | 'http' | 'file';
 
 export interface LogPublisherOptions {
   readonly bus: Pick<MessageBus, 'publish'>;
-  /** Records on their way to the bus at once, over all origins. Count, >= 1. */
+  /** Maximum number of records in flight, over all origins. >= 1. */
   readonly inFlightMax: number;
-  /** Told of each publish, so that failures lower the health score. */
+  /** Called for each publish, so that failures lower the health score. */
   readonly operation: (ok: boolean) => void;
   readonly metrics: Registry;
 }
@@ -68,7 +68,7 @@ export class LogPublisher {
     return this.inFlight + count <= this.options.inFlightMax;
   }
 
-  /** Records on their way. */
+  /** Number of records in flight. */
   pending(): number {
     return this.inFlight;
   }

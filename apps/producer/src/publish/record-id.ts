@@ -38,15 +38,15 @@ export function timeOrderedId(nowUnixMs: number): string {
 }
 
 /**
- * UUID version 8: begins with the position, so that what follows in a file sorts behind; equal origin and text give the
- * equal id, so that sending a line again stores it once. `origin` has to show where it ends, as JSON does.
+ * UUID version 8. It begins with the position, so ids sort in file order. It is deterministic, so a line that is sent
+ * again is stored once. `origin` must be self-delimiting, as JSON is.
  */
 export function placedId(position: number, origin: string, text: string): string {
   const place = Math.min(position, POSITION_MAX).toString(16).padStart(12, '0');
   return formatted(place + hash('sha256', origin + text, 'hex').slice(12), '8');
 }
 
-/** The id that release 0.1.0 gave a line of a file: some may be on the bus already when a later one takes over. */
+/** The id that release 0.1.0 gave a line. Such ids may already be on the bus at the time of an upgrade. */
 export const unplacedId = (parts: readonly (string | number)[]): string =>
   formatted(hash('sha256', JSON.stringify(parts), 'hex'), '8');
 

@@ -1,7 +1,7 @@
-/** Makes flat attributes of nested values, as a log record holds them. Pure. */
+/** Flattens nested values into the attributes of a log record. Pure. */
 import type { Attributes } from './reading.js';
 
-/** Names that are joined by dots: `http.headers.host`. What lies deeper, and lists, become JSON text. */
+/** Maximum parts of a dotted name such as `http.headers.host`. Deeper values and arrays become JSON text. */
 const DEPTH_MAX = 3;
 
 type Leaf = Attributes[string];
@@ -34,7 +34,7 @@ export function leafOf(value: unknown): Leaf {
   return JSON.stringify(value) ?? '';
 }
 
-/** Names that no object takes as its own are left out. */
+/** Skips the empty name and `__proto__`. */
 export function setAttribute(into: Attributes, name: string, value: unknown): void {
   if (name !== '' && name !== '__proto__') into[name] = leafOf(value);
 }

@@ -1,9 +1,8 @@
 /**
- * Colours, links and other orders to a terminal (ECMA-48). Node's own `stripVTControlCharacters` takes time that grows
- * with the square of a text that is full of them.
+ * Strips colours, links and other terminal escape sequences (ECMA-48). Node's `stripVTControlCharacters` takes
+ * quadratic time on text that is full of them.
  */
 // oxlint-disable-next-line no-control-regex -- they are what is looked for
 const ORDERS = /\u001B(?:\[[0-?]{0,64}[ -/]{0,8}[@-~]|\][^\u0007\u001B]{0,2048}(?:\u0007|\u001B\\)|[@-Z\\^_])/g;
 
-/** They are no text. */
 export const withoutColours = (text: string): string => (text.includes('\u001B') ? text.replaceAll(ORDERS, '') : text);

@@ -8,20 +8,20 @@ export interface Part {
   /** Parts of other streams may stand between. */
   readonly stream: string;
   readonly isLast: boolean;
-  /** What of it belongs to the line. */
+  /** The text that this part contributes to the line. */
   readonly body: string;
-  /** The entry of a line that begins with this part, with all that was cut off put back. */
+  /** Rebuilds this entry with the text of the later parts appended. */
   readonly withMore: (more: string) => string;
 }
 
 const DOCKER = /^(\{"log":")(.*)(","stream":"(stdout|stderr)".*)$/s;
 const DOCKER_PART_BYTES = 16_384;
-/** Where Docker cut through a character, each half became one of three bytes. */
+/** When Docker splits a character, the fragments become three-byte replacement characters. */
 const HALVES_BYTES_MAX = 12;
 const LINE_FEED = String.raw`\n`;
 const CRI = /^(\d{4}-\d\d-\d\dT\S{8,30} (stdout|stderr) )([FP]) (.*)$/s;
 
-/** Null for what is no entry of a container's log file. */
+/** Null if the text is not a container log entry. */
 export function partOf(text: string): Part | null {
   if (text.startsWith('{"log":"')) {
     const [, head = '', body = '', tail = '', stream] = DOCKER.exec(text) ?? [];
@@ -44,7 +44,7 @@ function isCutByDocker(body: string): boolean {
   }
 }
 
-/** `C:\\new` ends in no line feed: its backslash is escaped. */
+/** An `n` after an escaped backslash, as in `C:\\n`, is not a line feed. */
 function endsInLineFeed(body: string): boolean {
   if (!body.endsWith(LINE_FEED)) return false;
   let at = body.length - LINE_FEED.length;

@@ -1,26 +1,26 @@
 /**
- * Makes text of bytes that others wrote: in the encoding that is named, else in the one that they show. Pure.
+ * Decodes bytes in the given encoding, or else in a detected one. Pure.
  *
- * Bytes that are no UTF-8 say nothing about which code page they are in; Windows-1252, the commonest, is taken, and the
- * caller learns that it was a guess.
+ * The code page of non-UTF-8 bytes cannot be detected. Windows-1252, the most common, is assumed, and the result is
+ * marked as a guess.
  */
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 
 export interface Decoded {
   readonly text: string;
-  /** True when the encoding was neither named nor shown. */
+  /** True if the encoding was neither given nor detected. */
   readonly isGuess: boolean;
 }
 
 const BYTE_ORDER_MARK = '\uFEFF';
 /** Bytes of a character after the first. */
 const CONTINUATIONS_MAX = 3;
-/** How much is looked at to tell letters with a NUL each from others. Bytes. */
+/** Size of the sample in which NULs are counted to detect UTF-16. Bytes. */
 const SAMPLE_BYTES = 512;
 const westEuropean = new TextDecoder('windows-1252');
 
-/** A null `decoder` asks the bytes. `isCut` says that the end is missing, perhaps in the middle of a character. */
+/** A null `decoder` detects the encoding. `isCut` means that the end is missing, perhaps within a character. */
 export function decodeText(bytes: Uint8Array, decoder: TextDecoder | null, isCut = false): Decoded {
   const wide = decoder === null ? wideEncodingOf(bytes) : null;
   const known = decoder ?? (wide === null ? null : new TextDecoder(wide));
@@ -60,7 +60,7 @@ export function decoderOf(label: string): TextDecoder | null {
 
 export type WideEncoding = 'utf-16le' | 'utf-16be';
 
-/** UTF-16, by its mark or by the NUL that belongs to each Latin letter; null for anything else. */
+/** Detects UTF-16 by its byte order mark or by the NUL in each Latin letter; null for anything else. */
 export function wideEncodingOf(bytes: Uint8Array): WideEncoding | null {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be';
@@ -77,7 +77,7 @@ export function wideEncodingOf(bytes: Uint8Array): WideEncoding | null {
   return even >= most && odd <= few ? 'utf-16be' : null;
 }
 
-/** What a file is that holds no lines of text, by its first bytes; null for all others. */
+/** Describes a known unreadable file format, recognised by its first bytes; otherwise null. */
 export function binaryFormOf(bytes: Uint8Array): string | null {
   const head = Buffer.from(bytes.subarray(0, 8)).toString('latin1');
   return BINARY_FORMS.find(([begin]) => head.startsWith(begin))?.[1] ?? null;

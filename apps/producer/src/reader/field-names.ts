@@ -1,9 +1,9 @@
 /**
- * Under which names loggers write time, level, message and service. Names of nested fields are joined by dots, so that
- * `{"log":{"level":…}}` and `{"log.level":…}` are one; upper and lower case are alike.
+ * The field names that loggers use for time, level, message and service. Case is ignored, except in `PRIORITY`. Nested
+ * names are joined by dots, so `{"log":{"level":…}}` equals `{"log.level":…}`.
  *
- * Where several names of a list are in one record, the first whose value can be read counts: the more exact before the
- * more general, a word before a number.
+ * If a record has several names of a list, the first with a readable value wins. The lists put specific names before
+ * general ones, and words before numbers.
  */
 import type { LogLevel } from '@muster/contracts';
 import { withoutColours } from './colours.js';
@@ -111,7 +111,7 @@ export const fieldOf = (name: string): FieldName | undefined => FIELDS.get(name)
 const TELEMETRY_NAMES = new Set(['severitynumber', 'severity_number']);
 const MONGO: Readonly<Record<string, LogLevel>> = { F: 'fatal', E: 'error', W: 'warn', I: 'info', D: 'debug' };
 
-/** What a number or a letter means depends on its name, and on who wrote the `record` around it. */
+/** The meaning of a number or letter depends on the field name and on the logger that wrote `record`. */
 export function levelOfField(name: string, value: unknown, record: object): LogLevel | undefined {
   const lower = name.toLowerCase();
   if (lower === 's') return typeof value === 'string' && isOfMongo(record) ? MONGO[value.slice(0, 1)] : undefined;

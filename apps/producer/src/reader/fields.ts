@@ -19,7 +19,7 @@ interface Candidate {
   readonly value: unknown;
 }
 
-/** Their texts are lines of another program, to be read for themselves: Docker, journald, Google. */
+/** Fields in which Docker, journald and Google wrap another program's line, which is parsed separately. */
 const WRAPPERS: ReadonlySet<string> = new Set(['log', 'MESSAGE', 'textPayload']);
 const TEMPLATES: ReadonlySet<string> = new Set(['@mt', 'MessageTemplate']);
 
@@ -89,8 +89,8 @@ function spread(value: unknown, attributes: Attributes): void {
 }
 
 /**
- * The line inside knows best. Of the level only where the wrapper says no more than `info`, which is what it says of
- * everything that a program prints.
+ * Merges a wrapper with the line inside it, whose fields take precedence. The wrapper's level wins unless it is missing
+ * or `info`, which wrappers assign to all output.
  */
 export function unwrapped(outer: Reading, inner: Reading): Reading {
   const isPlain = outer.level === undefined || outer.level === 'info';

@@ -1,7 +1,4 @@
-/**
- * Makes of a reading what a log record may hold: fills in what the line did not say, and cuts what is too long, which
- * the attribute `truncated` tells. Pure.
- */
+/** Fits a reading into a log record: fills in defaults, cuts what is too long and marks that as `truncated`. Pure. */
 import { LOG_FORMAT, type LogRecord } from '@muster/contracts';
 import type { Attributes, Reading } from './reading.js';
 
@@ -15,14 +12,14 @@ export interface Defaults {
   readonly isCut: boolean;
 }
 
-/** Of a message and of each attribute. */
+/** Maximum length of the message and of each attribute. */
 export const TEXT_CHARS_MAX = 32_768;
 const NAME_CHARS_MAX = 128;
-/** Id, source and producer take less than the rest. */
+/** Reserves 2048 bytes for id, source and producer. */
 const BYTES_MAX = LOG_FORMAT.bytesMax - 2048;
-/** A control character in JSON. */
+/** The worst case: a control character escaped in JSON. */
 const CHARACTER_BYTES_MAX = 6;
-/** What surrounds a name and its value, and any number. */
+/** Allowance per attribute for JSON punctuation and a numeric value. */
 const ATTRIBUTE_BYTES = 32;
 
 export function fitted(reading: Reading, { nowUnixMs, service, isCut }: Defaults): LineRecord {

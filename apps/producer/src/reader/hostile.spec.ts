@@ -1,4 +1,4 @@
-/** Lines that nobody writes on purpose: none may stop the reader, or keep it for longer than their length explains. */
+/** Pathological lines must neither crash the reader nor take more than linear time. */
 import fc from 'fast-check';
 import { readLine } from './line.js';
 

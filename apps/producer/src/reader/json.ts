@@ -18,7 +18,7 @@ export function parseJson(text: string): ParsedJson {
   }
 }
 
-/** Puts those numbers into quotes that would not come out of a double as they went in: `1234567890123456789`. */
+/** Quotes numbers that would lose digits as a double, such as `1234567890123456789`. */
 function withQuotes(text: string, longNumbers: readonly number[]): string {
   let [result, done] = ['', 0];
   for (const digitsAt of longNumbers) {

@@ -1,8 +1,8 @@
 /**
- * What the words and numbers of common loggers mean among our six levels. Pure.
+ * Maps the level names and numbers of common loggers to Muster's six levels. Pure.
  *
- * Numbers mean something on a scale only: 3 is an error to syslog and an unimportant detail to others. A number that no
- * scale explains stays unknown.
+ * A number's meaning depends on the scale: 3 is an error in syslog and a minor detail elsewhere. A number outside the
+ * known scales gives no level.
  */
 import type { LogLevel } from '@muster/contracts';
 

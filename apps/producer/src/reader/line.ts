@@ -1,7 +1,7 @@
 /**
- * One line of a log, whoever wrote it: finds its form and has it read. Pure.
+ * Detects the format of a log line and parses it. Pure.
  *
- * Takes lines from files and what is posted alike. Never throws, and takes time in proportion to the length.
+ * Used for both followed files and posted records. Never throws, and runs in linear time.
  */
 import { withoutColours } from './colours.js';
 import { type LogObject, readObject } from './fields.js';
@@ -12,9 +12,9 @@ import { readContainerLine, readKlog, readSyslog } from './syslog.js';
 import { readText } from './text.js';
 import type { TimeContext } from './times.js';
 
-/** A longer text would fit into no record once it is taken apart: it is read as prose. */
+/** Longer text, unless it is JSON, is read as prose: its parsed fields would not fit into a record. */
 const FORM_CHARS_MAX = 262_144;
-/** A line in the record of a container in that of a host. */
+/** Maximum nesting of wrappers, such as a line in a container's record in a host's record. */
 const WRAPS_MAX = 3;
 
 /** An object that was parsed already, read as its line in a file would be. */
@@ -28,7 +28,7 @@ export function readLine(line: string, context: TimeContext, wraps = 0): Reading
   const readInner = (inner: string): Reading =>
     wraps < WRAPS_MAX ? readLine(inner, context, wraps + 1) : readText(inner, context);
   if (text.startsWith('{')) {
-    // Some write a comma after each record.
+    // Some loggers write a comma after each record.
     const parsed = parseJson(text.endsWith('},') ? text.slice(0, -1) : text);
     if (parsed.kind === 'ok') return withMessage(readObject(parsed.value as LogObject, context, readInner), text);
   }
@@ -43,6 +43,6 @@ export function readLine(line: string, context: TimeContext, wraps = 0): Reading
 /** Whether a line holds nothing to be stored. */
 export const isBlank = ({ message = '' }: Reading): boolean => message.trim() === '';
 
-/** A record without a message is shown whole. */
+/** Uses the whole line as the message if the record has none. */
 const withMessage = (reading: Reading, text: string): Reading =>
   reading.message === undefined ? { ...reading, message: text } : reading;

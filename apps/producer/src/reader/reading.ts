@@ -1,4 +1,4 @@
-/** What a line says of itself, before anybody fills in what is missing or cuts what is too long. */
+/** The fields parsed from a line, before defaults and length limits are applied. */
 import type { LogLevel, LogRecord } from '@muster/contracts';
 
 export type Attributes = LogRecord['attributes'];

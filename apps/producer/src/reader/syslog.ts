@@ -1,7 +1,4 @@
-/**
- * Reads lines that begin with a priority, as syslog (RFC 5424, RFC 3164) and systemd know it, and those of the container
- * runtimes of Kubernetes and of its own programs (klog). Pure.
- */
+/** Parses lines with a syslog priority (RFC 5424, RFC 3164, systemd), and Kubernetes' CRI and klog lines. Pure. */
 import { levelOfSyslog } from './levels.js';
 import { parseLogfmt } from './logfmt.js';
 import { serviceOf, unwrapped } from './fields.js';

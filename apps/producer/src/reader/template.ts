@@ -14,7 +14,7 @@ export function renderTemplate(
   valueOf: (name: string) => string | undefined,
   renderings: readonly unknown[] = [],
 ): string {
-  // What is longer would be cut in any case.
+  // A longer template would be truncated anyway.
   if (template.length > TEMPLATE_CHARS_MAX) return template;
   let formatted = 0;
   return template.replaceAll(HOLE, (hole: string, name: string | undefined, format: string | undefined) => {

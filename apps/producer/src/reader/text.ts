@@ -7,7 +7,7 @@ import { levelOfWord } from './levels.js';
 import type { Reading } from './reading.js';
 import { timeOfText, type TimeContext, type TimeReading } from './times.js';
 
-/** Time and level stand in front; further on the same words belong to the message. */
+/** Time and level are searched only in this prefix. Later matches belong to the message. */
 const HEAD_CHARS = 120;
 
 const CAPITALS =
@@ -42,7 +42,7 @@ export function beginsWithTime(text: string): boolean {
 /** Whether a text begins with the name of an error, as stack traces do. */
 export const isThrown = (text: string): boolean => THROWN.test(text.slice(0, HEAD_CHARS));
 
-/** The level that stands in front of a message; of several the first. */
+/** The first level found at the start of the text. */
 export function levelOfHead(text: string): LogLevel | undefined {
   const head = text.slice(0, HEAD_CHARS);
   const capitals = CAPITALS.exec(head);

@@ -5,7 +5,7 @@
  * Does not guess: 03/04/2026 is a day in March or in April, and the answer is that it is ambiguous.
  */
 
-/** Milliseconds since 1970, or why a text that is a time gives none. */
+/** Milliseconds since 1970, or the reason why a recognised time cannot be converted. */
 export type TimeReading = number | 'ambiguous' | 'zoneless';
 
 export interface TimeContext {
@@ -50,7 +50,7 @@ const BEGIN_WITH_LETTER: readonly RegExp[] = [
 
 const DIGITS = /^\d{9,19}(?:\.\d{1,9})?$/;
 
-/** Of a value of any type; undefined when it is no time at all. */
+/** Reads a time from a value of any type; undefined if it is not a time. */
 export function timeOf(value: unknown, context: TimeContext): TimeReading | undefined {
   if (typeof value === 'string') return DIGITS.test(value) ? timeOfNumber(Number(value)) : timeOfText(value, context);
   if (typeof value === 'number') return timeOfNumber(value);
@@ -103,7 +103,7 @@ function dateOf(parts: Parts, context: TimeContext): readonly [number, number, n
   let [month, day] = [Number(parts['month'] ?? monthOf(parts['name'])), Number(parts['day'])];
   if (parts['first'] !== undefined) {
     const [first, second] = [Number(parts['first']), Number(parts['second2'])];
-    // With dots the day comes first wherever they are used; with others only a number above 12 tells.
+    // Dates with dots always put the day first. With other separators, only a number above 12 settles the order.
     const isDayFirst = parts['separator'] === '.' || first > 12 || first === second;
     if (parts['year']?.length === 2 || (!isDayFirst && second <= 12)) return 'ambiguous';
     [day, month] = isDayFirst ? [first, second] : [second, first];
@@ -125,7 +125,7 @@ function latestYear(month: number, day: number, nowUnixMs: number): number {
   return Date.UTC(year, month - 1, day) > nowUnixMs + DAY_MS ? year - 1 : year;
 }
 
-/** Of `+01`, `+0100` or `+01:00`; none is UTC. Milliseconds. */
+/** Converts `+01`, `+0100` or `+01:00` to milliseconds. No offset means UTC. */
 function offsetMsOf(offset: string | undefined): number {
   if (offset === undefined) return 0;
   const minutes = Number(offset.slice(1, 3)) * 60 + Number(offset.slice(3).replace(':', '') || 0);
