@@ -14,7 +14,7 @@ const bundled = new URL('../services/muster.js', import.meta.url);
 const main = existsSync(bundled) ? bundled : new URL('../dist/main.js', import.meta.url);
 const packagedNode = findPackagedNode();
 
-/** By its package: npm 9 unpacks it without making a link to the program. */
+/** Resolves the package itself, because npm 9 unpacks it without linking its binary. */
 function findPackagedNode() {
   try {
     const manifest = createRequire(import.meta.url).resolve(`node-${process.platform}-${process.arch}/package.json`);

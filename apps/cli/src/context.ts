@@ -2,7 +2,7 @@
 import type { Terminal } from './terminal/terminal.js';
 
 export interface CommandResult {
-  /** Exit code; null for a program that is not there. */
+  /** Exit code; null if the program was not found. */
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
@@ -14,9 +14,9 @@ export interface CliContext {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
   readonly terminal: Terminal;
-  /** Puts a question to whoever sits there and gives the line of the answer; null where nobody can be asked. */
+  /** Prompts the user and returns the answer; null if there is no terminal. */
   readonly ask: ((question: string) => Promise<string>) | null;
-  /** The same without showing what is typed, and from a pipe where nobody sits; null when it is not to be answered. */
+  /** Like `ask`, but without echo, or from a pipe. Resolves to null if the user cancels. */
   readonly askSecret?: (question: string) => Promise<string | null>;
   /** Absent where no other program may be run. */
   readonly run?: RunCommand;

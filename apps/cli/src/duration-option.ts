@@ -3,7 +3,7 @@ import { InvalidArgumentError } from 'commander';
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** Milliseconds. */
+/** Parses a duration into milliseconds. */
 export function duration(given: string): number {
   const [, number = '', unit = ''] = /^\s*(\d+(?:\.\d+)?)\s*([smhd])\s*$/i.exec(given) ?? [];
   const unitMs = UNIT_MS[unit.toLowerCase()];

@@ -3,7 +3,7 @@ export const EXIT = {
   ok: 0,
   /** It was tried and did not work; the message says why. */
   failed: 1,
-  /** The command line makes no sense. */
+  /** The command line is invalid. */
   usage: 2,
   /** There is no cluster here, or nothing answers. */
   noCluster: 3,
@@ -28,10 +28,7 @@ export class CliError extends Error {
   }
 }
 
-/**
- * The sentence of whatever was thrown. An error that stands for several (both addresses of `localhost`) says nothing
- * itself.
- */
+/** The message of any thrown value. Unwraps aggregate errors (both addresses of `localhost`), which have none. */
 export function messageOf(error: unknown): string {
   if (typeof error !== 'object' || error === null) return String(error);
   if ('errors' in error && Array.isArray(error.errors)) return error.errors.map(messageOf).join('; ');

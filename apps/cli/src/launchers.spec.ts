@@ -5,7 +5,7 @@ import { launchersOf } from './launchers.js';
 import { isSameProcess } from './local-cluster/process-identity.js';
 import { StopSignals } from './signals.js';
 
-/** As npm does it: a process of that name, a shell, the program, which says its id (as a text: numbers may be coloured). */
+/** Mimics npm: a process named npm, a shell, then the program. It prints its pid as a string, to avoid colours. */
 const NPM = `
 process.title = 'npm start';
 const program = 'console.log(String(process.pid)); setInterval(() => {}, 1000)';

@@ -1,17 +1,17 @@
 /**
- * Finds npm above a program that it started. When npm ends, by a signal or with its terminal, the shell between dies or
- * stays, and the program would live on without anybody who could stop it.
+ * Finds the npm process that launched this program. When npm is killed or loses its terminal, the shell in between may
+ * die or survive, and the program would keep running as an orphan.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { type ProcessIdentity, startTokenOf } from './local-cluster/process-identity.js';
 
-/** The npm scripts of this project that become the command line. */
+/** The npm scripts of this project that run the CLI. */
 const SCRIPTS: readonly (string | undefined)[] = ['start', 'muster'];
 /** The program, perhaps the Node that prepared it, a shell, npm. */
 const STEPS_MAX = 4;
 
-/** npm and what stands between; nobody where no script of ours was the way here. */
+/** The ancestors up to and including npm; empty unless one of `SCRIPTS` started this program. */
 export function launchersOf(pid: number, env: Readonly<Record<string, string | undefined>>): ProcessIdentity[] {
   if (!SCRIPTS.includes(env['npm_lifecycle_event'])) return [];
   const above: ProcessIdentity[] = [];
@@ -22,7 +22,7 @@ export function launchersOf(pid: number, env: Readonly<Record<string, string | u
     if (nameOf(current).startsWith('npm')) return above;
     current = parentOf(current);
   }
-  // Another package manager, whose name says nothing: the shell that it gave the script to goes with it.
+  // With another package manager, watch only the parent: the script's shell ends with the manager.
   return above.slice(0, 1);
 }
 

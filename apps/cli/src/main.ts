@@ -1,4 +1,4 @@
-/** The `muster` command line: declares the commands; each is loaded only when it is the one that was asked for. */
+/** Entry point of the `muster` command line. Each command is loaded only when it runs. */
 import { isAbsolute } from 'node:path';
 import { launchersOf } from './launchers.js';
 import { createProgram } from './program.js';
@@ -12,7 +12,7 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 
-/** `bin/muster.mjs` may have had to find another Node for us, and says by what name it was called. */
+/** If `bin/muster.mjs` had to spawn another Node, it passes its own path as `argv0`. */
 const started = isAbsolute(process.argv0) && !/node(js|\.exe)?$/i.test(process.argv0) ? process.argv0 : process.argv[1];
 
 const program = createProgram({
@@ -38,7 +38,7 @@ const program = createProgram({
 });
 process.exitCode = await program(process.argv.slice(2));
 
-/** On stderr: what is printed to stdout may go into a file. No answer, at the end of the input, is an empty one. */
+/** Prompts on stderr, since stdout may be redirected. End of input counts as an empty answer. */
 async function ask(question: string): Promise<string> {
   const { createInterface } = await import('node:readline/promises');
   const lines = createInterface({ input: process.stdin, output: process.stderr });

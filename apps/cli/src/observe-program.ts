@@ -1,4 +1,4 @@
-/** `muster events`, `doctor`, `groups` and `wait`; like `program.ts`, each loads its command when it is the one that was asked for. */
+/** Declares `muster events`, `doctor`, `groups` and `wait`. Each is loaded only when it runs. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext } from './context.js';
 import { duration } from './duration-option.js';

@@ -1,10 +1,10 @@
-/** `muster peer` and `muster peers`; like `program.ts`, it loads a command when it is the one that was asked for. */
+/** Declares `muster peer` and `muster peers`. Each is loaded only when it runs. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext } from './context.js';
 import { duration } from './duration-option.js';
 import type { ExitCode } from './exit-codes.js';
 
-/** Where `muster peers up` begins to count, and a lone peer listens. */
+/** The default port of a single peer, and the first port of `muster peers up`. */
 const PORT = 8001;
 const PEERS_MAX = 20;
 

@@ -1,4 +1,4 @@
-/** Arguments to commands to exit codes. Imports no command: what a command needs is loaded when it runs. */
+/** Parses arguments, runs the command and returns its exit code. Each command is loaded only when it runs. */
 import { createRequire } from 'node:module';
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import type { TlsFlags } from './cluster-client/tls-files.js';
@@ -108,7 +108,7 @@ function declare(context: CliContext, done: (code: ExitCode) => void): Command {
   return program;
 }
 
-/** Loaded by those who use it: TLS takes longer to load than most commands to run. */
+/** Loads TLS only if it is configured, because that takes longer than most commands take to run. */
 async function readTlsFiles(context: CliContext, flags: TlsFlags): Promise<void> {
   const variables = ['CA_FILE', 'CERT_FILE', 'KEY_FILE', 'SERVER_NAME'].map(
     (name) => context.env[`MUSTER_TLS_${name}`],

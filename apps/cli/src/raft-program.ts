@@ -1,4 +1,4 @@
-/** The commands of `muster raft`; like `program.ts`, each is loaded when it is the one that was asked for. */
+/** Declares the `muster raft` commands. Each is loaded only when it runs. */
 import { type Command, Option } from 'commander';
 import type { CliContext } from './context.js';
 import type { ExitCode } from './exit-codes.js';

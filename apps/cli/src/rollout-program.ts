@@ -1,4 +1,4 @@
-/** `muster rollout`; like `program.ts`, it loads the command when it is the one that was asked for. */
+/** Declares `muster rollout`, which is loaded only when it runs. */
 import { type Command, Option } from 'commander';
 import type { CliContext } from './context.js';
 import { duration } from './duration-option.js';

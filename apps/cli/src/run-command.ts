@@ -1,4 +1,4 @@
-/** Runs another program, such as `docker`, and hands back what it said. */
+/** Runs another program, such as `docker`, and returns its output. */
 import { execFile } from 'node:child_process';
 import type { CommandResult } from './context.js';
 

@@ -6,7 +6,7 @@ import { isSameProcess, type ProcessIdentity } from './local-cluster/process-ide
 
 /** npm passes Ctrl-C on although the terminal has done so: two signals this close are one key press. */
 const SAME_KEY_PRESS_MS = 300;
-/** How often we look whether those who started us are still there. Milliseconds. */
+/** How often to check that the launching processes still exist. Milliseconds. */
 const LOOK_MS = 1000;
 
 export class StopSignals {
@@ -15,7 +15,7 @@ export class StopSignals {
   private isArmed = false;
   private firstAtMs = 0;
 
-  /** `launchers` are asked for once there is something to stop; when one of them is gone, that is a signal, too. */
+  /** `launchers` is called when the signals are armed. The exit of any launcher counts as a stop request. */
   constructor(
     private readonly launchers: () => readonly ProcessIdentity[] = () => [],
     private readonly lookMs = LOOK_MS,
@@ -31,7 +31,7 @@ export class StopSignals {
     return this.second.signal;
   }
 
-  /** Nobody reads what we print. True when somebody was told to stop because of it. */
+  /** Called when the output is closed. True if that asked a running command to stop. */
   readerIsGone(): boolean {
     if (this.isArmed) this.first.abort();
     return this.isArmed;

@@ -1,4 +1,4 @@
-/** The option of every command that asks a cluster which may want to know who asks. */
+/** The `--token-file` option of commands that query a cluster. */
 import { Option } from 'commander';
 
 export const tokenOption = (): Option =>

@@ -1,4 +1,4 @@
-/** The commands of `muster user`; like `program.ts`, each is loaded when it is the one that was asked for. */
+/** Declares the `muster user` commands. Each is loaded only when it runs. */
 import { type Command, Option } from 'commander';
 import type { CliContext } from './context.js';
 import type { ExitCode } from './exit-codes.js';

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const TEXTS = /\.(md|ts|mjs|cjs|sh|yml|yaml|json|html)$|Dockerfile$/;
 const SKIPPED = new Set(['node_modules', 'dist', 'testdata', '.git', '.nx', '.muster', 'package-lock.json']);
-/** They say why not. */
+/** Files that mention the unsafe command only to warn against it. */
 const WARNINGS = [
   'apps/cli/README.md',
   'apps/cli/src/terminal/terminal.ts',

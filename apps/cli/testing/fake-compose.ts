@@ -1,4 +1,4 @@
-/** `docker compose` as far as rollouts use it: containers with numbers, made anew by the rules of `up`. */
+/** A fake of the `docker compose` commands that rollouts use. It recreates containers by the rules of `up`. */
 import type { CommandResult } from '../src/context.js';
 import type { Sight } from '../src/rollout/judge.js';
 
@@ -34,7 +34,7 @@ export class FakeCompose {
       case 'ps':
         return Promise.resolve({ ...OK, out: this.list() });
       case 'exec':
-        // Nobody answers questions in there.
+        // HTTP requests inside a container always fail.
         if (args.includes('node')) return Promise.resolve({ code: 1, out: '', err: '' });
         this.ended.push([`${args[5]}-${args[4]}`]);
         return Promise.resolve(OK);

@@ -1,4 +1,4 @@
-/** Processes and a cluster in virtual time, for rollouts: what is restarted comes back as a test says. */
+/** Fake processes and cluster for rollouts, in virtual time. The test controls how restarted processes return. */
 import type { MemberStatusView, RaftStatus } from '@muster/contracts';
 import type { Sight } from '../src/rollout/judge.js';
 import { planRollout, type Process } from '../src/rollout/plan.js';
@@ -16,7 +16,7 @@ export class FakeFleet implements Place, Cluster {
   hasQuorum = true;
   /** Requests that gateways count. */
   requests = { total: 1000, failed: 0 };
-  /** Under way at a member, by the word of every gateway. Counts. */
+  /** Requests in flight per member, as every gateway reports them. */
   readonly work = new Map<string, number>();
   /** Gateways know nothing of drains. */
   areGatewaysBlind = false;

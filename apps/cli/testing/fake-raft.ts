@@ -1,4 +1,4 @@
-/** Coordinators that answer HTTP as a test says: what they say of their group, and what they were asked to change. */
+/** Fake coordinators that serve a scripted Raft status and record requested changes. */
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { RaftPeer, RaftStatus } from '@muster/contracts';
@@ -85,7 +85,7 @@ export class FakeRaft {
         response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(answer));
       });
     });
-    // One that ended is asked as well: nobody else may take its port.
+    // Stopped coordinators are still queried, so no other process may take their ports.
     const port = await freePort();
     await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
     this.servers.push(server);

@@ -12,7 +12,7 @@ export interface Ran {
 export interface Surroundings {
   readonly cwd: string;
   readonly env?: CliContext['env'];
-  /** Somebody who answers questions. */
+  /** Answers prompts. */
   readonly ask?: CliContext['ask'];
   /** Stands for other programs, such as `docker`. */
   readonly run?: NonNullable<CliContext['run']>;

@@ -1,4 +1,4 @@
-/** A folder in which commands run, anew for each test of the file that asked for it, and what is ended after the test. */
+/** Gives each test a fresh folder to run commands in, and cleans up afterwards. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -28,17 +28,17 @@ export class Visit {
     });
   }
 
-  /** Runs the command line as a user would, and hands back what it did. `ask`: somebody who answers questions. */
+  /** Runs the command line and returns its exit code and output. `ask` answers prompts. */
   muster(args: readonly string[], ask: CliContext['ask'] = null): Promise<Ran> {
     return runMuster({ cwd: this.cwd, env: { USER: 'ada' }, ask }, ...args);
   }
 
-  /** Last first, when the test is over. */
+  /** Registers a cleanup. Cleanups run in reverse order after the test. */
   afterwards(cleanUp: () => unknown): void {
     this.cleanUps.push(cleanUp);
   }
 
-  /** Answers requests in JSON, or with the text given, until the test is over. Says where. */
+  /** Answers requests in JSON, or with the text given, until the test is over. Returns the URL. */
   async serve(answer: (asked: Asked) => readonly [code: number, body: object | string]): Promise<string> {
     const server = createServer((request, response) => {
       void json(request).then((body) => {

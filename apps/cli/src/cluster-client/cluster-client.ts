@@ -11,7 +11,7 @@ export interface StatusAnswer {
   readonly status: ClusterStatus;
 }
 
-/** Of the first that has a quorum; one that is cut off, or not yet in its group, knows old news or nothing. */
+/** Prefers the first answer with a quorum: a server that is cut off or still joining has stale data or none. */
 export async function readStatus(urls: readonly string[], token?: Token): Promise<StatusAnswer> {
   const refusals: string[] = [];
   let alone: StatusAnswer | null = null;
@@ -30,10 +30,10 @@ export async function readStatus(urls: readonly string[], token?: Token): Promis
 }
 
 /**
- * What the first address says that knows the path. A gateway does not know it, but knows coordinators, which are asked
- * then; one that is about to end is no reason to give up; that the question itself is wrong is said by the first that
- * says so. `unknownMember` is said instead of the server's words, which name a path, where the question was about a
- * member that nobody knows. `ask` gets the token for its address, which is `proof` where it was named.
+ * Tries the addresses in turn and returns the first successful body. If a gateway does not serve the path, the
+ * coordinators that it lists are tried too. A server error, as during shutdown, moves on to the next address; a
+ * rejected request throws at once. `unknownMember` replaces the server's message for an unknown member, which names an
+ * API path. `ask` receives `proof` as its token only for hosts in `urls`.
  */
 export async function askFirst(
   urls: readonly string[],
@@ -45,7 +45,7 @@ export async function askFirst(
   }: { readonly unknownMember?: string; readonly token?: Token; readonly proof?: Token } = {},
 ): Promise<unknown> {
   const refusals: string[] = [];
-  /** What those say who could not do it at any time. */
+  /** Answers of servers that do not serve this path. */
   const strangers: string[] = [];
   const queue = [...urls];
   let isAnswered = false;
@@ -92,7 +92,7 @@ function refusalOf(code: string, words: string, unknownMember: string | undefine
   return new CliError(code === 'PEER_UNKNOWN' ? EXIT.usage : EXIT.failed, words);
 }
 
-/** Addresses of the coordinators that a gateway knows; none when it does not tell. */
+/** Addresses of the coordinators that a gateway lists; empty if the request fails. */
 export async function coordinatorsBehind(url: string, token?: Token): Promise<string[]> {
   try {
     const { body } = await getJson(`${url}/cluster/status`, ANSWER_MS_MAX, { token });
@@ -116,7 +116,7 @@ function nobodyAnswers(refusals: readonly string[]): CliError {
   );
 }
 
-/** Enough to print it without a crash; the full schema is the servers' business. */
+/** Checks only enough to print the status safely. The servers enforce the full schema. */
 function looksLikeStatus(body: unknown): body is ClusterStatus {
   if (typeof body !== 'object' || body === null) return false;
   const { totalNodes, healthyNodes, hasQuorum, membership } = body as Partial<ClusterStatus>;

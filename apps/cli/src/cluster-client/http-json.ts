@@ -1,14 +1,11 @@
-/**
- * Asks for a JSON document, with a deadline and a limit. On node:http, because loading anything more costs more than
- * asking.
- */
+/** HTTP requests with a deadline and a size limit. Uses node:http, since a larger client takes too long to load. */
 import type { ClientRequest, IncomingMessage } from 'node:http';
 
 // An import of node:http would also load its WebSocket client and TLS, which takes as long as the rest of a command.
 const http = process.getBuiltinModule('node:http');
 const https = () => process.getBuiltinModule('node:https');
 
-/** Options of `node:https` for all that this process asks: see `useTlsFiles`. */
+/** `node:https` options for all requests of this process; see `useTlsFiles`. */
 let tls: object = {};
 export const useTls = (options: object): void => void (tls = options);
 
@@ -30,7 +27,7 @@ export function openGet(
     : http.get(url, { agent: false, headers, timeout: timeoutMs }, onResponse);
 }
 
-/** In plain words where it is about TLS. What knows them is loaded only then. */
+/** Replaces a TLS error with a readable one. The module that explains it is loaded only for HTTPS. */
 export async function worded(url: string, error: Error): Promise<Error> {
   if (!url.startsWith('https:')) return error;
   const { tlsFault } = await import('@muster/agent');
@@ -38,12 +35,12 @@ export async function worded(url: string, error: Error): Promise<Error> {
   return words === null ? error : new Error(words, { cause: error });
 }
 
-/** What proves who asks; null or absent for nothing. */
+/** A bearer token; null or undefined sends none. */
 export type Token = string | null | undefined;
 export const bearer = (token: Token): Record<string, string> =>
   typeof token === 'string' ? { authorization: `Bearer ${token}` } : {};
 
-/** Rejects when nobody answers in time, with something that is not JSON, or with more than `bytesMax`. */
+/** Rejects on timeout, or if the body is not JSON or exceeds `bytesMax`. */
 export const getJson = (
   url: string,
   timeoutMs: number,
@@ -53,11 +50,11 @@ export const getJson = (
     openGet(url, { accept: 'application/json', ...bearer(token) }, timeoutMs, onResponse),
   );
 
-/** The same for `POST` of a JSON document. */
+/** Like `getJson`, but posts a JSON body. */
 export const postJson = (url: string, body: object, timeoutMs: number, token?: Token): Promise<JsonAnswer> =>
   sendJson('POST', url, timeoutMs, { body, token });
 
-/** The same for any method; without a body where there is none. */
+/** Like `getJson`, for any method and with an optional body. */
 export function sendJson(
   method: string,
   url: string,
@@ -76,7 +73,7 @@ export function sendJson(
   });
 }
 
-/** The same for a document in any other form. */
+/** Like `getJson`, but returns the body as text. */
 export const getText = (url: string, timeoutMs: number, token?: Token): Promise<TextAnswer> =>
   exchangeText(url, { timeoutMs, bytesMax: BODY_BYTES_MAX }, (onResponse) =>
     openGet(url, bearer(token), timeoutMs, onResponse),
@@ -85,7 +82,7 @@ export const getText = (url: string, timeoutMs: number, token?: Token): Promise<
 export interface TextAnswer {
   readonly status: number;
   readonly text: string;
-  /** What the clock there showed, to a second; null where it was not said. Milliseconds since 1970. */
+  /** The server's `Date` header, accurate to a second; null if absent. Milliseconds since 1970. */
   readonly clockUnixMs: number | null;
 }
 interface Limits {

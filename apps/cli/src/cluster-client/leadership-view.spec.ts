@@ -9,7 +9,7 @@ const pulse = (leaderId: string | null, term: number, hasQuorum = true): WatchMe
   term,
   pulses: [],
 });
-/** What is told of messages that come one a second, as pulses do. */
+/** The changes reported for messages that arrive once a second, like pulses. */
 const told = (...messages: WatchMessage[]): string[] =>
   toldAt(...messages.map((message, at) => [at * 1000, message] as const));
 const toldAt = (...messages: (readonly [atMs: number, message: WatchMessage])[]): string[] => {

@@ -1,12 +1,13 @@
 /**
- * Turns the messages of `/cluster/watch` into news about who leads. Pure. A change of leaders without a quorum for a
- * moment is what an election looks like, and whoever is asked next may tell of it several times at once, so a lost
- * quorum is news only when it stays lost; one that there never was is none.
+ * Turns the messages of `/cluster/watch` into leadership changes. Pure.
+ *
+ * A lost quorum is reported only if it persists, because every election causes a brief loss, which the next source may
+ * repeat in a burst of messages. No loss is reported before the first leader is known.
  */
 import type { WatchMessage } from '@muster/contracts';
 
 export type LeadershipNews =
-  /** `before` is who led until then; null for the first one. */
+  /** `before` is the previous leader; null for the first one. */
   | { readonly kind: 'leads'; readonly nodeId: string; readonly term: number; readonly before: string | null }
   | { readonly kind: 'quorum-lost' }
   | { readonly kind: 'quorum-back' };

@@ -13,7 +13,7 @@ interface Known {
 
 export class MembershipView {
   private readonly members = new Map<string, Known>();
-  /** Brakes that hold, by zone; null is the cluster's. */
+  /** Engaged brakes by zone; null is the cluster-wide brake. */
   private brakes = new Map<string | null, Brake>();
   private hasSnapshot = false;
 
@@ -70,7 +70,7 @@ export class MembershipView {
         },
       ];
     const what = newMarks(before.marks, now.marks);
-    // Told twice is no news; another address or other tags are no news for a person.
+    // Repeated messages and changes of address or tags are not shown.
     if (what === '') return [];
     return [{ kind: 'update', atUnixMs: nowUnixMs, nodeId, what, marks: now.marks, reason: update ?? '' }];
   }
@@ -133,13 +133,13 @@ export class MembershipView {
   }
 }
 
-/** Marks that came with a transition are part of why. */
+/** The reason for a transition, followed by any marks that it added. */
 function reasonOf(member: MemberStatusView, before: Known | undefined): string {
   const gained = (member.marks ?? []).filter((mark) => before?.marks.includes(mark) !== true);
   return [member.reason, ...gained].join(' · ');
 }
 
-/** `draining`, `no longer cordoned`; empty when they are the same. */
+/** Describes changed marks, such as `draining` or `not cordoned`; empty if none changed. */
 function newMarks(before: readonly string[], now: readonly string[]): string {
   const gained = now.filter((mark) => !before.includes(mark));
   const lost = before.filter((mark) => !now.includes(mark));

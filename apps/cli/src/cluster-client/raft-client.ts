@@ -1,18 +1,18 @@
-/** What every coordinator says of the Raft group, put side by side. */
+/** Collects the Raft status of every coordinator. */
 import type { RaftPeer, RaftStatus } from '@muster/contracts';
 import { CliError, EXIT, messageOf } from '../exit-codes.js';
 import { coordinatorsBehind } from './cluster-client.js';
 import { getJson, type Token } from './http-json.js';
 import { tokenAt } from './token-rule.js';
 
-/** One that is stopped keeps others waiting no longer than this. Milliseconds. */
+/** Bounds the wait for a frozen coordinator. Milliseconds. */
 const ANSWER_MS_MAX = 3_000;
 
 export interface CoordinatorWord {
   readonly url: string;
-  /** Null for one that does not answer. */
+  /** Null if the address gave no Raft status. */
   readonly status: RaftStatus | null;
-  /** Why there is none. */
+  /** Why `status` is null. */
   readonly why: string;
 }
 
@@ -21,21 +21,21 @@ export interface RaftView {
   readonly answers: readonly (CoordinatorWord & { readonly status: RaftStatus })[];
   /** The leader of the latest known term; null if no coordinator claims to lead. */
   readonly leader: RaftStatus | null;
-  /** The word that knows most: that of the leader, else of the latest term and index. */
+  /** The most current status: the leader's, else the one with the highest term and commit index. */
   readonly best: RaftStatus;
-  /** Members by node id, each with its own word where it gave one. */
+  /** Group members sorted by node id, each with its own status if it answered. */
   readonly members: readonly { readonly peer: RaftPeer; readonly status: RaftStatus | null }[];
 }
 
 /**
- * Asks the addresses, then whomever they name: as members of the group, and as coordinators of the cluster, which may
- * have come to be in a group of their own.
+ * Queries the given addresses, then the Raft peers and the coordinators that they list. The latter may have formed a
+ * separate group.
  */
 export async function readRaft(urls: readonly string[], token?: Token): Promise<RaftView> {
   const first = await Promise.all(urls.map((url) => wordOf(url, token)));
   const answering = first.filter(({ status, why }) => status !== null || why === NO_COORDINATOR).map(({ url }) => url);
   const behind = (await Promise.all(answering.map((url) => coordinatorsBehind(url, token)))).flat();
-  // Members of the group know its secret; what a gateway tells may come from anybody.
+  // Raft peers know the secret, so they may receive the token. Addresses in the membership are untrusted.
   const peers = first.flatMap(({ status }) => status?.peers.map(({ httpUrl }) => httpUrl) ?? []);
   const others = new Set(
     [...behind, ...peers].map((url) => url.replace(/\/+$/, '')).filter((url) => !urls.includes(url)),
@@ -78,7 +78,7 @@ async function wordOf(url: string, token: Token): Promise<CoordinatorWord> {
   }
 }
 
-/** Enough to print it without a crash. */
+/** Checks only enough to print the status safely. */
 function looksLikeStatus(body: unknown): body is RaftStatus {
   if (typeof body !== 'object' || body === null) return false;
   const { nodeId, state, term, commitIndex, peers } = body as Partial<RaftStatus>;

@@ -1,4 +1,4 @@
-/** What `muster` says of certificates that do not do, and that it brings its own. */
+/** Checks that `muster` explains unusable certificates and presents its client certificate. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';

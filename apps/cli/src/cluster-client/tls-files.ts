@@ -19,7 +19,7 @@ const KINDS = [
   { kind: 'key', flag: 'keyFile', option: '--key-file', variable: 'MUSTER_TLS_KEY_FILE' },
 ] as const;
 
-/** The options, else the settings that a service in this place has. Throws a `CliError` for files that are of no use. */
+/** Uses the options, else the services' `MUSTER_TLS_*` variables. Throws a `CliError` for unusable files. */
 export function useTlsFiles({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>, flags: TlsFlags): void {
   const given = KINDS.flatMap(({ kind, flag, option, variable }) => {
     const file = flags[flag] ?? variableOf(env, variable);

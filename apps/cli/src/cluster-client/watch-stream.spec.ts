@@ -42,7 +42,7 @@ const coordinator = (index: number, leaderId: string | null): Promise<string> =>
   });
 };
 
-/** Watches until `isEnough`, and hands back what was told, in order. */
+/** Watches until `isEnough`, and returns the listener's calls in order. */
 async function watched(urls: readonly string[], isEnough: (told: readonly string[]) => boolean): Promise<string[]> {
   const told: string[] = [];
   const end = new AbortController();
@@ -124,7 +124,7 @@ test('a coordinator that is cut off is left for one that has a quorum', async ()
   const told = await watched([alone, leader], twice);
   expect(told.filter((what) => what !== 'pulse')).toEqual(['connected', 'snapshot', 'connected', 'snapshot']);
   expect(told.indexOf('pulse')).toBeLessThan(told.lastIndexOf('connected'));
-  // One that knows less would tell of the past.
+  // Switching to a coordinator that is behind would show stale data.
   const pulses = (wanted: number) => (all: readonly string[]) =>
     all.filter((what) => what === 'pulse').length >= wanted;
   expect((await watched([alone, behind], pulses(15))).filter((what) => what === 'connected')).toHaveLength(1);

@@ -1,7 +1,7 @@
 /**
- * Follows `/cluster/watch` until told to stop: goes to the next address when one fails, waits longer when all of them
- * have, comes back by itself, and takes a stream that has gone quiet for a broken one (a healthy stream pulses every
- * second). Whether a coordinator is worth following is decided by `WhomToBelieve`.
+ * Follows `/cluster/watch` until stopped. Moves to the next address on failure, and backs off when all have failed. A
+ * silent stream counts as broken, since a healthy one pulses every second. `WhomToBelieve` decides when to switch away
+ * from a coordinator that still answers.
  */
 import type { WatchMessage } from '@muster/contracts';
 import { createParser } from 'eventsource-parser';
@@ -10,9 +10,9 @@ import { messageOf } from '../exit-codes.js';
 import { bearer, openGet, type Token, worded } from './http-json.js';
 import { WhomToBelieve } from './whom-to-believe.js';
 
-/** Four pulses that did not come. */
+/** Four missed pulses. */
 const QUIET_MS_MAX = 4_000;
-/** Enough that addresses which take connections and end them are not tried in a tight loop. */
+/** Prevents a tight loop over addresses that accept connections and close them at once. */
 const NEXT_MS = 50;
 const RETRY_MS_MIN = 200;
 const RETRY_MS_MAX = 2_000;
@@ -20,9 +20,9 @@ const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface WatchListener {
   onMessage(message: WatchMessage): void;
-  /** The stream is there (again); its first message follows. */
+  /** Called on each connection, just before its first message. */
   onConnected(url: string): void;
-  /** The stream broke, or could not be opened, and nobody else has one; called once until it is connected again. */
+  /** Called once per outage, when every address has failed. */
   onLost(url: string, why: string): void;
 }
 

@@ -1,13 +1,12 @@
 /**
- * Whether the coordinator that is followed is worth following. One without a quorum may be cut off from the others,
- * which decide without it: somebody who has a quorum is looked for then. One that is cut off and knows less than was
- * shown already is not heard at all.
+ * Decides when to switch to another coordinator. One without a quorum may be cut off while the others go on deciding,
+ * so this searches for one that has a quorum. If it is also behind what was already shown, it is dropped at once.
  */
 import type { WatchMessage } from '@muster/contracts';
 import { readStatus } from './cluster-client.js';
 import type { Token } from './http-json.js';
 
-/** Longer than most elections take: after this, and as often, somebody with a quorum is looked for. Milliseconds. */
+/** Time without a quorum before the search begins; longer than most elections. Milliseconds. */
 const ALONE_MS_MAX = 1_000;
 
 export class WhomToBelieve {
@@ -23,7 +22,7 @@ export class WhomToBelieve {
     private readonly token: Token,
   ) {}
 
-  /** Aborts when `url` is to be left. */
+  /** Returns a signal that aborts when the stream from `url` should be closed. */
   follow(url: string): AbortSignal {
     this.leaving = new AbortController();
     this.followed = url;
@@ -32,12 +31,12 @@ export class WhomToBelieve {
     return this.leaving.signal;
   }
 
-  /** Whom to follow instead; null when nobody better is known. */
+  /** The address to follow next; null if no better one is known. */
   get successor(): string | null {
     return this.better;
   }
 
-  /** False for what is not to be shown. */
+  /** Returns false if the message must not be shown. */
   hear(message: WatchMessage): boolean {
     if (this.leaving.signal.aborted) return false;
     if (message.kind === 'snapshot' || message.kind === 'pulse') {
@@ -71,7 +70,7 @@ export class WhomToBelieve {
       this.better = url;
       leaving.abort();
     } catch {
-      // Nobody else answers: whoever is followed knows most.
+      // No other address answers, so keep the current one.
     } finally {
       this.isAsking = false;
     }

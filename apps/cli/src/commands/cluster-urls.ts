@@ -1,4 +1,4 @@
-/** Where a command asks: what was given, or what runs here. */
+/** Decides which addresses a command queries. */
 import { variableOf } from '@muster/config';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';
@@ -11,13 +11,13 @@ export interface ClusterOptions {
   readonly url: readonly string[];
   readonly data: string | undefined;
   readonly json: boolean;
-  /** File with the token to bring. */
+  /** File with the access token. */
   readonly tokenFile?: string | undefined;
 }
 
 /**
- * Addresses given, else `MUSTER_URL`, else those of the local cluster, else the coordinators that a service in this place
- * would be a member of, as in a container, else where a gateway and coordinators listen by default.
+ * In order of precedence: `--url`, `MUSTER_URL`, the local cluster, `MUSTER_CLUSTER_COORDINATORS` (as set in a
+ * service's container), and the default ports of a gateway and the coordinators.
  */
 export function urlsFor(context: CliContext, options: ClusterOptions): readonly string[] {
   if (options.url.length > 0) return options.url.map((url) => usableUrl(url, '--url'));
@@ -26,20 +26,20 @@ export function urlsFor(context: CliContext, options: ClusterOptions): readonly 
   const home = findHome(context.cwd, options.data);
   const state = readState(home);
   if (state !== null) return state.urls;
-  // Whoever names a folder means that cluster, and not another one that happens to run here.
+  // `--data` names one cluster, so do not fall back to another that happens to run here.
   if (options.data !== undefined)
     throw new CliError(EXIT.noCluster, `no local cluster runs there (there is no ${stateFileOf(home)})`);
   const coordinators = urlsIn(context, 'MUSTER_CLUSTER_COORDINATORS');
   return coordinators.length > 0 ? coordinators : [gatewayUrlAt(0), ...coordinatorUrlsAt(0, COORDINATOR_COUNT)];
 }
 
-/** Of a name that stands for several addresses (`dns+`) any will do: each of them knows the cluster. */
+/** Drops a `dns+` prefix: any one of the name's addresses can answer for the cluster. */
 function urlsIn({ env }: CliContext, variable: string): readonly string[] {
   const words = (variableOf(env, variable) ?? '').split(/[\s,"']+/).filter((word) => word !== '');
   return words.map((word) => usableUrl(word.replace(/^dns\+/, ''), variable));
 }
 
-/** What to say of a name that no member of the cluster has, with the command that lists those there are. */
+/** The error message for an unknown member, with the command that lists the members. */
 export function unknownMember(
   { terminal }: Pick<CliContext, 'terminal'>,
   node: string,
@@ -48,7 +48,7 @@ export function unknownMember(
   return `no member is named "${node}"; \`${sameCluster(terminal.command, 'members', { url, data })}\` lists those there are`;
 }
 
-/** Our commands in a text, as `muster …`, told as they are called here and for this cluster. */
+/** Rewrites each `muster …` in a text to the local command name, with the options that select this cluster. */
 export const forSameCluster = (text: string, command: string, options: Partial<ClusterOptions>): string =>
   asCalledHere(
     text.replaceAll(/`muster ([^`]+)`/g, (_, words: string) => {
@@ -58,7 +58,7 @@ export const forSameCluster = (text: string, command: string, options: Partial<C
     command,
   );
 
-/** A command for a hint, with what was given to mean this cluster. */
+/** Builds a command for a hint, with the options that select this cluster. */
 export function sameCluster(
   command: string,
   words: string,

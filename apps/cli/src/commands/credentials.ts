@@ -1,4 +1,4 @@
-/** How an operator proves to be one, and is asked whether what cannot be taken back is meant. */
+/** Finds an operator's credentials, and asks for confirmation of irreversible actions. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { listedLines, variableOf } from '@muster/config';
@@ -18,15 +18,15 @@ export interface TokenOptions {
   readonly tokenFile?: string | undefined;
 }
 
-/** From the file that was named, else the environment; null for none. */
+/** The token from `--token-file`, else from `MUSTER_TOKEN`; null if there is none. */
 export function tokenFor({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>, { tokenFile }: TokenOptions): string | null {
   if (tokenFile !== undefined) return fileText(cwd, '--token-file', tokenFile);
   return variableOf(env, 'MUSTER_TOKEN');
 }
 
 /**
- * For changes of the Raft group: the secret of the cluster, from the file that was named, the environment, or the folder
- * of the local cluster, unless a token is brought; null when there is neither.
+ * The credential for changing the Raft group; null if there is none. Options take precedence over the environment, and
+ * within each the cluster secret over a token. The local cluster's secret comes last.
  */
 export function secretFor(context: CliContext, options: SecretOptions & TokenOptions): string | null {
   const { env, cwd } = context;
@@ -39,7 +39,7 @@ export function secretFor(context: CliContext, options: SecretOptions & TokenOpt
   );
 }
 
-/** Of a file with several, as coordinators read it (`cluster.secretFile`), the one that is to be brought. */
+/** A `cluster.secretFile` may list several secrets. The first is the one to send. */
 const firstSecret = (text: string): string => listedLines(text)[0]?.text ?? '';
 
 function fileText(cwd: string, option: string, file: string): string {

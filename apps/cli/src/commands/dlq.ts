@@ -107,7 +107,7 @@ async function withBox<T>(context: CliContext, { data }: Options, use: (box: Let
 const matching = (letters: readonly Letter[], { reason = '' }: Options): Letter[] =>
   letters.filter((letter) => letter.reason.toLowerCase().includes(reason.toLowerCase()));
 
-/** All of them, or an error. */
+/** Returns the letters with these ids; throws if any is missing. */
 async function lettersCalled(box: LetterBox, ids: readonly string[]): Promise<Letter[]> {
   const missing = new Set(ids);
   const found: Letter[] = [];
@@ -116,7 +116,7 @@ async function lettersCalled(box: LetterBox, ids: readonly string[]): Promise<Le
   throw new CliError(EXIT.usage, `there is no dead letter ${[...missing].join(', ')}; it may have expired`);
 }
 
-/** Without the byte order mark that some editors add. */
+/** Reads the file, dropping the byte order mark that some editors add. */
 function correctionIn(file: string): Uint8Array {
   const bytes = readFileSync(file);
   return bytes.toString('utf8', 0, 3) === '\uFEFF' ? bytes.subarray(3) : bytes;

@@ -17,11 +17,11 @@ async function cluster(facts: {
   readonly status?: string;
   readonly marks?: readonly string[];
   readonly isReady?: boolean;
-  /** What a program without a word about itself answers. */
+  /** The HTTP status of a program that has no readiness report. */
   readonly readyStatus?: number;
   readonly isExposed?: boolean;
   readonly lag?: number;
-  /** Beside those of a service that is well. */
+  /** Metrics in addition to those of a healthy service. */
   readonly metrics?: string;
   readonly probeUrl?: string;
 }) {

@@ -13,7 +13,7 @@ import { type ClusterOptions, forSameCluster, urlsFor } from './cluster-urls.js'
 import { tokenFor } from './credentials.js';
 
 const ANSWER_MS_MAX = 2_000;
-/** Members that are asked about themselves; of more than that the first ones tell enough. Count. */
+/** Maximum number of members to query. In a larger cluster, this sample is enough. */
 const ASKED_MAX = 100;
 const OWN_SERVICES = ['coordinator', 'gateway', 'producer', 'consumer'];
 const TOPIC_WIDTH = 'coordinators'.length;
@@ -47,7 +47,7 @@ export async function runDoctor(context: CliContext, options: ClusterOptions): P
 
 const isOwn = ({ service }: MemberStatusView): boolean => OWN_SERVICES.includes(service);
 
-/** Health is told to everybody: no token leaves this machine. */
+/** Sends no token, because health endpoints are public. */
 async function reportOf(context: CliContext, member: MemberStatusView): Promise<SelfReport> {
   const { httpUrl, probeUrl } = member;
   const [readiness, metrics, ports] = await Promise.all([
@@ -70,7 +70,7 @@ async function readinessOf(
     const hereUnixMs = (askedUnixMs + context.nowUnixMs()) / 2;
     return {
       failing: failingIn(answer),
-      // The second that was told has begun somewhere before.
+      // The `Date` header is rounded down to a second, so add half a second.
       aheadMs: answer.clockUnixMs === null ? null : answer.clockUnixMs + 500 - hereUnixMs,
       lag: member.service === 'consumer' ? await lagOf(member.httpUrl) : null,
     };
@@ -79,7 +79,7 @@ async function readinessOf(
   }
 }
 
-/** Null for a program that answers something else there. */
+/** The failing checks; null if the response is not a readiness report. */
 function failingIn({ status, text }: TextAnswer): readonly string[] | null {
   const body = parsed(text) ?? {};
   const checks = Array.isArray(body['checks']) ? (body['checks'] as readonly Record<string, unknown>[]) : [];
@@ -87,7 +87,7 @@ function failingIn({ status, text }: TextAnswer): readonly string[] | null {
     .filter(({ ok }) => ok === false)
     .map(({ name, detail }) => `${String(name)}: ${typeof detail === 'string' ? detail : 'fails'}`);
   if (status === 200 || failing.length > 0) return failing;
-  // It has no such route, or keeps it for others.
+  // A status below 500 means that the route is missing or restricted.
   return status < 500 ? null : [`it answers ${status}`];
 }
 

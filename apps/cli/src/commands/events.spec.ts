@@ -82,7 +82,7 @@ test('a state that does not exist is a mistake of usage that lists those there a
   });
 });
 
-/** Its members are HEALTHY from the third look on. */
+/** Its members are HEALTHY from the third request on. */
 async function recovering(): Promise<string> {
   let looks = 0;
   return visit.serve(() => {

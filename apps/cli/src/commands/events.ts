@@ -12,7 +12,7 @@ import { tokenFor } from './credentials.js';
 
 export interface EventsOptions extends ClusterOptions {
   readonly filter: EventFilter;
-  /** Count. */
+  /** Number of recent events to print. */
   readonly last: number;
   readonly follow: boolean;
 }
@@ -45,7 +45,7 @@ export async function runEvents(context: CliContext, options: EventsOptions): Pr
   return EXIT.ok;
 }
 
-/** All that fit, and where to go on. */
+/** All matching events after `from`, and the index to continue from. */
 async function eventsAfter(
   context: CliContext,
   options: EventsOptions,
@@ -71,7 +71,7 @@ async function pageAfter(context: CliContext, options: EventsOptions, since: num
   throw new CliError(EXIT.failed, 'the answer is not a page of events: is this a Muster gateway or coordinator?');
 }
 
-/** Until Ctrl-C. The place in the log is the same at every coordinator: any of them can go on. */
+/** Polls until Ctrl-C. Log indexes are the same on all coordinators, so any of them can serve the next page. */
 async function follow(
   context: CliContext,
   options: EventsOptions,

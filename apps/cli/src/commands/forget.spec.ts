@@ -8,7 +8,7 @@ const muster = (...args: string[]) => visit.muster(args);
 const HOUR_MS = 3_600_000;
 const ALIVE = 'it is HEALTHY: drain and stop it first, or evict it';
 
-/** A coordinator with members that have been what they are for so many hours; it refuses to forget who is there. */
+/** A coordinator whose members have had their status for the given hours. It refuses to forget live members. */
 async function cluster(members: Readonly<Record<string, readonly [status: string, hours: number]>>) {
   const orders: Asked[] = [];
   const member = (nodeId: string): object => {

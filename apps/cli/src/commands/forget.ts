@@ -10,7 +10,7 @@ import { sendOrder } from './order.js';
 
 export interface ForgetOptions extends ClusterOptions {
   readonly nodes: readonly string[];
-  /** Also all that have been DOWN for longer than this. Milliseconds; null: only those that are named. */
+  /** Also forget members that have been DOWN this long; null forgets only the named ones. Milliseconds. */
   readonly downMs: number | null;
   readonly reason: string;
 }
@@ -38,7 +38,7 @@ export async function runForget(context: CliContext, options: ForgetOptions): Pr
       forgotten.push(result);
       if (!json) terminal.print(sentence(node, result, terminal.command));
     } catch (error) {
-      // Where nobody answers the next order would wait in vain as well.
+      // Stop if the cluster is unreachable: the remaining orders would fail too.
       if (!(error instanceof CliError) || error.exitCode === EXIT.noCluster) throw error;
       refused.push({ nodeId: node, message: error.message });
       if (code === EXIT.ok) code = error.exitCode;

@@ -1,4 +1,4 @@
-/** `muster groups [GROUP]`: how consumer groups get on, and why not. */
+/** `muster groups [GROUP]`: shows the progress of consumer groups, and why any are stuck. */
 import type { ConsumerGroup, ConsumerGroups, GroupPartition } from '@muster/contracts';
 import { plain, spellNames, spellNumber, spellSeconds } from '@muster/explain';
 import { askFirst } from '../cluster-client/cluster-client.js';

@@ -149,7 +149,7 @@ export async function runDown(context: CliContext, options: LocalOptions): Promi
 const hint = ({ terminal }: CliContext, { data }: Pick<LocalOptions, 'data'>, words: string): string =>
   sameCluster(terminal.command, words, { data });
 
-/** Three stages, each with the services' own deadline. */
+/** Allows for three shutdown stages, each with the services' own deadline. */
 const STOP_MS_MAX = 40_000;
 
 function report(context: CliContext, options: LocalOptions, facts: object, sentence: string): void {
@@ -166,7 +166,7 @@ function stateOrRefuse(home: string): ClusterState {
   return state;
 }
 
-/** What the running `up` answers; throws a `CliError` for what it refuses. */
+/** Sends a request to the running `up`; throws a `CliError` if it is refused. */
 export async function ask(
   context: CliContext,
   options: Pick<LocalOptions, 'data'>,

@@ -1,6 +1,6 @@
 /**
- * `muster node`: a bare member. Beats and says good-bye like any service, answers health questions, and does nothing
- * else; for trying out how a cluster behaves with more members than services.
+ * `muster node`: a bare member that only sends heartbeats, answers health checks and leaves gracefully. It is for
+ * trying out a cluster with many members.
  */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -90,7 +90,7 @@ function readConfig(context: CliContext): z.output<typeof schema> {
   }
 }
 
-/** `/health/live` says which boot of which node this is, which is what a coordinator's probe wants to know. */
+/** `/health/live` reports the node id and incarnation, which a coordinator's probe checks. */
 async function listen(host: string, port: number, health: () => object): Promise<Server> {
   const server = createServer((request, response) => {
     const path = request.url?.split('?')[0];

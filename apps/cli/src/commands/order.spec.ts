@@ -4,7 +4,7 @@ import type { CliContext } from '../context.js';
 import { createTerminal } from '../terminal/terminal.js';
 import { runOrder } from './order.js';
 
-/** Who a coordinator is told gave an order, and with which credential, by the environment of the command. */
+/** Checks how the environment determines the author and the credential of an order. */
 async function given(env: Readonly<Record<string, string>>): Promise<{ by: unknown; authorization: unknown }> {
   let body = '';
   let authorization: string | undefined;

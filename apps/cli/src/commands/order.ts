@@ -1,4 +1,4 @@
-/** The commands that tell a cluster something about a member: drain, cordon, uncordon, evict. `forget` sends its own here. */
+/** The operator commands drain, cordon, uncordon and evict. `forget` shares `sendOrder`. */
 import type { OperatorOrder, OperatorRequest, OperatorResult } from '@muster/contracts';
 import { askFirst } from '../cluster-client/cluster-client.js';
 import { postJson } from '../cluster-client/http-json.js';
@@ -30,7 +30,7 @@ export async function runOrder(context: CliContext, options: OrderOptions): Prom
   return EXIT.ok;
 }
 
-/** What the coordinators made of it; throws a `CliError` for what they refused. */
+/** Returns the result of the order; throws a `CliError` if the coordinators refuse it. */
 export async function sendOrder(
   context: CliContext,
   options: ClusterOptions,
@@ -40,7 +40,7 @@ export async function sendOrder(
   const token = tokenFor(context, options);
   const by = (context.env['USER'] ?? context.env['LOGNAME'] ?? '').slice(0, BY_CHARS_MAX);
   const request: OperatorRequest = { reason, by };
-  // Coordinators decide; a gateway may not pass orders on.
+  // Try coordinators first, since a gateway might not forward orders.
   const answer = await askFirst(
     urls.toReversed(),
     (url, proof) =>

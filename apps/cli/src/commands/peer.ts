@@ -25,7 +25,7 @@ type Word =
   | { readonly kind: 'failed'; readonly isUsage: boolean; readonly reason: string }
   | { readonly kind: 'said'; readonly what: string; readonly sentence: string };
 
-/** Where agents of serf listen. */
+/** The default port of serf agents. */
 const SERF_PORT = 7946;
 /** The program of a peer: in a bundle beside this one, else where it was compiled. */
 const [BUNDLED, COMPILED] = ['./peer-worker.js', '../../../../libs/gossip-node/dist/peer/worker-entry.js'].map(
@@ -75,7 +75,7 @@ function startWorker(workerData: object): Worker {
   const program = [BUNDLED, COMPILED].find((url) => url !== undefined && existsSync(url));
   if (program === undefined)
     throw new CliError(EXIT.failed, 'the program of peers is not there; is this installation complete?');
-  // What was loaded before this program, such as the guard that ends it with its parent, is not for the thread.
+  // Explicit `execArgv` keeps preloaded modules, such as the parent guard, out of the worker.
   return new Worker(program, { workerData, execArgv: ['--enable-source-maps'] });
 }
 

@@ -1,4 +1,4 @@
-/** `muster peers`: several peers at once, one of them killed, and what they see of each other. */
+/** `muster peers`: starts several peers, kills one, or shows their status. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -10,7 +10,7 @@ import { programsAt } from '../local-cluster/programs.js';
 import { peersFolder, removePeer, runningPeers } from '../peer/peer-files.js';
 import { layOutTable, spellClock } from '../terminal/layout.js';
 
-/** What a peer answers at `/status`, as far as it is shown. */
+/** The displayed fields of a peer's `/status` response. */
 interface PeerStatus {
   readonly nodeId: string;
   readonly peers: readonly {
@@ -24,7 +24,7 @@ interface PeerStatus {
 
 const programs = programsAt(import.meta.url);
 const HOST = '127.0.0.1';
-/** Of a peer that is asked what it sees. Milliseconds. */
+/** Timeout of a status request to a peer. Milliseconds. */
 const ANSWER_MS_MAX = 2000;
 
 export interface PeersUpOptions {
@@ -55,7 +55,7 @@ export async function runPeersUp(context: CliContext, options: PeersUpOptions): 
   return codes.every((code) => code === 0) ? EXIT.ok : EXIT.failed;
 }
 
-/** Resolves with its exit code when it has ended. */
+/** Runs one peer and resolves with its exit code. */
 async function runOne(
   context: CliContext,
   options: PeersUpOptions,
@@ -89,7 +89,7 @@ async function runOne(
     );
   createInterface({ input: child.stdout }).on('line', (line) => {
     const { message, event } = JSON.parse(line) as { readonly message: string; readonly event: string };
-    // While they start, not all of them are there yet.
+    // `unreachable` is expected while the other peers are still starting.
     if (event !== 'unreachable') tell(message);
   });
   createInterface({ input: child.stderr }).on('line', (line) => terminal.complain(line));

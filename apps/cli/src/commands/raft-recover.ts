@@ -1,4 +1,4 @@
-/** `muster raft recover`, and what a store holds: offline, on the data folder of a coordinator that does not run. */
+/** `muster raft recover` and store inspection. Both work offline, on the data of a stopped coordinator. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { inspectStore, type Recovery, recoverStore, type StoreReport } from '@muster/raft-node';
@@ -54,7 +54,7 @@ export function describeStore({ terminal }: CliContext, path: string, json: bool
   return report.damage === null ? EXIT.ok : EXIT.failed;
 }
 
-/** `<data folder>/<node id>/raft.sqlite`, as coordinators keep it; the folder of the node itself is taken as well. */
+/** Finds `<data folder>/<node id>/raft.sqlite`. The node's own folder is accepted as the data folder too. */
 function storeIn({ cwd }: CliContext, { dataDir, node }: RecoverOptions): string {
   const folder = resolve(cwd, dataDir);
   const places = [join(folder, node, 'raft.sqlite'), join(folder, 'raft.sqlite')];
@@ -129,7 +129,7 @@ function fact(name: string, value: string, { dim }: CliContext['terminal']['colo
   return `  ${dim(name.padEnd(9))}${value}`;
 }
 
-/** What the store says when it cannot be used is for the operator. */
+/** Turns store errors into a `CliError` for the operator. */
 function attempt<T>(work: () => T): T {
   try {
     return work();

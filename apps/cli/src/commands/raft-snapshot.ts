@@ -1,7 +1,4 @@
-/**
- * `muster raft snapshot`: the agreed state as a file, back from it, and what such a file, or the store of a
- * coordinator, holds.
- */
+/** `muster raft snapshot`: saves and restores the agreed state, and inspects a snapshot or a Raft store. */
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -18,7 +15,7 @@ const FORMAT: SavedState['format'] = 'muster-snapshot';
 const VERSION: SavedState['v'] = 1;
 /** A state may have hundreds of megabytes, and all coordinators have to take it. Milliseconds. */
 const ANSWER_MS_MAX = 180_000;
-/** Above what a coordinator takes back (coordinator.stateBytesMax). Bytes. */
+/** More than a coordinator accepts in a restore (`coordinator.stateBytesMax`). Bytes. */
 const STATE_BYTES_MAX = 512 * 1024 * 1024;
 const SQLITE_MAGIC = 'SQLite format 3\0';
 
@@ -41,7 +38,7 @@ export async function runSnapshotSave(
   }
   const target = resolve(context.cwd, file);
   try {
-    // Whole or not at all: a half-written one may be all that is left one day.
+    // Write atomically: this file may one day be the only copy.
     writeFileSync(`${target}.new`, `${JSON.stringify(saved)}\n`, { mode: 0o600 });
     renameSync(`${target}.new`, target);
   } catch (error) {
@@ -76,7 +73,7 @@ export async function runSnapshotRestore(
   return EXIT.ok;
 }
 
-/** The name of the cluster, typed by somebody who means it. */
+/** The cluster name that confirms a restore, from `--confirm` or a prompt. */
 async function confirmation({ ask }: CliContext, given: string | undefined, snapshot: SavedState): Promise<string> {
   if (given !== undefined) return given;
   if (ask === null)

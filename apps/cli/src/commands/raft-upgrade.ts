@@ -1,4 +1,4 @@
-/** `muster raft upgrade`: gives the agreed state its next version, or says who stands against it. */
+/** `muster raft upgrade`: raises the state version, or names the coordinators that prevent it. */
 import type { RaftUpgradeAnswer } from '@muster/contracts';
 import { readRaft } from '../cluster-client/raft-client.js';
 import type { CliContext } from '../context.js';

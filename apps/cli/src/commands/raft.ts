@@ -1,4 +1,4 @@
-/** `muster raft`: what the group of coordinators is like, and what operators change about it. */
+/** `muster raft`: shows and changes the group of coordinators. */
 import type { RaftIntroduction, RaftStatus, RaftTransferAnswer } from '@muster/contracts';
 import { randomUUID } from 'node:crypto';
 import { askFirst } from '../cluster-client/cluster-client.js';
@@ -125,7 +125,7 @@ export async function runTransfer(
   return EXIT.ok;
 }
 
-/** At the first coordinator that can: any of them passes it on to the leader. */
+/** Sends a request to the first available coordinator, which forwards it to the leader. */
 export function send(
   context: CliContext,
   options: ClusterOptions & SecretOptions,
@@ -145,7 +145,7 @@ interface Change {
   readonly method: string;
   readonly path: string;
   readonly body?: object;
-  /** Who belongs no more. The answer may be a moment older than that. */
+  /** The removed node, which a slightly stale response may still list. */
   readonly gone?: string;
   readonly done: string;
 }
@@ -170,7 +170,7 @@ async function change(
 
 type Newcomer = Pick<RaftIntroduction, 'cluster' | 'nodeId' | 'storeId' | 'httpUrl' | 'raftUrl'>;
 
-/** What the coordinator at that address says of itself; it runs, and waits to be taken in. */
+/** Fetches the identity of a running coordinator that waits to join. */
 async function introductionOf(given: string): Promise<Newcomer> {
   const url = given.includes('://') ? given.replace(/\/+$/, '') : `http://${given}`;
   const remedy =

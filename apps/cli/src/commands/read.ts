@@ -30,8 +30,7 @@ export async function runStatus(context: CliContext, options: ClusterOptions): P
   terminal.print(`${bold(`Cluster ${status.cluster ?? ''}`.trim())}  ${verdict}`);
   const byGossip = status.source === 'gossip' ? ', updated by gossip' : '';
   const facts: readonly (readonly [string, string])[] = [
-    // Of those that should be here: `totalNodes` leaves out who is DOWN, and "3 of 3" beside two dead members would
-    // reassure.
+    // Not `totalNodes`, which omits DOWN members: "3 of 3" would be misleading next to two dead ones.
     ['members', `${status.healthyNodes} of ${members.filter((member) => member.status !== 'LEFT').length} HEALTHY`],
     ['quorum', status.hasQuorum ? 'yes' : red(`no: what is shown is the last that was agreed on${byGossip}`)],
     ['leader', status.leaderId ?? (hasNoCoordinators(status) ? 'none needed: gateways keep the members' : red('none'))],
@@ -80,7 +79,7 @@ export async function runWatch(context: CliContext, options: ClusterOptions): Pr
   const view = new MembershipView();
   let isFirst = true;
   await watchCluster(
-    // Coordinators stream themselves; a gateway that does not is skipped by the watcher.
+    // Try coordinators first. The watcher skips a gateway that does not stream.
     urlsFor(context, options).toReversed(),
     {
       onMessage(message) {
@@ -106,7 +105,7 @@ export async function runWatch(context: CliContext, options: ClusterOptions): Pr
 }
 
 function isHealthy(status: ClusterStatus): boolean {
-  // A coordinator that is the last to leave would call an empty cluster well.
+  // Require a healthy member, or an empty cluster would count as healthy while its last coordinator leaves.
   return (
     status.hasQuorum &&
     status.healthyNodes > 0 &&
@@ -114,7 +113,7 @@ function isHealthy(status: ClusterStatus): boolean {
   );
 }
 
-/** An older coordinator sends none. */
+/** An older coordinator sends no marks. */
 const marksOf = (member: MemberStatusView): readonly string[] => member.marks ?? [];
 
 function forPrograms(change: MembershipChange): object {

@@ -1,4 +1,4 @@
-/** `muster rollout`, as it is typed, over a compose project that is not there. */
+/** `muster rollout` against a fake compose project. */
 import { FakeCompose } from '../../testing/fake-compose.js';
 import { runMuster } from '../../testing/run-muster.js';
 import { Visit } from '../../testing/visit.js';

@@ -1,4 +1,4 @@
-/** `muster routes`: where a gateway sends requests, and how it fares with the members there. */
+/** `muster routes`: shows a gateway's routes and its request statistics per member. */
 import { spellDuration } from '@muster/explain';
 import { getJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
@@ -93,7 +93,7 @@ export async function runRoutes(context: CliContext, options: ClusterOptions): P
   return EXIT.ok;
 }
 
-/** Of the first address that is a gateway. */
+/** Reads the routes from the first address that is a gateway. */
 async function readRoutes(context: CliContext, options: ClusterOptions): Promise<Routes> {
   const refusals: string[] = [];
   const token = tokenFor(context, options);

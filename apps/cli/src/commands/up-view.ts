@@ -35,7 +35,7 @@ export class UpView {
   private readonly startedMs = performance.now();
   private readonly startedUnixMs: number;
   private readonly folder: string;
-  /** What a command needs besides to mean this cluster; begins with a blank. */
+  /** The `--data` option for hints, with a leading space; empty for the default folder. */
   private readonly where: string;
   private rows: readonly ProcessRow[] | null = null;
   private isComplete = false;
@@ -82,7 +82,7 @@ export class UpView {
   watchMessage(message: WatchMessage): void {
     if (!this.isStopping) this.showLeadership(message);
     for (const change of this.membership.apply(message, this.context.nowUnixMs())) {
-      // Coordinators that go on from an earlier run come to know its last changes once they lead.
+      // Skip changes from an earlier run, which restarted coordinators apply once they have a leader.
       if (!this.isStopping && change.atUnixMs >= this.startedUnixMs) this.timeline.change(change);
     }
     this.checkComplete();
@@ -128,7 +128,7 @@ export class UpView {
     else this.note(row.name, this.colours.yellow('killed'), 'it did not stop by itself');
   }
 
-  /** One of them, while the others go on. */
+  /** Reports one stopped process while the cluster keeps running. */
   stoppedOne(row: ProcessRow, isGraceful: boolean): void {
     this.note(
       row.name,
@@ -198,7 +198,7 @@ export class UpView {
     const names = waiting.slice(0, WAITING_NAMES_MAX).map(({ nodeId }) => nodeId);
     const more = waiting.length > names.length ? ` and ${waiting.length - names.length} more` : '';
     const line = `  … ${this.expected.length - waiting.length} of ${this.expected.length} HEALTHY; waiting for ${names.join(', ')}${more}`;
-    // A line that wraps could not be taken back.
+    // Cut to the terminal width, because a wrapped line cannot be erased.
     this.terminal.progress(this.colours.dim(line.slice(0, (this.terminal.columns ?? line.length + 1) - 1)));
   }
 

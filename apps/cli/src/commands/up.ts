@@ -1,7 +1,7 @@
 /**
  * `muster up`: a whole cluster on this machine as separate processes, in the foreground, until Ctrl-C or `muster down`.
  *
- * Composition only: what runs is decided by cluster-plan, how it is kept by local-cluster, how it reads by up-view.
+ * Composition only: cluster-plan chooses the processes, local-cluster supervises them, and up-view prints.
  */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -81,7 +81,7 @@ export async function runUp(context: CliContext, options: UpOptions): Promise<Ex
   }
 }
 
-/** What the file system refuses here is refused to a person, who can choose another folder. */
+/** Turns file system errors into a `CliError` that suggests another folder. */
 function inFolder<T>(home: string, work: () => T): T {
   try {
     return work();
@@ -177,7 +177,7 @@ async function startAndWait(cluster: LocalCluster, view: UpView, stop: AbortSign
     if (stop.aborted) resolve('stop');
     stop.addEventListener('abort', () => resolve('stop'));
   });
-  // Given a handler at once: a start that fails while we are already stopping is nobody's business.
+  // Attach the handler now, so that a start that fails during shutdown is not an unhandled rejection.
   const started = cluster.start().then(
     () => null,
     (error: unknown) => error,
@@ -217,9 +217,7 @@ function alreadyRunning(state: ClusterState, command: string): string {
   ].join('\n');
 }
 
-/**
- * Members of a group that are not started are missed by the others: with too few of them nothing would ever be decided.
- */
+/** Refuses to start fewer coordinators than the existing group has, since it might never reach a quorum. */
 function refuseMinority(home: string, coordinators: number): void {
   const known = COORDINATOR_COUNTS.findLast((count) => existsSync(join(home, 'data', coordinatorName(count - 1)))) ?? 1;
   if (coordinators >= known) return;

@@ -28,24 +28,24 @@ export interface UserOptions {
 }
 
 export interface SecretChoice {
-  /** Draw a password, and show it. */
+  /** Generate a password and print it. */
   readonly generate?: boolean | undefined;
-  /** Write the password that was drawn there instead. */
+  /** Generate a password and write it to this file instead. */
   readonly passwordTo?: string | undefined;
 }
 
 export interface AddOptions extends UserOptions, SecretChoice {
   readonly name: string;
   readonly role: UserRole;
-  /** A program, which brings a key and cannot sign in. */
+  /** Create an API key for a program, which cannot sign in. */
   readonly apiKey?: boolean | undefined;
-  /** Do nothing when there is somebody already. */
+  /** Do nothing if any user exists. */
   readonly ifNone?: boolean | undefined;
 }
 
 const FILE_VARIABLE = 'MUSTER_ACCOUNTS_USERS_FILE';
 
-/** As the gateways look for it: named, in the data folder of a container, or in the folder of the local cluster. */
+/** The users file that gateways read: the named one, else that in a container's or the local cluster's folder. */
 export function usersFile({ env, cwd }: CliContext, { file, data }: UserOptions): string {
   const named = file ?? variableOf(env, FILE_VARIABLE);
   if (named !== null) return resolve(cwd, named);
@@ -65,7 +65,7 @@ export async function runUserAdd(context: CliContext, options: AddOptions): Prom
   const key = options.apiKey === true ? drawApiKey() : null;
   const proof = key === null ? await provenBy(context, name, options) : { hash: digestOfKey(key), shown: null };
   await change(path, (text) => {
-    // Somebody may have been faster.
+    // Another process may have added the name since the first check.
     if (parsed(path, text).some((user) => user.name === name)) throw taken(name, path);
     return withUser(text, { name, role: options.role, proof: proof.hash });
   });
@@ -132,7 +132,7 @@ export async function runUserList(
   return EXIT.ok;
 }
 
-/** Asked for, or drawn. `shown`: to be printed. */
+/** Prompts for a password or generates one. `shown` is the password to print, if any. */
 async function provenBy(
   { askSecret, cwd }: CliContext,
   name: string,

@@ -1,4 +1,4 @@
-/** `muster wait`: for scripts that go on when the cluster, or a service in it, is well. */
+/** `muster wait`: blocks a script until the cluster, or a service in it, is healthy. */
 import type { ClusterStatus } from '@muster/contracts';
 import { spellDuration } from '@muster/explain';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -9,9 +9,9 @@ import { type ClusterOptions, urlsFor } from './cluster-urls.js';
 import { tokenFor } from './credentials.js';
 
 export interface WaitOptions extends ClusterOptions {
-  /** None for all members. */
+  /** Empty means all members. */
   readonly services: readonly string[];
-  /** So many HEALTHY members are enough, of each service that is named. Without it, all must be. */
+  /** The number of HEALTHY members required, per named service. Undefined requires all. */
   readonly count: number | undefined;
   readonly withinMs: number;
 }
@@ -51,7 +51,7 @@ export async function runWait(context: CliContext, options: WaitOptions): Promis
   }
 }
 
-/** Null when all is well. Members that left, or that an operator holds back, are ignored. */
+/** Null when healthy. Members that leave or left are ignored; marked members do not count towards the minimum. */
 export function whyNotWell(
   { hasQuorum, membership }: Pick<ClusterStatus, 'hasQuorum' | 'membership'>,
   { services, count }: Pick<WaitOptions, 'services' | 'count'>,

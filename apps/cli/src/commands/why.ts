@@ -1,4 +1,4 @@
-/** `muster why`: the evidence behind what is said of a member. */
+/** `muster why`: shows the evidence behind a member's status. */
 import type { Why } from '@muster/contracts';
 import { askFirst } from '../cluster-client/cluster-client.js';
 import { getJson, type JsonAnswer, type Token } from '../cluster-client/http-json.js';
@@ -17,7 +17,7 @@ export async function runWhy(
   const { terminal } = context;
   const token = tokenFor(context, options);
   const path = `/cluster/members/${encodeURIComponent(options.node)}/why`;
-  // Coordinators have the evidence; a gateway may not pass the question on.
+  // Try coordinators first: they hold the evidence, and a gateway might not forward the request.
   const answer = await askFirst(
     urlsFor(context, options).toReversed(),
     (url, proof) => fromLeader(`${url}${path}`, proof),
@@ -43,7 +43,7 @@ export async function runWhy(
   return EXIT.ok;
 }
 
-/** The leader's evidence is what verdicts rest on; where nobody leads, that of whoever is asked is better than none. */
+/** Prefers the leader's evidence, on which verdicts rest. Without a leader, takes that of the queried server. */
 async function fromLeader(url: string, token: Token): Promise<JsonAnswer> {
   const answer = await getJson(`${url}?consistency=leader`, ANSWER_MS_MAX, { token });
   return answer.status === 503 ? getJson(url, ANSWER_MS_MAX, { token }) : answer;

@@ -9,7 +9,7 @@ import type { Position } from './position.js';
 
 export type Candidate = readonly [word: string, description?: string];
 
-/** Somebody waits at the keyboard. */
+/** Short, because the user is waiting at the prompt. */
 const ANSWER_MS_MAX = 500;
 /** Members choose their own zone, and bash inserts a candidate without quoting it. */
 const PLAIN_WORD = /^[\w.-]+$/;

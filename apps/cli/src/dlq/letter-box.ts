@@ -18,7 +18,7 @@ const IDLE_TIMEOUTS_MAX = 2;
 
 export class LetterBox {
   private readonly bus: MessageBus;
-  /** The bus retries without end, and tells only its log what fails. */
+  /** Captured from the log, because the bus retries forever and reports failures only there. */
   private lastError = 'no answer';
 
   constructor(private readonly config: ServiceBusParts['config']) {
@@ -29,7 +29,7 @@ export class LetterBox {
     this.bus = serviceBus({ config, host: { nodeId: 'muster-dlq', logger } });
   }
 
-  /** Hands over, batch by batch, the letters that are there now. A retry that fails again is therefore not met twice. */
+  /** Passes on, in batches, the letters that exist now. A retry that fails again is therefore not read twice. */
   async read(sources: readonly Source[], take: (letters: readonly Letter[]) => Promise<void> | void): Promise<void> {
     const sourceByTopic = new Map(sources.map((source) => [deadLetterTopic(TOPIC_OF[source]).name, source]));
     const topics = [...sourceByTopic.keys()];

@@ -1,4 +1,4 @@
-/** Dead letters as text and as JSON. Their content comes from anybody, so control characters are shown, not sent. */
+/** Formats dead letters as text and JSON. Their content is untrusted, so control characters are escaped. */
 import { isUtf8 } from 'node:buffer';
 import { layOutRows, layOutTable, spellBytes } from '../terminal/layout.js';
 import { type Letter, whyNoRetry } from './letter.js';

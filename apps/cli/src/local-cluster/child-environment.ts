@@ -1,16 +1,16 @@
 /**
- * How Node runs the processes of a local cluster. Pure.
+ * Node options and environment for the processes of a local cluster. Pure.
  *
- * Where a whole cluster shares one machine, memory is worth more than the last bit of speed: a young generation of 1
- * MiB instead of 16 saves 25 MB in each process, `--optimize-for-size` and few heaps of malloc 80 MB in all. They cost
- * CPU under load, which only the gateway gets from outside. Node's compile cache would take 70 MB in all. Worse, Node
- * writes it when a process ends: seven at once took 20 s on a busy machine, which no deadline of ours can cut short.
+ * On one shared machine, memory matters more than speed. A young generation of 1 MiB instead of 16 saves 25 MB per
+ * process; `--optimize-for-size` and fewer malloc arenas save 80 MB in total. They cost CPU under load, but only the
+ * gateway gets outside load. The compile cache is off: it takes 70 MB in total, and Node writes it on exit, which took
+ * 20 s for seven processes on a busy machine and cannot be cut short by a shutdown deadline.
  */
 export const NODE_ARGS = ['--enable-source-maps', '--max-semi-space-size=1', '--optimize-for-size'];
-/** It takes other people's requests, each of which would cost it an eighth more CPU. */
+/** The gateway serves outside requests, and `--optimize-for-size` would add an eighth to their CPU cost. */
 export const GATEWAY_NODE_ARGS = ['--no-optimize-for-size'];
 const SETTINGS = { MALLOC_ARENA_MAX: '2', NODE_DISABLE_COMPILE_CACHE: '1' };
-/** Other programs' settings that alias ours: a database meant for something else must not end up in a local cluster. */
+/** Generic aliases of Muster's settings. Dropped, so that a local cluster never uses another program's database. */
 const FOREIGN_SETTINGS = [
   'KAFKA_BROKERS',
   'KAFKA_SASL_MECHANISM',
@@ -20,13 +20,10 @@ const FOREIGN_SETTINGS = [
   'REDIS_URL',
 ];
 
-/**
- * For commands that ask other clusters: the local one has a secret of its own, and talks in the clear within this
- * machine.
- */
+/** Settings meant for other clusters. The local one has its own secret, and uses no TLS within this machine. */
 const OF_OTHER_CLUSTERS = /^MUSTER_(TLS_|(CLUSTER_SECRET_FILE|GOSSIP_(KEY_FILE|JOIN|ADVERTISE_PORT))$)/;
 
-/** `env` is that of `muster up`; what is set there on purpose holds. */
+/** `env` is the environment of `muster up`. Its values override `SETTINGS`. */
 export function childEnvironment(
   env: Readonly<Record<string, string | undefined>>,
 ): Readonly<Record<string, string | undefined>> {

@@ -1,6 +1,6 @@
 /**
- * One process of the local cluster through its lives: started, killed, started again. In a process group of its own,
- * so that Ctrl-C reaches `up` alone and children are stopped in order; tied to us by its stdin (see parent-guard).
+ * One process of the local cluster, across restarts. It runs in its own process group, so that Ctrl-C reaches only
+ * `up`, which stops the children in order. Its stdin ties it to `up` (see parent-guard).
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -24,7 +24,7 @@ export interface ChildSurroundings {
   readonly nodeArgs: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly logFile: string;
-  /** Called once per life, when it ends. */
+  /** Called each time the process exits. */
   readonly onExit: (child: Child, exit: Exit) => void;
 }
 
@@ -58,7 +58,7 @@ export class Child {
     return { name, role, nodeId, pid: this.pid, httpUrl, state: this.state, startToken: this.startToken };
   }
 
-  /** Begins a life; the process exists when this returns, and may not be ready. */
+  /** Spawns the process without waiting for it to be ready. */
   start(): void {
     if (this.process !== null) return;
     const { nodePath, nodeArgs, env, logFile } = this.surroundings;
@@ -78,7 +78,7 @@ export class Child {
     this.ended = this.untilEnd(child);
   }
 
-  /** Resolves when the process answers; null then, or how it ended before it did. */
+  /** Resolves with null when the process is ready, or with its exit if it ends first. */
   async ready(): Promise<Exit | null> {
     if (this.ended === null) throw new Error(`${this.spec.name} was not started`);
     const gaveUp = new AbortController();
@@ -88,7 +88,7 @@ export class Child {
     return exit;
   }
 
-  /** SIGKILL, at once and without a word to the process: what a crash looks like from outside. */
+  /** Sends SIGKILL without warning, to simulate a crash. */
   async kill(): Promise<void> {
     this.process?.kill('SIGKILL');
     await this.ended;

@@ -1,9 +1,9 @@
 /**
- * Which processes a local cluster consists of, with their ports, zones and settings. Pure: decides, starts nothing.
+ * Plans the processes of a local cluster, with their ports, zones and settings. Pure.
  *
- * Ports: gateways 8080, 8090, …, coordinators 8081, 8181, 8281, … and for each other 7081, 7181, 7281, …, producers 8082, 8092,
- * 8102, …, consumer 8083, bare members from 8501; all moved by the offset. Moved ports for other coordinators lie five
- * higher: with an offset of 1000 they would meet the HTTP ports of a default cluster otherwise.
+ * Ports: gateways 8080, 8090, …; coordinators 8081, 8181, … with Raft on 7081, 7181, …; producers 8082, 8092, …;
+ * consumer 8083; bare members from 8501. The offset is added to all. With an offset, Raft ports move up by five more,
+ * because at offset 1000 they would collide with the HTTP ports of a default cluster.
  */
 import { createHmac } from 'node:crypto';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import type { ProcessSpec, Role } from './process-spec.js';
 import type { Programs } from './programs.js';
 
 export interface ClusterPlanOptions {
-  /** Those who decide together. One of `COORDINATOR_COUNTS`. */
+  /** One of `COORDINATOR_COUNTS`. */
   readonly coordinatorCount: number;
   /** Known to the coordinators alone. 16..256 characters. */
   readonly secret: string;
@@ -20,7 +20,7 @@ export interface ClusterPlanOptions {
   readonly nodeCount: number;
   /** Count, 0..40. */
   readonly producerCount: number;
-  /** Equal ones, for a load balancer before them. Count, 1..5. */
+  /** Identical gateways, for use behind a load balancer. Count, 1..5. */
   readonly gatewayCount: number;
   /** Added to every port. 0..50000. */
   readonly portOffset: number;
@@ -33,9 +33,9 @@ export interface ClusterPlanOptions {
   readonly programOf: Programs['pathOf'];
 }
 
-/** Odd: a fourth would have to be asked as well, and help nobody. */
+/** Odd numbers only: an even one needs a larger majority and tolerates no more failures. */
 export const COORDINATOR_COUNTS = [1, 3, 5] as const;
-/** Unless more are asked for. */
+/** The default. */
 export const COORDINATOR_COUNT = 3;
 export const NODE_COUNT_MAX = 200;
 export const PRODUCER_COUNT_MAX = 40;
@@ -53,7 +53,7 @@ const PRODUCER_PORT = 8082;
 const PRODUCER_PORT_STEP = 10;
 const CONSUMER_PORT = 8083;
 const NODE_PORT = 8501;
-/** As long as the bus keeps them. A producer at its default rate makes 0.4 GB a day. */
+/** Matches the retention of the bus. A producer at its default rate makes 0.4 GB a day. */
 const LOGS_KEEP_HOURS = 72;
 const ZONES = ['zone-a', 'zone-b', 'zone-c'] as const;
 const LOOPBACK = '127.0.0.1';
@@ -69,7 +69,7 @@ interface MemberSeed {
   readonly role: Exclude<Role, 'bus'>;
   readonly name: string;
   readonly port: number;
-  /** For other coordinators. */
+  /** Set only for coordinators. */
   readonly raftPort?: number;
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -104,7 +104,7 @@ function gatewaySeed({ home }: ClusterPlanOptions, at: number): MemberSeed {
     env: {
       MUSTER_REDIS_URL: `sqlite:${join(home, 'data', name)}/view.sqlite`,
       MUSTER_ACCOUNTS_USERS_FILE: join(home, 'users'),
-      // Who is signed in at one is so at all.
+      // Shared, so that a sign-in at one gateway is valid at all.
       MUSTER_SESSIONS_DB_PATH: join(home, 'data', 'gateway-1', 'sessions.db'),
       // All gateways get the same settings, and only one can have these ports.
       ...(at === 0 ? {} : { MUSTER_DISCOVERY_DNS_PORT: '0', MUSTER_DISCOVERY_AGENT_CHECK_PORT: '0' }),
@@ -146,9 +146,9 @@ function memberSeeds(options: ClusterPlanOptions): MemberSeed[] {
 }
 
 /**
- * The consumer's database takes longest to open, so it begins at once; coordinators have the bus in sight before they
- * have loaded. The others need somebody to tell them about the cluster: the first coordinator, which is ready when they
- * have formed their group.
+ * The consumer starts at once, because its database is slowest to open. So do coordinators, since the bus is up before
+ * they have loaded. The others learn the membership from coordinators, so they wait for the first one, which is ready
+ * once the group has formed.
  */
 function startsAfter(role: MemberSeed['role']): readonly string[] {
   switch (role) {
@@ -162,7 +162,7 @@ function startsAfter(role: MemberSeed['role']): readonly string[] {
   }
 }
 
-/** In the order in which they are shown. */
+/** Returns the processes in display order. */
 export function planCluster(options: ClusterPlanOptions): ProcessSpec[] {
   const cliMain = options.programOf('cli');
   const common = {
@@ -209,7 +209,7 @@ export function planCluster(options: ClusterPlanOptions): ProcessSpec[] {
       },
       readiness: { kind: 'http', url: `${httpUrl}/health/ready` },
       startsAfter: startsAfter(seed.role),
-      // One coordinator after the other while the others can agree that it has left; the last that can, together.
+      // Coordinators stop one by one while a majority remains to record it. That majority then stops together.
       stopStage:
         seed.role === 'coordinator'
           ? Math.max(1, Math.ceil(options.coordinatorCount / 2) - at)
@@ -219,7 +219,7 @@ export function planCluster(options: ClusterPlanOptions): ProcessSpec[] {
   return [bus, ...members];
 }
 
-/** Two processes on one port, which large counts together with steps of ten can produce; null when there are none. */
+/** Describes a duplicate or out-of-range port, which large counts or offsets can cause; null if there is none. */
 export function portClash(specs: readonly ProcessSpec[]): string | null {
   const owners = new Map<number, string>();
   for (const { name, port } of specs.flatMap(({ name: process, ports }) =>

@@ -1,6 +1,6 @@
 /**
- * What the coordinators of a local cluster know and nobody else: made with the cluster, kept in its folder for its
- * owner alone, needed by `muster raft` to change the group.
+ * The secret that the coordinators of a local cluster share. It is created with the cluster and kept in its folder,
+ * readable only by the owner. `muster raft` needs it to change the group.
  */
 import { randomBytes } from 'node:crypto';
 import { linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,12 +8,12 @@ import { join } from 'node:path';
 
 const FILE_NAME = 'secret';
 const SECRET_BYTES = 32;
-/** What coordinators accept. Characters. */
+/** The shortest secret that coordinators accept. Characters. */
 const LENGTH_MIN = 16;
 
 export const secretFileOf = (home: string): string => join(home, FILE_NAME);
 
-/** Null when there is none that could be one. */
+/** Null if the file is unreadable or the secret is too short. */
 export function readSecret(home: string): string | null {
   try {
     const secret = readFileSync(secretFileOf(home), 'utf8').trim();
@@ -23,7 +23,7 @@ export function readSecret(home: string): string | null {
   }
 }
 
-/** The secret of the cluster in this folder; makes it when there is none. Throws what the file system says. */
+/** Returns the secret of the cluster in this folder, creating it if needed. Throws file system errors. */
 export function secretOf(home: string): string {
   const known = readSecret(home);
   if (known !== null) return known;
@@ -33,7 +33,7 @@ export function secretOf(home: string): string {
   rmSync(file, { force: true });
   writeFileSync(made, `${randomBytes(SECRET_BYTES).toString('hex')}\n`, { mode: 0o600 });
   try {
-    // Whole or not at all, and never over one that somebody else has just made.
+    // A hard link is atomic, and does not overwrite a secret that another process has just created.
     linkSync(made, file);
   } catch (error) {
     if (readSecret(home) === null) throw error;

@@ -39,7 +39,7 @@ export function socketFolder(home: string): { readonly folder: string; remove():
   return { folder, remove: () => rmSync(folder, { recursive: true, force: true }) };
 }
 
-/** Removes what an `up` that was killed left where it had its sockets. */
+/** Removes the sockets that a killed `up` left behind. */
 export function removeSockets(controlSocket: string): void {
   const folder = dirname(controlSocket);
   for (const name of ['control.sock', 'bus.sock']) rmSync(join(folder, name), { force: true });

@@ -9,8 +9,8 @@ const ENGINE = ['node_modules', '@electric-sql', 'pglite', 'package.json'];
 const CACHE = ['node_modules', '.cache', 'muster'];
 
 /**
- * Where the template for the engine is that programs in `folder` load, there or not; null when no engine is installed.
- * tools/run.cjs names it alike.
+ * The template path for the PGlite version that programs in `folder` load; null if PGlite is not installed. The
+ * template may not exist. tools/run.cjs computes the same path.
  */
 export function databaseTemplateFor(folder: string): string | null {
   try {
@@ -22,7 +22,7 @@ export function databaseTemplateFor(folder: string): string | null {
   }
 }
 
-/** True when `folder` was made from the template. A copy that breaks off is begun again. */
+/** True if `folder` was created from the template. An interrupted copy is redone on the next call. */
 export function seedDatabase(template: string | null, folder: string): boolean {
   if (template === null || !existsSync(template) || existsSync(folder)) return false;
   const part = `${folder}.seed`;

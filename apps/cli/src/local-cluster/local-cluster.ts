@@ -13,11 +13,11 @@ const STOP_GRACE_MS = 11_000;
 const LOG_CHECK_EVERY_MS = 10_000;
 
 export interface LocalClusterListener {
-  /** A process answers for the first time in this life. */
+  /** A process became ready after a start. */
   onReady(row: ProcessRow, tookMs: number): void;
   /** A process ended though nobody asked it to stop. */
   onEnded(row: ProcessRow, exit: Exit, lastLines: readonly string[]): void;
-  /** A single process was stopped, as somebody asked; it had to be killed when that was not graceful. */
+  /** A single process was stopped on request. `isGraceful` is false if it had to be killed. */
   onStopped(row: ProcessRow, isGraceful: boolean): void;
   /** Something that `rows` shows has changed. */
   onChange(): void;
@@ -90,7 +90,7 @@ export class LocalCluster {
     return [...this.children.values()].map((child) => child.row());
   }
 
-  /** SIGKILL; answers with the pid that is gone. */
+  /** Sends SIGKILL and returns the pid. */
   async kill(name: string): Promise<{ readonly kind: 'killed'; readonly pid: number } | NameProblem> {
     const child = this.children.get(name);
     if (child === undefined) return this.unknownName();
@@ -100,9 +100,7 @@ export class LocalCluster {
     return { kind: 'killed', pid };
   }
 
-  /**
-   * SIGTERM, so that a member says good-bye; SIGKILL when it does not end by itself. Answers with the pid that is gone.
-   */
+  /** Sends SIGTERM so that the member leaves gracefully, then SIGKILL if it does not exit. Returns the pid. */
   async stopOne(name: string): Promise<{ readonly kind: 'stopped'; readonly pid: number } | NameProblem> {
     const child = this.children.get(name);
     if (child === undefined) return this.unknownName();
@@ -110,7 +108,7 @@ export class LocalCluster {
     if (pid === null) return { kind: 'not-running' };
     const row = child.row();
     const isGraceful = await child.stop(STOP_GRACE_MS, new AbortController().signal);
-    // When all of them end, that is told with the others.
+    // During a cluster shutdown, `stop` reports the process instead.
     if (!this.isStopping) this.options.listener.onStopped(row, isGraceful);
     return { kind: 'stopped', pid };
   }
@@ -124,9 +122,7 @@ export class LocalCluster {
     return { kind: 'started', pid: child.pid };
   }
 
-  /**
-   * Last stage first, the processes of a stage together. `onStopped` hears of each, and whether it had to be killed.
-   */
+  /** Stops the highest stage first, and the processes of a stage together. Calls `onStopped` for each. */
   async stop(atOnce: AbortSignal, onStopped: (row: ProcessRow, isGraceful: boolean) => void): Promise<void> {
     this.isStopping = true;
     clearInterval(this.logCheck);

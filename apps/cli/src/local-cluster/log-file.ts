@@ -2,7 +2,7 @@
 import { closeSync, copyFileSync, fstatSync, mkdirSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** Beyond this the file is set aside as `.1` and begun anew, so one child takes at most twice as much. Bytes. */
+/** Above this size the log is copied to `.1` and truncated, so a child uses about twice as much. Bytes. */
 const LOG_BYTES_MAX = 10 * 1024 * 1024;
 const TAIL_BYTES = 16 * 1024;
 
@@ -13,16 +13,14 @@ export function openLog(file: string, mode: 'fresh' | 'append'): number {
   return openSync(file, 'a');
 }
 
-/**
- * Never throws: a log that cannot be cut now (the disk is full) is looked at again, and is no reason to end a cluster.
- */
+/** Never throws: a failed rotation, as on a full disk, must not end the cluster. */
 export function cutLogIfLarge(file: string, bytesMax = LOG_BYTES_MAX): void {
   try {
     if (statSync(file).size <= bytesMax) return;
     copyFileSync(file, `${file}.1`);
     truncateSync(file);
   } catch {
-    // As said above: the next look tries again.
+    // The next check tries again.
   }
 }
 
@@ -36,7 +34,7 @@ export function lastLines(file: string, countMax: number, from = 0): string[] {
   }
   try {
     const { size } = fstatSync(fd);
-    // A log that is shorter by now was cut since, and holds nothing older.
+    // A log shorter than `from` was truncated since, so all of its content is new.
     const buffer = Buffer.alloc(Math.min(size < from ? size : size - from, TAIL_BYTES));
     readSync(fd, buffer, 0, buffer.length, size - buffer.length);
     return buffer

@@ -38,7 +38,7 @@ test('a taken port is named with who wanted it; a free one and none at all are n
 });
 
 test('a member of another cluster is told from a stranger', async () => {
-  // Whoever is slow to answer is a stranger: on a busy machine it is asked again.
+  // A slow server is reported as another program, so retry on a busy machine.
   const seen = await eventually(
     'it is told',
     () => taken('{"status":"ok","nodeId":"producer-1"}'),

@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs';
 const STARTED_AT_FIELD = 19;
 const STATE_FIELD = 0;
 
-/** When the process started, as an opaque word; null when there is no such process (a zombie counts as gone). */
+/** When the process started, as an opaque token; null when there is no such process (a zombie counts as gone). */
 export function startTokenOf(pid: number): string | null {
   try {
     process.kill(pid, 0);

@@ -11,7 +11,7 @@ export type Readiness =
 export interface ProcessSpec {
   readonly name: string;
   readonly role: Role;
-  /** Its name as a member; null for what is not one (the bus). */
+  /** Its node id; null if it is not a member (the bus). */
   readonly nodeId: string | null;
   readonly httpUrl: string | null;
   /** TCP ports on the loopback address that it will listen on. */

@@ -1,6 +1,4 @@
-/**
- * Where the programs of a cluster lie: bundled, all in one folder beside this one, or compiled, each in that of its app.
- */
+/** Locates the programs of a cluster: next to this file when bundled, or in each app's `dist` when compiled. */
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
@@ -9,11 +7,11 @@ export type Program = 'cli' | 'coordinator' | 'producer' | 'consumer' | 'gateway
 export interface Programs {
   /** Path of what Node is to run. */
   readonly pathOf: (program: Program) => string;
-  /** To be loaded before any of them. URL. */
+  /** URL of the module to preload into every program. */
   readonly parentGuard: string;
 }
 
-/** `from`: URL of the module that asks, in a bundle that of the whole. */
+/** `from` is the URL of the calling module, or of the bundle that contains it. */
 export function programsAt(from: string): Programs {
   const at = (path: string): string => fileURLToPath(new URL(path, from));
   return existsSync(at('./coordinator.js'))

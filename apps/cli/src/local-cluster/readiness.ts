@@ -1,4 +1,4 @@
-/** Asks a starting process whether it is up, again and again, until it is or it has ended. */
+/** Polls a starting process until it is ready or has ended. */
 import { get } from 'node:http';
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';

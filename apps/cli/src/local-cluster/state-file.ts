@@ -1,7 +1,7 @@
 /**
  * `cluster.json` in the data folder: what `muster up` runs, for the other commands and for scripts. Written whole and
- * renamed into place, so a reader never sees half of it. It is a claim, not the truth: whoever reads it checks that
- * the processes are still the same ones.
+ * renamed into place, so a reader never sees half of it. It may be stale, so readers must check that the processes are
+ * still the same ones.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -9,7 +9,7 @@ import { dirname, join, resolve } from 'node:path';
 export interface ProcessRow {
   readonly name: string;
   readonly role: string;
-  /** Its name as a member; null for what is not one. */
+  /** Its node id; null if it is not a member. */
   readonly nodeId: string | null;
   readonly pid: number | null;
   readonly httpUrl: string | null;
@@ -23,7 +23,7 @@ export interface ClusterState {
   /** The `muster up` that owns the cluster. */
   readonly up: { readonly pid: number; readonly startToken: string; readonly startedAtUnixMs: number };
   readonly controlSocket: string;
-  /** Gateway, then coordinators: where reading commands ask. */
+  /** The addresses that commands query: the gateway, then the coordinators. */
   readonly urls: readonly string[];
   readonly processes: readonly ProcessRow[];
 }

@@ -1,4 +1,4 @@
-/** Which peers run here: a small file for each in the data folder, named by pid and start time. */
+/** Tracks local peers with one small file each in the data folder. Pid and start time identify the process. */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isSameProcess, startTokenOf } from '../local-cluster/process-identity.js';
@@ -16,7 +16,7 @@ export const peersFolder = (cwd: string, data: string | undefined): string =>
 
 const fileOf = (folder: string, name: string): string => join(folder, `${name}.json`);
 
-/** Of this process. */
+/** Records the current process as a peer. */
 export function writePeer(folder: string, name: string, url: string): void {
   mkdirSync(folder, { recursive: true });
   const peer: PeerFile = { name, pid: process.pid, startToken: startTokenOf(process.pid) ?? '', url };
@@ -25,7 +25,7 @@ export function writePeer(folder: string, name: string, url: string): void {
   renameSync(`${file}.new`, file);
 }
 
-/** Those that run; files of others are what a killed peer left. */
+/** Lists running peers, ignoring files that killed peers left behind. */
 export function runningPeers(folder: string): PeerFile[] {
   let files: string[];
   try {

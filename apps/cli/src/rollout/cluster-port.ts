@@ -19,7 +19,7 @@ export class ClusterPort implements Cluster {
     private readonly options: ClusterOptions,
   ) {}
 
-  /** Coordinators first: they decide what gateways show a moment later. */
+  /** Queries coordinators first, because gateways lag slightly behind them. */
   async look(): Promise<Sight> {
     const { status } = await readStatus(this.urls().toReversed(), tokenFor(this.context, this.options));
     return status;
@@ -30,7 +30,7 @@ export class ClusterPort implements Cluster {
     return leader;
   }
 
-  /** One that may not be told hands over when it stops. */
+  /** If the request is refused, the leader still hands over when it stops. */
   async handOver(): Promise<boolean> {
     try {
       await send(this.context, { ...this.options, secretFile: undefined }, 'POST', '/raft/transfer', {});

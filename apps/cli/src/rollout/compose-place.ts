@@ -1,8 +1,8 @@
 /**
- * The containers of a compose project that are members, through `docker compose` and nothing else.
+ * Restarts the member containers of a compose project, using only `docker compose`.
  *
- * `docker compose restart` takes all containers of a service at once. Where there are several, the first process of one gets a
- * SIGTERM instead, and Docker starts it again as its restart policy says.
+ * `docker compose restart` restarts all containers of a service at once. If there are several, PID 1 of one container
+ * gets SIGTERM instead, and Docker's restart policy starts it again.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RunCommand } from '../context.js';
@@ -12,26 +12,26 @@ import type { Process } from './plan.js';
 import type { Place } from './rollout.js';
 
 export interface Container {
-  /** As Docker shows it, which is also its host name unless it was given one. Twelve digits. */
+  /** Docker's short id (twelve digits), which is also the default host name. */
   readonly id: string;
   readonly name: string;
   readonly service: string;
-  /** Which one of its service. 1, 2, … */
+  /** The replica number within its service, from 1. */
   readonly number: number;
   readonly isRunning: boolean;
 }
 
 const ID_LENGTH = 12;
 const DOCKER = 'docker';
-/** Asks a service from inside its container: outside, its address may mean nothing. */
+/** Queries a service from inside its container, since its address may be unreachable from outside. */
 const ASK = [
   "fetch('http://127.0.0.1:' + process.env.MUSTER_HTTP_PORT + process.argv[1])",
   '.then(async (answer) => { process.exitCode = answer.ok ? 0 : 1; process.stdout.write(await answer.text()); })',
   '.catch(() => { process.exitCode = 1; })',
 ].join('');
-/** Containers of a service that can be replaced one by one. Count. */
+/** The largest number of replicas that compose can replace one by one. */
 const TOGETHER_MAX = 2;
-/** A container that is made anew is listed a moment later. */
+/** A recreated container takes a moment to be listed. */
 const LIST_TRIES = 20;
 const LIST_EVERY_MS = 500;
 
@@ -78,14 +78,14 @@ export class ComposePlace implements Place {
     return code === 0 ? out : null;
   }
 
-  /** Where HAProxy stands before every service, as in the compose file that comes with Muster. */
+  /** Assumes that HAProxy is in front of every service, as in Muster's compose file. */
   isBalanced(): boolean {
     return true;
   }
 
   /**
-   * With `--no-recreate`, fewer containers means that the one with the highest number goes, and one more that it comes back
-   * as a new one. The first of two is what is old then, and `up` replaces nothing else.
+   * Scaling down and up again with `--no-recreate` replaces the container with the highest number. Of two containers,
+   * only the first is then outdated, so a plain `up` replaces only that one.
    */
   private async replace({ name, service, number, id }: Container, count: number): Promise<void> {
     if (count > TOGETHER_MAX)
@@ -128,7 +128,7 @@ export class ComposePlace implements Place {
   }
 }
 
-/** A service that was given no name takes that of its host. */
+/** A service without a configured node id derives it from its host name, which is the container id. */
 function nodeIdIn({ membership }: Sight, { id, service, name }: Container): string | null {
   const nodeIds = Object.keys(membership);
   return (

@@ -1,4 +1,4 @@
-/** Whether a rollout may go on: what it sees of the cluster, and what that means. Pure. */
+/** Decides from the state of the cluster whether a rollout may continue. Pure. */
 import type { ClusterStatus, MemberStatusView, RaftStatus } from '@muster/contracts';
 
 export type Sight = Pick<ClusterStatus, 'hasQuorum' | 'membership'>;
@@ -18,16 +18,16 @@ export interface Tally {
 const BEHIND_MAX = 100;
 /** A coordinator that answered the leader within this time takes part. Milliseconds. */
 const IN_TOUCH_MS = 2000;
-/** Fewer failures than that are chance. Count. */
+/** Fewer failures than this are treated as noise. */
 const FAILURES_MIN = 5;
-/** More than twice the share that failed before, and this much beyond. 0..1. */
+/** A rollout stops if the failure rate exceeds twice the earlier rate plus this margin. 0..1. */
 const FAILURES_BEYOND = 0.01;
 
 const isAbsent = ({ status }: MemberStatusView): boolean => status === 'DOWN' || status === 'SUSPECT';
 const isServing = ({ status, marks }: MemberStatusView): boolean =>
   (status === 'HEALTHY' || status === 'DEGRADED') && marks.length === 0;
 
-/** Members that are missed now and were not before, `own` left out. */
+/** Members other than `own` that have become SUSPECT or DOWN since `before`. */
 export function newlyMissed(before: Sight, now: Sight, own: string | null): readonly MemberStatusView[] {
   return Object.values(now.membership).filter((member) => {
     const earlier = before.membership[member.nodeId];
@@ -44,7 +44,7 @@ export function whyNobodyTakesOver({ membership }: Sight, own: string): string |
   return `nobody could take over from ${own}: ${states.join(', ')}`;
 }
 
-/** Why the coordinators would have no majority without this one; null when they would. By the word of the leader. */
+/** Why stopping this coordinator would lose the majority, according to the leader; null if it would not. */
 export function whyNoMajority(leader: RaftStatus | null, own: string): string | null {
   if (leader === null) return 'no coordinator leads now';
   const voters = leader.peers.filter(({ voter }) => voter);
@@ -66,7 +66,7 @@ export function takesPart(leader: RaftStatus | null, nodeId: string): boolean {
   return peer.matchIndex !== null && leader.lastIndex - peer.matchIndex <= BEHIND_MAX;
 }
 
-/** How the new boot of a member is: `incarnation` is that of the boot before. */
+/** Judges a member after its restart. `incarnation` is the one before the restart. */
 export function verdictOnReturn(member: MemberStatusView | undefined, incarnation: number): Verdict {
   if (member === undefined || member.incarnation <= incarnation) return { kind: 'wait', why: 'has not come back' };
   const { status, marks, reason } = member;
@@ -77,7 +77,7 @@ export function verdictOnReturn(member: MemberStatusView | undefined, incarnatio
   return { kind: 'wait', why: `is ${status}${reason === '' ? '' : `: ${reason}`}` };
 }
 
-/** Why so many requests fail that the new boots are to blame; null when they do not. */
+/** The reason to stop if the failure rate has risen too much since the restart; otherwise null. */
 export function whyTooManyFail(before: Tally, since: Tally): string | null {
   const usual = before.total === 0 ? 0 : before.failed / before.total;
   if (since.failed < FAILURES_MIN || since.failed / since.total <= 2 * usual + FAILURES_BEYOND) return null;

@@ -13,7 +13,7 @@ const ANSWER_MS_MAX = 2_000;
 export class LocalPlace implements Place {
   private rows = new Map<string, ProcessRow>();
 
-  /** `ask`: rejects with a message for people when `up` refuses. `urls`: where the token may go. */
+  /** `ask` rejects with a readable message when `up` refuses. The token is sent only to the hosts of `urls`. */
   constructor(
     private readonly ask: Ask,
     private readonly urls: readonly string[],

@@ -15,7 +15,7 @@ export interface Step {
 
 export interface Plan {
   readonly steps: readonly Step[];
-  /** Processes that were meant and do not run. */
+  /** Selected processes that are not running. */
   readonly idle: readonly Process[];
   /** Names that neither a process nor a service has. */
   readonly unknown: readonly string[];
@@ -23,13 +23,13 @@ export interface Plan {
 
 export interface PlanFacts {
   readonly processes: readonly Process[];
-  /** Services and processes that were asked for; none for all but the bus. */
+  /** The requested services and processes. Empty selects all but the bus. */
   readonly names: readonly string[];
-  /** The coordinator that leads; it goes last of them. */
+  /** The leader, which restarts after the other coordinators. */
   readonly leader: string | null;
 }
 
-/** Coordinators read what is new before anybody writes it; gateways come when all they lead to is settled. */
+/** Coordinators go early, to read new formats before others write them. Gateways go last, after their backends. */
 const FIRST = ['bus', 'coordinator'];
 const LAST = 'gateway';
 /** Restarted only when it is named: every member uses it. */
@@ -75,7 +75,7 @@ export function whatPauses(service: string): string {
   }
 }
 
-/** The shortest names that mean these processes: whole services where all of one are among them. */
+/** The shortest list of names for these processes. A service name replaces a complete set of its processes. */
 export function namesFor(left: readonly Process[], all: readonly Process[]): string[] {
   const isWhole = (service: string): boolean =>
     all.every((one) => one.service !== service || !one.isRunning || left.includes(one));

@@ -1,4 +1,4 @@
-/** What `muster rollout` prints: a line a process, the last of which lives. */
+/** The output of `muster rollout`: one line per process, with the current one updated in place. */
 import { spellCount, spellDuration } from '@muster/explain';
 import type { CliContext } from '../context.js';
 import { padLeft, padRight } from '../terminal/layout.js';
@@ -9,14 +9,14 @@ const DURATION_WIDTH = 6;
 
 export class RolloutView implements Listener {
   private readonly width: number;
-  /** What was last said to be done, where lines cannot be taken back. */
+  /** The last step printed to a file or pipe. */
   private told = '';
 
   constructor(
     private readonly context: Pick<CliContext, 'terminal'>,
     private readonly plan: Plan,
     private readonly all: readonly Process[],
-    /** A command for a hint, with what means this cluster. */
+    /** Builds a command for a hint, with the options that select this cluster. */
     private readonly command: (words: string) => string,
   ) {
     this.width = Math.max(0, ...plan.steps.map(({ process }) => process.name.length));
@@ -51,11 +51,11 @@ export class RolloutView implements Listener {
     const line = `  … ${padRight(name, this.width)}  ${what}`;
     const { columns } = this.context.terminal;
     if (columns === null) return this.log(line);
-    // A line that wraps could not be taken back.
+    // Cut to the terminal width, because a wrapped line cannot be erased.
     this.context.terminal.progress(this.colours.dim(line.slice(0, columns - 1)));
   }
 
-  /** In a file or a pipe a line stays: times that go by make no new one. */
+  /** Prints to a file or pipe, where lines cannot be replaced. Skips a line if only its numbers changed. */
   private log(line: string): void {
     const step = line.replaceAll(/\d[\d.,]*/g, '');
     if (step !== this.told) this.print(this.colours.dim(line));

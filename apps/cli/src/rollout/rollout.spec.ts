@@ -35,7 +35,7 @@ test('a member is stopped when its requests have ended, and a gateway not before
   expect(restartedMs.get('producer-1')).toBe(4000);
   for (const gateway of ['gateway-1', 'gateway-2'])
     expect((restartedMs.get(gateway) ?? 0) - (drainedMs.get(gateway) ?? 0)).toBeGreaterThanOrEqual(4500);
-  // The second goes only when the first gets requests again.
+  // The second gateway drains only after the first gets requests again.
   expect((drainedMs.get('gateway-2') ?? 0) - (restartedMs.get('gateway-1') ?? 0)).toBeGreaterThanOrEqual(8000);
 });
 

@@ -1,7 +1,4 @@
-/**
- * Restarts one process after the other and stops when something gets worse. What may go on is decided by `judge`, what a
- * restart is by the place.
- */
+/** Restarts processes one by one, and stops if the cluster gets worse. `judge` decides, and a `Place` restarts. */
 import type { RaftStatus } from '@muster/contracts';
 import { spellDuration } from '@muster/explain';
 import { messageOf } from '../exit-codes.js';
@@ -33,11 +30,11 @@ import {
 /** Where the processes run. */
 export interface Place {
   processes(sight: Sight): Promise<readonly Process[]>;
-  /** Stops it in order, and resolves when it was started again. */
+  /** Stops the process gracefully, and resolves once it has been started again. */
   restart(process: Process): Promise<void>;
-  /** Its name as a member; null for what is none. */
+  /** The node id of the process; null if it is not a member. */
   nodeIdOf(process: Process, sight: Sight): string | null;
-  /** What the process answers at that path; null when it does not. */
+  /** The body of the process's response at that path; null if the request fails. */
   read(process: Process, path: string): Promise<string | null>;
   /** Whether a load balancer may send requests to members of the service. */
   isBalanced(service: string): boolean;
@@ -46,9 +43,9 @@ export interface Place {
 /** What is asked of the cluster. */
 export interface Cluster {
   look(): Promise<Sight>;
-  /** The coordinator that leads, by its own word; null when none says so. */
+  /** The status of the coordinator that claims to lead; null if none does. */
   leader(): Promise<RaftStatus | null>;
-  /** False where we may not ask for it: it happens then as the leader stops. */
+  /** Transfers leadership. False if the request fails; the leader then hands over when it stops. */
   handOver(): Promise<boolean>;
   drain(nodeId: string): Promise<void>;
   undrain(nodeId: string): Promise<void>;
@@ -59,7 +56,7 @@ export interface Patience {
   readonly returnMs: number;
   /** For requests and WebSockets to end. Milliseconds. */
   readonly finishMs: number;
-  /** For load balancers to notice who comes and goes. Milliseconds. */
+  /** For load balancers to notice that a process left or returned. Milliseconds. */
   readonly balancerMs: number;
 }
 
@@ -75,7 +72,7 @@ export interface RolloutOptions {
   readonly patience: Patience;
   readonly listener: Listener;
   readonly stop: AbortSignal;
-  /** Gives up what would bring things in order. */
+  /** Aborts the cleanup too. */
   readonly stopAtOnce: AbortSignal;
   readonly clock: { nowMs(): number; pause(ms: number): Promise<void> };
 }
@@ -84,17 +81,17 @@ export interface Outcome {
   readonly done: readonly Process[];
   /** Where it stopped, and why; null when all are done. */
   readonly halt: { readonly process: Process; readonly why: string; readonly isRestarted: boolean } | null;
-  /** Not done, the one where it stopped included. */
+  /** The unfinished processes, including the one at which the rollout stopped. */
   readonly left: readonly Process[];
-  /** Node that gets no work still, as the drain could not be taken back. */
+  /** A node that is still drained because the drain could not be undone. */
   readonly stillDrained: string | null;
   readonly requests: Tally;
 }
 
 const LOOK_EVERY_MS = 250;
-/** How long a member that is missed may take to clear itself. Milliseconds. */
+/** How long a new suspicion or a lost quorum may last before the rollout stops. Milliseconds. */
 const DOUBT_MS = 10_000;
-/** A quorum may be away that long, as when leadership changes. Milliseconds. */
+/** How long to wait for a new leader after a transfer. Milliseconds. */
 const SETTLE_MS = 15_000;
 const UNDRAIN_TRIES = 5;
 
@@ -146,7 +143,7 @@ export class Rollout {
     };
   }
 
-  /** One process. What is worth telling of it, in a few words each. */
+  /** Restarts one process, and returns short notes for its output line. */
   private async renew(step: Step): Promise<string[]> {
     const { place, listener } = this.options;
     const { process, isAlone } = step;
@@ -164,7 +161,7 @@ export class Rollout {
     this.atRestart = this.tallies.sum;
     this.throwIfStopped();
     listener.doing(process, 'restarts');
-    // From here on it is on its way back, whoever wants to stop.
+    // From here on, the restart completes even if a stop is requested.
     this.isRestarted = true;
     await place.restart(process);
     this.drained = null;
@@ -172,7 +169,7 @@ export class Rollout {
     return notes;
   }
 
-  /** The cluster as it is once the work of the process can be left to others. */
+  /** Waits until others can take over the work of the process, and returns the cluster's state at that time. */
   private async untilDispensable({ process, isAlone }: Step): Promise<Sight> {
     const { cluster, place, patience } = this.options;
     let sight = await cluster.look();
@@ -203,7 +200,7 @@ export class Rollout {
     return [`${leaderId} leads now`];
   }
 
-  /** Takes new work away from the member, and gives what it has its time. */
+  /** Drains the member, and waits a bounded time for its current work. */
   private async empty(process: Process, nodeId: string, mayDrain: boolean): Promise<string[]> {
     const { cluster, place, patience, clock, listener } = this.options;
     if (mayDrain) {
@@ -240,7 +237,7 @@ export class Rollout {
     return metrics === null ? NO_WORK : workOfGateway(metrics);
   }
 
-  /** Over all gateways; null while one of them goes on sending requests there. */
+  /** The member's work in flight over all gateways; null while any of them still routes to it. */
   private async workAt(nodeId: string): Promise<Work | null> {
     const answers = await Promise.all(this.gateways.map((one) => this.options.place.read(one, '/cluster/routes')));
     return answers
@@ -265,7 +262,7 @@ export class Rollout {
     });
   }
 
-  /** Until load balancers send requests to it again: the next one goes only then. */
+  /** Gives load balancers time to use the process again before the next one stops. */
   private async untilBalanced({ process }: Step): Promise<void> {
     const { place, patience, clock, listener } = this.options;
     if (!place.isBalanced(process.service)) return;
@@ -292,7 +289,7 @@ export class Rollout {
     }
   }
 
-  /** DOWN is a verdict; a suspicion may clear, and a quorum come back. */
+  /** Halts at once if another member is DOWN. A suspicion or a lost quorum gets `DOUBT_MS` to clear. */
   private throwIfWorse(before: Sight, now: Sight, own: string | null): void {
     const missed = newlyMissed(before, now, own);
     const down = missed.find(({ status }) => status === 'DOWN');
@@ -322,7 +319,7 @@ export class Rollout {
     );
   }
 
-  /** Nothing stays drained because of us. The node of which that cannot be said; null when there is none. */
+  /** Undoes the rollout's drain. Returns the node that is still drained, or null. */
   private async takeBack(): Promise<string | null> {
     const { cluster, clock, stopAtOnce } = this.options;
     for (let tries = 0; this.drained !== null && tries < UNDRAIN_TRIES && !stopAtOnce.aborted; tries++) {

@@ -1,8 +1,8 @@
-/** What gateways tell of requests: how many are under way, and how many failed. Pure. */
+/** Reads the numbers of in-flight and failed requests from gateway responses. Pure. */
 import { samplesOf } from '../cluster-client/metric-samples.js';
 import type { Tally } from './judge.js';
 
-/** Under way at one process. Counts. */
+/** Counts of the work in flight at one process. */
 export interface Work {
   readonly requests: number;
   /** WebSockets and others that stay open. */
@@ -16,10 +16,10 @@ export const bothOf = (one: Work, other: Work): Work => ({
   lasting: one.lasting + other.lasting,
 });
 
-/** As `gateway_requests_total` names them. */
+/** The `outcome` labels of `gateway_requests_total` that count as failures. */
 const FAILED = ['5xx', 'broken', 'refused'];
 
-/** What a gateway has under way, by its metrics. */
+/** A gateway's work in flight, from its metrics. */
 export const workOfGateway = (metrics: string): Work => ({
   requests: sumOf(metrics, 'gateway_requests_inflight'),
   lasting: sumOf(metrics, 'gateway_upgrades_open'),
@@ -36,10 +36,7 @@ function sumOf(metrics: string, name: string, isMeant: (labels: string) => boole
   return samplesOf(metrics, name).reduce((sum, { labels, value }) => (isMeant(labels) ? sum + value : sum), 0);
 }
 
-/**
- * What a gateway has under way at a member, by its answer to `GET /cluster/routes`; null while it goes on sending requests
- * there.
- */
+/** A member's work in flight, from a gateway's `GET /cluster/routes`; null while the gateway still routes to it. */
 export function workAtMember(routes: unknown, nodeId: string): Work | null {
   const members = typeof routes === 'object' && routes !== null && 'members' in routes ? routes.members : [];
   if (!Array.isArray(members)) return NO_WORK;
@@ -51,7 +48,7 @@ export function workAtMember(routes: unknown, nodeId: string): Work | null {
   return { requests: Number(member.inflight ?? 0), lasting: Number(member.lasting ?? 0) };
 }
 
-/** Adds up what several gateways count, over their restarts, which begin at zero. */
+/** Sums the counters of several gateways, allowing for resets when they restart. */
 export class Tallies {
   private readonly last = new Map<string, Tally>();
   private total = 0;

@@ -1,4 +1,4 @@
-/** Asks for a line that nobody may see: typed without echo, or piped in. */
+/** Reads a secret line, typed without echo or piped in. */
 import type { ReadStream } from 'node:tty';
 import { stripVTControlCharacters } from 'node:util';
 
@@ -7,15 +7,15 @@ export interface SecretDoors {
   readonly output: Pick<NodeJS.WriteStream, 'write'>;
 }
 
-/** Of piped input. Characters. */
+/** Limit on piped input. Characters. */
 const INPUT_CHARACTERS_MAX = 64 * 1024;
 
-/** Empty when nothing comes, null when whoever sits there gives up (Ctrl-C, Ctrl-D). */
+/** Resolves to an empty string if there is no input, and to null if the user cancels (Ctrl-C, Ctrl-D). */
 export function askSecret(question: string, { input, output }: SecretDoors): Promise<string | null> {
   return input.isTTY ? typed(question, input, output) : piped(input);
 }
 
-/** The first line: `echo` and editors end it with a break that is not meant. */
+/** Reads the first line, without the line break that `echo` and editors append. */
 async function piped(input: NodeJS.ReadStream): Promise<string> {
   let text = '';
   for await (const piece of input.setEncoding('utf8')) {
@@ -46,10 +46,10 @@ export interface SecretLine {
   readonly end: 'done' | 'given-up' | null;
 }
 
-/** What a line becomes by the keys of `piece`; a terminal without echo leaves backspace and Ctrl-U to us. */
+/** Applies the keys in `piece` to the line. In raw mode, backspace and Ctrl-U must be handled here. */
 export function typedInto(text: string, piece: string): SecretLine {
   let now = text;
-  // Whatever else begins with Escape is a key without a character, such as an arrow, or the frame of pasted text.
+  // Drop escape sequences, such as arrow keys and bracketed paste markers.
   for (const key of stripVTControlCharacters(piece)) {
     if (key === '\r' || key === '\n') return { text: now, end: 'done' };
     if (key === '\u0003' || key === '\u0004') return { text: now, end: 'given-up' };

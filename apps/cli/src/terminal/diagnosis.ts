@@ -1,4 +1,4 @@
-/** What is wrong with a cluster, and what to do about it, from what it says of itself. Pure. */
+/** Derives problems and remedies from the status reports of a cluster. Pure. */
 import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { briefly, spellDuration } from '@muster/explain';
 import { samplesOf } from '../cluster-client/metric-samples.js';
@@ -11,10 +11,10 @@ import { stateVersionsOf, upgradeAdvice } from './state-version.js';
 
 export interface Finding {
   readonly topic: string;
-  /** `unknown`: it could not be looked at from here. */
+  /** `unknown`: it could not be checked from this machine. */
   readonly state: 'ok' | 'wrong' | 'unknown';
   readonly text: string;
-  /** What to do; null where nothing is. */
+  /** The suggested fix; null if there is none. */
   readonly remedy: string | null;
 }
 
@@ -32,7 +32,7 @@ export interface SelfReport {
   readonly ports: readonly PortTrial[];
 }
 
-/** Clocks are compared to a second. Milliseconds. */
+/** Tolerated clock skew. Clocks are compared only to the second. Milliseconds. */
 const CLOCK_MS_MAX = 3000;
 const LAG_MAX = 10_000;
 /** Well above the 64 MiB at which a leader hands over. */
@@ -65,7 +65,7 @@ export function diagnose(
   ];
 }
 
-/** Gateways keep the members in a backend that they share. */
+/** True for a cluster whose gateways keep the membership in a shared backend instead. */
 export const hasNoCoordinators = ({ hasQuorum, leaderId, membership }: ClusterStatus): boolean =>
   hasQuorum && leaderId === null && !Object.values(membership).some(({ service }) => service === 'coordinator');
 

@@ -1,9 +1,9 @@
-/** Events of the cluster as changes on a timeline, and which of them somebody asked for. Pure. */
+/** Filters cluster events and converts them to timeline changes. Pure. */
 import type { ClusterEvent, MemberEvent } from '@muster/contracts';
 import type { MembershipChange } from './timeline.js';
 
 export interface EventFilter {
-  /** Member, service, zone or status; none for all. */
+  /** An empty list matches everything, here and in the other fields. */
   readonly nodes: readonly string[];
   readonly services: readonly string[];
   readonly zones: readonly string[];
@@ -11,11 +11,11 @@ export interface EventFilter {
   readonly states: readonly string[];
 }
 
-/** Not the guard of `@muster/contracts`: to load its schemas takes longer than to ask. */
+/** Avoids the guard of `@muster/contracts`, whose schemas take longer to load than the request takes. */
 const isOfMember = (event: ClusterEvent): event is MemberEvent => 'member' in event.data;
 const fits = (wanted: readonly string[], value: string): boolean => wanted.length === 0 || wanted.includes(value);
 
-/** A brake is about members of a zone, or of all: whoever asks for single members or states does not mean it. */
+/** Brake events concern a zone or the whole cluster, so a filter by node, service or state excludes them. */
 export function isMeant(event: ClusterEvent, { nodes, services, zones, states }: EventFilter): boolean {
   if (!isOfMember(event)) {
     const { zone } = event.data.brake;

@@ -23,10 +23,10 @@ import { paintStatus } from './timeline.js';
 
 export interface ExplainOptions {
   readonly colours: Colours;
-  /** Width to fit into. Count, null where lines may be as long as they like. */
+  /** Maximum line width in characters; null for no limit. */
   readonly columns: number | null;
   readonly nowUnixMs: number;
-  /** How one of our commands is called here and for this cluster, such as `drain a`. */
+  /** Builds the full command line for this cluster from words such as `drain a`. */
   readonly command: (words: string) => string;
 }
 
@@ -84,9 +84,9 @@ function factsOf(why: Why, nowUnixMs: number): Fact[] {
   ];
 }
 
-/** Of one that is out only this is news; its rhythm and deadlines are of the past. */
+/** The facts for a member that is DOWN or LEFT. Its rhythm and deadlines no longer matter. */
 function goneFacts({ class: evidence, silenceMs, probes }: Evidence): Fact[] {
-  // Nobody looks for one that is out: without probes its silence is all there is.
+  // Such a member is no longer probed, so without probes only its silence is worth showing.
   const isExpected = evidence === 'late' || evidence === 'alive' || (evidence === 'unreachable' && probes.length === 0);
   return [
     [
@@ -136,11 +136,11 @@ interface Look {
   readonly result: ProbeResult;
   readonly ageMs: number;
   readonly mainLagMs: number;
-  /** How often in a row that was found. */
+  /** Number of consecutive probes with this result. */
   readonly count: number;
 }
 
-/** What each found last, and how often in a row; they come newest first. */
+/** Each prober's latest result, and how often it repeated. `probes` is sorted newest first. */
 function looksOf(probes: Evidence['probes']): Look[] {
   return [...Map.groupBy(probes, ({ by }) => by).values()].flatMap((own) => {
     const [newest] = own;
@@ -160,9 +160,7 @@ function probeLines(probes: Evidence['probes']): string[] {
   });
 }
 
-/**
- * What was known at the last verdict. In full where it is not what the member is now; else `agreed` has said the rest.
- */
+/** The evidence at the last verdict. Status and reason are omitted if the `agreed` line already shows them. */
 function verdictFact(
   { status, atUnixMs, index, reason, observers, evidence }: NonNullable<Why['lastVerdict']>,
   isAgreed: boolean,

@@ -28,7 +28,7 @@ export function layOutTable(columns: readonly Column[], rows: readonly (readonly
   return [line(columns.map((column) => column.title)), ...rows.map(line)];
 }
 
-/** The same, without as many of the `dispensable` columns, the first ones first, as it takes to fit into `width`. */
+/** Like `layOutTable`, but drops `dispensable` columns, in their order, until the table fits `width`. */
 export function layOutWithin(
   width: number | null,
   columns: readonly Column[],
@@ -43,7 +43,7 @@ export function layOutWithin(
   return layOutWithin(width, fewer, cells, others);
 }
 
-/** The same without titles. */
+/** Like `layOutTable`, without titles. */
 export const layOutRows = (rows: readonly (readonly string[])[]): string[] =>
   layOutTable(
     (rows[0] ?? []).map(() => ({ title: '' })),

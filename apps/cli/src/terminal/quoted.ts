@@ -1,3 +1,3 @@
-/** A word as a shell takes it, whatever is in it. */
+/** Quotes a word for the shell, if necessary. */
 export const quoted = (word: string): string =>
   /^[\w./:@%+=,~-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

@@ -1,4 +1,4 @@
-/** The Raft group in words and columns. Pure. */
+/** Formats the status of the Raft group as text and tables. Pure. */
 import type { RaftStatus } from '@muster/contracts';
 import { spellDuration } from '@muster/explain';
 import type { RaftView } from '../cluster-client/raft-client.js';
@@ -6,7 +6,7 @@ import { stateVersionsOf, upgradeAdvice } from './state-version.js';
 import { layOutTable, layOutWithin } from './layout.js';
 import type { Colours } from './terminal.js';
 
-/** Entries that a member may be behind without anybody having to look. Count. */
+/** Number of entries that a member may lag before it is reported. */
 const BEHIND_MAX = 100;
 
 /** What is wrong with the group, most urgent first; empty when nothing is. */
@@ -47,7 +47,7 @@ export function troubles({ answers, leader, best, members }: RaftView): string[]
   ];
 }
 
-/** Why a member has no part in what the others agree on, by its own word; null when it has. */
+/** Why a member takes no part in the group, according to its own status; null if it does. */
 function whyAway(status: RaftStatus | null): string | null {
   if (status === null) return 'does not answer';
   const { state, detail } = status;
@@ -64,7 +64,7 @@ function groupsOf(answers: RaftView['answers']): string[] {
   return [...groups].map(([clusterId, nodeIds]) => `${nodeIds.join(', ')} in ${clusterId}`);
 }
 
-/** `raft peers` names the addresses, too. */
+/** Columns to drop on a narrow terminal. `raft peers` shows the addresses too. */
 const DISPENSABLE = ['ADDRESS', 'RTT', 'TERM'];
 
 /** `width`: count of characters, null for any. */
@@ -117,7 +117,7 @@ export function describeRaft(
           : `${voters}: ${Math.floor(voters / 2) + 1} have to agree, ${Math.ceil(voters / 2) - 1} may fail`,
     ),
     ...(best.clusterId === null ? [] : [fact('id', best.clusterId)]),
-    // The first release does not say which version it has: there is only one that it could have.
+    // The first release reports no state version, since it supports only one.
     ...(advice === null && best.stateVersion === undefined
       ? []
       : [fact('state', `version ${versions.stateVersion}${advice === null ? '' : `; ${advice}`}`)]),

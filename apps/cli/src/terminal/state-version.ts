@@ -5,7 +5,7 @@ export interface StateVersions {
   readonly stateVersion: number;
   /** Newest that any of the coordinators reads. */
   readonly newest: number;
-  /** Members that do not read the newest one, or do not say; in words. */
+  /** Descriptions of the members that do not support the newest version or do not answer. */
   readonly waitsFor: readonly string[];
 }
 

@@ -1,7 +1,4 @@
-/**
- * Where a command writes, and what the place can show. Colour follows NO_COLOR and FORCE_COLOR, then whether it is a
- * terminal; nothing else in the program asks.
- */
+/** The output of commands. Colour is decided only here: by NO_COLOR and FORCE_COLOR, then by whether it is a TTY. */
 import { basename, delimiter, dirname, isAbsolute } from 'node:path';
 import pc from 'picocolors';
 import { quoted } from './quoted.js';
@@ -18,14 +15,14 @@ export interface OutputStream {
 export interface Terminal {
   /** One line to stdout. */
   print(line?: string): void;
-  /** One line to stderr; the commands that it names are told as they are called here. */
+  /** One line to stderr, with command names rewritten by `asCalledHere`. */
   complain(line: string): void;
   /** A line that the next `print` or `progress` replaces; shown on a terminal only. */
   progress(line: string): void;
   readonly colours: Colours;
   /** How `muster` is called where this runs, for hints. */
   readonly command: string;
-  /** Width to fit into. Count, null where lines may be as long as they like. */
+  /** Maximum line width in characters; null for no limit. */
   readonly columns: number | null;
 }
 
@@ -33,21 +30,20 @@ const OF_THE_CHECKOUT = 'npm run muster --';
 const INSTALLED = /[\\/]node_modules[\\/]\.bin[\\/][^\\/]+$/;
 
 /**
- * How this program was called, so that hints can be copied: a command that can only be ours. Never `npx muster`: outside of
- * a checkout npm would fetch a package of that name, which is a stranger's, and run it. `program`: the path of what was
- * started, as Node tells it.
+ * The command that runs this program, for hints that users can copy. Never plain `npx muster`: outside a checkout, npm
+ * would fetch and run an unrelated package of that name. `program` is the script path that Node reports.
  */
 export function commandIn(env: Readonly<Record<string, string | undefined>>, program = 'muster'): string {
   if (env['npm_package_name'] === 'muster') return OF_THE_CHECKOUT;
   const isOnPath = !isAbsolute(program) || (env['PATH'] ?? '').split(delimiter).includes(dirname(program));
-  // npm puts its folder on the path of what it runs, and of nothing else.
+  // `node_modules/.bin` is on the PATH only for programs that npm runs.
   if (isOnPath) return `${INSTALLED.test(program) ? 'npx --no-install ' : ''}${basename(program)}`;
   return `${/\.m?js$/.test(program) ? 'node ' : ''}${quoted(program)}`;
 }
 
 /**
- * Texts name our commands as `muster …`, also those of coordinators, who cannot know how it is called here, and what
- * starts a cluster as `npm start`, which is a script of the checkout.
+ * Rewrites `muster …` and `npm start` in a text to the commands that work here. Coordinators cannot know the local
+ * command name, and `npm start` exists only in a checkout.
  */
 export function asCalledHere(text: string, command: string): string {
   const ours = text.replaceAll('`muster ', () => `\`${command} `);

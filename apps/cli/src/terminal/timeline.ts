@@ -57,7 +57,7 @@ export function paintStatus(colours: Colours, status: Shown): string {
   }
 }
 
-/** Marks that came with a change stand behind its reason. */
+/** Splits a reason from the marks appended to it. */
 const REASON_AND_MARKS = /^([^]*?)((?: · (?:cordoned|damped|draining))*)$/;
 
 function inWords({ from, to, reason }: Extract<MembershipChange, { kind: 'status' }>): string {
