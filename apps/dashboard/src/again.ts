@@ -1,15 +1,15 @@
 /**
- * Loads the page once more when one of its files is missing. While gateways are updated one after the other, a browser
- * can get the document from a new one and then ask an old one for the script.
+ * Reloads the page once if one of its files is missing. During a rolling update, a browser can get the document from a
+ * new gateway and then ask an old one for the script.
  *
- * A file of its own that needs no other: its name stays the same from version to version, so every gateway has it.
+ * This file is built alone and imports nothing, so its name stays the same across releases and every gateway has it.
  */
 {
   const KEY = 'muster-again';
   const isOfPage = (target: EventTarget | null): boolean =>
     target instanceof HTMLScriptElement || (target instanceof HTMLLinkElement && target.rel === 'stylesheet');
 
-  /** True once in a row: where a browser remembers nothing, never. */
+  /** Allows one reload in a row, and none without session storage. */
   const mayLoadAgain = (): boolean => {
     try {
       const isFirst = sessionStorage.getItem(KEY) === null;
@@ -40,7 +40,7 @@
     try {
       if (!isMissing) sessionStorage.removeItem(KEY);
     } catch {
-      // Nothing was remembered.
+      // Without storage there is nothing to clear.
     }
   });
 }

@@ -32,7 +32,7 @@ export const launch = (): Promise<Browser> =>
 
 export interface Opened {
   readonly page: Page;
-  /** What the console complained of, broken content policies among it; not what a gateway of the version before lacks. */
+  /** Page and console errors, including CSP violations. Omits 404s, which older gateways cause. */
   readonly complaints: string[];
 }
 

@@ -1,4 +1,4 @@
-/** Members as coordinators tell of them, in the situations that the page has to show. Pure. */
+/** Fake members for the situations that the page has to show. Pure. */
 import type { Brake, ClusterStatus, MemberStatusView } from '@muster/contracts';
 
 export const SCENES = ['trouble', 'well', 'brake', 'noquorum', 'lost', 'empty', 'odd'] as const;
@@ -15,10 +15,10 @@ const ZONES = ['zone-a', 'zone-b', 'zone-c'];
 const FEW = ['gateway', 'orders', 'billing', 'consumer'];
 const MANY = ['gateway', 'catalog', 'orders', 'billing', 'search', 'ledger', 'mailer', 'consumer'];
 const HOUR_MS = 3_600_000;
-/** What an incarnation counts: so many in each millisecond since 1970. */
+/** An incarnation is the start time in milliseconds since 1970, times this factor. */
 const INCARNATIONS_PER_MS = 1024;
 
-/** Nobody is to be looked for on a network: these addresses never leave the machine. */
+/** Loopback addresses, so that no request leaves the machine. */
 const addressOf = (zone: string, at: number, port: number): string =>
   `127.0.${ZONES.indexOf(zone) + 1}.${(at % 250) + 1}:${port}`;
 
@@ -84,7 +84,7 @@ const TERMS = [
 type Facts = Partial<MemberStatusView> & { readonly ageS?: number };
 type Parts = { members: Map<string, MemberStatusView>; hasQuorum: boolean; leaderId: string | null };
 
-/** Members that the fleet does not have stay out. */
+/** Does nothing if the fleet has no such member. */
 function set({ members }: Parts, nodeId: string, { ageS = 0, ...facts }: Facts, nowUnixMs: number): void {
   const member = members.get(nodeId);
   if (member !== undefined) members.set(nodeId, { ...member, changedAtUnixMs: nowUnixMs - ageS * 1000, ...facts });
@@ -95,7 +95,7 @@ export const CRASHED =
 const lowered = (values: Readonly<Record<string, number>>): MemberStatusView['healthTerms'] =>
   TERMS.map(([name, weight]) => ({ name, weight, value: values[name] ?? 1 }));
 
-/** Terms of a member that is well: what its score lacks is load. */
+/** Health terms of a healthy member. The missing points are attributed to load. */
 export function termsOf(score: number): MemberStatusView['healthTerms'] {
   const each = Math.max(0, 1 - (100 - score) / 45);
   return lowered({ cpu: each, memory: each, eventLoop: each });

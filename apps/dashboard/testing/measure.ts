@@ -19,7 +19,7 @@ const SIZE = { width: 1440, height: 900 };
 const LOADS = 7;
 const CHANGES_PER_SECOND = 100;
 const WHEEL_EVERY_MS = 100;
-/** Tasks that block the page for longer are told by the browser. Milliseconds. */
+/** The browser reports tasks that block the page for longer than this. Milliseconds. */
 const LONG_MS = 50;
 
 interface Measured {
@@ -33,7 +33,7 @@ interface Change {
   readonly nodeId: string;
   readonly atUnixMs: number;
 }
-/** What the page notes of itself. */
+/** Measurements recorded inside the page. */
 interface Noted {
   verdictMs?: number;
   readonly tasks: number[];
@@ -74,7 +74,7 @@ async function openPage(browser: Browser, url: string): Promise<Page> {
   return page;
 }
 
-/** Everything that a browser fetches before it shows anything, as the gateway sends it at most. */
+/** The gzipped size of all files: an upper bound for the first load. */
 const firstLoadKb = (): number =>
   readdirSync(FILES, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.gz'))

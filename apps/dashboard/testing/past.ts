@@ -1,4 +1,4 @@
-/** What coordinators answer beside the stream: what happened, the last hour, and themselves. Pure. */
+/** Fake coordinator responses: events, the last hour's history, and Raft status. Pure. */
 import type { ClusterEvent, MemberStatusView, PastEvents } from '@muster/contracts';
 
 const MINUTE_MS = 60_000;
@@ -33,7 +33,7 @@ export function eventsOf(members: readonly MemberStatusView[], limit: number): C
 
 const lower = <S extends string>(text: S): Lowercase<S> => text.toLowerCase() as Lowercase<S>;
 
-/** A page of them, as it is asked for. */
+/** The page of events that matches the query. */
 export function pastOf(members: readonly MemberStatusView[], query: URLSearchParams): PastEvents {
   const [limit, before] = [Number(query.get('limit') ?? 100), Number(query.get('before') ?? Infinity)];
   const isMeant = (event: ClusterEvent): boolean =>

@@ -1,4 +1,4 @@
-/** Somebody who may sign in at a gateway whose reads are closed. */
+/** Sets up users for a gateway that requires a sign-in to read. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

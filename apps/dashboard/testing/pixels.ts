@@ -1,9 +1,9 @@
-/** What eyes that see no colours, or fewer, can make out. */
+/** Checks what users with colour blindness can distinguish. */
 import type { Locator, Page } from 'playwright-core';
 
 export const SIGHTS = ['achromatopsia', 'deuteranopia'] as const;
 
-/** How pages are drawn from now on, for screenshots as well. */
+/** Emulates a vision deficiency on the page, including in screenshots. */
 export async function seeAs(page: Page, type: (typeof SIGHTS)[number]): Promise<void> {
   const session = await page.context().newCDPSession(page);
   await session.send('Emulation.setEmulatedVisionDeficiency', { type });

@@ -35,7 +35,7 @@ export class StandIn {
     const standIn = new StandIn(server, fleet);
     server.on('request', (request, response) => void standIn.answer(request, response));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    // A gateway asks the others what they know: all of them are this one.
+    // A gateway queries the other gateways, so point them all at this server.
     for (const [nodeId, member] of fleet.members)
       if (member.service === 'gateway') fleet.members.set(nodeId, { ...member, httpUrl: standIn.url });
     return standIn;
@@ -45,7 +45,7 @@ export class StandIn {
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
-  /** Changes a member and tells everybody; one that is new needs all its facts. */
+  /** Changes a member and notifies all watchers. A new member needs all its fields. */
   change(nodeId: string, facts: Partial<MemberStatusView>, update?: string): void {
     const before = this.fleet.members.get(nodeId);
     this.index += 1;

@@ -24,7 +24,7 @@ export class Wire {
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
-  /** How often the gateway told of `event` since the last question. */
+  /** How often the gateway sent `event` since the last call. */
   count(event: string): number {
     const { length } = this.heard.split(`event: ${event}\n`);
     this.heard = '';

@@ -1,6 +1,6 @@
 /**
- * Builds the page into dist/web: minified files with their digest in the name, each also compressed. Fails when what a
- * browser loads first is larger than the budget.
+ * Builds the page into dist/web: minified files with their digest in the name, each also compressed. Fails when their
+ * total gzipped size exceeds the budget.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { BASE, projectFolder, viteOptions } from './vite-options.mjs';
 const BUDGET_BYTES = 150 * 1024;
 const COMPRESSIBLE = /\.(?:js|css|html|svg)$/;
 
-/** Painted only once the script has run: no flash of the wrong theme, and nothing that jumps. */
+/** Blocks rendering until the script has run, to avoid a flash of the wrong theme and layout shifts. */
 const paintsOnce = {
   name: 'paints-once',
   transformIndexHtml: {
@@ -22,7 +22,7 @@ const paintsOnce = {
   },
 };
 
-/** Comes before everything that may be missing, and is no part of what the others are bundled from. */
+/** The reload script is built outside the bundle, and loads before any file that might be missing. */
 const again = { src: '' };
 const loadsAgain = {
   name: 'loads-again',
@@ -41,7 +41,7 @@ await build({ ...viteOptions, logLevel: 'warn', plugins: [paintsOnce, loadsAgain
 
 const folder = join(projectFolder, 'dist', 'web');
 const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => COMPRESSIBLE.test(name));
-// The document comes last: a gateway that runs takes its compressed form for the end of the build.
+// Compress index.html last: a running gateway takes its compressed form as the sign of a finished build.
 const files = [...names.filter((name) => name !== 'index.html'), 'index.html'];
 const sizes = files.map((name) => {
   const bytes = readFileSync(join(folder, name));

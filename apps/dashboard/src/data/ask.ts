@@ -1,8 +1,8 @@
-/** Questions and orders to the gateway that served the page. */
+/** HTTP requests to the gateway that served the page. */
 import type { ErrorBody } from '@muster/contracts';
 import { heardDate } from './clock.js';
 
-/** `statusCode` 0 and no code: nothing was answered. `message` is for people. */
+/** `statusCode` 0 with an empty code means no usable response. `message` is for display. */
 export interface Fault {
   readonly kind: 'fault';
   readonly statusCode: number;
@@ -37,13 +37,13 @@ export async function ask<T>(path: string, init: Init = {}): Promise<Asked<T>> {
   }
 }
 
-/** A proxy on the way answers in words of its own. */
+/** Parses an error body, which may come from a proxy instead of the gateway. */
 function refusalIn(text: string, statusCode: number): ErrorBody {
   try {
     const { code, message } = JSON.parse(text) as ErrorBody;
     if (typeof message === 'string') return { statusCode, code, message };
   } catch {
-    // Not ours.
+    // Not a Muster error body.
   }
   return { statusCode, code: '', message: `the answer was ${statusCode}` };
 }

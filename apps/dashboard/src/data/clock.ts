@@ -1,20 +1,20 @@
-/** The time of day at the gateway, told once a second to whoever shows ages. */
+/** The gateway's wall clock, and a tick each second for components that show ages. */
 
 const SKEW_MS_MIN = 5000;
 let skewMs = 0;
 const listeners = new Set<() => void>();
 let timer: ReturnType<typeof setInterval> | undefined;
 
-/** Milliseconds since 1970, as the cluster counts them: ages would be wrong where this machine's clock is. */
+/** Milliseconds since 1970 by the gateway's clock, so that a wrong local clock does not distort ages. */
 export const nowUnixMs = (): number => Date.now() + skewMs;
 
-/** Takes the `Date` of an answer, which is right to a second. */
+/** Estimates the clock skew from a response's `Date` header, which is accurate to a second. */
 export function heardDate(date: string | null): void {
   const difference = date === null ? 0 : Date.parse(date) - Date.now();
   skewMs = Math.abs(difference) < SKEW_MS_MIN || Number.isNaN(difference) ? 0 : difference;
 }
 
-/** Nothing ticks while nobody looks. */
+/** Calls the listener every second while the page is visible. */
 export function onTick(listener: () => void): () => void {
   listeners.add(listener);
   timer ??= setInterval(() => {

@@ -1,4 +1,4 @@
-/** The filter of lists and of the map, as it stands in the address of the page. Pure. */
+/** The filter for lists and the map, stored in the URL. Pure. */
 import { stateOf, type State, STATES } from '@muster/explain';
 import type { Member } from '../live/brief-message.js';
 
@@ -58,7 +58,7 @@ export function toggled(params: URLSearchParams, key: 'status' | 'service' | 'zo
   return withParam(params, key, after.join(','));
 }
 
-/** Of a list with exactly these. */
+/** The query string that selects exactly this filter. */
 export function queryFor(filter: {
   readonly states?: readonly State[];
   readonly service?: string;
@@ -68,6 +68,6 @@ export function queryFor(filter: {
   if (filter.states !== undefined) params.set('status', filter.states.map(slugOf).join(','));
   if (filter.service !== undefined) params.set('service', filter.service);
   if (filter.zone !== undefined) params.set('zone', filter.zone);
-  // A comma needs no code in a query, and reads better without.
+  // Commas need no escaping in a query, and are easier to read unescaped.
   return `?${params.toString().replaceAll('%2C', ',')}`;
 }

@@ -1,4 +1,4 @@
-/** What components ask for. Each gets a new value only when what it shows has changed. */
+/** Data hooks for components. Each triggers a render only when its part of the data changes. */
 import { useCallback, useEffect, useState, useSyncExternalStore } from 'react';
 import type { Brake } from '@muster/contracts';
 import type { Link } from '../live/link.js';
@@ -10,10 +10,10 @@ const onState = (listener: () => void): (() => void) => store.listen('state', li
 const onScores = (listener: () => void): (() => void) => store.listen('scores', listener);
 const onLink = (listener: () => void): (() => void) => store.listen('link', listener);
 
-/** All members by name, anew when one comes, goes or changes its state. Their scores may be older. */
+/** All members sorted by name. Updates when one joins, leaves or changes state, so scores may be stale. */
 export const useMembers = (): readonly Member[] => useSyncExternalStore(onState, () => store.members);
 
-/** The same, anew with every change of a score: each second. */
+/** Like `useMembers`, but also updates with the scores, about once a second. */
 export const useScoredMembers = (): readonly Member[] => useSyncExternalStore(onScores, () => store.scored);
 
 /** Undefined: nobody has that name, or nothing is known yet; `useIsKnown` tells which. */
@@ -22,7 +22,7 @@ export function useMember(nodeId: string): Member | undefined {
   return useSyncExternalStore(subscribe, () => store.picture.members.get(nodeId));
 }
 
-/** False until the gateway has said who is there. */
+/** False until the first snapshot arrives. */
 export const useIsKnown = (): boolean => useSyncExternalStore(onState, () => store.picture.isKnown);
 
 export const useHasQuorum = (): boolean => useSyncExternalStore(onState, () => store.picture.standing.hasQuorum);
@@ -36,19 +36,19 @@ export const useLink = (): Link => useSyncExternalStore(onLink, () => store.link
 /** Changes since the page was opened, newest first. */
 export const useLiveChanges = (): readonly LiveChange[] => useSyncExternalStore(onState, () => store.changes);
 
-/** Of `compute`, each second: only a new text draws anew. `compute` gets the time of day in milliseconds. */
+/** Calls `compute` each second with the time in milliseconds, and renders only if the result changes. */
 export const useEachSecond = <T extends string | number | boolean>(compute: (nowUnixMs: number) => T): T =>
   useSyncExternalStore(onTick, () => compute(nowUnixMs()));
 
 export interface Answer<T> {
-  /** The last good one; stays while a new one is asked for, and when that fails. */
+  /** The last successful result. It is kept during a refresh and after a failed one. */
   readonly value: T | undefined;
   readonly fault: Fault | null;
   readonly isAsking: boolean;
   readonly again: () => void;
 }
 
-/** What a path of the gateway answers. `everyMs`: asks again and again while the page is seen. Null: asks nothing. */
+/** Fetches a gateway path; a null path fetches nothing. With `everyMs`, polls while the page is visible. */
 export function useAnswer<T>(path: string | null, everyMs = 0): Answer<T> {
   const [found, setFound] = useState<{ path: string | null; value?: T; fault: Fault | null }>({ path, fault: null });
   const [turn, setTurn] = useState(0);
@@ -78,5 +78,5 @@ export function useAnswer<T>(path: string | null, everyMs = 0): Answer<T> {
   return { value: found.path === path ? found.value : undefined, fault: found.fault, isAsking, again };
 }
 
-/** The time of day at the gateway, in whole seconds. */
+/** The gateway's time in milliseconds, rounded down to a whole second. */
 export const useNow = (): number => useEachSecond((unixMs) => Math.floor(unixMs / 1000) * 1000);

@@ -1,4 +1,4 @@
-/** Events of before, newest first, page by page. */
+/** Loads past events page by page, newest first. */
 import type { ClusterEvent, PastEvents } from '@muster/contracts';
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { ask, type Fault } from './ask.js';
@@ -25,7 +25,7 @@ export interface Past {
 
 export function pathOf(filter: PastFilter, limit: number, before: number | null): string {
   const query = new URLSearchParams({ format: 'json', limit: String(limit) });
-  // Past every entry that will ever be.
+  // The first page starts above any possible log index.
   query.set('before', String(before ?? Number.MAX_SAFE_INTEGER));
   for (const [name, value] of Object.entries(filter)) if (value !== undefined && value !== '') query.set(name, value);
   return `/cluster/events?${query}`;
@@ -36,11 +36,11 @@ interface Read {
   readonly nextBefore: number | null;
   readonly missing: string | null;
 }
-/** Gateways of the version before give neither `nextBefore` nor `missing`. */
+/** Gateways of the previous release send neither `nextBefore` nor `missing`. */
 type Told = Pick<PastEvents, 'events'> & Partial<PastEvents>;
 const NOTHING: Read = { events: [], nextBefore: null, missing: null };
 
-/** `turn`: a new one reads from the newest on again. `filter` has to stay the same object while it says the same. */
+/** Changing `turn` reloads from the newest event. `filter` must be memoised. */
 export function usePast(filter: PastFilter, limit: number, turn: number): Past {
   const [read, setRead] = useState(NOTHING);
   const [fault, setFault] = useState<Fault | null>(null);
@@ -76,7 +76,7 @@ export function usePast(filter: PastFilter, limit: number, turn: number): Past {
   return { events, fault, isAsking, hasMore: nextBefore !== null, missing: missing ?? '', more };
 }
 
-/** Gateways of the version before know no filters, and give the oldest first. */
+/** Gateways of the previous release ignore filters and return the oldest event first. */
 const onlyMeant = (events: readonly ClusterEvent[], filter: PastFilter): ClusterEvent[] =>
   events
     .filter(({ data }) =>

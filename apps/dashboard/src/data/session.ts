@@ -1,4 +1,4 @@
-/** Who looks at the page, and what they may do. */
+/** The current user's session and role. */
 import type { OperatorOrder, OperatorResult } from '@muster/contracts';
 import { useSyncExternalStore } from 'react';
 import { ask, type Asked, post } from './ask.js';
@@ -7,9 +7,9 @@ import { store } from './store.js';
 export interface Session {
   readonly user: string;
   readonly role: 'viewer' | 'operator';
-  /** Empty for who needs no session. */
+  /** Empty if the user needs no session. */
   readonly csrfToken: string;
-  /** Null for who needs no session. */
+  /** Null if the user needs no session. */
   readonly expiresAtUnixMs: number | null;
 }
 
@@ -52,7 +52,7 @@ export async function signOut(): Promise<Asked<null>> {
   return answer;
 }
 
-/** Gives an order in the name of who is signed in. */
+/** Sends an operator order as the signed-in user. */
 export async function order(nodeId: string, word: OperatorOrder, reason: string): Promise<Asked<OperatorResult>> {
   const path = `/cluster/members/${encodeURIComponent(nodeId)}/${word}`;
   const answer = await post<OperatorResult>(path, { reason }, session?.csrfToken);

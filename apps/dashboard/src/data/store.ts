@@ -1,21 +1,21 @@
 /**
- * What the page knows of the cluster: one picture, and who is to be told when which part of it changes. Listeners are
- * told ten times a second at most, and not at all while nobody looks: in large clusters a frame each would leave none
- * for scrolling.
+ * The page's copy of the cluster state, with listeners by topic. Listeners are notified at most ten times a second,
+ * because in large clusters an update per frame would leave no time for scrolling. In a hidden tab, only state changes
+ * trigger a notification.
  */
 import { follow } from '../live/follow.js';
 import type { BriefMessage, Member, Standing } from '../live/brief-message.js';
 import type { Link, ToTab } from '../live/link.js';
 import { Picture } from '../live/picture.js';
 
-/** A change that came while the page was open, newest first. */
+/** A change that arrived while the page was open. */
 export type LiveChange = Extract<BriefMessage, { kind: 'member' | 'brakes' }> & { readonly atUnixMs: number };
 
 /** Changes that are kept for lists of what happened. Count. */
 const CHANGES_MAX = 500;
-/** From one telling to the next: a single change is told at once. Milliseconds. */
+/** Minimum interval between notifications. An isolated change is not delayed. Milliseconds. */
 const BETWEEN_MS = 100;
-/** A hidden tab draws nothing; its title tells of trouble all the same. Milliseconds. */
+/** Notification delay in a hidden tab, whose title must still show problems. Milliseconds. */
 const HIDDEN_MS = 2000;
 
 type Listener = () => void;
@@ -24,11 +24,11 @@ class ClusterStore {
   picture = new Picture();
   link: Link = { state: 'opening' };
   changes: readonly LiveChange[] = [];
-  /** All members as they were at the last change of state, by name; scores are those of then. */
+  /** All members sorted by name, with the scores that they had at the last state change. */
   members: readonly Member[] = [];
-  /** The same with scores of now. */
+  /** Like `members`, with current scores. */
   scored: readonly Member[] = [];
-  /** When the gateway was heard last, by this tab's clock. */
+  /** When the last message from the gateway arrived, by this tab's clock. */
   private heardMs = 0;
   private readonly listeners = new Map<string, Set<Listener>>();
   private readonly due = new Set<string>();
@@ -47,12 +47,12 @@ class ClusterStore {
     };
   }
 
-  /** Asks the gateway anew; after a sign-in or a sign-out. */
+  /** Reopens the stream after a sign-in or sign-out. */
   again(): void {
     this.askAgain?.();
   }
 
-  /** How old what is shown is. Milliseconds. */
+  /** Age of the displayed data. Milliseconds. */
   ageMs(): number {
     return this.picture.standing.ageMs + performance.now() - this.heardMs;
   }
@@ -74,7 +74,7 @@ class ClusterStore {
     for (const nodeId of nodeIds ?? this.namesListenedTo()) this.note(`member/${nodeId}`);
   }
 
-  /** Whoever comes next is not to see what the last one saw. */
+  /** Clears the data, so that the next user cannot see it. */
   private forget(): void {
     this.picture = new Picture();
     this.changes = [];
@@ -95,7 +95,7 @@ class ClusterStore {
     else setTimeout(() => requestAnimationFrame(() => this.tell()), this.toldMs + BETWEEN_MS - performance.now());
   }
 
-  /** Also called when the page is seen again. */
+  /** Notifies the listeners of pending topics. Also called when the page becomes visible. */
   tell(): void {
     this.isScheduled = false;
     this.toldMs = performance.now();

@@ -1,4 +1,4 @@
-/** What stands around every page: where to go, whether what is shown is live, who looks. */
+/** The frame around every page: navigation, live indicator and current user. */
 import { type ReactNode, useEffect, useRef } from 'react';
 import { Link, useLocation } from 'wouter';
 import { useClusterName } from '../data/hooks.js';
@@ -19,14 +19,14 @@ const PAGES = [
   ['/health', 'Health'],
 ] as const;
 
-/** What remains in sight before the name of this page. */
+/** Margin left visible before the current page's link. */
 const EDGE_PX = 40;
 
 export function Frame({ children }: { readonly children: ReactNode }): ReactNode {
   const [location] = useLocation();
   const here = location === '/' ? '/' : `/${location.split('/')[1]}`;
   const nav = useRef<HTMLElement>(null);
-  // On a small screen the names of the pages are wider than it.
+  // Scroll the current link into view, since the navigation overflows on small screens.
   useEffect(() => {
     const current = nav.current?.querySelector<HTMLElement>('[aria-current]');
     if (nav.current !== null && current) nav.current.scrollLeft = current.offsetLeft - nav.current.offsetLeft - EDGE_PX;
@@ -79,7 +79,7 @@ export function Frame({ children }: { readonly children: ReactNode }): ReactNode
   );
 }
 
-/** Its name, where somebody gave it one: who has several clusters is to know which one this is. */
+/** Shows a custom cluster name, so that users with several clusters can tell them apart. */
 function Cluster(): ReactNode {
   const name = useClusterName();
   return name === '' || name === 'muster' ? null : <span className={styles.cluster}>{name}</span>;

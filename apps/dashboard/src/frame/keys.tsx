@@ -1,4 +1,4 @@
-/** Single keys for who is in a hurry. `?` lists them, and switches them off (WCAG 2.1.4). */
+/** Keyboard shortcuts. `?` opens a list, where they can be switched off (WCAG 2.1.4). */
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
 import { Button } from '../parts/button.js';
@@ -21,7 +21,7 @@ const LIST: readonly (readonly [string, string])[] = [
   ['Esc', 'clear the filter'],
   ['?', 'this list'],
 ];
-/** From `g` to the letter. Milliseconds. */
+/** Maximum time between `g` and the second key. Milliseconds. */
 const PAIR_MS = 1500;
 const KEY = 'muster-keys';
 
@@ -55,7 +55,7 @@ export function Keys(): ReactNode {
   return isListed ? <KeyList onClose={() => setIsListed(false)} /> : null;
 }
 
-/** Among the links of rows, wherever a page has them. */
+/** Moves the focus to the next or previous row link. */
 function step(by: number): void {
   const rows = [...document.querySelectorAll<HTMLElement>('main li > a, main tbody th a')];
   const at = rows.findIndex((row) => row === document.activeElement);

@@ -1,4 +1,4 @@
-/** Whether what is shown is live, and how old it is when not. */
+/** Shows whether the data is live, or else its age. */
 import { type ReactNode, useEffect } from 'react';
 import { useEachSecond, useIsKnown, useLink } from '../data/hooks.js';
 import { store } from '../data/store.js';
@@ -16,7 +16,7 @@ export function LiveBadge(): ReactNode {
     return ageMs > STALE_MS ? spellAge(ageMs) : '';
   });
   const isLive = isKnown && link.state === 'open' && age === '';
-  // What is old turns grey by `tokens.css`; trouble keeps its colour.
+  // With stale data, `tokens.css` turns healthy members grey. Problems keep their colour.
   useEffect(() => {
     document.documentElement.toggleAttribute('data-stale', isKnown && !isLive);
   }, [isKnown, isLive]);

@@ -1,4 +1,4 @@
-/** Stands over the page when reading takes a sign-in, or a session has ended. The page behind it stays where it was. */
+/** A sign-in dialog, shown when reading requires it or the session has ended. The page behind it stays put. */
 import { asSentence } from '@muster/explain';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { useLink } from '../data/hooks.js';

@@ -23,7 +23,7 @@ export function switchTheme(): void {
   try {
     localStorage.setItem(KEY, next);
   } catch {
-    // It holds for this page.
+    // Without storage, the choice lasts until the next page load.
   }
 }
 

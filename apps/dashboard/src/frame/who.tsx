@@ -1,4 +1,4 @@
-/** Who looks, and the way in and out. */
+/** Shows the current user, with sign-in and sign-out. */
 import { type ReactNode, useState } from 'react';
 import { signOut, useSession } from '../data/session.js';
 import { Button } from '../parts/button.js';

@@ -1,7 +1,7 @@
-/** The live view in short, as the contract has it. */
+/** Types of the brief form of the live view, from the contract. */
 import type { BriefMember, BriefMessage as Message, BriefStatus } from '@muster/contracts';
 
-/** What coordinators of the version before do not say may be missing. */
+/** Fields that coordinators of the previous release do not send may be missing. */
 export type Member = BriefMember;
 export type { BriefStatus };
 export type BriefMessage = Message;

@@ -1,8 +1,8 @@
-/** Joins this tab to the stream that all tabs share; where a browser cannot share one, the tab has its own while it is seen. */
+/** Connects this tab to the shared stream. Without shared workers, the tab has its own stream while visible. */
 import { Hub, type Tab } from './hub.js';
 import type { ToTab, ToWorker } from './link.js';
 
-/** Returns what asks again, as somebody else may. */
+/** Returns a function that reopens the stream after the user has changed. */
 export function follow(tab: Tab): () => void {
   return typeof SharedWorker === 'undefined' ? followAlone(tab) : followTogether(tab);
 }
@@ -18,7 +18,7 @@ function followTogether(tab: Tab): () => void {
   port.start();
   say('hello');
   addEventListener('pagehide', () => say('bye'));
-  // Back out of the browser's cache of pages, where nothing was heard.
+  // A page restored from the back/forward cache has missed messages and must rejoin.
   addEventListener('pageshow', ({ persisted }) => persisted && say('hello'));
   return () => again();
 }

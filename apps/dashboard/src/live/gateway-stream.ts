@@ -1,6 +1,6 @@
 /**
- * The live view of the gateway as a stream that comes back by itself. The browser resumes a broken one where it broke;
- * one that fell silent, or was refused, is opened anew here.
+ * The gateway's live stream, with automatic reconnection. The browser resumes a broken stream by itself; this class
+ * reopens one that is silent or was refused.
  */
 import type { WatchMessage } from '@muster/contracts';
 import type { BriefMessage } from './brief-message.js';
@@ -39,7 +39,7 @@ export class GatewayStream {
     this.connect();
   }
 
-  /** As somebody else may, after a sign-in or a sign-out. */
+  /** Reconnects with the new credentials after a sign-in or sign-out. */
   again(): void {
     if (!this.isOpen) return;
     this.failures = 0;
@@ -52,7 +52,7 @@ export class GatewayStream {
     this.watchdog = undefined;
     this.source?.close();
     this.source = null;
-    // Whoever opens it again is told anew.
+    // Reset, so that the link state is reported again after the next `open`.
     this.link = { state: 'opening' };
   }
 
@@ -65,17 +65,17 @@ export class GatewayStream {
       source.addEventListener(kind, ({ data }: MessageEvent<string>) => {
         this.heardMs = performance.now();
         this.failures = 0;
-        // First, so that a page that asks somebody to sign in is itself again before it shows anything.
+        // Report the link first, so that the page leaves the signed-out state before it shows data.
         this.tell({ state: 'open' });
         this.listener.onMessage(JSON.parse(data) as WatchMessage | BriefMessage);
       });
     source.addEventListener('error', () => {
-      // Otherwise the browser is at it already, and says where it broke off.
+      // Unless the source is closed, the browser is already reconnecting with the last event id.
       if (source === this.source && source.readyState === EventSource.CLOSED) void this.refused();
     });
   }
 
-  /** An `EventSource` does not say why it was refused: the same question by `fetch` does. */
+  /** Schedules a retry, and repeats the request with `fetch`, because `EventSource` hides the reason for a refusal. */
   private async refused(): Promise<void> {
     const pauseMs = PAUSES_MS[Math.min(this.failures, PAUSES_MS.length - 1)];
     this.failures += 1;
@@ -97,7 +97,7 @@ export class GatewayStream {
     const silentMs = performance.now() - this.heardMs;
     const isHopeful = this.link.state === 'open' || this.link.state === 'opening';
     if (silentMs > LOST_AFTER_MS && isHopeful) this.lose(null);
-    // A connection that broke without a word looks open for ever.
+    // A silently dropped connection would appear open forever.
     if (silentMs > SILENCE_MS_MAX && this.source?.readyState === EventSource.OPEN) {
       this.heardMs = performance.now();
       this.connect();

@@ -1,4 +1,4 @@
-/** One stream for any number of tabs: what comes later begins with all that is known. */
+/** Shares one stream among tabs. A tab that joins later first gets a snapshot. */
 import { GatewayStream } from './gateway-stream.js';
 import { inBrief } from './in-brief.js';
 import type { Link, ToTab } from './link.js';
@@ -20,7 +20,7 @@ export class Hub {
     },
     onLink: (link) => {
       this.link = link;
-      // Tabs that come later are not to see it either.
+      // Clear the data on sign-out, so that tabs that join later do not get it.
       if (link.state === 'signed-out') this.picture = new Picture();
       this.tell({ kind: 'link', link });
     },

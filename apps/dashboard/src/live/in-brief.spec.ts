@@ -3,7 +3,7 @@ import { someMembers } from '../../testing/some-members.js';
 import { inBrief } from './in-brief.js';
 import { Picture } from './picture.js';
 
-/** As a gateway of the version before tells it. */
+/** A member in the full form that gateways of the previous release send. */
 const full = (nodeId: string, healthScore: number, checks: { name: string; ok: boolean }[] = []): MemberStatusView => {
   const [{ worst: _, ...member } = { worst: null }] = someMembers(1, { nodeId });
   const vitals = { cpuProcess: 0, cpuHost: 0, memory: 0, eventLoopDelayMs: 0, errorRate: 0, checks };

@@ -1,6 +1,6 @@
 /**
- * Turns what a gateway says into the short form. One of the version before knows no short form and tells all vital signs
- * of all members each second; of these only scores that changed are left. Pure.
+ * Converts gateway messages to the brief form. A gateway of the previous release lacks that form and sends all vitals
+ * of all members every second; only the changed scores are kept. Pure.
  */
 import type { WatchMessage } from '@muster/contracts';
 import { worstTerm } from '@muster/explain';

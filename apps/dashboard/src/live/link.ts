@@ -1,11 +1,11 @@
 /** How the page is connected to its gateway. */
 export type Link =
-  /** Nothing was heard yet. */
+  /** No message has arrived yet. */
   | { readonly state: 'opening' }
   | { readonly state: 'open' }
   /** `why`: what the gateway said when it refused; null when it is not reached at all. */
   | { readonly state: 'lost'; readonly sinceUnixMs: number; readonly why: string | null }
-  /** The gateway tells nothing to who is not signed in. */
+  /** The gateway requires a sign-in. */
   | { readonly state: 'signed-out' };
 
 /** What goes from the shared worker to each tab. */

@@ -1,4 +1,4 @@
-/** The cluster as it was told so far. Members are replaced, never changed, so that whoever holds one can compare it. */
+/** The cluster state built from the stream. Members are immutable, so they can be compared by identity. */
 import type { Brake } from '@muster/contracts';
 import type { BriefMessage, BriefStatus, Member, Standing } from './brief-message.js';
 
@@ -6,7 +6,7 @@ import type { BriefMessage, BriefStatus, Member, Standing } from './brief-messag
 export interface Touched {
   /** Null: anything may have changed. */
   readonly nodeIds: readonly string[] | null;
-  /** More than scores: who is there, and in which state. */
+  /** True if more than scores changed, such as members or their states. */
   readonly isNews: boolean;
 }
 

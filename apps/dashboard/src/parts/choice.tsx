@@ -1,4 +1,4 @@
-/** A list to choose from that keeps its choice in the address of the page. Native: it works on every device. */
+/** A drop-down that stores its value in the URL. It is a native `select`, so it works on every device. */
 import { type ReactNode, useMemo } from 'react';
 import { useSearchParams } from 'wouter';
 import { withParam } from '../data/filter.js';
@@ -6,9 +6,9 @@ import { useMembers } from '../data/hooks.js';
 import styles from './choice.module.css';
 
 export interface ChoiceProps {
-  /** Of the search parameter. */
+  /** Name of the query parameter. */
   readonly name: string;
-  /** What nothing chosen is called: `All zones`. */
+  /** Label of the empty choice, such as `All zones`. */
   readonly all: string;
   readonly values: readonly string[];
 }
@@ -16,7 +16,7 @@ export interface ChoiceProps {
 export function Choice({ name, all, values }: ChoiceProps): ReactNode {
   const [params, setParams] = useSearchParams();
   const value = params.get(name) ?? '';
-  // An address may name several, or one that is gone.
+  // The URL may name several values, or one that no longer exists.
   const options = value === '' || values.includes(value) ? values : [value, ...values];
   return (
     <select
@@ -33,7 +33,7 @@ export function Choice({ name, all, values }: ChoiceProps): ReactNode {
   );
 }
 
-/** Keeps one service, or one zone. */
+/** Drop-downs that filter by service and by zone. */
 export function ServiceAndZone(): ReactNode {
   const members = useMembers();
   const [services = [], zones = []] = useMemo(

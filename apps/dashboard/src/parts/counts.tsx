@@ -1,4 +1,4 @@
-/** How many members are in each state. They are the filter, too. */
+/** Member counts by state, which also act as filter buttons. */
 import { spellNumber, type State, stateOf, STATES } from '@muster/explain';
 import { memo, type ReactNode } from 'react';
 import { useSearchParams } from 'wouter';
@@ -12,7 +12,7 @@ export const Counts = memo(function Counts({ filter }: { readonly filter: Filter
   const [, setParams] = useSearchParams();
   const counts = new Map<State, number>();
   for (const member of members) counts.set(stateOf(member), (counts.get(stateOf(member)) ?? 0) + 1);
-  // One that is filtered by stays, so that it can be let go.
+  // A selected state stays visible without members, so that it can be deselected.
   const shown = STATES.filter((state) => counts.has(state) || filter.states.includes(state));
   return (
     <ul className={styles.counts} aria-label="Filter by state">

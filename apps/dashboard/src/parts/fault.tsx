@@ -1,4 +1,4 @@
-/** Says in place that something could not be asked or done. */
+/** An inline error message for a failed request. */
 import type { ReactNode } from 'react';
 import type { Fault } from '../data/ask.js';
 import styles from './fault.module.css';

@@ -1,13 +1,13 @@
-/** The frame of every page: one line that answers, one that explains, then the content. */
+/** The layout of every page: a headline, an explanation, then the content. */
 import { type ReactNode, useEffect } from 'react';
 import styles from './page.module.css';
 
 export interface PageProps {
-  /** Of the browser's tab, before `· Muster`. */
+  /** Title of the browser tab, before `· Muster`. */
   readonly title: string;
-  /** The answer. */
+  /** The page's main finding. */
   readonly headline: ReactNode;
-  /** Goes on in a quieter voice. */
+  /** Continues the headline in a muted style. */
   readonly rest?: string;
   /** A sentence or two below. */
   readonly lead?: ReactNode;
@@ -20,7 +20,7 @@ export interface PageProps {
   readonly children?: ReactNode;
 }
 
-/** A longer one is set smaller, below the headline. Characters. */
+/** A longer `rest` is set smaller, below the headline. Characters. */
 const REST_LENGTH_MAX = 50;
 
 export function Page({ title, headline, rest = '', lead, below, actions, picture, children }: PageProps): ReactNode {

@@ -14,7 +14,7 @@ const CLASSES: Readonly<Record<State, string | undefined>> = {
   healthy: styles.healthy,
 };
 
-/** Without `label` it is decoration: the word stands beside it. */
+/** Without `label` the shape is decorative, for use next to the state's name. */
 export function Shape({ state, label }: { readonly state: State; readonly label?: string }): ReactNode {
   const className = `${styles.shape} ${CLASSES[state]}`;
   return label === undefined ? (

@@ -8,7 +8,7 @@ const MINUTES = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-d
 const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 const FULL = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
 
-/** `03:21:44`, in the time zone of who reads. */
+/** `03:21:44`, in the user's time zone. */
 export const spellClock = (unixMs: number): string => CLOCK.format(unixMs);
 export const spellMinute = (unixMs: number): string => MINUTES.format(unixMs);
 
@@ -32,7 +32,7 @@ export function Ago({
   );
 }
 
-/** The time of day; the day as well when it was another one. */
+/** The time of day, with the date unless it is today. */
 export function Moment({
   unixMs,
   className,

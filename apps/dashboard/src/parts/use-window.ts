@@ -6,7 +6,7 @@ const AROUND = 10;
 
 export interface Windowed {
   readonly first: number;
-  /** Behind the last one. */
+  /** The index after the last row. */
   readonly end: number;
 }
 

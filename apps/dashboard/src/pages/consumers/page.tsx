@@ -1,4 +1,4 @@
-/** Which consumer groups get on, which do not, and why. */
+/** Shows the progress of consumer groups, and why any are stuck. */
 import type { ConsumerGroup, ConsumerGroups } from '@muster/contracts';
 import { spellNumber, spellSeconds } from '@muster/explain';
 import type { ReactNode } from 'react';

@@ -1,4 +1,4 @@
-/** What the page of consumers says. */
+/** Texts of the consumers page. */
 import type { ConsumerGroups, ConsumptionState } from '@muster/contracts';
 import { spellCount, type State } from '@muster/explain';
 

@@ -1,4 +1,4 @@
-/** What is said of the coordinators: the line that answers, and one for each. Pure. */
+/** Texts of the coordinators page: the headline, and a line for each coordinator. Pure. */
 import type { CoordinatorsView, CoordinatorView } from '@muster/contracts';
 import { spellCount, spellDuration, spellNames, type State } from '@muster/explain';
 
@@ -40,7 +40,7 @@ export function answerOf({ leaderId, hasQuorum, mayFail, coordinators }: Coordin
   };
 }
 
-/** A follower that lacks more is late. Entries. */
+/** A follower that lags by more entries than this is shown as catching up. */
 const BEHIND_MAX = 100;
 
 export interface Standing {

@@ -1,4 +1,4 @@
-/** What happened, in order, and what happened together. */
+/** Lists events in order, with related changes grouped. */
 import { asSentence, spellCount, spellNames } from '@muster/explain';
 import { type ReactNode, useMemo, useState } from 'react';
 import { Link, useSearchParams } from 'wouter';
@@ -16,7 +16,7 @@ import styles from './page.module.css';
 import { countNew, filterIn, STATES } from './query.js';
 
 const PAGE = 100;
-/** Of a row that tells of several members; the others show when it is opened. */
+/** Names shown in a collapsed row about several members. */
 const NAMES_MAX = 4;
 const STATE_WORDS = STATES.map(([word]) => word);
 

@@ -1,11 +1,11 @@
-/** The filter of the events as it stands in the address of the page, and what of the live changes it lets through. Pure. */
+/** Reads the event filter from the URL, and applies it to live changes. Pure. */
 import type { MemberStatus } from '@muster/contracts';
 import type { PastFilter } from '../../data/past.js';
 import type { LiveChange } from '../../data/store.js';
 
 export const FILTERS = ['status', 'service', 'zone', 'nodeId'] as const;
 
-/** Words as they stand in the address, and the states that they name. */
+/** URL values and the statuses that they select. */
 export const STATES: ReadonlyArray<readonly [string, MemberStatus]> = [
   ['down', 'DOWN'],
   ['suspected', 'SUSPECT'],

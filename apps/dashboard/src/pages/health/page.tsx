@@ -13,7 +13,7 @@ import { answerOf, type Checked, findingsOf, spellUptime, stateOfNode, unixMsOf 
 const PATH = '/api/cluster/health-check';
 
 export function HealthPage(): ReactNode {
-  // A fresh check writes and reads anew; without that the newest result is told.
+  // A fresh check repeats the write and read test. Otherwise the gateway returns its latest result.
   const [isFresh, setIsFresh] = useState(true);
   const { value, fault, isAsking, again } = useAnswer<Checked>(`${PATH}?fresh=${isFresh}`);
   const [shown, setShown] = useState(value);

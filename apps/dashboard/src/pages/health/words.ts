@@ -2,7 +2,7 @@
 import type { FleetHealth } from '@muster/contracts';
 import { asSentence, spellCount, type State } from '@muster/explain';
 
-/** Gateways of the version before do not say when they checked. */
+/** Gateways of the previous release do not report the time of the check. */
 export type Checked = Omit<FleetHealth, 'checked_at' | 'took_ms'> &
   Partial<Pick<FleetHealth, 'checked_at' | 'took_ms'>>;
 type Node = FleetHealth['nodes'][number];
@@ -25,7 +25,7 @@ export function answerOf({ overall, backend, nodes, failover }: Checked): { head
   return { headline: OVERALL[overall], rest };
 }
 
-/** Each with the word that follows it. */
+/** Display names of the backends, and whether each is plural. */
 const BACKENDS: Readonly<Record<string, readonly [string, isMany?: true]>> = {
   redis: ['Redis server'],
   sqlite: ['SQLite file'],

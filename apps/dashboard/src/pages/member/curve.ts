@@ -1,4 +1,4 @@
-/** Where the curve of suspicion goes, in percent of its drawing. Pure. */
+/** Computes the phi curve, with coordinates in percent of the chart. Pure. */
 import type { Evidence } from '@muster/contracts';
 
 /** Suspicion that fills the height: twice the usual limit, so that the limit is in the middle. */
@@ -9,12 +9,12 @@ export interface Curve {
   readonly path: string;
   /** Where the member is now. */
   readonly now: { readonly x: number; readonly y: number };
-  /** Silences that have consequences. */
+  /** Positions of the SUSPECT and DOWN deadlines. */
   readonly suspectX: number;
   readonly givenUpX: number;
 }
 
-/** Null while too little is known of its rhythm. `earlier`: of the verdict, which drew the beginning more exactly. */
+/** Null without enough heartbeat history. `earlier` is the verdict's trace, which is finer at the start. */
 export function curveOf(evidence: Evidence, earlier: Evidence['phiTrace']): Curve | null {
   const { silenceMs, phi, suspectAfterMs, givenUpAfterMs } = evidence;
   const phiTrace = [...earlier, ...evidence.phiTrace].toSorted((a, b) => a.silenceMs - b.silenceMs);
@@ -24,7 +24,7 @@ export function curveOf(evidence: Evidence, earlier: Evidence['phiTrace']): Curv
   const y = (value: number): number => round(100 - (Math.min(value, PHI_MAX) / PHI_MAX) * 100);
   const points = phiTrace.filter((point) => point.silenceMs <= untilMs);
   const drawn = points.map((point) => `${x(point.silenceMs)} ${y(point.phi)}`);
-  // Past what was computed it grows at least as fast.
+  // Extrapolate linearly: beyond the last point, phi grows at least that fast.
   const [before, last] = points.slice(-2);
   const perMs =
     before === undefined || last === undefined

@@ -1,4 +1,4 @@
-/** Exact facts, closed until somebody wants them. */
+/** Detailed facts, collapsed by default. */
 import type { Why } from '@muster/contracts';
 import {
   spellDamping,

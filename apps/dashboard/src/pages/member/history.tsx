@@ -14,7 +14,7 @@ const ROWS = 8;
 export function History({ member }: { readonly member: Member }): ReactNode {
   const { nodeId, index } = member;
   const filter = useMemo(() => ({ nodeId }), [nodeId]);
-  // Anew with each change of this member.
+  // Passing `index` reloads the events whenever this member changes.
   const { events } = usePast(filter, ROWS, index);
   const rows = useMemo(() => happeningsOf([], events, false).slice(0, ROWS), [events]);
   if (rows.length === 0) return null;

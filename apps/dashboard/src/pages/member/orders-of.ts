@@ -4,11 +4,11 @@ import type { MemberStatus, MemberMark, OperatorOrder } from '@muster/contracts'
 export interface OrderWords {
   readonly order: OperatorOrder;
   readonly button: string;
-  /** What follows, before it is given. */
+  /** The effect of the order, shown before it is confirmed. */
   readonly means: string;
-  /** Of the member's name, when it was done. */
+  /** The success message, which follows the member's name. */
   readonly done: string;
-  /** Takes it back; null where nothing does. */
+  /** The order that undoes this one; null if there is none. */
   readonly undo: OperatorOrder | null;
 }
 

@@ -10,7 +10,7 @@ import { FaultLine } from '../../parts/fault.js';
 import { ORDERS, ordersFor, type OrderWords } from './orders-of.js';
 import styles from './orders.module.css';
 
-/** `buttons` stand beside the headline, `below` holds what they ask and what became of it. */
+/** `buttons` go beside the headline. `below` holds the confirmation form and the result. */
 export function useOrders(member: Member): { readonly buttons: ReactNode; readonly below: ReactNode } {
   const session = useSession();
   const hasQuorum = useHasQuorum();
@@ -18,7 +18,7 @@ export function useOrders(member: Member): { readonly buttons: ReactNode; readon
   const [done, setDone] = useState<OrderWords | null>(null);
   const [fault, setFault] = useState<Fault | null>(null);
   const [isBusy, setIsBusy] = useState(false);
-  // Who works by keyboard goes on where he was.
+  // The button that gets the keyboard focus back on cancel.
   const opener = useRef<HTMLButtonElement | null>(null);
   if (session?.role !== 'operator') return { buttons: undefined, below: null };
   const { nodeId } = member;
@@ -86,7 +86,7 @@ interface OutcomeProps {
   readonly onUndo: (word: OperatorOrder) => void;
 }
 
-/** Takes the focus: who works by keyboard goes on at what was done. */
+/** Takes the focus, so that keyboard users continue at the result. */
 function Outcome({ of: done, nodeId, isBusy, onUndo }: OutcomeProps): ReactNode {
   const line = useRef<HTMLParagraphElement>(null);
   useEffect(() => {
@@ -113,7 +113,7 @@ interface FormProps {
   readonly onGive: (reason: string) => void;
 }
 
-/** What cannot be taken back is typed out. */
+/** The confirmation form. Eviction cannot be undone, so it requires typing the node id. */
 function Form({ words, nodeId, isBusy, onCancel, onGive }: FormProps): ReactNode {
   const [reason, setReason] = useState('');
   const [typed, setTyped] = useState('');

@@ -1,4 +1,4 @@
-/** One member: why it is what it is, what would change it, and what to do. */
+/** The page of one member: the reason for its status, what would change it, and what to do. */
 import type { MemberStatusView, Why } from '@muster/contracts';
 import { briefly, isServing, spellCount, stateOf, titleOf, whatToDo, whatWouldChange } from '@muster/explain';
 import type { ReactNode } from 'react';
@@ -86,7 +86,7 @@ function Found({ member }: { readonly member: Member }): ReactNode {
   );
 }
 
-/** The leader has the evidence on which decisions rest; where nobody leads, that of any coordinator is better than none. */
+/** Prefers the leader's evidence, on which verdicts rest. Without a leader, takes that of any coordinator. */
 function useWhy(path: string): ReturnType<typeof useAnswer<Why>> {
   const leading = useAnswer<Why>(`${path}/why?consistency=leader`, EVERY_MS);
   const isAlone = leading.fault?.statusCode === 503;
@@ -94,7 +94,7 @@ function useWhy(path: string): ReturnType<typeof useAnswer<Why>> {
   return isAlone ? any : leading;
 }
 
-/** Whether anybody suffers. */
+/** Says how many other members of the service take requests. */
 function Others({ member }: { readonly member: Member }): ReactNode {
   const members = useMembers();
   const { service, nodeId } = member;

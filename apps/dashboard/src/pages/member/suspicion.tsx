@@ -6,16 +6,16 @@ import { Section } from '../../parts/page.js';
 import { curveOf } from './curve.js';
 import styles from './suspicion.module.css';
 
-/** Of a label below the curve, at least, in percent of its width. */
+/** Minimum room for an axis label, in percent of the chart's width. */
 const LABEL_WIDTH = 16;
 
 export function Suspicion({ why }: { readonly why: Why }): ReactNode {
   const { status, now, lastVerdict } = why;
-  // Nobody waits for one that is gone.
+  // A member that is DOWN or LEFT has no deadlines.
   if (now === null || status === 'DOWN' || status === 'LEFT') return null;
   const curve = curveOf(now, isVerdictAgreed(why) ? (lastVerdict?.evidence.phiTrace ?? []) : []);
   if (curve === null) return null;
-  // Whose connections are accepted is there: for him silence alone has no such end.
+  // A member that still accepts connections is alive, so the DOWN deadline for silence does not apply.
   const isThere = now.class === 'stalled' || now.class === 'hung';
   const { silenceMs, suspectAfterMs, givenUpAfterMs } = now;
   const isLate = silenceMs >= suspectAfterMs;

@@ -1,4 +1,4 @@
-/** The health score in the words of who has to raise it. Pure. */
+/** Describes the terms of the health score for operators. Pure. */
 import type { MemberStatusView } from '@muster/contracts';
 import { spellShare, spellShort } from '@muster/explain';
 
@@ -6,7 +6,7 @@ export interface TermRow {
   readonly name: string;
   /** What was measured; empty where the name says it all. */
   readonly reading: string;
-  /** Points of 100, and how many there are to have. */
+  /** The points that this term contributes to the score of 100, and its maximum. */
   readonly points: number;
   readonly pointsMax: number;
   /** 0..1. */

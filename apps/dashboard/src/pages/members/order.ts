@@ -1,4 +1,4 @@
-/** In which order the rows stand, and how they keep it while somebody reads them. Pure. */
+/** Sorts the member rows, and keeps their order stable while the user reads. Pure. */
 import { stateOf, STATES } from '@muster/explain';
 import type { Member } from '../../live/brief-message.js';
 
@@ -9,14 +9,14 @@ export interface Sort {
   readonly isReversed: boolean;
 }
 
-/** `score`, or `-score` for the other way round; trouble first unless something else is asked for. */
+/** Parses `score`, or `-score` for reverse order. The default puts the worst states first. */
 export function readSort(text: string | null): Sort {
   const isReversed = text?.startsWith('-') === true;
   const by = COLUMNS.find((column) => column === text?.replace('-', '')) ?? 'state';
   return { by, isReversed };
 }
 
-/** What a click on a column asks for next; empty for the usual order. */
+/** The `sort` parameter after a click on a column; empty for the default order. */
 export const sortAfter = (sort: Sort, column: Column): string => {
   const isReversed = sort.by === column && !sort.isReversed;
   return column === 'state' && !isReversed ? '' : `${isReversed ? '-' : ''}${column}`;
@@ -32,14 +32,14 @@ const COMPARE: Readonly<Record<Column, (a: Member, b: Member) => number>> = {
   since: (a, b) => b.changedAtUnixMs - a.changedAtUnixMs,
 };
 
-/** `members` come by name, which stays the order of those that are equal. */
+/** `members` must be sorted by name. Ties keep that order. */
 export function sorted(members: readonly Member[], { by, isReversed }: Sort): readonly Member[] {
   if (by === 'name') return isReversed ? members.toReversed() : members;
   const compare = COMPARE[by];
   return members.toSorted((a, b) => (isReversed ? -compare(a, b) : compare(a, b)));
 }
 
-/** The rows as they stood, with new ones at the end: nothing moves that is being read. */
+/** Keeps the previous order and appends new rows, so that nothing moves while the user reads. */
 export function kept(before: readonly string[], wanted: readonly string[]): readonly string[] {
   const known = new Set(before);
   const added = wanted.filter((nodeId) => !known.has(nodeId));

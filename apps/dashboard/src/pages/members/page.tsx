@@ -1,4 +1,4 @@
-/** Who exactly: all members, or those that a filter keeps, sorted as one likes. Several can be picked for one order. */
+/** The list of members, with filters and sorting. Several can be selected for one order. */
 import { isServing, spellCount, spellNumber } from '@muster/explain';
 import { type ReactNode, useCallback, useMemo, useState } from 'react';
 import { useSearchParams } from 'wouter';

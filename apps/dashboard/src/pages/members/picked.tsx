@@ -1,4 +1,4 @@
-/** One order for all members that are picked, with one reason. Taken back in place. */
+/** Sends one order, with one reason, to all selected members, and offers an undo. */
 import type { OperatorOrder } from '@muster/contracts';
 import { spellCount } from '@muster/explain';
 import { type FormEvent, type ReactNode, useState } from 'react';
@@ -18,11 +18,11 @@ interface PickedProps {
 interface Done {
   readonly words: OrderWords;
   readonly nodeIds: readonly string[];
-  /** Of the first that failed. */
+  /** The error of the first failed request. */
   readonly fault: Fault | null;
 }
 
-/** What can be taken back; the rest is done one member at a time, on its own page. */
+/** Only reversible orders are offered in bulk. The others are on each member's page. */
 const FOR_MANY = [ORDERS.drain, ORDERS.cordon, ORDERS.uncordon];
 
 export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {

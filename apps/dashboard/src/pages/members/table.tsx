@@ -1,4 +1,4 @@
-/** The rows in view of a table that may have thousands. */
+/** The member table. It renders only the rows in view, since there may be thousands. */
 import { briefly, stateOf } from '@muster/explain';
 import { memo, type ReactNode, type RefObject, useEffect, useRef } from 'react';
 import { Link, useSearchParams } from 'wouter';
@@ -77,14 +77,14 @@ const Space = ({ rows, rowPx }: { readonly rows: number; readonly rowPx: number 
     </tr>
   );
 
-/** The pointer over the rows, the focus within, or the page scrolled into them. */
+/** The user counts as reading while the rows are hovered, focused or scrolled into. */
 function useReading(body: RefObject<HTMLElement | null>, onHold: (isHeld: boolean) => void): void {
   useEffect(() => {
     const rows = body.current;
     if (rows === null) return undefined;
     const look = (): void => onHold(rows.matches(':hover, :focus-within') || rows.getBoundingClientRect().top < 0);
     const events = ['mouseenter', 'mouseleave', 'focusin', 'focusout'] as const;
-    // After the focus has moved on.
+    // Deferred until the focus has moved.
     const soon = (): void => void setTimeout(look);
     for (const event of events) rows.addEventListener(event, soon);
     addEventListener('scroll', look, { passive: true });

@@ -4,12 +4,12 @@ import { isSame, kept } from './order.js';
 
 export interface Steady {
   readonly nodeIds: readonly string[];
-  /** The rows would stand otherwise by now. */
+  /** True if the displayed rows differ from `wanted`. */
   readonly isBehind: boolean;
   readonly catchUp: () => void;
 }
 
-/** `question`: what the rows answer; another one is answered at once. `isHeld`: somebody reads. */
+/** `isHeld` freezes the order. `question` identifies filter and sort; changing it updates the rows at once. */
 export function useSteady(wanted: readonly string[], question: string, isHeld: boolean): Steady {
   const [shown, setShown] = useState({ nodeIds: wanted, question });
   const latest = useRef(wanted);

@@ -15,7 +15,7 @@ interface CoordinatorsProps {
 
 export const Coordinators = memo(function Coordinators({ of: value }: CoordinatorsProps): ReactNode {
   const isExposed = useIsExposed();
-  // Gateways that share a backend have none.
+  // A cluster whose gateways share a backend has no coordinators.
   if (value === undefined || value.coordinators.length === 0) return null;
   return (
     <Section title="Coordinators" more={<Link href="/coordinators">More</Link>}>

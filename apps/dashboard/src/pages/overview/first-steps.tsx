@@ -1,4 +1,4 @@
-/** For the first day: how a service joins this very cluster. */
+/** Getting started: a code sample that joins a service to this cluster. */
 import type { CoordinatorsView } from '@muster/contracts';
 import type { ReactNode } from 'react';
 import { useAnswer } from '../../data/hooks.js';

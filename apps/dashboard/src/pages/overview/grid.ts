@@ -17,7 +17,7 @@ export interface Grid {
   readonly size: 'named' | 'usual' | 'small';
 }
 
-/** Members that can each have a line with its name; shapes that have room in the usual size. */
+/** The largest member counts for named tiles and for shapes of the usual size. */
 const NAMED_MAX = 16;
 const USUAL_MAX = 300;
 /** More zones than fit side by side share one column. */

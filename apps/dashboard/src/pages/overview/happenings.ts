@@ -1,4 +1,4 @@
-/** What happened of late, in rows: the same change of several members at about the same time is one. Pure. */
+/** Turns recent events into rows. The same change to several members at about the same time is one row. Pure. */
 import type { ClusterEvent, MemberStatus } from '@muster/contracts';
 import {
   brakeHappened,
@@ -17,12 +17,12 @@ export interface Happening {
   readonly index: number;
   readonly atUnixMs: number;
   readonly state: State;
-  /** Who. */
+  /** The subject: a member, a group of members or a zone. */
   readonly name: string;
   readonly text: string;
-  /** Null where several are meant. */
+  /** Null unless the row is about a single member. */
   readonly nodeId: string | null;
-  /** All who are meant. */
+  /** All affected members. */
   readonly nodeIds: readonly string[];
 }
 
@@ -35,8 +35,8 @@ interface Change {
 }
 
 /**
- * Newest first, as both are given. What is in both is told once. `hasMore`: `past` goes on, so that its last row may
- * have more members than are known.
+ * Merges live and past changes without duplicates. Inputs and result are newest first. `hasMore` means that older
+ * events exist, so the last row may be missing members.
  */
 export function happeningsOf(
   live: readonly LiveChange[],
@@ -77,14 +77,14 @@ export function happeningsOf(
   return [...rows, ...brakes].toSorted((a, b) => b.index - a.index);
 }
 
-/** From one change to the next of the same failure, or of the same start. Milliseconds. */
+/** Maximum gap between changes that are grouped as one failure or one start. Milliseconds. */
 const TOGETHER_MS = 10_000;
 
 function isAlike(group: readonly [Change, ...Change[]], change: Change): boolean {
   const [first] = group;
   if (first.index === change.index) return true;
   const [state, last] = [stateOf(first.member), group.at(-1) ?? first];
-  // Two that fail in different places at the same time are two failures.
+  // Simultaneous failures are grouped only if they share a service or a zone.
   const isOne =
     state === 'healthy' ||
     state === 'joining' ||

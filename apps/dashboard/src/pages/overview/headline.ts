@@ -21,7 +21,7 @@ export interface Situation {
   /** False where gateways keep the members in a shared backend. */
   readonly hasCoordinators: boolean;
   readonly link: Link;
-  /** How old what is shown is. Milliseconds. */
+  /** Age of the displayed data. Milliseconds. */
   readonly ageMs: number;
   readonly nowUnixMs: number;
 }
@@ -87,7 +87,7 @@ export function headlineOf(situation: Situation): Headline {
   return wellOf(present, share, nowUnixMs);
 }
 
-/** `2 members are down.`; empty when there is none. The worst kind speaks, and the others are counted below it. */
+/** Describes only the worst state, as in `2 members are down.`; empty if there is no problem. */
 function troubleOf(members: readonly Member[]): string {
   const count = (state: ReturnType<typeof stateOf>): number => members.filter((one) => stateOf(one) === state).length;
   const [down, suspected, degraded] = [count('down'), count('suspected'), count('degraded')];
@@ -115,8 +115,8 @@ const shareOf = (present: readonly Member[]): string =>
   `${spellNumber(present.filter(isServing).length)} of ${spellCount(present.length, 'member')} take requests.`;
 
 /**
- * Services of which nobody takes requests. Members that a brake protects still get them, and a service whose members
- * all shut down by themselves is not missed.
+ * Services in which no member takes requests. Members protected by a brake still get requests. A service whose members
+ * are all leaving gracefully is not reported.
  */
 function unanswered(present: readonly Member[], brakes: readonly Brake[]): string[] {
   const isProtected = new Set(brakes.flatMap(({ nodeIds }) => nodeIds));

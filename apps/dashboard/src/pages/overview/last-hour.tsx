@@ -8,12 +8,12 @@ import styles from './last-hour.module.css';
 
 const EVERY_MS = 20_000;
 const HEIGHT = 44;
-/** A single member is seen, and a few do not fill the strip. */
+/** Minimum scale of the strip, so that one member is visible and a few do not fill it. */
 const FULL_MIN = 5;
 
 export const LastHour = memo(function LastHour(): ReactNode {
   const { value } = useAnswer<ClusterHistory>('/cluster/history?minutes=60', EVERY_MS);
-  // Its place is there from the beginning, so that nothing moves.
+  // Reserve the space while loading, to avoid a layout shift.
   if (value === undefined) return <div className={styles.place} />;
   const { fromUnixMs, stepMs, notWell, down } = value;
   const known = notWell.filter((count) => count !== null);

@@ -1,4 +1,4 @@
-/** Is all well; if not, what first, since when, and is it one zone or one service. */
+/** The overview page: overall health, the most urgent problems, their age, and the zones and services affected. */
 import type { CoordinatorsView } from '@muster/contracts';
 import { type ReactNode, useMemo } from 'react';
 import { useSearchParams } from 'wouter';
@@ -24,10 +24,10 @@ export function OverviewPage(): ReactNode {
   return isKnown ? members.length === 0 ? <Empty /> : <Known /> : <Waiting />;
 }
 
-/** For most gateways this is over before it can be read. */
+/** The loading state, which usually ends before it can be read. */
 const Waiting = (): ReactNode => {
   const link = useLink();
-  // The sign-in stands over the page.
+  // The sign-in dialog covers the page.
   if (link.state === 'signed-out') return <Page title="" headline="Overview" />;
   return (
     <Page

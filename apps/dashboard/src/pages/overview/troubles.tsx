@@ -1,4 +1,4 @@
-/** What needs somebody, worst first: the same trouble of the same service is one row. */
+/** Problems that need attention, worst first. The same problem within one service is one row. */
 import type { Brake, CoordinatorsView } from '@muster/contracts';
 import { brakeSentences, type ListedMember, spellCount, troubleRows, type TroubleRow } from '@muster/explain';
 import { memo, type ReactNode } from 'react';
@@ -59,13 +59,13 @@ export const Troubles = memo(function Troubles({ coordinators }: TroublesProps):
   );
 });
 
-/** Without a majority nobody can say that they are down, and nothing goes on before they are back. */
+/** Unreachable coordinators while there is no quorum. They block all decisions, and so cannot be declared DOWN. */
 const awayOf = (group: CoordinatorsView | undefined): CoordinatorsView['coordinators'] =>
   group === undefined || group.hasQuorum
     ? []
     : group.coordinators.filter(({ state }) => state === 'silent' || state === 'shutdown');
 
-/** The headline has told already what a brake means; what remains is how long it lasts. */
+/** For a brake, shows how long it lasts, since the headline already explains it. */
 function sentenceOf({ key, sentence }: TroubleRow, brakes: readonly Brake[], nowUnixMs: number): string {
   const brake = brakes.find(({ zone }) => key === `brake ${zone ?? ''}`);
   if (brake === undefined) return sentence;

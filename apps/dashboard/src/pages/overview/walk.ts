@@ -6,10 +6,10 @@ const DIRECTIONS: Readonly<Record<string, readonly [x: number, y: number]>> = {
   ArrowDown: [0, 1],
   ArrowUp: [0, -1],
 };
-/** What is aside counts for that many times as far away. */
+/** Weight of sideways distance relative to distance in the key's direction. */
 const ASIDE = 4;
 
-/** False where the key means nothing here. */
+/** Returns false if the key is not an arrow key. */
 export function walk(map: HTMLElement, from: HTMLElement, key: string): boolean {
   const direction = DIRECTIONS[key];
   if (direction === undefined) return false;

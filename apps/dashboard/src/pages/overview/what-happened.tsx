@@ -1,4 +1,4 @@
-/** The latest changes, with those that come while one looks. */
+/** The latest changes, updated live. */
 import { memo, type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
 import { useLiveChanges } from '../../data/hooks.js';
@@ -10,7 +10,7 @@ import { happeningsOf } from './happenings.js';
 import styles from './what-happened.module.css';
 
 const ROWS = 6;
-/** Changes to make them from: one row may tell of many. Count. */
+/** Number of events to fetch. One row may combine many. */
 const PAST = 60;
 const ALL = {};
 
