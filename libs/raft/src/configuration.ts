@@ -1,8 +1,8 @@
 /**
- * Changes of the configuration: which are legal, and through which steps they go.
+ * Validates configuration changes and plans their steps.
  *
- * One voter more or less is safe in one step, since any two majorities meet; everything else goes through a joint
- * configuration (thesis 4.3).
+ * Adding or removing one voter is safe in one step, because old and new majorities overlap. A change of several voters
+ * goes through a joint configuration (thesis 4.3).
  */
 import type { Configuration, PeerId } from './types.js';
 
@@ -16,7 +16,7 @@ export interface ConfigChange {
 
 export type ChangePlan =
   | { readonly kind: 'next'; readonly config: Configuration }
-  /** In words, naming the member and the remedy. */
+  /** `reason` names the member and the remedy. */
   | { readonly kind: 'illegal'; readonly reason: string };
 
 const sorted = (peers: Iterable<PeerId>): PeerId[] => [...new Set(peers)].toSorted();
@@ -25,7 +25,7 @@ export function isJoint(config: Configuration): boolean {
   return config.outgoing.length > 0;
 }
 
-/** Everybody who gets the log: voters old and new, and learners. Sorted. */
+/** All members, sorted: current and outgoing voters, and learners. */
 export function membersOf(config: Configuration): PeerId[] {
   return sorted([...config.voters, ...config.outgoing, ...config.learners]);
 }
@@ -38,7 +38,7 @@ export function isMember(config: Configuration, peer: PeerId): boolean {
   return isVoter(config, peer) || config.learners.includes(peer);
 }
 
-/** The configuration that follows first: the last one for a simple change, a joint one otherwise. */
+/** Plans the next configuration: the final one for a simple change, a joint one otherwise. */
 export function planChange(config: Configuration, change: ConfigChange): ChangePlan {
   if (isJoint(config)) return illegal('a change of the members is under way: wait until it is committed');
   const addVoters = change.addVoters ?? [];

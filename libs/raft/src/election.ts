@@ -14,10 +14,7 @@ export function tickElection(state: State): void {
   campaign(state, 'pre');
 }
 
-/**
- * A leader that does not hear a majority steps down: it could not commit anything, and others may have elected somebody
- * else.
- */
+/** A leader steps down when it loses its majority: it cannot commit, and another leader may have been elected. */
 export function tickLeader(state: State): void {
   state.electionElapsed += 1;
   state.heartbeatElapsed += 1;
@@ -43,7 +40,7 @@ export function campaign(state: State, kind: Campaign): void {
   const { config, lastIndex, lastTerm } = state.log;
   const term = isPre ? state.term + 1 : state.term;
   for (const to of new Set([...config.voters, ...config.outgoing])) {
-    // After the write: a vote for ourselves that a crash forgets would be given twice.
+    // Sent after the write: if a crash lost our own vote, we could vote twice in this term.
     if (to !== state.id)
       state.late.push({
         kind: 'vote',
@@ -63,7 +60,7 @@ function hasActiveLeader(state: State): boolean {
   return state.role === 'leader' || state.leaderTicks < state.settings.electionTicks;
 }
 
-/** Whether to consider a vote at all: not while a leader is heard, unless that leader itself wants it. */
+/** Whether to consider a vote request. While a leader is active, only its own requests and transfers count. */
 export function isWelcome(state: State, { from, isTransfer }: MessageOf<'vote'>): boolean {
   return isTransfer || from === state.leaderId || !hasActiveLeader(state);
 }
@@ -79,7 +76,7 @@ export function onVote(state: State, message: MessageOf<'vote'>): void {
   const granted = isFree && state.log.isUpToDate(lastIndex, lastTerm);
   if (granted && !isPre) {
     state.votedFor = from;
-    // Only a real vote: granting pre-votes would keep us from ever standing ourselves.
+    // Only a real vote resets the timer. Pre-votes could otherwise keep this member from ever campaigning.
     state.electionElapsed = 0;
   }
   // A refusal carries our own term, or a candidate that lags would ask for ever.
@@ -88,7 +85,7 @@ export function onVote(state: State, message: MessageOf<'vote'>): void {
 
 export function onVoteReply(state: State, { from, isPre, granted, term }: MessageOf<'vote-reply'>): void {
   if (state.role !== (isPre ? 'pre-candidate' : 'candidate')) return;
-  // The answer to an earlier question, about a term that has begun since.
+  // Ignore a stale pre-vote for a term that has already begun.
   if (isPre && granted && term !== state.term + 1) return;
   if (!state.votes.has(from)) state.votes.set(from, granted);
   isDecided(state);

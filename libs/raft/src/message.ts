@@ -1,14 +1,14 @@
-/** What members of a group say to each other. The transport may lose, repeat, delay and reorder it. */
+/** The messages between members. The transport may lose, duplicate, delay and reorder them. */
 import type { Configuration, Entry, PeerId } from './types.js';
 
 interface Sent {
   readonly from: PeerId;
   readonly to: PeerId;
-  /** Term of the sender; of a pre-vote the term that it would begin. */
+  /** The sender's term; for a pre-vote, the term that the candidate would begin. */
   readonly term: number;
 }
 
-/** Identifies one round of heartbeats of one leader; grows. */
+/** The sequence number of a leader's heartbeat round. */
 export type Round = number;
 
 export type Message =
@@ -20,8 +20,8 @@ export type Message =
       readonly commit: number;
     })
   /**
-   * `accepted`: the log agrees up to `matchIndex`, and that is durable. Otherwise `rejectedIndex` is the `prevIndex`
-   * that did not fit, and the sender's log may agree at `hintIndex` with `hintTerm` at the latest (paper, end of 5.3).
+   * If `accepted`, the sender's log matches and is durable up to `matchIndex`. Otherwise `rejectedIndex` is the
+   * `prevIndex` that did not match, and `hintIndex` and `hintTerm` name the last possible match (paper, end of 5.3).
    */
   | (Sent & {
       readonly kind: 'append-reply';
@@ -34,10 +34,7 @@ export type Message =
   /** `commit` never exceeds what the receiver is known to have. */
   | (Sent & { readonly kind: 'heartbeat'; readonly commit: number; readonly round: Round })
   | (Sent & { readonly kind: 'heartbeat-reply'; readonly round: Round })
-  /**
-   * `isTransfer`: the leader itself asked for this election, so that loyalty to it is no reason to refuse (thesis
-   * 4.2.3).
-   */
+  /** `isTransfer`: the leader requested this election, so leader stickiness does not apply (thesis 4.2.3). */
   | (Sent & {
       readonly kind: 'vote';
       readonly isPre: boolean;
@@ -47,8 +44,8 @@ export type Message =
     })
   | (Sent & { readonly kind: 'vote-reply'; readonly isPre: boolean; readonly granted: boolean })
   /**
-   * One piece of a snapshot; `offset` in bytes of `totalBytes`. `checksum` is that of all of it: members that make a
-   * snapshot of the same index need not make the same bytes.
+   * One chunk of a snapshot, at byte `offset`. `checksum` covers the whole snapshot, because two members may produce
+   * different bytes for the same index.
    */
   | (Sent & {
       readonly kind: 'snapshot';
@@ -60,7 +57,7 @@ export type Message =
       readonly checksum: number;
       readonly chunk: Uint8Array;
     })
-  /** `nextOffset` bytes of that snapshot are held; `done` when its index is reached and durable. */
+  /** The follower holds `nextOffset` bytes of the snapshot. `done`: it has durably reached the snapshot's index. */
   | (Sent & {
       readonly kind: 'snapshot-reply';
       readonly index: number;
@@ -71,7 +68,7 @@ export type Message =
   | (Sent & { readonly kind: 'timeout-now' })
   /** A follower asks up to which index it must have applied before it may answer a linearizable read (thesis 6.4). */
   | (Sent & { readonly kind: 'read-index'; readonly requestId: number })
-  /** `index` null: ask again, there is no leader here or it cannot vouch for itself yet. */
+  /** A null `index` means retry: the sender is not the leader, or cannot serve the read yet. */
   | (Sent & { readonly kind: 'read-index-reply'; readonly requestId: number; readonly index: number | null });
 
 export type MessageOf<K extends Message['kind']> = Extract<Message, { readonly kind: K }>;

@@ -1,36 +1,33 @@
-/** Settings of one member, in ticks: how long a tick is, only the driver knows. */
+/** Settings of one member. Times are in ticks, whose length the driver defines. */
 import type { PeerId } from './types.js';
 
 export interface RaftOptions {
   readonly id: PeerId;
-  /**
-   * Ticks without a word of a leader after which an election may begin; the real time is drawn from one to two times
-   * this. Count, >= 5 heartbeats.
-   */
+  /** Minimum election timeout, at least 5 heartbeats. The actual timeout is random, up to twice this. */
   readonly electionTicks: number;
   /** Ticks between two heartbeats of a leader. Count, >= 1. */
   readonly heartbeatTicks: number;
   /** Returns a number in [0, 1). The core's only source of randomness. */
   readonly random: () => number;
-  /** Entries in one append. Bytes. Default 256 KiB. */
+  /** Maximum bytes of entries in one append. Default 256 KiB. */
   readonly appendBytesMax?: number;
-  /** Unanswered appends to one follower. Count. Default 256. */
+  /** Maximum number of unacknowledged appends per follower. Default 256. */
   readonly inFlightMax?: number;
-  /** Unanswered bytes to one follower. Default 4 MiB. */
+  /** Maximum unacknowledged bytes per follower. Default 4 MiB. */
   readonly inFlightBytesMax?: number;
-  /** Proposals that are not committed; further ones are refused. Bytes. Default 16 MiB. */
+  /** Maximum bytes of uncommitted entries; further proposals are refused. Default 16 MiB. */
   readonly uncommittedBytesMax?: number;
-  /** One piece of a snapshot. Bytes. Default 256 KiB. */
+  /** Default 256 KiB. */
   readonly snapshotChunkBytes?: number;
-  /** Entries given out to be applied at once. Bytes. Default 1 MiB. */
+  /** Maximum bytes of committed entries in one `Ready`. Default 1 MiB. */
   readonly applyBytesMax?: number;
-  /** Of the entries kept before a snapshot. Bytes. Default 64 MiB. */
+  /** Maximum bytes of entries kept before a snapshot. Default 64 MiB. */
   readonly keepBytesMax?: number;
-  /** Linearizable reads that wait; further ones are refused. Count. Default 10000. */
+  /** Maximum number of pending reads; further ones are refused. Default 10000. */
   readonly readsMax?: number;
   /**
-   * Within how many ticks an election begins once a leader was reported gone, and least ticks until the next attempt.
-   * Count. Default electionTicks / 4.
+   * After the leader is reported gone: the maximum delay of the first election, and the minimum delay of a retry.
+   * Default electionTicks / 4.
    */
   readonly goneTicksMax?: number;
 }

@@ -1,8 +1,9 @@
 /**
- * What a leader knows of one follower, and how fast it may send to it.
+ * The leader's replication state and flow control for one follower.
  *
- * `probe`: one message at a time until the logs are known to agree. `replicate`: a window of messages ahead of their
- * answers. `snapshot`: the entries it needs are gone, so it gets the snapshot, a piece at a time.
+ * - `probe`: one message at a time, until the logs are known to match.
+ * - `replicate`: messages are pipelined within a window.
+ * - `snapshot`: the needed entries were compacted, so the snapshot is sent in chunks.
  */
 import type { Snapshot } from './types.js';
 
@@ -22,21 +23,21 @@ export interface WindowLimits {
 
 export class Progress {
   state: ProgressState = 'probe';
-  /** Highest index that is known to be durable there. */
+  /** Highest index known to be durable on the follower. */
   match = 0;
   /** Next index to send. */
   next: number;
   /** Whether it has responded since the last quorum check. */
   isActive = false;
-  /** Tick at which the last message of it came. */
+  /** Tick of the follower's last message. */
   heardAtTick = 0;
   /** Latest round of heartbeats that it answered. */
   round = 0;
-  /** The snapshot that is being sent, held until it arrived, its checksum, and how many bytes of it did. */
+  /** The snapshot being sent, kept until the transfer ends, with its checksum and the acknowledged bytes. */
   snapshot: Snapshot | null = null;
   snapshotChecksum = 0;
   snapshotOffset = 0;
-  /** Tick at which the last piece of it was sent. */
+  /** Tick at which the last snapshot chunk was sent. */
   sentAtTick = 0;
   private isWaiting = false;
   private inFlight: InFlight[] = [];
@@ -71,7 +72,7 @@ export class Progress {
     this.inFlightBytes += bytes;
   }
 
-  /** A sign of life: what was sent before may be lost, so one more may be tried. */
+  /** Allows one more message, because the previous one may have been lost. */
   resume(): void {
     this.isWaiting = false;
   }
@@ -85,7 +86,7 @@ export class Progress {
     if (this.state === 'replicate' && this.isPaused) this.free(this.inFlight[0]?.lastIndex ?? 0);
   }
 
-  /** It has everything up to `index`. False when that is no news. */
+  /** Records a match up to `index`. False if that was already known. */
   matched(index: number): boolean {
     this.free(index);
     this.next = Math.max(this.next, index + 1);
@@ -96,7 +97,7 @@ export class Progress {
     return isNews;
   }
 
-  /** Its log does not fit before `rejectedIndex`; it may at `hintIndex`. False when the answer is an old one. */
+  /** Records a mismatch at `rejectedIndex`; the logs may match at `hintIndex`. False if the reply is stale. */
   rejected(rejectedIndex: number, hintIndex: number): boolean {
     if (this.state === 'replicate') {
       if (rejectedIndex <= this.match) return false;

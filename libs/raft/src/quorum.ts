@@ -10,7 +10,7 @@ function majorityIndex(voters: readonly PeerId[], matchOf: (peer: PeerId) => num
   return matches[Math.floor(voters.length / 2)] ?? 0;
 }
 
-/** Highest index that is committed by counting: in a joint configuration both halves must have it. */
+/** Highest index replicated to a majority; in a joint configuration, to both majorities. */
 export function committedIndex(config: Configuration, matchOf: (peer: PeerId) => number): number {
   return Math.min(majorityIndex(config.voters, matchOf), majorityIndex(config.outgoing, matchOf));
 }
@@ -29,14 +29,14 @@ function majorityVote(voters: readonly PeerId[], voteOf: (peer: PeerId) => boole
   return granted + missing >= needed ? 'pending' : 'lost';
 }
 
-/** How an election stands; `undefined` is a vote not heard yet. */
+/** Tallies an election; `undefined` is an outstanding vote. */
 export function voteResult(config: Configuration, voteOf: (peer: PeerId) => boolean | undefined): VoteResult {
   const halves = [majorityVote(config.voters, voteOf), majorityVote(config.outgoing, voteOf)];
   if (halves.includes('lost')) return 'lost';
   return halves.includes('pending') ? 'pending' : 'won';
 }
 
-/** True when those for whom `holds` is true are a majority, or two. */
+/** Whether `holds` is true for a majority (both majorities, if joint). */
 export function hasQuorum(config: Configuration, holds: (peer: PeerId) => boolean): boolean {
   return voteResult(config, holds) === 'won';
 }

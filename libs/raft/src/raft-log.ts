@@ -1,9 +1,8 @@
 /**
- * The log of one member in memory, from its snapshot on: entries, configurations in force, what is durable, committed,
- * handed out.
+ * A member's in-memory log: its snapshot, entries and configurations.
  *
- * Durability itself is the driver's; this only remembers how far it got. Indices: `snapshotIndex <= applied <=
- * committed <= lastIndex`.
+ * The driver writes to disk; this class only tracks how far it got. Invariant: `snapshotIndex <= applied <= committed
+ * <= lastIndex`.
  */
 import { invariant } from './invariant.js';
 import { type Configuration, type Entry, entryBytes, NO_PEERS, type Restored, type Snapshot } from './types.js';
@@ -15,15 +14,15 @@ interface ConfigAt {
 
 export class RaftLog {
   private entries: Entry[];
-  /** The entry before the first that is kept: gone, but appends still have to name its term. */
+  /** The last compacted entry. Appends still need its term. */
   private before: { readonly index: number; readonly term: number };
   private configs: ConfigAt[] = [];
   private latestSnapshot: Snapshot | null;
   private committed: number;
   private applied: number;
-  /** Up to here the log is on disk. */
+  /** Highest index on disk. */
   private durable: number;
-  /** Up to here it was given out to be written. */
+  /** Highest index given to the driver for writing. */
   private handedOut: number;
 
   constructor(restored: Restored) {
@@ -87,17 +86,17 @@ export class RaftLog {
     return this.configs.at(-1)?.config ?? NO_PEERS;
   }
 
-  /** Where the configuration in force stands in the log. */
+  /** Log index of the configuration in force. */
   get configIndex(): number {
     return this.configs.at(-1)?.index ?? 0;
   }
 
-  /** The configuration that was in force at an index; for snapshots of what is applied. */
+  /** The configuration in force at `index`. */
   configAt(index: number): Configuration {
     return this.configs.findLast((at) => at.index <= index)?.config ?? NO_PEERS;
   }
 
-  /** Term of the entry at `index`; null when it lies outside of what is kept. */
+  /** Term of the entry at `index`; null outside the retained log. */
   termAt(index: number): number | null {
     return index === this.before.index ? this.before.term : (this.at(index)?.term ?? null);
   }
@@ -137,12 +136,11 @@ export class RaftLog {
     return first;
   }
 
-  /** True when a log that ends so is at least as complete as ours (paper 5.4.1). */
+  /** Whether a log with this last entry is at least as up to date as ours (paper 5.4.1). */
   isUpToDate(lastIndex: number, lastTerm: number): boolean {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex);
   }
 
-  /** Adds entries at the end. */
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {
       invariant(entry.index === this.lastIndex + 1, 'the log grows without a gap', {
@@ -175,7 +173,7 @@ export class RaftLog {
     return true;
   }
 
-  /** What the state machine may be given now: committed and durable here. */
+  /** The next entries to apply: committed, and durable locally. */
   applicable(bytesMax: number): readonly Entry[] {
     const upTo = Math.min(this.committed, this.durable);
     if (upTo <= this.applied) return [];
@@ -202,7 +200,7 @@ export class RaftLog {
     return this.handedOut < this.lastIndex;
   }
 
-  /** Entries up to `index` are on disk; `term` tells whether they still are the ones of the log. */
+  /** Marks entries up to `index` as durable, unless `term` shows that they were replaced. */
   durableTo(index: number, term: number): void {
     if (index > this.durable && this.termAt(index) === term) this.durable = index;
   }
@@ -219,7 +217,7 @@ export class RaftLog {
     this.handedOut = snapshot.index;
   }
 
-  /** Forgets what our own snapshot holds, but for the entries from `keepFrom` on, from which slow followers are fed. */
+  /** Drops the entries that a local snapshot covers. Those from `keepFrom` on are kept for slow followers. */
   compact(snapshot: Snapshot, keepFrom: number): void {
     invariant(
       snapshot.index <= this.applied && snapshot.index >= this.snapshotIndex,

@@ -1,9 +1,9 @@
 /**
- * One member of a Raft group: messages, ticks and proposals in; what to write, send and apply out.
+ * One Raft member. It takes messages, ticks and proposals, and returns what to write, send and apply.
  *
- * No I/O, clock or chance of its own. Use: any of `tick`, `step`, `propose`...; then `ready()`; write its entries, term
- * and vote durably; send, apply; `advance()`. One `Ready` at a time. `early` messages need not wait for the write: a
- * leader sends its entries while it writes them (thesis 10.2.1), and counts itself only when it has.
+ * It has no I/O, clock or randomness of its own. After any input the driver calls `ready()`, writes entries, term and
+ * vote durably, sends, applies, and calls `advance()`. Only one `Ready` may be outstanding. A leader sends its entries
+ * as `early` messages while it writes them (thesis 10.2.1), and counts its own copy only after the write.
  */
 import { type ConfigChange, isJoint, planChange, isVoter } from './configuration.js';
 import {
@@ -39,15 +39,15 @@ import type { Configuration, Entry, HardState, PeerId, Restored, Snapshot } from
 import { entryBytes } from './types.js';
 
 export interface Ready {
-  /** Null when neither term nor vote changed, and the commit index alone is not worth a write. */
+  /** Null if unchanged. A new commit index alone is included only when entries are written anyway. */
   readonly hard: HardState | null;
   /** A snapshot that replaces log and state machine; to be written before `entries`. */
   readonly snapshot: Snapshot | null;
-  /** To be written; whatever is stored from the first index on is void. */
+  /** Entries to write. They replace all stored entries from their first index on. */
   readonly entries: readonly Entry[];
   /** May be sent before or during the write: they depend on no term or vote that is not yet durable. */
   readonly early: readonly Message[];
-  /** Must be sent after it is durable. */
+  /** Must be sent only after the write is durable. */
   readonly messages: readonly Message[];
   /** To be applied, in order. */
   readonly committed: readonly Entry[];
@@ -58,7 +58,7 @@ export type Proposed =
   | { readonly kind: 'appended'; readonly index: number; readonly term: number }
   | { readonly kind: 'transferring' }
   | { readonly kind: 'not-leader'; readonly leaderId: PeerId | null }
-  /** Too much is not committed yet, or leadership is being handed over: try again a little later. */
+  /** Retry later: earlier entries must commit first, or a leadership transfer is in progress. */
   | { readonly kind: 'busy'; readonly reason: string }
   | { readonly kind: 'refused'; readonly reason: string };
 
@@ -103,7 +103,7 @@ export class Raft {
     else tickElection(this.state);
   }
 
-  /** Takes a message; one that is not for us, or of the past, changes nothing. */
+  /** Handles a message. One that is misaddressed or has an older term changes no state. */
   step(message: Message): void {
     const { state } = this;
     if (message.to !== state.id || message.from === state.id) return;
@@ -140,8 +140,8 @@ export class Raft {
   }
 
   /**
-   * One change at a time, and none before an entry of our own term is committed (the fault of the first single-server
-   * changes).
+   * Allows one change at a time, and none before an entry of this term is committed. The second rule fixes the known
+   * bug in the original single-server changes.
    */
   changeConfig(change: ConfigChange): Proposed {
     const { state } = this;
@@ -157,7 +157,7 @@ export class Raft {
     return { kind: 'appended', index: appendConfig(state, plan.config), term: state.term };
   }
 
-  /** Hands leadership over: takes no proposals until the other has it, or an election timeout has passed. */
+  /** Starts a transfer. Proposals are refused until it completes or an election timeout has passed. */
   transferLeadership(to: PeerId): Proposed {
     const { state } = this;
     const refusal = this.refusal();
@@ -175,10 +175,7 @@ export class Raft {
     return { kind: 'transferring' };
   }
 
-  /**
-   * Asks for an index to read at; see `Ready.reads`. A request id is used once. An answer may never come: the asker has
-   * a deadline.
-   */
+  /** Requests a read index; see `Ready.reads`. Ids must be unique. Answers can be lost, so callers need a timeout. */
   requestRead(requestId: number): void {
     requestRead(this.state, requestId);
   }
@@ -255,8 +252,8 @@ export class Raft {
     const committed = state.received === null ? state.log.applicable(state.settings.applyBytesMax) : [];
     const isPromised = state.term === this.written.term && state.votedFor === this.written.votedFor;
     const hard = this.changedHardState();
-    // A single voter leads before its vote is written, and learners listen to it: a crash could make it lead the same
-    // term twice.
+    // Nothing is sent before term and vote are durable. A sole voter becomes leader before that write, so after a crash
+    // its learners could otherwise see it lead the same term twice.
     const [early, messages] = isPromised ? [state.early, state.late] : [[], [...state.early, ...state.late]];
     const ready: Ready = {
       hard,
@@ -406,7 +403,7 @@ export class Raft {
     const { term, votedFor, log } = this.state;
     const { written } = this;
     const mustWrite = term !== written.term || votedFor !== written.votedFor;
-    // The commit index rides along with what is written anyway.
+    // The commit index is saved only when a write happens anyway.
     if (!mustWrite && !(log.hasUnwritten && log.commitIndex !== written.commit)) return null;
     return { term, votedFor, commit: log.commitIndex };
   }

@@ -1,4 +1,4 @@
-/** How a leader brings its log to the others, and how they take it (paper 5.3, thesis 10.2). */
+/** Log replication, for both leader and follower (paper 5.3, thesis 10.2). */
 import { isJoint, isVoter, leaveJoint } from './configuration.js';
 import type { MessageOf } from './message.js';
 import type { Progress } from './progress.js';
@@ -8,7 +8,7 @@ import { sendSnapshot } from './send-snapshot.js';
 import { becomeFollower, hearFollower, hearLeader, type State, syncPeers } from './state.js';
 import { type Configuration, type Entry, entryBytes, type PeerId } from './types.js';
 
-/** The first entry of a term: without it nothing of earlier terms is known to be committed (paper, section 8). */
+/** Appends the term's initial no-op, which commits the entries of earlier terms (paper, section 8). */
 export function beginTerm(state: State): void {
   state.uncommittedBytes = state.log.bytesBetween(state.log.commitIndex + 1, state.log.lastIndex);
   appendOwn(state, [{ index: state.log.lastIndex + 1, term: state.term, kind: 'noop' }]);
@@ -32,7 +32,7 @@ function broadcastAppend(state: State): void {
   for (const [peer, progress] of state.peers) if (peer !== state.id) fill(state, peer, progress);
 }
 
-/** One round; also the question "am I still the leader?" that reads wait for. */
+/** Starts a heartbeat round, which also confirms leadership for pending reads. */
 export function broadcastHeartbeat(state: State): void {
   state.heartbeatElapsed = 0;
   state.isRoundDue = false;
@@ -103,13 +103,13 @@ export function onAppendReply(state: State, message: MessageOf<'append-reply'>):
       fill(state, message.from, progress);
     return;
   }
-  // What it has beyond our log is of no leader, and will be overwritten.
+  // Entries beyond the end of the leader's log are stale and will be overwritten.
   const isNews = progress.matched(Math.min(message.matchIndex, state.log.lastIndex));
   if ((!isNews || !maybeCommit(state)) && progress.next <= state.log.lastIndex) fill(state, message.from, progress);
   if (state.transferTo === message.from && progress.match === state.log.lastIndex) handOver(state, message.from);
 }
 
-/** Asks a member that has everything to stand for election at once (thesis 3.10). */
+/** Tells an up-to-date member to start an election at once (thesis 3.10). */
 export function handOver(state: State, to: PeerId): void {
   state.early.push({ kind: 'timeout-now', from: state.id, to, term: state.term });
 }
@@ -124,7 +124,7 @@ export function onHeartbeatReply(state: State, { from, round }: MessageOf<'heart
   const progress = state.peers.get(from);
   if (state.role !== 'leader' || progress === undefined) return;
   hearFollower(state, progress);
-  // What was sent may be lost. A piece of a snapshot is large: it is given the time of an election to arrive.
+  // Resend, in case a message was lost. A snapshot chunk is large, so it gets one election timeout to arrive.
   if (progress.state !== 'snapshot' || state.ticks - progress.sentAtTick >= state.settings.electionTicks)
     progress.resume();
   progress.freeOldest();
@@ -134,7 +134,7 @@ export function onHeartbeatReply(state: State, { from, round }: MessageOf<'heart
   releaseReads(state);
 }
 
-/** Our own write is done: it counts like anybody else's answer. */
+/** Counts the leader's completed write like a follower's acknowledgement. */
 export function ownDurable(state: State): void {
   if (state.role !== 'leader') return;
   const isNews = state.peers.get(state.id)?.matched(state.log.durableIndex) ?? false;
@@ -142,8 +142,8 @@ export function ownDurable(state: State): void {
 }
 
 /**
- * Only entries of our own term are committed by counting; older ones with them (paper 5.4.2, figure 8). Tells the
- * others; says whether it did.
+ * Advances and broadcasts the commit index; true if it moved. Only entries of this term commit by counting replicas.
+ * Older entries commit with them (paper 5.4.2, figure 8).
  */
 export function maybeCommit(state: State): boolean {
   const { log, peers } = state;
@@ -153,7 +153,7 @@ export function maybeCommit(state: State): boolean {
   state.uncommittedBytes -= log.bytesBetween(before + 1, index);
   log.commitTo(index);
   const isCommitted = log.configIndex <= index;
-  // It may have been committed by an earlier leader that did not live to end it.
+  // This also completes a joint configuration that an earlier leader committed.
   if (isCommitted && isJoint(log.config)) {
     appendConfig(state, leaveJoint(log.config));
     return true;

@@ -1,6 +1,6 @@
 /**
- * The next piece of a snapshot, for a follower that needs entries which are gone. One snapshot is sent to its end,
- * though newer ones be made.
+ * Sends the next snapshot chunk to a follower that needs compacted entries. A transfer continues with the same snapshot
+ * even if a newer one exists.
  */
 import { checksumOf } from './checksum.js';
 import { invariant } from './invariant.js';

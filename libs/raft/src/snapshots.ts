@@ -1,7 +1,4 @@
-/**
- * How a follower takes a snapshot, and what its leader makes of the answers (paper, section 7). Pieces that were taken
- * are not sent again.
- */
+/** Handles snapshot chunks and their replies (paper, section 7). Acknowledged chunks are not resent. */
 import { checksumOf } from './checksum.js';
 import type { MessageOf } from './message.js';
 import { fill, maybeCommit } from './replication.js';
@@ -13,7 +10,7 @@ export function onSnapshot(state: State, message: MessageOf<'snapshot'>): void {
   hearLeader(state, from);
   if (index <= log.commitIndex) return reply(state, message, { nextOffset: message.totalBytes, done: true });
   if (log.termAt(index) === indexTerm) {
-    // We have all of it as entries: nothing needs to be replaced.
+    // The log already contains the entries that the snapshot covers.
     log.commitTo(index);
     return reply(state, message, { nextOffset: message.totalBytes, done: true });
   }

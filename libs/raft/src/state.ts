@@ -1,5 +1,5 @@
 /**
- * What a member remembers besides its log, and the ways in which its role changes.
+ * A member's state and its role transitions.
  *
  * Each part of the algorithm (election, replication, reads, snapshots) is a file of functions over this state.
  */
@@ -21,7 +21,7 @@ export interface PendingRead {
   readonly round: number;
 }
 
-/** The answer to a read: what must be applied before it is served, or null when it has to be asked again. */
+/** `index` must be applied before the read is served. Null means retry. */
 export interface ReadAnswer {
   readonly requestId: number;
   readonly index: number | null;
@@ -56,11 +56,11 @@ export interface State {
   /** Drawn anew whenever the role changes. */
   electionTimeout: number;
   readonly votes: Map<PeerId, boolean>;
-  /** Of everybody that gets the log; as a leader only. */
+  /** Leader only: the replication progress of each member. */
   readonly peers: Map<PeerId, Progress>;
-  /** Index of the first entry of our term; as a leader only. */
+  /** Leader only: index of the first entry of this term. */
   termStartIndex: number;
-  /** In our log and not committed; as a leader only. */
+  /** Leader only. */
   uncommittedBytes: number;
   transferTo: PeerId | null;
   transferElapsed: number;
@@ -138,7 +138,7 @@ export function becomeFollower(state: State, term: number, leaderId: PeerId | nu
   state.leaderId = leaderId;
 }
 
-/** Asks whether an election could be won, without disturbing anybody: neither term nor vote change (thesis 9.6). */
+/** Starts a pre-vote, which tests for a majority without changing term or vote (thesis 9.6). */
 export function becomePreCandidate(state: State): void {
   forgetRole(state);
   state.role = 'pre-candidate';
@@ -173,7 +173,7 @@ function forgetRole(state: State): void {
   state.peers.clear();
   state.transferTo = null;
   state.isRoundDue = false;
-  // Whoever waits for an answer asks the next leader, under another request id.
+  // Fail pending reads. Their callers retry at the next leader with a new request id.
   for (const read of state.pendingReads) answerRead(state, read.from, { requestId: read.requestId, index: null });
   state.pendingReads = [];
 }

@@ -1,16 +1,13 @@
 /**
- * What a Raft group is made of: entries, configurations, snapshots, what must survive a crash.
+ * Raft's data types: entries, configurations, snapshots and durable state.
  *
- * Figures and names follow Ongaro's paper and thesis. Types only.
+ * Figures and names follow Ongaro's paper and thesis.
  */
 
-/** Stable name of one member of the group; its address is the transport's business. */
+/** Stable name of a member. Only the transport knows its address. */
 export type PeerId = string;
 
-/**
- * Who belongs to the group. While `outgoing` is not empty two majorities must agree: one of `voters`, one of `outgoing`
- * (thesis 4.3).
- */
+/** The group's members. While `outgoing` is not empty, both sets of voters need a majority (thesis 4.3). */
 export interface Configuration {
   /** Sorted. */
   readonly voters: readonly PeerId[];
@@ -40,7 +37,7 @@ export interface HardState {
   readonly term: number;
   /** Whom this member voted for in that term; null for nobody. */
   readonly votedFor: PeerId | null;
-  /** Highest index known to be committed. It may lag: it is a help at restart, not a promise. */
+  /** Highest index known to be committed. It is only a hint for restarts, and may lag. */
   readonly commit: number;
 }
 
@@ -75,7 +72,7 @@ export function founded(config: Configuration): Restored {
   };
 }
 
-/** Bytes that an entry takes on the wire and on disk, about. */
+/** Approximate size of an entry on the wire and on disk. */
 export function entryBytes(entry: Entry): number {
   const head = 24;
   switch (entry.kind) {
