@@ -20,6 +20,6 @@ export interface Application extends StateMachine {
 export interface Applied {
   readonly index: number;
   readonly term: number;
-  /** What the state machine answered. */
+  /** The result of `StateMachine.apply`. */
   readonly result: unknown;
 }

@@ -7,7 +7,7 @@ export interface ContactTimeouts {
   readonly touchMs: number;
 }
 
-/** Some heartbeats and their answers, of which one may be lost. */
+/** Long enough for several heartbeats and replies, even if one is lost. */
 const HEARTBEATS = 4;
 const HEARD_MS_MIN = 300;
 const TOUCH_MS_MIN = 1000;

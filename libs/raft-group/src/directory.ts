@@ -76,7 +76,6 @@ export function applyDirectory(directory: Directory, command: DirectoryCommand):
   }
 }
 
-/** Version that the agreed state has. */
 export function stateVersionOf({ version = 1 }: Directory): number {
   return version;
 }

@@ -48,7 +48,7 @@ function nextRemoval({ directory: { peers }, config, ready, steady }: Omit<DutyF
     const successor = peers.find(
       (peer) => peer.replaces === nodeId && !peer.leaving && config.learners.includes(peer.nodeId),
     );
-    // It hands its vote over in one step, which no crash can leave half done.
+    // Swap the two in one change, so that a crash cannot leave it half done.
     if (successor !== undefined) {
       if (ready.has(successor.nodeId))
         return { kind: 'change', change: { addVoters: [successor.nodeId], remove: [nodeId] } };

@@ -14,7 +14,7 @@ import type { Newcomer } from './directory.js';
 export interface Unformed extends Newcomer {
   readonly cluster: string;
   readonly expect: number;
-  /** Highest version of the agreed state that it reads. Absent: 1. */
+  /** Highest supported state version. Default 1. */
   readonly stateVersionMax?: number;
 }
 
@@ -31,7 +31,7 @@ interface Seen {
   readonly clusterIdOf: ClusterIdOf;
   readonly self: Unformed;
   readonly promise: FoundingPromise | null;
-  /** Others that could found with us, of any `expect`. */
+  /** Other coordinators without a group, whatever their `expect`. */
   readonly unformed: readonly RaftIntroduction[];
   readonly formed: readonly RaftIntroduction[];
 }

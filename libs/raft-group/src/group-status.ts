@@ -10,7 +10,7 @@ export interface Own {
   readonly storeId: string;
   readonly httpUrl: string;
   readonly raftUrl: string;
-  /** Highest version of the agreed state that is read here. */
+  /** Highest supported state version. */
   readonly stateVersionMax: number;
 }
 

@@ -31,13 +31,13 @@ export class KnownPeers {
     this.changed();
   }
 
-  /** The log brought another directory. */
+  /** Records a new directory from the log. */
   agreed(directory: Directory): void {
     this.directory = directory;
     this.changed();
   }
 
-  /** It connected to us, and said where it listens. */
+  /** Records the address that a connecting peer advertised. */
   connected(nodeId: string, address: string): void {
     this.whereabouts.connected(this.directory, nodeId, address);
   }

@@ -6,9 +6,9 @@
  */
 import { committedIndex, type Configuration, type Message, type PeerId } from '@muster/raft';
 
-/** Rounds whose answers may still come. Count. */
+/** Number of heartbeat rounds whose send times are kept. */
 const ROUNDS_MAX = 1024;
-/** Share of a new sample in the smoothed round trip, as TCP takes it. */
+/** Weight of a new sample in the smoothed round-trip time, as in TCP. */
 const SMOOTHING = 1 / 8;
 
 export interface Contact {
@@ -24,7 +24,7 @@ export class PeerContacts {
   private readonly sentAtMs = new Map<number, number>();
   private term = 0;
 
-  /** Heartbeats that are about to be sent. */
+  /** Records the send time of outgoing heartbeats. */
   sending(messages: readonly Message[], nowMs: number): void {
     for (const message of messages) {
       if (message.kind !== 'heartbeat' || this.sentAtMs.has(message.round)) continue;
@@ -36,7 +36,7 @@ export class PeerContacts {
     }
   }
 
-  /** `term` is ours, after the message was taken. */
+  /** `term` is the local term after the message was handled. */
   heard(message: Message, term: number, nowMs: number): void {
     if (term !== this.term) {
       this.term = term;

@@ -1,4 +1,4 @@
-/** Whom the transport of a member calls, and whose connections it accepts. */
+/** The peers that a member's transport dials and accepts. */
 import type { PeerId } from '@muster/raft';
 import { unsupportedVersion } from './state-version.js';
 

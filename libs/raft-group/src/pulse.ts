@@ -20,24 +20,23 @@ export interface TransportCounters {
 export interface PeerPulse {
   readonly id: PeerId;
   readonly voter: boolean;
-  /** Highest entry that it is known to hold; null where only the leader knows. */
+  /** Highest index that the peer is known to hold; null except at the leader. */
   readonly match: number | null;
   /** When its latest message came, by `Timers.nowMs`; null when none did. */
   readonly heardAtMs: number | null;
-  /** Round trip of a heartbeat, smoothed; null where only the leader knows. */
+  /** Smoothed round-trip time of heartbeats; null except at the leader. */
   readonly rttMs: number | null;
   readonly isConnected: boolean;
 }
 
-/** What the loop counts, from its start. */
+/** Counters since the loop started. */
 export interface LoopCounts {
-  /** Terms that this member tried to begin. */
+  /** Elections that this member started, excluding pre-votes. */
   elections: number;
-  /** Times that another leader was seen than the one before. */
+  /** Times that a different member became leader. */
   leaderChanges: number;
-  /** Times that this member ceased to lead. */
   stepDowns: number;
-  /** Times that it asked another to lead because of its disk. */
+  /** Leadership transfers started because of a slow or nearly full disk. */
   diskHandovers: number;
   /** Durable writes, the sum of their times, the longest of them, and the bytes of their entries. */
   writes: number;
@@ -46,7 +45,7 @@ export interface LoopCounts {
   writeBytes: number;
   /** Times that the loop stalled for so long that it skipped ticks. */
   stalls: number;
-  /** Snapshots of our own, and those that came from a leader. */
+  /** Local snapshots, and those received from a leader. */
   snapshotsMade: number;
   snapshotsReceived: number;
 }
@@ -168,14 +167,14 @@ export function pulseOf({
 
 /** A pulse with its current age, so that a stalled loop does not appear to be in contact. */
 export interface AgedPulse extends Pulse {
-  /** Null when nobody was ever in touch. Milliseconds. */
+  /** Milliseconds since `contactAtMs`; null before the first contact. */
   readonly contactAgeMs: number | null;
   readonly hasQuorum: boolean;
 }
 
 /**
- * After two election timeouts without contact a leader has stepped down, or would have if its loop ran; and a follower
- * has left its leader.
+ * Quorum counts as lost after two election timeouts without contact. By then a leader has stepped down, unless its loop
+ * is stalled, and a follower has dropped its leader.
  */
 export function agedAt(pulse: Pulse, nowMs: number, electionTimeoutMs: number): AgedPulse {
   const contactAgeMs = pulse.contactAtMs === null ? null : Math.max(0, nowMs - pulse.contactAtMs);

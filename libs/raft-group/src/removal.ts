@@ -1,7 +1,7 @@
 /** Whether the group can do without a member. Pure. */
 import type { RaftStatus } from '@muster/raft';
 
-/** Why it cannot be removed now, in words; null when it can. `status` is the leader's. */
+/** Why the member cannot be removed now; null if it can. `status` is the leader's. */
 export function removalRefusal(
   { id, config, peers }: Pick<RaftStatus, 'id' | 'config' | 'peers'>,
   nodeId: string,

@@ -40,7 +40,7 @@ export interface Reader {
   readonly trouble: string;
 }
 
-/** Why the state cannot have that version now, in words for an operator; null when it can. */
+/** Why the state cannot be raised to version `to` now, for an operator; null if it can. */
 export function upgradeRefusal(to: number, readers: readonly Reader[]): string | null {
   const reasons = readers.flatMap(({ nodeId, versionMax, trouble }) => {
     if (versionMax === null)

@@ -23,7 +23,7 @@ interface Leading {
   readonly nodeId: string;
   readonly storeId: string;
   readonly raftUrl: string;
-  /** The store that we knew under this name then; null for none. */
+  /** The directory's store id for this name at that time, or null. */
   readonly before: string | null;
 }
 
@@ -34,7 +34,7 @@ export class Whereabouts {
   /** A leader that our copy of the directory does not list yet. */
   private leading: Leading | null = null;
 
-  /** It connected to us, and said where it listens. */
+  /** Records the address that a connecting peer advertised. */
   connected(directory: Directory, nodeId: string, address: string): void {
     const peer = peerNamed(directory, nodeId);
     const raftUrl = `${RAFT}${address}`;
