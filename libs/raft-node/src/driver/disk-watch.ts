@@ -29,7 +29,7 @@ export class DiskWatch {
     if (this.slowAtMs.length > SLOW_WRITES) this.slowAtMs.shift();
   }
 
-  /** Why a leader should hand over now, in words; null when it should not. */
+  /** Why the leader should hand over now; null if it should not. */
   trouble(nowMs: number): string | null {
     if (nowMs - this.toldAtMs < PAUSE_MS) return null;
     const { slowMs, lowWaterBytes } = this.limits;

@@ -1,4 +1,4 @@
-/** What the main thread and the thread of the Raft loop say to each other: each posts arrays of these, in order. */
+/** Messages between the main thread and the Raft thread. Both post them in ordered batches. */
 import type { ConfigChange, Configuration, PeerId, RaftStatus } from '@muster/raft';
 import type { LoopCounts, Peers, Pulse, Role, TransportCounters } from '@muster/raft-group';
 import type { Credentials, TlsOptions } from '../transport/channel.js';
@@ -11,9 +11,9 @@ export interface LoopSetup {
   readonly tls: TlsOptions | null;
   readonly storePath: string;
   readonly host: string;
-  /** 0 for any that is free. */
+  /** 0 picks a free port. */
   readonly port: number;
-  /** How others reach us; null for host and port. */
+  /** The address that peers dial; null to use `host` and `port`. */
   readonly advertise: string | null;
   readonly peers: Peers;
   /** The founding members, identical on each of them. Null to join a group, or to continue with the stored one. */
@@ -21,13 +21,13 @@ export interface LoopSetup {
   readonly tickMs: number;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  /** Entries kept before a snapshot, from which slow members are fed. Count. */
+  /** Number of entries kept before a snapshot, for slow members. */
   readonly keepEntries: number;
-  /** Free space under which a leader hands over while it still can write. Bytes. */
+  /** A leader hands over when its free disk space falls below this, while it can still write. */
   readonly lowWaterBytes: number;
   /** Limit of entries that wait for the main thread, besides those restored at the start. It bounds memory. */
   readonly unappliedMax: number;
-  /** Highest version of the agreed state that is read here. */
+  /** Highest supported state version. */
   readonly stateVersionMax: number;
 }
 
@@ -68,7 +68,7 @@ export type FromLoop =
   | { readonly kind: 'started'; readonly address: string; readonly storeId: string; readonly appliedIndex: number }
   | { readonly kind: 'restore'; readonly index: number; readonly data: Uint8Array }
   | { readonly kind: 'apply'; readonly entries: readonly AppliedEntry[] }
-  /** In this order, from `index` on. */
+  /** The requests `ids` got consecutive indices, starting at `index`. */
   | { readonly kind: 'appended'; readonly ids: readonly number[]; readonly index: number; readonly term: number }
   | { readonly kind: 'denied'; readonly id: number; readonly why: Refusal }
   | { readonly kind: 'transferring' | 'compacted'; readonly id: number }

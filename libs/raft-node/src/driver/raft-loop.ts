@@ -88,7 +88,7 @@ export class RaftLoop {
     this.transport = this.makeTransport();
   }
 
-  /** Throws when the store cannot be used, or the port not be listened on. */
+  /** Throws if the store or the port cannot be opened. */
   static async start(setup: LoopSetup, post: (messages: readonly FromLoop[]) => void): Promise<RaftLoop> {
     const store = RaftStore.open(setup.storePath, setup.stateVersionMax);
     try {

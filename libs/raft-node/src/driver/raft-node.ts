@@ -1,8 +1,8 @@
 /**
- * A member of a Raft group, as the main thread sees it: proposes, reads, applies. The group itself is run in a worker
- * thread, so that a busy main thread misses no heartbeat.
+ * The main thread's interface to a Raft member: it proposes, reads and applies. Raft itself runs in a worker thread, so
+ * that a busy main thread delays no heartbeat.
  *
- * Every answer has a deadline. What a proposal gets is what the state machine said when its entry was applied here.
+ * Every request has a timeout. A proposal resolves with the local state machine's result.
  */
 import { systemTimers, type Timers } from '@muster/base';
 import type { ConfigChange, PeerId } from '@muster/raft';
@@ -39,12 +39,12 @@ export type NodeOptions = Omit<
   Partial<LoopSetup> & {
     /** Applied entries after which a snapshot is made. Count. Default 10000. */
     readonly snapshotEntries?: number;
-    /** Bytes of such entries after which one is made as well. Default 64 MiB. */
+    /** Bytes of applied entries that also trigger a snapshot. Default 64 MiB. */
     readonly snapshotBytes?: number;
     readonly onRole?: (role: Role) => void;
     readonly onAddress?: (nodeId: PeerId, address: string) => void;
     readonly onTrouble?: (text: string) => void;
-    /** The member has stopped for good: restart the process, which reads everything anew. */
+    /** The member has stopped permanently. Restart the process to reload its state. */
     readonly onFailed: (text: string) => void;
   };
 
@@ -97,7 +97,7 @@ export class RaftNode {
   private readonly timers: Timers;
   private readonly setup: LoopSetup;
   private readonly requests = new Map<number, PendingRequest>();
-  /** By the index at which a proposal was appended. */
+  /** Request ids of proposals, by log index. */
   private readonly atIndex = new Map<number, number>();
   private readonly toApply = new ReadsToApply();
   private toldApplied = 0;
@@ -178,10 +178,7 @@ export class RaftNode {
     return this.ask((id) => ({ kind: 'change', id, change }), timeoutMs, 'the change was not committed');
   }
 
-  /**
-   * Resolves when everything is applied here that was committed anywhere when it was called: what is read then is
-   * linearizable.
-   */
+  /** Resolves once all entries committed before the call are applied locally. A read is then linearizable. */
   async read(timeoutMs = TIMEOUT_MS): Promise<number> {
     const endMs = this.timers.nowMs() + timeoutMs;
     for (;;) {
@@ -234,14 +231,12 @@ export class RaftNode {
     this.post({ kind: 'credentials', credentials });
   }
 
-  /** Up to here the state machine has applied the log. */
+  /** Highest index that the state machine has applied. */
   get applied(): number {
     return this.appliedIndex;
   }
 
-  /**
-   * Makes a snapshot of what is applied, and lets the log before it go. Resolves with its index when it is on the disk.
-   */
+  /** Snapshots the applied state and compacts the log. Resolves with the snapshot's index once it is durable. */
   async compact(timeoutMs = TIMEOUT_MS): Promise<number> {
     while (this.taking !== null) await this.taking;
     const taken = await this.taken();
@@ -250,7 +245,7 @@ export class RaftNode {
     return taken.index;
   }
 
-  /** Without handing over; see `transfer`. */
+  /** Does not hand leadership over; see `transfer`. */
   async stop(): Promise<void> {
     if (this.stopped !== null) return;
     this.end('it was stopped');
@@ -271,7 +266,7 @@ export class RaftNode {
     });
   }
 
-  /** A snapshot as of now, one at a time; null when the member stops meanwhile. */
+  /** Takes a snapshot; only one may be in progress. Null if the member stops meanwhile. */
   private taken(): Promise<TakenSnapshot | null> {
     this.taking = this.take().finally(() => (this.taking = null));
     return this.taking;
@@ -395,7 +390,7 @@ export class RaftNode {
     else request.failed(error);
   }
 
-  /** A state machine that throws would differ from the others if it went on. */
+  /** Stops the member if the state machine throws, because its state could diverge. */
   private attempt(work: () => void): void {
     if (this.stopped !== null) return;
     try {

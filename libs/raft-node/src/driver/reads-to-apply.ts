@@ -1,7 +1,4 @@
-/**
- * Reads that have their index and wait until it is applied here. Those that nobody waits for any more are forgotten by
- * `forget`.
- */
+/** Reads that wait until their read index is applied locally. `forget` removes abandoned ones. */
 export class ReadsToApply {
   private readonly idsAt = new Map<number, Set<number>>();
 
@@ -16,7 +13,7 @@ export class ReadsToApply {
     if (ids?.delete(id) === true && ids.size === 0) this.idsAt.delete(index);
   }
 
-  /** Takes out what may be answered once everything up to `appliedIndex` is applied. */
+  /** Removes and returns the reads whose index is at most `appliedIndex`. */
   reached(appliedIndex: number): { readonly index: number; readonly ids: readonly number[] }[] {
     const done: { readonly index: number; readonly ids: readonly number[] }[] = [];
     for (const [index, ids] of this.idsAt) {

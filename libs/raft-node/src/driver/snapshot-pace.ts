@@ -1,10 +1,10 @@
-/** When to make the next snapshot of the state machine. Pure: entries and times go in. */
+/** Decides when the next snapshot is due. Pure: the caller supplies the time. */
 
 /** Largest share of the main thread's time that automatic snapshots may take. */
 const SHARE_MAX = 1 / 20;
 
 export interface PaceLimits {
-  /** Entries applied after which one is due. Count. */
+  /** Number of applied entries after which a snapshot is due. */
   readonly entries: number;
   /** The same limit in bytes of entries. If the state is larger, its size is the limit. */
   readonly bytes: number;

@@ -11,9 +11,9 @@ export interface SaveOrder {
 }
 
 export interface SavingPorts {
-  /** Writes a part durably; that alone changes nothing. */
+  /** Writes a part durably. It has no effect until `finish`. */
   stage(index: number, part: number, bytes: Uint8Array): void;
-  /** Makes it the snapshot, unless there is a later one. */
+  /** Makes this the current snapshot, unless a later one exists. */
   finish(index: number, data: Uint8Array): void;
   /** Deletes some obsolete rows; false when none are left. */
   sweep(): boolean;

@@ -10,7 +10,7 @@ const SLICE_MS = 5;
 
 export interface Taken {
   readonly data: Uint8Array;
-  /** Time that the thread was held, in all slices together. Milliseconds. */
+  /** Total time for which the slices blocked the thread. */
   readonly heldMs: number;
 }
 
@@ -37,7 +37,7 @@ export async function takeSnapshot(
   return { data: joined(pieces), heldMs };
 }
 
-/** All of it at once. */
+/** Collects a snapshot synchronously. */
 export function wholeSnapshot(snapshot: Uint8Array | SnapshotPieces): Uint8Array {
   if (snapshot instanceof Uint8Array) return snapshot;
   const pieces: Uint8Array[] = [];
@@ -45,7 +45,7 @@ export function wholeSnapshot(snapshot: Uint8Array | SnapshotPieces): Uint8Array
   return joined(pieces);
 }
 
-/** An array of its own, because it is handed to another thread as a whole. */
+/** The result owns its buffer, because the whole buffer is posted to another thread. */
 function joined(pieces: readonly Uint8Array[]): Uint8Array {
   const data = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.byteLength, 0));
   let offset = 0;

@@ -1,4 +1,4 @@
-/** The Raft loop in a thread of its own. Nothing but the wiring; loaded by `RaftNode`. */
+/** Entry point of the worker thread that `RaftNode` starts for the Raft loop. */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { FromLoop, LoopSetup, ToLoop } from './messages.js';
 import { RaftLoop } from './raft-loop.js';

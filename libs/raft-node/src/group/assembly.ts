@@ -8,7 +8,7 @@ export interface Part {
   /** Id of the command, chosen by the proposer. */
   readonly id: string;
   readonly part: number;
-  /** Parts in all. */
+  /** Total number of parts. */
   readonly of: number;
   readonly bytes: Uint8Array;
 }
@@ -27,9 +27,9 @@ export type Assembled =
   | { readonly kind: 'lost'; readonly assembly: Assembly | null }
   | { readonly kind: 'whole'; readonly bytes: Uint8Array };
 
-/** One entry. Bytes. */
+/** Maximum payload of one entry. */
 export const PART_BYTES = 256 * 1024;
-/** A command may have so many parts: 1 GiB. Count. */
+/** Maximum parts per command: 1 GiB in total. */
 export const PARTS_MAX = 4096;
 
 export function partsOf(id: string, data: Uint8Array): Part[] {

@@ -9,6 +9,6 @@ export function clusterIdOf(cluster: string, members: readonly Pick<Newcomer, 'n
   const hex = createHash('sha256')
     .update(JSON.stringify([cluster, stores]))
     .digest('hex');
-  // A UUID of version 8: made by a rule of our own.
+  // Formatted as a version 8 (custom) UUID.
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 }

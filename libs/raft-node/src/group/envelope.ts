@@ -6,14 +6,14 @@ import type { Assembly, Part } from './assembly.js';
 export type Enveloped =
   | { readonly kind: 'application'; readonly data: Uint8Array }
   | { readonly kind: 'directory'; readonly command: DirectoryCommand }
-  /** Of a command of the application. */
+  /** One part of a large application command. */
   | { readonly kind: 'part'; readonly part: Part };
 
 export interface GroupState {
   readonly directory: Directory;
   /** The parts of an incomplete command. */
   readonly assembly: Assembly | null;
-  /** Null before the application had any. */
+  /** Null until the application has state. */
   readonly application: Uint8Array | null;
 }
 
@@ -43,7 +43,7 @@ export function partEntry({ bytes, ...head }: Part): Uint8Array {
   return Buffer.concat([Uint8Array.of(PART), withLength(head), bytes]);
 }
 
-/** The entry after which only this member is left, and the stores of the others never come back. */
+/** The entry that removes all other members and bans their stores. */
 export function soleSurvivor(nodeId: string): Uint8Array {
   return directoryEntry({ kind: 'sole', nodeId });
 }

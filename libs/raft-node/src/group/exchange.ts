@@ -18,9 +18,9 @@ export interface Answer {
 
 /** How coordinators at `https://` are reached. */
 export interface HttpsAccess {
-  /** Options for `node:https`: whom to trust, and what to show. Asked for each connection. */
+  /** Trusted CAs and client certificate, as options for `node:https`. Called for each connection. */
   readonly connect: () => object;
-  /** What an error means, in plain words; null for one that has nothing to do with TLS. */
+  /** Explains a TLS error; null for other errors. */
   readonly fault: (error: unknown) => string | null;
 }
 

@@ -19,7 +19,7 @@ export interface Formed {
   readonly peers: readonly Newcomer[];
 }
 
-/** What forming counts. */
+/** Initial values of the formation counters. */
 export const NO_FORMATION = { formationRounds: 0, joinsRefused: 0 };
 const ROUND_MS = 300;
 /** Shorter rounds after a promise: only a few answers are missing before the first election. */
@@ -33,7 +33,7 @@ const PROMISE = 'promise';
 export class Forming {
   /** `joining` once a group was found. */
   state: 'forming' | 'joining' = 'forming';
-  /** In words, what is waited for. */
+  /** Describes what formation is waiting for. */
   detail = 'looks for other coordinators';
   readonly counts = { ...NO_FORMATION };
   private promised: FoundingPromise | null;
@@ -53,7 +53,7 @@ export class Forming {
     return this.promised;
   }
 
-  /** Null when it was told to end before there was a group. */
+  /** Resolves with null if aborted before there is a group. */
   async run(signal: AbortSignal): Promise<Formed | null> {
     while (!signal.aborted) {
       this.counts.formationRounds += 1;

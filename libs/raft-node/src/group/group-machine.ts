@@ -1,4 +1,4 @@
-/** One state machine out of two: the directory of the members, and what the application keeps. */
+/** Combines the member directory and the application into one state machine. */
 import {
   type Application,
   applyDirectory,
@@ -14,12 +14,12 @@ import {
 import { assemble, type Assembly, stillOf } from './assembly.js';
 import { openEntry, openSnapshot, sealSnapshot } from './envelope.js';
 
-/** What applying a directory entry answers: why it was refused, or null. */
+/** The result of a directory entry: the reason for a refusal, or null. */
 export interface DirectoryAnswer {
   readonly refused: string | null;
 }
 
-/** What applying a part of a command answers, unless it was the last one. */
+/** The result of a part that does not complete its command. */
 export interface PartAnswer {
   readonly isLost: boolean;
 }
@@ -34,7 +34,7 @@ export class GroupMachine implements StateMachine {
   constructor(
     private readonly application: Application,
     private readonly onDirectory: (directory: Directory) => void,
-    /** Highest version of the state that is read here. */
+    /** Highest supported state version. */
     private readonly versionMax = STATE_VERSION_MAX,
   ) {}
 
@@ -98,7 +98,7 @@ export class GroupMachine implements StateMachine {
   }
 }
 
-/** The application's state is what comes last. */
+/** The application's state comes last in a snapshot. */
 function* following(head: Uint8Array, pieces: SnapshotPieces): SnapshotPieces {
   yield head;
   for (let next = pieces.next(); next.done !== true; next = pieces.next()) yield next.value;

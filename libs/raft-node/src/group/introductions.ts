@@ -35,7 +35,7 @@ export type JoinOutcome =
 const TIMEOUT_MS = 1500;
 /** A join is answered once it is committed. */
 const JOIN_TIMEOUT_MS = 6000;
-/** Addresses that are asked at once. Count. */
+/** Maximum number of addresses queried per round. */
 const ADDRESSES_MAX = 64;
 const CONFLICT = 409;
 

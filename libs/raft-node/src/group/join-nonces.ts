@@ -9,7 +9,7 @@ import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
 export type Redemption = 'accepted' | 'unknown' | 'expired' | 'used' | 'exhausted';
 
-/** How long a nonce holds: a joiner uses it at once. Milliseconds. */
+/** Lifetime of a nonce. Short, because a joining node uses it at once. */
 export const JOIN_NONCE_MS = 10_000;
 /** Limit of stored nonces. Further requests are refused until some have expired. */
 export const JOIN_NONCES_USED_MAX = 1000;
@@ -22,7 +22,7 @@ export class JoinNonces {
   /** `key` is private to this process, so nonces of other processes are rejected. */
   constructor(private readonly key: Uint8Array = randomBytes(32)) {}
 
-  /** `salt`: 32 hexadecimal digits that were never drawn before. */
+  /** `salt`: 32 hexadecimal digits, never reused. */
   issue(nowMs: number, salt = randomBytes(16).toString('hex')): string {
     this.counts.joinNoncesIssued += 1;
     const text = `${salt}-${Math.ceil(nowMs + JOIN_NONCE_MS).toString(36)}`;
@@ -48,7 +48,7 @@ export class JoinNonces {
     return 'accepted';
   }
 
-  /** Null for one that was not made here. */
+  /** Null if this process did not issue the nonce. */
   private expiryOf(nonce: string): number | null {
     const [, text = '', untilMs = '', seal = ''] = /^([0-9a-f]{32}-([0-9a-z]{1,11}))-([0-9a-f]{64})$/.exec(nonce) ?? [];
     const [given, expected] = [Buffer.from(seal), Buffer.from(this.sealOf(text))];

@@ -36,9 +36,9 @@ export interface MemberOptions {
   readonly snapshotEntries?: number;
   readonly keepEntries?: number;
   readonly promoteAfterMs?: number;
-  /** Highest version of the agreed state that is read here. */
+  /** Highest supported state version. */
   readonly stateVersionMax: number;
-  /** Open; the Raft node opens it for itself once it is closed here. */
+  /** An open store. `start` closes it, and the Raft thread reopens it. */
   readonly store: GroupStore;
   readonly hold: HeldPort;
   readonly platform: Platform;
@@ -66,7 +66,7 @@ export class Member {
     private readonly steward: Steward,
   ) {}
 
-  /** Throws `StoreDamaged`, `StoreUnusable`, `StateTooNew`, or that the port is in use. */
+  /** Throws `StoreDamaged`, `StoreUnusable` or `StateTooNew`. Also throws if the port is in use. */
   static async start(options: MemberOptions, application: Application): Promise<Member> {
     const { self, clusterId, store, hold, introductions, electionTimeoutMs, stateVersionMax, logger, platform } =
       options;
@@ -103,12 +103,12 @@ export class Member {
     return this.machine.directory;
   }
 
-  /** What the group said when it refused us for good; else null. */
+  /** The leader's reason, if it refused this member; else null. */
   get removed(): string | null {
     return this.steward.removed;
   }
 
-  /** Where it answers HTTP as far as we know. */
+  /** The peer's latest known HTTP URL. */
   httpUrlOf(peer: DirectoryPeer): string {
     return this.whereabouts.differing(this.directory).get(peer.nodeId)?.httpUrl ?? peer.httpUrl;
   }
@@ -146,7 +146,7 @@ function countersIn({
   };
 }
 
-/** The directory as of what the store knows to be committed. */
+/** The directory at the store's commit index. */
 function directoryIn({ snapshot, entries, hard }: Restored, stateVersionMax: number): Directory {
   let { directory } = snapshot === null ? { directory: EMPTY_DIRECTORY } : openSnapshot(snapshot.data);
   for (const entry of entries) {

@@ -77,11 +77,11 @@ export class Orders {
         `'${oldNodeId}' is no member and cannot be replaced: add '${by.nodeId}' instead`,
       );
     if (by.nodeId === oldNodeId) {
-      // One name never stands for two stores that vote: the old one goes first.
+      // Remove the old store first, so that one name never has two voting stores.
       if (by.storeId !== old.storeId) await this.remove(oldNodeId);
       await this.admit(by, null);
     } else if (this.isVoter(by)) {
-      // It has joined by itself meanwhile, and has a vote of its own.
+      // The replacement has already joined by itself and is a voter.
       await this.admit(by, null);
       return this.remove(oldNodeId);
     } else {

@@ -6,7 +6,7 @@ import type { Logger } from '@muster/contracts';
 
 /** How long a logged text is suppressed. */
 export const QUIET_MS = 60_000;
-/** Lines in that time, of all texts together. Count. */
+/** Maximum lines per `QUIET_MS`, over all texts. */
 export const LINES_MAX = 10;
 
 export class ProblemLog {

@@ -65,7 +65,7 @@ async function proposePart(node: Pick<RaftNode, 'propose'>, part: Part, timeoutM
     refuseLost(await node.propose(partEntry(part), timeoutMs), part);
   } catch (error) {
     if (!(error instanceof RaftUnavailable) || error.code !== 'unknown') throw error;
-    // Whether this part was agreed on does not matter: the last one is not proposed any more.
+    // The command has no effect even if this part commits, because the last part is never proposed.
     throw new RaftUnavailable(
       'lost',
       `part ${part.part + 1} of ${part.of} was not agreed on, and so nothing of it counts: ${error.message}`,

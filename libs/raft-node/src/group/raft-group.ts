@@ -49,14 +49,14 @@ export interface GroupOptions {
   readonly https?: HttpsAccess;
   readonly storePath: string;
   readonly host: string;
-  /** 0 for any that is free. */
+  /** 0 picks a free port. */
   readonly port: number;
-  /** Others reach our Raft port under this host and the port that is listened on. */
+  /** The host name at which peers reach our Raft port. */
   readonly advertiseHost: string;
   readonly httpUrl: string;
-  /** Coordinators that found the group together. Count. */
+  /** Number of coordinators that found the group together. */
   readonly expect: number;
-  /** Where coordinators answer HTTP, ours may be among them. */
+  /** Returns the coordinators' HTTP URLs, possibly including our own. */
   readonly discover: () => Promise<readonly string[]>;
   readonly heartbeatMs: number;
   readonly electionTimeoutMs: number;
@@ -66,7 +66,7 @@ export interface GroupOptions {
   readonly keepEntries?: number;
   /** How long a newcomer has to keep up before it gets a vote. Default 2000 ms. */
   readonly promoteAfterMs?: number;
-  /** Highest version of the agreed state that is read here. Default: that of this build. */
+  /** Highest supported state version. Default `STATE_VERSION_MAX`. */
   readonly stateVersionMax?: number;
   /** Longest command of the application. Bytes. Default 256 MiB. */
   readonly commandBytesMax?: number;
@@ -84,10 +84,7 @@ export interface Introduced {
 
 const COMMAND_BYTES_MAX = 256 * 1024 * 1024;
 
-/**
- * All count from the start of this member, but for `diskFreeBytes`, which is NaN while it is not known. The names are
- * always the same.
- */
+/** Counters since this member started, with a fixed set of names. `diskFreeBytes` is a gauge, NaN while unknown. */
 export type GroupCounters = Readonly<Record<string, number>>;
 
 export class RaftGroup {
@@ -115,8 +112,8 @@ export class RaftGroup {
   }
 
   /**
-   * Opens the store and begins: goes on with its group, or forms or joins one in the background. Throws `StoreDamaged`,
-   * `StoreUnusable`, or that the port is in use.
+   * Opens the store and resumes its group, or forms or joins one in the background. Throws `StoreDamaged` or
+   * `StoreUnusable`. Also throws if the port is in use.
    */
   static async open(options: GroupOptions, machine: Application, platform = SYSTEM_PLATFORM): Promise<RaftGroup> {
     const { cluster, nodeId, httpUrl, advertiseHost } = options;
@@ -157,7 +154,7 @@ export class RaftGroup {
     this.member?.node.renew(this.credentials);
   }
 
-  /** Synchronous, at most 100 ms old; ages grow by the clock. */
+  /** Uses the loop's last report, normally at most 100 ms old. Ages are computed from the current time. */
   status(): RaftStatus {
     const { member, forming, failure, stateVersionMax } = this;
     if (member === null)
@@ -196,9 +193,7 @@ export class RaftGroup {
     return this.failure === null && this.member?.node.role.role === 'leader';
   }
 
-  /**
-   * Resolves when it is committed and was applied here. Rejects with `RaftUnavailable`: `refused` when it is too long.
-   */
+  /** Resolves once the command is applied locally. Rejects with `RaftUnavailable` (`refused` if too large). */
   async propose(data: Uint8Array, timeoutMs?: number): Promise<Applied> {
     const { node } = this.present();
     const { commandBytesMax = COMMAND_BYTES_MAX } = this.options;
@@ -275,24 +270,24 @@ export class RaftGroup {
     await this.leading().join(peer);
   }
 
-  /** Resolves once it has no vote and its store will never be let in again. */
+  /** Resolves once the member has lost its vote and its store is banned. */
   async removePeer(nodeId: string): Promise<void> {
     return this.leading().remove(nodeId);
   }
 
-  /** Resolves once the new one has the vote of the old one. */
+  /** Resolves once the new member has taken over the old member's vote. */
   async replacePeer(oldNodeId: string, by: RaftJoin): Promise<void> {
     return this.leading().replace(oldNodeId, by);
   }
 
-  /** Resolves with who leads then; without `to` the most up-to-date voter. */
+  /** Resolves with the new leader. `to` defaults to the most up-to-date voter. */
   async transfer(to?: string): Promise<string> {
     return this.leading().transfer(to);
   }
 
   /**
-   * At the leader: gives the agreed state the version `to`, by default the newest that is read here. Resolves with the
-   * version before and the one now; rejects with `refused` while a member does not read it, or does not say.
+   * Leader only: raises the state version to `to`, by default the highest supported here. Resolves with the old and new
+   * versions. Rejects with `refused` if a member does not support the version or does not answer.
    */
   async upgrade(to = this.stateVersionMax): Promise<RaftUpgradeAnswer> {
     this.leading();
@@ -315,7 +310,7 @@ export class RaftGroup {
     };
   }
 
-  /** Without handing over; see `transfer`. */
+  /** Does not hand leadership over; see `transfer`. */
   async stop(): Promise<void> {
     this.failure ??= 'it was stopped';
     this.ending.abort();

@@ -17,7 +17,7 @@ export class Raising {
   constructor(
     private readonly member: Member,
     private readonly introductions: PeerClient,
-    /** Highest version that is read here. */
+    /** Highest supported state version. */
     private readonly versionMax: number,
     private readonly logger: Logger,
   ) {}

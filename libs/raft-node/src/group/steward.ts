@@ -37,7 +37,7 @@ export interface StewardOptions {
   readonly logger: Logger;
 }
 
-/** What a steward counts. */
+/** Initial values of the steward's counters. */
 export const NO_STEWARD_COUNTS = { duties: 0, dutiesFailed: 0, searches: 0, announcements: 0 };
 const ROUND_MS = 200;
 const LAG_MAX = 100;
@@ -61,7 +61,7 @@ export class Steward {
     });
   }
 
-  /** Resolves once it is told to end. */
+  /** Runs until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     // Two independent loops, so that a slow search does not delay the leader's duties.
     await Promise.all([this.repeat(() => this.serve(), signal), this.repeat(() => this.seek(signal), signal)]);
@@ -148,7 +148,7 @@ export class Steward {
   private isAddressCurrent(): boolean {
     const { machine, self } = this.options;
     const entry = peerNamed(machine.directory, self.nodeId);
-    // Before the log has come the directory knows nobody.
+    // The directory is empty until the log has arrived.
     return entry === null ? machine.directory.peers.length === 0 : entry.leaving || isAt(entry, self);
   }
 

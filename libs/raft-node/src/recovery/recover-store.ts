@@ -23,13 +23,13 @@ export interface Recovery {
   readonly before: StoreReport;
   readonly newClusterId: string;
   readonly keepsVoter: string;
-  /** They have to join again, with data folders that hold no Raft store. */
+  /** These members must rejoin without their old Raft stores. */
   readonly dropsMembers: readonly string[];
-  /** Entries that are kept although it is not known that they were committed. Count. */
+  /** Number of kept entries that are not known to be committed. */
   readonly uncertainEntries: number;
   /** Sentences for the operator. */
   readonly warnings: readonly string[];
-  /** The store as it was before; null in a dry run. */
+  /** Path of the copy made before recovery; null in a dry run. */
   readonly backupPath: string | null;
 }
 

@@ -1,4 +1,4 @@
-/** What a store holds, for people who have to decide about it. Reads; changes nothing. */
+/** A read-only summary of a store, for operators. */
 import { type Configuration, type Entry, entryBytes, NO_PEERS, type Restored } from '@muster/raft';
 import { applyDirectory, type Directory, EMPTY_DIRECTORY, type Newcomer, stateVersionOf } from '@muster/raft-group';
 import { openEntry, openSnapshot } from '../group/envelope.js';
@@ -13,7 +13,7 @@ export interface StoreReport {
   readonly clusterId: string | null;
   readonly term: number;
   readonly votedFor: string | null;
-  /** Entries that are known to be committed; there may be more. */
+  /** Highest index known to be committed; it may lag. */
   readonly commitIndex: number;
   readonly firstIndex: number;
   readonly lastIndex: number;

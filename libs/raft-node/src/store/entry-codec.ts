@@ -17,7 +17,7 @@ export function kindCode(kind: Entry['kind']): number {
   return KINDS.indexOf(kind);
 }
 
-/** What an entry holds besides index, term and kind. */
+/** Encodes an entry's payload, without index, term and kind. */
 export function encodeEntry(entry: Entry): Uint8Array {
   switch (entry.kind) {
     case 'noop':

@@ -16,14 +16,14 @@ import { StoreDamaged, StoreUnusable, StoreUnwritable } from './store-errors.js'
 import { untouched } from './untouched.js';
 import { walDamage } from './wal-check.js';
 
-/** Who a store belongs to. A wiped disk has another `storeId`, and is another member. */
+/** A wiped disk gets a new `storeId`, and counts as a different member. */
 export interface StoreIdentity {
   readonly storeId: string;
   /** Null until the group was formed. */
   readonly clusterId: string | null;
 }
 
-/** What one `Ready` asks to be written. */
+/** The part of a `Ready` that must be written. */
 export interface Write {
   readonly hard: HardState | null;
   readonly snapshot: Snapshot | null;
@@ -63,9 +63,9 @@ export class RaftStore {
   ) {}
 
   /**
-   * Makes the store when there is none. Throws `StoreUnusable` when it is in use, of another format, or cannot be
-   * opened, `StoreDamaged` when what was written last is not as it was. `stateVersionMax`: highest version of the agreed
-   * state that whoever opens it reads.
+   * Opens or creates the store. Throws `StoreUnusable` if it is in use, has an unsupported format or cannot be opened.
+   * Throws `StoreDamaged` if its write-ahead log is corrupt. `stateVersionMax` is the highest state version that the
+   * caller supports.
    */
   static open(path: string, stateVersionMax = STATE_VERSION_MAX): RaftStore {
     refuseDamagedWal(path);
@@ -74,8 +74,8 @@ export class RaftStore {
       refuseNewer(path, stateVersionMax);
       mkdirSync(dirname(path), { recursive: true });
       database = new DatabaseSync(path);
-      // The lock is taken by the first write and kept. FULL: a commit is on the disk before it returns, WAL or not; on
-      // macOS a sync reaches the disk's own cache only, unless it is asked for in full.
+      // The first write takes the lock and keeps it. FULL makes a commit durable before it returns, even in WAL mode.
+      // Without `fullfsync`, a sync on macOS reaches only the disk's cache.
       database.exec(
         'PRAGMA busy_timeout = 1000; PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = 1;',
       );
@@ -90,7 +90,7 @@ export class RaftStore {
     }
   }
 
-  /** Throws `StoreUnusable` when there is none. */
+  /** Throws `StoreUnusable` if the store does not exist. */
   static openExisting(path: string): RaftStore {
     if (!existsSync(path))
       throw StoreUnusable.because(path, new Error('there is none: give the data folder of a coordinator that has run'));
@@ -101,12 +101,12 @@ export class RaftStore {
     return this.known;
   }
 
-  /** Everything that was written; throws `StoreDamaged` when it does not read as it was written. */
+  /** Reads the whole stored state. Throws `StoreDamaged` if it is corrupt. */
   restore(): Restored {
     try {
       return this.read();
     } catch (error) {
-      // SQLite itself may find a page that makes no sense.
+      // SQLite itself may report a corrupt page.
       throw error instanceof StoreDamaged
         ? error
         : this.damaged(error instanceof Error ? error.message : String(error));
@@ -203,12 +203,12 @@ export class RaftStore {
     this.stateVersion = stateVersion;
   }
 
-  /** A copy of all of it, in a file that must not exist yet. */
+  /** Copies the store to a file that must not exist yet. */
   copyTo(path: string): void {
     this.run('VACUUM INTO ?', path);
   }
 
-  /** What was noted under a name before the store belonged to a group; null when nothing was. */
+  /** Reads a value saved by `putNote` during formation; null if there is none. */
   note(name: string): string | null {
     const value = this.database.prepare('SELECT value FROM meta WHERE name = ?').get(`note.${name}`)?.['value'];
     return typeof value === 'string' ? value : null;
@@ -379,7 +379,7 @@ function refuseDamagedWal(path: string): void {
   if (damage !== null) throw new StoreDamaged(path, damage);
 }
 
-/** Before the store is opened for writing, which alone would change it. */
+/** Runs first, because merely opening the store for writing changes it. */
 function refuseNewer(path: string, stateVersionMax: number): void {
   if (existsSync(path)) readable(untouched(path, formatOf) ?? FIRST_FORMAT, stateVersionMax);
 }

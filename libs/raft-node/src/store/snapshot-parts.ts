@@ -6,7 +6,7 @@
 /** Size of a row. Smaller rows take longer in total; larger ones block the thread for longer. */
 export const PART_BYTES = 256 * 1024;
 
-/** Rows beside the first one. */
+/** Number of parts after the first. */
 export function partsOf(data: Uint8Array): number {
   return Math.max(0, Math.ceil(data.byteLength / PART_BYTES) - 1);
 }

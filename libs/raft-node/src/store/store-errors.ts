@@ -1,4 +1,4 @@
-/** Why a store cannot be used, and the way out. */
+/** Store errors, with messages that name the remedy. */
 
 /** The stored data is corrupt. Starting on it could lose a vote or an acknowledged write. */
 export class StoreDamaged extends Error {
@@ -11,7 +11,7 @@ export class StoreDamaged extends Error {
   }
 }
 
-/** It cannot be opened now. */
+/** The store cannot be opened. */
 export class StoreUnusable extends Error {
   override readonly name = 'StoreUnusable';
 

@@ -11,7 +11,7 @@ export function untouched<T>(path: string, read: (database: DatabaseSync) => T):
   let folder = '';
   let database: DatabaseSync | null = null;
   try {
-    // SQLite puts files of its own beside the name that it is given: they go with this folder.
+    // SQLite creates side files next to the path that it opens. They are deleted with this folder.
     folder = mkdtempSync(`${path}.look-`);
     const other = join(folder, 'store');
     for (const end of ['', '-wal']) if (existsSync(`${path}${end}`)) linkSync(`${path}${end}`, `${other}${end}`);

@@ -7,7 +7,7 @@
  */
 const HEADER_BYTES = 32;
 const FRAME_HEAD_BYTES = 24;
-/** The lowest bit tells the order of bytes within the words that are summed. */
+/** The lowest bit gives the byte order for checksums. */
 const MAGIC = 0x377f0682;
 
 type Sums = readonly [number, number];

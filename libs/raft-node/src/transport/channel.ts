@@ -1,8 +1,8 @@
-/** One connection, over TCP or mutual TLS, as frames. */
+/** Opens and accepts connections over TCP or mutual TLS. */
 import { connect as connectTcp, createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { connect as connectTls, createServer as createTlsServer, type Server as TlsServer, TLSSocket } from 'node:tls';
 
-/** PEM texts. Both sides show a certificate of `ca`, and it names the member (subject alternative name). */
+/** PEM texts. Each side presents a certificate signed by `ca`, with its node id as a subject alternative name. */
 export interface TlsOptions {
   readonly cert: string;
   readonly key: string;
@@ -11,7 +11,7 @@ export interface TlsOptions {
   readonly allowPlain?: boolean;
 }
 
-/** What proves that members belong together. */
+/** Members authenticate each other with these. */
 export interface Credentials {
   /** The first is used to authenticate; all are accepted. */
   readonly secrets: readonly string[];
@@ -19,7 +19,7 @@ export interface Credentials {
 }
 
 const tlsOf = ({ cert, key, ca }: TlsOptions) => ({ cert, key, ca, minVersion: 'TLSv1.3' }) as const;
-/** What a TLS connection begins with (RFC 8446, section 5.1). A frame of ours begins with its length, and is shorter. */
+/** First byte of a TLS connection (RFC 8446, section 5.1). No valid frame length starts with this byte. */
 const HANDSHAKE = 0x16;
 
 export function dial(address: string, nodeId: string, tls: TlsOptions | null): Socket {
@@ -32,7 +32,7 @@ export function dial(address: string, nodeId: string, tls: TlsOptions | null): S
 export interface Arrivals {
   /** A new, unauthenticated connection. */
   readonly onStranger: (connection: Socket) => void;
-  /** It can be read and written now. `connection` is the same one, below TLS. */
+  /** `socket` is ready for I/O. `connection` is its underlying TCP socket. */
   readonly onSocket: (socket: Socket, connection: Socket) => void;
 }
 
@@ -66,7 +66,7 @@ export function listener(tls: TlsOptions | null, { onStranger, onSocket }: Arriv
   });
 }
 
-/** New connections use them; those that are open live on. */
+/** Replaces the certificates for new connections. Open ones are unaffected. */
 export function renewListener(server: Server, tls: TlsOptions): void {
   (server as TlsServer).setSecureContext(tlsOf(tls));
 }
@@ -83,7 +83,7 @@ function firstByteOf(connection: Socket, take: (byte: number | undefined) => voi
   });
 }
 
-/** Whether a connection over TLS failed because the other side speaks none. */
+/** Whether a TLS connection failed because the peer does not use TLS. */
 export const speaksNoTls = (fault: Error | null): boolean =>
   /wrong version number|packet length too long|unexpected message|record layer failure/.test(fault?.message ?? '');
 
@@ -93,10 +93,7 @@ export const problemOf = (fault: Error): string =>
     ? 'it speaks no TLS: give it a certificate, and set tls.allowPlain at all coordinators until each has one'
     : fault.message;
 
-/**
- * True when the certificate of the other side, which was checked against `ca`, is one for this member; without TLS
- * nothing is claimed.
- */
+/** Whether the peer's certificate, already verified against `ca`, names this member. Always true without TLS. */
 export function isCertifiedAs(socket: Socket, nodeId: string): boolean {
   if (!(socket instanceof TLSSocket)) return true;
   const names = socket.getPeerCertificate().subjectaltname ?? '';

@@ -1,14 +1,13 @@
 /**
- * Bytes on a connection, cut into frames: length, CRC-32, content. Knows nothing of what they hold.
+ * Splits a byte stream into frames: length, CRC-32, opaque content.
  *
- * Fails closed: a frame that is too long or does not match its checksum ends the connection, since nothing after it can
- * be trusted.
+ * An oversized frame or a bad checksum ends the connection, because nothing after it can be trusted.
  */
 import { crc32 } from 'node:zlib';
 
 const HEAD_BYTES = 8;
 
-/** Longest frame that is taken. An append of one entry is the longest that a member sends. */
+/** Maximum frame size. The largest frame that a member sends is an append with a single entry. */
 export const FRAME_BYTES_MAX = 32 * 1024 * 1024;
 
 export class BadFrame extends Error {
@@ -23,7 +22,7 @@ export function frameOf(content: Uint8Array): Buffer {
   return frame;
 }
 
-/** Takes bytes as they come and gives the contents of whole frames. */
+/** Buffers incoming bytes and returns the contents of complete frames. */
 export class FrameReader {
   private pieces: Buffer[] = [];
   private heldBytes = 0;
@@ -59,7 +58,7 @@ export class FrameReader {
     return content;
   }
 
-  /** The first bytes in one piece; joins pieces only when they do not lie in one already. */
+  /** Returns at least the first `bytes` bytes in one buffer, copying only if necessary. */
   private peek(bytes: number): Buffer {
     const [first] = this.pieces;
     if (first !== undefined && first.byteLength >= bytes) return first;

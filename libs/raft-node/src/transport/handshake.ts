@@ -10,11 +10,11 @@ import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 export interface Identity {
   readonly clusterId: string;
   readonly nodeId: string;
-  /** Of the data directory: a member whose disk was wiped is another one. */
+  /** Identifies the store. A member with a wiped disk counts as a different member. */
   readonly storeId: string;
   /** `host:port` where it listens now; it may differ from one start to the next. */
   readonly address: string;
-  /** Highest version of the agreed state that it reads. Absent in the first release, which reads 1. */
+  /** Highest supported state version. The first release omits it, and supports 1. */
   readonly stateVersionMax?: number;
 }
 
@@ -23,7 +23,7 @@ export type HandshakeMessage =
       readonly kind: 'hello';
       readonly version: number;
       readonly identity: Identity;
-      /** Whom the caller wants to reach. */ readonly to: string;
+      /** Node id of the intended callee. */ readonly to: string;
       readonly nonce: string;
     }
   | { readonly kind: 'welcome'; readonly identity: Identity; readonly nonce: string; readonly proof: string }
@@ -32,14 +32,14 @@ export type HandshakeMessage =
   | { readonly kind: 'refused'; readonly reason: string };
 
 export const VERSION = 1;
-/** Longer ones are no handshake. */
+/** Maximum size of a handshake message. */
 export const HANDSHAKE_BYTES_MAX = 4096;
 
 export class HandshakeRefused extends Error {
   override readonly name = 'HandshakeRefused';
 }
 
-/** Reason not to talk to a member, or null; in words for its operator. */
+/** Returns the reason to refuse a member, for its operator, or null. */
 export type Admits = (identity: Identity) => string | null;
 
 export interface Own {
@@ -62,7 +62,7 @@ export function decodeHandshake(bytes: Buffer): HandshakeMessage {
 /** The side that connects. */
 export class Caller {
   private hasConfirmed = false;
-  /** Who answered, once that is proven. */
+  /** Null until the callee is authenticated. */
   callee: Identity | null = null;
   /** The secret that authenticated the callee. */
   secret = '';
@@ -77,7 +77,7 @@ export class Caller {
     return { kind: 'hello', version: VERSION, identity: this.own.identity, to: this.to, nonce: this.nonce };
   }
 
-  /** What to answer, or null when all is said and messages may follow. Throws `HandshakeRefused`. */
+  /** Returns the reply, or null when the handshake is complete. Throws `HandshakeRefused`. */
   next(message: HandshakeMessage): HandshakeMessage | null {
     if (message.kind === 'refused') throw new HandshakeRefused(message.reason);
     if (message.kind === 'accepted' && this.hasConfirmed) return null;
@@ -110,7 +110,7 @@ export class Callee {
 
   constructor(private readonly own: Own) {}
 
-  /** Throws `HandshakeRefused`, with words that the caller may be told. */
+  /** Throws `HandshakeRefused`, whose message is safe to send to the caller. */
   welcome(message: HandshakeMessage): HandshakeMessage {
     if (message.kind !== 'hello')
       throw new HandshakeRefused(`a handshake begins with a hello, not with '${message.kind}'`);
@@ -130,7 +130,7 @@ export class Callee {
     };
   }
 
-  /** Who called, now that it is proven. Throws `HandshakeRefused`. */
+  /** Verifies the caller's proof and returns its identity. Throws `HandshakeRefused`. */
   confirmed(message: HandshakeMessage): Identity {
     const { hello } = this;
     if (message.kind !== 'confirm' || hello === null)

@@ -1,7 +1,4 @@
-/**
- * Raft messages as bytes: the fields as JSON, behind it what is bytes already, so that entries are not written in base
- * 64.
- */
+/** Encodes a Raft message as a JSON header followed by raw payloads, which avoids base64. */
 import type { Entry, Message } from '@muster/raft';
 import { decodeEntry, encodeEntry, kindCode } from '../store/entry-codec.js';
 
@@ -37,7 +34,7 @@ export function encodeMessage(message: Message): Uint8Array {
   }
 }
 
-/** Of what `encodeMessage` made; the sender was authenticated, and the bytes checked. */
+/** Does not validate: the sender must be authenticated and the frame's checksum verified. */
 export function decodeMessage(bytes: Buffer): Message {
   const start = LENGTH_BYTES + bytes.readUInt32BE(0);
   const head = JSON.parse(bytes.toString('utf8', LENGTH_BYTES, start)) as {
@@ -46,7 +43,7 @@ export function decodeMessage(bytes: Buffer): Message {
   };
   if (head.kind === 'append')
     return { ...head, entries: entriesOf(head.entries ?? [], bytes.subarray(start)) } as unknown as Message;
-  // Copied: a piece of a snapshot is kept, and should not keep what else came in the same read.
+  // The chunk is retained, so copy it to release the rest of the read buffer.
   if (head.kind === 'snapshot') return { ...head, chunk: Uint8Array.from(bytes.subarray(start)) } as unknown as Message;
   return head as Message;
 }

@@ -6,9 +6,8 @@
  */
 import type { Message } from '@muster/raft';
 
-/** Least time for an answer. Milliseconds; many times that of a heartbeat. */
+/** The shortest timeout: many heartbeat intervals. */
 const ANSWER_MS_MIN = 2000;
-/** Most time for an answer. Milliseconds. */
 const ANSWER_MS_MAX = 30_000;
 
 export class Patience {
@@ -20,7 +19,7 @@ export class Patience {
     if (!kind.endsWith('-reply')) this.askedAtMs ??= nowMs;
   }
 
-  /** The peer said something, on whatever connection. */
+  /** Records a message from the peer, on any connection. */
   heard(nowMs: number): void {
     if (this.askedAtMs === null) return;
     this.answerMs = Math.min(ANSWER_MS_MAX, Math.max(ANSWER_MS_MIN, 2 * (nowMs - this.askedAtMs)));

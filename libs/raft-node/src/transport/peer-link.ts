@@ -23,11 +23,11 @@ export interface LinkEvents {
 
 const BACK_OFF = { pauseMsMin: 20, pauseMsMax: 1000 };
 const CONNECT_MS_MAX = 2000;
-/** A connection that lasted so long worked: the next one is tried at once. */
+/** After a connection that lasted this long, the link reconnects without back-off. */
 const WORKED_MS = 1000;
-/** A younger connection is not renewed when the peer's is: else two slow members might renew theirs in turn for ever. */
+/** `renew` keeps younger connections. Otherwise two slow members could make each other reconnect for ever. */
 const RENEWED_MS_MIN = 5000;
-/** A peer that takes no bytes for so long is dropped and called again. */
+/** The link reconnects if the send buffer stays full for this long. */
 const STALLED_MS_MAX = 5000;
 /** Limit of buffered bytes. It is small, so that heartbeats are not delayed. */
 const SOCKET_BYTES_MAX = 256 * 1024;
@@ -36,11 +36,11 @@ const QUEUE = { bulkBytesMax: 8 * 1024 * 1024, urgentMax: 1024 };
 export class PeerLink {
   readonly queue = new SendQueue(QUEUE);
   private socket: Socket | null = null;
-  /** Whom we talk to. */
+  /** The authenticated peer. */
   private callee: Identity | null = null;
   /** The secret that authenticated the peer. */
   private secret = '';
-  /** The peer may not speak TLS yet, where that is allowed. */
+  /** The next attempt omits TLS; see `allowPlain`. */
   private triesPlain = false;
   private isOpen = false;
   private readonly patience = new Patience();
@@ -79,7 +79,7 @@ export class PeerLink {
     if (this.patience.isOver(nowMs)) setImmediate(() => this.giveUpSilent());
   }
 
-  /** The peer said something. */
+  /** Records a message from the peer. */
   heard(): void {
     this.patience.heard(performance.now());
   }
@@ -94,7 +94,7 @@ export class PeerLink {
     this.again(0);
   }
 
-  /** There is a sign that the peer lives: no need to sit out the back-off. */
+  /** Skips the back-off, because the peer is known to be alive. */
   hurry(): void {
     if (this.isOpen || this.socket !== null) return;
     this.failures = 0;
@@ -208,12 +208,12 @@ export class PeerLink {
     if (this.isStopped) return;
     if (wasOpen) this.events.onState(false);
     if (fault?.code === 'ECONNREFUSED') this.events.onGone();
-    // One that speaks no TLS is talked to without it, where that is allowed; the next connection begins anew.
+    // If allowed, fall back to plain TCP for one connection. The next one tries TLS again.
     const speaksPlain = !wasOpen && !this.triesPlain && this.tls()?.allowPlain === true && speaksNoTls(fault);
     this.triesPlain = speaksPlain;
     if (speaksPlain) return this.again(0);
     this.tell(fault);
-    // At once after a connection that worked: a peer that has ended refuses, and that is worth knowing soon.
+    // Redial at once after a working connection: a refusal quickly reveals that the peer has ended.
     const nowMs = performance.now();
     const hasWorked = wasOpen && nowMs - this.openedAtMs >= WORKED_MS;
     const pauseMs = backOffMs(BACK_OFF, this.failures) * (0.75 + Math.random() / 2);

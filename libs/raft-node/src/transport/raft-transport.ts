@@ -1,8 +1,8 @@
 /**
- * Messages between the members of a group: one connection per direction and peer.
+ * Carries messages between members, over one connection per direction and peer.
  *
- * Decides who may talk (see `handshake.ts`) and where each peer is; what is said is the business of the core. Addresses
- * are announced with every connection, so that of a group that has moved as a whole one known address is enough.
+ * It authenticates peers (see `handshake.ts`) and tracks their addresses; the core interprets the messages. Each
+ * connection announces its sender's address, so one known address is enough after the whole group has moved.
  */
 import type { AddressInfo, Server, Socket } from 'node:net';
 import type { Message, PeerId } from '@muster/raft';
@@ -28,9 +28,9 @@ export interface TransportOptions {
   readonly secrets: readonly string[];
   readonly tls: TlsOptions | null;
   readonly host: string;
-  /** 0 for any that is free. */
+  /** 0 picks a free port. */
   readonly port: number;
-  /** How others reach us; null for `host` and the port that is listened on. */
+  /** The address that peers dial; null to use `host` and the bound port. */
   readonly advertise: string | null;
   readonly admits: Admits;
   readonly onMessage: (message: Message) => void;
@@ -54,7 +54,7 @@ export class RaftTransport {
   private readonly strangers = new Strangers<Socket>(STRANGERS_MAX);
   /** Peers that have called before. */
   private readonly callers = new Set<PeerId>();
-  /** Hosts of these refuse connections. */
+  /** Peers whose hosts refuse connections. */
   private readonly refusing = new Set<PeerId>();
   private readonly server: Server;
   private own: Own | null = null;
@@ -71,7 +71,7 @@ export class RaftTransport {
     this.server.on('tlsClientError', (error: Error) => this.refuse(`a caller was refused: ${problemOf(error)}`));
   }
 
-  /** Where others reach us from now on. */
+  /** Resolves with the advertised address. */
   async listen(): Promise<string> {
     const { host, port, advertise, identity, secrets, admits } = this.options;
     await new Promise<void>((done, failed) => {
@@ -158,7 +158,7 @@ export class RaftTransport {
     return new PeerLink(peer, address, this.own, tls, { onGone, onState: () => this.refusing.delete(peer), onTrouble });
   }
 
-  /** One that still calls us has not ended: we only have a wrong address. */
+  /** A peer that is still connected to us is not gone: we only have a wrong address. */
   private tellGone(peer: PeerId): void {
     if (this.refusing.has(peer) && ![...this.incoming.values()].some((caller) => caller.nodeId === peer))
       this.options.onGone(peer);
@@ -188,7 +188,7 @@ export class RaftTransport {
       this.incoming.delete(socket);
       if (peer !== undefined) this.tellGone(peer);
     });
-    // The caller sees it as well, and calls again.
+    // The caller notices the failure too, and reconnects.
     socket.on('error', () => socket.destroy());
     const callee = new Callee(this.own);
     const reader = new FrameReader(HANDSHAKE_BYTES_MAX);
@@ -255,7 +255,7 @@ export class RaftTransport {
 
   private receive(caller: Identity, content: Buffer): void {
     const message = decodeMessage(content);
-    // Each speaks for itself only.
+    // A peer may send only in its own name.
     if (message.from !== caller.nodeId || message.to !== this.options.identity.nodeId)
       throw new HandshakeRefused(`'${caller.nodeId}' sent a message from '${message.from}' to '${message.to}'`);
     this.counted.received += 1;

@@ -25,7 +25,7 @@ export class SendQueue {
 
   push(message: Message, frame: Buffer): void {
     if (isBulk(message)) {
-      // One at least, however large: else it could never be sent.
+      // An empty queue accepts any size, or an oversized frame could never be sent.
       if (this.bulk.length > 0 && this.bulkBytes + frame.byteLength > this.limits.bulkBytesMax) {
         this.dropped += 1;
         return;
@@ -62,7 +62,7 @@ export class SendQueue {
   }
 }
 
-/** Appends keep their order among themselves, empty or not. */
+/** Even empty appends count as bulk, so that appends stay in order. */
 function isBulk({ kind }: Message): boolean {
   return kind === 'append' || kind === 'snapshot';
 }
