@@ -6,11 +6,11 @@ type Seen = Pick<RaftStatus, 'state' | 'nodeId' | 'leaderId' | 'hasQuorum' | 'pe
 /** A voter that was silent for longer takes no part in an election. Milliseconds. */
 const ELECTING_SILENT_MS_MAX = 2000;
 
-/** Sooner than the group itself finds out: a connection that was closed tells at once that nobody is there. */
+/** Whether the group can commit. Uses the recorded contact with peers, besides the group's own quorum flag. */
 export function canAgree(status: Seen): boolean {
   if (status.state === 'leader') return votersInTouch(status) >= majorityOf(status);
   if (status.leaderId === null) return isElecting(status);
-  // Followers may have nothing to say to each other; their leader knows who is there.
+  // Followers may exchange no messages, so only contact with the leader counts.
   return status.hasQuorum && status.peers.some((peer) => peer.nodeId === status.leaderId && isInTouch(peer));
 }
 
@@ -19,7 +19,7 @@ export function isNeeded(status: Seen): boolean {
   return canAgree(status) && votersInTouch(status) - 1 < majorityOf(status);
 }
 
-/** No leader is known for a moment of every handover. A majority that talks will have one again at once. */
+/** Every handover is briefly leaderless. A responsive majority elects a new leader at once. */
 function isElecting(status: Seen): boolean {
   if (status.state !== 'candidate' && status.state !== 'follower') return false;
   const talking = status.peers.filter(

@@ -27,13 +27,13 @@ interface QueuedProposal<C, O> {
   readonly resolve: (proposed: Proposed<O>) => void;
 }
 
-/** Proposals that wait or are under way. Count. */
+/** Maximum number of queued and in-flight proposals. */
 const PROPOSALS_MAX = 10_000;
 const READ_MS_MAX = 1000;
 const RETRY_MS = 100;
-/** How long a handover may take before we end without one. Milliseconds. */
+/** How long shutdown waits for a handover. */
 const HAND_OVER_MS_MAX = 1500;
-/** How long proposals under way are waited for at the end. Milliseconds. */
+/** How long `close` waits for in-flight proposals. */
 const CLOSE_MS_MAX = 2000;
 
 export class RaftLog<C, O> implements ReplicatedLog<C, O> {
@@ -50,7 +50,7 @@ export class RaftLog<C, O> implements ReplicatedLog<C, O> {
   private isClosed = false;
   private readonly timers: Timers;
 
-  /** What the group applies to. */
+  /** The state machine to pass to the group. */
   readonly machine: ByteMachine = {
     apply: (data, index, term) => this.state.apply({ index, term, command: decodeState(data) as C }),
     snapshot: () => encodePieces(this.state.snapshot()),
@@ -65,7 +65,7 @@ export class RaftLog<C, O> implements ReplicatedLog<C, O> {
     this.timers = options.timers ?? systemTimers;
   }
 
-  /** Begins with the group that was made with our `machine` and `roleChanged`. */
+  /** Attaches the group, which must have been created with `machine` and `roleChanged`. */
   use(group: LogGroup): void {
     this.group = group;
     this.roleChanged(this.role);

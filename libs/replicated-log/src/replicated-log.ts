@@ -1,7 +1,4 @@
-/**
- * The port behind which commands are agreed on, ordered and made durable. What is agreed arrives in the machine, here
- * as everywhere.
- */
+/** The port that orders, replicates and persists commands. Every coordinator applies the committed ones. */
 
 export interface LogEntry<C> {
   /** Increases, also over restarts. Has gaps where the group has entries of its own. */
@@ -10,14 +7,14 @@ export interface LogEntry<C> {
   readonly command: C;
 }
 
-/** What committed entries are applied to. Deterministic; never fails but by a bug. */
+/** Applies committed entries. Must be deterministic; an exception is a bug. */
 export interface StateMachine<C, O> {
   apply(entry: LogEntry<C>): O;
   /** The whole state as JSON data. Later entries must not mutate the returned objects. */
   snapshot(): object;
-  /** Takes such a state in place of its own. */
+  /** Replaces the state with a snapshot. */
   restore(state: unknown): void;
-  /** Commands and rules of this version hold from here on; told in order, like entries. Until then: 1. */
+  /** This version's commands and rules apply from now on. Called in log order. The first version is 1. */
   raised?(stateVersion: number): void;
 }
 
@@ -42,7 +39,7 @@ export interface ProposeOptions<C> {
   readonly revise?: (command: C) => C | null;
 }
 
-/** Who may propose, and in which term: the leader, once everything that was agreed before its term is applied here. */
+/** The right to decide in a term. A leader has it once it has applied all entries of earlier terms. */
 export interface Mandate {
   readonly isLeader: boolean;
   readonly term: number;
@@ -57,7 +54,7 @@ export interface LogStatus {
   readonly appliedIndex: number;
   readonly leaderId: string | null;
   readonly hasQuorum: boolean;
-  /** How old what is known here may be. Milliseconds; null when that cannot be told. */
+  /** How stale the local state may be, in milliseconds; null if unknown. */
   readonly contactAgeMs: number | null;
   /** What is wrong, if anything; empty otherwise. */
   readonly fault: string;
@@ -67,10 +64,10 @@ export interface ReplicatedLog<C, O> {
   /** Never rejects. */
   propose(command: C, options?: ProposeOptions<C>): Promise<Proposed<O>>;
   mandate(): Mandate;
-  /** Calls whenever the mandate changed. */
+  /** Calls the listener whenever the mandate changes. */
   onMandate(listener: (mandate: Mandate) => void): void;
   status(): LogStatus;
-  /** Lets another one lead, if this one does; in bounded time. Resolves with whom, or null. */
+  /** If this coordinator leads, transfers leadership within a time limit. Resolves with the new leader, or null. */
   handOver(): Promise<string | null>;
   /** Waits for pending proposals, then closes. */
   close(): Promise<void>;
