@@ -17,7 +17,7 @@ export class Attention {
     this.provenAtMs = atMs;
   }
 
-  /** It did not observe then. Overlapping times count once. */
+  /** Records an absence. Overlapping ones are merged. */
   absent(fromMs: number, toMs: number): void {
     let span: Span = { fromMs, toMs };
     for (let last = this.absences.at(-1); last !== undefined && last.toMs >= span.fromMs; last = this.absences.at(-1)) {
@@ -27,7 +27,7 @@ export class Attention {
     this.absences.push(span);
   }
 
-  /** It observes again from now on, although it was to be absent for longer. */
+  /** Ends a recorded absence early. */
   back(atMs: number): void {
     while ((this.absences.at(-1)?.fromMs ?? -1) >= atMs) this.absences.pop();
     const last = this.absences.pop();
@@ -44,13 +44,13 @@ export class Attention {
     return sinceMs;
   }
 
-  /** True when nothing proved for too long that beats reach the observer, while it ran. */
+  /** Whether the observer has run for more than `proofMsMax` without a heartbeat. */
   isBlind(atMs: number): boolean {
     if (atMs - this.provenAtMs <= this.proofMsMax) return false;
     return atMs - this.provenAtMs - sum(this.sharedWith(this.provenAtMs, atMs)) > this.proofMsMax;
   }
 
-  /** Time in which it did not observe, and how often that was. */
+  /** Total duration and number of absences in this period. */
   absence(fromMs: number, toMs: number): { readonly ms: number; readonly count: number } {
     const shared = this.sharedWith(fromMs, toMs);
     const unprovenFromMs = Math.max(this.provenAtMs, fromMs);

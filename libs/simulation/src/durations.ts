@@ -5,7 +5,7 @@ export interface Durations {
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
   readonly maxMs: number | null;
-  /** All of them, in no order, for adding up several runs. Milliseconds. */
+  /** All samples in milliseconds, unsorted, for merging runs. */
   readonly values: readonly number[];
 }
 

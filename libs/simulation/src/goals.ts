@@ -93,7 +93,7 @@ export const oneChange: Goal = {
   limit: '1',
   read: ({ downEntries }) => (downEntries === 0 ? null : { figure: String(downEntries), isMet: downEntries === 1 }),
 };
-/** One deadline is about 2.5 s with a beat a second, and all that is silent is known a confirming round later. */
+/** At one heartbeat a second, a deadline is about 2.5 s. One confirmation round later, all silent nodes are known. */
 const brakeSoon = atMost('outage to brake, at most', 5000, ({ outageToBrake }) => outageToBrake.maxMs);
 const releaseSoon = atMost('beats back to release, at most', 2000, ({ endToRelease }) => endToRelease.maxMs);
 const didBrake: Goal = {

@@ -8,7 +8,7 @@ import type { Ending } from './simulated-node.js';
 /** One process from its start to its end. */
 export interface Life {
   readonly nodeId: string;
-  /** Counts lives in the order in which they began. */
+  /** Sequence number, in order of start. */
   readonly number: number;
   readonly incarnation: number;
   readonly startedAtMs: number;
@@ -17,12 +17,12 @@ export interface Life {
   seq: number;
   /** Last sign of life that reached the coordinator's host; null before the first. */
   heardAtMs: number | null;
-  /** When the latest sign of life that reached it was given. */
+  /** Send time of the latest sign of life that arrived. */
   aliveAtMs: number;
 }
 
 export class GroundTruth {
-  /** How the coordinator attended to each partition of the bus. */
+  /** The coordinator's blind periods, by bus partition. */
   readonly attentions: readonly Attention[];
   private readonly lives = new Map<string, Map<number, Life>>();
   private readonly current = new Map<string, Life>();
@@ -58,7 +58,7 @@ export class GroundTruth {
     life.how = how;
   }
 
-  /** A beat of that life lies in the kernel of the coordinator's host. */
+  /** Records that a heartbeat reached the coordinator's host. */
   arrived(life: Life, { seq, madeAtMs }: { readonly seq: number; readonly madeAtMs: number }, atMs: number): void {
     if (seq <= life.seq) return;
     life.seq = seq;
@@ -66,7 +66,7 @@ export class GroundTruth {
     life.aliveAtMs = Math.max(life.aliveAtMs, madeAtMs);
   }
 
-  /** It answered a probe that was sent at that time. */
+  /** Records that the node answered a probe sent at `atMs`. */
   answered(nodeId: string, atMs: number): void {
     const life = this.current.get(nodeId);
     if (life === undefined) return;
@@ -84,7 +84,7 @@ export class GroundTruth {
     return found;
   }
 
-  /** What comes by any way proves all of them; a partition proves itself. */
+  /** Records that a partition works. Null (a direct lane) counts for all partitions. */
   proven(partition: number | null, atMs: number): void {
     if (partition === null) this.attentions.forEach((attention) => attention.proven(atMs));
     else this.attention(partition).proven(atMs);

@@ -32,9 +32,9 @@ const DETECTION_BOUND_MS = 2000;
 const DETECTION_BOUND_INTERVALS = 2;
 /** Delay of its event loop that the coordinator may not notice, once per absence. */
 const UNNOTICED_MS = 750;
-/** An absence of so many intervals gives everybody a full deadline. Count. */
+/** After the coordinator was absent for this many intervals, every member gets a full deadline. */
 const GRACE_INTERVALS = 5;
-/** Nobody is given up for a silence of fewer intervals, whatever the preset. Count. */
+/** Minimum silence before DOWN, in intervals, for every preset. */
 const SILENT_INTERVALS_MIN = 1.5;
 
 export class InvariantBroken extends Error {}
@@ -46,9 +46,9 @@ interface Down {
 
 export class Invariants {
   private index = 0;
-  /** When a brake held last, as far as entries tell. */
+  /** Time of the last entry at which a brake held or changed. */
   private brakedUntilMs = 0;
-  /** Of the incarnation that is DOWN: what was known of it. */
+  /** Incarnation and heartbeat number of each DOWN member. */
   private readonly downAt = new Map<string, Down>();
   private readonly damped = new Map<string, number>();
 
@@ -58,13 +58,13 @@ export class Invariants {
     this.boundMs = Math.max(DETECTION_BOUND_MS, DETECTION_BOUND_INTERVALS * options.limits.intervalMs);
   }
 
-  /** A process has crashed. */
+  /** Schedules the check that this crash is detected in time. */
   crashed(nodeId: string, incarnation: number): void {
     const { clock, limits } = this.options;
     clock.after(limits.failureTimeoutMs + this.boundMs, () => this.isNoticed(nodeId, incarnation));
   }
 
-  /** `brakedBefore`: whom a brake protected when the entry was applied. */
+  /** `brakedBefore`: the members that a brake protected when the entry was applied. */
   applied(entry: Entry, outcome: Outcome, changes: readonly Change[], brakedBefore: ReadonlySet<string>): void {
     holds(entry.index > this.index, 'the index never falls', { index: entry.index, before: this.index });
     this.index = entry.index;
@@ -123,7 +123,7 @@ export class Invariants {
   private wasSilent(nodeId: string, incarnation: number): void {
     const { truth, clock, limits } = this.options;
     const atMs = clock.nowMs();
-    // What waited in a queue counts from when it was made.
+    // A queued heartbeat counts from its send time.
     const aliveAtMs = truth.life(nodeId, incarnation)?.aliveAtMs ?? 0;
     const absence = this.attention(nodeId).absence(aliveAtMs, atMs);
     const observedMs = atMs - aliveAtMs - absence.ms;
@@ -180,8 +180,8 @@ export class Invariants {
   }
 
   /**
-   * The coordinator gets the time back in which it could not observe, a full deadline after a long absence, and as long
-   * as a brake holds.
+   * Checks that a crash is detected in time. The limit is extended while the coordinator is blind or a brake holds, and
+   * restarts after a long absence.
    */
   private isNoticed(nodeId: string, incarnation: number): void {
     const { membership, truth, clock, limits } = this.options;
@@ -193,13 +193,13 @@ export class Invariants {
       void clock.at(Math.max(nowMs + 1, atMs), () => this.isNoticed(nodeId, incarnation));
     if (membership.brakes().length > 0) return again(nowMs + failureTimeoutMs);
     const heardAtMs = truth.life(nodeId, incarnation)?.heardAtMs ?? nowMs;
-    // It knows nobody's lane yet, and the bus cannot tell it who is missing.
+    // A restarted coordinator has no lane to this node, and cannot detect silence while the bus is down.
     const { startedAtMs, isBusUp } = this.options.observer();
     if (!isBusUp && startedAtMs > heardAtMs) return again(nowMs + failureTimeoutMs);
     const attention = this.attention(nodeId);
     const { count } = attention.absence(heardAtMs, nowMs);
     const sinceMs = attention.silentSince(heardAtMs, GRACE_INTERVALS * intervalMs);
-    // Whom a brake let go, or a new coordinator took up, has a full deadline from then.
+    // The deadline restarts when a brake is released or the coordinator restarts.
     const dueAtMs = attention.isBlind(nowMs)
       ? nowMs + failureTimeoutMs
       : Math.max(sinceMs, startedAtMs, this.brakedUntilMs) +

@@ -1,4 +1,4 @@
-/** One thread of `jobs.ts`: a task in, its result out. */
+/** Worker thread of `jobs.ts`. */
 import { parentPort } from 'node:worker_threads';
 import type { Task } from './jobs.js';
 import { SCENARIOS } from './scenarios.js';

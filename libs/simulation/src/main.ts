@@ -1,7 +1,4 @@
-/**
- * `npm run simulate`: the fault matrix of detection (`matrix-command.ts`); with `raft`, `group` or `control` as first
- * word, the coordinators among themselves.
- */
+/** `npm run simulate`: runs `raft`, `group` or `control`, or by default the fault matrix (`matrix-command.ts`). */
 import { runControlCommand } from './control/control-command.js';
 import { runRaftCommand } from './raft/raft-command.js';
 

@@ -1,6 +1,6 @@
 /**
- * `npm run simulate -- --seed N --minutes M [--scenario S]`: the fault matrix, or one scenario of it, or the baseline
- * beside ours. Exit code 1: an invariant broke.
+ * `npm run simulate -- --seed N --minutes M [--scenario S]`: runs the fault matrix, one scenario, or the comparison
+ * with SWIM. Exits with 1 if an invariant is violated.
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { compare, compareAll, COMPARED, toComparison } from './baseline/compare.js';

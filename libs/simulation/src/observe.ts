@@ -1,4 +1,4 @@
-/** The observer that worlds are given: the very one that the coordinator runs. */
+/** Creates the same observer that the coordinator runs. */
 import { type Now, Observer, type ObserverOptions } from '@muster/evidence';
 
 export function observe(options: ObserverOptions, now: Now): Observer {

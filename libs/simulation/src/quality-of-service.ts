@@ -12,7 +12,7 @@ import type { GroundTruth, Life } from './ground-truth.js';
 import type { SimulatedNode } from './simulated-node.js';
 
 export interface Figures {
-  /** Of beats. Milliseconds. */
+  /** The heartbeat interval. */
   readonly intervalMs: number;
   readonly nodeHours: number;
   /** From the end of the process to DOWN, by how it ended. */
@@ -20,28 +20,28 @@ export interface Figures {
   readonly hostCrashToDown: Durations;
   /** The same for hosts whose DOWN a brake held up, because others fell silent at the same time. */
   readonly hostCrashBraked: Durations;
-  /** From the end of a process to SUSPECT, or to DOWN at once. */
+  /** From a crash to the first SUSPECT or DOWN. */
   readonly crashToSuspect: Durations;
-  /** From when a main loop or a process stood still to SUSPECT. */
+  /** From the stall of a main loop or process to SUSPECT. */
   readonly freezeToSuspect: Durations;
-  /** Processes that ended without a word and were replaced before they were DOWN. Count. */
+  /** Number of crashed processes that restarted before they were DOWN. */
   readonly replaced: number;
   /** From the start of a process to JOINING, and to its first HEALTHY. */
   readonly startToMember: Durations;
   readonly startToService: Durations;
-  /** Changes of a member to DOWN, right or wrong; and entries of the log that held some. Count. */
+  /** Number of transitions to DOWN, right or wrong, and of log entries that contained any. */
   readonly downChanges: number;
   readonly downEntries: number;
   readonly wrongSuspects: number;
   readonly wrongSuspectsPerNodeHour: number;
   readonly wrongSuspectMs: Durations;
   readonly wrongDowns: number;
-  /** Those about nodes that were not starved. */
+  /** Wrong DOWNs of nodes that were not starved. */
   readonly wrongDownsOfWell: number;
   readonly wrongDownMs: Durations;
-  /** DOWN of nodes from which no way worked for a moment. Count. */
+  /** Number of DOWNs of nodes that were briefly unreachable on every path. */
   readonly isolatedDowns: number;
-  /** Brakes: from the begin of an outage to the first, from its end to the last release. */
+  /** Number of brakes; time from an outage's start to the first brake, and from its end to the last release. */
   readonly brakes: number;
   readonly outageToBrake: Durations;
   readonly endToRelease: Durations;
@@ -97,7 +97,7 @@ export class QualityOfService {
   private readonly suspectedLives = new Set<Life>();
   private readonly knownLives = new Set<Life>();
   private readonly servingLives = new Set<Life>();
-  /** Zones with a brake, and members that one protected since they were well. */
+  /** Zones with a brake, and members that a brake has protected since they last recovered. */
   private readonly braked = new Set<string>();
   private readonly held = new Set<string>();
   private counts = {
@@ -139,7 +139,7 @@ export class QualityOfService {
     return this.impaired.has(nodeId);
   }
 
-  /** Starves from now on; it counts as one of all, and not as one that is well. */
+  /** Marks a node as starved, which excludes it from `wrongDownsOfWell`. */
   distress(nodeId: string): void {
     this.distressed.add(nodeId);
   }
@@ -148,7 +148,7 @@ export class QualityOfService {
     return this.distressed.has(nodeId);
   }
 
-  /** Many fall silent together, and live. */
+  /** In an outage, many running nodes fall silent together. */
   outageBegins(atMs: number): void {
     this.outageFromMs = atMs;
     this.outageToMs = null;
@@ -158,14 +158,14 @@ export class QualityOfService {
     this.outageToMs = atMs;
   }
 
-  /** So many processes run from now on. */
+  /** Records the number of running processes. */
   running(nodes: number, atMs: number): void {
     this.nodeMs += this.nodes * (atMs - this.countedToMs);
     this.nodes = nodes;
     this.countedToMs = atMs;
   }
 
-  /** A process ended: a mistake about it is no mistake any more. */
+  /** Closes any open mistake about a process that has ended. */
   ended(nodeId: string, atMs: number): void {
     this.correct(nodeId, atMs);
   }
@@ -271,7 +271,7 @@ export class QualityOfService {
     }
     const stillMs = this.node(nodeId)?.main.stillMs ?? 0;
     if (status === 'SUSPECT' && stillMs > 0) this.freezes.push(stillMs);
-    // That a hung process stood still for long enough is an invariant.
+    // The invariants check that a hung process stalled for long enough.
     else if (failure !== 'hung') this.mistaken(nodeId, status, atMs);
   }
 

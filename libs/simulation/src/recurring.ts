@@ -14,12 +14,12 @@ export class Recurring {
     return this.hasEnded;
   }
 
-  /** From now on nothing more happens. */
+  /** Cancels all future events. */
   end(): void {
     this.hasEnded = true;
   }
 
-  /** `everyMs`: mean time between two; Infinity for never. */
+  /** `everyMs`: the mean interval; Infinity for never. */
   often(everyMs: number, act: () => void): void {
     if (everyMs === Infinity) return;
     this.clock.after(this.random.exponential(everyMs), () => {

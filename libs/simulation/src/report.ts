@@ -1,4 +1,4 @@
-/** Results of simulations, for people. */
+/** Formats simulation results as text. */
 import type { Durations } from './durations.js';
 import { seconds } from './goals.js';
 import type { SimulationResult } from './simulate.js';
@@ -27,7 +27,7 @@ export function toTable(all: readonly Totals[]): string {
   ].join('\n');
 }
 
-/** Lines of cells, the first underlined, columns aligned. */
+/** Aligns the columns and underlines the first row. */
 export function table(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, at) => Math.max(...rows.map((cells) => cells[at]?.length ?? 0)));
   const lines = rows.map((cells) =>

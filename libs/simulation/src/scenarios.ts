@@ -22,7 +22,7 @@ import { COORDINATOR, type World } from './world.js';
 export interface Scenario {
   readonly name: string;
   readonly says: string;
-  /** Plans everything that will go wrong. */
+  /** Schedules the scenario's faults. */
   readonly plan: (world: World) => void;
   readonly goals: readonly Goal[];
 }
@@ -30,10 +30,10 @@ export interface Scenario {
 const MINUTE_MS = 60_000;
 const BAD = [outIn10s, staysOut, threeChanges, noWrongDown, noWrongSuspect];
 const NOBODY = [noWrongDown, noWrongSuspect];
-/** How long a way is clogged, and until what was clogged has been read. Milliseconds. */
+/** How long a link is clogged, and the time to read its backlog afterwards. */
 const CLOG_MS = 2000;
 const CLOG_AFTER_MS = 500;
-/** How long one who starves for CPU stands still, and runs in between. Milliseconds. */
+/** How long a CPU-starved process stalls, and how long it runs between stalls. */
 const STARVED_MS_MAX = 8000;
 const RUNS_MS_MAX = 1000;
 
@@ -224,7 +224,7 @@ export const SCENARIOS: readonly Scenario[] = [
 
 const OUTAGE = { firstMs: MINUTE_MS, periodMs: 5 * MINUTE_MS, durationMs: MINUTE_MS };
 
-/** As when the machine below them is moved, or out of memory. */
+/** Models hosts that are migrated or out of memory. */
 function hostsPaused(world: World, [shortestMs, longestMs]: readonly [number, number]): void {
   const random = world.random.fork('hosts paused');
   every(world, MINUTE_MS, 3 * MINUTE_MS, () => {

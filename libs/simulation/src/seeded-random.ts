@@ -25,7 +25,7 @@ export class SeededRandom {
     this.d = word();
   }
 
-  /** A generator of its own for one purpose: what one part draws does not move what others get. */
+  /** Derives an independent generator, so that one component's draws do not affect another's. */
   fork(name: string): SeededRandom {
     return new SeededRandom(new StateHash().number(this.seed).text(name).uint32());
   }
@@ -43,7 +43,7 @@ export class SeededRandom {
     return result;
   }
 
-  /** 0 <= it < 1. */
+  /** A number in [0, 1). */
   next(): number {
     return this.nextUint32() / 2 ** 32;
   }
@@ -57,7 +57,7 @@ export class SeededRandom {
   }
 
   chance(probability: number): boolean {
-    // Nothing is drawn for what cannot happen, which keeps quiet runs fast.
+    // Probability 0 draws nothing, which keeps quiet runs fast.
     return probability > 0 && this.next() < probability;
   }
 
@@ -65,7 +65,7 @@ export class SeededRandom {
     return -mean * Math.log(1 - this.next());
   }
 
-  /** Some of them, each at most once, in random order. */
+  /** Samples without replacement, in random order. */
   sample<T>(items: readonly T[], count: number): T[] {
     const left = [...items];
     const taken: T[] = [];

@@ -1,6 +1,6 @@
 /**
- * `npm run simulate -- raft|group|control [--seeds N]`: many runs, each from a seed of its own, on one or more threads.
- * Prints what was reached and each violation with its seed. Exit code 1: something that was promised broke.
+ * `npm run simulate -- raft|group|control [--seeds N]`: runs many seeds on one or more threads. Prints totals, and
+ * violations with their seeds. Exits with 1 if an invariant is violated.
  */
 import { Command } from 'commander';
 import { runThreads } from './threads.js';
@@ -17,16 +17,16 @@ export interface SeedResult {
   readonly hash: string;
   readonly violations: readonly string[];
   readonly rerun: string;
-  /** What was reached, to be added up. */
+  /** Counters, summed over all runs. */
   readonly counts: Readonly<Record<string, number>>;
 }
 
 export interface SeedsCommand {
   readonly name: string;
   readonly description: string;
-  /** Posted to the threads, which answer with a result each. */
+  /** The worker script, which answers each run with a result. */
   readonly entry: URL;
-  /** The same, on this thread. */
+  /** Runs one seed on the current thread. */
   readonly simulate: (run: SeedRun) => SeedResult | Promise<SeedResult>;
   readonly minutes: number;
 }

@@ -1,4 +1,4 @@
-/** Runs one scenario from one seed, and says what came of it. */
+/** Runs one scenario with one seed. */
 import { type GoalResult, judge } from './goals.js';
 import { InvariantBroken } from './invariants.js';
 import type { Figures } from './quality-of-service.js';

@@ -1,7 +1,4 @@
-/**
- * A beat on its way in the simulated world: what travels, and whose life it tells of. One is made per beat, so it holds
- * only what is its own and reads the rest from its life and profile.
- */
+/** A simulated heartbeat. Many are allocated, so shared fields are read from the sender's life and profile. */
 import type { Beat, Vitals } from '@muster/contracts';
 import type { Profile } from '@muster/membership';
 import type { Life } from './ground-truth.js';

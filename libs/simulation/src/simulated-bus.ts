@@ -1,7 +1,6 @@
 /**
- * The bus as members see it: records go in one by one, each into its partition, and come out in batches. It can be away
- * (refuses records), and each partition can stall alone (takes records, delivers none), as brokers do that are stopped
- * or hang.
+ * The bus: records are published singly to partitions, and delivered in batches. A stopped bus refuses records. A
+ * stalled partition accepts records but delivers none, like a broker that hangs.
  */
 import type { SimulatedBeat } from './simulated-beat.js';
 import { type Link, LOST, type SimulatedNetwork } from './simulated-network.js';
@@ -14,23 +13,23 @@ export const PARTITIONS = 12;
 const FETCH_MS = 20;
 /** A fetch that got lost is repeated after this. Milliseconds. */
 const REFETCH_MS = 200;
-/** Records of one partition kept while nobody can read them; then the oldest are lost, as retention does. Count. */
+/** Maximum undelivered records per partition. The oldest are dropped, as by retention. */
 const RECORDS_MAX = 1_000_000;
-/** Instead of a time: the bus is away, and says so. */
+/** Returned instead of a time when the bus is stopped. */
 export const REFUSED = -1;
 
 export interface SimulatedBusOptions {
   readonly clock: VirtualClock;
   readonly network: SimulatedNetwork;
-  /** Who reads. */
+  /** The reader's name in the network. */
   readonly reader: string;
   readonly deliver: (partition: number, beats: readonly SimulatedBeat[]) => void;
 }
 
-/** What one fetch brings, by partition. Used again for a later one. */
+/** The records of one fetch, by partition. Instances are reused. */
 class Batch extends Happening {
   readonly beats = Array.from({ length: PARTITIONS }, (): SimulatedBeat[] | null => null);
-  /** Partitions that have some, in the order of their first. */
+  /** Non-empty partitions, in order of their first record. */
   readonly touched: number[] = [];
   slot = 0;
 
@@ -44,7 +43,7 @@ class Batch extends Happening {
       beats.push(beat);
       return;
     }
-    // Most hold one: no room is made for more.
+    // Most partitions get one record, so allocate for exactly one.
     this.beats[partition] = [beat];
     this.touched.push(partition);
   }
@@ -56,7 +55,7 @@ class Batch extends Happening {
 
 export class SimulatedBus {
   private readonly batches = new Map<number, Batch>();
-  /** The one that was added to last: mostly the next beat belongs there too. */
+  /** The last batch used, cached because the next heartbeat usually goes there too. */
   private latest: Batch | null = null;
   private readonly spare: Batch[] = [];
   /** Records that could not be delivered yet, by partition. */
@@ -78,7 +77,7 @@ export class SimulatedBus {
     this.options.clock.at(untilMs, () => this.release());
   }
 
-  /** Is stopped for this long; records that it has are kept. */
+  /** Stops the bus for this long. Stored records are kept. */
   stop(durationMs: number): void {
     this.awayUntilMs = this.options.clock.nowMs() + durationMs;
     this.hold(this.awayUntilMs);
@@ -88,7 +87,7 @@ export class SimulatedBus {
     return this.options.clock.nowMs() >= this.awayUntilMs;
   }
 
-  /** When the sender learns that the record is stored: `LOST` never, `REFUSED` when the bus is away. */
+  /** Returns the acknowledgement's arrival time, `LOST` if there is none, or `REFUSED` if the bus is stopped. */
   publish(beat: SimulatedBeat, partition: number, to: Link, back: Link): number {
     const { clock } = this.options;
     const nowMs = clock.nowMs();
@@ -101,7 +100,7 @@ export class SimulatedBus {
     return back.arrivalMs(storedAtMs);
   }
 
-  /** For the batch itself: its time has come. */
+  /** Called by a `Batch` when it is due. */
   fetched(batch: Batch, nowMs: number): void {
     this.batches.delete(batch.slot);
     if (this.latest === batch) this.latest = null;
@@ -110,7 +109,7 @@ export class SimulatedBus {
     else if (arrivalMs > nowMs + REFETCH_MS) this.hold(arrivalMs);
     for (const partition of batch.touched) {
       this.deliver(partition, batch.beats[partition] ?? [], nowMs);
-      // Whoever got it may keep it.
+      // The receiver may keep the array, so do not reuse it.
       batch.beats[partition] = null;
     }
     batch.touched.length = 0;

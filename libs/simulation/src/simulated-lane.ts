@@ -1,8 +1,8 @@
 /**
- * The direct lane of one agent: one connection to the coordinator, opened again when it breaks.
+ * An agent's direct lane to one coordinator. It reconnects when the connection breaks.
  *
- * The kernel closes it when the process ends, and cannot when the host is gone or the way is cut: then it is half open,
- * until the agent waits in vain for an answer and begins anew.
+ * The kernel closes the connection when the process ends. If the host is gone or the link is cut, the connection stays
+ * half open until the agent times out and reconnects.
  */
 import type { ProbeResult } from '@muster/contracts';
 import type { SimulatedBeat } from './simulated-beat.js';
@@ -11,7 +11,7 @@ import type { SimulatedProcess } from './simulated-process.js';
 import { SimulatedStream } from './simulated-stream.js';
 import type { VirtualClock } from './virtual-clock.js';
 
-/** What a coordinator asks a member to look at. */
+/** A coordinator's request that a member probe another. */
 export interface ProbeOrder {
   readonly id: number;
   readonly nodeId: string;
@@ -23,7 +23,7 @@ export interface ProbeReport {
   readonly id: number;
   readonly result: ProbeResult;
   readonly mainLagMs: number;
-  /** How late the loop of the asker was. Milliseconds. */
+  /** Event-loop delay of the probing member. */
   readonly lateMs: number;
 }
 
@@ -38,7 +38,7 @@ export interface LaneConnection {
   hangUp(): void;
 }
 
-/** The coordinator's end: called by its kernel, whether or not it runs. */
+/** The coordinator's end. It is called even while the process is not running. */
 export interface LaneServer {
   /** False while its process is gone: connections are refused. */
   readonly isListening: boolean;
@@ -58,7 +58,7 @@ export interface LaneOptions {
   readonly onOrder: (order: ProbeOrder, report: (report: ProbeReport) => void) => void;
 }
 
-/** After so long without an answer to a beat the connection is given up. Milliseconds. */
+/** The connection is closed if a heartbeat is not acknowledged in this time. */
 const ANSWER_MS = 3000;
 /** Pause before the next attempt to connect. Milliseconds. */
 const RECONNECT_MS = 1000;
@@ -97,13 +97,13 @@ export class SimulatedLane {
 
   constructor(private readonly options: LaneOptions) {}
 
-  /** A process begins: it connects. */
+  /** Connects when the process starts. */
   begin(incarnation: number): void {
     this.incarnation = incarnation;
     this.connect();
   }
 
-  /** The process ended. Its kernel says so, if its host is still there. */
+  /** The process has ended. The coordinator sees the close only if the host is still up. */
   end(isHostUp: boolean): void {
     if (this.connection !== null) this.close(this.connection, isHostUp);
   }
@@ -118,27 +118,27 @@ export class SimulatedLane {
       this.awaitsAnswer = true;
       process.wakeAfter(ANSWER_MS, () => {
         if (this.connection !== connection || !this.awaitsAnswer) return;
-        // The answer may lie unread: what has arrived goes first.
+        // Handle pending input first: the acknowledgement may be unread.
         process.immediately(() => this.giveUp(connection));
       });
     }
     return true;
   }
 
-  /** For the connection itself. */
+  /** Called by `Connection`. */
   acknowledged(connection: Connection): void {
     this.options.process.receive(() => {
       if (this.connection === connection) this.awaitsAnswer = false;
     });
   }
 
-  /** For the connection itself. */
+  /** Called by `Connection`. */
   ordered(connection: Connection, order: ProbeOrder): void {
     const { process, onOrder, server } = this.options;
     process.receive(() => onOrder(order, (report) => connection.up.send(() => server.probed(connection, report))));
   }
 
-  /** For the connection itself. */
+  /** Called by `Connection`. */
   hungUp(connection: Connection): void {
     this.options.process.receive(() => {
       if (this.connection !== connection) return;

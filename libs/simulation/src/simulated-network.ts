@@ -35,9 +35,9 @@ export const LAN: LinkConditions = {
   cloggedUntilMs: 0,
 };
 
-/** Any place, in `change`. */
+/** Wildcard for `change`. */
 export const ANY = '*';
-/** Instead of a time: it never arrives. */
+/** The arrival time of a lost message. */
 export const LOST = Infinity;
 
 /** One direction between two places. */
@@ -53,7 +53,7 @@ export class Link {
     private readonly network: SimulatedNetwork,
   ) {}
 
-  /** The other direction. Remembered, for a probe of many asks for it twice. */
+  /** The reverse link. Cached, because probes are frequent and each needs it twice. */
   get back(): Link {
     return (this.reverse ??= this.network.link(this.to, this.from));
   }
@@ -62,7 +62,7 @@ export class Link {
     return this.now().isCut;
   }
 
-  /** When a message that is sent then arrives; `LOST` when it never does. */
+  /** The message's arrival time, or `LOST`. */
   arrivalMs(sentAtMs: number): number {
     const { random } = this.network;
     const weather = this.now();
@@ -75,7 +75,7 @@ export class Link {
     return (this.lastArrivalMs = Math.max(atMs, this.lastArrivalMs));
   }
 
-  /** When its duplicate arrives; mostly there is none. */
+  /** The arrival time of a duplicate, or `LOST` if there is none. */
   duplicateMs(sentAtMs: number): number {
     return this.network.random.chance(this.now().duplicationRate) ? this.arrivalMs(sentAtMs) : LOST;
   }
@@ -94,7 +94,7 @@ export class SimulatedNetwork {
   version = 0;
   private readonly changes = new Map<string, Partial<LinkConditions>>();
   private readonly links = new Map<string, Map<string, Link>>();
-  /** Of all links without a change of their own: one object for thousands of them. Null: to be found out. */
+  /** Cached conditions, shared by all links without an override. Null if outdated. */
   private usual: LinkConditions | null = LAN;
 
   constructor(
@@ -102,7 +102,7 @@ export class SimulatedNetwork {
     readonly random: SeededRandom,
   ) {}
 
-  /** Changes one direction from now on; null gives back what is usual there. The more exact change wins. */
+  /** Overrides the conditions of one direction; null removes the override. The most specific one wins. */
   change(from: string, to: string, weather: Partial<LinkConditions> | null): void {
     this.version += 1;
     this.usual = null;
@@ -148,7 +148,7 @@ export class SimulatedNetwork {
 }
 
 function changed(changes: readonly Partial<LinkConditions>[]): LinkConditions {
-  // A clog that is over somewhere does not end one that is not.
+  // The latest end wins, so that an expired clog does not cancel an active one.
   const cloggedUntilMs = Math.max(0, ...changes.map((change) => change.cloggedUntilMs ?? 0));
   return Object.assign({}, LAN, ...changes, { cloggedUntilMs });
 }

@@ -1,6 +1,6 @@
 /**
- * A member: a worker that beats on a grid, holds the direct lane and answers probes, and a main loop that brings the
- * beats to the bus and can stand still alone. A beat that the bus did not acknowledge in time goes by the lane.
+ * A member. Its worker makes heartbeats on a fixed schedule, holds the direct lane and answers probes. Its main loop
+ * publishes the heartbeats and can stall separately. The lane carries those that the bus does not acknowledge in time.
  */
 import type { Beat, Vitals } from '@muster/contracts';
 import type { Profile } from '@muster/membership';
@@ -18,7 +18,7 @@ export type Ending = 'process' | 'host' | 'left';
 
 export interface NodeOptions {
   readonly nodeId: string;
-  /** Counts the members of the world from 0. */
+  /** Zero-based index of the member. */
   readonly number: number;
   readonly zone: string;
   readonly intervalMs: number;
@@ -30,11 +30,11 @@ export interface NodeOptions {
   readonly server: LaneServer;
   readonly findTarget: (nodeId: string) => Target | undefined;
   readonly onStarted: (incarnation: number, atMs: number) => Life;
-  /** Its clock against the true one. Ratio, about 1. */
+  /** Speed of its clock relative to true time; about 1. */
   readonly clockRate: number;
 }
 
-/** Trouble that makes everything late that a process does, without stopping it. */
+/** Overload that delays a process without stopping it. */
 export interface Load {
   /** Mean lateness of a beat. Milliseconds. */
   readonly beatLateMs: number;
@@ -44,14 +44,14 @@ export interface Load {
 
 /** Share of an interval after which a beat that the bus did not acknowledge goes by the lane. */
 const CONFIRM_SHARE = 0.5;
-/** When its main loop stood still for so long, the worker says so at once. Milliseconds. */
+/** The worker reports a main loop that has stalled for this long. */
 const FROZEN_MS = 700;
-/** Until the worker notices that its main loop goes on. Milliseconds. */
+/** Time until the worker notices that the main loop has resumed. */
 const LOOK_MS = 50;
 const WELL: Vitals = { cpuProcess: 0.1, cpuHost: 0.2, memory: 0.4, eventLoopDelayMs: 12, errorRate: 0, checks: [] };
 const NO_LOAD: Load = { beatLateMs: 0, probeLateMs: 0 };
 
-/** The grid of one life. */
+/** The heartbeat timer of one incarnation. */
 class BeatTimer extends Happening {
   constructor(
     private readonly node: SimulatedNode,
@@ -127,7 +127,7 @@ export class SimulatedNode implements Target {
       : Math.max(0, this.options.clock.nowMs() - this.frozenAtMs);
   }
 
-  /** Begins a life: beats at once, then every interval. */
+  /** Starts an incarnation, which sends a heartbeat at once and then every interval. */
   start(): void {
     const { clock, onStarted } = this.options;
     this.process.begin();
@@ -161,15 +161,15 @@ export class SimulatedNode implements Target {
     this.lane.end(true);
   }
 
-  /** Stands still as a whole: SIGSTOP, a frozen VM. The worker counts no time in which it did not run itself. */
+  /** Pauses the whole process, like SIGSTOP or a frozen VM. The pause does not count as main-loop lag. */
   pause(durationMs: number): void {
     if (this.frozenAtMs !== null) this.frozenAtMs += durationMs;
-    // The main loop goes on first, so that the worker does not find it standing.
+    // The main loop resumes first, so that the worker does not see it stalled.
     this.main.pause(durationMs);
     this.process.pause(durationMs);
   }
 
-  /** Its main loop alone stands still. The worker says so, and when that is over. */
+  /** Stalls only the main loop. The worker reports the stall and its end. */
   freeze(durationMs: number): void {
     if (!this.isRunning || this.frozenAtMs !== null) return;
     this.frozenAtMs = this.options.clock.nowMs();
@@ -183,7 +183,7 @@ export class SimulatedNode implements Target {
     if (durationMs !== Infinity) sayAfter(durationMs + LOOK_MS, true);
   }
 
-  /** For the timer itself. */
+  /** Called by `BeatTimer`. */
   beatIsDue(timer: BeatTimer, incarnation: number): void {
     if (this.incarnation !== incarnation || this.process.presence === 'gone') return;
     if (this.process.presence === 'running') this.beat(timer);
@@ -213,7 +213,7 @@ export class SimulatedNode implements Target {
       this.bring(beat, CONFIRM_SHARE * intervalMs);
   }
 
-  /** By the other lane, when that time is up. */
+  /** Sends the heartbeat over the direct lane after a delay. */
   private bring(beat: SimulatedBeat, afterMs: number): void {
     this.process.wakeAfter(afterMs, () => this.lane.send(beat));
   }

@@ -1,6 +1,6 @@
 /**
- * One probe from one process to another: as much of TCP as decides what it finds. The kernel of the target accepts or
- * refuses, the process behind it answers or does not; what is lost is not sent again in time.
+ * A probe, with just enough of TCP to decide its result. The target's kernel accepts or refuses the connection, and its
+ * process may answer. Lost packets are not retransmitted within the time limit.
  */
 import type { ProbeResult } from '@muster/contracts';
 import { type Link, LOST, type SimulatedNetwork } from './simulated-network.js';
@@ -13,7 +13,7 @@ export interface Target {
   readonly isHostUp: boolean;
   readonly incarnation: number;
   readonly process: SimulatedProcess;
-  /** How long its main loop has not moved. Milliseconds. */
+  /** How long its main loop has been stalled. */
   readonly mainLagMs: number;
 }
 
@@ -27,7 +27,7 @@ export interface Asker {
 export interface Finding {
   readonly result: ProbeResult;
   readonly mainLagMs: number;
-  /** How late the asker learnt that its time was up. Milliseconds; 0 when it did not come to that. */
+  /** How late the prober's timeout fired; 0 without a timeout. */
   readonly lateMs: number;
 }
 
@@ -41,13 +41,13 @@ export function probe(
   new Probe(asker, target, incarnation, timeLimitMs, done).send();
 }
 
-/** Its own message: planned for when it reaches the target, and again for when the answer is back. */
+/** One event, scheduled twice: for the arrival at the target, and for the reply. */
 class Probe extends Happening {
   private readonly startedAtMs: number;
   private readonly way: Link;
   private timer: Planned | null = null;
   private where: 'under way' | 'on its way back' = 'under way';
-  /** When the asker's kernel learns that the target's took the connection. */
+  /** When the prober's kernel learns that the connection was accepted. */
   private acceptedAtMs = LOST;
   private answer: ProbeResult = 'silent';
   private mainLagMs = 0;
@@ -66,7 +66,7 @@ class Probe extends Happening {
 
   send(): void {
     const { clock, process } = this.asker;
-    // An answer that lies unread counts: it is taken before the time is up.
+    // An unread reply still counts: it is handled before the timeout.
     this.timer = process.wakeAfter(this.timeLimitMs, () => process.immediately(() => this.timeIsUp()));
     const atMs = this.way.arrivalMs(this.startedAtMs);
     if (atMs !== LOST) clock.plan(atMs, this);

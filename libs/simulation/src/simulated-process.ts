@@ -1,16 +1,14 @@
 /**
- * What the operating system does to a process: it runs, is paused (SIGSTOP, a long collection, a frozen VM), or is
- * gone.
+ * A process that is running, paused (SIGSTOP, a long garbage collection, a frozen VM) or gone.
  *
- * While it is paused, timers become due and messages arrive without anybody noticing. When it goes on, it does what
- * Node does: late timers first, then what arrived, then immediates. A thread that can stand still alone is a process of
- * its own here.
+ * Timers and messages queue up during a pause. They then run in Node's order: late timers, input, immediates. A thread
+ * that can stall separately is modelled as its own process.
  */
 import { Happening, type Planned, type VirtualClock } from './virtual-clock.js';
 
 export type Presence = 'running' | 'paused' | 'gone';
 
-/** A timer of one life. */
+/** A timer that ends with its process. */
 class Timer extends Happening implements Planned {
   constructor(
     private readonly process: SimulatedProcess,
@@ -33,7 +31,7 @@ class Timer extends Happening implements Planned {
   }
 }
 
-/** What is run after everything else that is due now. */
+/** A callback that runs after all events that are due now. */
 class Immediate extends Happening {
   constructor(
     private readonly process: SimulatedProcess,
@@ -52,7 +50,7 @@ export class SimulatedProcess {
   private current: Presence = 'running';
   private pausedUntil = 0;
   private pausedAt = 0;
-  /** Counts lives: what was planned in an earlier one never happens. */
+  /** Generation counter. Events of earlier generations are ignored. */
   private life = 0;
   private lateTimers: (() => void)[] = [];
   private arrived: (() => void)[] = [];
@@ -64,12 +62,12 @@ export class SimulatedProcess {
     return this.current;
   }
 
-  /** How long it has stood still. Milliseconds; 0 while it runs. */
+  /** Duration of the current pause so far; 0 if not paused. */
   get stillMs(): number {
     return this.current === 'paused' ? this.clock.nowMs() - this.pausedAt : 0;
   }
 
-  /** Ends its life; nothing that waits in it happens any more. */
+  /** Ends the process and discards its pending work. */
   end(): void {
     this.current = 'gone';
     this.pausedUntil = 0;
@@ -103,32 +101,32 @@ export class SimulatedProcess {
     return timer;
   }
 
-  /** A timer is due: it is run now, or late. */
+  /** Runs a due timer now, or after the pause. */
   due(wake: () => void): void {
     if (this.current === 'paused') this.lateTimers.push(wake);
     else if (this.current === 'running') wake();
   }
 
-  /** For a timer itself. */
+  /** Called by `Timer`. */
   rings(timer: Timer, life: number): void {
     if (this.life !== life) return;
     if (this.current === 'running') timer.run();
     else this.lateTimers.push(() => timer.run());
   }
 
-  /** After everything that is due or has arrived now. */
+  /** Runs after all timers and input that are due now. */
   immediately(run: () => void): void {
     this.clock.plan(this.clock.nowMs(), new Immediate(this, this.life, run));
   }
 
-  /** For an immediate itself. */
+  /** Called by `Immediate`. */
   goesOn(run: () => void, life: number): void {
     if (this.life !== life) return;
     if (this.current === 'paused') this.immediates.push(run);
     else run();
   }
 
-  /** Takes what the kernel has for it: at once, when it goes on, or never. */
+  /** Handles input now, or after the pause. Drops it if the process is gone. */
   receive(take: () => void): void {
     switch (this.current) {
       case 'running':
@@ -145,7 +143,7 @@ export class SimulatedProcess {
     this.current = 'running';
     const { life } = this;
     for (const queue of [this.lateTimers, this.arrived, this.immediates]) {
-      // What runs here may pause it again: the rest waits on.
+      // A callback may pause the process again; the rest then stays queued.
       for (let at = 0; at < queue.length; at++) {
         if (this.presence !== 'running' || this.life !== life) {
           queue.splice(0, at);

@@ -1,14 +1,14 @@
 /**
- * One direction of a connection: what is lost is sent again, everything arrives once and in order, and what is behind a
- * loss waits for it. A way that is cut keeps it all until it is whole again, or until the stream is closed.
+ * One direction of a reliable connection. Messages arrive once and in order, so a loss delays later messages until it
+ * is retransmitted. On a cut link they wait until the link heals or the stream is closed.
  */
 import { type Link, LOST } from './simulated-network.js';
 import { Happening, type VirtualClock } from './virtual-clock.js';
 
-/** First pause before something is sent again; each one after that is twice as long. Milliseconds. */
+/** Initial retransmission delay. It doubles with each attempt. */
 const RETRANSMIT_MS = 200;
 const RETRANSMIT_MS_MAX = 10_000;
-/** What waits behind a loss. Beyond, the oldest is lost, as the sender's own queue would. Count. */
+/** Maximum messages queued behind a loss. The oldest are dropped, as in the sender's real queue. */
 const WAITING_MAX = 1000;
 
 /** One message that will arrive. */
@@ -42,12 +42,12 @@ export class SimulatedStream {
       if (atMs !== LOST) return this.arrive(atMs, deliver);
       this.clock.after(RETRANSMIT_MS, () => this.attempt(2 * RETRANSMIT_MS));
     }
-    // Otherwise a repetition is under way, and takes this one along.
+    // The pending retransmission carries this message too.
     this.waiting.push(deliver);
     if (this.waiting.length > WAITING_MAX) this.waiting.shift();
   }
 
-  /** Nothing that was sent arrives any more. */
+  /** Also discards the messages in flight. */
   close(): void {
     this.isOpen = false;
     this.waiting = [];
@@ -65,7 +65,7 @@ export class SimulatedStream {
     for (const deliver of waiting) this.arrive(atMs, deliver);
   }
 
-  /** After everything that was sent before. */
+  /** Schedules delivery after all earlier messages. */
   private arrive(atMs: number, deliver: () => void): void {
     this.lastArrivalMs = Math.max(atMs, this.lastArrivalMs);
     this.clock.plan(this.lastArrivalMs, new Delivery(this, deliver));

@@ -1,8 +1,7 @@
 /**
- * A running hash of everything that happened: two runs that differ anywhere have different hashes.
+ * A running hash of a run's events, to tell runs apart. It is not cryptographic.
  *
- * Two 32-bit multiplicative lanes with a final avalanche, in the manner of cyrb53 (bryc, public domain). Tells runs
- * apart; proves nothing against somebody who wants a collision.
+ * Two 32-bit multiplicative lanes with a final avalanche, in the manner of cyrb53 (bryc, public domain).
  */
 const floats = new Float64Array(1);
 const words = new Uint32Array(floats.buffer);
@@ -28,7 +27,7 @@ export class StateHash {
       .join('');
   }
 
-  /** 32 bits of it. */
+  /** The first 32 bits of the digest. */
   uint32(): number {
     return this.digestWords()[0];
   }

@@ -1,7 +1,4 @@
-/**
- * Work on several threads: each takes the next task when it is done with one. Results come in the order in which they
- * are ready.
- */
+/** A worker pool. Each thread takes the next task when it is free. Results arrive in order of completion. */
 import { Worker } from 'node:worker_threads';
 
 export async function runThreads<Task, Result>(

@@ -1,7 +1,4 @@
-/**
- * Several runs of one scenario as if they were one: counts are added, durations thrown together, shares weighed by
- * time.
- */
+/** Merges runs of one scenario: counts are summed, durations pooled, and rates and shares weighted. */
 import { type GoalResult, judge } from './goals.js';
 import { together } from './durations.js';
 import type { Figures } from './quality-of-service.js';
@@ -19,7 +16,7 @@ export interface Totals {
 export function totals(scenario: Scenario, results: readonly SimulationResult[]): Totals {
   const completed = results.flatMap((result) => (result.kind === 'completed' ? [result.figures] : []));
   const figures = added(completed);
-  // What is about one moment of each run is judged by the worst of them, not by their sum.
+  // This goal concerns a single event per run, so judge the worst run instead of the sum.
   const worstEntries = Math.max(0, ...completed.map(({ downEntries }) => downEntries));
   return {
     scenario: scenario.name,

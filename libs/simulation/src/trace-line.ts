@@ -1,4 +1,4 @@
-/** One change of the membership as a line that people read when a simulated run broke a promise. */
+/** Formats a membership change for the trace of a failed run. */
 import type { Change } from '@muster/membership';
 
 /** `atMs`: virtual time. */

@@ -43,12 +43,12 @@ const SLOT = WHEEL_MS - 1;
 const EMPTY_WHEEL = Array.from({ length: WHEEL_MS }, (): Happening | null => null);
 
 export class VirtualClock {
-  /** Happenings so far. Count. */
+  /** Number of events run so far. */
   steps = 0;
   private readonly heads = EMPTY_WHEEL.slice();
   private readonly tails = EMPTY_WHEEL.slice();
   private readonly later: Happening[] = [];
-  /** When the first of them is due. */
+  /** Due time of the heap's first event. */
   private laterAtMs = Infinity;
   private order = 0;
   private now = 0;
@@ -58,7 +58,7 @@ export class VirtualClock {
     return this.now;
   }
 
-  /** Plans a happening, at the next whole millisecond; one in the past happens now. */
+  /** Schedules an event, rounding up to a whole millisecond. A past time means now. */
   plan(atMs: number, happening: Happening): void {
     const dueAtMs = Math.max(this.now, Math.ceil(atMs));
     if (dueAtMs - this.now < WHEEL_MS) return this.append(dueAtMs & SLOT, happening);
@@ -85,7 +85,7 @@ export class VirtualClock {
 
   /** Like `runUntil`, but runs all promise callbacks after each happening that called `expectPromises`. */
   async settleUntil(untilMs: number): Promise<void> {
-    // Requested from a microtask, a tick comes only when the microtask queue is empty.
+    // A `nextTick` requested from a microtask runs only after the microtask queue has drained.
     await Promise.resolve();
     while (!this.advance(untilMs)) {
       await new Promise((drained) => process.nextTick(drained));
@@ -133,7 +133,7 @@ export class VirtualClock {
     this.tails[slot] = happening;
   }
 
-  /** Takes into the wheel what it now reaches, before anything can be planned for the same millisecond. */
+  /** Moves events that are now in range from the heap to the wheel, ahead of newer ones for the same time. */
   private takeLater(): void {
     const { later } = this;
     for (let first = later[0]; first !== undefined && first.dueAtMs - this.now < WHEEL_MS; first = later[0]) {

@@ -4,10 +4,10 @@ import { ANY } from './simulated-network.js';
 import type { SimulatedNode } from './simulated-node.js';
 import type { World } from './world.js';
 
-/** Everybody is HEALTHY by then, unless something keeps them from it. */
+/** Without faults, all members are HEALTHY by this time. */
 export const SETTLED_MS = 30_000;
 
-/** Does something at random times, on average every `meanMs`, the first time when the cluster has settled. */
+/** Runs `act` at random times after `SETTLED_MS`, on average every `meanMs`. */
 export function nowAndThen(world: World, random: SeededRandom, meanMs: number, act: () => void): void {
   const again = (): void => {
     world.clock.after(random.exponential(meanMs), () => {
@@ -18,7 +18,7 @@ export function nowAndThen(world: World, random: SeededRandom, meanMs: number, a
   world.clock.at(SETTLED_MS, again);
 }
 
-/** Does something at the same distance of time for ever. */
+/** Runs `act` periodically, for ever. */
 export function every(world: World, firstMs: number, periodMs: number, act: () => void): void {
   world.clock.at(firstMs, () => {
     act();
@@ -26,7 +26,7 @@ export function every(world: World, firstMs: number, periodMs: number, act: () =
   });
 }
 
-/** One that runs, drawn by chance. */
+/** A random running node. */
 export function anyNode(world: World, random: SeededRandom): SimulatedNode | null {
   return (
     random.sample(
@@ -36,7 +36,7 @@ export function anyNode(world: World, random: SeededRandom): SimulatedNode | nul
   );
 }
 
-/** Nodes end without a word, one on average every `meanMs`, and come back as new processes after a minute or two. */
+/** Crashes a node on average every `meanMs`, and restarts it one to two minutes later. */
 export function crashes(world: World, meanMs: number, how: 'process' | 'host' | 'either'): void {
   const random = world.random.fork('crashes');
   nowAndThen(world, random, meanMs, () => {
@@ -47,13 +47,13 @@ export function crashes(world: World, meanMs: number, how: 'process' | 'host' | 
   });
 }
 
-/** Every node stands still for so long, each on average every `meanMs`; the coordinator too. */
+/** Pauses each node on average every `meanMs`. The coordinator is not paused. */
 export function pauses(world: World, meanMs: number, durationMs: number): void {
   const random = world.random.fork('pauses');
   for (const node of world.nodes) nowAndThen(world, random, meanMs, () => node.pause(durationMs));
 }
 
-/** Loss on every way between processes; the coordinator's own ways included. */
+/** Sets the loss rate of all links, including the coordinator's. */
 export function lossEverywhere(world: World, lossRate: number): void {
   world.network.change(ANY, ANY, { lossRate });
 }
@@ -66,7 +66,7 @@ export function impair(world: World, node: SimulatedNode, atMs: number, act: () 
   });
 }
 
-/** Cuts nodes off from everybody for a while: many that live fall silent together. */
+/** Periodically isolates these nodes, so that they fall silent together while still running. */
 export function dark(
   world: World,
   nodes: readonly SimulatedNode[],

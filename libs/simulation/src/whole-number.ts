@@ -1,4 +1,4 @@
-/** Arguments of commands that are numbers. */
+/** Parses integer command-line arguments. */
 import { InvalidArgumentError } from 'commander';
 
 export function wholeNumber(min: number, max: number): (text: string) => number {

@@ -1,6 +1,4 @@
-/**
- * A whole cluster in one thread: put together from a seed, driven in virtual time, checked whenever something changes.
- */
+/** A whole cluster in one thread. It is built from a seed, runs in virtual time, and is checked on every change. */
 import type { Brake } from '@muster/contracts';
 import { type Now, type Observer, type ObserverOptions } from '@muster/evidence';
 import { detectorConfig } from '@muster/failure-detector';
@@ -38,15 +36,15 @@ export const WORLD_DEFAULTS: Omit<WorldSettings, 'seed' | 'nodes' | 'intervalMs'
 
 export const COORDINATOR = 'coordinator-1';
 const ZONES = ['zone-a', 'zone-b', 'zone-c'] as const;
-/** Clocks go wrong by up to this. Ratio. */
+/** Maximum clock drift, as a ratio. */
 const CLOCK_RATE_ERROR = 1e-4;
-/** Nodes come one after the other, not at once. Milliseconds. */
+/** Node starts are spread over this time. */
 const START_SPREAD_MS = 3000;
 /** Version of the agreed state under which a world runs. */
 const STATE_VERSION = 2;
 /** After this many intervals without a record, a partition counts as unobserved. */
 const PROOF_INTERVALS = 2.5;
-/** Changes that are told of when an invariant breaks. Count. */
+/** Number of changes shown when an invariant is violated. */
 const TRACE_MAX = 30;
 const PROBE_MS_MAX = { local: 500, lan: 500, wan: 1500 } as const;
 
@@ -65,7 +63,7 @@ export class World {
   readonly trace: string[] = [];
   /** The last changes before the first wrong DOWN; empty while there is none. */
   wrong: readonly string[] = [];
-  /** Told of each process of a node that begins. */
+  /** Called whenever a node starts. */
   onStarted: ((node: SimulatedNode, life: Life) => void) | null = null;
   private readonly byId = new Map<string, SimulatedNode>();
   private readonly invariants: Invariants;
@@ -83,7 +81,7 @@ export class World {
     this.network = new SimulatedNetwork(clock, this.random.fork('network'));
     this.truth = new GroundTruth({ proofMsMax: PROOF_INTERVALS * intervalMs, partitions: PARTITIONS });
     this.membership = new Membership(membershipRules({ stabilisationMs: settings.stabilisationMs }));
-    // The rules of today.
+    // Use the current rules.
     this.membership.raise(STATE_VERSION);
     this.quality = new QualityOfService(intervalMs, this.truth, (nodeId) => this.byId.get(nodeId));
     const rules = {
@@ -136,7 +134,7 @@ export class World {
     return this.coordinator.bus;
   }
 
-  /** Of everything that happened so far. */
+  /** A hash of the run so far. */
   digest(): string {
     return this.hash.digest();
   }
@@ -149,7 +147,7 @@ export class World {
     this.clock.runUntil(untilMs);
   }
 
-  /** A new life of a node that has ended, or its first. */
+  /** Starts or restarts a node. */
   start(node: SimulatedNode): void {
     if (node.isRunning) return;
     node.start();
@@ -172,7 +170,7 @@ export class World {
     this.truth.absent(this.clock.nowMs(), this.clock.nowMs() + durationMs);
   }
 
-  /** Kills the coordinator; another process takes up what was agreed. */
+  /** Kills the coordinator, and restarts it with the agreed state after `awayMs`. */
   restartCoordinator(awayMs: number): void {
     const { clock, coordinator, truth } = this;
     if (coordinator.process.presence === 'gone') return;
@@ -182,7 +180,7 @@ export class World {
     coordinator.end();
     clock.after(awayMs, () => {
       coordinator.start();
-      // The pause of the process before it ended with it.
+      // Any pause of the previous process ended with that process.
       truth.back(nowMs + awayMs);
     });
   }
@@ -215,7 +213,7 @@ export class World {
     return node;
   }
 
-  /** For each beat: nothing here may cost much. */
+  /** Hot path: runs for every heartbeat. */
   private arrived(beats: readonly SimulatedBeat[], partition: number | null): void {
     const nowMs = this.clock.nowMs();
     for (const beat of beats) {
@@ -224,7 +222,7 @@ export class World {
       this.hash.word(Math.imul(life.number, 65_599) ^ seq ^ (nowMs << 8));
     }
     if (partition === null && this.bus.isUp) return;
-    // Proof is what it reads, not what lies there unread.
+    // A heartbeat proves the path only once the coordinator reads it.
     const { process } = this.coordinator;
     if (process.presence === 'running') this.truth.proven(partition, nowMs);
     else process.receive(() => this.truth.proven(partition, this.clock.nowMs()));

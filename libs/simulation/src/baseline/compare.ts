@@ -10,7 +10,7 @@ import { observe } from '../observe.js';
 import { World, WORLD_DEFAULTS } from '../world.js';
 import { type SwimFigures, SwimGroup } from './swim-group.js';
 
-/** What both are compared in: those that Lifeguard and Rapid were measured in, and the everyday ones. */
+/** The scenarios from the Lifeguard and Rapid papers, and everyday faults. */
 export const COMPARED: readonly string[] = [
   'crashes',
   'loss-5',
@@ -38,7 +38,7 @@ export function compare(scenario: Scenario, { seed, minutes, nodes, intervalMs }
   return { scenario: scenario.name, ours: world.quality.finish(world.clock.nowMs()), swim: group.finish() };
 }
 
-/** Several seeds of one scenario as one. */
+/** Merges the results of several seeds. */
 export function compareAll(scenario: Scenario, all: readonly Compared[]): Compared {
   const swim = all.map((it) => it.swim);
   const sum = (read: (figures: SwimFigures) => number): number =>

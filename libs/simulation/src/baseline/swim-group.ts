@@ -7,7 +7,7 @@ import { SETTLED_MS } from '../weather.js';
 import { type News, SwimMember, type SwimMessage } from './swim-member.js';
 
 export interface SwimFigures {
-  /** From the end of a process to the first member that calls it dead. */
+  /** From a crash until the first member declares the process dead. */
   readonly processCrashToDown: Durations;
   readonly hostCrashToDown: Durations;
   /**
@@ -16,7 +16,7 @@ export interface SwimFigures {
    */
   readonly wrongDowns: number;
   readonly wrongDownsOfWell: number;
-  /** From the first such call to its refutation by the one who was called dead. */
+  /** From the first wrong verdict until the accused member refutes it. */
   readonly wrongDownMs: Durations;
   readonly wrongSuspects: number;
 }
@@ -84,7 +84,7 @@ export class SwimGroup {
     const body = this.bodies.get(about);
     if (life === undefined || life === null || body === undefined || incarnation < life.incarnation) return;
     const nowMs = this.world.clock.nowMs();
-    // While they come one after the other, those that are not there yet are asked in vain.
+    // Ignore start-up, when members probe peers that have not started yet.
     if (nowMs < SETTLED_MS) return;
     switch (state) {
       case 'alive':

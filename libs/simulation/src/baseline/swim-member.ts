@@ -1,10 +1,9 @@
 /**
- * One member of a plain SWIM group (Das, Gupta and Motivala, 2002): round-robin probing, three helpers, a suspicion
- * that lasts a fixed time, news carried by probes and by gossip. None of Lifeguard: this is what ours is measured
- * against, not what is used.
+ * A plain SWIM member (Das, Gupta and Motivala, 2002), used only as a baseline: round-robin probing, three indirect
+ * probes, a fixed suspicion timeout, updates by piggybacking and gossip. It has no Lifeguard extensions.
  *
- * Sizes are those of common implementations: a probe waits half a period, the suspicion lasts 5·log10(n) periods, news
- * is passed on 4·log10(n + 1) times, to three members every fifth of a period.
+ * Parameters follow common implementations. A probe waits half a period, and a suspicion lasts 5·log10(n) periods. An
+ * update is sent 4·log10(n + 1) times. Gossip goes to three members every fifth of a period.
  */
 import type { SeededRandom } from '../seeded-random.js';
 
@@ -52,7 +51,7 @@ interface Rumour {
 
 const HELPERS = 3;
 const GOSSIP_TO = 3;
-/** News in one message. Count. */
+/** Maximum updates per message. */
 const NEWS_MAX = 10;
 
 export class SwimMember {
@@ -119,7 +118,7 @@ export class SwimMember {
   private help(asker: string, askedSeq: number, target: string): void {
     const seq = this.ping(target);
     const { after, periodMs, send, id } = this.options;
-    // Looked at as long as it can still be of use.
+    // Poll for the ack until the requester's period is over.
     const look = (leftMs: number): void => {
       if (this.acked.delete(seq)) return send(asker, { kind: 'ack', from: id, seq: askedSeq, news: [] });
       if (leftMs > 0) after(10, () => look(leftMs - 10));
@@ -185,7 +184,7 @@ export class SwimMember {
     return told;
   }
 
-  /** Everybody once, in random order, then again. */
+  /** Round robin, reshuffled after each pass. */
   private nextTarget(): string | null {
     for (let tries = 0; tries <= this.views.size; tries++) {
       if (this.order.length === 0) this.order = this.options.random.sample([...this.views.keys()], this.views.size);
@@ -213,7 +212,7 @@ export class SwimMember {
   }
 }
 
-/** Alive needs a greater incarnation; an accusation the same or a greater one, and to say something worse. */
+/** A higher incarnation wins. Within one incarnation, the worse state wins. */
 function isNewer(news: News, view: View): boolean {
   if (news.incarnation !== view.incarnation) return news.incarnation > view.incarnation;
   return RANK[news.state] > RANK[view.state];

@@ -1,19 +1,19 @@
-/** The kinds of healthy consumer that are easily taken for stuck, each with its numbers drawn from a seed. */
+/** Healthy consumer workloads that are easily mistaken for stuck. Their parameters are drawn from a seed. */
 import type { SeededRandom } from '../seeded-random.js';
 
 export interface Habit {
-  /** Mean time between writes to a partition, and the most records of one. */
+  /** Mean time between writes to a partition, and the maximum records per write. */
   readonly writeEveryMs: number;
   readonly recordsMax: number;
   readonly recordMs: number;
   readonly batchMax: number;
   /** Mean time between bursts of thousands of records. */
   readonly burstEveryMs?: number;
-  /** The handler tells of no single record. */
+  /** The handler reports only whole batches. */
   readonly isOpaque?: boolean;
   /** Default: after every batch. */
   readonly commitEveryMs?: number;
-  /** Most offsets without a record that follow a write; half of the writes are aborted, too. */
+  /** Maximum marker offsets after a write. If set, half of the writes are aborted. */
   readonly markersMax?: number;
   /** Most offsets that compaction has removed after each write of the backlog. */
   readonly gapMax?: number;

@@ -12,7 +12,7 @@ export class SimulatedConsumer {
   fault: ConsumerFault | null = null;
   isPaused = false;
   private batches: { readonly log: SimulatedPartition; left: number }[] = [];
-  /** What the record in hand still needs; null between records. */
+  /** Remaining time for the current record; null between records. */
   private needsMs: number | null = null;
   private fetchedAtMs = 0;
 

@@ -1,4 +1,4 @@
-/** The log of a partition in which not every offset is a record, and how far one consumer has come in it. */
+/** A partition's log, in which some offsets hold no record, and one consumer's position in it. */
 export class SimulatedPartition {
   readonly topic = 'orders';
   end = 0;
@@ -27,7 +27,7 @@ export class SimulatedPartition {
     return this.records[this.handled++]!;
   }
 
-  /** Never passes markers, as an application that commits by itself does not. */
+  /** Never commits past trailing markers, like an application that commits manually. */
   commit(): void {
     if (this.handled === 0) return;
     this.committed = this.records[this.handled - 1]! + 1;

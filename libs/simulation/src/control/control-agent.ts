@@ -1,7 +1,6 @@
 /**
- * One member as the coordinators see it: beats through the bus, a direct lane to every coordinator, an answer to
- * probes. Smaller than the node of the detection scenarios, whose faults in detail (a frozen main loop, load, a late
- * clock) are tried there.
+ * A simplified member: it publishes heartbeats, holds a direct lane to every coordinator, and answers probes. Frozen
+ * main loops, load and clock drift are modelled only by `SimulatedNode`.
  */
 import type { Beat, Vitals } from '@muster/contracts';
 import type { Profile } from '@muster/membership';
@@ -24,12 +23,12 @@ export interface AgentOptions {
   readonly clock: VirtualClock;
   readonly network: SimulatedNetwork;
   readonly random: SeededRandom;
-  /** One for each coordinator: each reads the topic for itself. */
+  /** One per coordinator, because each reads the topic independently. */
   readonly buses: readonly SimulatedBus[];
   readonly servers: ReadonlyMap<string, LaneServer>;
   readonly findTarget: (nodeId: string) => Target | undefined;
   readonly onStarted: (agent: ControlAgent, life: Life) => void;
-  /** A beat is made: a coordinator gives its own to itself. */
+  /** Called for each heartbeat, so that a coordinator can observe its own. */
   readonly onBeat?: (beat: SimulatedBeat) => void;
 }
 

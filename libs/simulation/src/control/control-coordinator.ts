@@ -51,7 +51,7 @@ export interface CoordinatorHost {
   readonly findTarget: (nodeId: string) => Target | undefined;
   readonly onApplied: (coordinator: ControlCoordinator, entry: Entry, outcome: Outcome) => void;
   readonly onState: (coordinator: ControlCoordinator, hash: number) => void;
-  /** It may judge from now on. */
+  /** Called when the coordinator gains the mandate. */
   readonly onLeading: (coordinator: ControlCoordinator) => void;
   readonly violate: (what: string) => void;
 }
@@ -80,7 +80,7 @@ export class ControlCoordinator implements LaneServer {
   constructor(
     readonly nodeId: string,
     readonly member: RaftMember,
-    /** Its wall clock against the true one. Milliseconds. */
+    /** Offset of its wall clock from true time. */
     private readonly wallErrorMs: number,
     private readonly host: CoordinatorHost,
   ) {
@@ -128,7 +128,7 @@ export class ControlCoordinator implements LaneServer {
     this.tick();
   }
 
-  /** Its process ends, all threads of it, and the kernel hangs up. */
+  /** Kills the process with all its threads, and closes its lanes. */
   end(): void {
     this.main.end();
     this.platform?.end();
@@ -293,7 +293,7 @@ export class ControlCoordinator implements LaneServer {
     return { ms, unixMs: Math.round(EPOCH_UNIX_MS + ms + this.wallErrorMs) };
   }
 
-  /** One step after another: what a step sets off waits until its effects are performed. */
+  /** Steps are not re-entrant: input caused by a step waits until that step's effects are performed. */
   private give(input: ObserverInput): void {
     this.inputs.push(input);
     if (this.isStepping) return;

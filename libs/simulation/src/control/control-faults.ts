@@ -1,7 +1,4 @@
-/**
- * What happens to the control plane: crashes, pauses and cuts of coordinators, their disks, Kafka, handovers, and
- * agents that come and go.
- */
+/** Injects control-plane faults: crashes, pauses, partitions, slow disks, Kafka outages, handovers, agent churn. */
 import { Recurring } from '../recurring.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { BUS } from '../simulated-bus.js';
@@ -45,12 +42,12 @@ export class ControlFaults {
     this.faults.often(settings.agentCrashEveryMs, () => this.crashAgent());
   }
 
-  /** From now on nothing new goes wrong. */
+  /** Stops injecting faults. */
   end(): void {
     this.faults.end();
   }
 
-  /** To a given coordinator, as an operator orders it, or to the best one, as before a shutdown. */
+  /** Transfers to a given coordinator, as an operator would, or to the best one, as at shutdown. */
   private handOver(): void {
     const leader = this.world.leader();
     if (leader === null) return;
@@ -71,14 +68,14 @@ export class ControlFaults {
     clock.after(awayMs, () => {
       if (!this.faults.isOver) this.world.startCoordinator(id);
     });
-    // The kernel refuses connections, and Raft's transport says so.
+    // Raft's transport reports the refused connections.
     for (const other of coordinators.values()) {
       if (other.nodeId !== id && this.random.chance(0.5))
         clock.after(this.random.between(1, 30), () => other.member.order((raft) => raft.peerGone(id)));
     }
   }
 
-  /** Between coordinators; or of one from everybody; in one direction or both. */
+  /** Cuts one coordinator off from the others, in one or both directions, or from the whole cluster. */
   private cut(): void {
     const { network, clock, settings, monitors } = this.world;
     const lonely = this.anyId();

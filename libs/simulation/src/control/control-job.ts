@@ -1,4 +1,4 @@
-/** One thread of `npm run simulate -- control`: a run in, its result out. */
+/** Worker thread of `npm run simulate -- control`. */
 import { parentPort } from 'node:worker_threads';
 import { type ControlRun, simulateControl } from './simulate-control.js';
 

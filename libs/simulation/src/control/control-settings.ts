@@ -1,4 +1,4 @@
-/** What one run of the whole control plane is like, drawn from its seed. */
+/** Settings of a control-plane run, drawn from its seed. */
 import type { SeededRandom } from '../seeded-random.js';
 
 export interface ControlSettings {
@@ -10,13 +10,13 @@ export interface ControlSettings {
   readonly electionTicks: number;
   /** Clocks are slower or faster by up to this. Ratio. */
   readonly clockRateError: number;
-  /** Wall clocks of coordinators differ by up to this. Milliseconds. */
+  /** Maximum offset of a coordinator's wall clock from true time. */
   readonly wallErrorMs: number;
   readonly snapshotEntries: number;
   readonly keepEntries: number;
   readonly writeMsMean: number;
   readonly delayMsTail: number;
-  /** Of messages between coordinators; streams send what is lost again. */
+  /** Share of messages lost between coordinators. Streams retransmit them. */
   readonly lossRate: number;
   readonly duplicationRate: number;
 
@@ -24,7 +24,7 @@ export interface ControlSettings {
   readonly coordinatorCrashEveryMs: number;
   readonly coordinatorPauseEveryMs: number;
   readonly cutEveryMs: number;
-  /** Ways between members and single coordinators: cut, in one direction only, or lossy. */
+  /** Faults on links between members and some coordinators: cuts, one-way cuts or loss. */
   readonly laneEveryMs: number;
   readonly slowDiskEveryMs: number;
   readonly handOverEveryMs: number;
@@ -38,7 +38,7 @@ export interface ControlSettings {
   readonly writeErrorRate: number;
   /** Share of publishes that fail. The broker keeps half of them all the same. */
   readonly publishErrorRate: number;
-  /** Changes that are kept while Kafka is away. Count. */
+  /** Number of changes kept while Kafka is down. */
   readonly outboxMax: number;
 }
 

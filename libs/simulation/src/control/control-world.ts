@@ -36,7 +36,7 @@ export class ControlWorld {
   readonly raftMonitors: RaftMonitors;
   readonly monitors: ControlMonitors;
   readonly counts = { coordinatorCrashes: 0, agentCrashes: 0, laneFaults: 0, messages: 0 };
-  /** Told of each crash of a coordinator. */
+  /** Called when a coordinator crashes. */
   onCrashed: ((nodeId: string) => void) | null = null;
   private readonly members = new Map<string, RaftMember>();
   private readonly hash = new StateHash();
@@ -83,7 +83,7 @@ export class ControlWorld {
   }
 
   crashCoordinator(nodeId: string): void {
-    // All of its threads end with it: see `onCrashed` of the member.
+    // The member's `onCrashed` ends the other threads too.
     this.members.get(nodeId)?.crash();
   }
 
@@ -95,7 +95,7 @@ export class ControlWorld {
     this.monitors.troubled(nodeId, forMs);
   }
 
-  /** The one with a mandate of the highest term, if there is one. */
+  /** The coordinator with the mandate in the highest term, or null. */
   leader(): ControlCoordinator | null {
     let found: ControlCoordinator | null = null;
     for (const coordinator of this.coordinators.values()) {
@@ -197,7 +197,7 @@ export class ControlWorld {
     this.agents.set(nodeId, agent);
   }
 
-  /** The Raft thread ended by itself, or was ended: the process goes with it. */
+  /** When the Raft thread ends for any reason, the whole process ends. */
   private ended(nodeId: string): void {
     this.counts.coordinatorCrashes += 1;
     this.raftMonitors.crashed(nodeId);

@@ -9,11 +9,11 @@ import type { VirtualClock } from '../virtual-clock.js';
 
 const ACK_MS_MEAN = 5;
 const SLOW_ACK_MS_MEAN = 2000;
-/** A client gives up a publish that was not acknowledged. Milliseconds. */
+/** The client's timeout for an acknowledgement. */
 export const PUBLISH_MS_MAX = 3000;
 
 export class KafkaModel {
-  /** Index of the latest change that anybody has seen. */
+  /** Index of the latest published change. */
   lastIndex = 0;
   records = 0;
   duplicates = 0;
@@ -22,7 +22,7 @@ export class KafkaModel {
   private lastOrdinal = 0;
   /** How many of the agreed changes were seen, or dropped before anybody published them. */
   private seen = 0;
-  /** Changes that were dropped while Kafka was away. Count. */
+  /** Number of changes dropped while Kafka was down. */
   dropped = 0;
   /** Since the last change, the records of all members were published: changes before them may be missing. */
   private areMembersTold = false;
@@ -42,7 +42,7 @@ export class KafkaModel {
     return this.clock.nowMs() >= this.awayUntilMs;
   }
 
-  /** Agreed changes that were seen, or dropped before. Count. */
+  /** Number of agreed changes that were published or dropped. */
   get seenCount(): number {
     return this.seen;
   }
@@ -55,12 +55,12 @@ export class KafkaModel {
     this.slowUntilMs = this.clock.nowMs() + forMs;
   }
 
-  /** When it is well again. */
+  /** When the outage or slowness ends. */
   get wellAtMs(): number {
     return Math.max(this.awayUntilMs, this.slowUntilMs);
   }
 
-  /** Null: the client hears nothing, though the records may have been kept. */
+  /** Returns the acknowledgement's delay, or null if none comes. The records may be stored even then. */
   publish(changes: readonly Change[]): number | null {
     return this.take(() => this.keep(changes));
   }
@@ -73,7 +73,7 @@ export class KafkaModel {
     });
   }
 
-  /** Members whose latest record readers do not know. */
+  /** Members whose latest record is not in the topic. */
   outdated(members: Iterable<{ readonly record: MemberRecord }>): string[] {
     return [...members].flatMap(({ record }) => (this.latest.get(record.nodeId) === record.index ? [] : record.nodeId));
   }
@@ -84,7 +84,7 @@ export class KafkaModel {
     if (!isFailing || this.random.chance(0.5)) keep();
     if (isFailing) return null;
     const afterMs = this.random.exponential(this.clock.nowMs() < this.slowUntilMs ? SLOW_ACK_MS_MEAN : ACK_MS_MEAN);
-    // Kept, and the client does not know: it will send them again.
+    // After a timeout the client resends records that are already stored.
     return afterMs > PUBLISH_MS_MAX ? null : afterMs;
   }
 

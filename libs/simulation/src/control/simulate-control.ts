@@ -24,13 +24,13 @@ export interface ControlRunResult {
   readonly rerun: string;
 }
 
-/** Election timeouts, each at its longest, until a coordinator has the mandate. Count. */
+/** A coordinator must have the mandate within this many maximal election timeouts. */
 const ELECTIONS_MAX = 5;
-/** For the main thread to ask and be told that it may judge. Milliseconds. */
+/** Extra time for a new leader's main thread to gain the mandate. */
 const MANDATE_MS = 2000;
-/** What was going on is settled by then: detection, Kafka's pauses, members that come back. Milliseconds. */
+/** Time for pending detections, Kafka back-offs and returning members to settle. */
 const SETTLE_MS = 45_000;
-/** Of a process, and of a host: `failure.timeoutMs` and the time to notice. Milliseconds. */
+/** Limit for detecting a process or host crash: `failure.timeoutMs` plus the time to notice. */
 const DETECT_MS = 17_000;
 const BRAKE_MS = 75_000;
 
@@ -88,7 +88,7 @@ async function recover(world: ControlWorld): Promise<void> {
   if (world.leader() === null)
     return raftMonitors.violate(`no coordinator may judge ${withinMs.toFixed(0)} ms after the faults ended`);
   await clock.settleUntil(clock.nowMs() + SETTLE_MS);
-  // A brake that engaged in the last moments holds for its time, and then lets members go one by one.
+  // A recent brake holds for its full time, and then releases members one by one.
   await until(world, BRAKE_MS, () => world.leader()?.membership.brakes().length === 0);
   for (const problem of disagreements(world)) raftMonitors.violate(problem);
   await notice(world);
@@ -114,7 +114,7 @@ function calm({ network, coordinators, agents }: ControlWorld): void {
   }
 }
 
-/** Two more die, one with its host: everybody who is up to date knows it in time. */
+/** Crashes one more process and one host. Every coordinator must learn of both in time. */
 async function notice(world: ControlWorld): Promise<void> {
   const { agents, coordinators, clock, raftMonitors } = world;
   const [first, second] = [...agents.values()].filter(
@@ -133,7 +133,7 @@ async function notice(world: ControlWorld): Promise<void> {
     );
   await until(world, DETECT_MS, isKnown);
   if (isKnown()) return;
-  // A brake of before may protect the one whose host is gone.
+  // An earlier brake may protect the member whose host is gone.
   if (world.leader()?.membership.brakes().length !== 0) await until(world, BRAKE_MS, isKnown);
   if (!isKnown())
     raftMonitors.violate(
@@ -163,7 +163,7 @@ function disagreements({ coordinators, agents }: ControlWorld): string[] {
     for (const agent of agents.values()) {
       const record = membership.member(agent.nodeId)?.record;
       const isIn = record !== undefined && !isGone(record.status);
-      // Whoever failed often is kept out for longer than this.
+      // A damped member may stay DOWN beyond the settling time.
       const isKeptOut = record?.marks.includes('damped') === true && record.status === 'DOWN';
       if (agent.isRunning && !isKeptOut && (!isIn || record.incarnation !== agent.incarnation))
         problems.push(`${agent.nodeId} runs, and is ${record?.status ?? 'unknown'} at ${nodeId}`);

@@ -20,13 +20,13 @@ export class SimulatedPublisher {
     this.publishing = new Publishing(options.view);
   }
 
-  /** Its process starts again, and remembers nothing. */
+  /** Resets all state, as a restart does. */
   begin(): void {
     this.publishing = new Publishing(this.options.view);
     this.pause = null;
   }
 
-  /** Something was applied. */
+  /** Call after changes were applied. */
   wake(): void {
     this.perform(this.publishing.wake());
   }

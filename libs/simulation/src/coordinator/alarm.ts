@@ -37,14 +37,14 @@ export class Alarm {
   }
 
   private reached(ring: Ring): void {
-    // One that was waited for before an earlier time was armed.
+    // This event was superseded by an earlier deadline.
     if (ring !== this.current) return;
     this.current = null;
     this.waitsUntilMs = Infinity;
     if (this.armedAtMs === Infinity) return;
     if (this.clock.nowMs() < this.armedAtMs) return this.wait();
     this.armedAtMs = Infinity;
-    // What has arrived goes first.
+    // Pending input is handled first.
     this.process.due(() => this.process.immediately(this.act));
   }
 }

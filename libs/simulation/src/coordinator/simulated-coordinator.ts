@@ -1,6 +1,6 @@
 /**
- * One coordinator in the simulated world: the real observer and state machine, over a simulated process, log, bus and
- * lanes. Performs effects and decides nothing, as the shell of apps/coordinator, whose order it keeps.
+ * The real observer and state machine, on a simulated process, log, bus and lanes. It decides nothing itself, and
+ * performs effects in the same order as apps/coordinator.
  */
 import type { Beat, Vitals } from '@muster/contracts';
 import {
@@ -37,14 +37,14 @@ export interface SimulatedCoordinatorOptions {
   readonly findTarget: (nodeId: string) => Target | undefined;
   readonly onStarted: (incarnation: number, atMs: number) => Life;
   readonly onApplied: (entry: Entry, outcome: Outcome, changes: readonly Change[]) => void;
-  /** Beats lie in the kernel of the coordinator's host, whether or not it runs. */
+  /** Heartbeats have reached the coordinator's host, even if its process is not running. */
   readonly onArrival: (beats: readonly SimulatedBeat[], partition: number | null) => void;
   readonly onAnswer: (nodeId: string, askedAtMs: number) => void;
 }
 
 /** Allowance for the round trip to a helper, on top of the probe's time limit. */
 const HELPER_EXTRA_MS = 250;
-/** So many beats are compared with each other at less cost than a map. Count. */
+/** Up to this many heartbeats, pairwise comparison is cheaper than a map. */
 const FEW_BEATS = 8;
 const VITALS: Vitals = { cpuProcess: 0.1, cpuHost: 0.2, memory: 0.4, eventLoopDelayMs: 12, errorRate: 0, checks: [] };
 
@@ -56,7 +56,7 @@ interface Asked {
 export class SimulatedCoordinator implements LaneServer {
   readonly process: SimulatedProcess;
   readonly bus: SimulatedBus;
-  /** Of its latest process. */
+  /** Time of the latest start. */
   startedAtMs = 0;
   private readonly lanes = new Map<string, LaneConnection>();
   private readonly asked = new Map<number, Asked>();
@@ -102,7 +102,7 @@ export class SimulatedCoordinator implements LaneServer {
     return this.observer;
   }
 
-  /** Also after an end: what was agreed is still there, what was seen is not. */
+  /** A restart keeps the agreed state and loses the observations. */
   start(): void {
     const { clock, observe, nodeId, membership, onStarted } = this.options;
     this.process.begin();
@@ -117,7 +117,7 @@ export class SimulatedCoordinator implements LaneServer {
     this.ownBeat(life);
   }
 
-  /** Its process ends, and the kernel hangs up. */
+  /** Kills the process and closes its lanes. */
   end(): void {
     this.process.end();
     this.alarm.arm(null);
@@ -168,10 +168,7 @@ export class SimulatedCoordinator implements LaneServer {
     else this.process.receive(take);
   }
 
-  /**
-   * It is a member itself, and sends its beat through each partition: that it comes back proves that others would be
-   * heard.
-   */
+  /** Sends the coordinator's own heartbeat through each partition. Its return proves that the partition works. */
   private ownBeat(life: Life): void {
     const { clock, intervalMs, nodeId } = this.options;
     this.seq += 1;
@@ -281,7 +278,7 @@ export class SimulatedCoordinator implements LaneServer {
   }
 }
 
-/** Most batches hold a few beats, each of another node: no map for those. */
+/** Most batches hold a few heartbeats of distinct nodes, and need no map. */
 function newestOf(beats: readonly Beat[]): Iterable<NewestBeat> {
   return areOfDifferentNodes(beats) ? beats.map((beat) => ({ beat, count: 1 })) : newestBeats(beats).values();
 }

@@ -52,7 +52,7 @@ export class SimulatedLog {
     this.options.process.immediately(() => this.write());
   }
 
-  /** Its process ends: what was not written is forgotten. */
+  /** Drops unwritten proposals when the process ends. */
   end(): void {
     this.tickets = [];
     this.isScheduled = false;
@@ -80,7 +80,7 @@ export class SimulatedLog {
     process.pause(random.between(WRITE_MS_MIN, WRITE_MS_MAX));
   }
 
-  /** Told as soon as agreed, so that the outbox stays empty as it does while the bus is well. */
+  /** Marks changes as published at once, so that the outbox stays empty as with a healthy bus. */
   private publish(): void {
     const { index } = this.options.membership;
     if (index === this.publishedIndex) return;

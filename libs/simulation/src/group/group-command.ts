@@ -1,4 +1,4 @@
-/** `npm run simulate -- group`: coordinators that have no group yet, as `simulate-group.ts` runs them. */
+/** `npm run simulate -- group`: group formation and membership; see `simulate-group.ts`. */
 import { runSeeds } from '../seeds-command.js';
 import { simulateGroup } from './simulate-group.js';
 

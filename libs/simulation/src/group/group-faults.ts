@@ -1,6 +1,6 @@
 /**
- * What happens to coordinators that form a group, and to the group: crashes, pauses, cuts, disks and addresses that
- * change, orders of operators, join requests that are replayed.
+ * Injects faults during and after formation: crashes, pauses, partitions, wiped disks, address changes, operator orders
+ * and replayed join requests.
  */
 import type { Configuration } from '@muster/raft';
 import { peerNamed } from '@muster/raft-group';
@@ -13,14 +13,14 @@ import { sendJoin } from './simulated-peer-client.js';
 import type { Site } from './site.js';
 
 const PAUSE_MS_MAX = 8000;
-/** Long enough for all answers that it gave with its old disk to expire. */
+/** Long enough for all answers that a site gave with its old disk to expire. */
 const WIPE_AWAY_MS = 6000;
 const SITES_MAX = 8;
 
 export class GroupFaults {
   private readonly faults: Recurring;
   private readonly builds: SeededRandom;
-  /** Nobody starts them again before. */
+  /** Earliest restart time of each site. */
   private readonly awayUntilMs = new Map<Site, number>();
 
   constructor(
@@ -50,7 +50,7 @@ export class GroupFaults {
     this.faults.often(settings.raiseEveryMs, () => world.leader()?.order((group) => group.upgrade()));
   }
 
-  /** From now on nothing new goes wrong. */
+  /** Stops injecting faults. */
   end(): void {
     this.faults.end();
   }
@@ -114,7 +114,7 @@ export class GroupFaults {
     this.awayUntilMs.set(site, startsAtMs);
     site.crash();
     world.clock.at(startsAtMs, () => {
-      // Others may have counted on it meanwhile, or its disk was found to be whole.
+      // Check again: the majority may need this site by now. If so, it keeps its disk.
       if (!this.faults.isOver && !site.isRunning && canLose(world, site)) {
         world.counts.wipes += 1;
         world.monitors.ordered(site.disk.storeId);
@@ -144,7 +144,7 @@ export class GroupFaults {
     this.orderOut(leader, site, 'removals', (group) => group.removePeer(site.nodeId));
   }
 
-  /** A new machine for one of them. */
+  /** Replaces a member with a new machine. */
   private replace(): void {
     const { world } = this;
     const leader = world.leader();
@@ -173,7 +173,7 @@ export class GroupFaults {
     });
   }
 
-  /** From anywhere, to any of them. */
+  /** Replays a captured join request between random sites. */
   private replay(): void {
     const { world, random } = this;
     const request = world.joinRequests[random.nextInt(Math.max(1, world.joinRequests.length))];
@@ -208,7 +208,7 @@ function canLose(world: GroupWorld, lost: Site): boolean {
       member.store.configBefore(member.store.lastIndex),
     ])
     .filter(({ voters }) => voters.length > 0);
-  // Whoever is on the way to a vote will be counted soon.
+  // Also count the members that will soon be voters.
   const coming = [
     ...(directory?.peers.map(({ nodeId }) => nodeId) ?? []),
     ...configs.flatMap(({ learners }) => learners),

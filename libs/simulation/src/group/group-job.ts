@@ -1,4 +1,4 @@
-/** One thread of `npm run simulate -- group`: a run in, its result out. */
+/** Worker thread of `npm run simulate -- group`. */
 import { parentPort } from 'node:worker_threads';
 import { type GroupRun, simulateGroup } from './simulate-group.js';
 

@@ -22,12 +22,12 @@ export class GroupMonitors {
   private readonly groups = new Map<string, Watched>();
   /** Everything that a store ever promised. */
   private readonly promises = new Map<string, FoundingPromise[]>();
-  /** Who voted under a name in a term. */
+  /** The store that voted, by cluster, name and term. */
   private readonly voters = new Map<string, string>();
-  /** Stores that operators ordered out, or whose disks are gone. */
+  /** Stores that an operator ordered removed, or that were wiped. */
   private readonly mayGo = new Set<string>();
   private readonly readers = new Map<string, number>();
-  /** Latest version of the state that came to hold anywhere. */
+  /** Highest state version applied anywhere. */
   version = 1;
   private latest: { readonly index: number; readonly directory: Directory } | null = null;
 
@@ -57,7 +57,7 @@ export class GroupMonitors {
     if (!(error instanceof RaftUnavailable)) this.violate(`an order fails with ${String(error)}`);
   }
 
-  /** Of the group that this one belongs to. */
+  /** The Raft monitors of this site's group. */
   of({ disk: { clusterId } }: Site): RaftMonitors | null {
     return clusterId === null ? null : (this.groups.get(clusterId)?.raft ?? null);
   }
@@ -91,7 +91,7 @@ export class GroupMonitors {
     }
   }
 
-  /** A store is one of this group from now on. */
+  /** Records that a store founded or joined this group. */
   belongs(site: Site, clusterId: string): void {
     let watched = this.groups.get(clusterId);
     if (watched === undefined) {
@@ -128,12 +128,12 @@ export class GroupMonitors {
     this.of(site)?.applied(site.nodeId, index, hash);
   }
 
-  /** An operator said that this store shall go, or its disk is gone. */
+  /** Permits the removal of this store, after an order or a wipe. */
   ordered(storeId: string): void {
     this.mayGo.add(storeId);
   }
 
-  /** A member knows another directory. */
+  /** Checks a directory that a member has applied. */
   directory(site: Site, directory: Directory): void {
     const index = site.appliedIndex;
     if (stateVersionOf(directory) > this.version) this.raised(directory);
@@ -153,7 +153,7 @@ export class GroupMonitors {
     this.readers.set(storeId, Math.max(versionMax, this.readers.get(storeId) ?? 1));
   }
 
-  /** A member applied the entry from which on another version of the state holds. */
+  /** Checks that every member has run a release that supports the new state version. */
   private raised(directory: Directory): void {
     const version = stateVersionOf(directory);
     this.world.counts.raises += 1;

@@ -1,4 +1,4 @@
-/** What one run of a group that is yet to be founded is like, drawn from its seed. */
+/** Settings of a group-formation run, drawn from its seed. */
 import type { MemberSettings } from '../raft/raft-member.js';
 import type { SeededRandom } from '../seeded-random.js';
 
@@ -7,18 +7,18 @@ export const CLUSTER = 'simulated';
 export interface GroupSettings extends MemberSettings {
   /** Coordinators that found the group together. Count. */
   readonly expect: number;
-  /** Coordinators with empty stores, fewer than twice as many. Count. */
+  /** Number of coordinators with empty stores; less than twice `expect`. */
   readonly candidates: number;
   readonly heartbeatTicks: number;
   readonly snapshotEntries: number;
   readonly promoteAfterMs: number;
   readonly delayMsTail: number;
   readonly lossRate: number;
-  /** Share of the addresses that one look for others finds. */
+  /** Share of the addresses that one discovery returns. */
   readonly discoverRate: number;
-  /** They are started within this. Milliseconds. */
+  /** The coordinators start within this time. */
   readonly startSpreadMs: number;
-  /** Chance that a process ends at a step that founds or joins: before it writes, after it, before it goes on. */
+  /** Chance of a crash before, and again after, each write during founding or joining. */
   readonly crashInStepRate: number;
 
   /** Mean times between faults. Milliseconds; Infinity for never. */
@@ -32,16 +32,16 @@ export interface GroupSettings extends MemberSettings {
   readonly handOverEveryMs: number;
   /** A captured join request is sent again. */
   readonly replayEveryMs: number;
-  /** Share of the starts with an older build, which reads version 1 of the state only. 1: nobody has another. */
+  /** Share of starts with an older release, which supports only state version 1. */
   readonly olderRate: number;
-  /** An operator wants the next version of the state. */
+  /** An operator raises the state version. */
   readonly raiseEveryMs: number;
   readonly awayMsMean: number;
   readonly cutMsMean: number;
 }
 
 const SECOND = 1000;
-/** All run the first release, and nobody wants more. */
+/** All run the first release, and the state version is never raised. */
 export const ONE_BUILD = { olderRate: 1, raiseEveryMs: Infinity };
 
 export function drawGroupSettings(random: SeededRandom, expect?: number): GroupSettings {
@@ -81,7 +81,7 @@ export function drawGroupSettings(random: SeededRandom, expect?: number): GroupS
   };
 }
 
-/** Drawn apart, so that all else of a seed stays as it was. */
+/** Uses a separate generator, so that a seed's other settings are unaffected. */
 function drawBuilds(random: SeededRandom): Pick<GroupSettings, 'olderRate' | 'raiseEveryMs'> {
   return {
     olderRate: [0, 0.1, 0.3, 0.6][random.nextInt(4)] ?? 0,

@@ -24,7 +24,7 @@ export type GroupCounts = {
   removals: number;
   replacements: number;
   replays: number;
-  /** Versions of the state that came to hold, and builds that ended because they do not read it. */
+  /** State version upgrades, and processes that exited because the version was too new. */
   raises: number;
   turnedAway: number;
   founded: number;
@@ -57,7 +57,7 @@ export class GroupWorld {
   /** Join requests that were captured, to be replayed. */
   readonly joinRequests: JoinRequest[] = [];
   isCalm = false;
-  /** Told of each crash. */
+  /** Called after each crash. */
   onCrashed: ((site: Site) => void) | null = null;
   /** The machine behind each address. An old address still leads to its last machine. */
   private readonly addresses = new Map<string, Site>();
@@ -101,7 +101,7 @@ export class GroupWorld {
     return this.hash.digest();
   }
 
-  /** It is found at another address when it starts again. */
+  /** Crashes the site and gives it a new address. */
   move(site: Site): void {
     const number = ++this.lastAddress;
     site.crash();
@@ -160,7 +160,7 @@ export class GroupWorld {
     );
   }
 
-  /** The one that leads the highest term as far as it knows itself. */
+  /** Among the sites that consider themselves leader, the one with the highest term. */
   leader(): Site | null {
     const termOf = ({ disk }: Site): number => disk.member.raft?.term ?? 0;
     return (
@@ -168,7 +168,7 @@ export class GroupWorld {
     );
   }
 
-  /** Whether bytes go to this member and back, and both admit the other. */
+  /** Whether the link works in both directions, and both members admit each other. */
   isConnected(from: Site, { nodeId, address }: PeerAddress): boolean {
     const to = this.addresses.get(address);
     if (to === undefined || to === from || !to.isRunning || to.nodeId !== nodeId) return false;

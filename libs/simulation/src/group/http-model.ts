@@ -14,11 +14,11 @@ export class HttpModel<S extends Place> {
   constructor(
     private readonly clock: VirtualClock,
     private readonly network: SimulatedNetwork,
-    /** Whoever has this address now. */
+    /** Resolves a URL to its current site. */
     private readonly siteAt: (url: string) => S | null,
   ) {}
 
-  /** `serve` runs at whoever listens at `url`. Null: no answer in time. Never settles if the caller ends before. */
+  /** Runs `serve` at the site behind `url`. Null on timeout or refusal. Never settles if the caller ends first. */
   request<T>(from: Place, url: string, limitMs: number, serve: (site: S) => T | Promise<T>): Promise<T | null> {
     const { life, main } = from;
     return new Promise((resolve) => {
@@ -45,7 +45,7 @@ export class HttpModel<S extends Place> {
     });
   }
 
-  /** Over a connection: once or never. */
+  /** Delivers at most once, like a connection. */
   private carry(from: Place, to: Place, arrive: () => void): void {
     const atMs =
       from.place === to.place

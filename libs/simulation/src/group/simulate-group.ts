@@ -13,7 +13,7 @@ import type { GroupFault, Site } from './site.js';
 export interface GroupRun {
   readonly seed: number;
   readonly minutes: number;
-  /** Coordinators that found the group, instead of a number that is drawn. */
+  /** Number of founders. Default: drawn from the seed. */
   readonly members?: number;
   readonly settings?: Partial<GroupSettings>;
   /** A planted defect, which the monitors must detect. */
@@ -91,7 +91,7 @@ async function recover(world: GroupWorld): Promise<void> {
     monitors.violate(`${problem}, ${(SETTLE_MS / 1000).toFixed(0)} s after the faults ended`);
 }
 
-/** What is not yet as it should be in the end, in words. */
+/** Describes how the group still differs from the expected final state. */
 function unsettled(world: GroupWorld): string[] {
   const leader = world.leader();
   const config = leader?.disk.member.raft?.config;

@@ -32,10 +32,10 @@ export class Site implements Place {
   fault: GroupFault | null = null;
   /** Highest state version that the installed release supports. */
   versionMax = 1;
-  /** Null until its process has opened it. */
+  /** Null until the process has opened the group. */
   group: RaftGroup | null = null;
   platform: ThreadPlatform | null = null;
-  /** As its main thread has applied them. */
+  /** Directory and index, as applied by the main thread. */
   directory = EMPTY_DIRECTORY;
   appliedIndex = 0;
   private stores = 0;
@@ -85,7 +85,7 @@ export class Site implements Place {
     this.disk.member.pause(forMs);
   }
 
-  /** Everything on its disk is lost: from now on it is somebody else of the same name. */
+  /** Replaces the disk. The site becomes a new member with the same name. */
   wipe(): void {
     this.crash();
     this.disk = this.emptyDisk();

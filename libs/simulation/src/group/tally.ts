@@ -1,4 +1,4 @@
-/** The application of a simulated group: a hash of all that it was given, with its place and term. */
+/** The application of a simulated group: a hash of all commands, with their indices and terms. */
 import { commandOf, idOf } from '../raft/applied-state.js';
 import { StateHash } from '../state-hash.js';
 

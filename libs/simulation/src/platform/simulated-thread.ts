@@ -16,7 +16,7 @@ import type { FromLoop, LoopSetup, RaftThread, ToLoop } from './ports.js';
 export interface ThreadOptions {
   readonly member: RaftMember;
   readonly storeId: string;
-  /** Of the main thread. */
+  /** The main thread's timers. */
   readonly timers: Timers;
   readonly isConnected: (peer: PeerAddress) => boolean;
   /** The main thread has applied the log up to this index. */
@@ -24,7 +24,7 @@ export interface ThreadOptions {
 }
 
 export class SimulatedThread implements RaftThread, LoopObserver {
-  /** Whom its transport calls and accepts. */
+  /** The peers that its transport dials and accepts. */
   peers: Peers;
   private readonly contacts = new PeerContacts();
   private latest = NO_PULSE;

@@ -1,4 +1,4 @@
-/** What the real `RaftNode` runs on during one life of a simulated process. */
+/** The platform of the real `RaftNode` for one run of a simulated process. */
 import type { Timers } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import type { FromLoop, LoopSetup } from './ports.js';

@@ -1,7 +1,4 @@
-/**
- * The state machine of the simulated group: a hash of everything that it was given, in order. Two that differ anywhere
- * differ from then on.
- */
+/** The simulated group's state machine: a running hash of all entries. Once two states diverge, they stay apart. */
 import type { Entry, Snapshot } from '@muster/raft';
 
 const HEAD_BYTES = 8;
@@ -16,7 +13,7 @@ export class AppliedState {
     this.hash = mixed(mixed(this.hash, entry.term), contentOf(entry));
   }
 
-  /** False when the bytes are not as they were made. */
+  /** False if the snapshot is corrupt. */
   restore(snapshot: Snapshot | null): boolean {
     this.index = snapshot?.index ?? 0;
     this.hash = START;
@@ -27,7 +24,7 @@ export class AppliedState {
     return wordAt(data, 4) === snapshot.index;
   }
 
-  /** As a snapshot holds it; `bytes` more make it as large as a real one. */
+  /** Encodes a snapshot, padded by `bytes` to a realistic size. */
   encode(bytes: number): Uint8Array {
     const data = new Uint8Array(HEAD_BYTES + bytes);
     putWord(data, 0, this.hash);

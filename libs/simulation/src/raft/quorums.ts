@@ -13,7 +13,7 @@ export function haveQuorum(config: Configuration, has: (peer: PeerId) => boolean
   return true;
 }
 
-/** True when no two quorums, one of each, are disjoint. Tries all groups. */
+/** Whether every quorum of `one` overlaps every quorum of `other`. Tries all subsets. */
 export function quorumsMeet(one: Configuration, other: Configuration): boolean {
   const peers = [...new Set([...halvesOf(one), ...halvesOf(other)].flat())];
   for (let group = 0; group < 2 ** peers.length; group++) {

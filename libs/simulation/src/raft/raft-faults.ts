@@ -1,6 +1,6 @@
 /**
- * What happens to a simulated group: crashes, pauses, cuts of every shape, clogged links, slow disks, changes of
- * members, handovers. Each at random times of its own.
+ * Injects faults at independent random times: crashes, pauses, partitions, clogged links, slow disks, configuration
+ * changes and handovers.
  */
 import type { ConfigChange, PeerId } from '@muster/raft';
 import { Recurring } from '../recurring.js';
@@ -10,7 +10,7 @@ import type { RaftWorld } from './raft-world.js';
 const PAUSE_MS_MAX = 8000;
 const CLOG_MS_MAX = 5000;
 const SLOW_DISK_MS_MAX = 4000;
-/** For the others to see that the kernel refuses connections. Milliseconds. */
+/** Maximum delay until peers notice refused connections. */
 const GONE_MS_MAX = 30;
 
 export class RaftFaults {
@@ -37,7 +37,7 @@ export class RaftFaults {
     this.faults.often(settings.handOverEveryMs, () => this.world.handOver(this.anyId()));
   }
 
-  /** From now on nothing new goes wrong. */
+  /** Stops injecting faults. */
   end(): void {
     this.faults.end();
   }
@@ -47,7 +47,7 @@ export class RaftFaults {
     return ids[this.random.nextInt(ids.length)] ?? '';
   }
 
-  /** A crashed process comes back; the others may learn of its end at once. */
+  /** Schedules the restart. Peers may be notified of the crash at once. */
   private crashed(id: PeerId): void {
     const { clock, settings, members } = this.world;
     if (this.faults.isOver) return;
@@ -71,10 +71,7 @@ export class RaftFaults {
     });
   }
 
-  /**
-   * Which directions are cut: all of one member, only what it sends or hears, a side against the other, or links drawn
-   * one by one.
-   */
+  /** Picks the links to cut: one member's (both ways, outbound or inbound), a partition, or random ones. */
   private pairs(): [PeerId, PeerId][] {
     const { ids } = this.world;
     const lonely = this.anyId();
@@ -97,7 +94,7 @@ export class RaftFaults {
     });
   }
 
-  /** Links are clogged one by one, and come free in another order. */
+  /** Clogs random links, each for its own duration. */
   private clog(): void {
     const { world, random } = this;
     const { network, clock, ids } = world;

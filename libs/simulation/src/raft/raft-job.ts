@@ -1,4 +1,4 @@
-/** One thread of `npm run simulate -- raft`: a run in, its result out. */
+/** Worker thread of `npm run simulate -- raft`. */
 import { parentPort } from 'node:worker_threads';
 import { type RaftRun, simulateRaft } from './simulate-raft.js';
 

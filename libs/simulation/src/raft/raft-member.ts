@@ -1,10 +1,8 @@
 /**
- * One process of the group: the real core between simulated ticks, disk and network, in the order of the loop of
- * `raft-node`.
+ * One process: the real core with simulated ticks, disk and network, driven in the order of `raft-node`'s loop.
  *
- * It can stop at every point where a process can: before, in and after a write, between two messages, before it
- * applies, around a snapshot. While it is paused or its disk is, nothing happens in it; afterwards its timer comes
- * first, then what arrived.
+ * It can crash before, during and after a write, between messages, before applying, and around a snapshot. It does
+ * nothing while it is paused or waits for its disk. Afterwards its timer runs first, then the pending input.
  */
 import {
   type Configuration,
@@ -21,7 +19,7 @@ import type { SeededRandom } from '../seeded-random.js';
 import { Happening, type VirtualClock } from '../virtual-clock.js';
 import { StoreModel } from './store-model.js';
 
-/** The world around a member, and those who watch it. */
+/** A member's environment, and hooks for the monitors. */
 export interface MemberHost {
   readonly clock: VirtualClock;
   readonly send: (message: Message) => void;
@@ -31,7 +29,7 @@ export interface MemberHost {
   readonly onRestored?: (member: RaftMember, snapshot: Snapshot | null) => void;
   readonly onApplied?: (member: RaftMember, entries: readonly Entry[]) => void;
   readonly onRead?: (member: RaftMember, answer: ReadAnswer) => void;
-  /** After everything that one `Ready` asked for. */
+  /** Called after a `Ready` is fully processed. */
   readonly onTurned: (member: RaftMember, raft: Raft) => void;
   readonly onCrashed: (member: RaftMember) => void;
 }
@@ -86,7 +84,7 @@ export class RaftMember {
   readonly store: StoreModel;
   /** True once fault injection has ended. */
   isCalm = false;
-  /** Its disk answers nothing before then. */
+  /** No write completes before this time. */
   diskStillUntilMs = 0;
   fault: Fault | null = null;
   private running: Raft | null = null;
@@ -123,7 +121,7 @@ export class RaftMember {
     return this.host.clock.nowMs() < this.stillUntilMs;
   }
 
-  /** It does nothing before then: it is paused, or waits for its disk. */
+  /** End of the current pause or disk write. */
   get stillUntilMs(): number {
     return this.writing === null ? this.pausedUntilMs : Math.max(this.pausedUntilMs, this.writtenAtMs);
   }
@@ -144,7 +142,7 @@ export class RaftMember {
   crash(): void {
     if (this.running === null) return;
     const { writing } = this;
-    // It may have been on the disk already, with nobody left to be told.
+    // The write may have reached the disk just before the crash.
     if (writing !== null && this.random.chance(0.5)) this.store.write(writing);
     this.running = null;
     this.writing = null;
@@ -193,7 +191,7 @@ export class RaftMember {
     if (isCrashing) this.crash();
   }
 
-  /** For its timer. */
+  /** Called by `Ticker`. */
   rings(ticker: Ticker, life: number): void {
     if (this.life !== life || this.running === null) return;
     this.planTick(ticker);
@@ -232,7 +230,7 @@ export class RaftMember {
     });
   }
 
-  /** A pause or a write has ended, perhaps. */
+  /** Resumes, unless the member is still paused or writing. */
   private wake(): void {
     if (this.isStill) return;
     const { writing } = this;
@@ -242,7 +240,7 @@ export class RaftMember {
       if (!this.finish(writing)) return;
       this.turn();
     }
-    // Each of them may begin a write, or end it all.
+    // Each step may start a write or crash the process.
     if (this.isTickLate && this.isFree()) {
       this.isTickLate = false;
       this.tick();
@@ -280,9 +278,7 @@ export class RaftMember {
     }
   }
 
-  /**
-   * What is committed was written before, and waits for nothing that is written now. False when it ended the process.
-   */
+  /** Delivers committed entries and reads, which need not wait for this turn's write. False after a crash. */
   private handOn(ready: Ready): boolean {
     const { host } = this;
     if (this.crashPoint === 'before it applies') return this.isOver();
@@ -297,7 +293,7 @@ export class RaftMember {
     return true;
   }
 
-  /** False when it takes its time, or ended the process. */
+  /** False if the write is still pending or the process crashed. */
   private write(raft: Raft, ready: Ready): boolean {
     const { random, crashPoint, settings } = this;
     this.host.onWriting(this, raft, ready);
@@ -319,7 +315,7 @@ export class RaftMember {
     return false;
   }
 
-  /** What follows a write. False when it ended the process. */
+  /** Completes a `Ready` after its write. False after a crash. */
   private finish(ready: Ready): boolean {
     const raft = this.running;
     const { host, random } = this;

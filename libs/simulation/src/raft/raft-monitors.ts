@@ -1,8 +1,8 @@
 /**
- * What Raft promises (paper, figure 3, and what follows from it), watched from outside over all lives of all members.
+ * Checks Raft's safety properties (paper, figure 3) and their corollaries, across all members and restarts.
  *
- * Each promise is checked when something could break it, at the cost of what changed. `libs/raft` has monitors of its
- * own for its tests; these know nothing of those, so that one mistake does not blind both.
+ * Each check runs incrementally, when an event could violate it. These monitors are independent of those in
+ * `libs/raft`, so that one mistake cannot disable both.
  */
 import {
   type Configuration,
@@ -31,11 +31,11 @@ export class RaftMonitors {
   readonly violations: string[] = [];
   elections = 0;
   termMax = 0;
-  /** Hashes of the applied state after each index, as whoever was first has it. */
+  /** The state hash after each index, from the first member that applied it. */
   private readonly hashes: number[] = [];
-  /** Terms of the committed entries; all that a later leader must have. */
+  /** Terms of the committed entries, which every later leader must have. */
   private readonly committedTerms: number[] = [];
-  /** In which term each of them was. */
+  /** The term in which each entry was committed. */
   private readonly committedIn: number[] = [];
   private readonly votes = new Map<PeerId, Map<number, PeerId>>();
   private readonly leaders = new Map<number, PeerId>();
@@ -72,17 +72,14 @@ export class RaftMonitors {
     else if (known !== hash) this.violate(`the state of ${id} after ${index} is not that of the others`);
   }
 
-  /** One vote a term, over all lives of a store. A candidate votes for itself. */
+  /** Checks one vote per term, across restarts. A candidate votes for itself. */
   said(id: PeerId, message: Message): void {
     if (message.kind === 'vote' && !message.isPre) this.vote(id, message.term, id);
     else if (message.kind === 'vote-reply' && !message.isPre && message.granted)
       this.vote(id, message.term, message.to);
   }
 
-  /**
-   * Term and vote never go back; log matching; leaders only append; configurations that follow each other share a
-   * quorum.
-   */
+  /** Checks that term and vote never regress, logs match, leaders only append, and successive quorums overlap. */
   writing(member: RaftMember, raft: Raft, { hard, snapshot, entries }: Ready): void {
     const { id, store } = member;
     if (hard !== null && hard.term < store.hard.term)
@@ -111,7 +108,7 @@ export class RaftMonitors {
     }
   }
 
-  /** A member has done what a `Ready` asked for: its role, what it says is committed. */
+  /** Checks a member's role and commit index after a `Ready`. */
   turned({ id, store }: RaftMember, raft: Raft): void {
     const { commitIndex, isLeader } = raft;
     const before = this.commits.get(id) ?? 0;
@@ -147,7 +144,7 @@ export class RaftMonitors {
       this.violate(`${id} writes another entry at ${index} of term ${term} than others, or after another one`);
   }
 
-  /** Election safety: one leader a term. Leader completeness: it has everything that was committed in a term before. */
+  /** Election safety: one leader per term. Leader completeness: it has all entries committed in earlier terms. */
   private elected(id: PeerId, raft: Raft, store: StoreModel, commitBefore: number): void {
     const { term } = raft;
     const known = this.leaders.get(term);
@@ -155,11 +152,11 @@ export class RaftMonitors {
     this.leaders.set(term, id);
     this.elections += 1;
     this.termMax = Math.max(this.termMax, term);
-    // Its latest configuration may remove it, until that is committed.
+    // A member may lead until its removal is committed.
     if (!isVoter(raft.config, id) && !isVoter(store.configBefore(commitBefore + 1), id))
       this.violate(`${id} leads term ${term} without a vote in its configuration`);
     for (let index = Math.max(1, store.snapshotIndex); index <= this.committedTerms.length; index++) {
-      // Slow to speak up, it may be deposed already.
+      // A slow leader may be deposed already.
       if ((this.committedIn[index - 1] ?? 0) >= term) return;
       if (store.termAt(index) === this.committedTerms[index - 1]) continue;
       this.violate(
@@ -182,22 +179,18 @@ export class RaftMonitors {
     }
   }
 
-  /**
-   * What a leader calls committed is on the disks of a majority of voters, two in a joint configuration, whatever
-   * learners have.
-   */
+  /** A committed entry must be on disk at a majority of voters (both majorities, if joint). Learners do not count. */
   private durable(id: PeerId, { commitIndex, term, config }: Raft, store: StoreModel): void {
     const open = store.configsAfter(commitIndex);
     if (open > 1) this.violate(`${id} leads term ${term} with ${open} configurations that are not committed`);
-    // The configuration may be newer than the entry, which others were counted for: then their quorums meet, as was
-    // checked.
+    // An older configuration may have committed the entry. `meet` has checked that the quorums overlap.
     if (open > 0 || commitIndex > store.lastIndex) return;
     const committed = store.termAt(commitIndex);
     const holds = (peer: PeerId): boolean => {
       const other = this.members.get(peer)?.store;
       return other !== undefined && (other.snapshotIndex >= commitIndex || other.termAt(commitIndex) === committed);
     };
-    // One that just ended a joint configuration wrote the last one already.
+    // A leader that just left a joint configuration has already written the final one.
     if (!haveQuorum(config, holds))
       this.violate(
         `${id} commits ${commitIndex} in term ${term} with ${JSON.stringify(config)}, and too few voters have it on disk`,
@@ -205,7 +198,7 @@ export class RaftMonitors {
   }
 
   private meet(id: PeerId, one: Configuration, other: Configuration): void {
-    // Whoever joins knows no configuration before the first that it gets.
+    // A joining member starts without a configuration.
     if (one.voters.length === 0) return;
     const key = JSON.stringify([one, other]);
     let meets = this.meets.get(key);

@@ -1,12 +1,10 @@
-/**
- * What one run is like: drawn from its seed, so that many seeds try many mixes of sizes, settings and faults (a swarm).
- */
+/** Settings of a run. They are drawn from its seed, so that seeds cover many mixes of faults (swarm testing). */
 import type { SeededRandom } from '../seeded-random.js';
 
 export interface RaftSettings {
   /** Voters that found the group. Count. */
   readonly members: number;
-  /** Members of the group that join later, if at all. Count. */
+  /** Number of extra nodes that may join later. */
   readonly spares: number;
   readonly tickMs: number;
   readonly heartbeatTicks: number;
@@ -18,21 +16,21 @@ export interface RaftSettings {
   readonly appendBytesMax: number;
   readonly snapshotChunkBytes: number;
   readonly inFlightMax: number;
-  /** A member makes a snapshot after so many applied entries. Count. */
+  /** Number of applied entries between snapshots. */
   readonly snapshotEntries: number;
   readonly keepEntries: number;
-  /** The state machine's state, besides what it is about. Bytes. */
+  /** Padding added to each snapshot. */
   readonly stateBytes: number;
   readonly proposalsPerSecond: number;
   readonly readsPerSecond: number;
-  /** Of a write to the disk; most take less than a millisecond. Milliseconds, exponential mean. */
+  /** Mean duration of a disk write, exponentially distributed. */
   readonly writeMsMean: number;
 
   readonly delayMsTail: number;
   readonly lossRate: number;
   readonly duplicationRate: number;
   readonly reorderRate: number;
-  /** Messages that arrive once more, much later. Share. */
+  /** Share of messages that are delivered again much later. */
   readonly staleRate: number;
 
   /** Mean times between faults of the whole group. Milliseconds; Infinity for never. */
@@ -43,14 +41,14 @@ export interface RaftSettings {
   readonly slowDiskEveryMs: number;
   readonly changeEveryMs: number;
   readonly handOverEveryMs: number;
-  /** How long a crashed member is away, about. Milliseconds. */
+  /** Mean downtime of a crashed member. */
   readonly awayMsMean: number;
   readonly cutMsMean: number;
-  /** Chance that a turn which writes ends in a crash, at one of its steps. */
+  /** Chance that a turn picks one of its steps to crash at. */
   readonly crashInTurnRate: number;
   /** Chance that a member crashes right after it gave its vote. */
   readonly crashAfterVoteRate: number;
-  /** Chance that a write fails: the member ends, and nobody knows what of it is on disk. */
+  /** Chance that a write fails. The member crashes, and the write may or may not be durable. */
   readonly writeErrorRate: number;
 }
 

@@ -9,10 +9,10 @@ import { RaftMember } from './raft-member.js';
 import { RaftMonitors } from './raft-monitors.js';
 import type { RaftSettings } from './raft-settings.js';
 
-/** Messages of which some come again, much later. Count. */
+/** Number of messages kept for late redelivery. */
 const STALE_MAX = 64;
 const STALE_MS_MAX = 30_000;
-/** Reads that nobody answered are forgotten in order. Count. */
+/** Limit of unanswered reads; the oldest are dropped. */
 const READS_MAX = 1000;
 
 class Delivery extends Happening {
@@ -28,7 +28,7 @@ class Delivery extends Happening {
   }
 }
 
-/** What a member's process remembers of its own proposals: they are answered when applied, unknown when it ends. */
+/** A pending proposal. It is settled when its index is applied; after a crash its outcome is unknown. */
 interface Promised {
   readonly term: number;
   readonly id: number;
@@ -64,9 +64,9 @@ export class RaftWorld {
     messages: 0,
   };
   isCalm = false;
-  /** Messages of before arrive then at the latest. */
+  /** All clogged links are free by this time. */
   cloggedUntilMs = 0;
-  /** Told of each crash. */
+  /** Called after each crash. */
   onCrashed: ((id: PeerId) => void) | null = null;
   private readonly states = new Map<PeerId, AppliedState>();
   private readonly promises = new Map<PeerId, Map<number, Promised>>();
@@ -153,12 +153,12 @@ export class RaftWorld {
     this.members.get(to)?.receive(message);
   }
 
-  /** Asks one of those who think that they lead. */
+  /** Proposes the change at the current leader. */
   change(change: ConfigChange): void {
     const leader = this.leader();
     leader?.order((raft) => {
       if (this.isCalm) return;
-      // With two voters left the crash of one rightly stops everything, which is not what is looked for.
+      // Do not shrink a group that is down to two voters: one crash would halt it, which is no defect.
       if (
         raft.config.voters.length <= 2 &&
         this.settings.members > 2 &&
@@ -263,7 +263,7 @@ export class RaftWorld {
     this.hash.word(state.hash);
   }
 
-  /** The proposer learns what became of it: agreed, or overtaken by another leader's entry. */
+  /** Settles a proposal as committed, or as overwritten by another leader. */
   private settle(id: PeerId, entry: Entry, { term, id: commandId }: Promised): void {
     if (entry.term !== term) {
       this.counts.overtaken += 1;
@@ -291,7 +291,7 @@ export class RaftWorld {
     });
   }
 
-  /** To everybody who thinks that he leads. */
+  /** Proposes at every member that considers itself leader. */
   propose(): void {
     for (const member of this.members.values()) {
       if (member.raft?.isLeader !== true) continue;

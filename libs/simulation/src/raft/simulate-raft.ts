@@ -13,9 +13,9 @@ import { type RaftCounts, RaftWorld } from './raft-world.js';
 export interface RaftRun {
   readonly seed: number;
   readonly minutes: number;
-  /** Instead of a number that is drawn. */
+  /** Default: drawn from the seed. */
   readonly members?: number;
-  /** In place of what is drawn. */
+  /** Overrides the drawn settings. */
   readonly settings?: Partial<RaftSettings>;
   /** A planted defect, which the monitors must detect. */
   readonly fault?: Fault;
@@ -33,9 +33,9 @@ export interface RaftRunResult {
   readonly rerun: string;
 }
 
-/** Election timeouts, each at its longest, until a leader that can commit is there. Count. */
+/** A leader must commit within this many maximal election timeouts. */
 const ELECTIONS_MAX = 5;
-/** To catch up, with snapshots in pieces as small as they are drawn. Milliseconds. */
+/** Time to catch up, even with the smallest snapshot chunks. */
 const CATCH_UP_MS = 60_000;
 const LAG_MAX = 40;
 
@@ -58,7 +58,7 @@ export function simulateRaft(run: RaftRun): RaftRunResult {
   }
   const { violations, elections, committedIndex } = world.monitors;
   const rerun = `npm run simulate -- raft --seed ${seed} --minutes ${minutes}${members === undefined ? '' : ` --members ${members}`}`;
-  // Without them a violation cannot be understood.
+  // The settings are needed to understand a violation.
   if (violations.length > 0) violations.push(JSON.stringify(settings));
   return {
     seed,
@@ -76,7 +76,7 @@ function recover(world: RaftWorld, random: SeededRandom): number {
   const { clock, monitors, settings, members } = world;
   world.calm();
   for (const member of members.values()) member.start();
-  // What was paused, written or clogged by then comes to its end first.
+  // Let pending pauses, writes and clogs end first.
   const healedAtMs = Math.max(
     clock.nowMs(),
     world.cloggedUntilMs,

@@ -1,8 +1,7 @@
 /**
- * What one member has on disk: term, vote, snapshot, entries; what was written survives every crash, and nothing else
- * does.
+ * A member's disk: term, vote, snapshot and entries. Only written data survives a crash.
  *
- * One write is one transaction, as in the SQLite store of `raft-node`: a crash in its midst leaves all of it or none.
+ * Each write is atomic, as in the SQLite store of `raft-node`.
  */
 import {
   type Configuration,
@@ -31,7 +30,7 @@ export class StoreModel {
   private entries: Entry[] = [];
   private configs: ConfigAt[] = [];
 
-  /** The store of a first member, or of one that joins. */
+  /** `first` is the founding configuration; null for a joining member. */
   constructor(first: Configuration | null) {
     if (first !== null) this.snapshot = founded(first).snapshot;
   }
@@ -44,12 +43,12 @@ export class StoreModel {
     return this.snapshotIndex + this.entries.length;
   }
 
-  /** The latest one, committed or not. */
+  /** The latest configuration, committed or not. */
   get config(): Configuration {
     return this.configs.at(-1)?.config ?? this.snapshot?.config ?? NO_PEERS;
   }
 
-  /** Configurations after an index. Count. */
+  /** Counts the configurations after `index`. */
   configsAfter(index: number): number {
     let count = 0;
     for (let at = this.configs.length - 1; at >= 0 && (this.configs[at]?.index ?? 0) > index; at--) count += 1;
@@ -64,7 +63,7 @@ export class StoreModel {
     return this.entries[index - this.snapshotIndex - 1];
   }
 
-  /** Null for what it does not hold any more, or never did. */
+  /** Null outside the stored log. */
   termAt(index: number): number | null {
     if (index === this.snapshotIndex) return this.snapshot?.term ?? 0;
     return this.entryAt(index)?.term ?? null;
@@ -91,14 +90,14 @@ export class StoreModel {
     }
   }
 
-  /** A snapshot of its own, and what it makes superfluous, in one transaction. */
+  /** Atomically saves a local snapshot and drops the entries that it covers. */
   compact(snapshot: Snapshot): void {
     this.entries = this.entries.slice(snapshot.index - this.snapshotIndex);
     this.configs = this.configs.filter(({ index }) => index > snapshot.index);
     this.snapshot = snapshot;
   }
 
-  /** Cuts off what a disk that lies had only promised to keep. For tests of the monitors. */
+  /** Drops the last entries, like a disk that ignores syncs. For tests of the monitors. */
   forgetLast(count: number): void {
     if (count > 0 && this.entries.length > 0)
       this.truncateFrom(Math.max(this.snapshotIndex + 1, this.lastIndex + 1 - count));
