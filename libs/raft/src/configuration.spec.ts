@@ -1,4 +1,4 @@
-/** Changes of who belongs to the group (paper, section 6; thesis, chapter 4). */
+/** Configuration changes (paper, section 6; thesis, chapter 4). */
 import fc from 'fast-check';
 import { Group } from '../testing/group.js';
 import { quorumsMeet } from '../testing/monitors.js';
@@ -45,7 +45,7 @@ test('a member that its own log removes may still be needed to lead, until that 
   const group = new Group({ voters: ['a', 'b'] });
   group.elect('a');
   group.run(2);
-  // b never hears of its being alone, and a, which has the longer log, will not vote for it.
+  // b never learns that it is the only voter. a has the longer log, and will not vote for b.
   group.lets = () => false;
   group.raft('a').changeConfig({ remove: ['a'] });
   group.settle('a');
@@ -201,7 +201,7 @@ describe('any change of any group', () => {
         const { config } = plan;
         expect(leaveJoint(config)).toEqual(wanted);
         expect(membersOf(config)).toEqual(expect.arrayContaining(membersOf(wanted)));
-        // Nobody loses his vote before the change is committed in both halves.
+        // No voter loses its vote before both majorities have committed the change.
         expect(config.outgoing).toEqual(isJoint(config) ? before.voters : []);
         return quorumsMeet(before, config) && quorumsMeet(config, leaveJoint(config));
       }),

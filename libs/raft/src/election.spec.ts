@@ -1,4 +1,4 @@
-/** Elections: what the paper (5.2, 5.4.1) and the thesis (3.10, 4.2.3, 6.2, 9.6) promise of them, a test a sentence. */
+/** Elections, one test per rule (paper 5.2, 5.4.1; thesis 3.10, 4.2.3, 6.2, 9.6). */
 import { Group } from '../testing/group.js';
 import type { Message } from './index.js';
 

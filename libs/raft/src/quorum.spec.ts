@@ -1,4 +1,4 @@
-/** Majorities against a count by hand, for any groups up to seven. */
+/** Compares majorities with a naive count, for up to seven members. */
 import fc from 'fast-check';
 import { committedIndex, voteResult } from './quorum.js';
 

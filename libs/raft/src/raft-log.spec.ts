@@ -1,4 +1,4 @@
-/** The log against one that is written down naively: a list of all entries from the first on. */
+/** Compares the log with a naive model: a list of all entries. */
 import fc from 'fast-check';
 import { founded, type Entry } from './types.js';
 import { RaftLog } from './raft-log.js';

@@ -1,4 +1,4 @@
-/** The log of a leader and of its followers (paper 5.3, 5.4.2; thesis 10.2), a test a sentence. */
+/** Log replication, one test per rule (paper 5.3, 5.4.2; thesis 10.2). */
 import { Group } from '../testing/group.js';
 import type { Message } from './index.js';
 

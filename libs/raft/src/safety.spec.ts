@@ -1,6 +1,4 @@
-/**
- * Random faults over random groups: what Raft promises always holds, and once the faults end everybody agrees again.
- */
+/** Random faults in random groups: safety always holds, and the members converge once the faults end. */
 import { type Chaos, runChaos } from '../testing/chaos.js';
 
 /** `RAFT_SEEDS=1000` for a long run. */

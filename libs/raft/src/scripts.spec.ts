@@ -1,7 +1,4 @@
-/**
- * Golden scripts: what a group says and does, step by step. `UPDATE_GOLDEN=1` writes them anew: read the difference
- * before you keep it.
- */
+/** Golden scripts of a group's behaviour. `UPDATE_GOLDEN=1` rewrites them; review the diff before keeping it. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { replay } from '../testing/script.js';

@@ -1,4 +1,4 @@
-/** Snapshots on their way (paper, section 7). */
+/** Snapshot transfer (paper, section 7). */
 import { Group } from '../testing/group.js';
 import { checksumOf } from './checksum.js';
 import type { Message } from './index.js';

@@ -1,7 +1,7 @@
 /**
- * A group under random faults: loss, repetition, delay, reordering, one-way cuts, crashes before and after writes,
- * snapshots, handovers, changes of members, reads. `Monitors` check each promise as it is made; after the faults the
- * group must come to agree (liveness).
+ * A group under random events: loss, duplication, delay, reordering, one-way cuts, crashes before and after writes,
+ * snapshots, handovers, configuration changes, reads. `Monitors` checks safety throughout. After the faults, the group
+ * must converge (liveness).
  */
 import { type ConfigChange, founded, type Message, type PeerId, Raft, type Ready } from '../src/index.js';
 import { newStore, randomOf, type Store, textOf, textsOf, write } from './group.js';
@@ -29,7 +29,7 @@ export interface ChaosResult {
   readonly reads: number;
 }
 
-/** A coordinator's store cannot be wiped behind its back: what is written stays written. */
+/** Stores are never wiped here: all writes are durable. */
 class World {
   readonly monitors = new Monitors();
   step = 0;
@@ -38,7 +38,7 @@ class World {
   private readonly running = new Map<PeerId, Raft>();
   private readonly applied = new Map<PeerId, string[]>();
   private readonly reads = new Map<number, { by: PeerId; floor: number }>();
-  /** By the step at which they arrive. */
+  /** Messages in flight, by arrival step. */
   private readonly flying = new Map<number, Message[]>();
   private cuts = new Set<string>();
   private isCalm = false;
@@ -188,7 +188,7 @@ class World {
     }
   }
 
-  /** To everybody who thinks that he leads. */
+  /** Proposes at every member that considers itself leader. */
   private propose(): void {
     for (const [id, raft] of this.running) {
       if (!raft.isLeader) continue;
@@ -210,7 +210,7 @@ class World {
       const { role, config } = raft.status();
       if (role !== 'leader') continue;
       const change = this.anyChange();
-      // With two voters left a crash of one would rightly stop everything, which is not what is looked for here.
+      // Do not shrink a group that is down to two voters: one crash would halt it, which is no defect.
       if (config.voters.length <= 2 && (change.remove !== undefined || change.addLearners !== undefined)) continue;
       if (raft.changeConfig(change).kind === 'appended') this.counts.changes += 1;
       this.settle(id);
@@ -247,10 +247,7 @@ class World {
     store.entries = store.entries.filter((entry) => entry.index > snapshot.index);
   }
 
-  /**
-   * State machine safety: what one applied at an index, all apply there. Reads: never older than what was applied
-   * anywhere when they were asked.
-   */
+  /** Checks state machine safety, and that a read sees everything that was applied anywhere before its request. */
   private apply(id: PeerId, { snapshot, committed, reads }: Ready): void {
     if (snapshot !== null) this.applied.set(id, textsOf(snapshot));
     const applied = this.applied.get(id) as string[];

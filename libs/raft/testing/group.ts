@@ -1,7 +1,7 @@
 /**
- * A group in one thread: members with a store each, a network that a test steers, and every message in the open.
+ * A single-threaded group with in-memory stores, and a network that the test controls and inspects.
  *
- * Deterministic: chance comes from a seed. What a store holds survives `crash`; what was not written does not.
+ * All randomness comes from a seed. Only written data survives `crash`.
  */
 import {
   type Entry,
@@ -42,9 +42,9 @@ export class Group {
   readonly applied = new Map<PeerId, string[]>();
   readonly reads: (ReadAnswer & { readonly by: PeerId })[] = [];
   readonly wire: Message[] = [];
-  /** Messages for which it says false are lost. */
+  /** Messages are dropped if this returns false. */
   lets: (message: Message) => boolean = () => true;
-  /** Members that take messages and ticks, and get no turn to write or speak. */
+  /** Members that receive messages and ticks, but do not write or send. */
   readonly held = new Set<PeerId>();
   private readonly random: () => number;
 
@@ -68,7 +68,7 @@ export class Group {
     this.applied.set(id, textsOf(snapshot));
   }
 
-  /** Ends without another word. */
+  /** Stops a member abruptly. */
   crash(id: PeerId): void {
     this.running.delete(id);
     this.held.delete(id);
@@ -86,7 +86,7 @@ export class Group {
     return store;
   }
 
-  /** Ticks one member and lets it write and speak. */
+  /** Ticks one member and lets it write and send. */
   tick(id: PeerId, count = 1): void {
     for (let ticked = 0; ticked < count; ticked++) {
       this.raft(id).tick();
@@ -94,7 +94,7 @@ export class Group {
     }
   }
 
-  /** Ticks everybody and delivers, so often. */
+  /** Ticks all members and delivers, `ticks` times. */
   run(ticks: number): void {
     for (let ticked = 0; ticked < ticks; ticked++) {
       for (const id of this.running.keys()) this.tick(id);
@@ -111,7 +111,7 @@ export class Group {
     }
   }
 
-  /** Gives one message to its receiver, past the wire. */
+  /** Delivers one message directly, bypassing `wire`. */
   hand(message: Message): void {
     this.running.get(message.to)?.step(message);
     if (this.running.has(message.to)) this.settle(message.to);
@@ -149,7 +149,7 @@ export class Group {
     this.crash(id);
   }
 
-  /** What a driver does with a Ready, in this order; only the first `steps` of writing, sending and applying. */
+  /** Handles a Ready like a driver, but performs only the first `steps` of write, send and apply. */
   private perform(id: PeerId, ready: Ready, steps: number): void {
     this.wire.push(...ready.early);
     if (steps > 0) write(this.store(id), ready);

@@ -1,8 +1,7 @@
 /**
- * What Raft promises (paper, figure 3, and what follows from it), watched from outside over all lives of all members.
+ * Checks Raft's safety properties (paper, figure 3) and their corollaries, across all members and restarts.
  *
- * Each promise is checked when something could break it, at the cost of what changed: a run stays fast however long its
- * log is.
+ * Each check runs incrementally, when an event could violate it, so long logs do not slow a run down.
  */
 import {
   type Configuration,
@@ -38,14 +37,14 @@ export class Monitors {
     return this.history.length;
   }
 
-  /** State machine safety: what one applied at an index, all apply there. */
+  /** State machine safety: all members apply the same entry at an index. */
   applied(id: PeerId, index: number, text: string): void {
     const known = this.history[index - 1];
     if (known === undefined && index === this.history.length + 1) this.history.push(text);
     else if (known !== text) this.violate(`${id} applied '${text}' at ${index}, others '${known}'`);
   }
 
-  /** One vote a term, over all lives of a store. */
+  /** Checks one vote per term, across restarts. */
   vote(id: PeerId, message: Message): void {
     const voted =
       message.kind === 'vote' && !message.isPre
@@ -91,7 +90,7 @@ export class Monitors {
     }
   }
 
-  /** Looks at a member that has written: its role, what it says is committed. */
+  /** Checks a member's role and commit index after a write. */
   look(raft: Raft, stores: ReadonlyMap<PeerId, Store>): void {
     const status = raft.status();
     const { id, role, term, commitIndex } = status;
@@ -121,15 +120,11 @@ export class Monitors {
     }
   }
 
-  /**
-   * What a leader calls committed is on the disks of a majority of voters, two in a joint configuration, whatever
-   * learners have.
-   */
+  /** A committed entry must be on disk at a majority of voters (both majorities, if joint). Learners do not count. */
   private durable({ id, term, commitIndex, config, lastIndex }: RaftStatus, stores: ReadonlyMap<PeerId, Store>): void {
     const own = stores.get(id) as Store;
     const committed = termIn(own, commitIndex);
-    // The configuration may be newer than the entry, which others were counted for: then two majorities met, or one is
-    // more or less.
+    // An older configuration may have committed the entry. Its quorums overlap those of the current one.
     const open = own.entries.filter((entry) => entry.kind === 'config' && entry.index > commitIndex);
     if (open.length > 1)
       this.violate(`${id} leads term ${term} with ${open.length} configurations that are not committed`);
@@ -151,7 +146,7 @@ export class Monitors {
   }
 
   private meet(one: Configuration, other: Configuration): boolean {
-    // Whoever joins knows no configuration before the first that he gets.
+    // A joining member starts without a configuration.
     if (one.voters.length === 0) return true;
     const key = JSON.stringify([one, other]);
     const known = this.meets.get(key);
@@ -162,7 +157,7 @@ export class Monitors {
   }
 }
 
-/** True when no two quorums, one of each, are disjoint. Tries all groups. */
+/** Whether every quorum of `one` overlaps every quorum of `other`. Tries all subsets. */
 export function quorumsMeet(one: Configuration, other: Configuration): boolean {
   const peers = [...new Set([...one.voters, ...one.outgoing, ...other.voters, ...other.outgoing])];
   const isQuorum = (config: Configuration, has: (peer: PeerId) => boolean): boolean =>

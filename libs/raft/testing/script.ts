@@ -159,7 +159,7 @@ class Stage {
     return copies.map((message) => `twice: ${messageInWords(message)}`);
   }
 
-  /** Takes what fits from the wire. */
+  /** Removes the matching messages from the wire. */
   private take({ named }: Command): Message[] {
     const { wire } = this.group;
     const taken = wire.filter((message) => fits(message, named)).slice(0, Number(named.get('first') ?? wire.length));

@@ -1,4 +1,4 @@
-/** Messages, roles and members in a few words, for scripts that people read. */
+/** Formats messages, roles and members for the golden scripts. */
 import type { Configuration, Entry, Message, RaftStatus } from '../src/index.js';
 import { textOf } from './group.js';
 
