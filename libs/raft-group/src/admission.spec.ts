@@ -1,4 +1,4 @@
-/** Who is let in, by whom it says that it is. */
+/** Admission of joining nodes, by name and store. */
 import type { RaftJoin } from '@muster/contracts';
 import { admissionOf } from './admission.js';
 import { applyDirectory, directoryOf } from './directory.js';

@@ -1,4 +1,4 @@
-/** Who has to ask whether it still belongs, and whom. */
+/** When a member announces itself, and to whom. */
 import type { RaftIntroduction } from '@muster/contracts';
 import { hasToAnnounce, leaderUrlIn, type Standing } from './announcing.js';
 

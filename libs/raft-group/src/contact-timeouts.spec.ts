@@ -1,4 +1,4 @@
-/** Nobody who lives is taken for gone because heartbeats are rare. */
+/** A long heartbeat interval must not make a running member look gone. */
 import fc from 'fast-check';
 import { contactTimeouts } from './contact-timeouts.js';
 

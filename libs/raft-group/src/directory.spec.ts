@@ -1,4 +1,4 @@
-/** The directory: names, stores and addresses, the same everywhere, and no store that comes back. */
+/** The directory is deterministic, and never readmits a removed store. */
 import fc from 'fast-check';
 import {
   applyDirectory,

@@ -1,7 +1,4 @@
-/**
- * What a leader does for the members, step by step; and that it comes to an end without a name ever standing for two
- * stores.
- */
+/** The leader's membership steps terminate, and never let one name stand for two stores. */
 import fc from 'fast-check';
 import { type Configuration, membersOf, planChange } from '@muster/raft';
 import { applyDirectory, type Directory, type DirectoryCommand, directoryOf, type Newcomer } from './directory.js';
@@ -89,7 +86,7 @@ test('a replacement gets the vote of another in one change, once it keeps up', (
     kind: 'change',
     change: { addVoters: ['d'], remove: ['b'] },
   });
-  // Another leader does not know yet that it keeps up: the old vote is not given away for nothing.
+  // A new leader does not know yet that the replacement keeps up, so the old member keeps its vote.
   expect(nextDuty(facts({ directory: leaving, config }))).toBeNull();
 });
 

@@ -1,4 +1,4 @@
-/** Promises of founders: what may be founded, and that it is never two groups. */
+/** Founding promises never lead to two groups. */
 import fc from 'fast-check';
 import type { FoundingPromise, RaftIntroduction } from '@muster/contracts';
 import { compareRank, firstVersionOf, formationStep, type FormationStep, type Unformed } from './formation.js';
@@ -98,7 +98,7 @@ describe('one step', () => {
         ...seen('d', promiseOf('bcd')),
       ]),
     ).toMatchObject({ promise: promiseOf('abc') });
-    // Of a lower rank only in a later round.
+    // A lower-ranked set can win only in a later round.
     expect(stepOf(one('b'), promiseOf('abc'), [...seen('c', promiseOf('bcd', 1)), ...seen('d')])).toMatchObject({
       promise: promiseOf('bcd', 1),
     });
@@ -174,15 +174,12 @@ describe('one step', () => {
   });
 });
 
-/**
- * Coordinators that ask each other, with answers that come late, get lost or are of before a crash; the model of
- * everything around `formationStep`.
- */
+/** Models the environment of `formationStep`: answers may be late, lost, or from before a crash. */
 class World {
   readonly promises = new Map<string, FoundingPromise>();
   readonly founded = new Map<string, string>();
   readonly joined = new Map<string, string>();
-  /** What each has heard last of each other, by both names. */
+  /** The latest introductions, by receiver and sender. */
   private readonly heard = new Map<string, RaftIntroduction>();
 
   constructor(
@@ -228,7 +225,7 @@ class World {
   }
 }
 
-/** Each a look at some of the others; what was heard in looks before it may be old by the time that it decides. */
+/** In each step a coordinator queries some others. Earlier answers may be stale when it decides. */
 const looks = fc.array(fc.record({ by: fc.nat(6), of: fc.nat(127), decides: fc.nat(9).map((chance) => chance > 0) }), {
   maxLength: 80,
 });
@@ -243,7 +240,7 @@ test('fewer than twice as many as are expected never found two groups, whatever 
         names.forEach((other, bit) => ((of >> bit) & 1) === 1 && other !== name && world.hear(name, other));
         if (decides) world.decide(name);
       }
-      // With one expected each may found alone what it alone sees: that is what the setting says.
+      // With `expect` 1, each coordinator may found its own group, as configured.
       const groupsMax = wanted > 1 ? 1 : names.length;
       expect(new Set(world.founded.values()).size).toBeLessThanOrEqual(groupsMax);
       world.calm();

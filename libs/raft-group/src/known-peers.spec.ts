@@ -1,4 +1,4 @@
-/** Whom a member calls before and after the log has said who belongs. */
+/** A member's peers before and after it receives the directory. */
 import type { Peers } from './peers.js';
 import { type Directory, directoryOf, EMPTY_DIRECTORY, type Newcomer } from './directory.js';
 import { KnownPeers } from './known-peers.js';

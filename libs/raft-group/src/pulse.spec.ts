@@ -1,4 +1,4 @@
-/** What a pulse says as time goes by. */
+/** How a pulse ages. */
 import { founded, type Message, Raft } from '@muster/raft';
 import { PeerContacts } from './peer-contacts.js';
 import { agedAt, NO_PULSE, pulseOf } from './pulse.js';

@@ -1,4 +1,4 @@
-/** Whom the group can do without. */
+/** When a member may be removed. */
 import type { PeerStatus } from '@muster/raft';
 import { removalRefusal } from './removal.js';
 

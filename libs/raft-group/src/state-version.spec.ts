@@ -1,4 +1,4 @@
-/** Who stands against the next version of the agreed state, in words for whoever wants it. */
+/** The messages that name the members that block a state upgrade. */
 import { upgradeRefusal, type Reader } from './state-version.js';
 
 const reads = (nodeId: string, versionMax: number | null): Reader => ({

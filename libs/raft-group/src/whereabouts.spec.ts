@@ -1,4 +1,4 @@
-/** Where members are that have moved, until the directory says it. */
+/** Addresses of moved members, until the directory catches up. */
 import type { RaftIntroduction } from '@muster/contracts';
 import { applyDirectory, type Directory, directoryOf, EMPTY_DIRECTORY, type Newcomer } from './directory.js';
 import { Whereabouts } from './whereabouts.js';
@@ -88,7 +88,7 @@ describe('who is behind', () => {
     expect(whereabouts.introduced(directory, 'one', [leader()])).toBe(true);
     expect(whereabouts.introduced(directory, 'one', [leader()])).toBe(false);
     expect(whereabouts.addresses(directory, [])).toEqual([known, { nodeId: 'd', storeId: 'sd', address: 'x:2' }]);
-    // It is no news for the directory: that knows it already, elsewhere.
+    // No correction is needed: newer copies of the directory have it.
     expect(whereabouts.differing(directory).size).toBe(0);
     const d = { nodeId: 'd', storeId: 'sd', httpUrl: 'http://w:1', raftUrl: 'raft://w:2' };
     expect(whereabouts.addresses(directoryOf([b, d]), [])).toEqual([
