@@ -1,4 +1,4 @@
-/** Real processes on disks that stand still, fail or are full: somebody else leads, and nobody says what is not so. */
+/** Real processes on stalled, failing or full disks: leadership moves, and nothing is falsely acknowledged. */
 import { BadDisks, canFillDisks, failureOf, smallDisk, until } from '@muster/testing';
 import { Processes } from '../testing/processes.js';
 
@@ -24,7 +24,7 @@ async function onBadDisks(): Promise<BadDisks> {
 const leads = (): Promise<string> => until('somebody leads', () => group.leader());
 const othersThan = (one: string): string[] => group.ids.filter((id) => id !== one);
 
-/** Once everybody else is led by one of them, who that is. */
+/** Waits until the others agree on a new leader, and returns it. */
 async function successorOf(one: string): Promise<string> {
   return until('another leads', async () => {
     const pulses = await Promise.all(othersThan(one).map((id) => group.call(id, 'pulse')));
@@ -105,7 +105,7 @@ onBadDisk('a disk that stands still or fails', () => {
       const { counts } = await group.call(slow, 'status');
       disks.set(slow, 'well');
       await proposals;
-      // Else it was missed before it could: a busy machine is slow, too.
+      // On a busy machine, an election may come before the handover.
       return counts.diskHandovers === 1;
     });
   });

@@ -12,7 +12,7 @@ afterEach(() => all.stopAll());
 
 const textsOf = (nodeId: string): string[] => all.running.get(nodeId)?.machine.texts ?? [];
 
-/** Of three that ran and saw nobody. */
+/** Creates the stores of three coordinators that found no peers. */
 async function threeDisks(): Promise<Newcomer[]> {
   const started = await Promise.all(
     ['a', 'b', 'c'].map((nodeId) => all.start(nodeId, { discover: () => Promise.resolve([]) })),
@@ -91,7 +91,7 @@ test('a crash right after the store was founded, with all promised: the others f
   for (const nodeId of ['a', 'b', 'c']) {
     const store = RaftStore.open(all.storeOf(nodeId));
     store.putNote('promise', JSON.stringify({ round: 0, members }));
-    // It came so far, and no further.
+    // Only a got as far as founding.
     if (nodeId === 'a') store.found(clusterIdOf('test', members), foundingState(members));
     store.close();
   }

@@ -1,7 +1,4 @@
-/**
- * Processes that are killed while they found their group, again and again: they come to one group, with all that was
- * committed in it.
- */
+/** Processes that are killed repeatedly during formation end up in one group, with all committed entries. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,4 @@
-/**
- * Clients write and read at all three members while leaders are killed, stand still and hand over; then every answer is
- * judged together.
- */
+/** Checks that reads and writes at three members are linearizable while leaders are killed, paused and replaced. */
 import { checkLinearizable, until } from '@muster/testing';
 import { Clients } from '../testing/clients.js';
 import { Processes } from '../testing/processes.js';
@@ -47,7 +44,7 @@ test(
       await more();
       const from = await leads();
       const to = group.ids.find((id) => id !== from) ?? '';
-      // It may not follow closely yet: then nothing changes hands.
+      // The transfer may fail if the target still lags.
       await group.call(from, 'transfer', to, 2000).catch(() => {});
       await more();
     }

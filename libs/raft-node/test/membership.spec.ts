@@ -6,7 +6,7 @@ import { RaftStore } from '../src/store/raft-store.js';
 import { type Coordinator, Coordinators } from '../testing/coordinators.js';
 
 let all: Coordinators;
-/** Whoever stands still for two seconds is neither gone nor out of touch: these tests are about those who are. */
+/** Long timeouts, so that a stall of up to two seconds does not look like a lost member. */
 beforeEach(() => (all = new Coordinators({ heartbeatMs: 200, electionTimeoutMs: 2000 })));
 afterEach(() => all.stopAll());
 
@@ -26,10 +26,7 @@ const notLeading = async (): Promise<Coordinator> => {
   if (other === undefined) throw new Error('there is nobody else');
   return other;
 };
-/**
- * Whoever leads now hands over, as often as it takes until such a one leads: a slow machine may elect others in
- * between.
- */
+/** Repeats the handover until the leader matches `isHeir`: a slow machine may elect others in between. */
 const handedTo = (what: string, isHeir: (nodeId: string) => boolean, to?: string): Promise<Coordinator> =>
   until(what, async () => {
     const leader = await all.leader();
@@ -37,7 +34,7 @@ const handedTo = (what: string, isHeir: (nodeId: string) => boolean, to?: string
     await leader.group.transfer(to).catch(() => null);
     return null;
   });
-/** A change may outlast the wait for its answer and still go on: the test looks at what comes of it. */
+/** A change may time out and still complete, so the test checks its result. */
 const unlessUnderWay = (error: Error & { readonly code?: string }): void => {
   if (error.code !== 'unknown') throw error;
 };
@@ -62,7 +59,7 @@ test('one that ended between its admission and its first entry of the log, and m
   await three();
   const known = [...all.addresses];
   const only = { discover: () => Promise.resolve(known) };
-  // Taken in as an address where nobody listens: it ended right after, and its store is one of the group.
+  // Simulates a node that crashed right after joining: its store is in the group, and its address is dead.
   const store = RaftStore.open(all.storeOf('d'));
   const { storeId } = store.identity;
   const { clusterId } = await all.atLeader((leader) =>
@@ -131,7 +128,7 @@ test('a wish to join that somebody captured buries nobody, once the member is do
   const leader = await three();
   const victim = await notLeading();
   const another = { ...joinOf(victim), storeId: '7b0f7d4e-5c9b-4b57-9b53-0d5a52f6c1aa' };
-  // Refused while the member is heard. What was sent is the same that would put it out of the group when it is not.
+  // Refused while the member is responsive. The same request would remove the member once it is silent.
   const wish = () =>
     new Introductions(
       () => [all.secret],
@@ -143,7 +140,7 @@ test('a wish to join that somebody captured buries nobody, once the member is do
     (await fetch(`${at.door.url}/raft/join`, { method: 'POST', ...captured })).json() as Promise<{ message: string }>;
   await all.stop(victim.nodeId);
   const belongs = () => leader.group.status().peers.some(({ storeId }) => storeId === victim.group.storeId);
-  // Expired on a machine that is slow enough; on none it is taken.
+  // On a slow machine the nonce may have expired. It is never accepted.
   expect((await replay(leader)).message).toMatch(/was used before|was given more than|leads|no leader is known/);
   await handedTo('another leads', (nodeId) => nodeId !== leader.nodeId);
   await until('it is nothing to another leader', async () => {

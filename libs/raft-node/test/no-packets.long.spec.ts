@@ -14,7 +14,7 @@ const NO_PACKETS_MS = 60_000;
 const IDS = ['a', 'b', 'c'];
 
 test('a group commits again after a minute without packets', async () => {
-  // Keeps a network of its own, in which all members are; it ends with its input.
+  // Holds the members' network namespace until its stdin closes.
   const keeper = spawn('unshare', ['--net', 'sh', '-ec', 'ip link set lo up; echo up; cat'], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });

@@ -25,7 +25,7 @@ const allHave = (version: number): Promise<unknown> =>
     [...all.running.values()].every(({ group }) => group.status().stateVersion === version),
   );
 
-/** What the leader says against it. */
+/** The leader's reason for refusing an upgrade. */
 const hindrance = (): Promise<string> =>
   all.atLeader(({ group }) =>
     group.upgrade().then(
@@ -48,7 +48,7 @@ test('one that was founded with an older build is raised by order, once each mem
   await all.settled(3);
   const older = "version 2 of the agreed state has to wait: 'c' reads up to version 1: start it with a later release";
   await until('a leader of this build knows where b is now, and names c alone', async () => {
-    // To the build of c there is nothing newer: where it leads, it finds nothing to raise.
+    // c's build knows no newer version, so as leader it would find nothing to raise.
     const leader = await all.leader();
     if (leader.nodeId === 'c') await leader.group.transfer('a').catch(() => null);
     return (await hindrance()) === older;

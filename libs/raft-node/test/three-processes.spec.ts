@@ -13,7 +13,7 @@ async function leads(): Promise<string> {
   return until('somebody leads', () => group.leader());
 }
 
-/** What a member has applied once it can vouch that it is up to date. */
+/** A member's texts after a linearizable read. */
 async function textsAt(id: string): Promise<readonly string[]> {
   return (await group.call(id, 'read', 20_000)).texts;
 }
@@ -89,7 +89,7 @@ test('a leader that stood still answers no stale read when it goes on', async ()
 
 test('a leader whose main thread is busy for longer than an election timeout leads on', async () => {
   await group.stopAll();
-  // Elections after three to six seconds: a machine that is busy as well should not look like a thread that is.
+  // Election timeouts of three to six seconds, so that a busy machine does not cause an election.
   group = new Processes(['a', 'b', 'c'], { electionTicks: 300 });
   await group.startAll();
   await group.commit('x');

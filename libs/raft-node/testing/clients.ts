@@ -1,11 +1,11 @@
-/** Clients that write and read registers of a group, each its own way, and note what they asked and were answered. */
+/** Clients that write and read a group's registers, and record the history. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Operation } from '@muster/testing';
 import type { Processes } from './processes.js';
 
-/** A process that stands still keeps no deadline: the client gives up by itself. */
+/** The client needs its own timeout, because a paused process enforces none. */
 const ANSWER_MS_MAX = 500;
-/** After these nothing happened. Everything else, a killed process too, leaves it open. */
+/** These errors mean no effect. After any other, or a kill, the outcome is unknown. */
 const DID_NOT_HAPPEN = ['not-leader', 'busy', 'refused', 'lost'];
 
 export class Clients {
@@ -36,7 +36,7 @@ export class Clients {
     for (let turn = position; !this.isOver; turn++) {
       const key = this.keys[turn % this.keys.length] ?? '';
       if (turn % 3 === 0) await this.write(client, key);
-      // Anywhere: what a follower answers, or one that was deposed, has to be right as well.
+      // Read at any member: followers and deposed leaders must answer correctly too.
       else await this.read(client, key, this.group.ids[turn % this.group.ids.length] ?? '');
       await pause(2);
     }
@@ -62,7 +62,7 @@ export class Clients {
     await inTime(this.group.call(at, 'get', key, ANSWER_MS_MAX)).then(
       ({ index, value }) =>
         void this.history.push({ client, key, kind: 'read', value, startMs, endMs: performance.now(), index }),
-      // One that was not answered says nothing.
+      // An unanswered read is not recorded.
       () => {},
     );
   }

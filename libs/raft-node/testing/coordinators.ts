@@ -1,7 +1,4 @@
-/**
- * Coordinators of a test, in one process on loopback: each with a folder, a door and a group, whose state is a list of
- * texts.
- */
+/** In-process coordinators on loopback. Each has a folder, an HTTP server, and a group that stores texts. */
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -41,17 +38,14 @@ export interface Coordinator {
 export class Coordinators {
   readonly running = new Map<string, Coordinator>();
   readonly folder = mkdtempSync(join(tmpdir(), 'muster-group-'));
-  /**
-   * Of these alone: an address that one of them left may be that of another suite's coordinator by now, which would
-   * take in who asks.
-   */
+  /** Unique to this group: another suite's coordinator may reuse a freed port, and would accept join requests. */
   readonly secret = `of these coordinators: ${randomUUID()}`;
   /** HTTP addresses that discovery knows, of all that ever ran. */
   readonly addresses: string[] = [];
 
   constructor(private readonly settings: Partial<GroupOptions> = {}) {}
 
-  /** With the disk of that name, whatever is on it, and on ports of its own. */
+  /** Starts a coordinator on the named disk, with new ports. */
   async start(nodeId: string, more: Partial<GroupOptions> & { readonly disk?: string } = {}): Promise<Coordinator> {
     const { disk = nodeId, ...options } = more;
     const door = await HttpDoor.open();
@@ -68,8 +62,7 @@ export class Coordinators {
         tls: null,
         storePath: this.storeOf(disk),
         host: '127.0.0.1',
-        // Held, let go and taken again while a group is formed: one that the system gives out might be somebody else's
-        // by then.
+        // Formation releases and rebinds this port. An OS-assigned one could be taken in between.
         port: await freePort(),
         advertiseHost: '127.0.0.1',
         httpUrl: door.url,
@@ -114,7 +107,7 @@ export class Coordinators {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** Each has asked around so many times more. */
+  /** Waits for `count` more discovery rounds. */
   async rounds(count: number): Promise<void> {
     const before = new Map([...this.running].map(([nodeId, { door }]) => [nodeId, door.asked]));
     await until(`${count} rounds`, () =>
@@ -128,10 +121,7 @@ export class Coordinators {
     return until('somebody leads', () => [...this.running.values()].find(({ group }) => group.isLeader()) ?? null);
   }
 
-  /**
-   * What whoever leads answers; asked again when that was somebody else by then: what was refused so may be asked
-   * again.
-   */
+  /** Asks the leader. Retries after `not-leader` and `lost`, which have no effect. */
   async atLeader<T>(ask: (leader: Coordinator) => Promise<T>): Promise<T> {
     const { answer } = await until('a leader answers', async () => {
       const leader = await this.leader();
@@ -151,7 +141,7 @@ export class Coordinators {
     await this.atLeader(({ group }) => group.propose(bytesOf(text), 20_000));
   }
 
-  /** Everybody that runs has a vote in one group of so many voters, and knows a leader. */
+  /** Waits until all running coordinators are voters in a group of this size, and know a leader. */
   async settled(voters: number): Promise<Coordinator> {
     await until(`all have a vote in a group of ${voters}`, () =>
       [...this.running.values()].every(({ group }) => {

@@ -1,4 +1,4 @@
-/** What the coordinator's HTTP does for a group, and nothing more: introductions and joins. For tests. */
+/** A minimal HTTP server for tests: introductions and joins. */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { NONCE_HEADER, raftJoinSchema, SIGNATURE_HEADER } from '@muster/contracts';
@@ -7,9 +7,9 @@ import type { RaftGroup } from '../src/group/raft-group.js';
 
 export class HttpDoor {
   group: RaftGroup | null = null;
-  /** Introductions that were asked for. Count. */
+  /** Number of introduction requests. */
   asked = 0;
-  /** Signed wishes to join, as whoever listens on the way has them. */
+  /** Signed join requests, as an eavesdropper would capture them. */
   readonly overheard: { readonly body: string; readonly headers: Record<string, string> }[] = [];
   private readonly server: Server;
 

@@ -26,7 +26,7 @@ const node = await RaftNode.start(
 const calls = {
   propose: (text, timeoutMs) => node.propose(Buffer.from(text), timeoutMs),
   read: async (timeoutMs) => ({ index: await node.read(timeoutMs), texts: applied.slice() }),
-  // What the last text about a key says, and how far the log was applied when it was looked up.
+  // A key's latest value, and the applied index at the time of the read.
   get: async (key, timeoutMs) => {
     await node.read(timeoutMs);
     return {

@@ -8,9 +8,9 @@ import type { AgedPulse, Peers, Role } from '@muster/raft-group';
 import { AskedProcess, type Launch, until } from '@muster/testing';
 import type { NodeStatus } from '../src/driver/messages.js';
 
-/** Refusals after which nothing has happened, so that it may be asked again. */
+/** Refusals that have no effect, and are safe to retry. */
 const NOTHING_HAPPENED = ['not-leader', 'lost', 'busy'];
-/** An answer of a member that runs: longer than a disk or a machine stands still. */
+/** Timeout for an answer; longer than any expected disk or machine stall. */
 const ANSWER_MS_MAX = 20_000;
 const MEMBER = fileURLToPath(new URL('./member.mjs', import.meta.url));
 
@@ -18,7 +18,7 @@ const MEMBER = fileURLToPath(new URL('./member.mjs', import.meta.url));
 interface Calls {
   propose(text: string, timeoutMs: number): { readonly index: number; readonly term: number; readonly result: number };
   read(timeoutMs: number): { readonly index: number; readonly texts: readonly string[] };
-  /** The last text `<key>=<value>`, as it is when everything is applied that was committed when it was asked. */
+  /** A linearizable read of the last text `<key>=<value>`. */
   get(key: string, timeoutMs: number): { readonly index: number; readonly value: string | null };
   status(): NodeStatus;
   pulse(): AgedPulse;
@@ -43,28 +43,28 @@ interface Member {
 
 export class Processes {
   readonly folder = mkdtempSync(join(tmpdir(), 'muster-raft-'));
-  /** Of these alone: an address that one of them left may be that of another suite's member by now. */
+  /** Unique to this group, because another suite's member may reuse a freed port. */
   private readonly secret = randomUUID();
-  /** How a member is started, where that is not the usual way: by id. */
+  /** Custom launch options, by member id. */
   readonly launches = new Map<string, Launch>();
-  /** What members said when they could not go on. */
+  /** Fatal errors, by member id. */
   readonly failures = new Map<string, string>();
   private readonly members = new Map<string, Member>();
   private readonly addresses = new Map<string, string>();
 
-  /** `settings`: of every member that is started from then on, beside those of the test. */
+  /** `settings` override the defaults of every member that starts later. */
   constructor(
     readonly ids: readonly string[],
     readonly settings: Record<string, unknown> = {},
   ) {}
 
-  /** All of them, as the first members of a group. */
+  /** Starts all members as founders. */
   async startAll(): Promise<void> {
     for (const id of this.ids) await this.start(id, { voters: this.ids.toSorted(), outgoing: [], learners: [] });
     for (const id of this.ids) await this.call(id, 'peers', this.peers());
   }
 
-  /** With the store that it had; with addresses of the others as they were when it starts. */
+  /** Starts a member with its existing store and the peers' current addresses. */
   async start(id: string, found: object | null = null): Promise<void> {
     const setup = {
       nodeId: id,
@@ -126,7 +126,7 @@ export class Processes {
     else process?.signal(name);
   }
 
-  /** Who leads the latest term, as far as the members said. */
+  /** The leader of the latest term, as the members report it. */
   leader(): string | null {
     const leaders = [...this.members].flatMap(([id, { process, role }]) =>
       process.isRunning && role?.role === 'leader' ? [{ id, term: role.term }] : [],
@@ -134,10 +134,7 @@ export class Processes {
     return leaders.toSorted((a, b) => b.term - a.term)[0]?.id ?? null;
   }
 
-  /**
-   * Asks whoever leads, and again while that was somebody else by then; of what it leads to nothing happens twice. No
-   * leader may be stopped meanwhile.
-   */
+  /** Asks the leader, retrying only refusals that had no effect. No leader may be stopped meanwhile. */
   async atLeader<T>(what: string, ask: (leader: string) => Promise<T>): Promise<T> {
     const { answer } = await until(what, async () => {
       const leader = this.leader();
@@ -161,9 +158,7 @@ export class Processes {
     }));
   }
 
-  /**
-   * Whoever leads hands over, as often as it takes until that one leads: a busy machine may elect others in between.
-   */
+  /** Repeats the handover until `to` leads: a busy machine may elect others in between. */
   async handTo(to: string): Promise<void> {
     await until(`${to} leads`, async () => {
       const from = await until('somebody leads', () => this.leader());

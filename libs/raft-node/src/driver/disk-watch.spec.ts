@@ -1,4 +1,4 @@
-/** When a leader spares its disk. */
+/** When a leader hands over because of its disk. */
 import { DiskWatch } from './disk-watch.js';
 
 const watch = (): DiskWatch => new DiskWatch({ slowMs: 250, lowWaterBytes: 1000 });

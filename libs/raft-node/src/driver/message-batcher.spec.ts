@@ -1,4 +1,4 @@
-/** When the loop speaks: what somebody waits for before a write, the rest once a turn. */
+/** Results are posted before a write; other messages once per turn. */
 import type { FromLoop } from './messages.js';
 import { MessageBatcher } from './message-batcher.js';
 

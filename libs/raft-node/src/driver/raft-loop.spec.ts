@@ -1,4 +1,4 @@
-/** The loop in this thread: what it writes before it speaks, and how it ends. */
+/** The loop, without a worker thread: it writes before it sends, and ends cleanly. */
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -14,7 +14,7 @@ import { RaftLoop } from './raft-loop.js';
 
 type Told<K extends FromLoop['kind']> = Extract<FromLoop, { readonly kind: K }>;
 
-/** Of these members alone: an address that one of them left may be that of another suite's member by now. */
+/** Unique to this suite, because another suite's member may reuse a freed port. */
 const SECRET = randomUUID();
 let folder = '';
 const loops: RaftLoop[] = [];
@@ -106,7 +106,7 @@ test('proposals that come together share a write, and each is told its place', a
   expect(writes).toBe(1);
   const appended = toldOf(told, 'appended');
   expect(appended).toMatchObject([{ ids: Array.from({ length: 50 }, (_, position) => position + 1) }]);
-  // The entry that began the term stands before.
+  // Index 1 is the term's no-op.
   expect(appended[0]?.index).toBe(2);
 });
 
@@ -327,7 +327,7 @@ test('a large snapshot of our own is written between the turns: commits go on, a
   RaftStore.prototype.stage = function stage(this: RaftStore, index, part, bytes): void {
     order.push('part');
     storeStage.call(this, index, part, bytes);
-    // Comes to the next turn at the earliest; the next part as well.
+    // Like the next part, this is handled in the next turn at the earliest.
     loop.receive({ kind: 'propose', id: 100 + part, data: data('x') });
   };
   RaftStore.prototype.write = function write(this: RaftStore, what): void {
@@ -343,7 +343,7 @@ test('a large snapshot of our own is written between the turns: commits go on, a
   const store = RaftStore.openExisting(setupOf('a').storePath);
   const { snapshot } = store.restore();
   expect(snapshot?.index).toBe(applied);
-  // As jest compares it, byte by byte, it takes seconds.
+  // Jest's own byte-by-byte comparison takes seconds.
   expect(Buffer.compare(snapshot?.data ?? new Uint8Array(0), state)).toBe(0);
   store.close();
 });
@@ -375,13 +375,13 @@ test('a large snapshot that comes from a leader is written as it comes, and once
     });
   }
   await until('it is restored', () => toldOf(told, 'restore')[0]?.data.byteLength === state.byteLength);
-  // The last one is all of it, and is written with what makes it count.
+  // The last chunk completes the snapshot, and goes into the final write.
   expect(parts).toEqual([1]);
   loop.receive({ kind: 'stop' });
   const store = RaftStore.openExisting(setupOf('a').storePath);
   const { snapshot } = store.restore();
   expect(snapshot?.index).toBe(1000);
-  // As jest compares it, byte by byte, it takes seconds.
+  // Jest's own byte-by-byte comparison takes seconds.
   expect(Buffer.compare(snapshot?.data ?? new Uint8Array(0), state)).toBe(0);
   store.close();
 });

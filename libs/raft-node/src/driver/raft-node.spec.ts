@@ -1,4 +1,4 @@
-/** A member as the main thread uses it: answers with deadlines, snapshots by itself, an end in words. */
+/** `RaftNode` from the main thread: timeouts, automatic snapshots and failure messages. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Keeps texts. `bad` is not to be applied. */
+/** Stores texts, and throws on `bad`. */
 class Texts implements StateMachine {
   texts: string[] = [];
 
@@ -63,7 +63,7 @@ async function start(more: Partial<NodeOptions> = {}, machine = new Texts(), vot
   return node;
 }
 
-/** What the main thread says to the loop from now on; `isHeard` there or not. */
+/** Records messages to the loop, and forwards them if `isHeard`. */
 function spyOnPosts(node: RaftNode, isHeard = true): ToLoop[] {
   const said: ToLoop[] = [];
   const send = Reflect.get(node, 'post') as (message: ToLoop) => void;
@@ -122,7 +122,7 @@ test('a snapshot is made on request', async () => {
 
 test('without a majority nothing is committed nor read, and both are said in time', async () => {
   const node = await start({}, new Texts(), ['a', 'b']);
-  // It is said at once; the time is for a machine that stands still.
+  // The refusal is immediate; the timeout allows for a stalled machine.
   await expect(node.propose(data('x'), 20_000)).rejects.toMatchObject({
     name: 'RaftUnavailable',
     code: 'not-leader',

@@ -1,4 +1,4 @@
-/** Snapshots follow the log, and do not eat up the time of those who wait for an answer. */
+/** Snapshots keep up with the log, and take a bounded share of the time. */
 import { SnapshotPace } from './snapshot-pace.js';
 
 test('one is due after so many entries, whoever made the last one', () => {

@@ -1,4 +1,4 @@
-/** In which order a snapshot is written, and who is told when. */
+/** The order of snapshot writes and of their confirmations. */
 import { PART_BYTES } from '../store/snapshot-parts.js';
 import { SnapshotSaving } from './snapshot-saving.js';
 

@@ -1,4 +1,4 @@
-/** What comes out of pieces, and who has a turn meanwhile. */
+/** Pieces are joined in order, with yields to the event loop. */
 import type { SnapshotPieces } from '@muster/raft-group';
 import { takeSnapshot, wholeSnapshot } from './snapshot-taking.js';
 

@@ -1,4 +1,4 @@
-/** What of that which others said still counts when it is decided on. Who may found, formation.spec.ts asks. */
+/** When answers are too stale to act on. The founding rules are tested in formation.spec.ts. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -11,7 +11,7 @@ import { SYSTEM_PLATFORM } from './platform.js';
 
 let folder = '';
 let server: Server;
-/** The clock is so much further than it was when the test began. */
+/** Offset added to the real clock. */
 let aheadMs = 0;
 /** How long it takes to answer. */
 let answerMs = 0;
@@ -36,7 +36,7 @@ afterEach(async () => {
 
 const quiet = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
-/** Rounds that one took which expects nobody else. */
+/** Counts the rounds of a coordinator with `expect` 1. */
 async function rounds(discoverMs: number): Promise<number> {
   const store = RaftStore.open(join(mkdtempSync(join(folder, 'a-')), 'raft.db'));
   const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -72,6 +72,6 @@ test('names that take long to be looked up keep nobody from a group: what others
 
 test('one that stood still while others answered decides nothing by that, and asks again', async () => {
   answerMs = 10_000;
-  // Else it promises in the first, and founds in the second.
+  // Normally it promises in the first round, and founds in the second.
   expect(await rounds(0)).toBeGreaterThan(2);
 });

@@ -1,6 +1,4 @@
-/**
- * Two state machines in one: what each is told, and that every replica is told the same, snapshots in between or not.
- */
+/** Entries reach the right state machine, and replicas agree with or without snapshots. */
 import fc from 'fast-check';
 import { type Application, EMPTY_DIRECTORY } from '@muster/raft-group';
 import { wholeSnapshot } from '../driver/snapshot-taking.js';

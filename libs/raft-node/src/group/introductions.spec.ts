@@ -1,4 +1,4 @@
-/** What other coordinators say over HTTP, and what is not believed. */
+/** Fetching and verifying introductions over HTTP. */
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { NONCE_HEADER, SIGNATURE_HEADER } from '@muster/contracts';
@@ -51,7 +51,7 @@ const asked = async (...addresses: string[]) => {
       () => [secret],
       () => Promise.resolve(addresses),
     ).ask(calm);
-  // Again when this machine stood still for longer than an answer may take.
+  // Retry if a stall of this machine caused a timeout.
   const { introductions, troubles } = await eventually(
     'answers in time',
     ask,

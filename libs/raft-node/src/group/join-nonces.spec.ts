@@ -1,4 +1,4 @@
-/** Which wishes to join are carried out, and which came before. */
+/** Replay protection for join requests. */
 import { JOIN_NONCE_MS, JOIN_NONCES_USED_MAX, JoinNonces, nonceRefusal } from './join-nonces.js';
 
 const changed = (nonce: string, at: number): string =>
@@ -49,7 +49,7 @@ test('asking for nonces takes no room; using them does, and as many as fit are r
   for (let more = 0; more < 5000; more++) nonces.issue(0);
   expect(given.slice(0, -1).every((nonce) => nonces.redeem(nonce, 1) === 'accepted')).toBe(true);
   expect(nonces.redeem(given.at(-1) ?? '', 2)).toBe('exhausted');
-  // No room is made by forgetting one that still holds.
+  // An unexpired nonce is never evicted.
   expect(nonces.redeem(given[0] ?? '', 3)).toBe('used');
   expect(nonces.redeem(nonces.issue(JOIN_NONCE_MS + 2), JOIN_NONCE_MS + 2)).toBe('accepted');
 });

@@ -7,7 +7,7 @@ import { proposeInParts } from './propose-in-parts.js';
 const PARTS = 20;
 const command = new Uint8Array(PARTS * PART_BYTES);
 
-/** `answer`: what is said of a part; what it throws is the refusal. */
+/** `answer` returns a part's result, or throws its refusal. */
 function node(answer: (part: number) => unknown) {
   const proposed: number[] = [];
   let underWay = 0;
@@ -34,7 +34,7 @@ test('all parts are proposed in their order, some at a time, the last one alone,
 
 test.each([
   { name: 'refused', fails: unavailable('busy'), expected: { code: 'busy', message: 'so it is' } },
-  // Nobody knows of the part, but of the whole everybody does: its last part is not proposed.
+  // The part's outcome is unknown, but the command is lost: its last part is never proposed.
   { name: 'of which nobody knows', fails: unavailable('unknown'), expected: { code: 'lost', leaderId: 'b' } },
 ])('after a part $name the last one is not proposed, and the rest is given up', async ({ fails, expected }) => {
   const it = node((part) => {

@@ -47,7 +47,7 @@ test('what it committed is there after a restart, from a snapshot and from the l
   const last = await first.group.propose(bytesOf('y'));
   const { clusterId } = first.group.status();
   await all.stop('again');
-  // What it knew stays true: nobody may see its term or index go back.
+  // Term and index must not regress after a stop.
   expect(first.group.status()).toMatchObject({
     state: 'shutdown',
     detail: 'it was stopped',

@@ -1,4 +1,4 @@
-/** One store becomes a group, whatever the others were; and what must keep it from doing so does. */
+/** Recovery of a group from one store, and the cases in which it is refused. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The store keeps what it says it keeps: over restarts, crashes and full disks, and says so when it cannot. */
+/** The store is durable across restarts, crashes and full disks, and reports its failures. */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -193,7 +193,7 @@ describe('a large snapshot', () => {
     const store = filled();
     staged(store, large(2, 9, 5));
     const again = reopened(store);
-    // Not by this process: it may be anything.
+    // Parts staged by an earlier process may hold anything.
     staged(again, large(2, 8, 1));
     const snapshot = large(2, 7, 3);
     again.compact(snapshot);
@@ -289,7 +289,7 @@ test('entries that a snapshot holds count no more from the start, and are delete
     held.push(more);
   }
   expect(held).toEqual([true, true, true, false]);
-  // A snapshot from elsewhere voids those after it at once.
+  // A leader's snapshot deletes all later entries at once.
   store.write({ hard: null, snapshot: snapshotAt(1250, 1), entries: [] });
   const again = reopened(store);
   expect(again.restore().entries).toEqual([]);
@@ -420,7 +420,7 @@ test('a kill in the middle of writes loses nothing that was acknowledged', async
 });
 
 test('on a full disk a write fails in words, and what was acknowledged before is there', async () => {
-  // A limit on the size of files stands for a disk: the kernel refuses to write on, as it does without space.
+  // A file size limit simulates a full disk: the kernel refuses further writes.
   const lines = await runWriter("trap '' XFSZ; ulimit -f 300;", () => {});
   expect(lines.at(-1)).toMatch(
     /^failed the Raft store .* cannot be written: .*(full: free some space|I\/O error: look at the disk)/,

@@ -12,7 +12,7 @@ let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'muster-crash-'))));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** The index that was said last before it was killed, which comes so long after it said so many. */
+/** Kills the writer `delayMs` after it printed `afterLines` lines, and returns the last printed index. */
 async function killed(path: string, afterLines: number, delayMs: number): Promise<number> {
   const child = spawn(process.execPath, [WRITER, path], {
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -1,4 +1,4 @@
-/** What a power cut may leave behind passes; a bit that fell over behind a sync does not. */
+/** A torn last write is accepted; a flipped bit in synced data is not. */
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -74,7 +74,7 @@ test('a last write that was torn is no damage, wherever the power went: what was
 test('what is left of a log that was begun anew is no damage', () => {
   const { wal, ends } = written(130, 200_000);
   const largest = Math.max(...ends);
-  // It wrote more than the file holds: it began anew at least once.
+  // More was written than the file holds, so the log restarted at least once.
   expect(ends.filter((end, position) => end === largest && position > 0).length).toBeGreaterThan(1);
   expect(walDamage(wal)).toBeNull();
 });

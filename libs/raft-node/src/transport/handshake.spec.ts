@@ -1,4 +1,4 @@
-/** Who may talk to whom, and that nobody can pretend. */
+/** Admission of peers, and protection against impersonation. */
 import {
   Callee,
   Caller,

@@ -16,7 +16,7 @@ interface Member {
   readonly moved: string[];
 }
 
-/** Of these members alone: an address that one of them left may be that of another suite's member by now. */
+/** Unique to this suite, because another suite's member may reuse a freed port. */
 const SECRET = randomUUID();
 const members: Member[] = [];
 const cables: Cable[] = [];
@@ -235,7 +235,7 @@ test.each([
 ] as const)('more silent sockets than there is room for keep no member out, over $name', async ({ tls }) => {
   const [a, b] = [await member('a', { tls: tls[0] }), await member('b', { tls: tls[1] })];
   const silent: Socket[] = [];
-  /** Come again when those who came were so slow that silence ended them first. */
+  /** Opens more connections if the earlier ones timed out before they could be evicted. */
   const crowd = async (claim: string, count: number): Promise<void> => {
     const before = b.transport.counters().crowdedOut;
     await until(claim, () => {
@@ -252,7 +252,7 @@ test.each([
   await crowd('the oldest had to go', 16);
   introduce(a, b);
   await connected(a, b);
-  // Whoever is known is no stranger: others may come and stay silent.
+  // Idle connections cannot evict an authenticated one.
   await crowd('more had to go', 80);
   a.transport.send([heartbeat('a', 'b', 5)]);
   await until('b heard', () => b.heard.length > 0);
@@ -306,7 +306,7 @@ test.each(['questions', 'answers'])('a connection that went silent is replaced w
   };
   await isAnswered();
   cable.hush();
-  // What was on its way.
+  // Discard messages that were in flight.
   a.heard.length = 0;
   await isAnswered();
   expect(a.troubles.join()).toContain('answers none');

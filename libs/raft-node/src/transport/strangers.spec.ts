@@ -1,4 +1,4 @@
-/** Whom a crowd of callers keeps out: itself. */
+/** A flood of connections evicts its own. */
 import fc from 'fast-check';
 import { Strangers } from './strangers.js';
 
