@@ -1,10 +1,10 @@
-/** Promises of a coordinator that goes: it waits for nobody who is not there, and stays while it is needed. */
+/** A stopping coordinator does not wait for absent peers, and stays while it is needed. */
 import type { RaftPeer, RaftState } from '@muster/contracts';
 import { canAgree, isNeeded } from './agreeing.js';
 
 type Seen = Parameters<typeof canAgree>[0];
 
-/** We are `a`; upper case are in touch, of `voters` with those of no connection in lower case. */
+/** We are `a`, and `l` is a learner. Upper-case members are in contact; lower-case ones are not. */
 function group(members: string, state: RaftState, leader: string | null, hasQuorum = true): Seen {
   const peers = members.split('').map((name): RaftPeer => {
     const nodeId = name.toLowerCase();

@@ -39,7 +39,7 @@ function open() {
   const mandates: Mandate[] = [];
   log.onMandate((mandate) => void mandates.push(mandate));
   log.use(group);
-  /** The leader of a term, which knows all of before. */
+  /** Becomes leader, with all earlier entries applied. */
   const lead = async (term: number): Promise<void> => {
     group.role('leader', term, 'a');
     group.vouch();

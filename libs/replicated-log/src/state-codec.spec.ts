@@ -1,4 +1,4 @@
-/** A state in pieces is the state, to the byte. */
+/** Encoding in pieces yields identical bytes. */
 import fc from 'fast-check';
 import { decodeState, encodePieces, encodeState } from './state-codec.js';
 

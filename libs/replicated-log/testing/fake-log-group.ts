@@ -1,4 +1,4 @@
-/** A Raft group that does what a test says: nothing is agreed, read or handed over before. */
+/** A fake Raft group. Commits, reads and transfers complete only when the test says so. */
 import type { RaftStatus } from '@muster/contracts';
 import { type Applied, RaftUnavailable, type Role, type StateMachine } from '@muster/raft-group';
 import type { LogGroup } from '../src/log-group.js';
@@ -51,7 +51,7 @@ export class FakeLogGroup implements LogGroup {
     this.log.roleChanged({ role, term, leaderId });
   }
 
-  /** Agrees on what was proposed first. */
+  /** Commits the oldest proposal. */
   commit(term: number): void {
     const asked = this.proposed.shift();
     if (asked === undefined) throw new Error('nothing was proposed');
@@ -59,7 +59,7 @@ export class FakeLogGroup implements LogGroup {
     asked.done({ index: this.index, term, result: this.log.machine.apply(asked.data, this.index, term) });
   }
 
-  /** Vouches for all reads that wait. */
+  /** Answers all pending reads. */
   vouch(): void {
     for (const read of this.reads.splice(0)) read.done(this.index);
   }
