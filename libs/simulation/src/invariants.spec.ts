@@ -1,4 +1,4 @@
-/** That the invariants bite: each is shown a history that breaks it. */
+/** Each invariant is tested with a history that violates it. */
 import {
   changesOf,
   type Command,

@@ -132,7 +132,7 @@ test('a member looks at another one for the coordinator', () => {
   order(other.incarnation);
   clock.runUntil(2100);
   other.crash('process');
-  // The lane of the one that was started last is the one that is asked.
+  // The order goes over the lane of the node that started last.
   clock.runUntil(2200);
   expect(reports).toEqual([{ id: 9, result: 'answered', mainLagMs: 0, lateMs: 0 }]);
 });

@@ -1,4 +1,4 @@
-/** That the baseline is a fair one: it finds what is gone, and takes nobody for dead in good weather. */
+/** The baseline is fair: it detects crashes, and accuses nobody without faults. */
 import { World, WORLD_DEFAULTS } from '../world.js';
 import { observe } from '../observe.js';
 import { SwimGroup } from './swim-group.js';

@@ -13,7 +13,7 @@ async function runs(count: number, run: Omit<ControlRun, 'seed'>): Promise<Contr
 const broken = (results: readonly ControlRunResult[]) =>
   results.filter(({ violations }) => violations.length > 0).map(({ violations, rerun }) => ({ violations, rerun }));
 
-/** Nothing but the coordinators has trouble. */
+/** Faults of coordinators only. */
 const ONLY_COORDINATORS = {
   agentCrashEveryMs: Infinity,
   coordinatorCrashEveryMs: 15_000,

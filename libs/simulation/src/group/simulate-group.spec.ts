@@ -1,7 +1,4 @@
-/**
- * A short run of coordinators that have no group yet in every test run; longer ones by `npm run simulate -- group
- * --seeds N`.
- */
+/** Short runs of group formation. For longer ones: `npm run simulate -- group --seeds N`. */
 import { SeededRandom } from '../seeded-random.js';
 import { GROUP_CORPUS } from './corpus.js';
 import { GroupFaults } from './group-faults.js';
@@ -75,7 +72,7 @@ test('the same seed is the same run, and another seed is another one', async () 
   expect((await simulateGroup({ seed: 4, minutes: 1 })).hash).not.toBe(hash);
 });
 
-/** Where a mistake shows. */
+/** Settings that expose planted defects. */
 const HARSH: Partial<GroupSettings> = {
   ...QUIET,
   expect: 3,
@@ -121,7 +118,7 @@ test.each<{ fault: GroupFault | null; expected: readonly string[] }>([
     const leader = world.leader();
     const victim = world.sites.find((site) => site !== leader);
     if (leader?.group === null || leader === null || victim === undefined) throw new Error('nobody leads');
-    // Refused while the member is heard. What was sent is the same that would put it out when it is not.
+    // Refused while the member is responsive. The same request would remove the member once it is silent.
     const captured = { request: { ...victim.self, storeId: 'another' }, nonce: await leader.group.joinNonce() };
     void sendJoin(leader, leader.httpUrl, captured);
     await world.clock.settleUntil(62_000);

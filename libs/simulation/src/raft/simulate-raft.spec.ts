@@ -9,7 +9,7 @@ const runs = (count: number, run: Omit<RaftRun, 'seed'>): RaftRunResult[] =>
 const broken = (results: readonly RaftRunResult[]) =>
   results.filter(({ violations }) => violations.length > 0).map(({ violations, rerun }) => ({ violations, rerun }));
 
-/** Little happens but what makes the mistake matter: members that are back at once, votes that are lost. */
+/** Settings that expose planted defects: quick restarts and lost votes. */
 const HARSH: Partial<RaftSettings> = {
   crashEveryMs: 20_000,
   awayMsMean: 30,
