@@ -49,13 +49,13 @@ class CoordinatorLifecycle implements OnApplicationBootstrap, BeforeApplicationS
 /** What a coordinator takes from the outside world. */
 export interface OutsideParts {
   readonly bus: MessageBus;
-  /** Our place in the group is lost for good. */
+  /** Called when this coordinator has permanently lost its place in the Raft group. */
   readonly onFailed: (reason: string) => void;
-  /** Where coordinators answer, if not where the settings say. */
+  /** Overrides the coordinator addresses from the settings. */
   readonly discover?: () => Promise<readonly string[]>;
 }
 
-/** Why a store cannot be used is for the operator: a line, and no stack. */
+/** Reports an unusable store to the operator in one line, without a stack trace. */
 async function open(parts: CoordinatorParts): Promise<Coordinator> {
   try {
     return await Coordinator.open(parts);
@@ -70,12 +70,12 @@ async function open(parts: CoordinatorParts): Promise<Coordinator> {
 const TOPICS = [HEARTBEATS_TOPIC, deadLetterTopic(HEARTBEATS_TOPIC.name), MEMBERSHIP_TOPIC, EVENTS_TOPIC];
 
 function registerHealth(health: ServiceHost['health'], { group, cluster }: Coordinator, bus: MessageBus): void {
-  // A minority is ready: it answers reads, and says how old they are. Who restarts what is not ready would harm it.
+  // A coordinator without quorum is ready: it serves reads and states their age. A restart would only harm it.
   health.register('raft', () => {
     const detail = whyNoPart(group.status());
     return { ok: detail === '', detail: detail === '' ? cluster.status().fault : detail };
   });
-  // Away it may be, since there are direct lanes; what it refuses, people have to mend.
+  // Direct lanes cover an unreachable bus, but a bus that refuses requests needs an operator.
   health.register('bus', () => {
     const detail = whyRefused(
       bus.status(),
@@ -85,7 +85,7 @@ function registerHealth(health: ServiceHost['health'], { group, cluster }: Coord
   });
 }
 
-/** What nobody catches ends the process with a line in the log, so that a sound one takes its place. */
+/** Throws an uncaught error, which is logged and ends the process so that it can be restarted. */
 function endProcess(reason: string): void {
   setImmediate(() => {
     throw new AppError(
@@ -98,7 +98,7 @@ function endProcess(reason: string): void {
 
 @Module({})
 export class AppModule {
-  /** With a bus of the caller's own, such as one in memory, and another end than that of the process, for tests. */
+  /** Tests can pass their own bus, and an `onFailed` that does not end the process. */
   static async forRoot(
     config: CoordinatorConfig,
     host: ServiceHost,
@@ -170,8 +170,8 @@ export class AppModule {
   }
 
   /**
-   * Beats come from every partition: the group is this coordinator's own. It begins with what comes, each time: beats
-   * that waited for us would make nodes look alive that are long gone.
+   * Each coordinator has its own consumer group, so it reads every partition. It always starts at the latest offset:
+   * old beats would make dead nodes look alive.
    */
   static listenTo(
     app: NestFastifyApplication,

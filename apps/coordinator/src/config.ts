@@ -84,7 +84,7 @@ export type CoordinatorConfig = z.output<typeof coordinatorSchema>;
 
 const TLS = ['tlsCaFile', 'tlsCertFile', 'tlsKeyFile'] as const;
 
-/** What single settings cannot show: a group that would never form, or that anybody could join. */
+/** Checks across settings: rejects a group that would never form, or that anybody could join. */
 function groupProblems({ cluster, raft }: Sections): { path: string[]; message: string }[] {
   const problems: { path: string[]; message: string }[] = [];
   const isByName = cluster.coordinators.some((url) => url.startsWith('dns+'));

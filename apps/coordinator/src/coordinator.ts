@@ -1,9 +1,9 @@
 /**
- * One coordinator, put together: the only place where its parts meet. Starts and ends them in order.
+ * Wires the parts of one coordinator together, and starts and stops them in order. The Raft group is opened first;
+ * startup does not wait for it to form or be joined.
  *
- * The group is open before anything is made on it, and formed or joined whenever that comes about: nobody waits for it.
- * End: hand leadership over -> leave (our own last word) -> close the lanes -> publish what is left -> leave the group.
- * The bus is closed by whoever made it.
+ * Shutdown: hand over leadership -> announce our leave -> close the lanes -> publish the remaining changes -> close the
+ * group. The creator of the bus closes it.
  */
 import { Agent, type ClientTls, Lanes, probe, Reach } from '@muster/agent';
 import { isLive, type Logger, type MemberStatus, type MessageBus } from '@muster/contracts';
@@ -49,31 +49,31 @@ export interface CoordinatorParts {
   readonly logger: Logger;
   readonly access: Access;
   readonly credentials: GroupCredentials;
-  /** For others at `https://`. */
+  /** For peers with `https://` URLs. */
   readonly clientTls: ClientTls;
   readonly clock?: Clock;
-  /** Where coordinators answer, ourselves perhaps among them. */
+  /** The URLs of the coordinators, possibly including this one. */
   readonly discover: () => Promise<readonly string[]>;
-  /** Our place in the group is lost for good, for the reason given: this process is to end. */
+  /** Called when this coordinator has permanently lost its place in the group. The process must end. */
   readonly onFailed: (reason: string) => void;
-  /** Told of our own incarnation, when it is settled and when it changes. */
+  /** Called when our own incarnation is determined, and when it changes. */
   readonly onIncarnation?: (incarnation: number) => void;
 }
 
-/** Members that did not leave, or are about to. */
+/** All statuses except DOWN and LEFT. */
 const LIVE: ReadonlySet<MemberStatus> = new Set(['JOINING', 'HEALTHY', 'DEGRADED', 'SUSPECT', 'LEAVING']);
 /** How long the last changes may take to get onto the bus. Milliseconds. */
 const LAST_PUBLISH_MS = 2000;
 /** How long a probe may take. Milliseconds. */
 const PROBE_LIMIT_MS = { local: 500, lan: 500, wan: 1500 } as const;
 
-/** How long our last words may take to be agreed on. Milliseconds. */
+/** How long to wait for our leave to be committed. Milliseconds. */
 const LAST_WORDS_MS_MAX = 4000;
-/** How long our last words may take where nobody can agree on them. Milliseconds. */
+/** The same limit while the group cannot commit. Milliseconds. */
 const UNHEARD_MS_MAX = 500;
-/** How long others, told to stop together with us, may take to say so. Milliseconds. */
+/** How long to wait for peers that were stopped with us to announce their leave. Milliseconds. */
 const OTHERS_LEAVE_MS = 2000;
-/** How long we stay for them once they did. Milliseconds. */
+/** The same limit once a peer is LEAVING. Milliseconds. */
 const OTHERS_LEAVE_MS_MAX = 3000;
 
 const EXPOSED =
@@ -96,7 +96,7 @@ export class Coordinator {
   private readonly metrics: CoordinatorMetrics;
   private closing: Promise<void> | null = null;
 
-  /** Opens the store and our place in the group, formed or not; throws when either cannot be had. */
+  /** Opens the store and the Raft group, which need not be formed yet. Throws if either fails. */
   static async open(parts: CoordinatorParts): Promise<Coordinator> {
     const { config, nodeId, logger, onFailed } = parts;
     const rules = rulesOf(config);
@@ -146,7 +146,7 @@ export class Coordinator {
       unixMs: clock.nowUnixMs(),
     });
     const ask: DetectionOptions['ask'] = (by, target, timeLimitMs) => this.lanes.ask(by, target, timeLimitMs);
-    // Members tell where they are to be looked at; where we are ourselves decides what of it means the same to us.
+    // Members announce their probe addresses; our own address determines which of those are valid from here.
     const reach = new Reach([parts.httpUrl]);
     const look: DetectionOptions['probe'] = (target, timeLimitMs) => probe(target, timeLimitMs, reach);
     this.detection = new Detection({
@@ -195,13 +195,13 @@ export class Coordinator {
     });
   }
 
-  /** Waits for nobody: without a leader there are no verdicts, and everything else is there. */
+  /** Does not wait for a leader: everything but verdicts works without one. */
   async start(): Promise<void> {
     const { cluster } = this;
     cluster.listen((changes) => {
       this.lanes.follow(changes);
       for (const change of changes) if (change.kind === 'removed') this.vouched.forget(change.nodeId);
-      // Each is counted once in the group.
+      // Only the leader counts, so each change is counted once.
       if (cluster.mandate().isLeader) this.metrics.detection.changed(changes);
     });
     const lead = (): void => {
@@ -218,7 +218,7 @@ export class Coordinator {
     await this.agent.start();
   }
 
-  /** Ends once, however often it is called. */
+  /** Idempotent. */
   close(): Promise<void> {
     this.closing ??= this.closeOnce();
     return this.closing;
@@ -229,19 +229,16 @@ export class Coordinator {
     await this.cluster.handOver();
     await this.lastWords();
     await this.stayForOthers();
-    // Agents go to another coordinator at once, rather than find out.
+    // Closing the lanes makes agents switch to another coordinator at once.
     this.lanes.close();
     this.relay.close();
-    // Nobody is judged from here on; the last word of our own is in the log.
+    // No more verdicts from here on; our own leave was handled above.
     this.detection.stop();
     await this.publisher.stop(LAST_PUBLISH_MS);
     await this.cluster.close();
   }
 
-  /**
-   * They have to be agreed on by those who stay, while we can still send them; where that is out of reach they are
-   * sent, and that is all.
-   */
+  /** Announces our leave and waits until it is committed. Waits only briefly if the group cannot commit. */
   private async lastWords(): Promise<void> {
     const { cluster } = this;
     const startedMs = this.clock.nowMs();
@@ -256,7 +253,7 @@ export class Coordinator {
     if (!isSaid) this.agent.stop();
   }
 
-  /** Where all are stopped, each has left: the last ones that can agree on that go together. */
+  /** Stays briefly while the quorum needs us, so that coordinators stopped together can all commit their leave. */
   private async stayForOthers(): Promise<void> {
     const { nodeId } = this.parts;
     const startedMs = this.clock.nowMs();
@@ -275,7 +272,7 @@ export class Coordinator {
     while (isSo()) await new Promise<void>((resolve) => this.clock.wakeAfter(20, resolve));
   }
 
-  /** Those of the group, where they are now; until there is one, those that may form it with us. */
+  /** The current URLs of our peers; before the group is founded, those of the discovered coordinators. */
   private async others(): Promise<readonly string[]> {
     const { config, httpUrl, nodeId, discover } = this.parts;
     const { clusterId, peers } = this.group.status();
@@ -312,12 +309,13 @@ export class Coordinator {
         hasOthers: () => this.group.status().peers.length > 1,
         limitMs: config.heartbeat.intervalMs,
       }),
-      // What a lane to ourselves would carry is taken here without one.
+      // No lane to ourselves: our own beats are delivered locally.
       coordinators: () => this.others(),
       token: () => credentials.secrets.slice(0, 1).map(coordinatorToken)[0],
       tls: config.tls,
       knownIncarnation: () => this.detection.incarnation(nodeId),
-      // Were our main loop to stand still, nobody would be judged: a thread of its own had nobody to tell.
+      // No worker thread: while the main loop is stalled, this coordinator judges nobody, so there is nobody to report
+      // to.
       worker: false,
       heartbeat: { intervalMs: config.heartbeat.intervalMs },
       metrics,
@@ -328,8 +326,8 @@ export class Coordinator {
 }
 
 /**
- * Whether that process left or failed. An eviction is about the node: no other process of its name takes the place
- * without a restart.
+ * Whether that process left or failed. Eviction does not count: another process with the same node id must restart
+ * before it can take over.
  */
 function hasEnded(member: Member | undefined, incarnation: number): boolean {
   return member?.record.incarnation === incarnation && !isLive(member.record.status) && !member.isEvicted;

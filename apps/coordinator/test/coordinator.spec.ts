@@ -101,7 +101,7 @@ test('a node that beats by HTTP while the bus is away is a member all the same, 
   const silent = beating({ nodeId: 'n2' }, (it) => post([it]));
   for (const nodeId of ['n1', 'n2']) await until(nodeId, 'HEALTHY');
   await silent.stop();
-  // Longer than silence is ever borne while the bus is there.
+  // Longer than the silence tolerated while the bus is up.
   const { membership } = await eventually(
     'a long silence',
     status,
@@ -136,7 +136,7 @@ test('a bus that is up but brings nothing kills nobody', async () => {
 test('a partition that brings nothing protects those whose beats it carries, and nobody else', async () => {
   const { bus, until, status } = await start();
   const partition = (nodeId: string): number => placeOf(nodeId, HEARTBEATS_TOPIC.partitionCount);
-  // So many that two of them are no mass.
+  // Enough members that two silent ones do not engage the brake.
   const others = ['n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8'];
   expect(others.map(partition)).not.toContain(partition('n1'));
   beating({ nodeId: 'n1' }, overBus(bus));

@@ -63,7 +63,7 @@ test('two processes with one node id are seen as two, and when the newer one lea
   const third = start();
   await eventually('the third has the place', member, ({ httpUrl: at }) => at !== first.httpUrl, START_MS_MAX);
   await third.stop('SIGKILL');
-  // It has to show itself for longer after a failure, whoever failed.
+  // The stabilisation period applies whichever process of the node failed.
   const { status } = await eventually(
     'the first is a member although the third was killed',
     member,

@@ -69,7 +69,7 @@ test('E4: a node that beats by HTTP at one coordinator, which does not lead, is 
   // Neither the one that it beats at nor the one that took it in.
   await trio.handOver(third);
   const before = posts;
-  // More than twice as long as silence is borne.
+  // More than twice the tolerated silence.
   await eventually(
     'it beats on',
     () => posts - before,
@@ -150,7 +150,7 @@ test('a new leader gives no false verdict, and finds who really is gone', async 
   const nodes = ['n1', 'n2', 'n3'].map((nodeId) => beating({ nodeId }, overBus(trio.bus)));
   let leader = await trio.leader();
   for (const nodeId of ['n1', 'n2', 'n3', 'c1', 'c2', 'c3']) await trio.until(leader, nodeId, 'HEALTHY');
-  // What was agreed, not what was told: that comes later, and more than once.
+  // Use the agreed changes: publishing comes later, and may repeat them.
   const before = leader.cluster.membership.changesAfter(0, 1e6).at(-1)?.index ?? 0;
   for (let turn = 0; turn < 4; turn++) {
     leader = await trio.handOver();
@@ -192,7 +192,7 @@ test('events come in order and at least once over a leader change and an outage 
       .changesAfter(0, 1e6)
       .filter(({ kind }) => kind !== 'removed')
       .map(({ term, index, ordinal }) => key([term, index, ordinal]));
-  // Something may be agreed at any time, and is told a moment later.
+  // A change may be committed at any time, and is published a moment later.
   await eventually(
     'all is published',
     () => [firstsOf().length, agreed().length],
@@ -211,7 +211,7 @@ test('events come in order and at least once over a leader change and an outage 
       ),
     (all) => new Set(all).size === 1 && all[0]?.endsWith(',0') === true,
   );
-  // Nothing of that is told again.
+  // None of these is published again.
   expect(
     placesOf()
       .slice(told)

@@ -35,7 +35,7 @@ test('more than 16 MB go in at a follower, come out of another with their digest
   const [one, other] = trio.others(leader);
   const { document } = await saved(leader.url);
   const [model] = document.state.members;
-  // Gone for good: nobody has to look for them.
+  // LEFT members are not probed.
   const members = Array.from({ length: MEMBERS }, (_, at) => ({
     ...model,
     standing: null,

@@ -109,7 +109,7 @@ test('a member that cannot write any more ends its process with code 1, and says
   closers.push(() => rmSync(folder, { recursive: true }));
   // No file of it may grow beyond this: the store of the member is the one that does.
   const child = spawn('bash', ['-c', `ulimit -f 256; exec "${process.execPath}" "${PROGRAM}"`], {
-    // Not what the run of the tests was given, such as servers that others use.
+    // Do not inherit the test run's environment, which may name shared servers.
     env: {
       PATH: process.env['PATH'],
       ...FAST,

@@ -291,7 +291,7 @@ describe('a saved state', () => {
 
   test('of nobody who may not restore it is even read', async () => {
     const { at } = await fleet(1, { stateBytesMax: 100_000 });
-    // More than is taken: whoever read it would say so.
+    // Over the limit, so reading the body would give a different error.
     const body = { snapshot: 'x'.repeat(200_000) };
     expect(await at('c1').send('POST', '/raft/restore', { body })).toMatchObject({
       code: 401,

@@ -30,7 +30,7 @@ interface Expected {
 
 const FORMAT = 1;
 const expected = expectedOf<Expected>(FORMAT, 'raft');
-/** Others than those that were agreed: what is read must not depend on them. */
+/** Different from the agreed rules: reading stored data must not depend on local settings. */
 const rules = membershipRules({ stabilisationMs: 1 });
 
 let folder = '';

@@ -1,4 +1,4 @@
-/** Beats for tests: everything well but what is said. */
+/** Beats for tests: healthy unless overridden. */
 import type { Beat } from '@muster/contracts';
 
 export function beat(more: Partial<Beat> = {}): Beat {

@@ -34,7 +34,7 @@ export async function start(bus = new MemoryBus(), env: Record<string, string> =
       MUSTER_HTTP_PORT: '0',
       MUSTER_NODE_ID: 'c1',
       MUSTER_RAFT_HOST: '127.0.0.1',
-      // Held, let go and taken again while a group is formed: one that the system gives out might be somebody else's by then.
+      // Not port 0: forming a group releases and rebinds the port, and an ephemeral one might be taken meanwhile.
       MUSTER_RAFT_PORT: String(await freePort()),
       MUSTER_RAFT_HEARTBEAT_MS: '20',
       MUSTER_RAFT_ELECTION_TIMEOUT_MS: '100',

@@ -34,8 +34,8 @@ export interface Place {
 export const TRIO_SECRET = `known to three coordinators: ${randomUUID()}`;
 const LIMIT_MS = 45_000;
 /**
- * Members are judged five to ten times as fast as by default. A leader whose disk or thread stands still for a second
- * stays one: who leads is what tests say.
+ * Detection is five to ten times as fast as by default. A leader survives a one-second stall of its disk or thread, so
+ * that only the tests change the leader.
  */
 const FAST = {
   MUSTER_HTTP_HOST: '127.0.0.1',
@@ -55,7 +55,7 @@ export class CoordinatorTrio {
   readonly places = new Map<string, Place>();
   /** Why members failed, if any did. */
   readonly failed: string[] = [];
-  /** Whose failure is no fault, such as of one that is removed. */
+  /** Coordinators that are expected to fail, such as a removed one. */
   readonly mayFail = new Set<string>();
   private readonly folder = mkdtempSync(join(tmpdir(), 'muster-trio-'));
   private readonly gone = new Set<string>();
@@ -68,18 +68,18 @@ export class CoordinatorTrio {
       await trio.leader();
       return trio;
     } catch (error) {
-      // What came up would go on after its test and keep the process.
+      // Coordinators that did start would outlive the test and keep the process alive.
       await trio.close().catch(() => {});
       throw error;
     }
   }
 
-  /** One more, or one that was there before. */
+  /** Starts a new coordinator, or restarts an earlier one. */
   async open(nodeId: string, env: Readonly<Record<string, string>> = {}): Promise<Place> {
     const service = await startService({
       env: {
         ...FAST,
-        // Held, let go and taken again while a group is formed: one that the system gives out might be somebody else's by then.
+        // Not port 0: forming a group releases and rebinds the port, and an ephemeral one might be taken meanwhile.
         MUSTER_RAFT_PORT: String(await freePort()),
         MUSTER_NODE_ID: nodeId,
         MUSTER_NODE_DATA_DIR: this.folder,
@@ -114,7 +114,7 @@ export class CoordinatorTrio {
     return [...this.places.values()].map(({ url }) => url);
   }
 
-  /** The one that may judge, known to all that are left. */
+  /** Waits for a leader that all remaining coordinators know. */
   async leader(): Promise<Place> {
     const there = [...this.places.values()].filter(({ nodeId }) => !this.gone.has(nodeId));
     const led = await eventually(
@@ -154,7 +154,7 @@ export class CoordinatorTrio {
     await place.group.stop();
   }
 
-  /** In order, as SIGTERM does. */
+  /** Shuts down gracefully, as on SIGTERM. */
   async end(place: Place): Promise<void> {
     this.gone.add(place.nodeId);
     this.places.delete(place.nodeId);

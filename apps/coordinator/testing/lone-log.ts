@@ -43,7 +43,7 @@ export class LoneLog<C, O> implements ReplicatedLog<C, O> {
     return { kind: 'applied', index: entry.index, term: entry.term, outcome: this.machine.apply(entry) };
   }
 
-  /** What another leader got agreed. */
+  /** Applies an entry committed by another leader. */
   arrive(entry: LogEntry<C>): void {
     this.index = entry.index;
     this.machine.apply(entry);

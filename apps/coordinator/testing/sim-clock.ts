@@ -14,7 +14,7 @@ export async function turns(count = 4): Promise<void> {
 export class SimClock implements Clock {
   private timeMs = 1_000_000;
   private readonly wakes = new Set<Wake>();
-  /** What had arrived when the next wake comes: it is read right after it, before anything that the wake put off. */
+  /** Simulates pending input: runs right after the next timer, before any work that the timer deferred. */
   afterNextWake: (() => void) | null = null;
 
   nowMs(): number {
@@ -31,12 +31,12 @@ export class SimClock implements Clock {
     return { cancel: () => this.wakes.delete(entry) };
   }
 
-  /** Wakes to come: whoever stops must not leave any behind. */
+  /** Pending timers. A stopped component must leave none. */
   get wakesLeft(): number {
     return this.wakes.size;
   }
 
-  /** Moves on, waking whoever is due at its time. */
+  /** Advances the clock, firing each timer at its time. */
   async advance(ms: number): Promise<void> {
     const untilMs = this.timeMs + ms;
     for (let next = this.nextBy(untilMs); next !== null; next = this.nextBy(untilMs)) {
@@ -51,7 +51,7 @@ export class SimClock implements Clock {
     await turns();
   }
 
-  /** Time passes while nobody runs, as when the process is stopped; who was due wakes late, all at once. */
+  /** Simulates a stopped process: time passes, then all due timers fire at once. */
   async freeze(ms: number): Promise<void> {
     this.timeMs += ms;
     await this.advance(0);

@@ -40,7 +40,7 @@ export class TlsCluster {
     }
   }
 
-  /** On a connection of its own, as whoever's certificate is named; null for nobody. */
+  /** Sends a request on a new connection, with the client certificate named by `as`; null for none. */
   ask(url: string, as: string | null = 'operator', body?: string): Promise<Answer> {
     const own = as === null ? undefined : this.certificates.get(as);
     const tls = { ca: text(this.authority.caFile), ...(own && { cert: text(own.certFile), key: text(own.keyFile) }) };

@@ -22,7 +22,7 @@ const join = (nodeId: string, more: Partial<MemberCommand> = {}): MemberCommand 
   }) as MemberCommand;
 const admit = (nodeId: string): MemberCommand => ({ ...about, kind: 'admit', nodeId });
 
-/** A replica, and what it told. */
+/** A replica that records its output. */
 function replica() {
   const lines: { level: string; text: string }[] = [];
   const logger = {

@@ -1,8 +1,6 @@
 /**
- * What is agreed, as far as it arrived here: the state machine under the log, and whom it tells of changes.
- *
- * Decides nothing: rules are in `membership`. A snapshot takes the place of the whole state, so nobody may keep a part
- * of it.
+ * This coordinator's copy of the agreed state: applies log entries and notifies listeners. The rules are in
+ * `membership`. A snapshot replaces the whole state, so callers must not keep references into it.
  */
 import type { Logger } from '@muster/contracts';
 import type { AgreedView } from '@muster/evidence';
@@ -19,10 +17,10 @@ import { noteChange } from '@muster/registry';
 import type { LogEntry, StateMachine } from '@muster/replicated-log';
 import { missedBetween, restoredAt } from './restoring.js';
 
-/** Told of all changes of one entry at once, in their order; never of none. */
+/** Receives all changes of one entry, in order. The list is never empty. */
 export type ChangesListener = (changes: readonly Change[]) => void;
 
-/** The whole state as it was saved once, put in place of what is agreed now. */
+/** Replaces the whole agreed state with a saved one. */
 export interface RestoreCommand {
   readonly kind: 'restore';
   readonly term: number;
@@ -35,10 +33,10 @@ export class AgreedState implements StateMachine<AgreedCommand, Outcome> {
   private readonly listeners = new Set<ChangesListener>();
   private readonly raiseListeners: (() => void)[] = [];
   private current: Membership;
-  /** Until we know what the others know, changes are old news: they are logged for those who look for them. */
+  /** Changes replayed while catching up are old, so they are logged at debug level. */
   private isCatchingUp = true;
   private stateVersion = 1;
-  /** For readers that were made once and stay. */
+  /** A view that stays valid when a snapshot replaces the state. */
   readonly view: AgreedView;
 
   constructor(
@@ -64,7 +62,7 @@ export class AgreedState implements StateMachine<AgreedCommand, Outcome> {
     return this.current.snapshot();
   }
 
-  /** What came about between the two states is told like any change. */
+  /** Listeners receive the changes between the old and the new state. */
   restore(state: unknown): void {
     const before = this.current;
     this.become(state as MembershipSnapshot);
@@ -82,12 +80,12 @@ export class AgreedState implements StateMachine<AgreedCommand, Outcome> {
     for (const listener of this.raiseListeners) listener();
   }
 
-  /** Calls whenever a later version of the agreed state begins to hold. */
+  /** Calls the listener whenever the state version is raised. */
   onRaise(listener: () => void): void {
     this.raiseListeners.push(listener);
   }
 
-  /** Calls for each entry that changed something, as it is applied; the function that comes back ends that. */
+  /** Calls the listener for each applied entry that changed something. Returns a function that unsubscribes. */
   listen(listener: ChangesListener): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -105,7 +103,7 @@ export class AgreedState implements StateMachine<AgreedCommand, Outcome> {
     return { kind: 'noted' };
   }
 
-  /** A state that was saved under an older version goes on under the one that holds. */
+  /** A state saved under an older version is raised to the current one. */
   private become(snapshot: MembershipSnapshot): void {
     this.current = new Membership(this.rules, snapshot);
     this.current.raise(this.stateVersion);
@@ -118,7 +116,7 @@ export class AgreedState implements StateMachine<AgreedCommand, Outcome> {
       try {
         listener(changes);
       } catch (error) {
-        // A listener is a reader; what is agreed stays agreed whatever becomes of it.
+        // A failing listener must not affect the agreed state.
         this.logger.error({ err: error, index: changes[0]?.index }, 'a listener failed on a change of membership');
       }
     }

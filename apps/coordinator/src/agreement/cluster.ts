@@ -17,10 +17,10 @@ import type { AgreedCommand, AgreedState, ChangesListener } from './agreed-state
 
 export interface ClusterOptions {
   readonly name: string;
-  /** Id of the group that agrees; null before it was founded. Default: it has none. */
+  /** The id of the Raft group; null before it is founded, and by default. */
   readonly founding?: () => string | null;
   readonly nodeId: string;
-  /** Those that this coordinator was started with. */
+  /** The rules from this coordinator's settings. */
   readonly rules: MembershipRules;
   readonly logger: Logger;
 }
@@ -38,12 +38,12 @@ export class Cluster {
     return this.options.name;
   }
 
-  /** As long as this process runs its group stays the same. */
+  /** Cached: the group never changes while this process runs. */
   get founding(): string | null {
     return (this.foundingKnown ??= this.options.founding?.() ?? null);
   }
 
-  /** As of now: another object takes its place when a snapshot is restored. */
+  /** Do not keep the result: restoring a snapshot replaces the object. */
   get membership(): Membership {
     return this.state.membership;
   }
@@ -63,12 +63,12 @@ export class Cluster {
     return this.log.mandate();
   }
 
-  /** Calls whenever that changed. */
+  /** Calls the listener whenever the mandate changes. */
   onMandate(listener: (mandate: Mandate) => void): void {
     this.log.onMandate(listener);
   }
 
-  /** Calls whenever a later version of the agreed state begins to hold. */
+  /** Calls the listener whenever the state version is raised. */
   onRaise(listener: () => void): void {
     this.state.onRaise(listener);
   }
@@ -77,9 +77,7 @@ export class Cluster {
     return this.log.status();
   }
 
-  /**
-   * Makes the rules that this coordinator was started with those that all agree on; to be called once it may propose.
-   */
+  /** Proposes this coordinator's rules unless they are agreed already. Call once it may propose. */
   async agreeOnRules(atUnixMs: number): Promise<void> {
     const { nodeId, rules, logger } = this.options;
     if (!this.membership.needsRules(rules)) return;
@@ -94,17 +92,17 @@ export class Cluster {
       logger.error({ reason: proposed.reason }, 'the rules of membership could not be agreed on; those of before hold');
   }
 
-  /** Calls for each entry that changed something, as it is applied; the function that comes back ends that. */
+  /** Calls the listener for each applied entry that changed something. Returns a function that unsubscribes. */
   listen(listener: ChangesListener): () => void {
     return this.state.listen(listener);
   }
 
-  /** The whole state, to be kept somewhere else. */
+  /** The whole state, for a backup. */
   saved(): MembershipSnapshot {
     return this.state.snapshot();
   }
 
-  /** Puts a saved state in place of what is agreed now, everywhere. */
+  /** Replaces the agreed state with a saved one on all coordinators. */
   restoreAll(state: MembershipSnapshot, atUnixMs: number): Promise<Proposed<Outcome>> {
     return this.propose({ kind: 'restore', term: this.mandate().term, atUnixMs, state });
   }

@@ -1,6 +1,6 @@
 /**
- * What a whole state that takes the place of another one means in changes: for readers here that missed some, and for
- * everybody when an operator brings back a saved one. Pure.
+ * Computes the changes that result from replacing the whole state, either to catch up by snapshot or because an
+ * operator restores a backup. Pure.
  */
 import type { Brake, MemberRecord } from '@muster/contracts';
 import type { Change, Member, Membership, MembershipSnapshot } from '@muster/membership';
@@ -15,10 +15,7 @@ interface Place {
   readonly atUnixMs: number;
 }
 
-/**
- * What happened between two states of the same log, oldest first; where the history does not reach back, what it came
- * to.
- */
+/** The changes between two states of one log, oldest first; their net effect if the history is too short. */
 export function missedBetween(before: State, after: State): readonly Change[] {
   if (before.index >= after.forgottenIndex) return after.changesAfter(before.index, Number.MAX_SAFE_INTEGER);
   const changes = differences(
@@ -44,10 +41,7 @@ export function missedBetween(before: State, after: State): readonly Change[] {
   ].flatMap((ofEntry) => ofEntry.map((change, ordinal) => ({ ...change, ordinal })));
 }
 
-/**
- * A saved state as it goes on here: with our place in the log, our clock, and a history in which the world is told what
- * became different.
- */
+/** Adapts a saved state to the current log position and clock, and appends the differences to the history. */
 export function restoredAt(
   { index, term, atUnixMs }: Place,
   saved: MembershipSnapshot,
@@ -85,7 +79,7 @@ export function restoredAt(
   };
 }
 
-/** Agreed time never goes back: what was to fade or expire under it still does. */
+/** Agreed time must never go back, so that penalties still decay and holds still expire. */
 function laterOf(a: AgreedTime, b: AgreedTime): AgreedTime {
   return a.unixMs + a.offsetMs >= b.unixMs + b.offsetMs ? a : b;
 }
@@ -114,7 +108,7 @@ function differences(
   return changes;
 }
 
-/** Nothing happened to it. An index alone may mean anything in the log of another cluster. */
+/** Compares whole records, because an equal index may come from another cluster's log. */
 function isSame(was: MemberRecord | undefined, is: MemberRecord): boolean {
   return was !== undefined && was.index === is.index && JSON.stringify(was) === JSON.stringify(is);
 }

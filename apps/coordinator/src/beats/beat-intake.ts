@@ -1,8 +1,6 @@
 /**
- * Takes beats from any lane: reads them, finds the newest of each node, hands those to detection.
- *
- * Beats that cannot be read are told apart from those that are merely old; the first are the sender's fault and are
- * reported.
+ * Decodes beats from any lane and passes the newest of each node to detection. Unlike stale beats, unreadable ones are
+ * the sender's fault and are reported.
  */
 import { type Beat, type BeatResult, decodeBeat, decodeBeatJson, type Decoded } from '@muster/contracts';
 import { type Lane, type NewestBeat, newestBeats } from '@muster/evidence';
@@ -16,9 +14,9 @@ export interface BeatIntakeOptions {
   readonly canary: Pick<Canary, 'back'>;
   readonly metrics: Pick<CoordinatorMetrics, 'beatsReceived' | 'beatRefused'>;
   readonly membersMax: number;
-  /** Ourselves: our beats come many times, which is no fault. */
+  /** This coordinator. Duplicates of its own beats are expected. */
   readonly nodeId: string;
-  /** Told of beats that came with a credential. */
+  /** Records beats that came with a credential. */
   readonly vouched?: Pick<Vouched, 'note'>;
   /** Adds to a beat what others know of its sender. */
   readonly amend?: (beat: Beat) => Beat;
@@ -30,10 +28,7 @@ type Outcome = 'accepted' | 'stale' | 'full';
 export class BeatIntake {
   constructor(private readonly options: BeatIntakeOptions) {}
 
-  /**
-   * Takes the values of one batch from a partition of the bus. Returns what could not be taken, by position, with the
-   * reason.
-   */
+  /** Takes one batch from a bus partition. Returns the reason for each unreadable value, by position. */
   fromBus(values: readonly (Uint8Array | null)[], partition: number): Map<number, string> {
     const refused = new Map<number, string>();
     const beats: Beat[] = [];
@@ -77,7 +72,7 @@ export class BeatIntake {
     return this.result(beat, outcomes.get(beat.nodeId) ?? 'stale');
   }
 
-  /** Takes a beat of our own, without a way round. */
+  /** Takes this coordinator's own beat directly, without the bus. */
   fromSelf(bytes: Uint8Array): void {
     const decoded = decodeBeat(bytes);
     if (decoded.kind === 'ok') this.options.detection.heard([{ beat: decoded.value, count: 1 }], 'local', null);

@@ -13,11 +13,11 @@ export interface BeatRelayOptions {
   /** The members of the group, with their addresses. */
   readonly peers: () => readonly Pick<RaftPeer, 'nodeId' | 'httpUrl'>[];
   readonly metrics: Registry;
-  /** Sends it; over HTTP if it is not said how. */
+  /** Sends the request. Default: HTTP. */
   readonly pass?: typeof passOn;
 }
 
-/** Requests that may be on their way to one coordinator. Count. One that stands still costs the others nothing. */
+/** Maximum requests in flight per coordinator, so that a stalled one does not affect the others. */
 const UNDER_WAY_MAX = 32;
 
 export class BeatRelay {
@@ -37,10 +37,7 @@ export class BeatRelay {
     for (const outcome of ['taken', 'lost', 'unsent']) this.counted.inc({ outcome }, 0);
   }
 
-  /**
-   * `beats` as they came, `results` what became of each here, `authorization` what whoever sent them brought: the
-   * others judge it themselves.
-   */
+  /** Relays the raw `beats` that `results` marks as accepted. Each peer checks the sender's `authorization` itself. */
   handOn(beats: readonly unknown[], results: readonly BeatResult[], authorization?: string): void {
     const news = beats.filter((_, position) => results[position]?.outcome === 'accepted');
     const others = this.options.peers().filter(({ nodeId }) => nodeId !== this.options.nodeId);
@@ -49,7 +46,7 @@ export class BeatRelay {
     for (const peer of others) void this.send(peer, text, news.length, authorization);
   }
 
-  /** What is under way is waited for no longer. */
+  /** Stops relaying and abandons requests in flight. */
   close(): void {
     this.isClosed = true;
   }

@@ -1,6 +1,6 @@
 /**
- * Beats by plain HTTP, for those that have neither bus nor direct lane, and the question that agents ask before their
- * first beat.
+ * Accepts beats by HTTP from nodes without bus or direct lane. Also serves the incarnation lookup that agents make
+ * before their first beat.
  */
 import { type BeatsResponse, FORWARDED_HEADER, type KnownIncarnation, nodeIdSchema } from '@muster/contracts';
 import { Access, AppError } from '@muster/observability';
@@ -57,7 +57,7 @@ export class BeatsController {
   }
 }
 
-/** Of beats that can be read; the others are refused one by one. */
+/** The node ids in the beats. Beats without one are rejected individually later. */
 const nodesOf = (beats: readonly unknown[]): string[] => [
   ...new Set(
     beats.flatMap((beat) => {

@@ -1,7 +1,4 @@
-/**
- * How long ago our own beat came back through each partition of the heartbeats topic; for people, who judges has its
- * own notes.
- */
+/** Time since our own beat came back through each heartbeat partition. For metrics; the observer keeps its own. */
 import type { Clock } from '../clock.js';
 import type { HeartbeatPartitions } from './heartbeat-partitions.js';
 
@@ -20,7 +17,7 @@ export class Canary {
     this.backAtMs.set(partition, this.clock.nowMs());
   }
 
-  /** By partition, since our start where it never came back. Milliseconds. */
+  /** Age per partition, counted from startup if no beat has come back yet. Milliseconds. */
   agesMs(): readonly number[] {
     const nowMs = this.clock.nowMs();
     return Array.from(

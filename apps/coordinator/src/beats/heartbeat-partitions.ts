@@ -1,10 +1,8 @@
-/**
- * How many partitions carry beats: as many as their topic has, which others may have made, and may give more of them.
- */
+/** Tracks the partition count of the heartbeats topic, which others may have created or may extend. */
 import { HEARTBEATS_TOPIC, type MessageBus } from '@muster/contracts';
 
 export class HeartbeatPartitions {
-  /** As asked for, until the bus has said what is there. */
+  /** The default count until the bus reports the real one. */
   private known = HEARTBEATS_TOPIC.partitionCount;
   private isAsking = false;
 
@@ -14,14 +12,14 @@ export class HeartbeatPartitions {
     return this.known;
   }
 
-  /** Asks the bus anew, which remembers its answer for a while. */
+  /** Refreshes the count. The bus caches its answer for a while. */
   look(): void {
     if (this.isAsking || this.bus.partitionCount === undefined) return;
     this.isAsking = true;
     this.bus
       .partitionCount(HEARTBEATS_TOPIC.name)
       .then((count) => (this.known = count))
-      // Away, or not there yet: the next beat asks again.
+      // The bus or the topic is unavailable: the next beat retries.
       .catch(() => undefined)
       .finally(() => (this.isAsking = false));
   }

@@ -24,7 +24,7 @@ export class HeartbeatsConsumer {
       try {
         await batch.deadLetter(record, reason);
       } catch (error) {
-        // The batch comes again; its good beats are known by then and do no harm.
+        // The batch is redelivered; its valid beats are harmless duplicates by then.
         throw new RetryLater(
           `an unreadable beat could not be set aside: ${error instanceof Error ? error.message : String(error)}`,
           { cause: error },

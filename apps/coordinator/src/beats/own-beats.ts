@@ -15,7 +15,7 @@ export interface OwnBeatsOptions {
   readonly intake: Pick<BeatIntake, 'fromSelf'>;
   readonly partitions: Pick<HeartbeatPartitions, 'count' | 'look'>;
   readonly logger: Logger;
-  /** Whether anybody else has to hear of us. */
+  /** Whether the group has other coordinators. */
   readonly hasOthers: () => boolean;
   /** How long the bus may take, so that beats never wait for each other. Milliseconds. */
   readonly limitMs: number;
@@ -35,12 +35,12 @@ export function ownBeats({ bus, intake, partitions, logger, hasOthers, limitMs }
     ensureTopics: (topics) => bus.ensureTopics(topics),
     subscribe: (options) => bus.subscribe(options),
     status: () => bus.status(),
-    // It is not ours to close: the application closes the bus itself.
+    // The application closes the bus itself.
     close: () => Promise.resolve(),
     async publish(topic: string, records: readonly OutgoingRecord[]): Promise<void> {
       for (const { value } of records) if (value !== null) intake.fromSelf(value);
       partitions.look();
-      // One call for each: a partition that hangs holds up its own alone.
+      // One call per partition, so that a hanging one does not delay the others.
       const sent = anyOf(
         Array.from({ length: partitions.count }, (_, partition) =>
           send(
@@ -55,7 +55,7 @@ export function ownBeats({ bus, intake, partitions, logger, hasOthers, limitMs }
   };
 }
 
-/** Fails as the first of them did when all do. */
+/** Resolves if any send succeeds; otherwise rejects with the first one's error. */
 function anyOf(sent: readonly Promise<void>[]): Promise<void> {
   return Promise.any(sent).catch((error: unknown) => {
     throw error instanceof AggregateError ? error.errors[0] : error;

@@ -1,8 +1,6 @@
 /**
- * Which members are what they say, by a token that their agents brought. What is agreed on does not tell: it may stem
- * from the bus, to which others can write as well.
- *
- * Every coordinator hears every member itself, over a direct lane or HTTP, so each knows it without asking.
+ * Tracks which members proved their identity with a token. The agreed state cannot show this: it may come from the bus,
+ * which others can write to. Every coordinator hears every member by direct lane or HTTP, so each tracks it locally.
  */
 import type { Beat, MemberRecord } from '@muster/contracts';
 import type { Access } from '@muster/observability';
@@ -17,7 +15,7 @@ export class Vouched {
     private readonly membersMax: number,
   ) {}
 
-  /** Takes a beat that came with a credential, which was found to be good for its node. */
+  /** Records a beat whose credential was already verified for its node. */
   note({ nodeId, incarnation, service, httpUrl, tags }: Beat, authorization: string | undefined): void {
     if (this.access.isOpen || authorization === undefined) return;
     const known = this.claims.get(nodeId);
@@ -26,7 +24,7 @@ export class Vouched {
     this.claims.set(nodeId, { incarnation, service, httpUrl, tags, authorization });
   }
 
-  /** Undefined where nobody needs a token: then none can tell. */
+  /** Whether the record matches an authenticated beat; undefined if no token is required. */
   holds(record: MemberRecord): boolean | undefined {
     if (this.access.isOpen) return undefined;
     const claim = this.claims.get(record.nodeId);
@@ -39,7 +37,6 @@ export class Vouched {
       if (this.access.why('agent', authorization, [nodeId]) !== null) this.claims.delete(nodeId);
   }
 
-  /** Forgets nodes that are no members any more. */
   forget(nodeId: string): void {
     this.claims.delete(nodeId);
   }

@@ -1,6 +1,6 @@
 /**
- * What a coordinator proves to the others of its group that it belongs to them: the secrets of the cluster, and its
- * certificate. Tells the group when their files change.
+ * The credentials with which a coordinator authenticates to its peers: the cluster secrets and its certificate.
+ * Notifies the group when their files change.
  */
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { clusterSecrets, ConfigError, type TlsFiles, tlsFilesOf, type TlsTexts } from '@muster/config';
@@ -8,7 +8,7 @@ import type { Logger } from '@muster/contracts';
 import type { Credentials, RaftGroup } from '@muster/raft-node';
 import type { CoordinatorConfig } from '../config.js';
 
-/** Bytes of a secret that nobody else has: a coordinator without one forms its group alone, and nobody can join it. */
+/** Size of the random secret used when none is configured. Nobody can join such a coordinator's group. */
 const SECRET_BYTES = 32;
 
 export class GroupCredentials {
@@ -18,7 +18,7 @@ export class GroupCredentials {
   private readonly allowPlain: boolean;
   private group: Pick<RaftGroup, 'renew'> | null = null;
 
-  /** Throws a `ConfigError` when files are of no use. */
+  /** Throws a `ConfigError` if a file is unusable. */
   constructor({ cluster, raft, tls }: Pick<CoordinatorConfig, 'cluster' | 'raft' | 'tls'>, logger: Logger) {
     this.allowPlain = tls.allowPlain;
     this.known = clusterSecrets(cluster, {
@@ -41,7 +41,7 @@ export class GroupCredentials {
       : null;
     this.files?.listen({
       onChange: () => this.group?.renew({ tls: this.tls }),
-      // Of the files of `tls` the service itself tells.
+      // The service itself reports faults in the `tls` files.
       onFault: (reason) => {
         if (hasOwn)
           logger.error(
@@ -52,12 +52,12 @@ export class GroupCredentials {
     });
   }
 
-  /** As operators bring them; empty for a coordinator that was started without one. */
+  /** The configured secrets, which operators present; empty if there are none. */
   get secrets(): readonly string[] {
     return this.known();
   }
 
-  /** What other members are shown. */
+  /** The credentials used with Raft peers. */
   get current(): Credentials {
     const { secrets, tls } = this;
     return { secrets: secrets.length === 0 ? this.own : secrets, tls };

@@ -1,11 +1,11 @@
-/** The settings of a coordinator as its Raft group takes them. Decides nothing. */
+/** Maps the coordinator's settings to the options of its Raft group. */
 import { join } from 'node:path';
 import { type ClientTls, tlsFault } from '@muster/agent';
 import type { Logger } from '@muster/contracts';
 import type { Credentials, GroupOptions } from '@muster/raft-node';
 import type { CoordinatorConfig } from '../config.js';
 
-/** Around a state in the command that restores it. Bytes. */
+/** Allowance for the rest of a restore command, besides the state. Bytes. */
 const AROUND_STATE_BYTES = 64 * 1024;
 
 export interface GroupPlace {

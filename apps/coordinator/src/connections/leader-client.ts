@@ -10,7 +10,7 @@ export interface Passed {
   readonly method: string;
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** Empty for none. */
+  /** The body; empty for none. */
   readonly text: string;
 }
 
@@ -21,28 +21,27 @@ export type PassedOn =
       readonly headers: IncomingMessage['headers'];
       readonly body: unknown;
     }
-  /** It did not get there: whatever it asked for has not happened. */
+  /** The request was not delivered, so it had no effect. */
   | { readonly kind: 'unsent'; readonly reason: string }
-  /** It was sent, and no answer came. */
+  /** The request was sent, but no answer came. */
   | { readonly kind: 'unknown'; readonly reason: string };
 
-/** Longest answer that is taken. Bytes. */
 const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 const CONNECT_MS_MAX = 1000;
 const ANSWER_MS_MAX = 10_000;
-/** More for what takes long because it is large. Milliseconds. */
+/** Extra time allowed per MiB of request body. */
 const ANSWER_MS_PER_MIB = 3000;
 /** How long a former leader may still take to answer, as after a handover. Milliseconds. */
 const LAST_WORD_MS = 300;
 const LOOK_MS = 50;
 
-/** `isOver`: asked every now and then; once it goes on saying yes there is no use in waiting for the answer. */
+/** Polls `isOver`, and stops waiting for the answer once it has stayed true for `LAST_WORD_MS`. */
 export function passOn(passed: Passed, isOver: () => boolean, tls?: ClientTls): Promise<PassedOn> {
   return new Promise((resolve) => {
     let isConnected = false;
     const startedMs = performance.now();
     const answerMsMax = ANSWER_MS_MAX + Math.ceil((passed.text.length / 2 ** 20) * ANSWER_MS_PER_MIB);
-    // Not by the clock: while our own loop stands still an answer that is there waits to be read.
+    // Counts polls, not time: after a stall of our event loop, the answer may be waiting unread.
     let overLooks = 0;
     const settle = (result: PassedOn): void => {
       clearInterval(watch);
@@ -60,7 +59,7 @@ export function passOn(passed: Passed, isOver: () => boolean, tls?: ClientTls): 
         );
       },
     );
-    // Nothing goes out before both sides have greeted each other.
+    // Nothing is sent before the handshake completes.
     const begun = passed.url.startsWith('https:') ? 'secureConnect' : 'connect';
     outgoing.once('socket', (socket) => socket.once(begun, () => (isConnected = true)));
     outgoing.on('error', (error) => fail(wordsOf(error)));
@@ -87,8 +86,8 @@ async function collect(response: IncomingMessage): Promise<unknown> {
 }
 
 /**
- * An error that stands for several, one per address of a name, says nothing itself. By shape, as errors of the system
- * may be of another realm.
+ * Unwraps an AggregateError (one error per address), which has no message. Checks the shape, because system errors may
+ * come from another realm.
  */
 function wordsOf(error: unknown): string {
   const ofTls = tlsFault(error);

@@ -1,4 +1,4 @@
-/** What the leader knows of consumer groups, from members and from brokers. Nothing of it is stored: a new leader looks anew. */
+/** The leader's view of consumer groups, from members and brokers. Not stored: a new leader starts afresh. */
 import { MemberReports, RemedyTurns, type ReportingMember, withBlame } from '@muster/consumption';
 import type { Beat, ConsumerGroups, Logger, RemedyTurn } from '@muster/contracts';
 import { GroupReader, kafkaOptions } from '@muster/messaging';
@@ -15,7 +15,7 @@ export interface GroupWatchOptions {
   readonly logger: Logger;
 }
 
-/** The heartbeat that tells of a stuck consumer may come after the question for a turn. */
+/** A request for a turn may arrive before the heartbeat that reports the stuck consumer. */
 const NOT_HEARD_YET: RemedyTurn = { granted: false, waitMs: 3000 };
 
 export class GroupWatch {

@@ -11,11 +11,11 @@ import { CALM_MS, Spell, type SpellTold } from './spell.js';
 export class DetectionLog {
   /** Time not observed since the last tick, by partition. Milliseconds. */
   private readonly unobserved = new Map<number, number>();
-  /** Partitions that brought something before: the wait for the first is no gap. */
+  /** Partitions that have delivered before. The wait for a first beat is not a gap. */
   private readonly begun = new Set<number>();
   private readonly gaps = new Spell();
   private readonly standstills = new Spell();
-  /** Doubt as it was told last. Everybody begins in doubt; only that it ends is news. */
+  /** The self-check state last logged. Every coordinator starts in doubt, so only the end of that is logged. */
   private isInDoubt = true;
   private doubtedAtMs = -Infinity;
 
@@ -42,13 +42,13 @@ export class DetectionLog {
     }
   }
 
-  /** To be called regularly, with what we doubt of ourselves now. */
+  /** Call regularly with the reason why the self-check fails, or an empty string. */
   tick(doubt: string, nowMs: number): void {
     this.tellUnobserved(nowMs);
     this.tellWhatIsOver(nowMs);
     const isInDoubt = doubt !== '';
     if (isInDoubt === this.isInDoubt) return;
-    // A doubt that comes back is told again when it lasts, or when the last one is long ago.
+    // Warn at most once per `CALM_MS`.
     if (isInDoubt && nowMs - this.doubtedAtMs < CALM_MS) return;
     this.isInDoubt = isInDoubt;
     if (isInDoubt) this.doubtedAtMs = nowMs;
@@ -56,7 +56,7 @@ export class DetectionLog {
     else this.logger.info({}, 'beats reach this coordinator through every partition: it judges silence');
   }
 
-  /** Brake and damping are for people to know; what only takes a moment longer is not. */
+  /** Operators need to know about brakes and damping; short delays are logged at debug level. */
   private withheld({ nodeId, cause, detail }: Extract<Note, { kind: 'withheld' }>): void {
     const text = `no verdict about ${nodeId}: ${detail === '' ? cause : detail}`;
     if (cause === 'brake' || cause === 'damped') this.logger.info({ member: nodeId, cause }, text);

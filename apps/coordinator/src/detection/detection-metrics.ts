@@ -1,4 +1,4 @@
-/** What the observer found, and what came of it, as Prometheus counts it. */
+/** Prometheus metrics for the observer's findings and their outcomes. */
 import { type Note, WITHHELD_CAUSES } from '@muster/evidence';
 import { type Change, FAILURE_CLASSES } from '@muster/membership';
 import { Counter, Histogram, type Registry } from 'prom-client';
@@ -67,7 +67,6 @@ export class DetectionMetrics {
     for (const reason of WITHHELD_CAUSES) this.withheld.inc({ reason }, 0);
   }
 
-  /** What the observer had to say. */
   noted(note: Note): void {
     switch (note.kind) {
       case 'verdict':
@@ -75,7 +74,7 @@ export class DetectionMetrics {
         this.failures.inc({ class: note.class });
         return this.detectionSeconds.observe({ class: note.class }, (note.silenceMs + note.commitMs) / 1000);
       case 'replaced':
-        // The old process is gone, known from the new one.
+        // A new incarnation shows that the old process is gone.
         return this.failures.inc({ class: 'replaced' });
       case 'doubled':
         return this.doubled.inc();
@@ -93,7 +92,7 @@ export class DetectionMetrics {
     }
   }
 
-  /** What no observer proposes: an operator took a member out. */
+  /** Counts evictions, which come from operators and not from the observer. */
   changed(changes: readonly Change[]): void {
     for (const change of changes)
       if (change.kind === 'transition' && change.failure === 'evicted') this.failures.inc({ class: 'evicted' });

@@ -1,6 +1,4 @@
-/**
- * The shell alone, with an observer that does as it is told. What is judged, and when, is tested where it is decided.
- */
+/** Tests the shell alone, with a scripted observer. The rules of detection are tested in `evidence`. */
 import type { HelperAnswer, ProbeFinding } from '@muster/agent';
 import type { Effect, Note, ObserverInput } from '@muster/evidence';
 import type { Change, Outcome, SingleCommand } from '@muster/membership';

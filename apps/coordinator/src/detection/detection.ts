@@ -1,8 +1,6 @@
 /**
- * Runs the observer: gives it beats, time, changes and what probes found, and does what it wants done.
- *
- * Decides nothing: what is evidence, whom to ask and what to propose is in `evidence`; what may become of it in
- * `membership`.
+ * Runs the observer: feeds it beats, time, changes and probe results, and performs its effects. Decides nothing:
+ * `evidence` plans probes and proposals, and `membership` accepts or rejects the proposals.
  */
 import type { HelperAnswer, ProbeFinding } from '@muster/agent';
 import type { Beat, Logger, ProbeTarget, Why } from '@muster/contracts';
@@ -33,9 +31,9 @@ export interface DetectionOptions {
   >;
   readonly cluster: Pick<Cluster, 'propose' | 'mandate' | 'onMandate' | 'listen'>;
   readonly clock: Clock;
-  /** Looks at a member from here. */
+  /** Probes a member from this coordinator. */
   readonly probe: (target: ProbeTarget, timeLimitMs: number) => Promise<ProbeFinding>;
-  /** Asks another member to look; null when it has no opinion. */
+  /** Asks a witness to probe; null if it has no result. */
   readonly ask: (by: string, target: ProbeTarget, timeLimitMs: number) => Promise<HelperAnswer | null>;
   readonly metrics: Pick<DetectionMetrics, 'noted'>;
   readonly logger: Logger;
@@ -64,10 +62,9 @@ export class Detection {
     this.log = new DetectionLog(options.logger);
   }
 
-  /** Begins to look. */
   start(): void {
     this.stopListening = this.options.cluster.listen((changes) => this.give({ kind: 'changes', changes }));
-    // Who may judge knows it at once, and who may no longer as well.
+    // The observer must learn at once when leadership is gained or lost.
     this.options.cluster.onMandate(() => this.lookAround());
     this.lateness.tick(this.options.clock.nowMs());
     this.lookAround();
@@ -81,15 +78,12 @@ export class Detection {
     this.stopListening();
   }
 
-  /** Whether everything that follows from what was heard so far is agreed, or came to nothing. */
+  /** Whether no proposal is pending. */
   get isSettled(): boolean {
     return this.proposals.size === 0;
   }
 
-  /**
-   * Takes beats that came together, the newest of each node; `partition` is null when it was not the bus that brought
-   * them.
-   */
+  /** Takes a batch with the newest beat of each node. `partition` is null unless it came from the bus. */
   heard(beats: readonly NewestBeat[], lane: Lane, partition: number | null): void {
     if (beats.length === 0) return;
     this.lookAround();
@@ -100,7 +94,7 @@ export class Detection {
     this.give({ kind: 'lane', nodeId, incarnation, is });
   }
 
-  /** Whether a beat tells more than is known, before it is given. */
+  /** Whether the beat is new to the observer. Call before `heard`. */
   isNews(beat: Pick<Beat, 'nodeId' | 'incarnation' | 'seq'>): boolean {
     return !this.isStopped && this.options.observer.isNews(beat);
   }
@@ -119,7 +113,7 @@ export class Detection {
     return this.options.observer.pulse(nodeId, nowMs);
   }
 
-  /** What it becomes if nothing changes; null where time alone changes nothing. */
+  /** The member's next status if nothing changes; null if time alone does not change it. */
   next(nodeId: string): Next | null {
     return this.options.observer.next(nodeId, this.now());
   }
@@ -137,7 +131,7 @@ export class Detection {
     return { ms: this.options.clock.nowMs(), unixMs: this.options.clock.nowUnixMs() };
   }
 
-  /** One step after another: what a step sets off waits until its effects are performed. */
+  /** Steps never nest: input caused by a step is queued until that step's effects are performed. */
   private give(input: ObserverInput): void {
     if (this.isStopped) return;
     this.waiting.push(input);
@@ -203,7 +197,7 @@ export class Detection {
     this.alarm?.cancel();
     this.alarm = null;
     if (atMs === null) return;
-    // A wake just before the deadline, by rounding, would come again and again.
+    // Round up: a timer that fires just before the deadline would be set again and again.
     const alarm = clock.wakeAfter(Math.max(1, Math.ceil(atMs - clock.nowMs())), () => {
       // Beats that arrived while the loop was busy are handled first: they are older than this alarm.
       setImmediate(() => {
@@ -238,7 +232,7 @@ export class Detection {
     return (await this.options.ask(by, target, timeLimitMs)) ?? { result: null, mainLagMs: 0, lateMs: 0 };
   }
 
-  /** What was learnt since it was decided is asked at the last moment: of many commands those that still hold go on. */
+  /** Rechecks the commands at the last moment, and proposes only those that still hold. */
   private async propose({ ticket, commands }: ProposeEffect): Promise<void> {
     const { cluster, observer } = this.options;
     const entry = entryOf(commands);

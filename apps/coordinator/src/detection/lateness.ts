@@ -1,4 +1,4 @@
-/** How late our own loop ran: what is seen while it stood still is no evidence about others. Reads no clock. */
+/** Measures stalls of our event loop, during which observations are not evidence. Reads no clock. */
 
 /** Late ticks that are remembered. Count. */
 const KEPT_MAX = 64;
@@ -22,7 +22,7 @@ export class Lateness {
     if (this.late.length > KEPT_MAX) this.late.shift();
   }
 
-  /** The longest that it stood still since `sinceMs`, the tick that is due now included. Milliseconds, >= 0. */
+  /** The longest stall since `sinceMs`, including the tick that is due now. Milliseconds, >= 0. */
   since(sinceMs: number, nowMs: number): number {
     let longestMs = Math.max(0, nowMs - this.tickedAtMs - this.tickMs);
     for (const { atMs, lateMs } of this.late) if (atMs >= sinceMs) longestMs = Math.max(longestMs, lateMs);

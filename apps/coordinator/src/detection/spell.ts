@@ -9,7 +9,7 @@ export const CALM_MS = 60_000;
 export interface SpellTold {
   /** Occurrences since the spell began, including the first. */
   readonly times: number;
-  /** From its beginning to the last that came of it. Milliseconds. */
+  /** Time from the start of the spell to its latest occurrence. Milliseconds. */
   readonly forMs: number;
   readonly longestMs: number;
 }
@@ -21,7 +21,7 @@ export class Spell {
   private times = 0;
   private longestMs = 0;
 
-  /** It came, and took `tookMs`: what is to be told about it now, null when nothing is. */
+  /** Records an occurrence that lasted `tookMs`. Returns a summary if a log line is due, else null. */
   came(tookMs: number, nowMs: number): SpellTold | null {
     if (this.times === 0) this.begunAtMs = nowMs - tookMs;
     this.times += 1;

@@ -1,18 +1,18 @@
-/** Which role each route of a coordinator takes. What is not named here and changes something is for operators. */
+/** The role that each route requires. Writing routes not listed here require an operator. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { SPEAKS_FOR_HEADER } from '@muster/contracts';
 import type { Role } from '@muster/observability';
 
 const READING = new Set(['GET', 'HEAD', 'OPTIONS']);
-/** Signed with the secret of the cluster, or asked for before that can be done. */
+/** Routes that are signed with the cluster secret, or needed in order to sign. */
 const SIGNED = new Set(['/raft/join', '/raft/join-nonce', '/raft/introduction']);
-/** What an agent asks outside its lanes. */
+/** Routes that agents call outside their lanes. */
 const OF_AGENTS = new Set(['/cluster/beats', '/cluster/incarnations/:nodeId', '/cluster/groups/remedy']);
 
 /** Orders that a gateway may give for somebody else. */
 const ABOUT_MEMBERS = /^\/cluster\/members\/:nodeId\/[a-z]+$/;
 
-/** For whom a gateway speaks; undefined for who speaks for himself. */
+/** The user on whose behalf a gateway calls; undefined for a direct caller. */
 export function speaksFor(headers: IncomingHttpHeaders): string | undefined {
   const name = headers[SPEAKS_FOR_HEADER];
   if (typeof name !== 'string') return undefined;
@@ -23,7 +23,7 @@ export function speaksFor(headers: IncomingHttpHeaders): string | undefined {
   }
 }
 
-/** Null: anybody. */
+/** Returns null if the route requires no role. */
 export function roleFor(
   method: string,
   route: string,

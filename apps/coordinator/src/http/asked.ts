@@ -1,4 +1,4 @@
-/** A request as those see it who may pass it on to another coordinator. */
+/** A request in a form that can be forwarded to another coordinator. */
 import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
 import { createParamDecorator, type ExecutionContext } from '@nestjs/common';
 
@@ -7,7 +7,7 @@ export interface Asked {
   /** Path and query. */
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
-  /** As it was sent, where that was kept; else as it was read. */
+  /** The raw text if it was kept, else the parsed body. */
   readonly body: unknown;
   /** Sets a header of the answer. */
   tell(name: string, value: string): void;
@@ -33,7 +33,7 @@ export const Ask = createParamDecorator((_: unknown, context: ExecutionContext):
   return { method, url, headers, body: rawText ?? body, tell: (name, value) => void reply.header(name, value) };
 });
 
-/** A parameter of the query, however often it was given: the first. */
+/** The first value of a query parameter. */
 export function queryOf(asked: Pick<Asked, 'url'>, name: string): string | null {
   const at = asked.url.indexOf('?');
   return at === -1 ? null : new URLSearchParams(asked.url.slice(at + 1)).get(name);

@@ -1,8 +1,6 @@
 /**
- * Has something done by the coordinator that leads: here when that is us, over HTTP when it is another.
- *
- * Waits where a leader is likely to be there in a moment, as in an election or a handover, and refuses at once where
- * this coordinator has been cut off for longer. Tries again only what surely did not happen.
+ * Runs a request on the leader: locally if this coordinator leads, else by HTTP. Waits during an election or handover,
+ * but refuses at once after a longer loss of contact. Retries only reads, and writes that certainly had no effect.
  */
 import type { ClientTls } from '@muster/agent';
 import { FORWARDED_HEADER, NONCE_HEADER, READ_HEADERS, SIGNATURE_HEADER, SPEAKS_FOR_HEADER } from '@muster/contracts';
@@ -12,10 +10,7 @@ import type { Asked } from './asked.js';
 import { passOn, type Passed } from '../connections/leader-client.js';
 import { type LeaderAddress, type RaftControl, unavailability } from './raft-control.js';
 
-/**
- * Thrown by what was to be done here when it did not happen, and may a moment later: we do not lead, or the group is
- * busy.
- */
+/** Thrown by a local handler that did nothing and may be retried: we do not lead, or the group is busy. */
 export class NotNow extends Error {
   override readonly name = 'NotNow';
 }
@@ -34,10 +29,10 @@ export interface AtLeaderOptions {
 }
 
 const LOOK_AGAIN_MS = 10;
-/** Answers of a coordinator that has not done it. */
+/** Error codes that guarantee that the request had no effect. */
 const NOT_DONE: readonly unknown[] = ['NOT_LEADER', 'RAFT_BUSY', 'STARTING', 'COORDINATOR_ENDING'];
 
-/** `failure`: the answer, if there is no time to try again. */
+/** `failure` is thrown if there is no retry. */
 type Tried<T> = { readonly kind: 'done'; readonly value: T } | { readonly kind: 'again'; readonly failure: AppError };
 
 export class AtLeader {
@@ -73,7 +68,7 @@ export class AtLeader {
     });
   }
 
-  /** `local` does it here; it throws `NotNow` when that did not happen and may later. */
+  /** `local` runs if this coordinator leads. It throws `NotNow` to request a retry. */
   perform<T>(asked: Asked, local: () => T | Promise<T>): Promise<T> {
     return this.counted(async () => {
       const endMs = performance.now() + this.tryMs;
@@ -88,10 +83,7 @@ export class AtLeader {
     });
   }
 
-  /**
-   * Resolves with the index up to which everything is applied here; what is read then misses nothing that was
-   * acknowledged before.
-   */
+  /** Resolves with a locally applied index. A read after that includes every change acknowledged before the call. */
   readIndex(asked: Asked): Promise<number> {
     return this.counted(async () => {
       await this.known(asked);
@@ -106,7 +98,7 @@ export class AtLeader {
   private async known(asked: Asked): Promise<LeaderAddress> {
     for (;;) {
       const leader = this.raft.leader();
-      // Two that each take the other for the leader would pass it to and fro.
+      // Never forward twice: two coordinators that take each other for the leader would loop.
       if (isForwarded(asked) && !this.raft.isLeader()) throw notLeader(this.raft);
       const { hasQuorum, contactAgeMs } = this.raft.status();
       if (leader !== null && hasQuorum) return leader;

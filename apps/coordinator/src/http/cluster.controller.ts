@@ -1,7 +1,4 @@
-/**
- * The cluster as this coordinator knows it: status, members and why they are what they are, past and coming changes,
- * the live view.
- */
+/** Read routes of the cluster: status, members, explanations, events and the live view. */
 import type { ServerResponse } from 'node:http';
 import {
   type ClusterStatus,
@@ -69,7 +66,7 @@ export class ClusterController {
     });
   }
 
-  /** What is seen is what the coordinator that answers saw. */
+  /** The observations are those of the answering coordinator. */
   @Get('members/:nodeId/why')
   why(@Ask() asked: Asked, @Param('nodeId') nodeId: string): Promise<Why> {
     return this.reads.answer(asked, () => {
@@ -100,7 +97,7 @@ export class ClusterController {
     this.reads.refuseSurer(asked);
     this.streams.admit();
     reply.hijack();
-    // Without a place to resume from, a reader wants what comes, not what was.
+    // A reader without a resume position gets only future events.
     this.streams.events(reply.raw, since ?? this.cluster.membership.index);
   }
 

@@ -1,4 +1,4 @@
-/** What the coordinator answers over HTTP, put together for Nest: controllers and what they are given. */
+/** Assembles the coordinator's HTTP controllers and their providers for Nest. */
 import type { ClientTls } from '@muster/agent';
 import type { Provider, Type } from '@nestjs/common';
 import { Access } from '@muster/observability';
@@ -25,7 +25,7 @@ export interface HttpParts {
   readonly views: Views;
   readonly orders: Orders;
   readonly streams: Streams;
-  /** As they are now; none for a coordinator that was started without one. */
+  /** The current cluster secrets; empty if none is configured. */
   readonly secrets: () => readonly string[];
   /** For a leader at `https://`. */
   readonly clientTls?: ClientTls;

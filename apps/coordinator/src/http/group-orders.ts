@@ -1,6 +1,6 @@
 /**
- * What operators, and coordinators that want to belong, ask of the Raft group. Checks what was sent and says in words
- * why something was not done; the group decides.
+ * Requests to the Raft group from operators and joining coordinators. Validates them and explains refusals; the group
+ * decides.
  */
 import {
   describeIssues,
@@ -46,12 +46,12 @@ export class GroupOrders {
     return this.raft.introduce(nonce);
   }
 
-  /** Asked of anybody: giving one costs nothing, using it takes the secret. */
+  /** Open to anybody: a nonce is cheap to issue, and useless without the secret. */
   joinNonce(asked: Asked): Promise<RaftJoinNonce> {
     return this.atLeader.perform(asked, async () => ({ nonce: await inWords(() => this.raft.joinNonce()) }));
   }
 
-  /** Resolves when the one who asks is a member, at first without a vote. */
+  /** Resolves when the caller is a member, at first without a vote. */
   join(asked: Asked): Promise<RaftJoinAnswer> {
     const [signature, nonce] = [asked.headers[SIGNATURE_HEADER], asked.headers[NONCE_HEADER]];
     const text = typeof asked.body === 'string' ? asked.body : '';
@@ -68,7 +68,7 @@ export class GroupOrders {
       );
     }
     const join = joinIn(jsonIn(text));
-    // Never tried again on its behalf: its nonce is used up, and it asks again by itself, with another.
+    // Not retried here: the nonce is used up, and the caller retries with a new one.
     return this.atLeader.perform(asked, () => inWords(() => this.raft.join(join, nonce), joinLater));
   }
 
@@ -129,13 +129,13 @@ export class GroupOrders {
     }
   }
 
-  /** Here, whoever leads: each member keeps a store of its own. */
+  /** Runs locally, not on the leader: each coordinator has its own store. */
   async compact(asked: Asked): Promise<{ readonly nodeId: string; readonly index: number }> {
     this.operators.check(asked);
     return { nodeId: this.raft.nodeId, index: await inWords(() => this.raft.compact()) };
   }
 
-  /** `prepare` checks, at the leader, and may throw; what comes back does it. */
+  /** `prepare` validates on the leader and may throw. The function that it returns makes the change. */
   private change(asked: Asked, prepare: () => () => Promise<void>): Promise<RaftStatus> {
     this.operators.check(asked);
     return this.atLeader.perform(asked, async () => {
@@ -145,7 +145,7 @@ export class GroupOrders {
     });
   }
 
-  /** One of the first release does not know the path. */
+  /** A leader of the first release does not have this route. */
   private isOfOldLeader(error: unknown): boolean {
     return error instanceof AppError && error.code === 'NOT_FOUND' && !this.raft.isLeader();
   }
@@ -175,10 +175,7 @@ const joinLater = (reason: string): AppError =>
     statusCode: 503,
   });
 
-/**
- * Turns the refusals of the group into answers; `later` makes that of what did not happen, and may when it is asked
- * again.
- */
+/** Maps the group's refusals to HTTP errors. `later` builds the error for those that may be retried. */
 async function inWords<T>(
   work: () => Promise<T>,
   later: (reason: string) => Error = (reason) => new NotNow(reason),

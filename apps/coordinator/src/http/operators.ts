@@ -4,7 +4,7 @@ import { type Access, AppError } from '@muster/observability';
 import type { Asked } from './asked.js';
 
 export class Operators {
-  /** `secrets`: as they are now; none for a coordinator that was started without one. */
+  /** `secrets` returns the current cluster secrets; empty if none is configured. */
   constructor(
     private readonly secrets: () => readonly string[],
     private readonly access: Access | null = null,
@@ -35,7 +35,7 @@ export class Operators {
   }
 }
 
-/** In a time that tells nothing about how much of it is right. */
+/** Compares in constant time. */
 function isSame(one: string, other: string): boolean {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(one), digest(other));

@@ -1,4 +1,4 @@
-/** `POST /cluster/members/:nodeId/{cordon,uncordon,drain,evict,forget}`: what operators order, at whichever coordinator. */
+/** `POST /cluster/members/:nodeId/{cordon,uncordon,drain,evict,forget}`: orders, accepted by any coordinator. */
 import type { OperatorOrder, OperatorResult } from '@muster/contracts';
 import { Controller, HttpCode, Param, Post } from '@nestjs/common';
 import type { Asked } from './asked.js';
@@ -44,7 +44,7 @@ export class OrdersController {
     return this.give('forget', nodeId, asked);
   }
 
-  /** What makes no sense is refused before anybody is asked. */
+  /** Validates the body before forwarding to the leader. */
   private async give(order: OperatorOrder, nodeId: string, asked: Asked): Promise<OperatorResult> {
     const given = this.orders.read(order, asked.body, speaksFor(asked.headers));
     return this.atLeader.perform(asked, () => this.orders.give(order, nodeId, given));

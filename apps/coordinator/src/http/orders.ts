@@ -1,4 +1,4 @@
-/** What operators order about members: proposed like everything else, and answered with what became of it. */
+/** Proposes operators' orders about members, and returns the outcome. */
 import type { MemberStatusView, OperatorOrder, OperatorResult } from '@muster/contracts';
 import { describeRejection, type Outcome } from '@muster/membership';
 import { AppError } from '@muster/observability';
@@ -17,25 +17,21 @@ export class Orders {
   ) {}
 
   /**
-   * The reason to be kept with the change; throws an `AppError` for a body that makes no sense. `speaksFor`: whom a gateway
-   * names, whatever the body says.
+   * Returns the reason to store with the change; throws an `AppError` for an invalid body. `speaksFor`, the user named
+   * by a gateway, overrides the name in the body.
    */
   read(order: OperatorOrder, body: unknown, speaksFor?: string): string {
     return orderReason(order, body, speaksFor);
   }
 
-  /**
-   * Resolves when the order is agreed on; throws an `AppError` when it is not carried out, `NotNow` when another
-   * coordinator has to.
-   */
+  /** Resolves when the order is committed. Throws `NotNow` if it may be retried, else an `AppError`. */
   async give(order: OperatorOrder, nodeId: string, reason: string): Promise<OperatorResult> {
     const before = this.views.member(nodeId);
     if (before === null) throw unknownMember(nodeId);
     const { isLeader, term } = this.cluster.mandate();
     if (!isLeader) throw new NotNow('what was agreed before is not all known here yet');
     if (order === 'forget') this.refuseBeating(before);
-    // Who is to be evicted or forgotten is this process; one that takes its place meanwhile is not meant. Marks are
-    // about the node.
+    // Evict and forget target this incarnation, not one that replaces it meanwhile. Marks apply to the node.
     const incarnation = order === 'evict' || order === 'forget' ? { incarnation: before.incarnation } : {};
     const proposed = await this.cluster.propose({
       kind: order,
@@ -52,7 +48,7 @@ export class Orders {
     return { changed, index: proposed.index, term: proposed.term, member };
   }
 
-  /** One that was declared dead and beats all the same would join again with its next beat, and nothing known of it. */
+  /** A DOWN member that still beats must not be forgotten: its next beat would rejoin it without its history. */
   private refuseBeating({ nodeId, status, changedAtUnixMs }: MemberStatusView): void {
     const seen = this.views.why(nodeId)?.now;
     if (status !== 'DOWN' || seen === undefined || seen === null || seen.silenceMs >= seen.suspectAfterMs) return;
@@ -88,7 +84,7 @@ function failed(
 
 function isChanged(outcome: Outcome, order: OperatorOrder, nodeId: string): boolean {
   if (outcome.kind === 'many') return false;
-  // Its term was over before its turn came: the next leader is asked.
+  // The term ended before the order reached the log: retry at the next leader.
   if (outcome.kind === 'rejected' && outcome.rejection.kind === 'stale-term')
     throw new NotNow(describeRejection(outcome.rejection));
   return isCarriedOut(outcome, order, nodeId);

@@ -30,14 +30,14 @@ export class OverviewController {
     });
   }
 
-  /** As the leader knows it, who alone hears all; without one, as it is known here. */
+  /** Prefers the leader's view, since only it hears all coordinators. Falls back to the local view. */
   @Get('coordinators')
   async coordinators(@Ask() asked: Asked): Promise<CoordinatorsView> {
     const here = (): CoordinatorsView => coordinatorsOf(this.group.status());
     const { hasQuorum, leaderId } = this.group.status();
     const isAsked = (queryOf(asked, 'consistency') ?? '') !== '';
     if (isAsked || !hasQuorum || leaderId === null) return this.reads.answer(asked, here);
-    // A leader that is about to go, or of the release before, is no reason to say nothing.
+    // Answer locally if the leader is stepping down or runs an older release.
     return this.reads.answer(asked, here, 'leader').catch(() => this.reads.answer(asked, here));
   }
 }

@@ -1,4 +1,4 @@
-/** What HTTP needs of the Raft group, by shape: `RaftGroup` in life, whatever a test makes up. */
+/** The part of `RaftGroup` that the HTTP layer needs, as an interface that tests can fake. */
 import type { RaftIntroduction, RaftJoin, RaftJoinAnswer, RaftStatus, RaftUpgradeAnswer } from '@muster/contracts';
 
 export interface LeaderAddress {
@@ -14,22 +14,22 @@ export interface RaftControl {
   /** Resolves when everything is applied here that was committed anywhere when it was called. */
   read(timeoutMs?: number): Promise<number>;
   introduce(nonce: string): { readonly body: RaftIntroduction; readonly signature: string };
-  /** At the leader: what a wish to join is to be signed over. */
+  /** Leader only: issues the nonce for signing a join request. */
   joinNonce(): Promise<string>;
   join(request: RaftJoin, nonce: string): Promise<RaftJoinAnswer>;
   verify(signature: string, nonce: string, text: string): boolean;
   addPeer(peer: RaftJoin): Promise<void>;
   removePeer(nodeId: string): Promise<void>;
   replacePeer(oldNodeId: string, by: RaftJoin): Promise<void>;
-  /** Resolves with who leads then. */
+  /** Resolves with the id of the new leader. */
   transfer(to?: string): Promise<string>;
-  /** Resolves once the agreed state has that version, by default the newest that is read here. */
+  /** Resolves once the state has version `to`; by default the newest that this coordinator supports. */
   upgrade(to?: number): Promise<RaftUpgradeAnswer>;
   /** Makes a snapshot of the store now; resolves with its index. */
   compact(): Promise<number>;
 }
 
-/** Why the group did not do it. By shape: the class may come from another copy of the module. */
+/** Why a Raft request failed. Matched by shape: the error class may come from another copy of the module. */
 export type Unavailability = 'not-leader' | 'busy' | 'refused' | 'lost' | 'unknown';
 const UNAVAILABILITIES: readonly string[] = [
   'not-leader',
@@ -39,7 +39,7 @@ const UNAVAILABILITIES: readonly string[] = [
   'unknown',
 ] satisfies Unavailability[];
 
-/** Null for an error that is none of the group's. */
+/** Null if the error does not come from the Raft group. */
 export function unavailability(error: unknown): Unavailability | null {
   const { name, code } = (error ?? {}) as { readonly name?: unknown; readonly code?: unknown };
   return name === 'RaftUnavailable' && typeof code === 'string' && UNAVAILABILITIES.includes(code)

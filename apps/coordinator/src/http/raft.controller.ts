@@ -1,4 +1,4 @@
-/** The Raft group of the coordinators: what it is like, who belongs, who leads, and its snapshots. */
+/** Routes of the Raft group: status, peers, leadership and snapshots. */
 import { Readable } from 'node:stream';
 import {
   type RaftJoinAnswer,
@@ -89,7 +89,7 @@ export class RaftController {
     return this.orders.compact(asked);
   }
 
-  /** A backup; from nobody's memory but that of the majority, unless asked otherwise. */
+  /** Returns a backup. The read is linearizable by default. */
   @Get('snapshot')
   async save(@Ask() asked: Asked): Promise<SavedState | StreamableFile> {
     const saved = await this.reads.answer<Promise<Readable | SavedState>>(
@@ -97,7 +97,7 @@ export class RaftController {
       (stamp) => this.snapshots.save(stamp),
       'linearizable',
     );
-    // That of another coordinator was read already.
+    // An answer forwarded from the leader is already parsed.
     return saved instanceof Readable ? new StreamableFile(saved, { type: 'application/json; charset=utf-8' }) : saved;
   }
 

@@ -1,7 +1,6 @@
 /**
- * Keeps bodies as they were sent: that of `POST /raft/join`, because its signature is about that, and that of `POST
- * /raft/restore`, because it may be larger than any other and is passed on to the leader as it is. Each has a limit of
- * its own.
+ * Keeps the raw bodies of two routes, each with its own size limit. The signature of `POST /raft/join` covers the raw
+ * text. The body of `POST /raft/restore` may be very large, and is forwarded to the leader unchanged.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { Readable } from 'node:stream';
@@ -9,18 +8,15 @@ import type { INestApplication } from '@nestjs/common';
 
 /** Longest request to join. Bytes. */
 const JOIN_BYTES_MAX = 16 * 1024;
-/** Around the state in a request to restore it. Bytes. */
+/** Allowance for the rest of a restore request, besides the state. Bytes. */
 const AROUND_STATE_BYTES = 64 * 1024;
-/**
- * What is too long is heard to its end all the same, since who hears only after that reads the answer; up to so many
- * times the limit.
- */
+/** An oversized body is drained up to this multiple of the limit: some clients read the answer only after sending. */
 const HEARD_MAX = 4;
 
 export interface RawBodies {
   /** Longest state that is restored. Bytes. */
   readonly stateBytesMax: number;
-  /** Throws unless the request may restore one: nobody else's body is kept. */
+  /** Throws unless the caller may restore, so that unauthorised bodies are never buffered. */
   readonly mayRestore: (headers: IncomingHttpHeaders) => void;
 }
 
@@ -66,7 +62,7 @@ export function keepRawBodies(app: INestApplication, { stateBytesMax, mayRestore
       `the body has more than ${restoreBytesMax} bytes, and a state of at most ${stateBytesMax} is restored: raise coordinator.stateBytesMax at all coordinators, and restart them`,
     );
     request.rawText = body.toString('utf8');
-    // It is read once, by whoever restores it.
+    // Only the coordinator that restores the state parses it.
     return standingFor(Buffer.from('{}'), bytes);
   };
   server.addHook('onRoute', (route) => {

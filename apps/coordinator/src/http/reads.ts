@@ -8,15 +8,13 @@ import type { AtLeader } from './at-leader.js';
 import { type Asked, queryOf } from './asked.js';
 import type { RaftControl } from './raft-control.js';
 
-/** What an answer stands for. */
+/** The freshness and origin of an answer. */
 export interface Stamp {
   readonly consistency: Consistency;
   /** Everything up to this index of the log is in it. */
   readonly index: number;
   readonly term: number;
-  /**
-   * Time since what it says was surely so; null when this coordinator was never in touch with the group. Milliseconds.
-   */
+  /** Time since the answer was known to be current; null before the first contact with the group. Milliseconds. */
   readonly ageMs: number | null;
   readonly servedBy: string;
 }
@@ -29,10 +27,7 @@ export class Reads {
     private readonly atLeader: AtLeader,
   ) {}
 
-  /**
-   * `view` is called at once after the answer is settled to be from here: what it reads is at least as new as its stamp
-   * says.
-   */
+  /** Calls `view` right after making the stamp, so its data is at least as new as the stamp says. */
   async answer<T>(asked: Asked, view: (stamp: Stamp) => T, unasked: Consistency = 'stale'): Promise<T> {
     const consistency = consistencyOf(asked, unasked);
     const here = (readIndex?: number): T => view(this.stamp(asked, consistency, readIndex));
@@ -46,7 +41,7 @@ export class Reads {
     }
   }
 
-  /** For streams, which tell what becomes known here as it does. */
+  /** Rejects any consistency but `stale`: a stream reports changes as this coordinator learns them. */
   refuseSurer(asked: Asked): void {
     const consistency = consistencyOf(asked, 'stale');
     if (consistency !== 'stale')
@@ -57,10 +52,10 @@ export class Reads {
       );
   }
 
-  /** The stamp of what is said here now, as headers of the answer too. */
+  /** Makes the stamp of a local answer, and sets its response headers. */
   stamp(asked: Asked, consistency: Consistency, readIndex?: number): Stamp {
     const { term, appliedIndex, contactAgeMs, nodeId } = this.raft.status();
-    // The status is a moment old; the state itself is not.
+    // The Raft status may lag slightly behind the state.
     const index = Math.max(appliedIndex, this.appliedIndex(), readIndex ?? 0);
     const ageMs = readIndex === undefined ? contactAgeMs : 0;
     asked.tell(READ_HEADERS.index, String(index));

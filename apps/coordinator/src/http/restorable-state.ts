@@ -1,14 +1,12 @@
 /**
- * Whether a saved state is one that every coordinator can take. Pure.
- *
- * Asked before it is proposed: what is agreed is applied by all of them, now and after each restart, and what none of
- * them can read would end the group for good.
+ * Validates a saved state before it is proposed. Pure. All coordinators apply a committed entry, also after each
+ * restart, so an unreadable state would break the group permanently.
  */
 import { describeIssues, memberRecordSchema } from '@muster/contracts';
 import { type MembershipSnapshot, membershipRules, rulesIn } from '@muster/membership';
 import { z } from 'zod';
 
-/** What a state of any version has. */
+/** The rules present in every state version. */
 const RULES = Object.keys(rulesIn(1, membershipRules({ stabilisationMs: 1000 })));
 const count = z.int().min(0);
 const place = { index: count, term: count };
@@ -53,7 +51,7 @@ const state = z.looseObject({
   forgottenIndex: count,
 } satisfies Record<Exclude<keyof MembershipSnapshot, 'v'>, z.ZodType>);
 
-/** Version of the agreed state that it was saved with; null for a form that this release does not know. */
+/** The state version of a backup; null for a format that this release does not know. */
 export function savedVersionOf({
   v,
   stateVersion,
@@ -65,7 +63,7 @@ export function savedVersionOf({
   return v === 3 && Number.isInteger(stateVersion) ? Number(stateVersion) : null;
 }
 
-/** In words; null when nothing speaks against it. */
+/** Describes why the state is invalid; null if it is valid. */
 export function faultOf(saved: object): string | null {
   const parsed = state.safeParse(saved);
   return parsed.success ? null : describeIssues(parsed.error);

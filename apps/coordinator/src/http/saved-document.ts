@@ -1,14 +1,11 @@
-/**
- * A saved state as the text that is kept elsewhere: written in pieces over many turns, since it may be larger than
- * everything else that is answered.
- */
+/** Serialises a backup. It may be very large, so the work is spread over many turns of the event loop. */
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import type { SavedState } from '@muster/contracts';
 import { takeSnapshot } from '@muster/raft-node';
 import { encodePieces } from '@muster/replicated-log';
 
-/** Read at once for a digest. Bytes. */
+/** Bytes hashed per turn of the event loop. */
 const DIGESTED_BYTES = 1024 * 1024;
 
 export type SavedFacts = Omit<SavedState, 'digest' | 'state'>;

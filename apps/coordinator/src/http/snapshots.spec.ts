@@ -1,6 +1,4 @@
-/**
- * A restored state is said to be restored only when it is, and one that nobody could go on from is not even proposed.
- */
+/** A restore reports success only if it happened, and an unusable state is never proposed. */
 import { createHash } from 'node:crypto';
 import { SAVED_STATE_FORMAT } from '@muster/contracts';
 import { type Command, Membership, type MembershipSnapshot, membershipRules } from '@muster/membership';

@@ -1,7 +1,4 @@
-/**
- * The agreed state as a document to be kept elsewhere, and back from there: replaced at all coordinators by one entry
- * of the log.
- */
+/** Saves and restores backups of the agreed state. One log entry restores it on all coordinators. */
 import type { Readable } from 'node:stream';
 import {
   describeIssues,
@@ -22,7 +19,6 @@ import type { Stamp } from './reads.js';
 import { faultOf, savedVersionOf } from './restorable-state.js';
 import { savedDocument, stateDigest } from './saved-document.js';
 
-/** Where the state is. */
 export interface SavedSource {
   readonly name: string;
   /** Version of the agreed state. */
@@ -96,7 +92,7 @@ export class Snapshots {
     });
   }
 
-  /** At whoever leads: the others pass it on as it is. */
+  /** Validates the backup. Only the leader does; followers forward it unchanged. */
   private async restorable(body: unknown): Promise<MembershipSnapshot> {
     const parsed = raftRestoreSchema.safeParse(body);
     if (!parsed.success)
@@ -112,7 +108,7 @@ export class Snapshots {
         `confirm is '${confirm}', and the cluster whose members would be replaced is '${this.source.name}': nothing was restored. Confirm with that name`,
         { statusCode: 400 },
       );
-    // As it was sent: what was checked has its fields in another order.
+    // Hash the original: schema parsing reorders the fields.
     const { state } = (body as { readonly snapshot: SavedState }).snapshot;
     if ((await stateDigest(state)) !== snapshot.digest)
       throw new AppError(

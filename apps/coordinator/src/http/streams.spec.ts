@@ -110,7 +110,7 @@ test('a watcher that is behind is spared the pulses: the next one says all that 
 });
 
 const about = { term: 1, atUnixMs: 1, nodeId: 'a', incarnation: 1, seq: 1, reason: 'test' };
-/** Whoever flaps is to be believed here, however often. */
+/** Turns damping off. */
 const UNDAMPED = { halfLifeMs: 1, suppress: 1e9, reuse: 1e8 };
 const flap = (): MemberCommand[] => [
   { ...about, kind: 'suspect', cause: 'silence', silenceMs: 1 },

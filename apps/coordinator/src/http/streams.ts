@@ -22,20 +22,18 @@ const PULSE_MS = 1000;
 const NEWS_MS = 100;
 /** Idle connections are kept open through proxies by a comment. Milliseconds. */
 const KEEP_ALIVE_MS = 15_000;
-/**
- * Past changes sent at once to a reader that resumes, in whole entries; the next follow when it has taken them. Count.
- */
+/** Changes per replay batch, in whole entries. The next batch follows when the reader has drained this one. */
 const REPLAY_SLICE = 500;
 
 export class Streams implements OnModuleDestroy {
   private readonly watchers = new Set<EventStream>();
-  /** Watchers who say how much they want. */
+  /** Watchers that requested a detail level. */
   private readonly live: LiveWatch;
   private readonly readers = new Set<EventStream>();
-  /** Readers that are still being told what was. */
+  /** Readers that are still replaying past events. */
   private readonly behind = new Set<EventStream>();
   private pulseTimer: NodeJS.Timeout | null = null;
-  /** When the latest pulse was sent, and who led with which standing then. */
+  /** When the latest pulse was sent, and the `standing()` at that time. */
   private pulsedMs = 0;
   private toldStanding = '';
   private readonly keepAliveTimer: NodeJS.Timeout;
@@ -84,7 +82,7 @@ export class Streams implements OnModuleDestroy {
     this.beginPulse();
   }
 
-  /** The same in that detail, from `place` on if that is remembered. */
+  /** The live view at a detail level, resumed from `place` if those changes are still kept. */
   watchFrom(response: ServerResponse, detail: WatchDetail, place: Place | null): void {
     // Scores are not updated while there are no watchers.
     if (this.pulseTimer === null) this.live.take(this.views.pulse());
@@ -123,7 +121,7 @@ export class Streams implements OnModuleDestroy {
     return stream;
   }
 
-  /** What is still kept of before the first of them came. */
+  /** The retained changes from before the first watcher connected. */
   private past(): ReturnType<NonNullable<LiveWatchOptions['past']>> {
     const { membership } = this.cluster;
     const { forgottenIndex } = membership;
@@ -138,13 +136,13 @@ export class Streams implements OnModuleDestroy {
     this.pulseTimer = null;
   }
 
-  /** Joins the readers in the same turn of the loop in which nothing was left to tell: no change falls between. */
+  /** Replays past events, then subscribes the stream in the same turn of the loop, so that no change is missed. */
   private async catchUp(stream: EventStream, afterIndex: number): Promise<void> {
     let index = afterIndex;
     for (;;) {
       const { membership } = this.cluster;
       if (index < membership.forgottenIndex) {
-        // The reader must know that its picture has a hole; `/cluster/status` has the state without it.
+        // Tell the reader that events are missing; `/cluster/status` has the complete state.
         stream.send(frame({ event: 'gap', data: { since: index, missingUpToIndex: membership.forgottenIndex } }));
         index = membership.forgottenIndex;
       }
@@ -177,7 +175,7 @@ export class Streams implements OnModuleDestroy {
     }
   }
 
-  /** A timer that comes a little early is no reason to wait for its next turn. */
+  /** Tolerates a slightly early timer, so that the pulse is not delayed to the next one. */
   private pulse(): void {
     const nowMs = performance.now();
     const standing = this.standing();
@@ -188,17 +186,17 @@ export class Streams implements OnModuleDestroy {
     this.live.take(message);
     if (this.watchers.size === 0) return;
     const frames = frame({ event: message.kind, id: this.cluster.membership.index, data: message });
-    // The next pulse says all that this one does: nobody needs both.
+    // Slow watchers skip this pulse: the next one supersedes it.
     for (const stream of this.watchers) if (!stream.isBehind) stream.send(frames);
   }
 
-  /** What watchers choose their coordinator by. */
+  /** Quorum, leader and term, by which watchers choose their coordinator. */
   private standing(): string {
     const { hasQuorum, leaderId, term } = this.cluster.status();
     return `${hasQuorum} ${leaderId} ${term}`;
   }
 
-  /** Of whole entries, oldest first. */
+  /** `changes` must be whole entries, oldest first. */
   private eventFrames(changes: readonly Change[]): string {
     const entries = [...Map.groupBy(changes, ({ index }) => index)];
     return entries

@@ -1,4 +1,4 @@
-/** What is agreed and what is seen, put together for people and gateways. Reads only. */
+/** Combines the agreed state with local observations, for users and gateways. Read-only. */
 import {
   type ClusterStatus,
   isLive,
@@ -17,12 +17,12 @@ import type { Clock } from '../clock.js';
 import type { Cluster } from '../agreement/cluster.js';
 import type { Stamp } from './reads.js';
 
-/** What this coordinator sees of members, beside what is agreed. */
+/** This coordinator's own observations of members. */
 export interface Sight {
   pulse(nodeId: string, nowMs: number): ObservedPulse | null;
-  /** What it becomes if nothing changes; null where time alone changes nothing. */
+  /** The member's next status if nothing changes; null if time alone does not change it. */
   next(nodeId: string): Next | null;
-  /** Its evidence on a member; null for one that it never saw. */
+  /** The evidence on a member; null if it was never observed. */
   why(nodeId: string): Why | null;
 }
 
@@ -44,7 +44,7 @@ export class Views {
     this.madeMs = clock.nowMs();
   }
 
-  /** Where it was asked how sure the answer is, that is said with it. */
+  /** With a stamp, the status also names its consistency and the answering coordinator. */
   status(stamp?: Stamp): ClusterStatus {
     const { hasQuorum, leaderId, term } = this.cluster.status();
     const members = this.members();
@@ -76,7 +76,7 @@ export class Views {
     return record === undefined ? null : this.view(record);
   }
 
-  /** The evidence behind a member's state; null for a node that is no member. What is agreed wins over what is seen. */
+  /** The evidence behind a member's state; null for a non-member. The agreed state overrides observations. */
   why(nodeId: string): Why | null {
     const { membership } = this.cluster;
     const record = membership.member(nodeId)?.record;
@@ -170,7 +170,7 @@ export class Views {
     return messages;
   }
 
-  /** A coordinator that was never in touch with the others knows nothing newer than its own start. */
+  /** Before the first contact with the group, the age counts from startup. */
   private ageMs(): number {
     return this.cluster.status().contactAgeMs ?? this.clock.nowMs() - this.madeMs;
   }

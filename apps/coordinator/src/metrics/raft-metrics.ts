@@ -1,8 +1,6 @@
 /**
- * The Raft group as Prometheus sees it. All numbers of one scrape are of one moment, so that who leads, and in which
- * term, belong together.
- *
- * What only the leader knows of the others is there only while this coordinator leads.
+ * Prometheus metrics of the Raft group. One scrape reads one status, so leader and term are consistent. Only the leader
+ * exports per-peer metrics.
  */
 import type { RaftState, RaftStatus } from '@muster/contracts';
 import { Counter, Gauge, type Registry } from 'prom-client';
@@ -121,7 +119,7 @@ function perPeer(registry: Registry, now: Scrape): void {
   );
 }
 
-/** What the member counts itself, under the names that it gives. */
+/** Exports the Raft member's own counters, with names derived from their keys. */
 function counted(registry: Registry, names: Readonly<Record<string, number>>, now: Scrape): void {
   for (const key of Object.keys(names)) {
     const { name, isTotal, unitsPer } = metricName(key);

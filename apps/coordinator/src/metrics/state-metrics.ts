@@ -1,4 +1,4 @@
-/** What Prometheus sees of the coordinator's state. It is read when it is scraped, so it is never old. */
+/** Prometheus metrics of the coordinator's state, read at scrape time. */
 import { isLive, MEMBER_STATUSES } from '@muster/contracts';
 import { Gauge, type Registry } from 'prom-client';
 import type { Cluster } from '../agreement/cluster.js';

@@ -1,4 +1,4 @@
-/** What the routes under `/cluster` take and answer. */
+/** The routes under `/cluster` in OpenAPI. */
 import {
   answerSchema,
   beatSchema,

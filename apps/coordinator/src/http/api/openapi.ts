@@ -4,7 +4,7 @@ import { z } from 'zod';
 
 export type Paths = Readonly<Record<string, object>>;
 
-/** What every answer about the cluster says of itself. */
+/** The headers of every read response. */
 const STAMPS = {
   [READ_HEADERS.index]: {
     description: 'Everything up to this index of the log is in the answer.',
@@ -26,7 +26,7 @@ export const body = (schema: z.ZodType): object => ({
   required: true,
   content: { 'application/json': { schema: schemaOf(schema) } },
 });
-/** Of what is sent. */
+/** The schema of a request. */
 export const schemaOf = (schema: z.ZodType): object => z.toJSONSchema(schema, { target: 'openapi-3.0', io: 'input' });
 export const json = (description: string, schema: z.ZodType): object => answerOf(description, schema);
 export const query = (name: string, description: string, type: string): object => ({

@@ -1,4 +1,4 @@
-/** What the routes under `/raft` take and answer. */
+/** The routes under `/raft` in OpenAPI. */
 import {
   NONCE_HEADER,
   raftIntroductionSchema,
@@ -80,7 +80,7 @@ function groupPaths(): Paths {
   };
 }
 
-/** The agreed state, to be kept, put back, and given its next version. */
+/** Backup, restore and upgrade of the agreed state. */
 function statePaths(): Paths {
   return {
     '/raft/upgrade': {
@@ -119,7 +119,7 @@ function statePaths(): Paths {
   };
 }
 
-/** What coordinators say to each other before they are one group. */
+/** Routes that coordinators use to form or join a group. */
 function joiningPaths(): Paths {
   return {
     '/raft/introduction': {
