@@ -1,4 +1,4 @@
-/** What the agreed state tells of one member beside its record, for people who ask why it is what it is. */
+/** Details from the agreed state, beyond the member's record, that explain its status. */
 import type { MemberMark, MemberRecord, Why } from '@muster/contracts';
 import type { Membership } from './membership.js';
 
@@ -25,7 +25,7 @@ export function accountOf(membership: Agreed, record: MemberRecord, nowUnixMs: n
   };
 }
 
-/** In words; empty when no brake protects the member. */
+/** Describes the brakes that protect the member; empty if none does. */
 function brakeOf(membership: Agreed, nodeId: string): string {
   return membership
     .brakes()
@@ -46,7 +46,7 @@ function admissionOf(membership: Agreed, { nodeId, status, changedAtUnixMs }: Me
 function marksBrought(membership: Agreed, { nodeId, marks }: MemberRecord): NonNullable<Account['marked']> {
   if (marks.length === 0) return [];
   const brought = new Map<MemberMark, { reason: string; atUnixMs: number }>();
-  // What the oldest kept change of the member finds there came with one that is forgotten.
+  // If the history was trimmed, the origin of the marks in the member's oldest kept change is unknown.
   let before: readonly MemberMark[] | null = membership.forgottenIndex === 0 ? [] : null;
   for (const change of membership.changesAfter(membership.forgottenIndex, Number.MAX_SAFE_INTEGER)) {
     if ((change.kind !== 'updated' && change.kind !== 'transition') || change.member.nodeId !== nodeId) continue;

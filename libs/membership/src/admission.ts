@@ -1,4 +1,4 @@
-/** What a node must show before it is HEALTHY, by how it went before. */
+/** The conditions for a node to become HEALTHY, depending on its past failures. */
 import type { Admission } from './member.js';
 import type { MembershipRules } from './rules.js';
 

@@ -10,15 +10,15 @@
 export interface AgreedTime {
   /** Term of the latest command; 0 before the first. */
   readonly term: number;
-  /** Latest wall time that was taken in. Milliseconds since 1970. */
+  /** Latest accepted wall time. Milliseconds since 1970. */
   readonly unixMs: number;
-  /** What agreed time is ahead of that. Milliseconds. */
+  /** Agreed time minus `unixMs`. Milliseconds. */
   readonly offsetMs: number;
 }
 
-/** A step back beyond which a clock was set. Milliseconds. */
+/** A larger step back means that the clock was set. Milliseconds. */
 export const STEP_BACK_MS = 60_000;
-/** Most that is believed to have passed between the commands of two terms. Milliseconds. */
+/** Maximum time counted between the commands of two terms. Milliseconds. */
 export const TERM_GAP_MS_MAX = 10_000;
 
 export class AgreedClock {
@@ -39,7 +39,7 @@ export class AgreedClock {
     else if (aheadMs < -STEP_BACK_MS) this.time = { term, unixMs: atUnixMs, offsetMs: offsetMs - aheadMs };
   }
 
-  /** Agreed time that a command of this term with this wall time would have, without taking it in. */
+  /** Converts a wall time of this term to agreed time, without advancing the clock. */
   at(unixMs: number): number {
     return Math.max(unixMs, this.time.unixMs) + this.time.offsetMs;
   }
@@ -49,7 +49,7 @@ export class AgreedClock {
     return this.time.unixMs + this.time.offsetMs;
   }
 
-  /** An agreed time as wall time, by the clock that leads now. Whole milliseconds since 1970. */
+  /** Converts agreed time to the current leader's wall time. Whole milliseconds since 1970. */
   unixMs(agreedMs: number): number {
     return Math.ceil(agreedMs - this.time.offsetMs);
   }

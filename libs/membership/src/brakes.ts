@@ -1,19 +1,16 @@
 /**
- * Brakes on verdicts: members that fell silent together, and are not declared dead for silence while a brake protects
- * them.
- *
- * Decides who is protected and when one of them may be removed after all: after the hold, and then one per zone in a
- * sixth of it; from version 2 of the agreed state on one that stands still as well, which takes no turn from those that
- * cannot be reached. When to brake and when to let go is for the proposer, who sees beats.
+ * Brakes protect members that fell silent together from being declared dead for silence. After the hold, one member per
+ * zone may be removed every sixth of the hold. From state version 2, hung members are limited in the same way,
+ * separately from unreachable ones. The proposer, which sees the beats, decides when to engage and release a brake.
  */
 import type { Brake } from '@muster/contracts';
 import type { BrakeCommand } from './command.js';
 import { invariant } from './invariant.js';
 
-/** Members of one zone that may be removed in one hold once it is over. Count. */
+/** After the hold, how many members of one zone may be removed per `holdMs`. */
 const REMOVALS_PER_HOLD = 6;
 
-/** As plain data, for snapshots. Times are agreed ones, save `sinceUnixMs`. */
+/** A brake as plain data, for snapshots. All times except `sinceUnixMs` are agreed times. */
 export interface BrakeState {
   readonly zone: string | null;
   readonly reason: string;
@@ -21,7 +18,7 @@ export interface BrakeState {
   readonly holdMs: number;
   readonly covered: readonly { readonly nodeId: string; readonly sinceMs: number }[];
   readonly removals: readonly Removal[];
-  /** The same of processes that stood still. Absent: none. */
+  /** Removals of hung members. Absent: none. */
   readonly stillRemovals?: readonly Removal[];
 }
 
@@ -30,7 +27,7 @@ interface Removal {
   readonly atMs: number;
 }
 
-/** Each has turns of its own. */
+/** The kinds of removal, each with its own rate limit. */
 export type Turn = 'unreachable' | 'still';
 
 interface Held extends Omit<BrakeState, 'covered' | 'removals' | 'stillRemovals'> {
@@ -59,14 +56,14 @@ export class Brakes {
     }
   }
 
-  /** Takes in those of `nodeIds` that are not protected by it yet. Null when there are none. */
+  /** Adds the `nodeIds` that the brake does not protect yet. Returns null if there are none. */
   engage(command: BrakeCommand, nodeIds: readonly string[], agreedMs: number): 'engaged' | 'grown' | null {
     const { zone, reason, holdMs, atUnixMs } = command;
     const before = this.held.get(zone);
     const added = nodeIds.filter((nodeId) => before?.covered.has(nodeId) !== true);
     if (added.length === 0) return null;
     const covered = before?.covered ?? new Map<string, number>();
-    // Each has its own hold: one that comes late does not keep the others, nor is it removed with them.
+    // Each member has its own hold: a late one neither delays the others nor is removed with them.
     for (const nodeId of added) covered.set(nodeId, agreedMs);
     this.held.set(zone, {
       zone,
@@ -94,7 +91,7 @@ export class Brakes {
       .map(({ zone }) => zone);
   }
 
-  /** The member needs no protection any more: it came back, or went another way. */
+  /** Ends the protection of a member that recovered, left or was declared dead. */
   leave(nodeId: string): void {
     for (const { covered } of this.held.values()) covered.delete(nodeId);
   }
@@ -114,13 +111,13 @@ export class Brakes {
     return barrier;
   }
 
-  /** It was declared dead for silence although it was protected: the next one of its zone has to wait. */
+  /** Records the removal of a protected member, so that the next one in its zone must wait. */
   removed(nodeId: string, memberZone: string, turn: Turn, agreedMs: number): void {
     for (const { covered, removals } of this.held.values())
       if (covered.has(nodeId)) removals[turn].set(memberZone, agreedMs);
   }
 
-  /** As others read a brake that holds; `unixMs` turns agreed times into wall times. */
+  /** The public view of an active brake. `unixMs` converts agreed time to wall time. */
   view(zone: string | null, unixMs: (agreedMs: number) => number): Brake {
     const held = this.held.get(zone);
     invariant(held !== undefined, 'only a brake that holds is shown', { zone });
@@ -136,7 +133,7 @@ export class Brakes {
     };
   }
 
-  /** Zones that have one, the cluster (null) first. */
+  /** Zones with a brake, the cluster (null) first. */
   zones(): (string | null)[] {
     return [...this.held.keys()].sort((a, b) => (a === b ? 0 : a === null || (b !== null && a < b) ? -1 : 1));
   }

@@ -20,17 +20,17 @@ export type Change =
       /** How it failed, for a transition to DOWN; null otherwise. */
       readonly failure: FailureClass | null;
     })
-  /** The same member with the same status under another address, other tags or other marks. */
+  /** The address, tags or marks of a member changed, but not its status. */
   | (Numbered & {
       readonly kind: 'updated';
       readonly member: MemberRecord;
-      /** Why, in the words of the command. The member's own reason is about its status. */ readonly reason: string;
+      /** The command's reason. The member's own reason explains its status. */ readonly reason: string;
     })
   /** Forgotten after a long time as DOWN or LEFT. */
   | (Numbered & { readonly kind: 'removed'; readonly nodeId: string })
   /**
-   * A brake holds from now on, protects more members, or lets go (then it is shown as it was last). Members that leave
-   * it one by one are no change of it.
+   * A brake was engaged, grew or was released (then `brake` is its last state). A single member leaving a brake causes
+   * no such change.
    */
   | (Numbered & {
       readonly kind: 'brake';

@@ -30,7 +30,7 @@ export const HOLDS_FROM: Readonly<Record<Command['kind'], number>> = {
   forget: 2,
 };
 
-/** Why the state does not take this command yet, in words for an operator; null when it does. */
+/** Explains to an operator why the state version does not allow the command; null if it does. */
 export function hindranceTo(command: Command, stateVersion: number): string | null {
   const later = singlesIn(command).find(({ kind }) => HOLDS_FROM[kind] > stateVersion);
   return later === undefined

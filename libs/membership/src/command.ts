@@ -1,6 +1,6 @@
 /**
- * What can be proposed. A verdict says what its proposer knew (term, incarnation, last sequence), so that it can be
- * refused when it is applied and something newer is known by then; an operator speaks about the member as it is.
+ * The commands that can be proposed. A verdict carries what its proposer knew (term, incarnation, last sequence
+ * number), so it can be rejected if it is stale when applied. An operator's order applies to the current member.
  */
 import type { Profile } from './member.js';
 import type { MembershipRules } from './rules.js';
@@ -21,19 +21,19 @@ interface About extends Told {
   readonly seq: number;
 }
 
-/** How a member failed. Only `unreachable` is held up by a brake; `evicted` cannot be refuted. */
+/** How a member failed. Brakes delay `unreachable` and, from state version 2, `hung`. `evicted` cannot be refuted. */
 export const FAILURE_CLASSES = ['crashed', 'unreachable', 'hung', 'evicted'] as const;
 export type FailureClass = (typeof FAILURE_CLASSES)[number];
 
-/** `stalled`: the process exists and does not run; not the same fault as silence, and forgiven sooner. */
+/** `stalled`: the process exists but does not run. It carries a smaller penalty than silence. */
 export type SuspectCause = 'silence' | 'stalled';
 
 export type MemberCommand =
-  /** A node beats that is not a member, or under a newer incarnation, or after its failure. */
+  /** A beat came from an unknown node, a newer incarnation, or a member that is DOWN. */
   | (About & { readonly kind: 'join'; readonly profile: Profile })
   /** The member announces another address or other tags. */
   | (About & { readonly kind: 'describe'; readonly profile: Profile })
-  /** A joining member has shown what it must. */
+  /** A joining member has met its admission conditions. */
   | (About & { readonly kind: 'admit' })
   | (About & { readonly kind: 'grade'; readonly to: 'HEALTHY' | 'DEGRADED' })
   | (About & { readonly kind: 'suspect'; readonly cause: SuspectCause; readonly silenceMs: number })
@@ -48,23 +48,23 @@ export type MemberCommand =
   | (About & { readonly kind: 'reap' });
 
 /**
- * What an operator asks for. `uncordon` ends draining too; `evict` is DOWN that the same incarnation cannot refute;
- * `forget` drops one that is DOWN or LEFT.
+ * An operator's order. `uncordon` also ends draining. `evict` is a DOWN that the same incarnation cannot refute.
+ * `forget` drops a member that is DOWN or LEFT.
  */
 export interface OperatorCommand extends Told {
   readonly kind: 'cordon' | 'uncordon' | 'drain' | 'evict' | 'forget';
   readonly nodeId: string;
-  /** Refused when the member is another one by then. Absent: whichever it is. */
+  /** The order is rejected if the member's incarnation differs. Absent: any incarnation. */
   readonly incarnation?: number;
 }
 
-/** Protects members that fell silent together from being declared dead for it. A brake that is there already grows. */
+/** Protects members that fell silent together from being declared dead. Extends an existing brake. */
 export interface BrakeCommand extends Told {
   readonly kind: 'brake';
   /** Null: the whole cluster. */
   readonly zone: string | null;
   readonly nodeIds: readonly string[];
-  /** Silence under the brake after which a member may be removed after all, one after the other. Milliseconds. */
+  /** How long each member is protected before rate-limited removal may begin. Milliseconds. */
   readonly holdMs: number;
 }
 
@@ -79,7 +79,7 @@ export interface RulesCommand extends Told {
   readonly rules: MembershipRules;
 }
 
-/** What can be one of many. */
+/** A command that can be part of a `ManyCommand`. */
 export type SingleCommand = MemberCommand | OperatorCommand | BrakeCommand | ReleaseCommand | RulesCommand;
 
 /** One entry for many nodes: each command is applied or rejected on its own, in order. Not empty. */

@@ -200,7 +200,7 @@ class Oracle {
     if (this.penalty(atMs) > rules.flapSuppress) this.isDamped = true;
   }
 
-  /** True when it may be believed. */
+  /** Whether the member may be trusted again. */
   ask(atMs: number): boolean {
     if (this.isDamped && this.penalty(atMs) >= rules.flapReuse) return false;
     this.counted = 0;

@@ -13,31 +13,25 @@ type FlapRules = Pick<MembershipRules, 'flapHalfLifeMs' | 'flapSuppress' | 'flap
 
 /** What proposers need to know of a member that fails often. */
 export interface DampingView {
-  /** Failures, older ones counting less, now. */
+  /** The current penalty: a count of failures that decays with time. */
   readonly penalty: number;
   readonly isDamped: boolean;
-  /**
-   * When its penalty is low enough that it may be cleared, admitted or joined again; null when nothing stands in the
-   * way now.
-   */
+  /** When the penalty will be low enough to clear, admit or rejoin the member; null if it is no obstacle now. */
   readonly untilUnixMs: number | null;
-  /** How long it must be seen steadily alive, besides, before that is proposed. Milliseconds. */
+  /** How long the member must also beat steadily before that is proposed. Milliseconds. */
   readonly steadyMs: number;
 }
 
 export const CHARGE_FAILURE = 1;
 export const CHARGE_STALLED = 0.25;
 
-/**
- * The failure that is going on counts `total`, not less than before: what of it was counted already is not counted
- * again.
- */
+/** Raises the charge for the current failure to `total`, adding only the part that was not charged yet. */
 export function charged(rules: FlapRules, damping: Damping, total: number, agreedMs: number): Damping {
   const penalty = penaltyAt(rules, damping, agreedMs) + total - damping.charged;
   return { penalty: Math.min(penalty, rules.flapPenaltyMax), atMs: agreedMs, charged: total };
 }
 
-/** The failure is over; the next one counts from the start. */
+/** Ends the current failure, so that the next one is charged in full. */
 export function over(damping: Damping): Damping {
   return { ...damping, charged: 0 };
 }
@@ -58,8 +52,8 @@ const TERMS = 18;
 const HALVINGS_MAX = 64;
 
 /**
- * 2^-x, x >= 0. By hand, because every replica must come to the same bits, and the language leaves powers to the
- * machine: sums, products and halves are exact everywhere.
+ * 2^-x, x >= 0. Computed by hand because all replicas need identical bits: exponentiation is implementation-defined,
+ * while addition, multiplication and division are not.
  */
 function halved(x: number): number {
   if (x > HALVINGS_MAX) return 0;

@@ -1,9 +1,6 @@
 /**
- * The changes of the past, oldest first: the outbox of what is not published yet, and behind it what readers who resume
- * can still get.
- *
- * Changes of one entry stay together: no page and no trimming cuts between them, because a reader names its place by
- * the index alone.
+ * Past changes, oldest first: published ones for readers that resume, then the outbox of unpublished ones. Paging and
+ * trimming never split an entry, because a reader's position is only an index.
  */
 import type { Change } from './change.js';
 
@@ -75,10 +72,7 @@ export class History {
     };
   }
 
-  /**
-   * Keeps what is not published, up to a limit, and the latest of what is. In steps, because moving an array costs its
-   * length.
-   */
+  /** Keeps unpublished changes up to a limit, and the latest published ones. Trims in batches: splicing is O(n). */
   trim({ historyMax, outboxMax }: HistoryLimits): void {
     const surplus = this.changes.length - historyMax;
     if (surplus < historyMax / 4) return;
@@ -103,13 +97,13 @@ export class History {
     return low;
   }
 
-  /** The position, or that of the first change of its entry. */
+  /** The position of the first change of the entry at `position`. */
   private entryStart(position: number): number {
     const at = this.changes[position];
     return at === undefined ? Math.min(position, this.changes.length) : position - at.ordinal;
   }
 
-  /** The position behind the last change of the entry that is there. */
+  /** The position after the last change of the entry at `position`. */
   private entryEnd(position: number): number {
     const at = this.changes[position];
     return at === undefined ? this.changes.length : this.firstAfter(at.index);

@@ -10,8 +10,8 @@ export function withoutMarks(marks: readonly MemberMark[], ...gone: readonly Mem
 }
 
 /**
- * What a new boot of the node keeps. A cordon is about the node, until an operator takes it back. Draining is about the
- * work in one process: it ended with it. Whether damping stays depends on the penalty.
+ * The marks that survive a restart. A cordon applies to the node until an operator lifts it. Draining ends with the
+ * process. Whether damping stays depends on the penalty.
  */
 export function marksOfNextBoot(marks: readonly MemberMark[]): MemberMark[] {
   return withoutMarks(marks, 'draining');

@@ -7,7 +7,7 @@ export type Profile = Pick<MemberRecord, 'service' | 'zone' | 'tags' | 'resource
 /** Statuses that a suspect can go back to. */
 export type Standing = 'JOINING' | 'HEALTHY' | 'DEGRADED';
 
-/** What a JOINING member must show. Both must hold. */
+/** The conditions for a JOINING member to become HEALTHY. Both must hold. */
 export interface Admission {
   /** Consecutive beats. Count. */
   readonly beats: number;
@@ -17,17 +17,17 @@ export interface Admission {
 
 /** A member's penalty for recent failures, which decays with time. */
 export interface Damping {
-  /** Failures, older ones counting less, as of `atMs`. >= 0. */
+  /** Decaying count of failures, as of `atMs`. >= 0. */
   readonly penalty: number;
   /** Agreed time of the penalty, see `AgreedClock`. Milliseconds. */
   readonly atMs: number;
-  /** What of the failure that is going on was counted. 0 to 1. */
+  /** How much of the current failure has been charged. 0 to 1. */
   readonly charged: number;
 }
 
 export interface Member {
   readonly record: MemberRecord;
-  /** Highest sequence number that a committed command gave evidence of; commands that know less are stale. */
+  /** Highest sequence number in a committed command. Commands with a lower one are stale. */
   readonly seq: number;
   /** What a suspect was before; null otherwise. */
   readonly standing: Standing | null;
@@ -37,7 +37,7 @@ export interface Member {
   readonly damping: Damping;
   /** Evicted by an operator: this incarnation is not taken back. */
   readonly isEvicted: boolean;
-  /** How it went; absent while it is there, and where it went under version 1 of the agreed state. */
+  /** Set when the member becomes DOWN or LEFT, from state version 2 on. */
   readonly gone?: Gone;
 }
 

@@ -1,9 +1,7 @@
 /**
- * The replicated state machine of membership: committed commands in, changes out, or a rejection as data.
- *
- * Deterministic: the same entries give the same state on every replica. Reads no clock; times are in the commands,
- * rules are agreed like everything else. The history of changes is the outbox too: what lies behind the published
- * cursor is still to be told.
+ * The replicated state machine of membership: applies committed commands, and returns changes or a rejection.
+ * Deterministic: the same entries give the same state on every replica. Reads no clock; times and rules come from the
+ * log. The history is also the outbox: changes after the published cursor are still to be published.
  */
 import type { Brake } from '@muster/contracts';
 import { afterFailure } from './admission.js';
@@ -39,14 +37,17 @@ export interface Entry {
   readonly command: Command;
 }
 
-/** When a member that went will be forgotten, if all stays as it is. */
+/** When a DOWN or LEFT member will be forgotten, if nothing changes. */
 export interface Forgetting {
   readonly atUnixMs: number;
-  /** How many members of its service have to be HEALTHY for it to go sooner, and are; null where only time counts. */
+  /**
+   * HEALTHY members of its service: how many are needed to forget it sooner, and how many exist. Null if only time
+   * counts.
+   */
   readonly others: { readonly needed: number; readonly healthy: number } | null;
 }
 
-/** After these a member is no longer one of those that are silent together. */
+/** Commands that remove a member from its brakes. */
 const LEAVES_BRAKE: ReadonlySet<SingleCommand['kind']> = new Set(['join', 'clear', 'down', 'leave', 'left', 'evict']);
 
 export class Membership {
@@ -61,7 +62,7 @@ export class Membership {
   private version = 1;
   /** Changes of the entry that is being applied. */
   private changes: Change[] = [];
-  /** Members in service of each service of which one went in this entry, before the first did. Counts. */
+  /** For each service that lost a member in this entry: how many were in service before the first loss. */
   private strengths = new Map<string, number>();
 
   /** `rules` hold until others are agreed; a snapshot brings its own. */
@@ -79,7 +80,7 @@ export class Membership {
     this.lastTerm = state.term;
   }
 
-  /** All of an entry or, where it throws, nothing of it. */
+  /** Applies an entry completely, or throws without applying any of it. */
   apply(entry: Entry): Outcome {
     invariant(entry.index > this.lastIndex, 'entries are applied in order, each once', {
       index: entry.index,
@@ -100,12 +101,12 @@ export class Membership {
     return outcome;
   }
 
-  /** From the next entry on the commands and rules of this version of the agreed state hold. It never falls. */
+  /** Raises the state version, effective from the next entry. The version never falls. */
   raise(stateVersion: number): void {
     this.version = Math.max(this.version, stateVersion);
   }
 
-  /** Rules that came later ask for it: replicas judge an entry as it was judged when it was new. */
+  /** Newer rules check this version, so that a replayed entry has its original outcome. */
   get stateVersion(): number {
     return this.version;
   }
@@ -118,7 +119,6 @@ export class Membership {
     return this.members.values();
   }
 
-  /** Rules that hold now. */
   get rules(): MembershipRules {
     return this.agreedRules;
   }
@@ -129,12 +129,12 @@ export class Membership {
     return this.rulesIndex === 0 || !isSameRules(known(this.agreedRules), known(wanted));
   }
 
-  /** Brakes that hold, the one of the cluster first, then by zone. */
+  /** Active brakes: that of the cluster first, then by zone. */
   brakes(): readonly Brake[] {
     return this.brakesHeld.zones().map((zone) => this.brakeOf(zone));
   }
 
-  /** The brake that a DOWN of a member for silence would run into, and when it would not; null when none. */
+  /** The brake that would block a DOWN verdict on the member, and until when; null if none would. */
   braked(
     nodeId: string,
     nowUnixMs: number,
@@ -147,7 +147,6 @@ export class Membership {
     return barrier === null ? null : { zone: barrier.zone, untilUnixMs: this.clock.unixMs(barrier.untilMs) };
   }
 
-  /** What stands against believing a member that failed often. */
   damping(nodeId: string, nowUnixMs: number): DampingView {
     const member = this.members.get(nodeId);
     if (member === undefined) return { penalty: 0, isDamped: false, untilUnixMs: null, steadyMs: 0 };
@@ -175,7 +174,7 @@ export class Membership {
     );
   }
 
-  /** Null for one that is there, or unknown. */
+  /** Null for a live or unknown member. */
   forgetting(nodeId: string): Forgetting | null {
     const member = this.members.get(nodeId);
     if (member === undefined || !isGone(member.record.status)) return null;
@@ -191,8 +190,8 @@ export class Membership {
   }
 
   /**
-   * Changes after `index`, oldest first, at most `limit` (>= 1); changes of one entry are never parted, so an entry
-   * that alone has more comes whole. Some are missing when `index` lies before `forgottenIndex`.
+   * Changes after `index`, oldest first, at most `limit` (>= 1). An entry is never split, even if it alone exceeds the
+   * limit. Some changes are missing if `index` is below `forgottenIndex`.
    */
   changesAfter(index: number, limit: number): readonly Change[] {
     return this.history.after(index, limit);
@@ -203,7 +202,7 @@ export class Membership {
     return this.history.outboxLength;
   }
 
-  /** Changes that were lost to the bus because it was away for too long. Count. */
+  /** Changes dropped unpublished because the bus was unavailable for too long. Count. */
   get outboxDropped(): number {
     return this.history.outboxDropped;
   }
@@ -324,7 +323,7 @@ export class Membership {
     );
   }
 
-  /** Whose turn a verdict has to wait for under a brake; null: no brake applies. */
+  /** Which rate limit of a brake applies to the verdict; null if brakes do not apply. */
   private turnOf(failure: FailureClass): Turn | null {
     if (failure === 'unreachable') return 'unreachable';
     return failure === 'hung' && this.version >= 2 ? 'still' : null;
@@ -348,7 +347,7 @@ export class Membership {
     return isReplaced(replacementOf(member, healthyByService(this.members.values()), this.agreedRules), agreedMs);
   }
 
-  /** The member with how it went, if it did just now: to be asked before it takes its place. */
+  /** Adds `gone` if the member has just become DOWN or LEFT. Call before storing `next`. */
   private noted(before: Member | undefined, next: Member, { agreedMs }: At): Member {
     const { service, status } = next.record;
     if (this.version < 2 || !isGone(status) || before === undefined || isGone(before.record.status)) return next;
@@ -358,7 +357,7 @@ export class Membership {
     return { ...next, gone: { atMs: agreedMs, strength } };
   }
 
-  /** Told with its reason as something about the member, and then that it is none any more. */
+  /** Emits an `updated` change that carries the reason, then the removal. */
   private forgotten({ nodeId, reason, atUnixMs }: MemberCommand | OperatorCommand, { index, term }: At): SingleOutcome {
     const known = this.members.get(nodeId);
     invariant(known !== undefined, 'only a member is forgotten', { nodeId });
@@ -386,7 +385,7 @@ export class Membership {
     return this.changed({ kind: 'brake', step: 'released', brake, reason }, command);
   }
 
-  /** Only who could be declared dead for silence. */
+  /** Brakes protect only members that could be declared dead for silence. */
   private isProtectable(nodeId: string, zone: string | null): boolean {
     const record = this.members.get(nodeId)?.record;
     if (record === undefined || isGone(record.status) || record.status === 'LEAVING') return false;

@@ -1,6 +1,6 @@
 /**
- * What one order of an operator does to one member. Orders are about the member as it is: no beat makes them stale. To
- * ask for what is so already changes nothing and is said so.
+ * Applies an operator's order to one member. Beats never make an order stale. An order that would change nothing is
+ * rejected as `already`.
  */
 import type { MemberMark } from '@muster/contracts';
 import type { OperatorCommand } from './command.js';

@@ -1,12 +1,11 @@
-/** What came of an entry. */
+/** The result of applying a log entry. */
 import type { Change } from './change.js';
 import type { Rejection } from './rejection.js';
 
-/** What came of one command. */
 export type SingleOutcome =
-  /** `change` is what was asked for; `also` what followed from it, such as a brake that has nobody left to protect. */
+  /** `change` is the requested change; `also` lists its consequences, such as the release of an empty brake. */
   | { readonly kind: 'changed'; readonly change: Change; readonly also: readonly Change[] }
-  /** Applied, with nothing to tell anybody. */
+  /** Applied, with no change to publish. */
   | { readonly kind: 'noted' }
   | { readonly kind: 'rejected'; readonly rejection: Rejection };
 

@@ -15,7 +15,7 @@ export type PublishingTask =
   | { readonly kind: 'changes'; readonly changes: readonly Change[] }
   /** Publish the records of all members, because so many changes were dropped while the bus was away. */
   | { readonly kind: 'members'; readonly members: readonly MemberRecord[]; readonly dropped: number }
-  /** Have this command agreed on: it says how far publishing got. */
+  /** Propose this command, which records how far publishing got. */
   | { readonly kind: 'propose'; readonly command: PublishedCommand }
   /** Wait after a failure. `isFirst`: the attempt before it succeeded. */
   | { readonly kind: 'pause'; readonly pauseMs: number; readonly isFirst: boolean };
@@ -37,7 +37,7 @@ export class Publishing {
   private failures = 0;
   /** What the bus acknowledged in this run; the agreed state learns it a moment later. */
   private acknowledgedIndex = 0;
-  /** Dropped changes that were made up for in this run. Count. */
+  /** Dropped changes that this process has made up for by republishing all members. Count. */
   private droppedSeen = 0;
 
   constructor(private readonly view: () => PublishingView) {}
@@ -47,7 +47,7 @@ export class Publishing {
     return this.underway === null ? this.next() : null;
   }
 
-  /** Another coordinator leads, or no time is left to wait: ends a pause. */
+  /** Ends the back-off. Call when leadership changes, and at shutdown. */
   hurry(): PublishingTask | null {
     this.failures = 0;
     if (this.underway?.kind === 'pause') this.underway = null;
@@ -66,7 +66,7 @@ export class Publishing {
     return this.next();
   }
 
-  /** The task under way failed, or nobody knows. Returns null if it is for the next leader to find out. */
+  /** The current task failed, or its outcome is unknown. Returns a pause, or null if we no longer lead. */
   failed(): Extract<PublishingTask, { kind: 'pause' }> | null {
     this.underway = null;
     if (!this.view().mandate.isLeader) return null;
@@ -84,7 +84,7 @@ export class Publishing {
     return this.underway;
   }
 
-  /** Agreed on before more is published, so that a restart repeats little. */
+  /** The cursor is committed before more is published, so that a restart repeats little. */
   private cursor({ publishedIndex }: PublishingView['membership'], term: number): PublishingTask | null {
     return this.acknowledgedIndex > publishedIndex
       ? { kind: 'propose', command: { kind: 'published', term, upToIndex: this.acknowledgedIndex } }

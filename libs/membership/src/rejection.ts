@@ -15,7 +15,7 @@ export type Rejection =
       readonly status: MemberStatus;
     }
   | { readonly kind: 'too-early'; readonly nodeId: string; readonly untilUnixMs: number }
-  /** It is so already; whoever asks again has what was asked for. */
+  /** The member is already in the requested state. */
   | { readonly kind: 'already'; readonly nodeId: string; readonly command: Command['kind']; readonly is: string }
   /** Evicted by an operator: this incarnation is not taken back. */
   | { readonly kind: 'evicted'; readonly nodeId: string; readonly incarnation: number }
@@ -29,10 +29,10 @@ export type Rejection =
     }
   /** Silent together with many others: not declared dead for silence before that time. */
   | { readonly kind: 'braked'; readonly nodeId: string; readonly zone: string | null; readonly untilUnixMs: number }
-  /** None of those named is a member that a brake of that zone could protect, or all of them are protected. */
+  /** Every named node is either protected already or not eligible for this brake. */
   | { readonly kind: 'nobody-to-protect'; readonly zone: string | null }
   | { readonly kind: 'no-brake'; readonly zone: string | null }
-  /** The agreed state has an older version than that from which on the command holds. */
+  /** The command requires a newer state version. */
   | {
       readonly kind: 'not-yet';
       readonly command: Command['kind'];

@@ -9,12 +9,12 @@
 import { isGone, type Member } from './member.js';
 import type { MembershipRules } from './rules.js';
 
-/** What has to be so for a member that went to count as replaced. */
+/** The conditions for a DOWN or LEFT member to count as replaced. */
 export interface Replacement {
-  /** Members of its service that have to be HEALTHY, and that are. Counts. */
+  /** How many members of its service must be HEALTHY, and how many are. */
   readonly needed: number;
   readonly healthy: number;
-  /** Since when it is gone for long enough. Agreed time, milliseconds. */
+  /** The earliest time at which it counts as replaced. Agreed time, milliseconds. */
   readonly fromMs: number;
 }
 
@@ -45,7 +45,7 @@ export function healthyByService(members: Iterable<Member>): ReadonlyMap<string,
   return counts;
 }
 
-/** Null for one that is dropped by time alone, also because an operator said something of it that would be lost. */
+/** Null if only time removes the member, as when it is evicted or cordoned: the operator's order would be lost. */
 export function replacementOf(
   { record, gone, isEvicted }: Member,
   healthy: ReadonlyMap<string, number>,

@@ -19,7 +19,7 @@ export interface MembershipRules {
   readonly flapHalfLifeMs: number;
   /** Penalty above which a member is damped. Failures. Default 1.5. */
   readonly flapSuppress: number;
-  /** Penalty below which a damped member is believed again. Failures, < `flapSuppress`. Default 0.75. */
+  /** Penalty below which a damped member is trusted again. Failures, < `flapSuppress`. Default 0.75. */
   readonly flapReuse: number;
   /**
    * Cap of the penalty: nobody is damped for more than four half-lives after the last failure. Failures. Default 16 x
@@ -29,16 +29,13 @@ export interface MembershipRules {
   /** Age at which DOWN and LEFT nodes are forgotten. Milliseconds. Default 24 h. */
   readonly reapAfterMs: number;
   /**
-   * Time after which one is forgotten whose service has a full set of others, see `replacement.ts`. Part of the rules
-   * from version 2 of the agreed state on. Milliseconds. Default 10 minutes.
+   * Time after which a replaced member is forgotten, see `replacement.ts`. From state version 2 on. Milliseconds.
+   * Default 10 minutes.
    */
   readonly replacedAfterMs?: number;
   /** Published changes kept for readers who resume. Count. Default 1000. */
   readonly historyMax: number;
-  /**
-   * Changes kept while they cannot be published; beyond, the oldest are lost to the bus, and counted. Count. Default
-   * 10000.
-   */
+  /** Maximum of unpublished changes; beyond it, the oldest are dropped and counted. Default 10000. */
   readonly outboxMax: number;
 }
 
@@ -77,7 +74,7 @@ export function membershipRules(settings: MembershipSettings): MembershipRules {
   };
 }
 
-/** The rules that a version of the agreed state has: an older release has no others, and finds its own again. */
+/** Omits rules that the state version lacks, so that an older release finds exactly the rules that it knows. */
 export function rulesIn(stateVersion: number, rules: MembershipRules): MembershipRules {
   if (stateVersion >= 2) return rules;
   const { replacedAfterMs: _, ...first } = rules;

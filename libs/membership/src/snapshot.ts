@@ -9,7 +9,7 @@ import { type Member, UNDAMPED } from './member.js';
 import type { MembershipRules } from './rules.js';
 
 export interface MembershipSnapshot extends HistoryState {
-  /** 3 for a later version of the agreed state than 1: the first release reads 2, and refuses the other. */
+  /** 2 for state version 1, else 3. The first release reads 2 and refuses 3. */
   readonly v: 2 | 3;
   /** Version of the agreed state. Absent: 1. */
   readonly stateVersion?: number;
@@ -48,7 +48,7 @@ type ChangeV1 =
   | { readonly kind: 'updated'; readonly index: number; readonly term: number; readonly member: RecordV1 }
   | { readonly kind: 'removed'; readonly index: number; readonly term: number; readonly nodeId: string };
 
-/** `rules`: those that a snapshot of the first version was made under, which did not keep them. */
+/** Converts a v1 snapshot. That format did not store its rules, so the caller supplies them. */
 export function upgraded(
   snapshot: MembershipSnapshot | MembershipSnapshotV1,
   rules: MembershipRules,
@@ -76,7 +76,7 @@ export function upgraded(
   };
 }
 
-/** An entry of a log that began before members had a probe port. */
+/** Adds `probeUrl` to entries written before members had a probe port. */
 export function readable(command: Command): Command {
   if (command.kind !== 'join' && command.kind !== 'describe') return command;
   const { probeUrl }: { readonly probeUrl?: string | null } = command.profile;

@@ -1,10 +1,7 @@
 /**
- * What one command of detection does to one member: the next member, or why not. The table of transitions lives here
- * and nowhere else.
- *
- * Verdicts are about an incarnation. DOWN ends one unless a later beat of the very same process refutes it, and even
- * then it comes back through JOINING, never straight into service. Whether a brake forbids a verdict is asked
- * elsewhere.
+ * The only table of transitions: applies one detection command to one member, or rejects it. Verdicts apply to an
+ * incarnation. DOWN is final unless a later beat of the same process refutes it; the member then returns through
+ * JOINING. Brakes are checked in `membership.ts`.
  */
 import type { MemberMark, MemberRecord, MemberStatus } from '@muster/contracts';
 import { afterBeats, afterFailure, recentFailures, withFailure } from './admission.js';
@@ -27,7 +24,7 @@ export interface At {
   readonly term: number;
   /** Agreed time of the entry. Milliseconds. */
   readonly agreedMs: number;
-  /** Agreed times in words for people. */
+  /** Converts agreed time to wall time. */
   readonly unixMs: (agreedMs: number) => number;
 }
 
@@ -95,7 +92,7 @@ export function transition(rules: MembershipRules, member: Member | undefined, c
   }
 }
 
-/** What its proposer did not know. */
+/** Rejects a command about another incarnation or based on an older beat. */
 function staleness({ record, seq }: Member, command: MemberCommand): Rejected | null {
   const { nodeId, incarnation } = record;
   if (command.incarnation !== incarnation)
@@ -115,7 +112,7 @@ function join(rules: MembershipRules, member: Member | undefined, command: Join,
     : nextBoot(rules, member, command, at);
 }
 
-/** The same process beats on after it was taken for dead. */
+/** Refutation: the same process still beats after it was declared dead. */
 function refuted(rules: MembershipRules, member: Member, command: Join, at: At): Next {
   const { record, failuresUnixMs, damping } = member;
   const { nodeId } = record;
@@ -133,10 +130,7 @@ function refuted(rules: MembershipRules, member: Member, command: Join, at: At):
   );
 }
 
-/**
- * A newer incarnation retires the old one, whatever that was, and however often it failed. Only an announced end was no
- * failure.
- */
+/** A newer incarnation always replaces the old one. The restart counts as a failure unless a leave was announced. */
 function nextBoot(rules: MembershipRules, member: Member, command: Join, at: At): Next {
   const { record, failuresUnixMs } = member;
   const marks = marksOfNextBoot(record.marks);
@@ -191,7 +185,7 @@ function joined(
   return { kind: 'next', member: { record, seq, standing: null, isEvicted: false, ...past } };
 }
 
-/** The failures of the last boot are over; the mark stays as long as they weigh. */
+/** Ends the previous incarnation's failure. The `damped` mark stays until the penalty is below `flapReuse`. */
 function stillDamped(
   rules: MembershipRules,
   damping: Damping,
@@ -202,7 +196,7 @@ function stillDamped(
   return { damping: over(damping), marks: isForgiven ? withoutMarks(marks, 'damped') : marks };
 }
 
-/** Something better is said of the member: not while it is damped and its failures weigh too much. */
+/** Allows a better status, unless the member is damped and its penalty is still too high. */
 function believed(rules: MembershipRules, member: Member, command: MemberCommand, at: At, next: () => Next): Next {
   const { record, damping } = member;
   if (!record.marks.includes('damped')) return next();
@@ -217,12 +211,12 @@ function believed(rules: MembershipRules, member: Member, command: MemberCommand
   });
 }
 
-/** How a member stands that is believed again. */
+/** Ends the current failure and removes the `damped` mark. */
 function trusted({ record, damping }: Member): Partial<Member> {
   return { damping: over(damping), record: { ...record, marks: withoutMarks(record.marks, 'damped') } };
 }
 
-/** How a member stands that failed once more, or failed for good. */
+/** Charges a failure, and marks the member as damped if the penalty exceeds `flapSuppress`. */
 function blamed(rules: MembershipRules, { record, damping }: Member, total: number, { agreedMs }: At): Partial<Member> {
   const next = charged(rules, damping, total, agreedMs);
   return {

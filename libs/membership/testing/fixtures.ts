@@ -1,4 +1,4 @@
-/** Members and commands for tests: each with one thing said, the rest filled in. */
+/** Members and commands for tests, with defaults that can be overridden. */
 import type { MemberStatus } from '@muster/contracts';
 import type { Change } from '../src/change.js';
 import type {
