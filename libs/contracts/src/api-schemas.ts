@@ -1,7 +1,6 @@
 /**
- * The schemas as OpenAPI documents name them: each once, under a name that a generated client has as a type.
- *
- * Answers may get further fields in a later release, so nothing says that there are no others.
+ * Named OpenAPI schemas, which become the types of generated clients. They allow additional properties, because later
+ * releases may add fields.
  */
 import { z } from 'zod';
 import { vitalsSchema } from './beat.js';
@@ -71,7 +70,7 @@ export const answerOf = (description: string, schema: z.ZodType, type = 'applica
   content: { [type]: { schema: answerSchema(schema) } },
 });
 
-/** What such references lead to, by name. */
+/** The targets of those references, by name. */
 export function namedSchemas(): Record<string, object> {
   const { schemas } = z.toJSONSchema(registry, { ...COMMON, uri: (id) => REFERENCE + id });
   return Object.fromEntries(

@@ -1,10 +1,7 @@
 /**
- * Reads the beats that members really send several times as fast as the schema does: a coordinator reads 100,000 a
- * second.
- *
- * Says only "this is a beat" or "ask the schema"; what is wrong with a value, and every legal oddity (a URL with a user
- * name, a tag called `__proto__`), is the schema's to say. Where it answers, it gives what the schema would give: a
- * property test holds it to that.
+ * A fast path for decoding typical beats, several times as fast as the schema: a coordinator reads 100,000 a second.
+ * Invalid and unusual values (a URL with a user name, a tag called `__proto__`) are left to the schema. A property test
+ * checks that every result equals the schema's.
  */
 import type { Beat, CheckResult, Vitals } from './beat.js';
 import type { Resources } from './identity.js';
@@ -25,12 +22,12 @@ const PLAIN_URL =
 /** True for a URL that `urlSchema` obviously takes; about any other, ask the schema. */
 export const isPlainUrl = (value: unknown): value is string => isUrl(value, PLAIN_URL);
 
-/** The beat that `json` is; null when that is not obvious. */
+/** Returns the beat, or null if the schema must decide. */
 export function readBeat(json: unknown): Beat | null {
-  // Few say that, and not for long: the schema reads it.
+  // `unreached` is rare and short-lived, so it is left to the schema.
   if (!isFields(json) || json.unreached !== undefined) return null;
   const { nodeId, incarnation, seq, sentMonoMs, sentUnixMs, intervalMs, state, service, zone, httpUrl } = json;
-  // What older agents do not send.
+  // Older agents omit these fields.
   const { probeUrl = null, mainLagMs = 0 } = json;
   if (json.v !== 1 || !isText(nodeId, NODE_ID) || !isCount(incarnation, 1) || !isCount(seq, 1)) return null;
   if (!isAmount(sentMonoMs) || !isCount(sentUnixMs, 0) || !isCount(intervalMs, 10) || intervalMs > 60_000) return null;

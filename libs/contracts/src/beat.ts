@@ -23,7 +23,7 @@ const ratio = z.number().min(0).max(1);
 export const checkResultSchema = z.object({
   name: z.string().min(1).max(64),
   ok: z.boolean(),
-  /** Why it is not ok, or a word on how it is. At most 256 characters. */
+  /** The reason for a failure, or a status note. At most 256 characters. */
   detail: z.string().max(256).optional(),
 });
 export type CheckResult = z.infer<typeof checkResultSchema>;
@@ -44,7 +44,7 @@ export const vitalsSchema = z.object({
 });
 export type Vitals = z.infer<typeof vitalsSchema>;
 
-/** Why no connection to a member came about. */
+/** Why a connection to a member failed. */
 export const UNREACHED_WHYS = ['no-name', 'refused', 'timeout', 'unreachable'] as const;
 export const unreachedSchema = z.object({
   nodeId: nodeIdSchema,
@@ -52,7 +52,7 @@ export const unreachedSchema = z.object({
   why: z.enum(UNREACHED_WHYS),
 });
 export type Unreached = z.infer<typeof unreachedSchema>;
-/** Members that one beat names. Count. */
+/** Maximum number of unreached members in one beat. */
 export const UNREACHED_MAX = 16;
 
 export const beatSchema = z.object({
@@ -67,7 +67,7 @@ export const beatSchema = z.object({
   sentUnixMs: z.int().min(0),
   /** Interval at which the sender means to beat. Milliseconds, 10..60000. */
   intervalMs: z.int().min(10).max(60_000),
-  /** `leaving` announces a leave, `left` is the last word of an incarnation. */
+  /** `leaving` announces a leave; `left` marks the final beat of an incarnation. */
   state: z.enum(['running', 'leaving', 'left']),
   service: serviceSchema,
   zone: zoneSchema,
@@ -77,7 +77,7 @@ export const beatSchema = z.object({
   httpUrl: urlSchema.nullable(),
   /** Where the node's probe port answers, beside its main loop; null when it has none. */
   probeUrl: probeUrlSchema.nullable().default(null),
-  /** How long the main loop has not moved when the beat was made. Milliseconds, >= 0; 0 while it moves. */
+  /** How long the main loop had been stalled when the beat was made. Milliseconds, >= 0; 0 while it runs. */
   mainLagMs: z.number().min(0).default(0),
   vitals: vitalsSchema,
   /** Members to whose `httpUrl` the sender wants to pass requests, and cannot connect now. Absent: none. */

@@ -6,18 +6,15 @@ export const brakeSchema = z.object({
   /** Null: the whole cluster. */
   zone: zoneSchema.nullable(),
   reason: z.string().max(512),
-  /** Wall time since when it holds. Milliseconds since 1970. */
+  /** When the brake engaged. Wall time, milliseconds since 1970. */
   sinceUnixMs: z.int().min(0),
-  /**
-   * When it lets go at a limited rate although they are still silent, provided that we see others. Milliseconds since
-   * 1970.
-   */
+  /** When rate-limited removal of silent members may begin, provided others are heard. Milliseconds since 1970. */
   holdsUntilUnixMs: z.int().min(0),
   /** Members it protects: silent, and not declared dead for it. Sorted. */
   nodeIds: z.array(nodeIdSchema),
 });
 export type Brake = z.infer<typeof brakeSchema>;
 
-/** What happens to a brake: it holds from now on, protects more members, or lets go. */
+/** A brake engages, grows to protect more members, or is released. */
 export const BRAKE_STEPS = ['engaged', 'grown', 'released'] as const;
 export type BrakeStep = (typeof BRAKE_STEPS)[number];

@@ -1,6 +1,6 @@
 /**
- * `GET /cluster/watch?detail=brief`: the live view for people, without what only a look at one member needs. At 1,000
- * members a second costs a few kilobytes instead of hundreds.
+ * `GET /cluster/watch?detail=brief`: the live view without per-member details. With 1,000 members it costs a few
+ * kilobytes a second instead of hundreds.
  */
 import { z } from 'zod';
 import {
@@ -21,7 +21,7 @@ export const WATCH_DETAILS = ['full', 'brief'] as const;
 export const watchDetailSchema = z.enum(WATCH_DETAILS);
 export type WatchDetail = z.infer<typeof watchDetailSchema>;
 
-/** What costs a member most of its score: a term of it, and of the term `checks` the first check that fails. */
+/** The term that lowers a member's score most; for `checks`, also the first failing check. */
 export const worstTermSchema = z.object({ term: z.string(), check: z.string().optional() });
 export type WorstTerm = z.infer<typeof worstTermSchema>;
 
@@ -29,9 +29,8 @@ export type WorstTerm = z.infer<typeof worstTermSchema>;
 export const briefMemberSchema = memberStatusViewSchema
   .omit({ vitals: true, healthTerms: true, phiScore: true })
   .extend({
-    /** Whole. */
     healthScore: z.int().min(0).max(100),
-    /** Null while its score is good, and where nothing is known of it. */
+    /** Null if the score is good or unknown. */
     worst: worstTermSchema.nullable(),
   });
 export type BriefMember = z.infer<typeof briefMemberSchema>;
@@ -71,7 +70,7 @@ export const briefMessageSchema = z.discriminatedUnion('kind', [
     ageMs: z.number().min(0),
     /** Node id and whole score of each member whose score changed. */
     scores: z.array(z.tuple([z.string(), z.int().min(0).max(100)])),
-    /** Members of which anything of this changed. Absent: none. */
+    /** The members whose facts changed. Absent: none. */
     facts: z.array(briefFactsSchema).optional(),
   }),
 ]);

@@ -1,12 +1,8 @@
 /**
- * What happened to the cluster, as CloudEvents 1.0 in structured mode (JSON), topic `cluster.events`.
- *
- * About a member: a transition to another status, or `updated` when something else about it changed (marks, address,
- * tags). About many at once: a brake on verdicts that engaged, grew or let go.
- *
- * The id is cluster/term/index, with /n for the n-th further change of the same entry, so that a publisher that repeats
- * itself repeats the id, and readers drop the copy. Records have the header `content-type:
- * application/cloudevents+json`.
+ * Cluster events, as CloudEvents 1.0 in structured mode (JSON), topic `cluster.events`. A member event is a status
+ * transition, or `updated` for marks, address and tags. A brake event says that a brake engaged, grew or was released.
+ * The id is cluster/term/index, with /n for the n-th further change of an entry. A republished event keeps its id, so
+ * readers can drop duplicates. Records have the header `content-type: application/cloudevents+json`.
  */
 import { z } from 'zod';
 import { BRAKE_STEPS, type BrakeStep, brakeSchema } from './brake.js';
@@ -21,7 +17,7 @@ export type BrakeEventType = `io.muster.brake.${BrakeStep}.v1`;
 export const memberEventType = (status: MemberStatus): MemberEventType => `io.muster.member.${lowerCase(status)}.v1`;
 export const MEMBER_UPDATED: MemberEventType = 'io.muster.member.updated.v1';
 
-/** Node ids that one event names; a brake over more tells how many there are. Count. */
+/** Maximum number of node ids in a brake event; `nodeCount` has the total. */
 export const EVENT_NODES_MAX = 256;
 
 const envelope = {
@@ -62,7 +58,7 @@ export const brakeEventDataSchema = z.object({
   brake: brakeSchema.extend({ nodeIds: brakeSchema.shape.nodeIds.max(EVENT_NODES_MAX) }),
   /** Members that the brake protects; `nodeIds` names the first of them. Count. */
   nodeCount: z.int().min(0),
-  /** Why it engaged or grew, or why it let go. */
+  /** Why the brake engaged, grew or was released. */
   reason: z.string().max(512),
   /** Log index and term of the change. */
   index: z.int().min(1),
@@ -71,7 +67,7 @@ export const brakeEventDataSchema = z.object({
 
 export const brakeEventSchema = z.object({
   ...envelope,
-  /** `io.muster.brake.engaged.v1`, `.grown.` when it protects more members from now on, `.released.` when it let go. */
+  /** `io.muster.brake.<engaged|grown|released>.v1`. */
   type: z.enum(BRAKE_STEPS.map((step): BrakeEventType => `io.muster.brake.${step}.v1`)),
   /** `zone/<zone>`, or `cluster`. */
   subject: z.string().min(1).max(128),
@@ -83,7 +79,6 @@ export type BrakeEvent = z.infer<typeof brakeEventSchema>;
 export const clusterEventSchema = z.discriminatedUnion('type', [memberEventSchema, brakeEventSchema]);
 export type ClusterEvent = z.infer<typeof clusterEventSchema>;
 
-/** True for what happened to one member; else it is about a brake. */
 export const isMemberEvent = (event: ClusterEvent): event is MemberEvent => 'member' in event.data;
 
 export const CLUSTER_EVENT_FORMAT: Format<ClusterEvent> = {

@@ -1,27 +1,24 @@
-/** What `GET /cluster/history` and `GET /cluster/events?format=json` answer: what happened, counted and told. */
+/** The responses of `GET /cluster/history` and `GET /cluster/events?format=json`. */
 import { z } from 'zod';
 import { clusterEventSchema } from './cluster-event.js';
 
-/** Minutes that `GET /cluster/history` looks back at most, and unless it is asked for another time. */
+/** Maximum and default period of `GET /cluster/history`. */
 export const HISTORY_MINUTES_MAX = 24 * 60;
 export const HISTORY_MINUTES_DEFAULT = 60;
 
-/** Members that were not well, step by step, the newest last: the most at once within each step. */
+/** The peak number of unhealthy members in each time step, oldest first. */
 export const clusterHistorySchema = z.object({
   /** Begin of the first step. Milliseconds since 1970. */
   fromUnixMs: z.int().min(0),
   stepMs: z.int().min(1),
-  /**
-   * Members that were SUSPECT, DEGRADED or DOWN. Null for steps of which nothing is known: nobody looked yet, or what
-   * happened then is forgotten.
-   */
+  /** Members that were SUSPECT, DEGRADED or DOWN. Null for steps before the start of the retained history. */
   notWell: z.array(z.int().min(0).nullable()),
   /** Those of them that were DOWN. */
   down: z.array(z.int().min(0).nullable()),
 });
 export type ClusterHistory = z.infer<typeof clusterHistorySchema>;
 
-/** Events on a page at most, and unless it is asked for another number. */
+/** Maximum and default number of events on a page. */
 export const EVENTS_LIMIT_MAX = 1000;
 export const EVENTS_LIMIT_DEFAULT = 100;
 
@@ -41,9 +38,9 @@ export type EventPage = z.infer<typeof eventPageSchema>;
  */
 export const pastEventsSchema = z.object({
   events: z.array(clusterEventSchema),
-  /** Give it as `before` to read on; null at the end of what can be told. */
+  /** Pass as `before` for the next page; null if no older events are available. */
   nextBefore: z.int().min(1).nullable(),
-  /** Why the list ends here although more happened, and what to do; null when it does not, or all was told. */
+  /** Why older events are unavailable, and what to do; null if none are missing. */
   missing: z.string().nullable(),
 });
 export type PastEvents = z.infer<typeof pastEventsSchema>;

@@ -15,13 +15,13 @@ export const scoreTermSchema = z.object({
 });
 export type ScoreTerm = z.infer<typeof scoreTermSchema>;
 
-/** What a member becomes if nothing changes, and when at the latest. */
+/** The member's next status if nothing changes, and the latest time for it. */
 export const nextStatusSchema = z.object({ status: memberStatusSchema, atUnixMs: z.int().min(0) });
 export type NextStatus = z.infer<typeof nextStatusSchema>;
 
 /**
- * What the sum of the score's terms is multiplied by, because one thing alone is broken: `heartbeat`, `errors`,
- * `checks`, `moving` (the main loop stands still) or `served` (nobody can connect to it).
+ * A factor on the sum of the score's terms, caused by one severe fault: `heartbeat`, `errors`, `checks`, `moving` (the
+ * main loop is stalled) or `served` (nobody can connect to the member).
  */
 export const healthGateSchema = z.object({ factor: z.number().min(0).max(1), by: z.string() });
 export type HealthGate = z.infer<typeof healthGateSchema>;
@@ -36,10 +36,7 @@ export const memberStatusViewSchema = memberRecordSchema.omit({ v: true }).exten
   /** ISO 8601; the coordinator's wall clock when the last beat arrived. */
   lastHeartbeatTime: z.iso.datetime(),
   vitals: vitalsSchema.nullable(),
-  /**
-   * Whether the agent of this boot brought a token for its name, service and address. Absent where coordinators want no
-   * token.
-   */
+  /** Whether this incarnation presented a token for its name, service and address. Absent if none is required. */
   isAuthenticated: z.boolean().optional(),
   /** Null where time alone changes nothing. Absent where that is not known. */
   next: nextStatusSchema.nullable().optional(),
@@ -57,25 +54,19 @@ export const clusterStatusSchema = z.object({
   /** Log index and term that this answer stands for. */
   index: z.int().min(0),
   term: z.int().min(0),
-  /**
-   * How old the answer is: at a coordinator the time since it was last in touch with the group, at a gateway with a
-   * coordinator. Milliseconds.
-   */
+  /** Time since the last contact: of a coordinator with its group, of a gateway with a coordinator. Milliseconds. */
   ageMs: z.number().min(0),
-  /** How sure the answer is, as it was asked for. */
+  /** The requested read consistency. */
   consistency: consistencySchema.optional(),
   /** The coordinator that gave it. */
   servedBy: z.string().optional(),
-  /**
-   * True where the coordinator behind the answer listens beyond its own machine and wants no token: whoever reaches it can
-   * change members.
-   */
+  /** True if the coordinator listens beyond loopback and requires no token: whoever reaches it can change members. */
   isExposed: z.boolean().optional(),
-  /** `gossip`: a gateway has added what members told each other while it heard no quorum. */
+  /** `gossip`: the gateway added information from gossip while it had no contact with a quorum. */
   source: z.literal('gossip').optional(),
-  /** Brakes on verdicts that hold now. */
+  /** The active brakes. */
   brakes: z.array(brakeSchema).default([]),
-  /** Of the group of coordinators that counts `index`; one that is founded anew counts anew. Absent where there is none. */
+  /** The Raft group that `index` belongs to; a newly founded group restarts the count. Absent without a group. */
   clusterId: clusterIdSchema.nullable().optional(),
   membership: z.record(z.string(), memberStatusViewSchema),
 });
@@ -96,10 +87,7 @@ export const pulseSchema = memberStatusViewSchema.pick({
 });
 export type Pulse = z.infer<typeof pulseSchema>;
 
-/**
- * All brakes that hold now, and what happened to which of them (zone null: that of the cluster), where that is why it is
- * told.
- */
+/** All active brakes. `news` is the change that caused this message, if any (zone null: the whole cluster). */
 export const brakesMessageSchema = z.object({
   kind: z.literal('brakes'),
   index: z.int(),
@@ -122,7 +110,7 @@ export const removedMessageSchema = z.object({
  */
 export const watchMessageSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('snapshot'), status: clusterStatusSchema }),
-  /** `update` says in words what changed beside the status, when that is why it is told. */
+  /** `update` describes a change other than of the status. */
   z.object({
     kind: z.literal('member'),
     index: z.int(),

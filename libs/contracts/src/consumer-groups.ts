@@ -1,4 +1,4 @@
-/** What `GET /cluster/groups` answers: how each consumer group gets on. See `docs/consumers.md`. */
+/** The response of `GET /cluster/groups`: the progress of each consumer group. See `docs/consumers.md`. */
 import { z } from 'zod';
 import { nodeIdSchema } from './identity.js';
 
@@ -38,7 +38,7 @@ export const groupPartitionSchema = z.object({
 export type GroupPartition = z.infer<typeof groupPartitionSchema>;
 
 export const consumerGroupSchema = z.object({
-  /** Name in `groups.kafka`; null for a group that only its members tell of. */
+  /** Name in `groups.kafka`; null for a group known only from its members' reports. */
   kafka: z.string().nullable(),
   group: z.string(),
   ...progress,

@@ -1,4 +1,4 @@
-/** Bodies of the coordinator's HTTP API: what agents use beside the bus, and what operators tell it about members. */
+/** Bodies of the coordinator's HTTP API: agents' requests outside the bus, and operators' orders. */
 import { z } from 'zod';
 import { memberStatusViewSchema } from './cluster-status.js';
 import { incarnationSchema, nodeIdSchema } from './identity.js';

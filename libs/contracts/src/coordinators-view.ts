@@ -1,12 +1,12 @@
-/** What `GET /cluster/coordinators` answers: who agrees on the members, and how many of them may still fail. */
+/** The response of `GET /cluster/coordinators`: the coordinators, and how many of them may still fail. */
 import { z } from 'zod';
 import { RAFT_STATES } from './raft.js';
 
 export const coordinatorViewSchema = z.object({
   nodeId: z.string(),
   /**
-   * `silent`: it does not answer. `unknown`: whoever was asked does not hear it, because only a leader hears all. The
-   * others are states in the Raft group.
+   * A Raft state, or `silent` (does not answer), or `unknown` (not heard by the answering coordinator, because only the
+   * leader hears all).
    */
   state: z.enum([...RAFT_STATES, 'silent', 'unknown']),
   /** Whether it has a vote. */
@@ -25,11 +25,11 @@ export const coordinatorsViewSchema = z.object({
   leaderId: z.string().nullable(),
   term: z.int().min(0),
   hasQuorum: z.boolean(),
-  /** Coordinators that may fail now without anybody being unable to agree. */
+  /** How many more coordinators may fail without losing the quorum. */
   mayFail: z.int().min(0),
-  /** Whom this was learnt from; null where there are no coordinators, because the gateways keep the members themselves. */
+  /** The answering coordinator; null if there are none because gateways keep the membership themselves. */
   servedBy: z.string().nullable(),
-  /** By name. */
+  /** Sorted by node id. */
   coordinators: z.array(coordinatorViewSchema),
 });
 export type CoordinatorsView = z.infer<typeof coordinatorsViewSchema>;

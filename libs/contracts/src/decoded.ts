@@ -1,4 +1,4 @@
-/** What comes out of decoding bytes that somebody else wrote: never an exception, always a reason. */
+/** The result of decoding untrusted bytes: a value or a reason, never an exception. */
 import { z } from 'zod';
 import { BusError } from './message-bus.js';
 
@@ -18,7 +18,7 @@ export interface Format<T> {
   readonly name: string;
   readonly version: number;
   readonly schema: z.ZodType<T>;
-  /** A quick way for the values that are common: what the schema would give, or null to ask it. */
+  /** Fast path for common values. Returns what the schema would, or null to fall back to the schema. */
   readonly read?: (json: unknown) => T | null;
   /** Largest encoding that is accepted. Bytes. */
   readonly bytesMax: number;
@@ -27,10 +27,7 @@ export interface Format<T> {
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 const encoder = new TextEncoder();
 
-/**
- * JSON in UTF-8, fields in the order of the schema. Throws what no reader would take: a value against the schema, or
- * `BUS_RECORD_TOO_LARGE`.
- */
+/** Encodes as UTF-8 JSON, fields in schema order. Throws for an invalid value, or `BUS_RECORD_TOO_LARGE`. */
 export function encode<T>(format: Format<T>, value: T): Uint8Array {
   const bytes = encoder.encode(JSON.stringify(format.read?.(value) ?? format.schema.parse(value)));
   if (bytes.byteLength > format.bytesMax)

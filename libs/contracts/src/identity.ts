@@ -8,8 +8,8 @@ export const nodeIdSchema = z
   .regex(NODE_ID, 'must be 1-128 letters, digits, ".", "_" or "-", starting with a letter or digit');
 
 /**
- * Which boot of a node this is. A later boot has a greater number: milliseconds of wall time at boot times 1024,
- * plus a random number below 1024; a node that finds a greater one known of itself takes that plus one.
+ * Identifies one boot of a node; a later boot has a greater number. It is the wall time at boot in milliseconds times
+ * 1024, plus a random number below 1024. If a greater one is already known, the node takes that plus one.
  */
 export const incarnationSchema = z.int().min(1).max(Number.MAX_SAFE_INTEGER);
 

@@ -1,11 +1,11 @@
 /**
- * What can be told of JSON before it is parsed. A text that is nested without end costs the parser seconds and hundreds
- * of megabytes, and numbers of many digits come out of it as others.
+ * Scans JSON before parsing. Extreme nesting costs the parser seconds and hundreds of megabytes, and very long numbers
+ * lose precision.
  */
 
-/** Lists and objects within each other. Real documents have a handful of levels. */
+/** Maximum depth of arrays and objects. Real documents have a handful of levels. */
 export const JSON_NESTING_MAX = 100;
-/** Every whole number of so many digits is one that a double holds. */
+/** A double represents every integer of this many digits exactly. */
 const DIGITS_SAFE = 15;
 
 const QUOTE = 0x22;

@@ -1,8 +1,7 @@
 /**
- * The direct lane: one long-lived connection of an agent to one coordinator; an agent keeps one to each.
- *
- * Opened by an HTTP upgrade (`GET /cluster/lane`, `Upgrade: muster-lane`); from then on both sides write JSON, one
- * message a line. That the kernel closes it is news by itself: the process at its other end may be gone.
+ * The direct lane: a long-lived connection that an agent keeps to each coordinator. It opens with an HTTP upgrade (`GET
+ * /cluster/lane`, `Upgrade: muster-lane`); then both sides write one JSON message per line. A closed lane is evidence
+ * in itself: the process at the other end may be gone.
  */
 import { z } from 'zod';
 import { beatSchema } from './beat.js';
@@ -16,7 +15,7 @@ export const LANE_PROTOCOL = 'muster-lane';
 /** Longest line, its end included. Bytes. */
 export const LANE_LINE_BYTES_MAX = 160 * 1024;
 
-/** Whom to probe. Either address may be missing; when both are known, only both together refuse. */
+/** Whom to probe. Either address may be missing. With both, the result is `refused` only if both refuse. */
 export const probeTargetSchema = z.object({
   nodeId: nodeIdSchema,
   incarnation: incarnationSchema,
@@ -29,11 +28,11 @@ const v = z.literal(1);
 
 /** What an agent says. */
 export const agentMessageSchema = z.discriminatedUnion('kind', [
-  /** First of all, and again when the incarnation grew. */
+  /** The first message, repeated when the incarnation increases. */
   z.object({ v, kind: z.literal('hello'), nodeId: nodeIdSchema, incarnation: incarnationSchema }),
   /** Answered by `heard`. */
   z.object({ v, kind: z.literal('beat'), beat: beatSchema }),
-  /** What came of a `probe`. `lateMs`: how late the loop of the asker was meanwhile; a late one has no opinion. */
+  /** The result of a `probe`. `lateMs` is the prober's own event-loop delay; a late prober's timeouts are ignored. */
   z.object({
     v,
     kind: z.literal('probed'),
@@ -48,8 +47,8 @@ export type AgentMessage = z.infer<typeof agentMessageSchema>;
 /** What a coordinator says. */
 export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
   /**
-   * Answers `hello`, and is said again when another process of the node joins or ends. `isGone`: the process with the
-   * known incarnation left or failed, so that an older one that still runs may go on beyond it.
+   * Answers `hello`, and is repeated when another process of the node joins or ends. `isGone`: the known incarnation
+   * left or failed, so an older process that still runs may continue with a higher number.
    */
   z.object({
     v,
@@ -59,7 +58,7 @@ export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
     isGone: z.boolean().optional(),
   }),
   z.object({ v, kind: z.literal('heard'), seq: z.int().min(1), result: beatResultSchema }),
-  /** Please look at that member for us; answered by `probed` with the same id. */
+  /** Asks the agent to probe a member; answered by `probed` with the same id. */
   z.object({
     v,
     kind: z.literal('probe'),
@@ -68,8 +67,8 @@ export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
     timeLimitMs: z.int().min(10).max(10_000),
   }),
   /**
-   * An operator wants the node to take no new work, or takes that back. Sent after `welcome` as well, by every
-   * coordinator: the one with the greatest log index holds, so that a coordinator that lags behind takes nothing back.
+   * Starts or ends draining on an operator's order. Every coordinator also sends it after `welcome`. The message with
+   * the highest log index wins, so a lagging coordinator cannot undo an order.
    */
   z.object({
     v,

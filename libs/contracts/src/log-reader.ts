@@ -1,9 +1,6 @@
 /**
- * Reads log records as they really are several times as fast as the schema does, for those who write and store them by
- * the thousand.
- *
- * Says only "this is a log record" or "ask the schema", and gives what the schema would give: a property test holds it
- * to that.
+ * A fast path for decoding typical log records in bulk, several times as fast as the schema. Other values are left to
+ * the schema. A property test checks that every result equals the schema's.
  */
 import { SERVICE } from './patterns.js';
 import type { LogLevel, LogRecord } from './log-record.js';
@@ -18,7 +15,7 @@ const LEVELS: Readonly<Record<LogLevel, true>> = {
 };
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[1-8][0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/;
 
-/** The record that `json` is; null when that is not obvious. */
+/** Returns the record, or null if the schema must decide. */
 export function readLog(json: unknown): LogRecord | null {
   if (typeof json !== 'object' || json === null) return null;
   const { v, id, timeUnixMs, level, service, source, producerId, message, attributes } = json as Partial<LogRecord>;

@@ -1,4 +1,4 @@
-/** A log record: what producers take in or make up, and consumers store. Topic `logs.records`, key `source`. */
+/** A log record, which producers accept or generate and consumers store. Topic `logs.records`, key `source`. */
 import { z } from 'zod';
 import { decode, type Decoded, encode, type Format } from './decoded.js';
 import { serviceSchema } from './identity.js';
@@ -27,7 +27,7 @@ export type LogInput = z.infer<typeof logInputSchema>;
 
 export const logRecordSchema = z.object({
   v: z.literal(1),
-  /** Unique for ever: storing it twice stores it once. */
+  /** Globally unique, so that storing is idempotent. */
   id: z.uuid(),
   timeUnixMs: z.int().min(0),
   level: logLevelSchema,

@@ -35,7 +35,7 @@ export interface RecordBatch extends TopicPartition {
   readonly records: readonly BusRecord[];
   /** Offset that the next record of the partition will get. */
   readonly highWatermark: bigint;
-  /** True once the partition was taken away: stop, what you write may be written by another as well. */
+  /** True once the partition was revoked. Stop then: another consumer may process the same records. */
   isStale(): boolean;
   /** Keeps the group from giving the partition away during long work; cheap, call it between steps. */
   heartbeat(): Promise<void>;
@@ -87,11 +87,11 @@ export interface Subscription {
   close(): Promise<void>;
 }
 
-/** What the brokers do not let this process do. */
+/** An operation that the brokers deny to this process. */
 export interface BusRefusal {
   readonly action: 'create' | 'read' | 'write';
   readonly topic: string;
-  /** In words, with what to do. */
+  /** The cause and its remedy, for operators. */
   readonly reason: string;
 }
 

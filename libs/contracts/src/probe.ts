@@ -10,7 +10,7 @@ export const probeAnswerSchema = z.object({
   v: z.literal(1),
   nodeId: nodeIdSchema,
   incarnation: incarnationSchema,
-  /** How long the main loop has not moved. Milliseconds, >= 0. */
+  /** How long the main loop has been stalled. Milliseconds, >= 0. */
   mainLagMs: z.number().min(0),
 });
 export type ProbeAnswer = z.infer<typeof probeAnswerSchema>;
@@ -24,9 +24,11 @@ export const PROBE_ANSWER_FORMAT: Format<ProbeAnswer> = {
 export const decodeProbeAnswer = (json: unknown): Decoded<ProbeAnswer> => decodeJson(PROBE_ANSWER_FORMAT, json);
 
 /**
- * What a probe found. `answered`: the very process. `accepted`: the kernel took the connection and nobody answered: it
- * exists and does not run. `refused`: nobody listens there, or somebody else answers: that process is gone. `silent`:
- * nothing came back, which proves nothing alone.
+ * The result of a probe.
+ * - `answered`: the expected process answered.
+ * - `accepted`: the kernel accepted the connection but nothing answered, so the process exists and does not run.
+ * - `refused`: nothing listens there, or another process answered, so the process is gone.
+ * - `silent`: no response, which alone proves nothing.
  */
 export const PROBE_RESULTS = ['answered', 'accepted', 'refused', 'silent'] as const;
 export const probeResultSchema = z.enum(PROBE_RESULTS);

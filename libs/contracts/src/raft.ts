@@ -1,9 +1,6 @@
 /**
- * What coordinators tell each other and operators about their Raft group over HTTP: who they are, who belongs, who
- * wants to.
- *
- * `raftUrl` is `raft://host:port`, where a member's Raft port listens. Addresses are announced, never identity: that is
- * node id and store id.
+ * HTTP bodies about the Raft group, for coordinators and operators: identity, peers and joining. `raftUrl` is
+ * `raft://host:port`. A coordinator is identified by node id and store id, never by its address.
  */
 import { z } from 'zod';
 import { nodeIdSchema, urlSchema } from './identity.js';
@@ -11,10 +8,7 @@ import { nodeIdSchema, urlSchema } from './identity.js';
 const RAFT_URL = /^raft:\/\/(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/;
 export const raftUrlSchema = z.string().regex(RAFT_URL, 'must be raft://host:port').max(512);
 
-/**
- * Of what the members of a group agree on: it says which commands and rules hold. The first release reads version 1, and
- * says nothing of versions.
- */
+/** Determines which commands and rules apply. The first release supports version 1 and reports no version. */
 export const stateVersionSchema = z.int().min(1);
 
 /** Made when the data folder is made: a wiped disk is another member. */
@@ -37,12 +31,9 @@ export const raftPeerSchema = z.object({
   raftUrl: raftUrlSchema,
   /** False for a learner, which receives the log and has no vote. */
   voter: z.boolean(),
-  /** Highest entry that it is known to hold; null where only the leader knows. */
+  /** Highest entry that the peer is known to hold; null if only the leader knows it. */
   matchIndex: z.int().min(0).nullable(),
-  /**
-   * Time since its last word to whoever answers; null when it never spoke, or there is no connection between the two.
-   * Milliseconds.
-   */
+  /** Time since the peer's last message; null if there was none, or there is no connection to it. Milliseconds. */
   silentMs: z.number().min(0).nullable(),
   /** Round trip of a heartbeat, smoothed; null where only the leader knows. Milliseconds. */
   rttMs: z.number().min(0).nullable(),
@@ -57,7 +48,7 @@ export const raftStatusSchema = z.object({
   /** Null until the group is formed or joined. */
   clusterId: clusterIdSchema.nullable(),
   state: raftStateSchema,
-  /** In words, what is waited for or wrong; empty when all is well. */
+  /** What the coordinator waits for, or what is wrong; empty if all is well. */
   detail: z.string(),
   term: z.int().min(0),
   leaderId: nodeIdSchema.nullable(),
@@ -67,22 +58,22 @@ export const raftStatusSchema = z.object({
   snapshotIndex: z.int().min(0),
   hasQuorum: z.boolean(),
   /**
-   * How old what is known here may be: a leader's time since a majority answered, a follower's since its leader spoke;
-   * null when neither ever did. Milliseconds.
+   * Age of the local state: time since a majority answered (leader), or since the leader's last message (follower).
+   * Null before the first contact. Milliseconds.
    */
   contactAgeMs: z.number().min(0).nullable(),
   /** Members, ourselves among them, by node id. */
   peers: z.array(raftPeerSchema),
   /** Version of the agreed state, as far as it is known here. Absent: 1. */
   stateVersion: stateVersionSchema.optional(),
-  /** Highest version that whoever answers reads. Absent: 1. */
+  /** Highest state version that this coordinator supports. Absent: 1. */
   stateVersionMax: stateVersionSchema.optional(),
 });
 export type RaftStatus = z.infer<typeof raftStatusSchema>;
 
 /**
- * Members sorted by node id, with the addresses that they begin with. In a later round something is promised that an
- * earlier one excludes.
+ * The founding members, sorted by node id, with their initial addresses. A promise that conflicts with an earlier one
+ * has a later round.
  */
 export const foundingPromiseSchema = z.object({
   round: z.int().min(0),
@@ -115,21 +106,17 @@ export const raftIntroductionSchema = z.object({
   /** Coordinators that have to agree before a group is formed. Count. */
   expect: z.int().min(1).max(7),
   /**
-   * The first members with which we promise to found the group, and no others while they can; null while we do not see
-   * all of them.
+   * The only members with which we promise to found the group, as long as they still can; null until we see them all.
    */
   promise: foundingPromiseSchema.nullable(),
   leaderId: nodeIdSchema.nullable(),
   leaderHttpUrl: urlSchema.nullable(),
-  /** Highest version of the agreed state that it reads. Absent: 1. */
+  /** Highest state version that this coordinator supports. Absent: 1. */
   stateVersionMax: stateVersionSchema.optional(),
 });
 export type RaftIntroduction = z.infer<typeof raftIntroductionSchema>;
 
-/**
- * What `GET /raft/join-nonce` answers, in the words of the leader: what the next `POST /raft/join` is to be signed
- * over, good once and for seconds.
- */
+/** The response of `GET /raft/join-nonce`: the leader's nonce for signing a join. Valid once, for a few seconds. */
 export const raftJoinNonceSchema = z.object({ nonce: z.string().regex(/^[0-9a-z-]{16,160}$/) });
 export type RaftJoinNonce = z.infer<typeof raftJoinNonceSchema>;
 
@@ -151,10 +138,7 @@ export const raftJoinAnswerSchema = z.object({
 });
 export type RaftJoinAnswer = z.infer<typeof raftJoinAnswerSchema>;
 
-/**
- * How sure a reader wants to be: whatever is known here, what the leader knows, or nothing that anybody was told before
- * may be missing.
- */
+/** Read consistency: the local state, the leader's state, or a state that includes every acknowledged change. */
 export const CONSISTENCIES = ['stale', 'leader', 'linearizable'] as const;
 export const consistencySchema = z.enum(CONSISTENCIES);
 export type Consistency = z.infer<typeof consistencySchema>;
@@ -166,7 +150,7 @@ export const READ_HEADERS = {
   ageMs: 'x-muster-age-ms',
   servedBy: 'x-muster-served-by',
 } as const;
-/** On a request that a coordinator passed on for another: it is not passed on again. */
+/** Marks a forwarded request, which is never forwarded again. */
 export const FORWARDED_HEADER = 'x-muster-forwarded-by';
 export const SIGNATURE_HEADER = 'x-muster-signature';
 export const NONCE_HEADER = 'x-muster-nonce';
@@ -176,12 +160,12 @@ export const raftTransferSchema = z.strictObject({ to: nodeIdSchema.optional() }
 export const raftTransferAnswerSchema = z.object({
   from: nodeIdSchema,
   leaderId: nodeIdSchema,
-  /** From the request at the old leader to the word of the new one. Milliseconds. */
+  /** Time from the request at the old leader until the new leader is heard. Milliseconds. */
   tookMs: z.number().min(0),
 });
 export type RaftTransferAnswer = z.infer<typeof raftTransferAnswerSchema>;
 
-/** `POST /raft/upgrade`: the version that the agreed state shall have; by default the newest that the leader reads. */
+/** `POST /raft/upgrade`: the target state version; by default the newest that the leader supports. */
 export const raftUpgradeSchema = z.strictObject({ to: stateVersionSchema.optional() });
 export const raftUpgradeAnswerSchema = z.object({
   /** Version before; the same as `stateVersion` when there was nothing to do. */

@@ -25,15 +25,15 @@ export const evidenceClassSchema = z.enum(EVIDENCE_CLASSES);
 export type EvidenceClass = z.infer<typeof evidenceClassSchema>;
 
 export const probeSeenSchema = z.object({
-  /** Node id of who looked. */
+  /** Node id of the prober. */
   by: nodeIdSchema,
   result: probeResultSchema,
-  /** How long ago, from when it is told. Milliseconds. */
+  /** Age of the result when the evidence was collected. Milliseconds. */
   ageMs: z.number().min(0),
   mainLagMs: z.number().min(0),
 });
 
-/** Suspicion over a silence, as the window of gaps says it. */
+/** Phi at a given length of silence, computed from the recent gaps between beats. */
 export const phiPointSchema = z.object({ silenceMs: z.number().min(0), phi: z.number().min(0).max(300) });
 
 export const evidenceSchema = z.object({
@@ -78,12 +78,9 @@ export const whySchema = z.object({
   marks: z.array(memberMarkSchema),
   /** What is seen now; null for a member that this coordinator did not see. */
   now: evidenceSchema.nullable(),
-  /**
-   * Why a verdict that the evidence asks for is not given: our own doubt, the brake, damping; empty when none is
-   * withheld.
-   */
+  /** Why a verdict is withheld despite the evidence (self-check, brake, damping); empty if none is. */
   withheld: z.string(),
-  /** Whether this coordinator may judge the member: what it doubts about itself, empty when nothing. */
+  /** Why this coordinator cannot trust its own view of the member; empty if it can. */
   doubt: z.string(),
   /**
    * Partition of the heartbeats topic that carries its beats, and how long ago our own beat came through it; null when
@@ -99,18 +96,12 @@ export const whySchema = z.object({
   brake: z.string(),
   /** Author and reason of each mark, as far as the history reaches. Absent in answers that hold only evidence. */
   marked: z.array(z.object({ mark: memberMarkSchema, reason: z.string(), atUnixMs: z.int().min(0) })).optional(),
-  /**
-   * Of one that is JOINING: the beats in a row that it must show, and from when on at the earliest it is believed.
-   * Missing or null for all others.
-   */
+  /** Only for a JOINING member: the consecutive beats required, and the earliest time of admission. */
   admission: z
     .object({ beats: z.int().min(0), notBeforeUnixMs: z.int().min(0) })
     .nullable()
     .optional(),
-  /**
-   * Two processes that use this node id, as this coordinator saw them within the last 10 minutes. Missing or null: it
-   * saw one.
-   */
+  /** Two processes seen with this node id within the last 10 minutes. Missing or null if there was only one. */
   doubled: z
     .object({
       older: processSchema,
@@ -125,9 +116,8 @@ export const whySchema = z.object({
     .nullable()
     .optional(),
   /**
-   * Of one that is DOWN or LEFT: when it will be forgotten if all stays as it is. `others`: members of its service that
-   * have to be HEALTHY for it to count as replaced, which is sooner, and those that are; null where only time counts.
-   * Missing or null for all others.
+   * Only for a DOWN or LEFT member: when it will be forgotten if nothing changes. `others`: how many members of its
+   * service must be HEALTHY to forget it sooner as replaced, and how many are; null if only time counts.
    */
   forgetting: z
     .object({
