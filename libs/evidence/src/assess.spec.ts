@@ -1,4 +1,4 @@
-/** Who lost beats, or was proven gone, is not believed with the next beat. */
+/** A single beat does not restore a node that lost beats or was proved to be gone. */
 import { beatOf } from '../testing/fixtures.js';
 import { settled, until } from '../testing/settled.js';
 import type { World } from '../testing/world.js';
@@ -60,7 +60,7 @@ test('a paused node is trusted at once; one that lost beats must deliver 1.5 tim
 });
 
 test('one beat in five that is lost after an outage keeps a node out for no longer than a minute', () => {
-  // Nobody can look at it: then its beats are all there is.
+  // The node cannot be probed, so its beats are the only evidence.
   const world = settled({ nodes: 4, addressed: false });
   world.loses = ({ nodeId, seq }) => nodeId === 'n1' && seq % 5 === 0;
   const back = backAfterLosing(world, ['n1'], 100);
@@ -109,7 +109,7 @@ test('a suspect that beats and is not believed yet is suspected anew with its ne
   expect(world.nowMs - fromMs).toBeGreaterThanOrEqual(2450 + 750);
 });
 
-/** Every second and third beat is late enough to be asked about, and no look finds it; those in between come. */
+/** Makes the nodes lose every second beat and answer no probes. */
 function wear(world: World, nodeIds: readonly string[]): void {
   for (const nodeId of nodeIds) world.mutes.add(nodeId);
   world.loses = ({ nodeId, seq }) => nodeIds.includes(nodeId) && seq % 2 === 1;

@@ -1,6 +1,6 @@
 /**
- * Whether good news about a node is believed: compares what is found now with what the node did lately. Returns what to
- * propose, or why the evidence does not lead to a proposal yet; neither if nothing is to be changed.
+ * Decides whether to trust a node's recovery, by comparing the current finding with its recent history. Returns a
+ * proposal, or the reason why one is withheld, or neither if nothing needs to change.
  */
 import { isGone } from '@muster/membership';
 import { decide, type Proposal } from './decide.js';

@@ -25,12 +25,12 @@ export function receivedTogether(count: number): number {
   return count >= BITS ? ALL_RECEIVED : (1 << count) - 1;
 }
 
-/** After `sent` more heartbeats, of which `together` says, seen from the newest, which were received. */
+/** Shifts in `sent` newer heartbeats. `together` has a bit for each one received, the newest lowest. */
 export function withNewer(received: number, sent: number, together: number): number {
   return (sent < BITS ? received << sent : 0) | together;
 }
 
-/** After a late heartbeat that so many later ones have overtaken. */
+/** Records a late heartbeat that `overtakenBy` newer ones have overtaken. */
 export function withOlder(received: number, overtakenBy: number): number {
   return overtakenBy < BITS ? received | (1 << overtakenBy) : received;
 }

@@ -1,4 +1,4 @@
-/** When a brake is needed, and when it may end. Counts silent members at most once per step. */
+/** Decides when a brake is needed and when it may end. Caches the count of silent members for `CENSUS_MS`. */
 import type { Brake } from '@muster/contracts';
 import type { Member } from '@muster/membership';
 import type { AgreedView } from './rules.js';

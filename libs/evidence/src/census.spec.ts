@@ -83,6 +83,6 @@ test('a brake lets go when enough are back, and not because some were removed', 
   expect(mayRelease(brake, { ...area, all: 10 }, { removed: 0, fraction: 0.3 })).toBe(true);
   expect(mayRelease(brake, area, { removed: 1, fraction: 0.3 })).toBe(false);
   expect(mayRelease(brake, { silent: ['n1'], all: 2 }, { removed: 0, fraction: 0.3 })).toBe(true);
-  // Who fell silent later is not what this brake is about.
+  // Members that fell silent later do not count for this brake.
   expect(mayRelease(brake, { silent: ['n1', 'n7', 'n8', 'n9'], all: 10 }, { removed: 0, fraction: 0.3 })).toBe(true);
 });

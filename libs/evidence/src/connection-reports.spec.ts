@@ -1,4 +1,4 @@
-/** What gateways live through with a member counts: for how well it is, never for whether it is there. */
+/** Gateways' connection reports affect a member's health, never its liveness. */
 import { settled, until } from '../testing/settled.js';
 import type { World } from '../testing/world.js';
 

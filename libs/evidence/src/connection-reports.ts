@@ -31,7 +31,7 @@ export class ConnectionReports {
     return this.reports.size === 0;
   }
 
-  /** Gateways that report this process, and may have an opinion. */
+  /** The trusted gateways that report this process. */
   about(nodeId: string, incarnation: number, isTrusted: (by: string) => boolean): UnreachedBy[] {
     const found: UnreachedBy[] = [];
     for (const [by, unreached] of this.reports) {

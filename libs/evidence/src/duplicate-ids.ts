@@ -1,9 +1,8 @@
 /**
- * Finds node ids that two running processes share: the older one sends heartbeats after the newer one has begun.
- *
- * After a restart, the last heartbeats of the old process may arrive after the first ones of the new process. But on a way
- * on which the new process was heard before, a later heartbeat of the old one was sent later, and is proof. What was
- * counted outlasts both processes, because an old process may meet several newer ones. Decides nothing about membership.
+ * Detects node ids shared by two running processes: the older one still beats after the newer one has started. After a
+ * restart, old heartbeats may arrive after the first new ones. But on a path that already carried the new process, a
+ * later heartbeat of the old one was also sent later, which is proof. The count outlives both processes, because an old
+ * process may overlap several newer ones. Decides nothing about membership.
  */
 import type { Beat } from '@muster/contracts';
 import type { Now } from './input.js';
@@ -35,7 +34,7 @@ export interface DuplicateId {
   readonly detail: string;
 }
 
-/** The newer process, and the ways on which it was heard. */
+/** The newer process, and the paths on which it was heard. */
 type Newer = Pick<NodeFacts, 'nodeId' | 'incarnation' | 'profile' | 'partition' | 'isOnBus' | 'directAtMs'>;
 
 interface Kept {
@@ -60,7 +59,7 @@ export class DuplicateIds {
     if (beat.probeUrl !== null && beat.probeUrl === node.profile.probeUrl) return;
     const known = this.kept.get(node.nodeId);
     const before = known !== undefined && now.ms - known.last.ms < DUPLICATE_KEPT_MS ? known : undefined;
-    // The same heartbeat came on another way.
+    // The same heartbeat came by another path.
     if (before?.older.incarnation === beat.incarnation && beat.seq <= before.seq) return;
     const { intervalMs, seq } = beat;
     const latest = {
@@ -113,7 +112,7 @@ export class DuplicateIds {
   }
 }
 
-/** Whether the newer process was heard on that way before. */
+/** Whether the newer process was heard on that path before. */
 function isHeardThere({ partition, isOnBus, directAtMs }: Newer, by: number | null): boolean {
   return by === null ? directAtMs !== -Infinity : isOnBus && partition === by;
 }

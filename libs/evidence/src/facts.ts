@@ -118,7 +118,7 @@ export class Facts {
     return taken;
   }
 
-  /** A batch had new heartbeats, which proves the way on which it came. */
+  /** New heartbeats in a batch prove that its path works. */
   pathProven(lane: Lane, partition: number | null, nowMs: number): Unobserved | null {
     const unheard = this.reception.pathProven(lane, partition, nowMs);
     if (unheard !== null) this.excuse(nowMs, unheard.unobservedMs, unheard.partition);
@@ -165,7 +165,7 @@ export class Facts {
     const wasAway = input.lateMs > PROBER_LATE_MS_MAX || isDeaf || (isOwn && input.askedAtMs < this.resumedAtMs);
     const opinion = wasAway && (result === 'silent' || result === 'accepted') ? null : result;
     if (investigation !== undefined && isOwn) this.planNextProbe(investigation, opinion, nowMs);
-    // If we were away meanwhile, the answer may wait to be read.
+    // If we were stalled meanwhile, the answer may be waiting unread.
     if (!isOwn && result === null && input.askedAtMs >= this.resumedAtMs) investigation?.unanswered(by, nowMs);
     if (node?.incarnation !== input.incarnation || opinion === null) return false;
     if (opinion === 'answered' || (opinion === 'silent' && (isOwn || this.isTrusted(by))))
@@ -335,7 +335,7 @@ export class Facts {
     return Math.max(CONFIRM_INTERVALS * (this.nodes.detectors.rhythm(nodeId)?.intervalMs ?? 0), CONFIRM_MS_MIN);
   }
 
-  /** Whether that member may have an opinion about others: it is in service, and not late itself. */
+  /** Whether the member counts as a witness: it is in service, and not under investigation. */
   isTrusted(nodeId: string): boolean {
     if (this.investigations.has(nodeId)) return false;
     const status = this.options.membership.member(nodeId)?.record.status;
@@ -348,7 +348,7 @@ export class Facts {
     return this.forgotten.mayHaveEnded(node, this.nodes.detectors.rhythm(node.nodeId)?.intervalMs ?? 0, nowMs);
   }
 
-  /** Whether so many nodes lose heartbeats, of all or of its zone, that it is no fault of this one. */
+  /** Whether heartbeat loss is so widespread, in the cluster or the zone, that this node is not at fault. */
   isLossShared({ profile }: NodeFacts): boolean {
     return this.nodes.isLossWidespread(this.options.rules.brakeFraction, profile.zone);
   }

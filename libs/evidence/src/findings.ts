@@ -20,7 +20,7 @@ export function findingOf(node: NodeFacts, sight: Sight, facts: KnownFacts, opti
     : finding;
 }
 
-/** For how long its main loop has not moved, by its own word. Milliseconds; 0 while it moves. */
+/** How long the node's main loop has been stalled, by its own report. Milliseconds; 0 while it runs. */
 export function mainLoopStallMs({ mainLagMs, mainLagAtMs }: NodeFacts, nowMs: number): number {
   return mainLagMs < MAIN_LOOP_STALL_MS ? 0 : mainLagMs + Math.max(0, nowMs - mainLagAtMs);
 }

@@ -97,7 +97,7 @@ export class Investigation {
     return this.unansweredBy.keys();
   }
 
-  /** A sign of life: earlier results say nothing any more. */
+  /** A sign of life invalidates earlier probe results. */
   signOfLife(): void {
     this.opinionsBy.clear();
     this.provenGoneAtMs = null;

@@ -1,8 +1,7 @@
 /**
- * The open investigations, one per node that is late or whose lane was closed, and when each must be reviewed again.
- *
- * There may be thousands at once, so not every heartbeat, probe or deadline may visit them all. Reviews have a least
- * distance, and each visits only the investigations whose time has come.
+ * The open investigations, one per node that is late or whose lane was closed, and when to review each. There may be
+ * thousands, too many to visit on every heartbeat, probe or deadline. So reviews are a minimum time apart, and judge
+ * only the investigations that are due.
  */
 import { Investigation } from './investigation.js';
 import {
@@ -67,7 +66,9 @@ export class Investigations {
     this.noLaterThan(nextMs);
   }
 
-  /** Begins a review, and returns whom it concerns. Nodes that are proved gone always belong to it: they wait for each other. */
+  /**
+   * Starts a review and returns the nodes due. Crashed nodes are always included, because their verdicts are batched.
+   */
   startReview(nowMs: number): string[] {
     this.reviewedAtMs = nowMs;
     this.nextAtMs = Infinity;

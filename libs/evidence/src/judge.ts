@@ -21,11 +21,11 @@ export interface Evidence {
   readonly ownId: string;
   readonly sight: Sight;
   readonly investigation: KnownInvestigation | undefined;
-  /** Something else arrived on the way that the node uses, after its heartbeat was due. */
+  /** Other traffic arrived on the node's path after its heartbeat was due. */
   readonly wouldReceive: boolean;
   /** Why we might not hear the node, for people. */
   readonly doubt: string;
-  /** For how long its main loop has not moved, by its own word. Milliseconds; 0 while it moves. */
+  /** How long the node's main loop has been stalled, by its own report. Milliseconds; 0 while it runs. */
   readonly mainLoopStallMs: number;
   /** How long the whole process has stood still, if it does, as far as that counts. Milliseconds. */
   readonly stallMs: number;
@@ -41,7 +41,7 @@ export interface Evidence {
   readonly awaitedUntilMs: number;
   /** Witnesses that are well and did not answer: perhaps nobody can reach us. Count. */
   readonly countUnanswered: () => number;
-  /** Whether that member may have an opinion now. */
+  /** Whether the member counts as a witness now. */
   readonly isTrusted: (by: string) => boolean;
 }
 
@@ -130,7 +130,7 @@ function silent(evidence: Evidence, { failureTimeoutMs }: JudgeRules, nowMs: num
   return { ...finding, withheld: isAwaited ? AWAITED : null };
 }
 
-/** `counts`: witnesses that answered lately, those of them that may have an opinion, and that find the node silent. */
+/** `counts`: witnesses that answered recently, the trusted ones among them, and those that found the node silent. */
 function whyUnconfirmed(
   { sight, countUnanswered }: Evidence,
   own: Opinion | undefined,

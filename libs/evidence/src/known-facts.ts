@@ -1,7 +1,4 @@
-/**
- * The facts as those see them who judge, propose and explain: every question is allowed, and none changes anything. Only
- * `Facts` itself writes.
- */
+/** The read-only view of the facts, for code that judges, proposes and explains. Only `Facts` writes. */
 import type { DuplicateIds } from './duplicate-ids.js';
 import type { Facts } from './facts.js';
 import type { Investigation } from './investigation.js';

@@ -1,11 +1,11 @@
-/** What is said of a member's time that is left, against what becomes of it. */
+/** Compares a member's predicted next status with what really happens. */
 import { settled, until } from '../testing/settled.js';
 import { World } from '../testing/world.js';
 
 const next = (world: World, nodeId = 'n1') => world.observer.next(nodeId, world.now);
 
 test.each([
-  // Nobody else can look: silence counts late.
+  // Without witnesses, the verdict needs a longer silence.
   { mode: 'gone', options: { nodes: 2, lanes: false }, byMs: 600 },
   { mode: 'stopped', options: { nodes: 4 }, byMs: 600 },
   { mode: 'frozen', options: { nodes: 4, hungTimeoutMs: 20_000 }, byMs: 1500 },

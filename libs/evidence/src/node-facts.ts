@@ -28,7 +28,7 @@ export interface NodeFacts {
   /** Heartbeats that it must deliver without a gap since its last outage; 0 when it is not on probation. */
   readonly probationBeats: number;
   readonly probeHistory: ProbeHistory;
-  /** Its last heartbeat waited on a direct lane for longer than an interval: it shows the past. */
+  /** Its last heartbeat was delayed on a direct lane by more than an interval, so it is outdated. */
   readonly isDelayed: boolean;
   readonly lastBeatUnixMs: number;
   readonly joiningBeats: number;
@@ -44,7 +44,7 @@ export interface NodeFacts {
   readonly unserved: string;
   /** When it was suspected, while it is; Infinity otherwise. */
   readonly suspectedAtMs: number;
-  /** For how long its main loop had not moved, by its own word, and when it said so. */
+  /** The main-loop stall that the node last reported, and when. */
   readonly mainLagMs: number;
   readonly mainLagAtMs: number;
   /** Partition that carries its heartbeats; -1 while that is unknown. */
@@ -57,7 +57,7 @@ export interface NodeFacts {
   readonly hadLane: boolean;
   /** Since when it answers probes while its heartbeats are missing; Infinity when it does not. */
   readonly answeringSinceMs: number;
-  /** It answered a probe once, so a refused connection is news. */
+  /** It has answered a probe before, so a refused connection is evidence. */
   readonly isProbeable: boolean;
   /** Its sequence number when it was proved to be gone; 0 when it was not. */
   readonly crashedSeq: number;

@@ -4,7 +4,7 @@ import { beatOf, T0 } from '../testing/fixtures.js';
 import type { WritableFacts } from './node-facts.js';
 import { NodeTable } from './node-table.js';
 
-/** Node `n1` after those beats, `1` came and `.` was lost, and so many looks in vain; it answered a probe before. */
+/** Node `n1` after these beats (`1` received, `.` lost) and `looks` failed probes. It answered one before. */
 function seen(
   beats: string,
   looks: number,

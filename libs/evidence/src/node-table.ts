@@ -94,7 +94,7 @@ export class NodeTable {
     const node = isNew ? this.begin(beat, beat.state, 'HEALTHY', now) : before;
     const wasWatched = !isNew && this.detectors.has(nodeId);
     if (!wasWatched) this.detectors.watch(nodeId, { intervalMs: beat.intervalMs, nowMs: now.ms });
-    // Some may have come before on another way; no more are new than were sent.
+    // Some may be duplicates from another path, so the count is capped by the number sent.
     node.joiningBeats += isNew ? arrivedCount : Math.min(arrivedCount, beat.seq - node.seq);
     this.noteReceived(node, beat, came, now.ms);
     node.seq = beat.seq;

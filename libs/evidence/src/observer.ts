@@ -360,7 +360,7 @@ export class Observer {
     return weakness === '' ? '' : `: ${weakness}`.slice(0, WEAKNESS_LENGTH_MAX);
   }
 
-  /** Forgets silent strangers, and proposes to remove members that have been gone for long. */
+  /** Forgets silent non-members, and proposes to remove members that have long been gone. */
   private reap(now: Now): void {
     this.reapedAtMs = now.ms;
     this.facts.duplicateIds.forgetOld(now.ms);

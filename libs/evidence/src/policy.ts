@@ -38,7 +38,7 @@ export const WIDESPREAD_ZONE_SHARE = 0.5;
  * is away for as long as it is there would come and go for ever.
  */
 export const PROBATION_PER_LOSS = 1.5;
-/** The least and the most that probation asks for: as time, and within which numbers of heartbeats. */
+/** Minimum and maximum length of probation: a time, clamped to a range of heartbeats. */
 export const PROBATION_LEAST = { ms: 5000, beats: [2, 5] } as const;
 export const PROBATION_MOST = { ms: 30_000, beats: [2, 30] } as const;
 /** After a suspicion for a lossy path, the next few heartbeats say little. Count. */
@@ -51,7 +51,7 @@ export const PROBATION_MS_MAX = 60_000;
 /** Results that are remembered of each node, and needed to say anything. Count. */
 export const PROBES_KEPT = 12;
 export const PROBES_NEEDED = 9;
-/** Older results are about another time. Milliseconds. */
+/** Older results are discarded. Milliseconds. */
 export const PROBES_FRESH_MS = 10_000;
 /** With a smaller share of answers, the path to the node is lossy. A path that loses half lets more through. */
 export const ANSWERED_SHARE_MIN = 0.25;
@@ -71,14 +71,14 @@ export const MAIN_LOOP_STALL_MS = 700;
 export const REFUSALS_OF_ONE = 2;
 /** Our own probes that must be silent in a row before silence counts early. Count. */
 export const OWN_SILENT_PROBES = 2;
-/** What other members found longer ago says nothing about now. Milliseconds. */
+/** Older results from witnesses are ignored. Milliseconds. */
 export const OPINION_MS_MAX = 5000;
 /** How long a suspicion must last before silence is confirmed: nearly an interval, in which a heartbeat may come. */
 export const CONFIRM_INTERVALS = 0.75;
 export const CONFIRM_MS_MIN = 750;
-/** When the prober was so late itself, a missing answer says nothing. Milliseconds. */
+/** A missing answer is ignored if the prober's own loop was later than this. Milliseconds. */
 export const PROBER_LATE_MS_MAX = 250;
-/** When nothing at all reached us from so long before our probe until its end, the silence is ours. Milliseconds. */
+/** A missing answer is ignored if we received nothing from this long before our probe until its end. Milliseconds. */
 export const DEAF_MS = 250;
 /** A closed lane is investigated for so long although heartbeats arrive: they may have been sent before. Milliseconds. */
 export const CLOSED_LANE_MS = 3000;
@@ -89,11 +89,11 @@ export const CLOSED_LANE_MS = 3000;
 export const PROBE_AFTER_REFUSAL_MS = 100;
 export const PROBE_AFTER_SILENCE_MS = 200;
 export const PROBE_AFTER_ANSWER_MS = 1000;
-/** The same when we were away ourselves, and the probe told nothing. Milliseconds. */
+/** The same after a probe that was inconclusive because we were stalled. Milliseconds. */
 export const PROBE_AFTER_NOTHING_MS = 50;
-/** From this round on there is no hurry any more, and longer times apply. */
+/** From this round on, probes back off to the longer pauses. */
 export const PROBE_HURRY_ROUNDS = 6;
-/** Answers of a round are awaited for so long after their limit; less than until the next round. Milliseconds. */
+/** Grace period for answers after a round's time limit; shorter than the pause between rounds. Milliseconds. */
 export const ANSWERS_LATE_MS = 150;
 /** Members that probe beside us: in the first round, and in later ones. Count. */
 export const WITNESSES_FIRST = 2;
@@ -120,7 +120,7 @@ export const FIRST_PROBE_AGAIN_MS = 60_000;
 
 // ---- Investigations: thousands at a time must not block the loop ----
 
-/** So many are all reviewed each time: it costs nothing, and results about one may matter for another. Count. */
+/** Up to this many investigations, all are reviewed each time: it is cheap, and one result may affect another. */
 export const REVIEW_ALL_MAX = 32;
 /** Beyond that, time until an investigation is reviewed without news: for each further one, and at most. Milliseconds. */
 export const REVIEW_MS_EACH = 0.25;
@@ -166,10 +166,10 @@ export const FORGOTTEN_KEPT_MS = 600_000;
 
 // ---- Two processes with one node id ----
 
-/** Heartbeats of the older process after those of the newer one, and over how long, that are proof. */
+/** Proof needs this many heartbeats of the older process after the newer one's, spread over this time. */
 export const DUPLICATE_BEATS_MIN = 3;
 export const DUPLICATE_MS_MIN = 2000;
-/** Without more of them it is forgotten after this time; while it lasts, it is reported so often. Milliseconds. */
+/** How long a duplicate is kept after its last heartbeat, and how often it is reported. Milliseconds. */
 export const DUPLICATE_KEPT_MS = 10 * 60_000;
 export const DUPLICATE_REPORT_MS = 10 * 60_000;
 /** An older process that was not heard for so long may have ended. */

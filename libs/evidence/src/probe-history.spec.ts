@@ -8,7 +8,7 @@ import {
   NO_PROBES,
 } from './probe-history.js';
 
-/** `1` answered, `.` silent, `|` a beat came and the next look is about a new question; a look every 200 ms. */
+/** `1` answered, `.` silent, `|` a beat came, so a new investigation begins. One probe every 200 ms. */
 function play(looks: string): { readonly looks: ProbeHistory; readonly nowMs: number } {
   let [after, nowMs, isAnotherTime] = [NO_PROBES, 0, true];
   for (const look of looks) {

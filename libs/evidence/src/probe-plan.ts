@@ -1,6 +1,6 @@
 /**
- * Whom to probe, by whom, and when next. Nodes under investigation take fair turns. Each new member is probed once at its
- * beginning, so that a later refusal is known to be news.
+ * Plans whom to probe, by whom, and when. Nodes under investigation take fair turns. Each new member is probed when it
+ * joins, so that a later refusal counts as evidence.
  */
 import type { ProbeResult } from '@muster/contracts';
 import type { Profile } from '@muster/membership';

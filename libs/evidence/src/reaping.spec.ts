@@ -1,4 +1,4 @@
-/** When the observer that leads has members forgotten. */
+/** When the leader proposes to forget members. */
 import { settled, until } from '../testing/settled.js';
 
 const MINUTE_MS = 60_000;

@@ -29,7 +29,7 @@ export class Reception {
     this.isBusUp = isUp;
   }
 
-  /** New heartbeats came on that way. Returns what was not heard there until now; null if nothing was missed. */
+  /** Records new heartbeats on a path. Returns the time for which it was unobserved; null if there was none. */
   pathProven(lane: Lane, partition: number | null, nowMs: number): Unheard | null {
     if (lane === 'direct' || lane === 'http') this.directAtMs = nowMs;
     if (lane !== 'bus' || partition === null) return null;
@@ -52,7 +52,7 @@ export class Reception {
           (this.selfCheck.awayMs(nowMs) > 0 ? 'this coordinator did not run' : '');
   }
 
-  /** Whether something sent after `dueAtMs` reached us on the way that the node uses. */
+  /** Whether something sent after `dueAtMs` reached us on the node's path. */
   wouldReceive(node: NodeFacts, dueAtMs: number, nowMs: number): boolean {
     if (this.selfCheck.awayMs(nowMs) > 0) return false;
     const provenAtMs =

@@ -1,6 +1,6 @@
 /**
- * When to propose again what the agreed state rejected: after a growing time, and not at every review. A refusal counts
- * only while the agreed record is the same and, for a verdict, while no newer heartbeat came. The reason does not matter.
+ * Exponential back-off for proposals that the agreed state rejected, for whatever reason. It applies only while the
+ * agreed record is unchanged and, for a verdict, while no newer heartbeat came.
  */
 import type { Member, SingleCommand } from '@muster/membership';
 import { REFUSED_MS_MAX, REFUSED_MS_MIN } from './policy.js';

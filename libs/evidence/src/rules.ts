@@ -30,7 +30,7 @@ export interface ObserverOptions {
   readonly score: ScoreConfig;
   /** Interval of our own heartbeats, which is also assumed of members that were not heard yet. Milliseconds. */
   readonly intervalMs: number;
-  /** Partition that will carry the heartbeats of a node; null if that is unknown. Default: it is. */
+  /** Partition that will carry the heartbeats of a node; null if unknown, which is the default. */
   readonly partitionOf?: ((nodeId: string) => number | null) | undefined;
   /** Why a member has a low score, in words that are stored with the change. Default: only the score is stored. */
   readonly describeTrouble?: ((reading: Pick<Pulse, 'healthTerms' | 'vitals'>) => string) | undefined;

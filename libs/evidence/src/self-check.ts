@@ -131,7 +131,7 @@ export class SelfCheck {
   reason(nowMs: number, partition?: number): string {
     if (this.partitions.size === 0)
       return 'no beat has reached this coordinator through the bus yet: it judges nobody by silence';
-    // Asked about every node that is not well, and hardly ever in doubt.
+    // Fast path: this runs for every unhealthy node, and its partition is rarely blind.
     if (partition !== undefined && !(this.partitions.has(partition) && this.isBlind(partition, nowMs))) return '';
     const blind = [...this.partitions.keys()].filter(
       (it) => (partition === undefined || it === partition) && this.isBlind(it, nowMs),

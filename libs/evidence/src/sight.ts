@@ -66,7 +66,7 @@ export const WITHHELD_CAUSES = ['blind', 'unconfirmed', 'brake', 'damped', 'foll
 export interface Withheld {
   readonly cause: (typeof WITHHELD_CAUSES)[number];
   readonly detail: string;
-  /** Every verdict waits for this for a while: worth showing, not worth a line of log. */
+  /** A normal wait that every verdict goes through: shown, but not logged. */
   readonly isRoutine?: true;
 }
 

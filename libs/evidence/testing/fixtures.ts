@@ -1,4 +1,4 @@
-/** Members, sights and beats for tests: each with one thing said, the rest filled in. */
+/** Members, sights and beats for tests, with defaults that can be overridden. */
 import type { Beat, MemberStatus } from '@muster/contracts';
 import type { Member, Profile } from '@muster/membership';
 import type { Sight } from '../src/sight.js';

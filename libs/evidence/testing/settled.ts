@@ -1,7 +1,7 @@
 /** Worlds in which everybody is well, to be disturbed by a test. */
 import { World, type WorldOptions } from './world.js';
 
-/** A settled world, told anew from then on. */
+/** A world in which all members are HEALTHY, with its recorded output cleared. */
 export function settled(options: WorldOptions): World {
   const world = new World(options);
   world.runUntil(40_000);

@@ -31,7 +31,7 @@ export interface WorldOptions {
   readonly brakeFraction?: number;
   readonly flap?: MembershipSettings['flap'];
   readonly lanes?: boolean;
-  /** Whether members announce where they can be looked at. */
+  /** Whether members announce a probe address. */
   readonly addressed?: boolean;
 }
 
