@@ -1,26 +1,20 @@
-/** Settings of the detector, and how those of the whole follow from the few that people set. */
+/** The detector's settings, and how they derive from the few that users configure. */
 
 export interface DetectorConfig {
   /** Suspicion at which silence counts as suspect. φ, > 0. Default 8. Higher is later and surer. */
   readonly phiThreshold: number;
-  /**
-   * Silence that is always forgiven on top of the mean gap, in intervals of the sender. Ratio, >= 0. Default 1: one
-   * lost beat.
-   */
+  /** Silence tolerated on top of the mean gap, in sender intervals. Ratio, >= 0. Default 1: one lost beat. */
   readonly pauseIntervals: number;
-  /** The same in time: a process may pause that long, however often it beats. Milliseconds, >= 0. Default 1000. */
+  /** Lower bound of that tolerance, whatever the interval. Milliseconds, >= 0. Default 1000. */
   readonly pauseMsMin: number;
   /**
-   * Silence beyond the mean gap that is worth a look, in intervals of the sender. Ratio, > 0. Default 0.35. Lower
-   * probes more often in vain.
+   * Silence beyond the mean gap that triggers a probe, in sender intervals. Ratio, > 0. Default 0.35. Lower values
+   * cause more needless probes.
    */
   readonly lateIntervals: number;
-  /**
-   * Least deviation believed in, in intervals of the sender, so that a perfectly regular peer may still hiccup. Ratio,
-   * > 0. Default 0.1.
-   */
+  /** Minimum assumed deviation, in sender intervals, so that a regular peer may hiccup. Ratio, > 0. Default 0.1. */
   readonly deviationIntervalsMin: number;
-  /** Least deviation believed in whatever the interval. Milliseconds, > 0. Default 20. */
+  /** Minimum assumed deviation, whatever the interval. Milliseconds, > 0. Default 20. */
   readonly deviationMsMin: number;
   /** Longer gaps are learnt as this many intervals. Ratio, 1..3.9. Default 3. */
   readonly gapIntervalsMax: number;
@@ -28,7 +22,7 @@ export interface DetectorConfig {
   readonly windowSize: number;
   /** Cap of the adaptive deadline: whatever was learnt, longer silence is suspect. Milliseconds. Default 6000. */
   readonly suspectMsMax: number;
-  /** Observed silence that is a verdict. Milliseconds, > `suspectMsMax`. Default 12000. */
+  /** Observed silence that suffices for a verdict. Milliseconds, > `suspectMsMax`. Default 12000. */
   readonly silentMs: number;
   /** How far that limit may move for a node that beats slowly. Milliseconds, >= `silentMs`. Default 14250. */
   readonly silentMsMax: number;
@@ -41,7 +35,7 @@ export type DetectorPreset = 'local' | 'lan' | 'wan';
  * Share of `failure.timeoutMs` after which a silent node is given up: the rest is for committing and publishing that.
  */
 const SILENT_SHARE = 0.8;
-/** What of that rest may be spent on waiting for one more beat. */
+/** The share to which that limit may grow in order to wait for one more beat. */
 const SILENT_SHARE_MAX = 0.95;
 /** Share of `failure.timeoutMs` that caps the adaptive deadline. */
 const SUSPECT_SHARE = 0.4;
@@ -49,7 +43,7 @@ const SUSPECT_SHARE = 0.4;
 type Patience = Pick<DetectorConfig, 'pauseIntervals' | 'pauseMsMin' | 'lateIntervals'>;
 
 const PATIENCE: Readonly<Record<DetectorPreset, Patience>> = {
-  // One machine: no network, but a busy scheduler and a collector of garbage.
+  // One machine: no network, but scheduling delays and garbage collection.
   local: { pauseIntervals: 1, pauseMsMin: 400, lateIntervals: 0.35 },
   // One site: a second forgives a TCP retransmission, a leader change of the bus, a full collection of a large heap.
   lan: { pauseIntervals: 1, pauseMsMin: 1000, lateIntervals: 0.35 },

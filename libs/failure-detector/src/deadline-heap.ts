@@ -1,9 +1,7 @@
 /**
- * The slots in the order in which they must be looked at: a binary heap over columns.
- *
- * A time held here may be earlier than the true deadline, never later: a beat only writes its node's columns, and the
- * slot is moved back when its time comes. So beats do not touch the heap, and nobody passes over all nodes to find the
- * earliest.
+ * A binary heap of slots by deadline, stored in columns. A stored time may be earlier than the true deadline, never
+ * later: a beat only updates its node's columns, and the slot is rescheduled when its time comes. So beats rarely touch
+ * the heap, and finding the earliest deadline needs no scan.
  */
 import { grown } from './grown.js';
 
@@ -28,7 +26,7 @@ export class DeadlineHeap {
     return this.size === 0 ? ABSENT : this.order[0]!;
   }
 
-  /** When the slot is to be looked at. Infinity: not by itself. */
+  /** When the slot is due. Infinity: no deadline. */
   dueMs(slot: number): number {
     return this.atMs[slot]!;
   }

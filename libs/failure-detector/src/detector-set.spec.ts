@@ -279,7 +279,7 @@ describe('a beat that waited in a queue', () => {
       expect(set.reading('a', seq * 1000 + 60_000)?.silenceMs).toBeLessThanOrEqual(2523 / 2);
     }
     expect([...new Set(before.slice(1, 24))]).toEqual(['late']);
-    // What always takes a minute is taken for the length of the way in the end.
+    // A constant delay of a minute eventually counts as the normal latency.
     expect([...new Set(before.slice(65))]).toEqual(['alive']);
   });
 

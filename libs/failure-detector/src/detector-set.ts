@@ -1,14 +1,14 @@
 /**
- * The detectors of all nodes: beats in; stages, φ and one answer to "when must I look next?" out.
+ * The failure detectors of all nodes: takes beats, and returns stages, φ and the next deadline. Evidence other than
+ * silence is left to the caller.
  *
- * Gaps are measured on the sender's clock, silence on ours (`nowMs`, monotonic), from when the beat was made as far as
- * can be told. Time that we did not observe (loop stopped, bus away) is excused, for all nodes or for those of one
- * heartbeat partition. There are two measures of silence. Suspicion starts anew after a real absence of ours; the long
- * limit only leaves out what was not observed, so that an observer that is often away still comes to a verdict.
+ * Gaps are measured on the sender's clock. Silence is measured on ours (`nowMs`, monotonic), from the estimated send
+ * time of the beat. Unobserved time (stalled loop, bus outage) is excused, for all nodes or for one partition.
+ * Suspicion restarts after a long absence of the observer. The verdict limit only skips the unobserved time, so an
+ * observer that is often absent still reaches a verdict.
  *
- * Knows silence only: other evidence is the caller's business. A node is a slot in columns of numbers: a beat allocates
- * nothing, moves nothing and passes over nobody. Where `nowMs` is said to go forward only, a later call must not name
- * an earlier time.
+ * A node is a slot in numeric columns: a beat allocates, moves and scans nothing. Where `nowMs` "goes forward only", it
+ * must not decrease between calls.
  */
 import type { Beat } from '@muster/contracts';
 import type { DetectorConfig } from './config.js';
@@ -17,13 +17,13 @@ import { grown } from './grown.js';
 import { LeastDelays } from './least-delays.js';
 import { Rhythms } from './rhythms.js';
 
-/** `late`: worth a look, no more. `overdue`: past the φ deadline. `silent`: silent for so long that it is a verdict. */
+/** `late`: worth a probe. `overdue`: past the φ deadline. `silent`: past the limit for a verdict. */
 export type Stage = 'alive' | 'late' | 'overdue' | 'silent';
 
 export type BeatTiming = Pick<Beat, 'seq' | 'sentMonoMs' | 'intervalMs'>;
 
 export interface Reading {
-  /** By the last sign of life, be it a beat or an answer. */
+  /** Based on the last sign of life: a beat or an answered probe. */
   readonly stage: Stage;
   /** Suspicion from the absence of beats. 0..300, for display. */
   readonly phi: number;
@@ -31,12 +31,12 @@ export interface Reading {
   readonly silenceMs: number;
   /** 0 is a perfect rhythm. */
   readonly irregularity: number;
-  /** No beat for so long that it is worth a look, or suspect, even if the node answers otherwise. */
+  /** Whether the beat is late, or overdue, even if the node answers probes. */
   readonly isBeatLate: boolean;
   readonly isBeatOverdue: boolean;
 }
 
-/** What is believed of a node's rhythm, for people. Milliseconds. */
+/** A node's estimated rhythm and the resulting deadlines. Milliseconds. */
 export interface Rhythm {
   readonly intervalMs: number;
   readonly gapMeanMs: number;
@@ -47,8 +47,8 @@ export interface Rhythm {
 }
 
 /**
- * A beat is dated back by at most this share of the patience: however far behind we are with reading, a node is not
- * suspect while its beats come.
+ * A beat is backdated by at most this share of the suspicion deadline, so that consumer lag cannot make a node suspect
+ * while its beats arrive.
  */
 const QUEUED_SHARE_MAX = 0.5;
 const UNKNOWN_PARTITION = -1;
@@ -60,15 +60,15 @@ const SENT = 1;
 const BEAT = 2;
 /** When the last sign of life was given; suspicion counts from here. */
 const HEARD = 3;
-/** The same for the long limit: moved by what was not observed and no more. Never after `HEARD`. */
+/** The same for the verdict limit, moved only by unobserved time. Never after `HEARD`. */
 const OBSERVED = 4;
-/** How much longer than the fastest of late the last beat was under way. */
+/** The delay of the last beat beyond the shortest recent delay. */
 const UNDERWAY = 5;
 const STRIDE = 6;
 
 export class DetectorSet {
   private readonly slots = new Map<string, number>();
-  /** The node that was asked about last, and where it is: most questions about one node come together. */
+  /** Caches the last lookup, because calls about one node usually come together. */
   private lastNodeId = '';
   private lastSlot: number | undefined;
   private readonly nodeIds: string[] = [];
@@ -78,7 +78,7 @@ export class DetectorSet {
   private readonly due = new DeadlineHeap();
   private columns = new Float64Array(0);
   private partitions = new Int32Array(0);
-  /** Slots that were found late, and where each stands in that list. Some beat again since. */
+  /** Slots found late, and the position of each in that list. Some may have sent a beat since. */
   private readonly lateSlots: number[] = [];
   private latePlace = new Int32Array(0);
 
@@ -86,7 +86,7 @@ export class DetectorSet {
     this.rhythms = new Rhythms(config);
   }
 
-  /** Watches a node from now on, as if it was heard just now, with nothing learnt; what was known of it is gone. */
+  /** Starts watching a node as if it was just heard. Discards what was learnt about it before. */
   watch(nodeId: string, start: { readonly intervalMs: number; readonly nowMs: number }): void {
     const slot = this.slotOf(nodeId) ?? this.take(nodeId);
     this.columns.fill(start.nowMs, slot * STRIDE, (slot + 1) * STRIDE);
@@ -99,9 +99,9 @@ export class DetectorSet {
   }
 
   /**
-   * Notes the newest of the beats of one node that arrived together; `arrivedCount` of them are new, and share the gap
-   * since the last. `partition` is the heartbeat partition it came by; without one, what is known stays. False when the
-   * node is not watched or the beat is not newer than what is known: then nothing changes.
+   * Records a node's newest beat in a batch. The gap since the last one is divided among `arrivedCount` new beats.
+   * Without `partition`, the known partition stays. Returns false, and changes nothing, if the node is not watched or
+   * the beat is not new.
    */
   heartbeat(nodeId: string, beat: BeatTiming, arrivedCount: number, nowMs: number, partition?: number): boolean {
     const slot = this.slotOf(nodeId);
@@ -112,7 +112,7 @@ export class DetectorSet {
     if (beat.seq <= lastSeq) return false;
     const sentGapMs = beat.sentMonoMs - columns[at + SENT]!;
     if (beat.intervalMs !== rhythms.intervalMs(slot)) rhythms.seed(slot, beat.intervalMs);
-    // A beat that came before by another lane may be counted again, but no more beats are new than were made.
+    // `arrivedCount` may include duplicates from another lane, so it is capped by the number of beats sent.
     else if (lastSeq > 0) rhythms.learn(slot, sentGapMs / Math.min(Math.max(1, arrivedCount), beat.seq - lastSeq));
     if (lastSeq > 0 && sentGapMs < 0) this.delays.clear(slot);
     columns[at + UNDERWAY] = this.delays.note(slot, nowMs - beat.sentMonoMs);
@@ -126,7 +126,7 @@ export class DetectorSet {
     return true;
   }
 
-  /** Notes a sign of life that is not a beat, such as an answered probe: ends the silence, teaches nothing. */
+  /** Records a sign of life other than a beat, such as an answered probe. Ends the silence, but adds no gap. */
   answered(nodeId: string, nowMs: number): void {
     const slot = this.slotOf(nodeId);
     if (slot === undefined) return;
@@ -147,10 +147,9 @@ export class DetectorSet {
   }
 
   /**
-   * Tells that the last `unobservedMs` before `nowMs` were not observed, and were not excused yet. Absences from
-   * `graceFromMs` on give a full deadline from now; shorter ones move deadlines by their length, and neither gives more
-   * than that. With a `partition`, only nodes that beat through it were not observed, and those of whom that is not
-   * known. One pass over the nodes.
+   * Excuses the last `unobservedMs` before `nowMs`, which must not have been excused before. An absence of at least
+   * `graceFromMs` gives a full deadline from now. A shorter one moves deadlines by its length, to a full deadline at
+   * most. With `partition`, only nodes on that or an unknown partition are affected. Visits every node.
    */
   excuse(nowMs: number, unobservedMs: number, graceFromMs: number, partition?: number): void {
     if (!(unobservedMs > 0)) return;
@@ -189,8 +188,7 @@ export class DetectorSet {
   }
 
   /**
-   * Nodes whose beats are late, whether or not they answer otherwise. Costs as much as there are. `nowMs` goes forward
-   * only.
+   * Nodes whose beats are late, even if they answer probes. Cost grows with their number. `nowMs` goes forward only.
    */
   late(nowMs: number): string[] {
     this.findLate(nowMs);
@@ -208,7 +206,7 @@ export class DetectorSet {
     return this.late(nowMs).filter((nodeId) => this.isBeatOverdue(this.slotOf(nodeId)!, nowMs));
   }
 
-  /** By the last sign of life, be it a beat or an answer; null for a node that is not watched. */
+  /** The stage by the last beat or answered probe; null for a node that is not watched. */
   stage(nodeId: string, nowMs: number): Stage | null {
     const slot = this.slotOf(nodeId);
     return slot === undefined ? null : this.stageOf(slot, nowMs);
@@ -234,16 +232,12 @@ export class DetectorSet {
     };
   }
 
-  /**
-   * How much longer than usual its last beat was under way, as far as can be told. Milliseconds; 0 for a node that is
-   * not watched.
-   */
+  /** The estimated extra delay of the node's last beat. Milliseconds; 0 for a node that is not watched. */
   underwayMs(nodeId: string): number {
     const slot = this.slotOf(nodeId);
     return slot === undefined ? 0 : this.columns[slot * STRIDE + UNDERWAY]!;
   }
 
-  /** What is believed of a node's rhythm, for people. */
   rhythm(nodeId: string): Rhythm | null {
     const slot = this.slotOf(nodeId);
     if (slot === undefined) return null;
@@ -317,10 +311,7 @@ export class DetectorSet {
     return nowMs >= heardMs + this.rhythms.lateAfterMs(slot) ? 'late' : 'alive';
   }
 
-  /**
-   * After an absence of ours a node has a full deadline to be heard, even if it was silent for nearly long enough
-   * before; but not again and again.
-   */
+  /** After our own absence, a node near the limit gets a full deadline. The limit moves by one deadline at most. */
   private silentAtMs(slot: number): number {
     const suspectMs = this.rhythms.suspectAfterMs(slot);
     const limitMs = this.columns[slot * STRIDE + OBSERVED]! + this.rhythms.silentAfterMs(slot);
@@ -351,7 +342,7 @@ export class DetectorSet {
     return nowMs >= this.columns[slot * STRIDE + BEAT]! + this.rhythms.suspectAfterMs(slot);
   }
 
-  /** A deadline that came nearer must be told at once; one that moved away is found when its old time comes. */
+  /** An earlier deadline updates the heap at once; a later one is found when the old time comes. */
   private noLaterThan(slot: number, atMs: number): void {
     if (atMs < this.due.dueMs(slot)) this.due.set(slot, atMs);
   }

@@ -1,10 +1,8 @@
 /**
- * How long a beat waited on its way, without a common clock: its arrival less its sending is clock offset plus delay,
- * and the least of those seen lately is the offset plus the delay of a way that was free.
- *
- * Two generations of beats are remembered, each of 32: a sender whose clock drifts by 200 ppm is then wrong by less
- * than 1.3 % of its interval, and a clock that was set back, or a host that slept, is believed again after 64 beats at
- * most.
+ * Estimates the queueing delay of a beat without a common clock. Arrival time minus send time is clock offset plus
+ * delay; the recent minimum of that is the offset plus the delay of an idle path. The minimum covers two generations of
+ * 32 beats. So a drift of 200 ppm causes an error below 1.3 % of the interval, and the estimate recovers within 64
+ * beats after a clock is set back or a host sleeps.
  */
 import { grown } from './grown.js';
 
@@ -29,10 +27,7 @@ export class LeastDelays {
     this.columns[at + BEATS] = 0;
   }
 
-  /**
-   * Notes arrival less sending, on two clocks, and says how long this beat waited more than the luckiest of late.
-   * Milliseconds, >= 0.
-   */
+  /** Records arrival time minus send time, and returns its excess over the recent minimum. Milliseconds, >= 0. */
   note(slot: number, apparentMs: number): number {
     const at = slot * STRIDE;
     const { columns } = this;

@@ -7,7 +7,7 @@
 
 const A = 1.5976;
 const B = 0.070566;
-/** φ is shown up to here: infinity has no JSON. */
+/** Cap of the displayed φ, because JSON cannot represent infinity. */
 export const PHI_MAX = 300;
 
 /** φ of a silence that lies `z` deviations past the expected gap. 0..300. */

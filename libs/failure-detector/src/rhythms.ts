@@ -1,8 +1,6 @@
 /**
- * What the beats of each node taught about its rhythm, and how patient that makes us: when silence is late, suspect, a
- * verdict.
- *
- * φ accrual, turned into deadlines. Knows gaps, not time: when a node was last heard is the caller's.
+ * Learns each node's rhythm from the gaps between its beats, and turns φ accrual into three deadlines: late, suspect
+ * and silent. The caller tracks when a node was last heard.
  */
 import type { DetectorConfig } from './config.js';
 import { GapWindows, TICKS_PER_INTERVAL } from './gap-windows.js';
@@ -14,17 +12,17 @@ import { deviationsAt, phiOf } from './phi.js';
  * way.
  */
 const SILENT_INTERVALS = 3.5;
-/** When `failure.timeoutMs` does not allow that: below it one beat could not be told from none. */
+/** Lower bounds, even if `failure.timeoutMs` is shorter: with less, one lost beat would look like a failure. */
 const SILENT_INTERVALS_MIN = 3;
 const SUSPECT_INTERVALS_MIN = 2.5;
 /** Deviation that says more about the scheduler than about the node. Milliseconds. */
 const JITTER_MS = 50;
-/** Fewer gaps make no rhythm: one odd gap while a node starts would count for much. Seeds included. */
+/** Gaps needed to rate irregularity, seeds included. With fewer, one outlier at startup would dominate. */
 const GAPS_FOR_RHYTHM_MIN = 10;
-/** A gap beyond the mean teaches as if it were so much longer than that at most: the greater of the two. */
+/** A learnt gap is capped at the mean plus the greater of these two margins. */
 const ODD_INTERVALS = 0.5;
 const ODD_DEVIATIONS = 2;
-/** A look comes before suspicion, and suspicion before the verdict, whatever the settings. */
+/** Whatever the settings, a probe comes before suspicion, and suspicion before the verdict. */
 const LATE_SHARE_MAX = 0.75;
 const SUSPECT_SHARE_MAX = 0.75;
 
@@ -32,7 +30,7 @@ const INTERVAL = 0;
 const LATE_AFTER = 1;
 const SUSPECT_AFTER = 2;
 const SILENT_AFTER = 3;
-/** Of the gaps, as of the last that was added. */
+/** Statistics of the gaps, updated whenever one is added. */
 const GAP_MEAN = 4;
 const GAP_DEVIATION = 5;
 const STRIDE = 6;
@@ -68,9 +66,9 @@ export class Rhythms {
   }
 
   /**
-   * Learns a gap. One past the cap of the deadline is an outage: it could not move the deadline, so it must not spoil
-   * the window. Shorter ones are cut, not dropped: a node that became slower must be learnt, but from many gaps. One
-   * pause must not buy the next failure a second of patience, as it would in a young window.
+   * Learns a gap. A gap beyond the deadline's cap is an outage, and is ignored so as not to distort the window. Shorter
+   * outliers are clamped, not dropped: a slower rhythm must be learnt, but from many gaps. Otherwise one pause in a
+   * nearly empty window would delay the next detection by a second.
    */
   learn(slot: number, gapMs: number): void {
     if (!(gapMs >= 0) || gapMs > this.capMs(slot)) return;
@@ -88,7 +86,7 @@ export class Rhythms {
     return this.columns[slot * STRIDE + INTERVAL]!;
   }
 
-  /** Silence that is worth a look. Milliseconds. */
+  /** Silence that triggers a probe. Milliseconds. */
   lateAfterMs(slot: number): number {
     return this.columns[slot * STRIDE + LATE_AFTER]!;
   }
@@ -98,7 +96,7 @@ export class Rhythms {
     return this.columns[slot * STRIDE + SUSPECT_AFTER]!;
   }
 
-  /** Silence that is a verdict. Milliseconds. */
+  /** Silence that suffices for a verdict. Milliseconds. */
   silentAfterMs(slot: number): number {
     return this.columns[slot * STRIDE + SILENT_AFTER]!;
   }
@@ -111,7 +109,7 @@ export class Rhythms {
     return this.columns[slot * STRIDE + GAP_DEVIATION]!;
   }
 
-  /** Suspicion after a silence, for display. 0..300; what is no number counts as no silence. */
+  /** Suspicion after a silence, for display. 0..300; NaN counts as no silence. */
   phi(slot: number, silenceMs: number): number {
     const heldMs = silenceMs > 0 ? silenceMs : 0;
     return phiOf(
