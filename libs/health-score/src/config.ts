@@ -24,10 +24,7 @@ export interface ScoreConfig {
   readonly memory: Ramp;
   /** 99th percentile of event-loop delay. Milliseconds. */
   readonly eventLoopDelayMs: Ramp;
-  /**
-   * How long the main loop has not moved when the beat was made. Milliseconds. What any collector of garbage does is
-   * good.
-   */
+  /** How long the main loop had been stalled at the beat. Milliseconds. Ordinary GC pauses count as good. */
   readonly mainLagMs: Ramp;
   /** Share of operations that failed. Ratio, 0..1. */
   readonly errorRate: Ramp;

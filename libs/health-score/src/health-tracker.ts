@@ -1,9 +1,7 @@
 /**
- * Follows one member's health from beat to beat: smooths load, so that one busy second is not a crisis, and grades
- * with hysteresis, so that a score on the edge does not flap.
- *
- * Checks, errors and a loop that stands still are not smoothed: they are words, not weather. Old readings do not keep a
- * member well: between beats the rhythm takes the score down as suspicion grows. Reads no clock.
+ * Tracks one member's health from beat to beat. Load is smoothed, so that one busy second does not degrade the member.
+ * Grades have hysteresis, so that a borderline score does not flap. Checks, errors and a stalled loop are explicit
+ * faults, and are not smoothed. Between beats, growing suspicion lowers the score. Reads no clock.
  */
 import type { HealthGate, ScoreTerm } from '@muster/contracts';
 import type { ScoreConfig } from './config.js';
@@ -20,11 +18,11 @@ import {
 
 export type Grade = 'HEALTHY' | 'DEGRADED';
 
-/** Before anything was read nothing is known to be bad. */
+/** All terms are perfect until the first reading. */
 const UNKNOWN: TermValues = { heartbeat: 1, cpu: 1, memory: 1, eventLoop: 1, errors: 1, checks: 1, moving: 1 };
 
 export class HealthTracker {
-  /** Changed in place: each beat does. */
+  /** Updated in place by every beat. */
   private values: { -readonly [Name in keyof TermValues]: TermValues[Name] } = { ...UNKNOWN };
   private readAtMs: number | null = null;
   private current: Grade;
@@ -57,7 +55,7 @@ export class HealthTracker {
     this.regrade();
   }
 
-  /** Score and terms under a rhythm of now, for people: looking changes nothing. */
+  /** The score and its terms with the current rhythm, for display. Changes nothing. */
   shown(rhythm: Rhythm): {
     readonly score: number;
     readonly terms: ScoreTerm[];
@@ -67,7 +65,7 @@ export class HealthTracker {
     return { score: scoreOf(this.config, values), terms: namedTerms(this.config, values), gate: gateOf(values) };
   }
 
-  /** Takes whether those who want to pass requests to it can connect. */
+  /** Records whether gateways can connect to the member. */
   readServed(isServed: boolean): void {
     if (isServed === ((this.values.served ?? 1) === 1)) return;
     this.values.served = isServed ? 1 : 0;

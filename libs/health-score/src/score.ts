@@ -50,13 +50,13 @@ export function namedTerms(config: ScoreConfig, values: TermValues): ScoreTerm[]
     value: Math.round(termValue(values, name) * 1000) / 1000,
     weight: config.weights[name],
   }));
-  // It has no share of the sum.
+  // `served` only acts as a gate, so its weight is 0.
   return (values.served ?? 1) < 1 ? [...terms, { name: 'served', value: values.served ?? 1, weight: 0 }] : terms;
 }
 
 /** 0..100, to one decimal. */
 export function scoreOf(config: ScoreConfig, values: TermValues): number {
-  // Each by its name, no list of them: this runs for every beat.
+  // Written out instead of a loop, because this runs for every beat.
   const { weights } = config;
   const { heartbeat, cpu, memory, errors, checks, moving, served = 1 } = values;
   const sum =
@@ -72,14 +72,14 @@ export function scoreOf(config: ScoreConfig, values: TermValues): number {
 
 /** What the sum is multiplied by, for people, to three decimals; null when that is 1. */
 export function gateOf({ heartbeat, errors, checks, moving, served = 1 }: TermValues): HealthGate | null {
-  // Of several that are as bad, the one that explains the others comes first.
+  // On a tie the first gate wins, so causes are listed before their symptoms.
   const gates = { moving, served, checks, errors, heartbeat };
   const [by, value] = Object.entries(gates).reduce((worst, gate) => (gate[1] < worst[1] ? gate : worst));
   const factor = Math.round((1 + value) * 500) / 1000;
   return factor >= 1 ? null : { factor, by };
 }
 
-/** A loop that stands still makes no delays while it does: that it moves comes first. */
+/** A stalled loop records no delays, so `moving` caps the `eventLoop` term. */
 function termValue(values: TermValues, name: TermName): number {
   return name === 'eventLoop' ? Math.min(values.eventLoop, values.moving) : values[name];
 }
@@ -94,7 +94,7 @@ function ramp({ good, bad }: Ramp, reading: number): number {
   return unit((bad - reading) / (bad - good));
 }
 
-/** Not a number counts as worthless: nothing that we cannot read is good. */
+/** Clamps to 0..1. NaN becomes 0: an unreadable value counts as bad. */
 function unit(value: number): number {
   return value > 0 ? Math.min(1, value) : 0;
 }
