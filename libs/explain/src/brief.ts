@@ -31,7 +31,7 @@ const WORDS: Readonly<Record<MemberStatus, State>> = {
   LEFT: 'left',
 };
 
-/** Trouble comes before a mark: one that is drained and down is down. */
+/** DOWN, SUSPECT and leaving take precedence over marks: a drained member that is DOWN is `down`. */
 export function stateOf({ status, marks = [] }: Pick<Listed, 'status' | 'marks'>): State {
   return isRunning(status) && marks.length > 0 ? 'held back' : WORDS[status];
 }
@@ -43,7 +43,7 @@ export const isServing = ({ status, marks = [] }: Pick<Listed, 'status' | 'marks
 const isRunning = (status: MemberStatus): boolean =>
   status === 'HEALTHY' || status === 'DEGRADED' || status === 'JOINING';
 
-/** One sentence, or two short ones, for somebody who reads no further. */
+/** A summary of the member's state, in one sentence or two short ones. */
 export function briefly(member: Listed, nowUnixMs: number): string {
   switch (stateOf(member)) {
     case 'healthy':
@@ -65,13 +65,13 @@ export function briefly(member: Listed, nowUnixMs: number): string {
   }
 }
 
-/** Of several marks an operator's counts most: the others end without him. */
+/** An operator's mark takes precedence, because damping ends by itself. */
 function heldBack({ marks = [], marked }: Listed): string {
   const first = (['draining', 'cordoned', 'damped'] as const).find((mark) => marks.includes(mark));
   return first === undefined ? '' : markSentence(first, marked);
 }
 
-/** What makes it run badly: measured now where that is known, else what was agreed on. */
+/** Why the member is degraded: `served` if the agreed reason says so, else its worst current reading. */
 export function troubleOf(member: Listed): Trouble | null {
   return causeOf(member.reason).kind === 'unserved' ? { kind: 'served', reading: null } : worstTrouble(member);
 }
@@ -83,7 +83,7 @@ function degraded(member: Listed): string {
   const agreed =
     cause.kind === 'score' ? cause.trouble || `its health score is ${cause.score} of 100` : plain(member.reason);
   const measured = trouble === null ? '' : spellTrouble(trouble);
-  // Slim streams name a failing check without what it says.
+  // Brief streams name a failing check without its detail.
   const isTold = trouble === null || (trouble.kind === 'check' && agreed.startsWith(measured));
   const words = isTold ? agreed : measured;
   if (words.startsWith(STUCK)) return withStop(`It is alive, and stuck${words.slice(STUCK.length)}`);

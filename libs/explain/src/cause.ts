@@ -1,6 +1,6 @@
 /**
- * What stands behind a change, read from the reason that was agreed on with it. Reasons are written for logs and kept
- * for ever; programs compare them. So they stay as they are, and people are told what they mean.
+ * Parses the agreed reason of a change into a cause. Reasons are stored permanently and compared by programs, so their
+ * text stays fixed and is translated for display here.
  */
 import type { EvidenceClass } from '@muster/contracts';
 import { plain, spellDuration } from './spelling.js';
@@ -8,10 +8,10 @@ import { plain, spellDuration } from './spelling.js';
 export type Cause =
   /** Its process is gone from a host that is up. */
   | { readonly kind: 'ended' }
-  /** Its process is there and does not run. `forMs`: how long its event loop had been blocked, where that is why. */
+  /** The process exists but does not run. `forMs`: how long its event loop was blocked, if that is the cause. */
   | { readonly kind: 'frozen'; readonly forMs: number | null }
   | { readonly kind: 'silent'; readonly forMs: number }
-  /** It is there, and hardly anything of it arrives. */
+  /** The process exists, but most of its heartbeats are lost. */
   | { readonly kind: 'lossy' }
   /** Requests do not reach it. */
   | { readonly kind: 'unserved'; readonly text: string }
@@ -37,7 +37,7 @@ export function causeOf(agreed: string): Cause {
   return ORDERED.test(reason) ? { kind: 'ordered', text: reason } : { kind: 'other', text: reason };
 }
 
-/** Somebody wanted it so. */
+/** Matches the reason of an operator's order. */
 export const ORDERED = /^(evicted|drained|cordoned|uncordoned|forgotten) by /;
 
 /** What kind of evidence there is, in a few words: the classes of `docs/detection.md`. */
@@ -54,7 +54,7 @@ export const EVIDENCE_WORDS: Readonly<Record<EvidenceClass, string>> = {
   evicted: 'an operator removed it',
 };
 
-/** What began or ended with a change, for a line of history; each goes on after the member's name. */
+/** Maps reasons to the phrases that follow the member's name in a line of history. */
 const HAPPENED: ReadonlyArray<readonly [RegExp, string]> = [
   [/^first beat$/, 'a new member'],
   [/^back after LEFT$/, 'started again'],

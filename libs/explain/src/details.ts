@@ -1,4 +1,4 @@
-/** Single facts of the evidence, for who wants to know exactly. Each is a part of a sentence. */
+/** Formats individual facts of the evidence as sentence fragments, for detailed views. */
 import type { Evidence, Why } from '@muster/contracts';
 import { spellDuration } from './spelling.js';
 
@@ -31,7 +31,7 @@ const UNREACHED: Readonly<Record<NonNullable<Evidence['unreachedBy']>[number]['w
   unreachable: 'no way there',
 };
 
-/** Who wants to pass requests to it, and cannot. */
+/** The gateways that cannot connect to the member, and why. */
 export const spellUnreached = ({ unreachedBy = [] }: Evidence): string[] =>
   unreachedBy.map(({ by, why }) => `${by} cannot connect: ${UNREACHED[why]}`);
 

@@ -8,9 +8,9 @@ import { spellZone, withStop } from './spelling.js';
 export function happened(change: {
   readonly from: MemberStatus | null;
   readonly to: MemberStatus;
-  /** Of the member, which is about its state. */
+  /** The reason for the member's status. */
   readonly reason: string;
-  /** What changed beside the state; then the state is what it was. */
+  /** Set if something other than the status changed. */
   readonly update?: string | undefined;
 }): string {
   const { from, to, reason, update } = change;
@@ -20,7 +20,7 @@ export function happened(change: {
   return spellReason(reason);
 }
 
-/** The same of several members. Texts of users stay as they are. */
+/** The plural form of `happened`. Text written by users stays unchanged. */
 export function happenedTogether(change: Parameters<typeof happened>[0]): string {
   const text = happened(change);
   if (ORDERED.test(text)) return text;

@@ -1,7 +1,4 @@
-/**
- * How it is known what a member is: what was found when, and by whom, up to the decision. In the order in which it
- * happened.
- */
+/** The timeline behind a member's state: what was observed, when and by whom, up to the decision. */
 import type { Evidence, ProbeResult, Why } from '@muster/contracts';
 import { stateOf } from './brief.js';
 import { spellReason } from './cause.js';
@@ -25,7 +22,7 @@ const FOUND: Readonly<Record<ProbeResult, string>> = {
   silent: 'It did not answer',
 };
 
-/** For one that is watched; empty for one that nobody watches. */
+/** The steps, oldest first. Ends with current observations if the member is watched. */
 export function howWeKnow(why: Why, nowUnixMs: number): Step[] {
   const { lastVerdict, now, status, reason, changedAtUnixMs } = why;
   const isOurs = lastVerdict !== null && isVerdictAgreed(why);
@@ -47,7 +44,7 @@ export function howWeKnow(why: Why, nowUnixMs: number): Step[] {
   return now === null ? agreed : [...agreed, ...nowSteps(now, nowUnixMs, agreed, since)];
 }
 
-/** Last heartbeat, then what each look found for the first time. */
+/** The last heartbeat, then the first occurrence of each probe result. */
 function evidenceSteps({ silenceMs, probes }: Evidence, atUnixMs: number): Step[] {
   const last: Step = { atUnixMs: atUnixMs - silenceMs, text: 'Last heartbeat', by: [], kind: 'seen' };
   return [last, ...looks(probes, atUnixMs)];

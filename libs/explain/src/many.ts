@@ -1,6 +1,6 @@
 /**
- * What is wrong with many members at once, in few lines: the same trouble of the same service is one, a lost zone is
- * one, and so is a brake. Worst first.
+ * Summarises the problems of many members, worst first: one row per brake, per lost zone, and per problem shared within
+ * a service.
  */
 import type { Brake, MemberStatusView } from '@muster/contracts';
 import { briefly, type Listed, type State, stateOf, STATES, troubleOf } from './brief.js';
@@ -20,13 +20,13 @@ export interface TroubleRow {
   /** `billing-4`, `6 × search`, `zone-b`. */
   readonly name: string;
   readonly sentence: string;
-  /** When the first of them got into it. Milliseconds since 1970. */
+  /** When the first of the members entered this state. Milliseconds since 1970. */
   readonly sinceUnixMs: number;
   readonly members: readonly ListedMember[];
 }
 
 const TROUBLED: readonly State[] = ['down', 'suspected', 'degraded'];
-/** A zone of fewer members is not told as one. Count. */
+/** Smaller zones are never summarised in one row. */
 const ZONE_MEMBERS_MIN = 3;
 
 export function troubleRows(
@@ -61,7 +61,7 @@ export function troubleRows(
   );
 }
 
-/** What makes two members have the same trouble; no reading is part of it. */
+/** The key for grouping members by problem. It excludes measured values. */
 function kindOf(member: ListedMember): string {
   const trouble = stateOf(member) === 'degraded' ? troubleOf(member) : null;
   if (trouble !== null) return trouble.kind === 'check' ? `check ${trouble.name}` : trouble.kind;
@@ -175,7 +175,7 @@ export function brakeTitle({ zone, reason, nodeIds }: Pick<Brake, 'zone' | 'reas
 const BRAKE_MEANING =
   'That looks like a fault between them and the coordinators, so none of them is declared down for silence alone.';
 
-/** The same at length: what it protects, until when, and where to look. `clock` spells a time of day. */
+/** Explains a brake: what it protects, until when, and what to check. `clock` formats a time of day. */
 export function brakeSentences(
   brake: Pick<Brake, 'zone' | 'reason' | 'nodeIds' | 'holdsUntilUnixMs'>,
   { nowUnixMs, clock }: { readonly nowUnixMs: number; readonly clock: (unixMs: number) => string },

@@ -3,13 +3,13 @@ const MINUTE_S = 60;
 const HOUR_S = 3600;
 const DAY_S = 86_400;
 
-/** `0.4 s`, `12 s`, `3 min`, `5 h`, `2 d`: as much as an eye needs. */
+/** A rounded duration: `0.4 s`, `12 s`, `3 min`, `5 h`, `2 d`. */
 export function spellDuration(ms: number): string {
   const seconds = Math.max(0, ms) / 1000;
   return seconds < 10 ? `${seconds.toFixed(1)} s` : spellLong(seconds);
 }
 
-/** The same in whole seconds, for what is counted while one looks: `8 s`, `3 min`. */
+/** The same in whole seconds, for live counters: `8 s`, `3 min`. */
 export const spellSeconds = (ms: number): string => spellLong(Math.max(0, ms) / 1000);
 
 function spellLong(seconds: number): string {
@@ -39,23 +39,20 @@ export function spellNames(names: readonly string[], shownMax = 3): string {
   return `${shown.join(', ')} and ${last}`;
 }
 
-/** `zone-b` as it is, `zone eu-1` where the name does not say that it is one; null is everything. */
+/** Prefixes `zone` unless the name begins with it: `zone-b`, `zone eu-1`. Null is the whole cluster. */
 export function spellZone(zone: string | null): string {
   if (zone === null) return 'the cluster';
   return /^zone/i.test(zone) ? zone : `zone ${zone}`;
 }
 
-/**
- * Text of users on one line, without codes for terminals, and without marks that turn the direction of what stands
- * after it.
- */
+/** Puts user text on one line, and strips control characters and bidirectional overrides. */
 export const plain = (text: string): string =>
   text
     .replace(/[\p{Cc}\s]+/gu, ' ')
     .replace(/[\u202A-\u202E\u2066-\u2069]/g, '')
     .trim();
 
-/** Ends with one full stop, or with what its writer put there. */
+/** Adds a full stop unless the text already has closing punctuation. */
 export function withStop(text: string): string {
   const trimmed = text.trim();
   return trimmed === '' || /[.!?…]$/.test(trimmed) ? trimmed : `${trimmed}.`;

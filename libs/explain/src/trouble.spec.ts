@@ -27,7 +27,7 @@ test.each([
   const readings = { healthTerms, vitals, healthGate };
   const trouble = worstTrouble(readings);
   expect(trouble === null ? '' : spellTrouble(trouble)).toBe(sentence);
-  // A short stream names it, and whoever reads that says the same without the reading.
+  // A brief stream sends only the worst term, which must give the same kind of trouble.
   expect(worstTrouble({ worst: worstTerm(readings) })?.kind).toBe(trouble?.kind);
 });
 

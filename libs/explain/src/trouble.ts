@@ -13,23 +13,23 @@ export type Trouble =
 export interface Readings extends Partial<
   Pick<MemberStatusView, 'healthScore' | 'healthTerms' | 'healthGate' | 'vitals'>
 > {
-  /** `worstTerm` of all this, from a stream that leaves it out. */
+  /** The precomputed `worstTerm`, from a stream that omits the readings. */
   readonly worst?: WorstTerm | null | undefined;
 }
 type Term = Exclude<Trouble['kind'], 'check'>;
 
-/** From this score on a member is well, and what its score lacks is noise. See `ScoreConfig.healthyFrom`. */
+/** From this score on, a member is healthy and lost points are noise. See `ScoreConfig.healthyFrom`. */
 export const WELL_FROM = 80;
-/** Said instead of the name of the check that a watched consumer has. */
+/** Shown instead of the name of a watched consumer's check. */
 export const STUCK = 'a consumer is stuck';
-/** Less is no trouble. Share of the score. */
+/** Smaller losses are ignored. Share of the score. */
 const COST_MIN = 0.005;
 /** Terms that lower the whole score, not only their own share of it: at most by half. */
 const GATES = new Set(['heartbeat', 'errors', 'checks', 'served']);
 
 /**
- * The term that costs a member most of its score, with the first check that fails if it is that of checks. Null when
- * nothing is known to be wrong, or the score is good all the same.
+ * The term that lowers a member's score most; for `checks`, also the first failing check. Null if the score is good or
+ * no problem is known.
  */
 export function worstTerm({ healthScore = 0, healthTerms = [], healthGate, vitals }: Readings): WorstTerm | null {
   if (healthScore >= WELL_FROM) return null;
@@ -41,14 +41,14 @@ export function worstTerm({ healthScore = 0, healthTerms = [], healthGate, vital
     term: name,
     cost: weight * (1 - value) + costOf(name),
   }));
-  // It has no term of its own: a loop that stands still shows in that of delays.
+  // `moving` is only a gate; among the terms, a stalled loop shows in `eventLoop`.
   costs.push({ term: 'moving', cost: costOf('moving') });
   const worst = costs.reduce((most, one) => (one.cost > most.cost ? one : most), { term: '', cost: COST_MIN });
   if (worst.term === '') return null;
   return worst.term === 'checks' && check !== undefined ? { term: 'checks', check } : { term: worst.term };
 }
 
-/** What coordinators of the version before do not say. */
+/** Derives the gate from the terms, because older coordinators do not send it. */
 function gateIn(terms: MemberStatusView['healthTerms']): HealthGate | null {
   const lowest = terms
     .filter(({ name }) => GATES.has(name))
@@ -127,7 +127,7 @@ function spelled(trouble: Trouble, words: typeof ONE, before: string): string {
     return trouble.detail === '' || words === MANY ? check : `${check}: ${plain(trouble.detail)}`;
   }
   const [exact, vague] = words[trouble.kind];
-  // Less than a percent, or no delay: the reading is better by now than the smoothed term.
+  // A reading near zero has recovered ahead of the smoothed term, so the number is omitted.
   if (trouble.reading === null || exact === '' || trouble.reading < 0.005) return vague;
   const reading = trouble.kind === 'eventLoop' ? spellShort(trouble.reading) : spellShare(trouble.reading);
   return exact.replace('#', () => `${before}${reading}`);

@@ -8,16 +8,16 @@ import { type Cause, causeOf, EVIDENCE_WORDS } from './cause.js';
 import { markSentence } from './marks.js';
 import { spellCount, spellDuration, spellNames, spellSeconds, withStop } from './spelling.js';
 
-/** How the place where it is read spells what a sentence needs. */
+/** Formatting supplied by the web page or the command line. */
 export interface Reader {
   readonly nowUnixMs: number;
   /** A time of day: `12:03:59`. */
   readonly clock: (unixMs: number) => string;
-  /** How an order is given there: `` `muster uncordon orders-1` ``. Without it orders are not told: buttons are there. */
+  /** Formats an order: `` `muster uncordon orders-1` ``. Omit it where buttons replace these hints. */
   readonly order?: (order: OperatorOrder, nodeId: string) => string;
 }
 
-/** What is so, for somebody who reads no further. */
+/** A short summary of the member's state. */
 export function verdictSentence(why: Why, nowUnixMs: number): string {
   const { status, now, reason, marks, marked } = why;
   const held = marks.map((mark) => markSentence(mark, marked)).join(' ');
@@ -72,7 +72,7 @@ function suspicion(now: Evidence | null, cause: Cause): string {
   }
 }
 
-/** Whether the last verdict is what made the member what it is; an operator or a newer boot may have spoken since. */
+/** Whether the last verdict caused the current status; an order or a restart may have superseded it. */
 export const isVerdictAgreed = ({ status, reason, lastVerdict }: Why): boolean =>
   lastVerdict !== null && lastVerdict.status === status && lastVerdict.reason === reason;
 
@@ -167,7 +167,7 @@ function withheldLine(withheld: string): string {
     : `No decision yet, because ${meaning}: ${withStop(detail)}`;
 }
 
-/** When one that went is dropped from the list. */
+/** When a DOWN or LEFT member is dropped from the list. */
 function forgettingLine({ atUnixMs, others }: NonNullable<Why['forgetting']>, { nowUnixMs, clock }: Reader): string {
   const when = `It disappears from the list at ${clock(atUnixMs)}, in ${spellSeconds(atUnixMs - nowUnixMs)}`;
   if (others === null) return `${when}.`;
@@ -177,7 +177,7 @@ function forgettingLine({ atUnixMs, others }: NonNullable<Why['forgetting']>, { 
     : `${when}, or sooner when its service has ${spellCount(needed, 'HEALTHY member')} again (now ${healthy}).`;
 }
 
-/** What somebody can do about it, most useful first; nothing for one that is well. */
+/** Suggested actions, most useful first; empty for a healthy member. */
 export function whatToDo(why: Why, reader: Reader): string[] {
   const { nodeId, marks, status } = why;
   const lines = [...remedies(why)];
