@@ -1,7 +1,4 @@
-/**
- * Says in the OpenAPI document what Nest cannot know: what the questions about the cluster are, and the data path in
- * front of Nest.
- */
+/** Adds to the OpenAPI document what Nest cannot derive: the cluster queries and the proxied routes. */
 import { answerOf, logsAcceptedSchema, storedLogsSchema } from '@muster/contracts';
 import type { ApiDocument } from '@muster/observability';
 import { discoveryPaths, isDescribedElsewhere } from './discovery/discovery-paths.js';
@@ -22,7 +19,7 @@ export function describeApi(document: ApiDocument): void {
   Object.assign(document.paths, clusterPaths(), fleetPaths(), discoveryPaths(), signInPaths());
   for (const path of Object.keys(document.paths)) if (isDescribedElsewhere(path)) delete document.paths[path];
   describePage(document);
-  // Nest lists them where coordinators do not take beats.
+  // Nest registers these routes only when there are no coordinators.
   if ('/cluster/beats' in document.paths) Object.assign(document.paths, backendPaths());
   for (const route of DEFAULT_ROUTES)
     for (const rest of route.exact === true ? [''] : ['', '/{path}']) {

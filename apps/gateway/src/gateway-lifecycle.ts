@@ -1,4 +1,4 @@
-/** Starts the view with the application and lets go of connections after the last request. */
+/** Starts the view with the application and closes connections after the last request. */
 import type { Agent } from '@muster/agent';
 import type { HealthRegistry } from '@muster/observability';
 import type { BeforeApplicationShutdown, OnApplicationBootstrap, OnApplicationShutdown } from '@nestjs/common';
@@ -31,13 +31,13 @@ export class GatewayLifecycle implements OnApplicationBootstrap, BeforeApplicati
     void view.start();
   }
 
-  /** The server waits for its own connections alone; these it has let go. */
+  /** The HTTP server does not wait for upgraded connections, so they are closed here. */
   async beforeApplicationShutdown(): Promise<void> {
     this.parts.discovery.close();
     await this.parts.proxy.closeUpgrades();
   }
 
-  /** Only now: proxied requests that were under way have ended or were cut. */
+  /** Runs after the proxied requests in flight have ended or were cut. */
   async onApplicationShutdown(): Promise<void> {
     await this.parts.proxy.close();
     this.parts.ways.close();

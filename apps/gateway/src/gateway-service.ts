@@ -39,7 +39,7 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
     schema: gatewaySchema,
     holdNodeId,
     build: async (config, host) => {
-      // First what may be of no use: nothing is open yet that would have to be closed.
+      // Load the files that may be invalid first, while nothing would have to be closed.
       const access = gatewayAccess(config, host.logger, () => built?.source.lanes?.judgeAgain());
       const routes = createRoutes(config, host);
       const signIn = await createSignIn(
@@ -72,7 +72,7 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
       await discovery.listen();
     },
     describeApi,
-    // Offered requests before the view is there are answered with 503 and a hint, not parked.
+    // Requests that arrive before the view get 503 and a hint. They are not queued.
     takesUpgrade: (request) => built?.source.lanes?.takes(request) === true || proxy?.takesUpgrade(request) === true,
     upgradeHandler: () => (request, stream, head) => {
       const lanes = built?.source.lanes;

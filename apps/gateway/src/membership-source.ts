@@ -11,7 +11,7 @@ export interface Lanes {
   /** Whether a request to upgrade is one for a lane. */
   takes(request: IncomingMessage): boolean;
   upgrade(request: IncomingMessage, stream: Duplex, head: Buffer): void;
-  /** Other tokens hold now. */
+  /** Checks the open lanes again after the tokens changed. */
   judgeAgain(): void;
 }
 
@@ -19,9 +19,9 @@ export interface MembershipSource {
   readonly view: MembershipView;
   readonly reads: SurerReads;
   readonly fleet: Fleet;
-  /** How this gateway is a member itself. */
+  /** Options of this gateway's own agent. */
   readonly agent: AgentOptions;
-  /** What Nest needs of it. */
+  /** What the source adds to the Nest module. */
   readonly imports: readonly DynamicModule[];
   readonly controllers: readonly Type[];
   readonly providers: readonly Provider[];

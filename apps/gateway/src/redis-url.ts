@@ -1,4 +1,4 @@
-/** The address of a Redis database, out of the parts that settings name. Pure. */
+/** Builds Redis URLs from the settings. Pure. */
 import type { GatewayConfig } from './config.js';
 
 export interface RedisServer {
@@ -13,7 +13,7 @@ export interface RedisDatabase {
 
 export type RedisSettings = Pick<GatewayConfig['redis'], 'url'> & Partial<GatewayConfig['redis']>;
 
-/** `server`: host and port, or an address that may hold a password, which stays unless there is another one. */
+/** `server`: host and port, or a URL. `password`, if given, replaces the one in the URL. */
 export function redisUrl(server: RedisServer | string, { db, password }: RedisDatabase): string {
   const url = new URL(typeof server === 'string' ? server : `redis://${bracketed(server.host)}:${server.port}`);
   if (password !== undefined) url.password = encodeURIComponent(password);
@@ -21,7 +21,7 @@ export function redisUrl(server: RedisServer | string, { db, password }: RedisDa
   return url.href;
 }
 
-/** The Redis that all of a gateway shares; undefined where none is named. As `openStore` takes it. */
+/** The `openStore` URL of the Redis that all parts of a gateway use; undefined if none is configured. */
 export function commonRedis({ url, sentinels = [], name, sentinelPassword }: RedisSettings): string | undefined {
   const named = url !== undefined && /^rediss?:/i.test(url) ? url : undefined;
   if (sentinels.length === 0) return named;

@@ -1,4 +1,4 @@
-/** What clients of Consul ask a gateway, and how they wait for changes. */
+/** Consul queries at a gateway, including blocking ones. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '@muster/testing';

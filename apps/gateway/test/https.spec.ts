@@ -1,4 +1,4 @@
-/** What a service with a certificate answers to whom, and what becomes of files that are replaced while it runs. */
+/** Access to a service over TLS, and replacement of its certificate files at run time. */
 import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -48,7 +48,7 @@ async function serve(env: Record<string, string>): Promise<RunningService> {
   return service;
 }
 
-/** The status of a path that nobody knows: 404 for whoever is let in. */
+/** The status for an unknown path: 404 if the caller is admitted. */
 function statusFor(
   service: RunningService,
   caller: Certificate | null,

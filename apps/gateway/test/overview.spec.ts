@@ -1,4 +1,4 @@
-/** What the web page asks of a gateway beside the live view, also where coordinators are of the release before. */
+/** The web page's queries beyond the live view, also with coordinators of the previous release. */
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import {
@@ -49,7 +49,7 @@ const event = (index: number, to: 'DOWN' | 'HEALTHY', minutesAgo: number): Clust
   };
 };
 
-/** Answers as the release before did: events onwards, and nothing of history and coordinators. */
+/** Answers like the previous release: events by `since` only, and no history or coordinators routes. */
 function older(fake: FakeCoordinator, events: readonly ClusterEvent[], missingUpToIndex: number | null): void {
   fake.answer = (path, response) => {
     const url = new URL(path, 'http://here');

@@ -7,13 +7,13 @@ import { failureOf, until } from '@muster/testing';
 import { type BackendGateway, backendGateway, BeatingMember, TIMEOUT_MS } from '../testing/backend-gateways.js';
 
 const WRITES = 200;
-/** What is refused is refused at once. Milliseconds. */
+/** Pause before the next write, since refusals are immediate. Milliseconds. */
 const AGAIN_MS = 10;
 const LIMIT_MS = 120_000;
 const BOB = { user: 'bob', claims: {} };
 const missing = whyNoRedisGroup();
 
-/** Writes one after another until it is stopped; those that were not confirmed are no promise. */
+/** Writes sequentially until stopped. Only confirmed writes must survive. */
 class Writer {
   readonly confirmed: string[] = [];
   private isOver = false;
@@ -128,7 +128,7 @@ function survives(): void {
         wasSignedIn &&= await isSignedIn();
         return writer.confirmed.length > before.length && (await redis.isReplicaPrimary());
       });
-      // Longer than the silence that makes a member DOWN, so that it was a trial.
+      // The outage must outlast the DOWN timeout, or the test proves nothing.
       expect(performance.now() - killedMs).toBeGreaterThan(TIMEOUT_MS);
       expect(wasSignedIn).toBe(true);
       await haveQuorum(true);

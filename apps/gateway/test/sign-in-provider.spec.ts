@@ -67,7 +67,7 @@ afterAll(async () => {
 
 const locationOf = (answer: Response, base: string): string => new URL(answer.headers.get('location') ?? '', base).href;
 
-/** Through the pages of the provider, as somebody with this name. Gives the address that leads back. */
+/** Signs in through the provider's pages under this name. Returns the callback URL. */
 async function throughProvider(start: string, name: string): Promise<string> {
   const there = new Browser(issuer);
   let url = start;

@@ -1,4 +1,4 @@
-/** The view that a gateway of the first release saved is a beginning for this one, from a file and from Redis. */
+/** A gateway can start from a view that the first release saved, in a file or in Redis. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Gateways that keep the members in one shared backend, and members that beat to those that tests choose. */
+/** Gateways on one shared backend, and members that send beats to the gateways that a test chooses. */
 import type { Beat } from '@muster/contracts';
 import { membershipRules } from '@muster/membership';
 import { openStore } from '@muster/shared-store';
@@ -55,7 +55,7 @@ export class BeatingMember {
     this.timer = setInterval(() => this.beat('running'), BEAT_MS);
   }
 
-  /** Its last word. */
+  /** Sends a final `left` beat and stops. */
   leave(): void {
     this.beat('left');
     this.kill();

@@ -1,4 +1,4 @@
-/** What a browser does about cookies and forms, and no more. */
+/** A minimal browser: cookies and forms only. */
 
 export class Browser {
   readonly cookies = new Map<string, string>();
@@ -9,7 +9,7 @@ export class Browser {
     return this.send(path, {}, { accept: 'text/html', ...headers });
   }
 
-  /** A form of a page of this origin. */
+  /** Submits a same-origin form. */
   async submit(
     path: string,
     fields: Readonly<Record<string, string>>,

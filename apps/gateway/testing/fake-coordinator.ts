@@ -1,4 +1,4 @@
-/** A coordinator's watch endpoint, other paths and direct lane on a real port; tests say what it tells. */
+/** A coordinator's watch endpoint, other paths and direct lane on a real port; tests set its responses. */
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -19,7 +19,7 @@ export class FakeCoordinator {
   private readonly lanes = new Set<Socket>();
   beatCount = 0;
   connectionCount = 0;
-  /** The credential of who asked for the stream last. */
+  /** The credential of the latest watch request. */
   watchedWith: string | undefined;
   /** Watchers get no snapshot, and nothing else. */
   isMute = false;
@@ -27,7 +27,7 @@ export class FakeCoordinator {
   hangsUp = false;
   /** Paths and queries that were asked for, beside the stream. */
   readonly asked: string[] = [];
-  /** How it answers what is not the stream; null: not at all. */
+  /** Handles requests other than the stream; null leaves them unanswered. */
   answer: ((url: string, response: ServerResponse) => void) | null = (_, response) => response.writeHead(404).end();
 
   private constructor(
@@ -35,7 +35,7 @@ export class FakeCoordinator {
     public status: ClusterStatus,
   ) {}
 
-  /** On a port that nobody else takes once it was left. */
+  /** Uses a port that no other test takes after it is closed. */
   static async start(status: ClusterStatus, port?: number): Promise<FakeCoordinator> {
     const server = createServer();
     const fake = new FakeCoordinator(server, status);
@@ -85,7 +85,7 @@ export class FakeCoordinator {
     await promise;
   }
 
-  /** As long as it lives. Returns what ends it. */
+  /** Sends pulses until the server closes or the returned function is called. */
   pulses(make: () => WatchMessage): () => void {
     const timer = setInterval(() => this.tell(make()), PULSE_MS);
     this.server.on('close', () => clearInterval(timer));
@@ -97,7 +97,7 @@ export class FakeCoordinator {
     socket.on('error', () => {}).on('close', () => this.lanes.delete(socket));
     socket.write(`HTTP/1.1 101 Switching Protocols\r\nconnection: Upgrade\r\nupgrade: ${LANE_PROTOCOL}\r\n\r\n`);
     const lines = createInterface({ input: socket, crlfDelay: 0 });
-    // It passes on what the socket suffers: a connection that was reset would end the whole suite.
+    // readline re-emits socket errors, and an unhandled reset would end the whole suite.
     lines.on('error', () => {});
     lines.on('line', (line) => {
       const decoded = decodeAgentMessage(JSON.parse(line));

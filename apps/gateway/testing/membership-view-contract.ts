@@ -6,13 +6,13 @@ import type { MembershipView } from '../src/view/membership-view.js';
 /** One cluster, and one gateway that reads it. */
 export interface ViewFixture {
   readonly view: MembershipView;
-  /** The member comes to be HEALTHY. */
+  /** Makes the member HEALTHY. */
   join(nodeId: string): Promise<void>;
   /** An operator orders it. */
   mark(nodeId: string, mark: Exclude<MemberMark, 'damped'>): Promise<void>;
   /** The member falls silent for good. */
   fail(nodeId: string): Promise<void>;
-  /** Nobody who keeps the members can be reached any more. */
+  /** Makes the source of membership unreachable. */
   cut(): void;
   mend(): Promise<void>;
   close(): Promise<void>;

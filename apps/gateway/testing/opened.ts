@@ -1,4 +1,4 @@
-/** What a spec of the proxy opens, and its end after each test. */
+/** Opens resources for proxy specs, and closes them after each test. */
 import type { MemberStatusView } from '@muster/contracts';
 import { type Behind, ProxyUnderTest } from './proxy-under-test.js';
 import { type Handle, Upstream } from './upstream.js';

@@ -35,7 +35,7 @@ export class ProxyUnderTest {
     readonly proxy: Proxy,
     private readonly server: Server,
     readonly metrics: Registry,
-    /** What attempts said of the way to members, in their order. */
+    /** The reachability that attempts reported, in order. */
     readonly ways: readonly string[],
   ) {}
 
@@ -50,7 +50,7 @@ export class ProxyUnderTest {
       routes: { table: new RouteTable(routes), close: () => {} },
       callers,
       isLocal,
-      // Nobody is given up because the machine stood still: what is about time limits sets its own.
+      // Long timeouts tolerate a stalled machine. Tests of timeouts set their own.
       limits: {
         connectTimeoutMs: 30_000,
         headersTimeoutMs: 30_000,

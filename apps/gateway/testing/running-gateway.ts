@@ -38,7 +38,7 @@ export function gateways(): Gateways {
           MUSTER_HTTP_PORT: '0',
           MUSTER_LOG_LEVEL: 'silent',
           MUSTER_HEARTBEAT_INTERVAL_MS: '50',
-          // Coordinators say little here: the stream of one that stood still is not to begin anew.
+          // Fake coordinators send little, and their silence must not restart the stream.
           MUSTER_GATEWAY_WATCH_SILENCE_MS: '60000',
           MUSTER_BUS_URL: `embedded:${join(folder, 'nobody.sock')}`,
           MUSTER_CLUSTER_COORDINATORS: coordinators.join(','),

@@ -1,4 +1,4 @@
-/** Programs of others that users have, run with the configuration that `docs/discovery.md` gives for them. */
+/** Third-party programs, run with the configuration that `docs/discovery.md` gives for them. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ export function example(heading: string, addresses: Readonly<Record<string, stri
 }
 
 export interface Tool {
-  /** What it said so far. */
+  /** Its output so far. */
   log(): string;
   stop(): Promise<void>;
 }

@@ -3,8 +3,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 
 /**
- * Answers after a short while, so that there always are requests in its hands. Prints its port as text: a number might
- * be coloured.
+ * Delays each response, so that requests are always in flight. Prints its port as a string, because a number might be
+ * coloured.
  */
 const PROGRAM = `
 const server = require('node:http').createServer((request, response) => setTimeout(() => response.end('x'.repeat(900)), 10));

@@ -14,7 +14,7 @@ export class Upstream {
     public handle: Handle,
   ) {}
 
-  /** On a port that nobody else takes once it was left. */
+  /** Uses a port that no other test takes after it is closed. */
   static async start(handle: Handle): Promise<Upstream> {
     const server = createServer();
     const upstream = new Upstream(server, handle);
@@ -28,7 +28,7 @@ export class Upstream {
     return upstream;
   }
 
-  /** Takes connections that are to speak another protocol; without it they are requests like any other. */
+  /** Handles upgrade requests. Without it they are treated as ordinary requests. */
   onUpgrade(handle: (request: IncomingMessage, socket: Socket, head: Buffer) => void): void {
     this.server.on('upgrade', (request, stream, head: Buffer) => {
       this.upgraded.add(stream as Socket);
@@ -40,7 +40,7 @@ export class Upstream {
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
-  /** Every connection is cut in the middle of whatever goes on; nobody listens any more. */
+  /** Cuts all connections and stops listening. */
   async kill(): Promise<void> {
     if (!this.server.listening) return;
     const { promise, resolve } = Promise.withResolvers<void>();

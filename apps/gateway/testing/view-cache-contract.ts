@@ -7,9 +7,9 @@ import type { SavedView, ViewCache } from '../src/view/view-cache.js';
 export interface CacheUnderTest {
   /** Opens the cache of a cluster; the same storage for the same name. */
   open(cluster: string, logger?: Logger): Promise<ViewCache>;
-  /** The text where the cluster's view is kept. */
+  /** Reads the stored text of the cluster's view. */
   read(cluster: string): Promise<string | null>;
-  /** Puts another one there. */
+  /** Overwrites that text. */
   write(cluster: string, body: string): Promise<void>;
 }
 

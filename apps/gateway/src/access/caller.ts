@@ -1,7 +1,4 @@
-/**
- * Who sends a request to the gateway: the port through which the data path asks. Tokens answer it, and whatever else
- * signs people in.
- */
+/** The port through which the proxy identifies the sender of a request. Tokens and sign-in implement it. */
 import type { IncomingMessage } from 'node:http';
 import type { Role } from '@muster/observability';
 import type { ReadOptions } from '@muster/sessions';
@@ -13,16 +10,16 @@ export interface Caller {
 }
 
 export interface Callers {
-  /** Undefined: nobody that is known. A promise where it has to be looked up. */
+  /** Undefined for an unknown caller. Returns a promise if a lookup is needed. */
   caller(request: IncomingMessage, options?: ReadOptions): Caller | undefined | Promise<Caller | undefined>;
   /**
-   * Headers, as `[name, value, …]`, without what proves to Muster who the caller is: a service behind the gateway that
-   * got it could pass itself off as the caller.
+   * Removes Muster's credentials from headers (`[name, value, …]`). A service behind the gateway could use them to
+   * impersonate the caller.
    */
   withoutProof(rawHeaders: readonly string[]): readonly string[];
 }
 
-/** Asks several in turn; the first that knows the caller is right. */
+/** Tries the sources in order and returns the first caller found. */
 export function anyOf(all: readonly Callers[]): Callers {
   return {
     caller: async (request, options) => {

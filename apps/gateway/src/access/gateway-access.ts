@@ -1,13 +1,13 @@
 /**
- * The tokens that this gateway knows. Those that guard reading have to be there; for callers alone, a file that is of no
- * use means that nobody can sign in with a token.
+ * The tokens that this gateway accepts. An unusable token file is fatal if reads are closed. Otherwise it only disables
+ * sign-in by token.
  */
 import { clusterSecrets, ConfigError } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import { Access, accessOf } from '@muster/observability';
 import type { GatewayConfig } from '../config.js';
 
-/** `changed` is called when other tokens were read. */
+/** `changed` is called after the tokens were reloaded. */
 export function gatewayAccess(
   config: Pick<GatewayConfig, 'access' | 'cluster'>,
   logger: Logger,

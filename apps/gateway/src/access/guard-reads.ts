@@ -1,7 +1,4 @@
-/**
- * Who may read what a gateway tells of the cluster, and who may beat. Judges the route that matched, so no spelling of a
- * path gets around it.
- */
+/** Authorises cluster reads and heartbeats. Checks the matched route, so no spelling of a path bypasses it. */
 import { type Access, AppError, whileAllowed } from '@muster/observability';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { Callers } from './caller.js';
@@ -10,7 +7,7 @@ import { roleFor } from './role-for.js';
 
 export interface ReadGuard {
   readonly access: Access;
-  /** Viewers, however they are known. */
+  /** Identifies viewers, by any kind of credential. */
   readonly callers: Callers;
   readonly areReadsOpen: boolean;
   /** Whether there are users, API keys or a provider now. */

@@ -1,9 +1,9 @@
-/** Whether a caller may take a route, and what to do when not. Pure. */
+/** Decides whether a caller may use a route. Pure. */
 import type { ErrorBody } from '@muster/contracts';
 import type { Allowed } from '../proxy/route.js';
 import type { Caller } from './caller.js';
 
-/** Null when the caller may. */
+/** The refusal, or null if the caller is allowed. */
 export function whyNotAllowed(allow: Allowed, caller: Caller | undefined): ErrorBody | null {
   if (allow === 'anyone') return null;
   if (caller === undefined)

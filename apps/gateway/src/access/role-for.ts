@@ -1,4 +1,4 @@
-/** Which role each route of a gateway takes. Pure. */
+/** The role that each gateway route requires. Pure. */
 import { isOfFleet, isOpenOfFleet } from '../fleet/fleet-access.js';
 
 export interface Closed {
@@ -8,12 +8,12 @@ export interface Closed {
   readonly hasCredentials: boolean;
 }
 
-/** Where everything is about the cluster; the second one is for clients of Consul. */
+/** Prefixes of routes that expose cluster data. The second is the Consul API. */
 const OF_CLUSTER = ['/cluster/', '/v1/'];
-/** What an agent needs that has no lane. Only gateways without coordinators have these. */
+/** Routes for agents without a lane. Only gateways without coordinators have them. */
 const OF_AGENTS = new Set(['/cluster/beats', '/cluster/incarnations/:nodeId']);
 
-/** Null: anybody, or judged where it is served, as orders are. */
+/** Null if the route is public, or if its handler checks access, as for orders. */
 export function roleFor(route: string, { areReadsOpen, hasCredentials }: Closed): 'agent' | 'viewer' | null {
   if (isOfFleet(route)) return isOpenOfFleet(route) || (areReadsOpen && !hasCredentials) ? null : 'viewer';
   if (OF_AGENTS.has(route)) return 'agent';

@@ -19,7 +19,7 @@ export class TokenCallers implements Callers {
 
   caller({ headers }: Pick<IncomingMessage, 'headers'>): Caller | undefined {
     const { access, isLocal } = this.options;
-    // As at a coordinator: without tokens, whoever is on the machine may do everything.
+    // As at a coordinator: if no tokens are configured, local callers have every role.
     if (access.isOpen && isLocal && isFromHere(headers)) return LOCAL;
     const roles = access.grant(headers.authorization)?.roles.filter((role) => SIGNED_IN.includes(role)) ?? [];
     return roles.length === 0
@@ -32,15 +32,15 @@ export class TokenCallers implements Callers {
     if (access.isOpen) return rawHeaders;
     const isProof = (index: number): boolean =>
       AUTHORIZATION.test(rawHeaders[index] ?? '') && access.grant(rawHeaders[index + 1]) !== null;
-    // Nearly all requests have none: they cost no copy.
+    // Few requests carry a token, so avoid the copy.
     if (!rawHeaders.some((_, index) => index % 2 === 0 && isProof(index))) return rawHeaders;
     return rawHeaders.filter((_, index) => !isProof(index - (index % 2)));
   }
 }
 
 /**
- * A proxy on this machine speaks for others, who may be anywhere. And a name that its owner points at our address makes
- * a browser on this machine ask for a foreign page (DNS rebinding).
+ * Whether the request is really local. A local proxy may forward remote clients, and a foreign page can reach this
+ * address through a local browser under its own host name (DNS rebinding).
  */
 function isFromHere(headers: IncomingHttpHeaders): boolean {
   if (headers['x-forwarded-for'] !== undefined || headers.forwarded !== undefined) return false;

@@ -5,23 +5,23 @@ import { Gauge, type Registry } from 'prom-client';
 import type { Catalogue } from './catalogue.js';
 
 export interface WaitFor {
-  /** Null: all. */
+  /** Null: all services. */
   readonly service: string | null;
-  /** What the client knows already. */
+  /** The last index that the client has seen. */
   readonly index: number;
   readonly waitMs: number;
-  /** Ends the wait when it is broken off. */
+  /** The wait ends when its socket closes. */
   readonly request: Pick<IncomingMessage, 'socket'>;
 }
 
 interface Waiter {
   readonly service: string | null;
-  /** Where the service stood when the wait began. */
+  /** The index of the service when the wait began. */
   readonly from: number;
   readonly end: () => void;
 }
 
-/** Changes come in bursts, and each look at them goes through all members. */
+/** Delay that batches a burst of changes, because each check iterates over all members. */
 const BURST_MS = 25;
 
 export class BlockingQueries {
@@ -47,10 +47,10 @@ export class BlockingQueries {
     });
   }
 
-  /** Resolves when there is something new, when the time is over, and when the client or this gateway ends. */
+  /** Resolves on a change, on timeout, when the client disconnects or when this gateway closes. */
   async until({ service, index, waitMs, request }: WaitFor): Promise<void> {
     const from = this.catalogue.listing().changes.of(service);
-    // A client that knows more was at a gateway that is ahead of this one: it hears of the next change here.
+    // A client with a higher index came from a gateway that is ahead. It waits for the next change here.
     if (index === 0 || from > index || this.isClosed || request.socket.destroyed) return;
     const { waitersMax } = this.options;
     if (this.waiters.size >= waitersMax)
@@ -70,7 +70,7 @@ export class BlockingQueries {
     clearTimeout(timer);
   }
 
-  /** All get the answer of now, and ask the next gateway. */
+  /** Answers all waiting clients with the current state, so that they can move to another gateway. */
   close(): void {
     this.isClosed = true;
     if (this.burst !== null) clearTimeout(this.burst);

@@ -1,4 +1,4 @@
-/** The instances as routing stands to them: put together when somebody asks, and kept until the view changes. */
+/** The instances with their routing tier and weight. Built on demand and cached until the view changes. */
 import type { Brake, ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { Changes, type Instance, instancesOf } from '@muster/discovery';
 import { tierOf, weightOf } from '@muster/routing';
@@ -6,15 +6,15 @@ import { knownStatus } from '../view/known-status.js';
 import type { MembershipView } from '../view/membership-view.js';
 
 export interface Listing {
-  /** By service and name. */
+  /** Sorted by service and name. */
   readonly instances: readonly Instance[];
   readonly changes: Pick<Changes, 'of'>;
 }
 
-/** Who vouches for it. */
+/** How reliable the listing is. */
 export type Vouched = Pick<ClusterStatus, 'hasQuorum' | 'leaderId' | 'ageMs'>;
 
-/** Many ask at once when something changed, and the status is put together anew each time. */
+/** How long the status is cached. Each read rebuilds it, and many clients ask at once after a change. */
 const VOUCHED_MS = 250;
 
 export class Catalogue {
@@ -35,7 +35,7 @@ export class Catalogue {
     });
   }
 
-  /** Throws a refusal while nothing is known: an empty answer would take all members away from who asks. */
+  /** Throws while there is no view: an empty answer would make clients drop all members. */
   listing(): Listing {
     return (this.kept ??= this.made());
   }

@@ -1,4 +1,4 @@
-/** What each question of Consul's API is answered with. */
+/** The answers of the Consul API, by path. */
 import {
   catalogEntry,
   catalogServices,
@@ -13,7 +13,7 @@ import {
 } from '@muster/discovery';
 import type { Catalogue, Listing, Vouched } from './catalogue.js';
 
-/** Below each of them is the whole API. */
+/** The whole API is served under each prefix. */
 export const CONSUL_PATHS = ['/v1', '/cluster/discovery/consul/v1'] as const;
 
 export interface AnswerParts {
@@ -24,12 +24,12 @@ export interface AnswerParts {
 interface Asked {
   readonly listing: Listing;
   readonly query: ConsulQuery;
-  /** What stands in the path, if anything does. */
+  /** The `:name` path parameter, or empty. */
   readonly name: string;
 }
 
 export interface Answer {
-  /** What a client that waits is told of: changes of the service in the path, or of all. */
+  /** What ends a blocking query: a change of the service in the path, or of any service. */
   readonly waitsFor: 'service' | 'all' | 'nothing';
   readonly body: (asked: Asked) => unknown;
 }
@@ -85,7 +85,7 @@ export function answersOf({ self, catalogue }: AnswerParts, datacenter: string):
   };
 }
 
-/** Empty while nobody may decide. Where gateways keep the members themselves, none of them leads: this one answers. */
+/** Empty without a quorum. Without coordinators there is no leader, so this gateway names itself. */
 function leaderIn({ instances }: Listing, { hasQuorum, leaderId }: Vouched, selfId: string): string {
   if (!hasQuorum) return '';
   const address = instances.find(({ member }) => member.nodeId === (leaderId ?? selfId))?.address;

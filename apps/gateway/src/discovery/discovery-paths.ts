@@ -1,4 +1,4 @@
-/** What the OpenAPI document says of the members in the formats of other tools. */
+/** OpenAPI description of the Consul and Prometheus discovery routes. */
 import { CONSUL_PATHS } from './consul-answers.js';
 import { TARGETS_PATH } from './serve-targets.js';
 
@@ -35,7 +35,7 @@ interface Question {
   readonly answer: 'array' | 'object' | 'string';
 }
 
-/** By path, as in the API of Consul, which has the fields. */
+/** By path. Consul's API documentation describes the fields. */
 const QUESTIONS: Readonly<Record<string, Question>> = {
   '/health/service/{name}': {
     operationId: 'getConsulHealth',
@@ -131,7 +131,7 @@ const consulPaths = (): Record<string, object> =>
     ]),
   );
 
-/** Answers the same as the path that is described. */
+/** Whether the path is an alias of a documented one. */
 export const isDescribedElsewhere = (path: string): boolean => path.startsWith(`${CONSUL_PATHS[1]}/`);
 
 export const discoveryPaths = (): Record<string, object> => ({

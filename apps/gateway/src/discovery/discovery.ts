@@ -1,4 +1,4 @@
-/** All that tells other tools of the members. */
+/** Serves the members to other tools: Prometheus, Consul clients, DNS and HAProxy. */
 import type { ServiceHost } from '@muster/observability';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { GatewayConfig } from '../config.js';
@@ -46,7 +46,7 @@ export class Discovery {
     }
   }
 
-  /** Lets all who wait go, while the server still answers. */
+  /** Ends blocking queries and closes the ports. Call it while the HTTP server still runs. */
   close(): void {
     this.waiting.close();
     this.closing.abort();

@@ -1,6 +1,6 @@
 /**
- * The questions that clients of Consul ask about services, answered from the view. Below `/v1`, as they expect it, unless
- * a route of the operator takes that; and below a path that no route takes, for clients that can be given one.
+ * Serves Consul's service queries from the view. The API is under `/v1`, where clients expect it, unless an operator's
+ * route takes that prefix. It is also under a reserved path, for clients with a configurable prefix.
  */
 import { readQuery } from '@muster/discovery';
 import { AppError } from '@muster/observability';
@@ -13,9 +13,7 @@ export interface ConsulParts extends AnswerParts {
   readonly cluster: string;
 }
 
-/**
- * Takes the token that clients of Consul send for one like any other. To be called before reads are guarded.
- */
+/** Treats `X-Consul-Token` as a bearer token. Call it before `guardReads`. */
 export function takeConsulTokens(app: NestFastifyApplication): void {
   app
     .getHttpAdapter()
@@ -55,5 +53,5 @@ export function serveConsul(app: NestFastifyApplication, parts: ConsulParts): vo
       });
 }
 
-/** Names of datacenters have no other characters. */
+/** Replaces characters that a datacenter name may not contain. */
 const datacenterOf = (cluster: string): string => cluster.replaceAll(/[^\w-]/g, '-').toLowerCase();

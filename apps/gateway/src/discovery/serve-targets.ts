@@ -1,4 +1,4 @@
-/** Members as targets of Prometheus, which asks for them anew every minute or so. */
+/** Serves members as Prometheus targets. Prometheus polls about once a minute. */
 import { targetGroups } from '@muster/discovery';
 import { memberQuery } from '@muster/observability';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';

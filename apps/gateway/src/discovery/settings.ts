@@ -1,4 +1,4 @@
-/** What is set of the formats in which other tools learn of the members. */
+/** Settings of service discovery. */
 import { isIP } from 'node:net';
 import { z } from 'zod';
 

@@ -1,8 +1,8 @@
 /**
- * What a load balancer is told: whether this gateway should get requests. Pure.
+ * Tells a load balancer whether this gateway should get requests. Pure.
  *
- * A backend that all gateways share is no reason to say no: they would leave the balancer together, and they route on
- * without it.
+ * An outage of the shared backend does not fail the check: all gateways would leave the balancer together, although
+ * they can still route.
  */
 import type { Readiness } from '@muster/observability';
 
@@ -19,7 +19,7 @@ export interface BalancerHealth {
     readonly node_id: string;
     /** Why it should get no requests. */
     readonly reason?: string;
-    /** What is away although this gateway routes. */
+    /** A backend outage, which does not stop routing. */
     readonly backend?: BackendFault;
   };
 }

@@ -1,4 +1,4 @@
-/** The fleet as its existing clients read it: keys, words and forms are a contract. Times are UTC. Pure. */
+/** The fleet status for existing clients. Keys, values and formats are a contract. Times are UTC. Pure. */
 import type { Fleet, FleetNode } from './fleet.js';
 
 export interface NodeEntry {

@@ -1,4 +1,4 @@
-/** Puts health checks together. Where coordinators keep the members, gateways may share a Redis all the same. */
+/** Builds the health checks. Gateways may share a Redis even when coordinators keep the members. */
 import { ClientTls } from '@muster/agent';
 import type { ServiceHost } from '@muster/observability';
 import type { Sessions } from '@muster/sessions';

@@ -1,4 +1,4 @@
-/** Where the fleet is told of, and to whom. Pure. */
+/** The paths of the fleet API, and which of them are public. Pure. */
 
 export const FLEET_PATHS: readonly string[] = ['api/cluster', 'api/fleet/cluster'];
 

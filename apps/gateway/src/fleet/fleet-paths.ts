@@ -1,4 +1,4 @@
-/** What the OpenAPI document says of the fleet's routes: the same twice, once for each path they have. */
+/** OpenAPI description of the fleet routes, repeated for both path prefixes. */
 import { answerOf, fleetHealthSchema } from '@muster/contracts';
 import { FLEET_PATHS } from './fleet-access.js';
 

@@ -1,7 +1,4 @@
-/**
- * The gateways as one fleet, in the words that its existing clients read. Each route has a second path, which some of
- * them use.
- */
+/** The fleet API, in the format of its existing clients. Each route has a second path, which some of them use. */
 import { AppError, SERVICE_HOST, type ServiceHost } from '@muster/observability';
 import { Controller, Get, Inject, Param, Query, Res } from '@nestjs/common';
 import { balancerHealth } from './balancer-health.js';
@@ -27,7 +24,7 @@ export class FleetController {
     private readonly checks: HealthChecks,
   ) {}
 
-  /** Asked every second by every balancer: reads what is in memory. */
+  /** Reads only memory, because every balancer polls it each second. */
   @Get('health')
   health(@Res() reply: Reply): void {
     const error = this.fleet.fault();
@@ -58,7 +55,7 @@ export class FleetController {
     );
   }
 
-  /** Asked by other gateways, which have no token for it: tells nothing to who has not written the value. */
+  /** Other gateways call this without a token. Only the writer of the probe value knows its random key. */
   @Get('sync/:probe')
   async sync(@Param('probe') probe: string): Promise<SyncAnswer> {
     try {

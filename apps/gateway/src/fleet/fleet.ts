@@ -1,4 +1,4 @@
-/** The port through which the gateways of a cluster are known as one fleet. */
+/** The port that presents the gateways of a cluster as one fleet. */
 import type { StoreKind } from '@muster/shared-store';
 
 export type BackendType = StoreKind | 'coordinators';
@@ -6,11 +6,11 @@ export type BackendType = StoreKind | 'coordinators';
 export interface FleetNode {
   readonly nodeId: string;
   readonly url: string;
-  /** False: the time-out is over, or it is DOWN by agreement. */
+  /** False if the node has timed out or was declared DOWN. */
   readonly isActive: boolean;
-  /** How long it had been silent when that was last known: while nobody tells, nobody is blamed. Milliseconds, >= 0. */
+  /** The node's silence at the last update, so that a backend outage does not add to it. Milliseconds, >= 0. */
   readonly silentMs: number;
-  /** How long ago that was. Milliseconds, >= 0. */
+  /** Age of that update. Milliseconds, >= 0. */
   readonly staleMs: number;
   readonly startedUnixMs: number;
 }
@@ -28,9 +28,9 @@ export interface Fleet {
   readonly type: BackendType;
   /** False for a gateway that stands alone. */
   readonly isEnabled: boolean;
-  /** By name. Those that left are not among them. */
+  /** Sorted by node id, without nodes that have left. */
   nodes(): readonly FleetNode[];
-  /** What is wrong with the backend as far as is known now; null when nothing. Asks nobody. */
+  /** The currently known backend fault, or null. Does no I/O. */
   fault(): string | null;
   /** Asks the backend. Never rejects. */
   check(): Promise<BackendCheck>;

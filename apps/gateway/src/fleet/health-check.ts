@@ -1,4 +1,4 @@
-/** What a health check of the fleet found, in the words of its existing clients. Pure. */
+/** Formats the result of a fleet health check for existing clients. Pure. */
 import type { FleetHealth } from '@muster/contracts';
 import type { BackendCheck, BackendType, FleetNode } from './fleet.js';
 import { hostOf, secondsOf } from './cluster-status.js';

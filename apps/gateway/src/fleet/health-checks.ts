@@ -1,4 +1,4 @@
-/** Runs health checks of the fleet: one at a time, however many ask. */
+/** Runs health checks of the fleet, one at a time. */
 import type { Fleet } from './fleet.js';
 import { healthCheck, type HealthCheckAnswer } from './health-check.js';
 import type { SyncAnswer, SyncCheck } from './sync-check.js';
@@ -7,7 +7,7 @@ export interface HealthChecksOptions {
   readonly nodeId: string;
   readonly fleet: Fleet;
   readonly sync: SyncCheck;
-  /** Sessions that people have now. Count. */
+  /** Number of current sessions. */
   readonly sessionCount: () => Promise<number>;
 }
 
@@ -17,13 +17,13 @@ export class HealthChecks {
 
   constructor(private readonly options: HealthChecksOptions) {}
 
-  /** Whoever asks while one runs gets its answer. */
+  /** Concurrent callers share one run. */
   run(): Promise<HealthCheckAnswer> {
     this.running ??= this.runOnce().finally(() => (this.running = null));
     return this.running;
   }
 
-  /** What was found last; a first check where there was none. */
+  /** The latest result. Runs a check if there is none yet. */
   async newest(): Promise<HealthCheckAnswer> {
     return this.latest ?? this.run();
   }

@@ -1,9 +1,8 @@
 /**
- * Whether what one gateway writes is what the others read: a value is written through this one, read back through the
- * backend, and asked of every other gateway that can be reached.
+ * Checks that gateways share their data: writes a value to the backend, reads it back, and asks the other reachable
+ * gateways whether they see it.
  *
- * Where coordinators keep the members and no backend is shared, the others are asked whether they know what this one
- * knows: all of them read one log.
+ * With coordinators and no shared backend, it checks that the others have reached this gateway's log index.
  */
 import { randomBytes } from 'node:crypto';
 import type { LookupFunction } from 'node:net';
@@ -18,9 +17,9 @@ import type { SyncFinding } from './health-check.js';
 /** What a gateway answers to `GET /api/cluster/sync/:probe`. */
 export interface SyncAnswer {
   readonly node_id: string;
-  /** Whether it reads what was written. */
+  /** Whether the gateway sees the probe value. */
   readonly found: boolean;
-  /** Up to where it knows what was agreed. */
+  /** The log index of its view. */
   readonly index: number;
 }
 
@@ -28,7 +27,7 @@ export interface SyncCheckOptions {
   readonly nodeId: string;
   readonly httpUrl: string;
   readonly tls: ClientTls;
-  /** Null: gateways share none. */
+  /** Null if gateways share no store. */
   readonly store: SharedStore | null;
   readonly view: Pick<MembershipView, 'status'>;
 }
@@ -38,7 +37,7 @@ const PEER_MS = 1000;
 /** How long a gateway may lag behind what coordinators agreed. Milliseconds. */
 const LAG_MS = 1500;
 const LAG_POLL_MS = 100;
-/** Others that one check asks. Count. */
+/** Maximum number of gateways that one check asks. */
 const PEERS_MAX = 32;
 const PROBE = /^[\w-]{22}$/;
 
@@ -47,7 +46,7 @@ export class SyncCheck {
   private readonly reach: Reach;
 
   constructor(private readonly options: SyncCheckOptions) {
-    // Members say themselves where they are: nobody is to make us connect wherever he likes.
+    // Members announce their own addresses, so restrict where they can make this gateway connect.
     this.reach = new Reach([options.httpUrl]);
     const lookup: LookupFunction = (host, settings, done) =>
       this.reach.lookupFor(`http://${host}`)(host, settings, done);
@@ -63,7 +62,7 @@ export class SyncCheck {
     await this.options.store?.close();
   }
 
-  /** Whatever is wrong is in the finding. `fleet`: all nodes, ourselves among them. */
+  /** Reports failures in the finding. `fleet` includes this gateway. */
   async run(fleet: readonly FleetNode[]): Promise<SyncFinding> {
     const { store, nodeId } = this.options;
     const probe = randomBytes(16).toString('base64url');
@@ -99,7 +98,7 @@ export class SyncCheck {
     }
   }
 
-  /** Null when it cannot be reached: that is told by its heartbeat, and no fault of the data. */
+  /** Null if the gateway is unreachable. Heartbeats report that; it is not a sync failure. */
   private async askOne({ url }: FleetNode, probe: string, index: number): Promise<boolean | null> {
     const endMs = performance.now() + LAG_MS;
     for (;;) {
@@ -112,7 +111,7 @@ export class SyncCheck {
   }
 }
 
-/** Null for what is no answer of a gateway. */
+/** Null if the response is not a `SyncAnswer`. */
 async function answerOf(response: Dispatcher.ResponseData): Promise<SyncAnswer | null> {
   const answer = (await response.body.json()) as Partial<SyncAnswer>;
   const isOne = response.statusCode === 200 && typeof answer.index === 'number' && typeof answer.found === 'boolean';

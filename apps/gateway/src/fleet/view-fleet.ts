@@ -1,10 +1,10 @@
-/** The gateways as the coordinators agreed on them: they are members like all others. */
+/** The fleet according to the coordinators, for which gateways are ordinary members. */
 import { isLive } from '@muster/contracts';
 import type { SurerReads } from '../status/surer-reads.js';
 import type { MembershipView } from '../view/membership-view.js';
 import type { BackendCheck, Fleet, FleetNode } from './fleet.js';
 
-/** What an incarnation is made of; see `incarnationSchema`. */
+/** Converts an incarnation to its start time; see `incarnationSchema`. */
 const INCARNATIONS_PER_MS = 1024;
 
 export class ViewFleet implements Fleet {
@@ -21,7 +21,7 @@ export class ViewFleet implements Fleet {
   nodes(): readonly FleetNode[] {
     const { membership = {}, ageMs: staleMs = 0 } = this.view.status() ?? {};
     const members = Object.values(membership);
-    // All beat once a second: the newest beat of all tells what time it was for the coordinator that noted them.
+    // Members beat once a second, so the newest beat approximates the coordinator's clock.
     const newestMs = Math.max(0, ...members.map(({ lastHeartbeatTime }) => Date.parse(lastHeartbeatTime)));
     return members
       .filter(({ service, status }) => service === 'gateway' && status !== 'LEFT')

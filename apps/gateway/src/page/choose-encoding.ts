@@ -4,7 +4,7 @@
 const ENCODINGS = ['br', 'gzip'] as const;
 export type Encoding = (typeof ENCODINGS)[number];
 
-/** Null: as it is. */
+/** Null: uncompressed. */
 export function chooseEncoding(accepted: string | undefined): Encoding | null {
   const weights = new Map(
     (accepted ?? '').split(',').map((part) => {

@@ -1,6 +1,4 @@
-/**
- * The built web page in memory, each file also compressed as the build left it. Read anew when somebody builds it again.
- */
+/** Holds the built web page in memory, with its precompressed files. Reloads after a new build. */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { extname, join } from 'node:path';
@@ -28,7 +26,7 @@ export class PageFiles {
 
   constructor(private readonly folder: string) {}
 
-  /** The document that every address of the page begins with; null while the page is not built. */
+  /** The HTML document for every URL of the page; null while the page is not built. */
   document(): PageFile | null {
     this.refresh();
     return this.files.get('index.html') ?? null;
@@ -40,7 +38,7 @@ export class PageFiles {
     return this.files.get(name) ?? null;
   }
 
-  /** This file is the last that a build writes. While it is gone, one is under way, and the page of before is served. */
+  /** A build writes `index.html.br` last. While it is missing, the previous page is served. */
   private refresh(): void {
     const builtMs = statSync(join(this.folder, 'index.html.br'), { throwIfNoEntry: false })?.mtimeMs;
     if (builtMs === undefined || builtMs === this.builtMs) return;

@@ -1,4 +1,4 @@
-/** What the OpenAPI document says of the web page. */
+/** OpenAPI description of the web page. */
 import type { ApiDocument } from '@muster/observability';
 
 export function describePage({ paths }: ApiDocument): void {

@@ -16,10 +16,10 @@ interface Reply {
 }
 
 const PAGE = '/ui/';
-/** Beside this app, compiled or not. */
+/** The same relative path works from the sources and from the build. */
 const BUILT = fileURLToPath(new URL('../../../dashboard/dist/web/', import.meta.url));
 
-/** Everything from this gateway, nothing within the document, and no frame around it. */
+/** Allows only resources from this gateway, no inline code and no framing. */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -75,7 +75,7 @@ function notBuilt(): never {
 function answer(file: PageFile, headers: IncomingHttpHeaders, reply: Reply, caching: string): Reply {
   const chosen = chooseEncoding(headers['accept-encoding']);
   const body = chosen === null ? undefined : file.compressed[chosen];
-  // Each form is a representation of its own.
+  // Each encoding needs its own ETag.
   const tag = `"${file.digest}${chosen === null || body === undefined ? '' : `-${chosen}`}"`;
   void reply.headers({ ...SAFETY, 'cache-control': caching, vary: 'Accept-Encoding', etag: tag });
   if (headers['if-none-match']?.split(',').some((known) => known.trim().replace(/^W\//, '') === tag) === true)

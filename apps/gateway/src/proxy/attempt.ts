@@ -1,10 +1,9 @@
 /**
- * One attempt: sends a request to one member and streams the answer to the client as it comes.
+ * One attempt: sends a request to one member and streams the response to the client.
  *
- * Body bytes are never looked at. A slow client holds the member back, a slow member the client; a client that goes
- * away ends the request at the member. Once the head of the answer went out there is no way back: a member that fails
- * then cuts the client's connection, which is how HTTP says that an answer is not whole. Until then it can be called
- * off.
+ * Bodies are never inspected, and back-pressure applies in both directions. If the client disconnects, the request is
+ * aborted. An attempt can be cancelled until the response headers are forwarded. If the member fails after that, the
+ * client's connection is cut, which is how HTTP signals an incomplete response.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -23,12 +22,12 @@ export interface AttemptInput {
 }
 
 export type AttemptResult =
-  /** The head of an answer came and went on, and perhaps all of it. `isWhole` is false when the member broke off. */
+  /** The response headers were forwarded. `isWhole` is false if the member broke off in the body. */
   | { readonly kind: 'answered'; readonly statusCode: number; readonly isWhole: boolean }
-  /** The connection speaks another protocol from now on; nothing was told to the client yet. */
+  /** The member switched protocols. The client has no response yet. */
   | { readonly kind: 'upgraded'; readonly rawHeaders: readonly string[]; readonly stream: Duplex }
   | { readonly kind: 'client-gone' }
-  /** The client sends more than the route takes, and was not told yet. */
+  /** The body exceeds the route's limit. The client has no response yet. */
   | { readonly kind: 'body-too-large' }
   | {
       readonly kind: 'failed';
@@ -38,12 +37,12 @@ export type AttemptResult =
       readonly code: string;
       readonly fault: string;
     }
-  /** We lost patience. `isFault`: by what we saw of the member ourselves. */
+  /** The gateway cancelled the attempt. `isFault`: because of its own observations of the member. */
   | { readonly kind: 'called-off'; readonly wasSent: boolean; readonly isFault: boolean; readonly fault: string };
 
 export interface Attempt {
   readonly result: Promise<AttemptResult>;
-  /** True until the head of an answer, or the end. */
+  /** True until response headers arrive or the attempt ends. */
   readonly isWaiting: boolean;
   /** The request had begun to go out on a connection. */
   readonly wasSent: boolean;
@@ -78,13 +77,13 @@ export function attempt(input: AttemptInput): Attempt {
       handler,
     );
   } catch (error) {
-    // A request that the client library refuses to write, such as a header with letters that HTTP does not know.
+    // undici refuses to write some requests, such as one with invalid characters in a header.
     handler.onResponseError(null, error instanceof Error ? error : new Error(String(error)));
   }
   return handler;
 }
 
-/** What the member does not see of its own address: it needs it for links to itself. */
+/** The prefix that is stripped from the path. The member needs it for links to itself. */
 const cutOff = ({ prefix, target }: Passage['route']): string =>
   target === '/' ? prefix : prefix.endsWith(target) ? prefix.slice(0, -target.length) : '';
 
@@ -114,7 +113,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     return this.controller !== null;
   }
 
-  /** Settled at once: a request that waits for a free connection to a frozen member would not hear of it for long. */
+  /** Settles at once: a request that is queued for a connection to a frozen member cannot be aborted yet. */
   callOff({ isFault, fault }: { readonly isFault: boolean; readonly fault: string }): void {
     if (!this.isWaiting) return;
     this.finish({ kind: 'called-off', wasSent: this.wasSent, isFault, fault });
@@ -133,7 +132,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     _headers: IncomingHttpHeaders,
     stream: Duplex,
   ): void {
-    // Nobody else listens any more, and an error that nobody hears would end the process.
+    // The stream has no other listener now, and an unhandled error would end the process.
     stream.on('error', () => stream.destroy());
     this.input.onHead();
     if (this.isSettled || this.isClientGone) stream.destroy();
@@ -159,7 +158,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
     if (this.input.passage.response.write(chunk)) return;
     controller.pause();
-    // Most answers fit in the buffer, and have nobody to wake.
+    // Listen only when needed: most responses fit in the buffer.
     if (!this.isDrainAwaited) this.input.passage.response.on('drain', this.onDrain);
     this.isDrainAwaited = true;
   }
@@ -203,10 +202,10 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   private readonly onDrain = (): void => this.controller?.resume();
 }
 
-/** The client library read it as UTF-8; Node writes Latin-1 alone. It means nothing to programs, and may be empty. */
+/** Drops a non-ASCII reason phrase: undici reads UTF-8, but Node writes Latin-1. Programs ignore the phrase. */
 const phraseOf = (statusMessage = ''): string => (/^[\t\x20-\x7e]*$/.test(statusMessage) ? statusMessage : '');
 
-/** As they stood on the wire; Latin-1, which is how Node writes them again. */
+/** The headers as received, decoded as Latin-1 because Node writes them that way. */
 function rawHeadersOf(controller: Dispatcher.DispatchController): string[] {
   const raw = controller.rawHeaders;
   if (!Array.isArray(raw)) return [];

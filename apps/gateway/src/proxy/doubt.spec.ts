@@ -1,6 +1,4 @@
-/**
- * Members that the view, or our own patience, doubts: who gets the next request, and what becomes of those under way.
- */
+/** Suspected and unresponsive members: which one gets the next request, and what happens to requests in flight. */
 import type { Brake, MemberStatusView } from '@muster/contracts';
 import { ROUTING_DEFAULTS } from '@muster/routing';
 import { until } from '@muster/testing';
@@ -24,9 +22,9 @@ const brakeOn = (...nodeIds: string[]): Brake => ({
 });
 /** Takes a request and never answers, as a frozen process does whose kernel goes on accepting. */
 const mute: Handle = (request) => request.resume();
-/** How long a member is left alone at first. */
+/** Length of the first ejection. */
 const EJECT_MS = ROUTING_DEFAULTS.ejectMs;
-/** Asks many times, and looks after each as long as one that was ejected at that moment cannot be tried again. */
+/** Sends many requests, and calls `look` after each while an ejection from `sinceMs` would still last. */
 async function whileEjected(sinceMs: number, ask: () => Promise<unknown>, look: () => unknown): Promise<void> {
   for (let n = 0; n < 30; n++) {
     await ask();
@@ -153,7 +151,7 @@ describe('a member that freezes with requests in its hands', () => {
     const proxy = await proxyTo([at('c-1', slow)]);
     const waiting = textOf(proxy.ask('/api/logs'));
     await until('its head is there', () => slow.requestCount === 1);
-    // The head has to have arrived here as well: a second answer on the same path proves that the loop went round.
+    // Wait until the proxy has the headers too: a second response proves that the event loop has turned.
     proxy.proxy.update([at('c-1', slow), at('c-2', other)], []);
     await until('the other was asked', async () => (await textOf(proxy.ask('/api/logs'))) === 'other');
     proxy.proxy.update([at('c-1', slow, { status: 'SUSPECT' }), at('c-2', other)], []);
@@ -232,7 +230,7 @@ describe('under a brake', () => {
     const ask = async () =>
       expect(await proxy.ask('/api/logs')).toMatchObject({ status: 200, headers: { 'x-muster-tier': 'braked' } });
     const tries = () => proxy.metric('gateway_retries_total{service="consumer",reason="not-sent"}');
-    // The less it is trusted the less often it is drawn: how soon it has failed three times is chance.
+    // Each failure lowers its weight, so the time until the third is random.
     const askedAtMs = await until('it has failed 3 times in a row', async () => {
       const nowMs = performance.now();
       await ask();
@@ -244,7 +242,7 @@ describe('under a brake', () => {
   test('a frozen one among them is asked no longer than the time limit of doubt when the request may be repeated', async () => {
     const [frozen, well] = [await upstream(mute), await upstream(says('well'))];
     const members = [at('c-1', frozen, { status: 'SUSPECT' }), at('c-2', well, { status: 'SUSPECT' })];
-    // Longer than one that is well may stand still on a busy machine.
+    // Longer than a healthy member may stall on a busy machine.
     const doubtTimeoutMs = 3000;
     const proxy = await proxyTo(members, { doubtTimeoutMs });
     proxy.proxy.update(members, [brakeOn('c-1', 'c-2')]);

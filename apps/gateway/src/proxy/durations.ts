@@ -1,11 +1,11 @@
 /**
- * A histogram by service that costs a request two additions. That of the client library looks at all labels and turns
- * the bounds into texts for each value, which took a fiftieth of all that a request costs.
+ * A histogram by service that costs two additions per request. The metrics library's own checks all labels and converts
+ * the bounds to strings for each value, which took 2% of the cost of a request.
  */
 import { Histogram, type Registry } from 'prom-client';
 
 interface Times {
-  /** By bucket, not summed up; the last holds what is longer than all bounds. */
+  /** Per bucket, not cumulative. The last bucket is +Inf. */
   readonly counts: number[];
   sum: number;
 }
@@ -26,7 +26,7 @@ export class Durations extends Histogram<'service'> {
     super({ ...named, labelNames: ['service'], buckets: [...bounds], registers: [registry] });
   }
 
-  /** A request to the service took so long. */
+  /** Records the duration of one request. */
   add(service: string, seconds: number): void {
     let times = this.byService.get(service);
     if (times === undefined) {
@@ -58,7 +58,7 @@ export class Durations extends Histogram<'service'> {
     >;
   }
 
-  /** Where the registry looks first when it writes the text. */
+  /** The registry prefers this method when it renders the text format. */
   getForPromString(): ReturnType<Histogram<'service'>['get']> {
     return this.get();
   }

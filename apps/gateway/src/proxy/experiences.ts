@@ -8,17 +8,17 @@ export interface Experience {
   readonly nodeId: string;
   readonly incarnation: number;
   readonly service: string;
-  /** Whole answers, whatever they said. */
+  /** Complete responses, with any status. */
   readonly answered: number;
   /** No connection could be made. */
   readonly unreachable: number;
-  /** It broke off before or within its answer. */
+  /** The member broke off before or during its response. */
   readonly broken: number;
-  /** It was given up because it did not answer in time. */
+  /** The member did not respond in time. */
   readonly silent: number;
-  /** Of the last three kinds, since the last answer. */
+  /** Failures of any kind since the last complete response. */
   readonly failuresInARow: number;
-  /** The last of them, for people; null: none yet. */
+  /** The latest failure, for display; null if there was none. */
   readonly lastFault: { readonly text: string; readonly atUnixMs: number } | null;
 }
 
@@ -28,7 +28,7 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 export class Experiences {
   private readonly byNode = new Map<string, Mutable<Experience>>();
 
-  /** What the member did wrong, if it did. */
+  /** Records the result and returns the member's fault, if any. */
   note(
     member: Pick<MemberStatusView, 'nodeId' | 'incarnation' | 'service'>,
     result: AttemptResult,
@@ -73,7 +73,7 @@ export class Experiences {
   }
 }
 
-/** Null where it says nothing about the member. */
+/** Null if the result says nothing about the member. */
 function kindOf(result: AttemptResult): 'answered' | Fault | null {
   switch (result.kind) {
     case 'answered':

@@ -5,8 +5,8 @@ import { OWN_SERVICES } from './route.js';
 export const EXPOSE_TAG = 'expose';
 
 /**
- * `isLocal`: only programs of this machine reach the gateway. Otherwise the word of a member counts when coordinators
- * know that it came with a token: anybody who can write to the bus could claim the rest.
+ * `isLocal`: only local programs can reach the gateway. Otherwise the tag counts only if the member authenticated with
+ * a token, because anybody who can write to the bus could forge it.
  */
 export function isOpenedByTag(member: MemberStatusView, isLocal: boolean): boolean {
   return (

@@ -1,9 +1,9 @@
 /**
- * Which headers go on, in which form. Pure; lists of `[name, value, name, value, …]` as they stood on the wire, so
- * that repeated headers, their order and their letters survive.
+ * Decides which headers are forwarded. Pure. Works on raw `[name, value, name, value, …]` lists, which preserve
+ * repeated headers, order and case.
  */
 
-/** Headers that speak of one connection and end with it (RFC 9110, 7.6.1), `Expect` and proxies' own included. */
+/** Headers that apply to one connection only (RFC 9110, 7.6.1), plus `Expect` and the proxy headers. */
 const HOP_BY_HOP = [
   'connection',
   'keep-alive',
@@ -19,10 +19,10 @@ const HOP_BY_HOP = [
 const PREFIX_HEADER = 'x-forwarded-prefix';
 export const NODE_HEADER = 'X-Muster-Node';
 const TIER_HEADER = 'X-Muster-Tier';
-/** Who calls, for the member; only where the route asks for it. */
+/** Names the caller to the member, on routes that require sign-in. */
 const USER_HEADER = 'X-Muster-User';
 const ROLES_HEADER = 'X-Muster-Roles';
-/** Nobody else may say these. */
+/** Only the gateway may set these headers. */
 const OURS = [NODE_HEADER, TIER_HEADER, USER_HEADER, ROLES_HEADER].map((name) => name.toLowerCase());
 const ENDING = new Set([...HOP_BY_HOP, ...OURS]);
 const CONNECTION = /^connection$/i;
@@ -37,7 +37,7 @@ export interface Client {
   readonly caller?: { readonly name: string; readonly roles: readonly string[] } | undefined;
 }
 
-/** Who passed it on, after the version in which it came (RFC 9110, 7.6.3). */
+/** The `Via` value: the received HTTP version, then this proxy's name (RFC 9110, 7.6.3). */
 const via = (httpVersion: string): string =>
   httpVersion === '1.1' ? '1.1 muster-gateway' : `${httpVersion} muster-gateway`;
 
@@ -80,7 +80,7 @@ export function requestHeaders(raw: readonly string[], client: Client): string[]
   return headers;
 }
 
-/** Headers for the client: the member's, and who it was. */
+/** Headers for the client: the member's, plus its node id. */
 export function responseHeaders(
   raw: readonly string[],
   by: { readonly nodeId: string; readonly tier: string },
@@ -97,7 +97,7 @@ export function responseHeaders(
   return headers;
 }
 
-/** The whole head of the answer by which a connection leaves HTTP behind (RFC 9110, 15.2.2). */
+/** Status line and headers of a 101 response (RFC 9110, 15.2.2). */
 export function upgradeHead(
   raw: readonly string[],
   by: { readonly nodeId: string; readonly tier: string },
@@ -114,13 +114,13 @@ export function upgradeHead(
   return `HTTP/1.1 101 Switching Protocols\r\n${lines.join('\r\n')}\r\n\r\n`;
 }
 
-/** In lower case: headers that end with this connection because `Connection` says so. */
+/** The hop-by-hop headers that `Connection` lists, in lower case. */
 function namedByConnection(raw: readonly string[]): ReadonlySet<string> {
   let named: Set<string> | null = null;
   for (let index = 0; index + 1 < raw.length; index += 2) {
     if (!CONNECTION.test(raw[index] as string)) continue;
     const value = (raw[index + 1] as string).toLowerCase();
-    // What nearly all say, and what names no header.
+    // Fast path for the usual values.
     if (value === 'keep-alive' || value === 'close') continue;
     for (const name of value.split(',')) (named ??= new Set()).add(name.trim());
   }

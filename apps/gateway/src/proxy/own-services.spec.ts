@@ -1,4 +1,4 @@
-/** Services of others behind the gateway: who gets through, what goes on with a request, and what does not. */
+/** Users' services behind the gateway: who may call them, and which parts of a request are forwarded. */
 import type { MemberStatusView } from '@muster/contracts';
 import { AppError } from '@muster/observability';
 import type { Caller, Callers } from '../access/caller.js';
@@ -12,7 +12,7 @@ const at = (nodeId: string, { url }: Upstream, facts: Partial<MemberStatusView> 
   memberOf(nodeId, { httpUrl: url, service: 'shop', ...facts });
 const SHOP: Route = { prefix: '/shop', target: '/', service: 'shop', allow: 'anyone' };
 const ADA: Caller = { name: 'Ada Lovelace', roles: ['viewer'] };
-/** Whoever brings a name is known by it, and the name does not go on. */
+/** Identifies callers by the `x-name` header, which is not forwarded. */
 const byName: Callers = {
   caller: ({ headers }) => Promise.resolve(headers['x-name'] === 'ada' ? ADA : undefined),
   withoutProof: (headers) => headers.filter((_, index) => headers[index - (index % 2)] !== 'x-name'),

@@ -9,11 +9,11 @@ export interface Passage {
   /** As the member gets it. */
   readonly path: string;
   readonly request: IncomingMessage;
-  /** Headers that go on, before those that end here are taken out. */
+  /** Headers to forward, still including the hop-by-hop ones. */
   readonly rawHeaders: readonly string[];
   readonly response: ServerResponse;
   readonly bodyUse: BodyUse;
-  /** Known only where the route asks for it. */
+  /** Set only if the route requires sign-in. */
   readonly caller: Caller | undefined;
   /** The protocol that the connection is to speak instead of HTTP, such as `websocket`. */
   readonly upgrade: string | null;

@@ -1,7 +1,7 @@
 /**
- * Connections to members: one pool per boot of a member, made when it is first used, let go when the member is.
+ * Connections to members: one pool per incarnation, created on first use and closed when the member is gone.
  *
- * Requests under way on a pool that is let go run to their end.
+ * Requests in flight on such a pool run to completion.
  */
 import type { MemberStatusView } from '@muster/contracts';
 import { buildConnector, Pool } from 'undici';
@@ -14,9 +14,9 @@ export interface PoolLimits {
   readonly connectionsPerMember: number;
 }
 
-/** Below the 5 s after which Node servers close idle connections: who closes last loses requests. Milliseconds. */
+/** Below the 5 s idle timeout of Node servers: requests can be lost if the server closes first. Milliseconds. */
 const KEEP_ALIVE_MS = 4000;
-/** However long a member says it keeps connections. Milliseconds. */
+/** Caps the keep-alive time that a member announces. Milliseconds. */
 const KEEP_ALIVE_MS_MAX = 25_000;
 
 interface Kept {
@@ -28,7 +28,7 @@ interface Kept {
 export class Pools {
   private readonly kept = new Map<string, Kept>();
 
-  /** `connect`: how to connect, where that takes more than an address. */
+  /** `connect`: a custom connector, such as one for TLS. */
   constructor(
     private readonly limits: PoolLimits,
     private readonly connect?: buildConnector.connector,
@@ -53,7 +53,7 @@ export class Pools {
     return pool;
   }
 
-  /** Lets go of members that went, restarted or moved. */
+  /** Closes the pools of members that are gone, restarted or moved. */
   keepOnly(members: readonly MemberStatusView[]): void {
     const present = new Map(members.map((member) => [member.nodeId, member]));
     for (const [nodeId, kept] of this.kept) if (!isSame(kept, present.get(nodeId))) this.letGo(nodeId, kept);

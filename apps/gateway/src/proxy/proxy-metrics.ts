@@ -8,7 +8,7 @@ export interface ProxyReadings {
 }
 
 export class ProxyMetrics {
-  /** Since the counter was last read: a request costs an addition, not a look at all labels. */
+  /** Counts since the last scrape. Buffering them saves a label lookup per request. */
   private readonly counts = new Map<string, Map<string, number>>();
   readonly seconds: Durations;
   readonly retries: Counter<'service' | 'reason'>;
@@ -82,7 +82,7 @@ export class ProxyMetrics {
     });
   }
 
-  /** A request has come to its end. */
+  /** Counts a finished request. */
   count(service: string, outcome: string): void {
     let ofService = this.counts.get(service);
     if (ofService === undefined) this.counts.set(service, (ofService = new Map()));

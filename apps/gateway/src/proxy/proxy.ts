@@ -1,6 +1,6 @@
 /**
- * The data path: takes a request off the raw server, finds its route and whether the caller may take it, and gives the
- * client what became of it. Stands in front of Nest, which would parse and re-write bodies.
+ * The data path: takes a request from the raw server, matches its route, authorises the caller and forwards it. Runs in
+ * front of Nest, which would parse and rewrite bodies.
  */
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -56,7 +56,7 @@ export class Proxy {
     this.tunnels.update(members);
   }
 
-  /** Which routes there are, and how this gateway fares with the members behind them. */
+  /** The routes, and this gateway's statistics for their members. */
   look(): RoutesView {
     const { table } = this.options.routes;
     for (const { service } of table.routes) this.sender.know(service);
@@ -68,24 +68,24 @@ export class Proxy {
     return this.take(request, response, null);
   }
 
-  /** Whether a route takes the request: only then may it leave HTTP behind. */
+  /** Whether a route matches the request. Only then may it be upgraded. */
   takesUpgrade({ method = '', url = '/' }: Pick<IncomingMessage, 'method' | 'url'>): boolean {
     return this.options.routes.table.match(method, url).kind !== 'not-ours';
   }
 
-  /** A request to speak another protocol from here on, with what came after it already. */
+  /** Handles an upgrade request. `head` holds the bytes already received after it. */
   upgrade(request: IncomingMessage, client: Socket, head: Buffer): void {
     const response = new ServerResponse(request);
     response.shouldKeepAlive = false;
     response.assignSocket(client);
-    // The server does neither for a connection that it has let go.
+    // The HTTP server no longer handles these events on an upgraded socket.
     client.on('error', () => client.destroy()).on('drain', () => response.emit('drain'));
     response.once('finish', () => client.end());
     const protocol = request.headers.upgrade ?? '';
     if (!this.take(request, response, { protocol, client, head })) response.writeHead(404).end();
   }
 
-  /** Ends what is no longer HTTP. To be called while the server still listens. */
+  /** Closes upgraded connections. Call it while the server still listens. */
   async closeUpgrades(): Promise<void> {
     await this.tunnels.close();
   }
@@ -130,7 +130,7 @@ export class Proxy {
     const startedMs = performance.now();
     const { service } = route;
     try {
-      // No promise where nobody has to be looked up: most requests go on at once.
+      // Await only if the caller needs a lookup, so that most requests continue synchronously.
       const asked = route.allow === 'anyone' ? undefined : this.options.callers.caller(request);
       const caller = asked instanceof Promise ? await asked : asked;
       const refusal = this.whyRefused(route, request, caller) ?? (upgrade === null ? null : this.whyNoUpgrade());
@@ -154,7 +154,7 @@ export class Proxy {
       const outcome = this.conclude(passage, await this.sender.send(passage), upgrade);
       this.metrics.count(service, outcome);
     } catch (error) {
-      // Who calls cannot be looked up now.
+      // The caller lookup is unavailable.
       if (error instanceof AppError) return refuse(response, errorResponse(error).body);
       this.options.logger.error({ err: error, service }, 'the proxy itself failed');
       this.metrics.count(service, 'broken');
@@ -168,7 +168,7 @@ export class Proxy {
   }
 
   private whyRefused(route: Route, request: IncomingMessage, caller: Caller | undefined): ErrorBody | null {
-    // First who it is: what there is behind the gateway is not for everybody to know.
+    // Authorise first, so that strangers cannot learn which services exist.
     const refusal = whyNotAllowed(route.allow, caller);
     if (refusal !== null) return refusal;
     if (route.byTag === true && !this.sender.isOpen(route.service))
@@ -189,7 +189,7 @@ export class Proxy {
     return why === null ? null : noUpgrade(why, this.options.limits.upgradesMax);
   }
 
-  /** Tells the client what it does not know yet. The outcome, for the count. */
+  /** Sends the client any response that is still due. Returns the outcome for the metrics. */
   private conclude(passage: Passage, sent: Sent, upgrade: Upgrade | null): string {
     const { response, route, tried, bodyUse } = passage;
     switch (sent.kind) {

@@ -1,4 +1,4 @@
-/** What a client is told when no member's answer can be passed on. */
+/** The gateway's error responses, for when there is no member's response to forward. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorBody } from '@muster/contracts';
 import { EXPOSE_TAG } from './exposure.js';
@@ -6,7 +6,7 @@ import { EXPOSE_TAG } from './exposure.js';
 /** How long the rest of a body that is too large is read, so that the client sees why it is refused. Milliseconds. */
 const REST_MS = 2000;
 
-/** It was sent to the last member that was tried. */
+/** For a request that was sent to the last member tried but got no response. */
 export function unanswered({ fault, isTimeout }: { readonly fault: string; readonly isTimeout: boolean }): ErrorBody {
   const warning = ' It may have acted on the request: repeat it only if that does no harm.';
   if (isTimeout)
@@ -34,7 +34,7 @@ export function nobody(service: string, triedCount: number, lastFault: string): 
   };
 }
 
-/** To callers who are known: whom else it concerns is not told which services there are. */
+/** Only for authenticated callers, because it reveals which services exist. */
 export function closedService(service: string, why: 'no-member' | 'no-tag' | 'no-tag-or-token'): ErrorBody {
   const token = why === 'no-tag' ? '' : ' and a token for their agent';
   return {
@@ -67,8 +67,8 @@ export function refuse(response: ServerResponse, body: ErrorBody): void {
 }
 
 /**
- * While the client still sends. A connection that is closed with unread bytes in it takes the answer with it, so they
- * are read for a moment.
+ * Refuses while the client is still sending. Closing a connection with unread bytes would lose the response, so the
+ * body is drained briefly first.
  */
 export function refuseRest(request: IncomingMessage, response: ServerResponse, body: ErrorBody): void {
   if (!response.headersSent) response.setHeader('Connection', 'close');

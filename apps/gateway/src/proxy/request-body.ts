@@ -7,15 +7,15 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 
-/** False when the head says that there is none. */
+/** False if the headers announce no body. */
 export function hasBody(request: IncomingMessage): boolean {
   const length = request.headers['content-length'];
   return request.headers['transfer-encoding'] !== undefined || (length !== undefined && length !== '0');
 }
 
-/** Tells over all attempts of one request what became of its body. */
+/** The state of a request's body, shared by all its attempts. */
 export interface BodyUse {
-  /** It was begun, and cannot be had again. */
+  /** Reading has begun, so the body cannot be sent again. */
   isUsed: boolean;
   /** It is larger than `bytesMax`. */
   isTooLarge: boolean;

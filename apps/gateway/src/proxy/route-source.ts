@@ -1,4 +1,4 @@
-/** The routes that hold now: those of the file, read anew when it changes, and those that are built in. */
+/** The current routes: the built-in ones and those of the routes file, which is reloaded when it changes. */
 import { ConfigError, WatchedText } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import { Counter, type Registry } from 'prom-client';
@@ -10,7 +10,7 @@ export interface RouteSourceOptions {
   readonly path: string | undefined;
   readonly metrics: Registry;
   readonly logger: Logger;
-  /** Other routes hold from now on. */
+  /** Called after the routes were reloaded. */
   readonly onChange?: (table: RouteTable) => void;
   readonly intervalMs?: number;
 }
@@ -19,7 +19,7 @@ export class RouteSource {
   private readonly file: WatchedText<RouteTable> | null;
   private readonly builtIn = new RouteTable();
 
-  /** Throws a `ConfigError` when there is a file and it is of no use. */
+  /** Throws a `ConfigError` if the configured file is unusable. */
   constructor({ path, metrics, logger, onChange, ...rest }: RouteSourceOptions) {
     const readings = new Counter({
       name: 'gateway_routes_readings_total',

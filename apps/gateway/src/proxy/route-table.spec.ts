@@ -9,7 +9,7 @@ const routeTo = (prefix: string, service: string, facts: Partial<Route> = {}): R
   ...facts,
 });
 
-/** What matters of a match. */
+/** A summary of the match. */
 function taken(table: RouteTable, url: string, method = 'GET'): string {
   const match = table.match(method, url);
   if (match.kind === 'route') return `${match.route.service} ${match.path}`;

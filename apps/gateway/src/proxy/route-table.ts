@@ -1,8 +1,8 @@
 /**
- * Which route a request takes, and under which path it goes on. Pure.
+ * Matches a request to a route and computes the forwarded path. Pure.
  *
- * The longest prefix wins. What is forwarded is cut off in front, never rewritten inside; so a path that another server
- * could read as one of another route is refused.
+ * The longest prefix wins. Only the prefix is replaced and the rest is not normalised, so a path is refused if another
+ * server could read it as belonging to a different route.
  */
 import { leadsElsewhere, pathIn, plainPath } from '@muster/routing';
 import { DEFAULT_ROUTES, OWN_PATHS, OWN_SERVICES, type Route, TAGGED_PREFIX } from './route.js';
@@ -11,7 +11,7 @@ export type RouteMatch =
   | { readonly kind: 'route'; readonly route: Route; readonly path: string }
   /** The path is ours, the method is not. */
   | { readonly kind: 'method-not-allowed'; readonly allowed: readonly string[] }
-  /** It may mean something else behind us than here. `reason` says what, and how to write it. */
+  /** A member could interpret the path differently. `reason` says how, and gives the remedy. */
   | { readonly kind: 'ambiguous-path'; readonly reason: string }
   | { readonly kind: 'not-ours' };
 
@@ -56,13 +56,13 @@ export class RouteTable {
     return { kind: 'route', route, path: forwarded(route, url) };
   }
 
-  /** Routes that stand for a path, all with one prefix. */
+  /** The routes that match a path. They share one prefix. */
   private groupOf(path: string, isPlain = false): readonly Route[] | null {
     if (OWN_PATHS.some((own) => isAtOrBelow(path, own))) return null;
     const tagged = taggedRoute(path);
     for (const group of this.groups) {
       const prefix = prefixOf(group);
-      // Whatever is longer was looked at before.
+      // Longer prefixes were already checked, so the tagged route wins.
       if (tagged !== null && prefix.length < tagged.prefix.length) break;
       if (!isAtOrBelow(path, isPlain ? prefix.toLowerCase() : prefix)) continue;
       const holding = group.filter(({ exact }) => exact !== true || path === prefix);
@@ -72,7 +72,7 @@ export class RouteTable {
   }
 }
 
-/** The route that the members of a service open by their tag, whether there are any or not. */
+/** The `/svc/NAME` route for a path, whether or not any member has the tag. */
 function taggedRoute(path: string): Route | null {
   if (!path.startsWith(`${TAGGED_PREFIX}/`)) return null;
   const [service = ''] = path.slice(TAGGED_PREFIX.length + 1).split('/', 1);
@@ -89,6 +89,6 @@ function forwarded({ prefix, target }: Route, url: string): string {
   const rest = url.slice(prefix === '/' ? 0 : prefix.length);
   const path = target === '/' ? rest : target + rest;
   if (path.startsWith('/') && path[1] !== '/') return path;
-  // `//name` at the beginning would be a host for many who read it.
+  // Many parsers read a leading `//name` as a host.
   return `/${path.replace(/^\/+/, '')}`;
 }

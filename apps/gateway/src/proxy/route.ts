@@ -6,7 +6,7 @@ export type Allowed = 'anyone' | 'signed-in' | Exclude<Role, 'agent'>;
 export const ALLOWED: readonly Allowed[] = ['anyone', 'signed-in', 'viewer', 'operator'];
 
 export interface Route {
-  /** The path itself and everything below it. Begins with `/`, and ends with it only when it is nothing else. */
+  /** Matches this path and everything below it. Begins with `/`; no trailing slash except for the root. */
   readonly prefix: string;
   /** Takes the place of `prefix` at the member. */
   readonly target: string;
@@ -16,7 +16,7 @@ export interface Route {
   readonly exact?: boolean;
   readonly service: string;
   readonly allow: Allowed;
-  /** Only members that open themselves by a tag get requests. */
+  /** Only members with the `expose` tag get requests. */
   readonly byTag?: boolean;
   /** Longest wait for the head of an answer. Milliseconds. Default: `gateway.headersTimeoutMs`. */
   readonly headersTimeoutMs?: number | undefined;
@@ -26,13 +26,13 @@ export interface Route {
   readonly bodyBytesMax?: number | undefined;
 }
 
-/** Hold unless a route of the operator has the same prefix. */
+/** These apply unless an operator's route has the same prefix. */
 export const DEFAULT_ROUTES: readonly Route[] = [
   { prefix: '/api/logs', target: '/logs', methods: ['GET', 'HEAD'], service: 'consumer', allow: 'anyone' },
   { prefix: '/api/logs', target: '/logs', methods: ['POST'], exact: true, service: 'producer', allow: 'anyone' },
 ];
 
-/** Below it are the services whose members open themselves by a tag: `/svc/NAME/…`. */
+/** Prefix of the services that are exposed by tag: `/svc/NAME/…`. */
 export const TAGGED_PREFIX = '/svc';
 
 /** Services of Muster itself: no tag opens them. */

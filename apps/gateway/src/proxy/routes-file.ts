@@ -10,12 +10,12 @@ export type ReadRoutes =
   | { readonly kind: 'routes'; readonly routes: readonly Route[] }
   | { readonly kind: 'unreadable'; readonly problems: readonly string[] };
 
-/** Routes in one file. Each request looks at all of them in the worst case. */
+/** Limit per file, because matching a request may scan all routes. */
 const ROUTES_MAX = 1000;
-/** As Node knows them. */
+/** The form of Node's method names. */
 const METHOD = /^[A-Z][A-Z-]{0,31}$/;
 
-/** A slash at the end says nothing more: a prefix always stands for what is below it. */
+/** A trailing slash is redundant: a prefix always covers the paths below it. */
 const withoutEnd = (path: string): string => path.replace(/(?<=.)\/+$/, '');
 
 const path = z

@@ -1,4 +1,4 @@
-/** What `GET /cluster/routes` answers: the routes, and how this gateway fares with the members behind them. Pure. */
+/** The response of `GET /cluster/routes`: the routes, and this gateway's statistics for their members. Pure. */
 import type { Standing } from '@muster/routing';
 import type { Experience } from './experiences.js';
 import { DEFAULT_ROUTES, type Route, TAGGED_PREFIX } from './route.js';
@@ -18,7 +18,7 @@ export interface RouteView {
 
 export interface MemberView extends Omit<Standing, 'tier' | 'isStalled'>, Omit<Experience, 'service'> {
   readonly service: string;
-  /** `routable` gets requests; every other word is a reason why it gets none while others can. */
+  /** `routable` gets requests. Any other value says why the member is avoided. */
   readonly tier: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Sends one request to members until one answers, as far as that is safe. Whom to choose is the router's decision,
- * whether to retry is that of `retryVerdict`; here they are put together with connections.
+ * Sends one request to members until one answers, as far as retrying is safe. The router chooses the member and
+ * `retryVerdict` decides on retries; this file does the I/O.
  */
 import type { Brake, Logger, MemberStatusView } from '@muster/contracts';
 import {
@@ -36,7 +36,7 @@ export interface SenderOptions {
   readonly isLocal: boolean;
   /** Time since the view was last confirmed. Milliseconds. */
   readonly viewAgeMs: () => number;
-  /** Told of each attempt whether the member could be connected to. */
+  /** Reports whether an attempt could connect to its member. */
   readonly onWay?: OnWay;
   readonly logger: Logger;
 }
@@ -45,14 +45,14 @@ export interface SenderOptions {
 export type Sent =
   | Extract<AttemptResult, { kind: 'answered' | 'client-gone' | 'body-too-large' }>
   | (Extract<AttemptResult, { kind: 'upgraded' }> & { readonly member: Reachable; readonly tier: Tier })
-  /** No answer can be had. `wasSent`: the last member that was tried may have acted. */
+  /** No member answered. `wasSent`: the last one tried may have acted on the request. */
   | { readonly kind: 'unanswered'; readonly wasSent: boolean; readonly isTimeout: boolean; readonly fault: string };
 
-/** Time between two looks for members that stand still, while somebody waits. Milliseconds. */
+/** Interval of the check for stalled members. Milliseconds. */
 const LOOK_MS = 100;
-/** After a longer time between two looks our own loop was busy. Milliseconds. */
+/** A longer gap between two checks means that this event loop was busy. Milliseconds. */
 const LATE_MS = 200;
-/** Members that one request is tried on. */
+/** Maximum number of members tried per request. */
 const ATTEMPTS_MAX = 4;
 
 const random: Random = { nextInt: (bound) => Math.floor(Math.random() * bound) };
@@ -109,7 +109,7 @@ export class Sender {
     await this.pools.close();
   }
 
-  /** A connection to a member stays open from now on, or did until now. */
+  /** Counts a long-lived connection to a member as opened (1) or closed (-1). */
   lasting({ service, nodeId, incarnation }: Reachable, change: 1 | -1): void {
     this.routers.of(service).router.lasting({ nodeId, incarnation }, change);
   }
@@ -176,8 +176,8 @@ export class Sender {
   }
 
   /**
-   * Calls an attempt off when the member falls into doubt and the request is better tried elsewhere; until what it
-   * returns is called.
+   * Cancels the attempt if its member becomes doubtful and the request is better tried elsewhere. Returns a function
+   * that stops watching.
    */
   private watch(
     passage: Passage,
@@ -203,8 +203,8 @@ export class Sender {
   }
 
   /**
-   * One clock for all that wait: most requests are answered before it strikes. When it strikes late, it is us who stood
-   * still, with answers unread: then silence is no evidence for a while.
+   * One timer serves all pending attempts, since most finish before it fires. If it fires late, this process was
+   * stalled and may have unread responses, so silence is ignored for a while.
    */
   private lookForStalled(): void {
     const nowMs = performance.now();
@@ -216,8 +216,8 @@ export class Sender {
   }
 
   /**
-   * True, and a retry is paid for, when nothing is lost by asking somebody else, and somebody of that tier or a better
-   * one is left.
+   * True if a retry is safe and a member of the given tier or better is left. Charges the retry budget unless the retry
+   * is free.
    */
   private mayCallOff(passage: Passage, running: Attempt, tierIndexMax: number): boolean {
     if (!running.isWaiting || passage.tried.size >= ATTEMPTS_MAX) return false;

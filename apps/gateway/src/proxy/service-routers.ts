@@ -8,9 +8,9 @@ export type Reachable = MemberStatusView & { readonly httpUrl: string };
 export interface ServiceRoute {
   readonly router: Router;
   readonly budget: RetryBudget;
-  /** Members that do not open themselves by a tag. */
+  /** Members that are not exposed by tag. */
   closed: ReadonlySet<string>;
-  /** Members that do. Count. */
+  /** Number of members exposed by tag. */
   openCount: number;
 }
 
@@ -29,7 +29,7 @@ export class ServiceRouters {
   constructor(
     /** Only programs of this machine reach the gateway. */
     private readonly isLocal: boolean,
-    /** Silence after which a member that took requests is taken to stand still. Milliseconds. */
+    /** Silence after which a member with pending requests counts as stalled. Milliseconds. */
     private readonly stallMs: number,
   ) {}
 
@@ -41,7 +41,7 @@ export class ServiceRouters {
     for (const [service, route] of this.routes) this.fill(service, route);
   }
 
-  /** Their number is bounded by the services that routes name and members have: ask only about those. */
+  /** Entries are never removed, so pass only services that a route names or a member has. */
   of(service: string): ServiceRoute {
     const known = this.routes.get(service);
     if (known !== undefined) return known;
@@ -75,7 +75,7 @@ export class ServiceRouters {
     return new Map([...this.routes].map(([service, { router }]) => [service, router.ejected(nowMs).size]));
   }
 
-  /** How each service stands that was asked for, and what tags open. */
+  /** The state of each service that has been used or is exposed by tag. */
   look(nowMs: number): readonly ServiceLook[] {
     for (const { service } of this.members.values()) if (this.isOpen(service)) this.of(service);
     return [...this.routes].map(([service, { router, openCount }]) => ({
@@ -85,7 +85,7 @@ export class ServiceRouters {
     }));
   }
 
-  /** Members that take requests and answer none any more. */
+  /** Members that accept requests but no longer answer. */
   stalled(nowMs: number): readonly string[] {
     return [...this.routes.values()].flatMap(({ router }) => router.stalled(nowMs));
   }

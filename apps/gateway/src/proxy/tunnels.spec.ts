@@ -14,7 +14,7 @@ const routes: Route[] = [{ prefix: '/live', target: '/', service: 'chat', allow:
 const at = (nodeId: string, url: string, facts: Partial<MemberStatusView> = {}) =>
   memberOf(nodeId, { httpUrl: url, service: 'chat', ...facts });
 
-/** A member that speaks WebSocket, and what it says of its connections. */
+/** A WebSocket member that records how its connections closed. */
 async function chat(onConnection: (socket: WebSocket) => void): Promise<Upstream & { readonly closes: number[] }> {
   const one = await upstream(says('plain'));
   const closes: number[] = [];
@@ -36,7 +36,7 @@ async function open(proxy: ProxyUnderTest, path = '/live/room', protocols: reado
   await once(client, 'open');
   return client;
 }
-/** What is answered to a request for an upgrade that comes to nothing. */
+/** The error message of a refused upgrade. */
 async function refusal(proxy: ProxyUnderTest): Promise<string> {
   const client = new WebSocket(`ws://127.0.0.1:${proxy.port}/live/room`);
   const [error] = (await once(client, 'error')) as [Error];
@@ -69,7 +69,7 @@ test('a member that cannot be reached is passed over, and what one refuses is pa
   expect(await refusal(await proxyTo([], {}, { routes }))).toMatch(/503/);
 });
 
-/** A protocol of our own: what comes is sent back in capitals once its sender has ended. */
+/** A test protocol: echoes the input in capitals once the sender has ended. */
 async function shouting(): Promise<Upstream> {
   const one = await upstream(says('plain'));
   one.onUpgrade((_, socket, head) => {

@@ -11,7 +11,7 @@ import { Counter, Gauge, type Registry } from 'prom-client';
 import { closeFrame } from './web-socket-close.js';
 
 export interface TunnelLimits {
-  /** At once. Count. */
+  /** Maximum number of open tunnels. */
   readonly upgradesMax: number;
   /** Without a byte in either direction. Milliseconds. */
   readonly upgradeIdleMs: number;
@@ -29,18 +29,18 @@ export interface Tunnel {
 
 type Why = 'closed' | 'broken' | 'idle' | 'member-down' | 'member-left' | 'ending';
 
-/** After this time without a word the system asks whether the other side is still there. Milliseconds. */
+/** Idle time before TCP keep-alive probes start. Milliseconds. */
 const KEEP_ALIVE_MS = 30_000;
-/** A frame is taken to be over when nothing follows for so long. Milliseconds. */
+/** A pause of this length counts as the end of a frame. Milliseconds. */
 const STILL_MS = 20;
-/** Times to wait for that. */
+/** Maximum number of waits for such a pause. */
 const STILL_TRIES = 25;
-/** How long the other sides may take to close once they were told. Milliseconds. */
+/** Time that both peers get to close before their sockets are destroyed. Milliseconds. */
 const GOODBYE_MS = 1000;
 
 export class Tunnels {
   private readonly open = new Map<Tunnel, (why: Why) => void>();
-  /** Those to members that said they are about to end. */
+  /** Tunnels to LEAVING members. */
   private readonly leaving = new WeakSet<Tunnel>();
   private readonly ended: Counter<'why'>;
   private isEnding = false;
@@ -67,13 +67,13 @@ export class Tunnels {
     });
   }
 
-  /** Why no further one is taken; null when it is. */
+  /** Why a new tunnel would be refused, or null. */
   whyNone(): 'ending' | 'full' | null {
     if (this.isEnding) return 'ending';
     return this.open.size >= this.limits.upgradesMax ? 'full' : null;
   }
 
-  /** Joins two sockets until both are closed. Whatever came of them before has been passed on. */
+  /** Pipes two sockets together until both close. The caller has forwarded any bytes read earlier. */
   join(tunnel: Tunnel): void {
     const { client, member } = tunnel;
     let why: Why = 'closed';
@@ -83,13 +83,13 @@ export class Tunnels {
       why = reason;
       void goodbye(tunnel);
     });
-    // Before what ends the other side with it.
+    // Registered before `pipe`, which ends the client's side on the same event.
     member.once('end', () => this.tellOfLeaving(tunnel));
     for (const [socket, other] of [
       [client, member],
       [member, client],
     ] as const) {
-      // What one side has still to say is passed on after the other has ended.
+      // One side may keep sending after the other has ended.
       socket.allowHalfOpen = true;
       socket.setTimeout(0).setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
       socket.on('error', () => {
@@ -97,7 +97,7 @@ export class Tunnels {
         other.destroy();
       });
       socket.on('close', () => {
-        // It was cut: nobody reads any more what the other says.
+        // The socket was cut, so the other side has no reader left.
         if (!socket.readableEnded || !socket.writableFinished) other.destroy();
         if (--left > 0) return;
         this.open.delete(tunnel);
@@ -106,12 +106,12 @@ export class Tunnels {
       });
       socket.pipe(other);
     }
-    // Every byte passes both sockets: one clock is enough.
+    // Every byte passes both sockets: one timer is enough.
     client.setTimeout(this.limits.upgradeIdleMs, () => this.open.get(tunnel)?.('idle'));
     if (client.destroyed) member.destroy();
   }
 
-  /** Ends those to members that are gone: their host may be, too, and then no socket tells. */
+  /** Ends tunnels to members that are gone. If the host is gone too, the socket would not report it. */
   update(members: readonly MemberStatusView[]): void {
     if (this.open.size === 0) return;
     const gone = new Map(members.map((member) => [member.nodeId, member]));
@@ -127,13 +127,13 @@ export class Tunnels {
     }
   }
 
-  /** A process that ends drops its connections without a word: the client should know that it may come back. */
+  /** An exiting process sends no close frame. Send one for it, so that the client knows it may reconnect. */
   private tellOfLeaving(tunnel: Tunnel): void {
     const { client, isWebSocket } = tunnel;
     if (isWebSocket && this.leaving.has(tunnel) && client.writable) client.write(closeFrame(null));
   }
 
-  /** Takes no more, gives those there are their time, then tells both sides that this gateway goes. */
+  /** Refuses new tunnels, waits up to `upgradeDrainMs` for open ones, then closes them on both sides. */
   async close(): Promise<void> {
     this.isEnding = true;
     const isEmpty = new Promise<void>((resolve) => (this.onEmpty = resolve));
@@ -145,8 +145,8 @@ export class Tunnels {
 }
 
 /**
- * Frames are not decoded, so a pause is taken for the end of one. Where there is none, the receiver sees a broken frame
- * at the end instead of a code.
+ * Frames are not decoded, so a pause counts as a frame boundary. Without a pause, the receiver may see a broken frame
+ * instead of the close code.
  */
 async function goodbye({ client, member, isWebSocket }: Tunnel): Promise<void> {
   if (isWebSocket) await Promise.all([silenceOf(member), silenceOf(client)]);

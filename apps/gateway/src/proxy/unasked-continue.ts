@@ -12,10 +12,10 @@ const CONTINUE_BEGINS = 'HTTP/1.1 100 ';
 /** Where the status begins. */
 const CLASS_AT = 'HTTP/1.1 '.length;
 const END_OF_HEAD = '\r\n\r\n';
-/** A longer one is left to the client library. */
+/** A longer `100 Continue` response is left to undici. */
 const HEAD_BYTES_MAX = 16_384;
 
-/** `connect` makes the connections. */
+/** Wraps `connect` so that its sockets skip `100 Continue`. */
 export function bearingContinue(connect: buildConnector.connector): buildConnector.connector {
   return (to, callback) =>
     connect(to, (...[error, socket]) => {
@@ -52,19 +52,19 @@ function passOverContinue(socket: Socket): void {
   };
 }
 
-/** The client library writes texts of two kinds: heads, which begin with a method, and sizes of chunks in small letters. */
+/** undici writes two kinds of strings: request heads, which begin with a capital, and lower-case chunk sizes. */
 const isRequestHead = (text: string): boolean => {
   const first = text.charCodeAt(0);
   return first >= 0x41 && first <= 0x5a;
 };
 
-/** `HTTP/1.1 2` to `5`: nearly always, and to be seen from one byte. */
+/** Fast path: one byte shows that the status is 2xx to 5xx. */
 const isFinalHead = (bytes: Buffer): boolean => {
   const digit = bytes[CLASS_AT];
   return digit !== undefined && digit >= 0x32 && digit <= 0x35;
 };
 
-/** What follows; undecided while that may be another one, or the rest of one. */
+/** Strips leading `100 Continue` responses. Undecided while the remainder may be part of another. */
 function afterContinue(bytes: Buffer): { readonly bytes: Buffer; readonly isUndecided: boolean } {
   const begin = bytes.toString('latin1', 0, CONTINUE_BEGINS.length);
   if (begin.length < CONTINUE_BEGINS.length)

@@ -1,7 +1,7 @@
-/** What an attempt says of the way to a member: the port by which evidence about members leaves the data path. Pure. */
+/** Derives a member's reachability from an attempt. The proxy reports evidence through this port. Pure. */
 import type { AttemptResult } from './attempt.js';
 
-/** Why no connection came about, or that one did: whatever came of the request then says nothing of the way. */
+/** `open` if a connection was made, whatever became of the request. Otherwise the reason why it failed. */
 export type Way = 'open' | 'no-name' | 'refused' | 'timeout' | 'unreachable';
 
 export interface WayTo {
@@ -9,7 +9,7 @@ export interface WayTo {
   readonly incarnation: number;
 }
 
-/** Called for each attempt that says something; must be cheap, and throw nothing. */
+/** Called for each conclusive attempt. Must be cheap and must not throw. */
 export type OnWay = (member: WayTo, way: Way) => void;
 
 const WAYS: Readonly<Record<string, Way>> = {
@@ -25,7 +25,7 @@ const WAYS: Readonly<Record<string, Way>> = {
   EHOSTDOWN: 'unreachable',
 };
 
-/** Null where nothing is known of it: the client or we ended it before there was a connection. */
+/** Null if the attempt is inconclusive, for example because it was cancelled before it connected. */
 export function wayOf(result: AttemptResult): Way | null {
   if (result.kind === 'answered' || result.kind === 'upgraded' || result.kind === 'body-too-large') return 'open';
   if (result.kind === 'client-gone') return null;
@@ -33,5 +33,5 @@ export function wayOf(result: AttemptResult): Way | null {
   return result.kind === 'failed' ? wayOfError(result.code) : null;
 }
 
-/** By the code of an error of a connection; null for one that says nothing of the way. */
+/** Maps a connection's error code. Null if the code says nothing about reachability. */
 export const wayOfError = (code: string): Way | null => WAYS[code] ?? null;

@@ -3,11 +3,11 @@
  */
 
 const GOING_AWAY = 1001;
-/** The last frame of a message, of the kind `close`. */
+/** The FIN bit and the `close` opcode. */
 const CLOSE = 0x88;
 const MASKED = 0x80;
 
-/** To a client no frame is masked; to a server each is (5.1), by four bytes that nobody can foresee. */
+/** Frames to a client are unmasked. Frames to a server need a mask of four unpredictable bytes (5.1). */
 export function closeFrame(mask: Uint8Array | null): Buffer {
   const payload = [GOING_AWAY >> 8, GOING_AWAY & 0xff];
   if (mask === null) return Buffer.from([CLOSE, payload.length, ...payload]);

@@ -1,7 +1,7 @@
 /**
- * Members in a shared store, as one value: the agreed state of `membership`, which coordinators replicate by a log. Here
- * an entry is applied to a copy of the newest state and written back only if nobody was faster; then it is tried on what
- * the other one wrote. So all gateways see the same changes in the same order.
+ * Keeps the agreed state of `membership` as one value in a shared store, instead of a replicated log. An entry is
+ * applied to a copy of the newest state and written by compare-and-set; after a conflict it is retried on the newer
+ * state. So all gateways see the same changes in the same order.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -24,10 +24,10 @@ const PAUSE_MS_MAX = 30;
 export class AgreedMembers {
   private current: Membership;
   private version: string | undefined;
-  /** One after another: each builds on what the one before found. */
+  /** Serialises operations, because each builds on the previous result. */
   private turn: Promise<unknown> = Promise.resolve();
 
-  /** `onChange` is told what became different; null when too much did to tell it one by one. */
+  /** `onChange` gets the changes, or null if they cannot be listed completely. */
   constructor(
     private readonly store: SharedStore,
     private readonly rules: MembershipRules,
@@ -36,19 +36,19 @@ export class AgreedMembers {
     this.current = newMembership(rules);
   }
 
-  /** As last read: another object takes its place with each change. */
+  /** The state as last read. Each change replaces the object. */
   get membership(): Membership {
     return this.current;
   }
 
-  /** Takes over what other gateways wrote. Rejects when the backend is away. */
+  /** Reads what other gateways wrote. Rejects if the backend is unavailable. */
   refresh(): Promise<void> {
     return this.inTurn(() => this.catchUp());
   }
 
   /**
-   * Asks `make` what is to be done about the newest state, again for each newer one, and resolves with what came of it
-   * once that is written. Rejects when the backend is away: then nobody knows whether it was.
+   * Calls `make` with the newest state, again after each conflict, and resolves with the outcomes once they are
+   * written. Rejects if the backend is unavailable; the write may then have happened or not.
    */
   propose(make: (membership: Membership) => readonly SingleCommand[]): Promise<readonly SingleOutcome[]> {
     return this.inTurn(async () => {
@@ -63,7 +63,7 @@ export class AgreedMembers {
     });
   }
 
-  /** Makes the rules that this gateway was started with those of all. */
+  /** Makes this gateway's configured rules the agreed rules. */
   async agreeOnRules(nodeId: string, atUnixMs: number): Promise<void> {
     const reason = `settings of ${nodeId}`;
     const { rules } = this;
@@ -87,11 +87,11 @@ export class AgreedMembers {
     const theirs = held === undefined ? null : decodeMembers(held.value, this.rules);
     if (theirs !== null && theirs.index >= this.current.index) return this.adopt(theirs, held?.version);
     this.version = held?.version;
-    // A backend that was emptied, or lost its last writes in a failover, is told what was agreed before.
+    // Restore the state if the backend was emptied or lost its last writes in a failover.
     if (this.current.index > 0 && !(await this.write(this.current))) this.version = undefined;
   }
 
-  /** False when somebody was faster. */
+  /** False if another gateway wrote first. */
   private async write(next: Membership): Promise<boolean> {
     const version = await this.store.put(KEY, encodeMembers(next), { expected: this.version ?? null });
     if (version === undefined) return false;

@@ -1,7 +1,7 @@
-/** Faults of the shared backend as answers to requests. */
+/** Turns failures of the shared backend into HTTP errors. */
 import { AppError } from '@muster/observability';
 
-/** Runs what needs the backend, and says so where it is away. */
+/** Runs `work`. Any error other than an `AppError` becomes 503 `BACKEND_DOWN`. */
 export async function withBackend<T>(what: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();

@@ -32,7 +32,7 @@ export class BackendFleet implements Fleet {
 
   async check(): Promise<BackendCheck> {
     const { place: host } = this.store;
-    // What was read before may be as old as the time between two beats.
+    // The cached list may be one heartbeat interval old.
     await this.view.readGateways();
     const startMs = performance.now();
     try {

@@ -1,4 +1,4 @@
-/** What operators order about members that are kept in a shared backend; the answers are those of coordinators. */
+/** Carries out operators' orders on a shared backend. Responses match those of coordinators. */
 import { OPERATOR_ORDERS, type OperatorResult } from '@muster/contracts';
 import { AppError } from '@muster/observability';
 import { isCarriedOut, ORDERED, orderReason, stillBeats, unknownMember } from '@muster/registry';
@@ -19,7 +19,7 @@ export async function carryOut(view: BackendView, path: string, body: unknown): 
   const { incarnation } = before;
   const beatsOnMs = order === 'forget' ? view.beatsOnMs(nodeId) : null;
   if (beatsOnMs !== null) throw stillBeats(nodeId, beatsOnMs);
-  // Who is to be evicted or forgotten is this process; one that takes its place meanwhile is not meant.
+  // Evict and forget apply to this incarnation, not to one that replaces it meanwhile.
   const about = order === 'evict' || order === 'forget' ? { incarnation } : {};
   const outcome = await withBackend(`it is not known whether ${nodeId} was ${ORDERED[order]}`, () =>
     view.order({ kind: order, nodeId, reason, ...about }),

@@ -1,4 +1,4 @@
-/** What the OpenAPI document says of routes that a gateway has only without coordinators. */
+/** OpenAPI description of the routes that a gateway has only without coordinators. */
 import { answerOf, beatsResponseSchema, knownIncarnationSchema } from '@muster/contracts';
 
 export const backendPaths = (): Record<string, object> => ({

@@ -1,6 +1,6 @@
 /**
- * Questions that the view cannot answer, where members are kept in a shared backend: surer answers are read from it
- * first.
+ * Answers queries that go beyond the view when members are in a shared backend. Reads the backend first, unless a stale
+ * answer will do.
  */
 import { type Consistency, CONSISTENCIES, READ_HEADERS, type Why } from '@muster/contracts';
 import { accountOf } from '@muster/membership';
@@ -22,7 +22,7 @@ export interface BackendReadsOptions {
   readonly view: BackendView;
   readonly cluster: string;
   readonly nodeId: string;
-  /** Ends what agents have open here. */
+  /** Closes the lanes of agents. */
   readonly close: () => void;
 }
 
@@ -101,8 +101,8 @@ export class BackendReads implements SurerReads {
 
 function consistencyOf(url: URL, hasBackend: boolean): Consistency {
   const text = url.searchParams.get('consistency') ?? '';
-  // Why and when members changed is asked for because it is not in the view: it is read anew. Without the backend,
-  // what is known is better than no answer.
+  // Reasons and history are not in the view, so read them fresh by default. While the backend is down, a stale answer
+  // is better than none.
   return CONSISTENCIES.find((known) => known === text) ?? (hasBackend ? 'leader' : 'stale');
 }
 

@@ -81,7 +81,7 @@ export async function backendSource({ config, host, access, place }: BackendSour
   };
 }
 
-/** Those of coordinators; the changes that nobody publishes are kept for readers alone. */
+/** The same rules as coordinators use. Nothing publishes the outbox, so it only serves as history. */
 function rulesOf({ stabilisation, reap, flap }: GatewayConfig): MembershipRules {
   const rules = membershipRules({
     stabilisationMs: stabilisation.periodMs,
@@ -92,7 +92,7 @@ function rulesOf({ stabilisation, reap, flap }: GatewayConfig): MembershipRules 
   return { ...rules, outboxMax: rules.historyMax };
 }
 
-/** No coordinator is there to take beats: agents open their lanes to the gateways, and need to know no difference. */
+/** Without coordinators, agents open their lanes to the gateways, with the same protocol. */
 function lanesOf(view: BackendView, { nodeId, metrics, logger }: ServiceHost, access: Access): Lanes {
   const lanes = new Lanes({
     coordinatorId: nodeId,
@@ -116,11 +116,11 @@ function lanesOf(view: BackendView, { nodeId, metrics, logger }: ServiceHost, ac
   return lanes;
 }
 
-/** Where too much changed to tell it one by one, everybody is news. */
+/** If the changes cannot be listed, every member is reported as updated. */
 const newsOf = (changes: readonly Change[] | null, membership: Membership): readonly LaneNews[] =>
   changes ?? [...membership.all()].map(({ record }) => ({ kind: 'updated', member: record }));
 
-/** Each gateway hears all others. */
+/** URLs of the other active gateways. Each gateway sends its beats to all of them. */
 const othersOf = (view: BackendView, httpUrl: string): string[] =>
   view
     .gateways()

@@ -1,8 +1,8 @@
 /**
- * Membership without coordinators: agents beat to the gateways, which agree on members through a shared backend.
+ * Membership without coordinators: agents send beats to the gateways, which agree on members through a shared backend.
  *
- * Decides nothing: what follows from beats and silence is in `judge`, what may become of it in the core `membership`. While the
- * backend is away nothing is decided, and the view stays as it is.
+ * This file makes no decisions: `judge` proposes commands and the `membership` core applies them. While the backend is
+ * unavailable, nothing is decided and the view stays unchanged.
  */
 import { probe, Reach } from '@muster/agent';
 import {
@@ -39,15 +39,15 @@ export interface BackendViewOptions {
   readonly cluster: string;
   readonly nodeId: string;
   readonly httpUrl: string;
-  /** Members, and the gateways. Closed with the view. */
+  /** Holds the members and the gateway registry. Closed with the view. */
   readonly store: SharedStore;
   readonly heartbeatIntervalMs: number;
   readonly nodeTimeoutMs: number;
-  /** Those that this gateway was started with. */
+  /** This gateway's configured rules. */
   readonly rules: MembershipRules;
   /** Share of the members that may fall silent at once, and how long a brake protects them then. 0..1, milliseconds. */
   readonly brake: { readonly fraction: number; readonly holdMs: number };
-  /** How often the backend is asked for news, and members are judged. Milliseconds, > 0. Default 500. */
+  /** How often the backend is polled and members are judged. Milliseconds, > 0. Default 500. */
   readonly tickMs?: number;
   readonly quorumDoubtMs: number;
   /** Every heartbeat that reaches the view came with a token for its node. */
@@ -60,13 +60,13 @@ export interface BackendViewOptions {
 }
 
 const TICK_MS = 500;
-/** A tick so late says that this process stood still, and heard nobody. Milliseconds. */
+/** A tick this late means that the process was stalled and received no beats. Milliseconds. */
 const LATE_MS = 2000;
 const PULSE_MS = 1000;
 const PROBE_MS = 500;
-/** From the beat of a gateway until the others have read it, and what it heard just before. Milliseconds. */
+/** Time allowed for other gateways to read a gateway's beat and its sightings. Milliseconds. */
 const HEARSAY_MS = 4000;
-/** Nodes that are heard. Count: further ones are turned away. */
+/** Maximum number of tracked nodes. Beats of further ones are rejected. */
 const MEMBERS_MAX = 10_000;
 
 export class BackendView implements MembershipView {
@@ -96,7 +96,7 @@ export class BackendView implements MembershipView {
     const { store, nodeId, httpUrl, heartbeatIntervalMs, nodeTimeoutMs, rules, brake, logger } = options;
     const limits = {
       downAfterMs: nodeTimeoutMs,
-      // What only others hear comes with their beats.
+      // Sightings by other gateways arrive only with their beats, so allow for that delay.
       suspectAfterMs: Math.min(nodeTimeoutMs, Math.max(nodeTimeoutMs / 2, heartbeatIntervalMs + HEARSAY_MS)),
     };
     this.sight = new Sight(limits, performance.now());
@@ -145,7 +145,7 @@ export class BackendView implements MembershipView {
     this.messageListeners.add(listener);
   }
 
-  /** Told what was agreed, by whichever gateway; null when too much changed at once. */
+  /** The listener gets the changes made by any gateway, or null if they cannot be listed completely. */
   onChange(listener: (changes: readonly Change[] | null) => void): void {
     this.changeListeners.add(listener);
   }
@@ -189,7 +189,7 @@ export class BackendView implements MembershipView {
     return this.agreed.membership;
   }
 
-  /** Why a silent member is not given up yet; empty when nothing is held back. */
+  /** Why a silent member is not DOWN yet; empty if no verdict is withheld. */
   withheld(nodeId: string): string {
     const member = this.members.member(nodeId);
     return member === undefined ? '' : this.judge.withheld(member, now());
@@ -204,7 +204,7 @@ export class BackendView implements MembershipView {
     return this.registry.nodes();
   }
 
-  /** Beats, and reads the others, now. Never rejects. */
+  /** Writes this gateway's beat and reads the others at once. Never rejects. */
   readGateways(): Promise<void> {
     return this.registry.beat();
   }
@@ -213,7 +213,7 @@ export class BackendView implements MembershipView {
     return this.registry.backend();
   }
 
-  /** What is agreed now. Rejects when the backend is away. */
+  /** Refreshes the agreed state. Rejects if the backend is unavailable. */
   async newest(): Promise<void> {
     await this.agreed.refresh();
     this.wasRead();
@@ -230,12 +230,12 @@ export class BackendView implements MembershipView {
       };
     const isNews = this.sight.beat(beat, performance.now(), Date.now());
     if (!isNews) this.olderBeat(beat);
-    // A last word is heard before its sender is gone, and a first one makes a member at once.
+    // Judge at once, so that a leave counts before the process exits and a new node joins without delay.
     if (isNews && (beat.state !== 'running' || known === null)) setImmediate(() => this.tick());
     return { nodeId: beat.nodeId, outcome: isNews ? 'accepted' : 'stale', knownIncarnation: known };
   }
 
-  /** Rejects when the backend is away. */
+  /** Rejects when the backend is unavailable. */
   async order(order: Pick<OperatorCommand, 'kind' | 'nodeId' | 'reason' | 'incarnation'>): Promise<SingleOutcome> {
     const [outcome] = await this.agreed.propose(() => [{ ...order, term: TERM, atUnixMs: Date.now() }]);
     this.wasRead();
@@ -243,7 +243,7 @@ export class BackendView implements MembershipView {
     return outcome;
   }
 
-  /** Before how long a process beat that was declared dead before that; null for one that did not. Milliseconds. */
+  /** Age of the last beat of a DOWN member that still sends beats; otherwise null. Milliseconds. */
   beatsOnMs(nodeId: string): number | null {
     const record = this.members.member(nodeId)?.record;
     const heard = this.sight.heardOf(nodeId);
@@ -253,7 +253,7 @@ export class BackendView implements MembershipView {
     return isOn ? silentMs : null;
   }
 
-  /** The connection to a process broke: where nobody listens any more it is gone, and nobody waits for a time-out. */
+  /** Probes a member whose lane closed. A refused connection makes it DOWN without waiting for the timeout. */
   async lost(nodeId: string, incarnation: number): Promise<void> {
     const record = this.members.member(nodeId)?.record;
     if (record?.incarnation !== incarnation || !isLive(record.status)) return;
@@ -266,7 +266,7 @@ export class BackendView implements MembershipView {
         member?.record.incarnation === incarnation ? this.judge.ended(member, this.options.nodeId, now()) : null;
       return command === null ? [] : [command];
     };
-    // Without the backend the time-out tells it later.
+    // If the backend is unavailable, the timeout detects the failure later.
     await this.agreed.propose(isGone).catch(() => undefined);
   }
 
@@ -355,7 +355,7 @@ export class BackendView implements MembershipView {
       this.wasRead();
       if (!this.areRulesAgreed) await this.agreed.agreeOnRules(nodeId, Date.now());
       this.areRulesAgreed = true;
-      // Others judged without what we heard meanwhile, and we without what they did.
+      // Sightings were not exchanged during the outage, so restart the silence timers.
       if (this.fault !== '') this.sight.doubt(performance.now());
       if (this.judge.commands(now()).length > 0) await this.agreed.propose(() => this.judge.commands(now()));
       this.sight.forgetStrangers((id) => this.members.member(id) !== undefined, performance.now());
@@ -369,7 +369,7 @@ export class BackendView implements MembershipView {
     }
   }
 
-  /** What is shown is right, whether or not the backend takes anything new: Redis may be full. */
+  /** A successful read makes the view fresh, even if writes fail, as on a full Redis. */
   private wasRead(): void {
     const isFirst = !this.isKnown;
     this.soundMs = performance.now();
@@ -388,7 +388,7 @@ export class BackendView implements MembershipView {
     for (const listener of this.changeListeners) listener(changes);
   }
 
-  /** That somebody agreed on a member as live is a sign of its life, also for who does not hear it. */
+  /** An agreed healthy, degraded or joining status is a sign of life, even if this gateway gets no beats. */
   private noteAgreed(changes: readonly Change[] | null): void {
     const nowMs = performance.now();
     const records =

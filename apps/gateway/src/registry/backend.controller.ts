@@ -1,6 +1,6 @@
 /**
- * What only coordinators answer otherwise: beats of agents that have no lane, and the question that they ask before their
- * first one. The same paths, bodies and answers.
+ * Routes that coordinators normally serve, with the same paths and formats: beats of agents without a lane, and the
+ * incarnation lookup before an agent's first beat.
  */
 import {
   type Beat,

@@ -1,12 +1,9 @@
-/** Changes as the world outside reads them: the events of coordinators, in pages. Pure. */
+/** Converts changes into pages of events, in the format of coordinators. Pure. */
 import type { EventPage } from '@muster/contracts';
 import type { Membership } from '@muster/membership';
 import { clusterEvent } from '@muster/registry';
 
-/**
- * What happened after `since`, in whole entries: more than `limit` where one entry alone has more, so that `since` never
- * falls between two changes.
- */
+/** The events after `since`. A page never splits a log entry, so one large entry may exceed `limit`. */
 export function eventPage(
   cluster: string,
   membership: Pick<Membership, 'forgottenIndex' | 'changesAfter'>,

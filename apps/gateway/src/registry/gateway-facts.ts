@@ -1,4 +1,4 @@
-/** What a gateway writes of itself into the shared backend: where it is, and whom it hears. */
+/** A gateway's record in the shared backend: its address and the members it receives beats from. */
 import { z } from 'zod';
 
 const sighting = z.tuple([z.string(), z.int(), z.int(), z.number(), z.number()]);

@@ -56,7 +56,7 @@ class Gateway {
     return this.look(toMs);
   }
 
-  /** Judges, and tells what everybody is then. */
+  /** Judges, and returns the members' states. */
   look(nowMs: number): string {
     const commands = this.judge.commands({ ms: nowMs, unixMs: nowMs });
     if (commands.length > 0) {

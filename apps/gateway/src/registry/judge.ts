@@ -1,9 +1,9 @@
 /**
- * What follows from what the gateways heard: commands for the agreed state. Pure.
+ * Turns the gateways' observations into commands for the agreed state. Pure.
  *
- * What a finding leads to, and in which words, is decided by the cores of the coordinators; here is only what counts as
- * silence. Silent for half of the time-out or so a member is SUSPECT and gets no new requests, after all of it DOWN,
- * unless so many are silent at once that a brake holds. Every gateway judges; the state takes each verdict once.
+ * This file defines what counts as silence; the coordinators' cores decide and word the verdicts. A silent member
+ * becomes SUSPECT after about half the timeout and gets no new requests. It is DOWN after the full timeout, unless a
+ * brake holds because many are silent. Every gateway judges; the state accepts each verdict once.
  */
 import { isLive } from '@muster/contracts';
 import {
@@ -29,7 +29,7 @@ export interface JudgeOptions {
   readonly sight: Sight;
   /** Share that may fall silent at once. 0..1; 1 turns the brake off. */
   readonly brakeFraction: number;
-  /** How long the same members must stay silent before the brake lets go. Milliseconds. */
+  /** How long the same members must stay silent before the brake is released. Milliseconds. */
   readonly brakeHoldMs: number;
 }
 
@@ -45,12 +45,12 @@ export class Judge {
     this.brakes = new BrakeWatch({ all: () => membership().all(), brakes: () => membership().brakes() }, brakeFraction);
   }
 
-  /** Something was agreed. */
+  /** Call after the agreed state changed. */
   changed(): void {
     this.brakes.changed();
   }
 
-  /** What this gateway would have agreed on now. */
+  /** The commands that this gateway proposes now. */
   commands(now: Now): SingleCommand[] {
     const { sight, membership } = this.options;
     const commands = new Map<string, SingleCommand>();
@@ -62,13 +62,13 @@ export class Judge {
     }
     for (const heard of sight.allHeard()) {
       const proposal = this.ofBeat(heard, now);
-      // Its own word counts for more than that others do not hear it.
+      // A member's own beat overrides a verdict from silence.
       if (proposal !== null) commands.set(heard.beat.nodeId, commandOf(proposal, heard.beat, now));
     }
     return [...this.braked([...commands.values()], now), ...this.releases(now), ...this.reapings(now)];
   }
 
-  /** The process is gone: its connection broke, and nobody listens where it did. */
+  /** The verdict on a crashed process: its lane closed and its port refuses connections. */
   ended(member: Member, by: string, now: Now): SingleCommand | null {
     const { nodeId, incarnation } = member.record;
     const { silentMs, seq } = this.options.sight.of(nodeId, incarnation, now.ms);
@@ -79,7 +79,7 @@ export class Judge {
     return proposal === null ? null : commandOf(proposal, { nodeId, incarnation, seq: Math.max(member.seq, seq) }, now);
   }
 
-  /** Why a member that is silent is not given up yet; empty when nothing is held back. */
+  /** Why a silent member is not DOWN yet; empty if no verdict is withheld. */
   withheld({ record }: Member, now: Now): string {
     const { silentMs } = this.options.sight.of(record.nodeId, record.incarnation, now.ms);
     const finding = this.finding(silentMs);
@@ -98,7 +98,7 @@ export class Judge {
     };
   }
 
-  /** About a member that nobody hears. Those that hear it judge the rest. */
+  /** The proposal for a member that no gateway hears. `ofBeat` handles the others. */
   private ofSilence(member: Member, now: Now): Proposal | null {
     const { nodeId, incarnation, status } = member.record;
     if (!isLive(status)) return null;
@@ -108,13 +108,13 @@ export class Judge {
       : decide({ member, sight: this.unheard(member, now), finding, isBelieved: false });
   }
 
-  /** What a beat says that the state does not know yet; null when nothing. */
+  /** The proposal that follows from a beat; null if the state needs no change. */
   private ofBeat({ beat, atMs, steadySinceMs, health }: Heard, now: Now): Proposal | null {
     const { nodeId, incarnation, seq, state } = beat;
     const member = this.options.membership().member(nodeId);
     const isFresh = now.ms - atMs < this.options.sight.limits.suspectAfterMs;
     const isAgreed = member?.record.incarnation === incarnation;
-    // An old last word is still true; that it ran then says nothing about now.
+    // An old announcement of leaving still holds, but an old `running` beat proves nothing.
     if (!isFresh && (state === 'running' || !isAgreed)) return null;
     if (member?.isEvicted === true && isAgreed) return null;
     const steadyMs = now.ms - steadySinceMs;
@@ -147,7 +147,7 @@ export class Judge {
     return { ...this.seen(record.nodeId, record.incarnation, now), seq, profile: profileOf(record) };
   }
 
-  /** What all gateways together know of its silence; the rest as of one that was not heard. */
+  /** The member's silence across all gateways. Fields that need a beat get neutral values. */
   private seen(nodeId: string, incarnation: number, now: Now): Omit<NodeSight, 'profile'> {
     const { suspectAfterMs, downAfterMs } = this.options.sight.limits;
     const { seq, silentMs } = this.options.sight.of(nodeId, incarnation, now.ms);
@@ -170,7 +170,7 @@ export class Judge {
     };
   }
 
-  /** Leaves out what a brake holds up, and puts the brakes that are called for before the rest. */
+  /** Drops the DOWN verdicts that a brake blocks, and prepends commands for any new brakes. */
   private braked(commands: readonly SingleCommand[], now: Now): SingleCommand[] {
     const { membership, brakeHoldMs: holdMs } = this.options;
     const wanted = new Map<string | null, SingleCommand>();
@@ -204,7 +204,7 @@ export class Judge {
     return membership.reapable(now.unixMs).flatMap(({ record, seq }): SingleCommand[] => {
       const { nodeId, incarnation } = record;
       const heard = this.options.sight.heardOf(nodeId);
-      // One that still beats would join again at once, and nothing be known of why it is out.
+      // A node that still sends beats would rejoin at once, and the reason for its removal would be lost.
       if (heard?.beat.state === 'running' && now.ms - heard.atMs < this.options.sight.limits.suspectAfterMs) return [];
       const reason = reapReason(record, membership.forgetting(nodeId));
       return [{ kind: 'reap', term: TERM, atUnixMs: now.unixMs, nodeId, incarnation, seq, reason }];
@@ -223,7 +223,7 @@ export class Judge {
 
 const NO_DOUBT = { suspicion: 0, irregularity: 0 };
 
-/** Gateways may differ by a little: between the two limits each leaves the member as it is. */
+/** Hysteresis: gateways' scores differ slightly, so between the two limits the grade stays unchanged. */
 function gradeOf(member: Member | undefined, score: number): 'HEALTHY' | 'DEGRADED' {
   const { degradedBelow, healthyFrom } = SCORE_DEFAULTS;
   return score < (member?.record.status === 'DEGRADED' ? healthyFrom : degradedBelow) ? 'DEGRADED' : 'HEALTHY';

@@ -1,4 +1,4 @@
-/** What is agreed and what the gateways hear, put together for readers. Pure but for the wall clock that it shows. */
+/** Combines the agreed state and the gateways' observations for readers. Pure except for reading clocks. */
 import {
   isLive,
   type MemberRecord,
@@ -19,7 +19,7 @@ export class MemberViews {
     private readonly isAuthenticated: (record: MemberRecord) => boolean | undefined,
   ) {}
 
-  /** By name. */
+  /** Sorted by node id. */
   all(): MemberStatusView[] {
     return [...this.membership().all()]
       .map(({ record }) => this.view(record))
@@ -43,7 +43,7 @@ export class MemberViews {
       }));
   }
 
-  /** In the words that readers of `/cluster/watch` know. */
+  /** Converts changes to `/cluster/watch` messages. */
   messages(changes: readonly Change[]): WatchMessage[] {
     return changes.map((change): WatchMessage => {
       const { index, term } = change;
@@ -76,7 +76,7 @@ export class MemberViews {
     return isAuthenticated === undefined ? {} : { isAuthenticated };
   }
 
-  /** What this gateway heard itself is more than what others tell of it; who is heard by nobody is worth nothing. */
+  /** Prefers a beat received here, unless another gateway saw a newer one. An unheard member scores 0. */
   private reading(record: Pick<MemberRecord, 'nodeId' | 'incarnation' | 'changedAtUnixMs' | 'status'>): Reading {
     const { nodeId, incarnation, changedAtUnixMs } = record;
     const nowMs = performance.now();

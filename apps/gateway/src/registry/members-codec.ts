@@ -1,17 +1,14 @@
-/** The agreed members as a text that fits into one value of a shared store: packed, some ten thousand of them. */
+/** Encodes the agreed state as one value of a shared store. Compressed, about ten thousand members fit. */
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { MemberMark, MemberRecord } from '@muster/contracts';
 import { type Change, Membership, type MembershipRules, type MembershipSnapshot } from '@muster/membership';
 
-/** Versions of what is kept; see `docs/stored-data.md`. Each is read for ever, and the last one written. */
+/** Stored formats; see `docs/stored-data.md`. All stay readable, and the latest is written. */
 const FIRST = 'members/1 ';
 const FORMAT = 'members/2 ';
-/**
- * The version of the agreed state whose rules hold here. Nobody applies an entry a second time, so all gateways need to
- * know is how to read what came of it.
- */
+/** The state version in use. Entries are never replayed, so other gateways only need to read the result. */
 const STATE_VERSION = 2;
-/** Unpacked. Bytes. */
+/** Limit on the uncompressed size. */
 const STATE_BYTES_MAX = 64 * 1024 * 1024;
 
 export function newMembership(rules: MembershipRules): Membership {
@@ -23,7 +20,7 @@ export function newMembership(rules: MembershipRules): Membership {
 export const encodeMembers = (membership: Membership): string =>
   FORMAT + gzipSync(JSON.stringify(membership.snapshot())).toString('base64');
 
-/** `rules`: those of before the second version, which kept none. */
+/** `rules` applies to format 1, which stored none. */
 export function decodeMembers(text: string, rules: MembershipRules): Membership {
   if (text.startsWith(FORMAT)) return new Membership(rules, unpack(text.slice(FORMAT.length)) as MembershipSnapshot);
   if (text.startsWith(FIRST)) return new Membership(rules, upgraded(unpack(text.slice(FIRST.length)) as First, rules));

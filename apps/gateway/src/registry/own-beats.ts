@@ -1,6 +1,6 @@
 /**
- * The beats of the gateway's own agent, taken at once: an agent opens no lane to the process that it is in. The other
- * gateways read of them in the backend.
+ * A bus that delivers the beats of the gateway's own agent directly, because an agent opens no lane to its own process.
+ * The other gateways see them through the backend.
  */
 import { type Beat, decodeBeat, type MessageBus } from '@muster/contracts';
 

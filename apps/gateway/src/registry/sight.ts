@@ -1,8 +1,8 @@
 /**
- * What all gateways together heard of members. Pure: beats and times go in.
+ * The combined observations of all gateways. Pure: the caller supplies beats and times.
  *
- * A member is as silent as it is to the gateway that heard it last. Time in which this gateway could not know is
- * nobody's silence: it was not there, its loop stood still, or the backend was away.
+ * A member's silence counts from the last beat that any gateway received. It restarts after any period in which this
+ * gateway could not observe: before its start, during a stall, or during a backend outage.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Beat, MemberRecord } from '@muster/contracts';
@@ -19,7 +19,7 @@ export interface Sighting {
   readonly nodeId: string;
   readonly incarnation: number;
   readonly seq: number;
-  /** When it was heard, in the time of who wrote: before how long. Milliseconds. */
+  /** Age of the last beat, on the writer's clock. Milliseconds. */
   readonly silentMs: number;
   readonly healthScore: number;
 }
@@ -29,12 +29,12 @@ export interface Heard {
   readonly atMs: number;
   readonly atUnixMs: number;
   readonly health: HealthTracker;
-  /** Since when it beats without having been silent. */
+  /** Start of the current run of beats without a gap. */
   readonly steadySinceMs: number;
 }
 
 interface Told extends Sighting {
-  /** When it was heard, in our time. */
+  /** Time of the last beat, on the local clock. */
   readonly atMs: number;
 }
 
@@ -44,7 +44,7 @@ export interface SeenMember {
   readonly silentMs: number;
 }
 
-/** Scores are by what members say of themselves, the same at each gateway: silence is judged by all of them together. */
+/** Scores use only what members report, so all gateways get the same. Silence is judged separately. */
 const STEADY: Rhythm = { suspicion: 0, irregularity: 0 };
 
 export class Sight {
@@ -52,13 +52,13 @@ export class Sight {
   private readonly agreedLive = new Map<string, { readonly incarnation: number; readonly atMs: number }>();
   private told: ReadonlyMap<string, Told> = new Map();
 
-  /** `soundSinceMs`: since when we can know. */
+  /** `soundSinceMs`: when this gateway began to observe. */
   constructor(
     readonly limits: SilenceLimits,
     private soundSinceMs: number,
   ) {}
 
-  /** False for a beat that tells nothing new. */
+  /** False for a duplicate or older beat. */
   beat(beat: Beat, nowMs: number, nowUnixMs: number): boolean {
     const before = this.heard.get(beat.nodeId);
     if (before !== undefined && !isNewer(beat, before.beat)) return false;
@@ -71,7 +71,7 @@ export class Sight {
     return true;
   }
 
-  /** All that other gateways heard lately. */
+  /** Replaces the sightings reported by other gateways. */
   tell(sightings: readonly Sighting[], nowMs: number): void {
     const newest = new Map<string, Told>();
     for (const sighting of sightings) {
@@ -82,7 +82,7 @@ export class Sight {
     this.told = newest;
   }
 
-  /** From here on silence counts anew: until now we could not know. */
+  /** Restarts all silence timers, after a period in which this gateway could not observe. */
   doubt(nowMs: number): void {
     this.soundSinceMs = nowMs;
   }
@@ -97,7 +97,7 @@ export class Sight {
     this.agreedLive.delete(nodeId);
   }
 
-  /** Who fell silent without ever becoming a member is never reaped, and would fill the room for those who come. */
+  /** Drops silent nodes that never became members. They are never reaped and would use up the node limit. */
   forgetStrangers(isMember: (nodeId: string) => boolean, nowMs: number): void {
     for (const [nodeId, { atMs }] of this.heard)
       if (nowMs - atMs >= this.limits.downAfterMs && !isMember(nodeId)) this.forget(nodeId);
@@ -122,12 +122,12 @@ export class Sight {
     return this.heard.values();
   }
 
-  /** Nodes that this gateway heard of. Count. */
+  /** Number of nodes with a beat received here. */
   get size(): number {
     return this.heard.size;
   }
 
-  /** The newest sign of life of this very process, from whoever heard it; at the least since we can know. */
+  /** The newest sign of life of this incarnation at any gateway. Silence starts no earlier than `soundSinceMs`. */
   of(nodeId: string, incarnation: number, nowMs: number): SeenMember {
     const heard = this.heard.get(nodeId);
     const told = this.told.get(nodeId);
@@ -146,13 +146,13 @@ export class Sight {
     return { incarnation, seq, silentMs: Math.max(0, nowMs - atMs) };
   }
 
-  /** How long ago the gateways last agreed on something about that process as live. Milliseconds. */
+  /** Time since `agreed` was last called for this incarnation; 0 if never. Milliseconds. */
   agreedAgoMs(nodeId: string, incarnation: number, nowMs: number): number {
     const agreed = this.agreedLive.get(nodeId);
     return agreed?.incarnation === incarnation ? nowMs - agreed.atMs : 0;
   }
 
-  /** What the others are told. */
+  /** The sightings to publish to other gateways. */
   sightings(nowMs: number): Sighting[] {
     return [...this.heard.values()]
       .filter(({ atMs }) => nowMs - atMs < this.limits.downAfterMs)
@@ -165,7 +165,7 @@ export class Sight {
       }));
   }
 
-  /** What other gateways tell of it. */
+  /** The newest sighting of the node by another gateway. */
   toldOf(nodeId: string): (Sighting & { readonly atMs: number }) | undefined {
     return this.told.get(nodeId);
   }

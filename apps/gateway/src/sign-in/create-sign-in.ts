@@ -16,14 +16,14 @@ import { UsersSource } from './users-source.js';
 
 export interface GatewaySignIn {
   readonly signIn: SignIn;
-  /** Everybody who is known here: by token, API key or session. */
+  /** Identifies callers by token, API key or session. */
   readonly callers: Callers;
   readonly credentials: Credentials;
   readonly sessions: Sessions;
   readonly close: () => Promise<void>;
 }
 
-/** `tokens`: who is known by a token. Throws a `ConfigError` for settings that are of no use. */
+/** `tokens` identifies callers by token. Throws a `ConfigError` for invalid settings. */
 export async function createSignIn(config: GatewayConfig, host: ServiceHost, tokens: Callers): Promise<GatewaySignIn> {
   const { logger, metrics } = host;
   const { node, cluster } = config;
@@ -38,7 +38,7 @@ export async function createSignIn(config: GatewayConfig, host: ServiceHost, tok
     outageMs: config.sessions.outageMs,
     ...(journal === null ? {} : { journal }),
   });
-  // A store that is away does not stop a gateway: its requests need none.
+  // An unavailable store must not stop the gateway: proxying does not depend on it.
   void sessions.start().catch((error: unknown) => logger.error({ err: error }, 'earlier sign-outs cannot be read'));
   const accounts = new Accounts({ users: () => users.users, tries: new Tries(store) });
   const people = new People({ sessions, accounts, cookie: `${cluster.name}-session` });
@@ -67,11 +67,11 @@ export async function createSignIn(config: GatewayConfig, host: ServiceHost, tok
   };
 }
 
-/** A file on this host is not away while the host is there. */
+/** Only Redis needs a journal of sign-outs: a local file is available as long as the host is. */
 const journalFor = async (store: SharedStore, dataDir: string): Promise<SharedStore | null> =>
   store.kind === 'redis' ? openStore({ url: `sqlite:${join(dataDir, 'sign-outs.db')}`, namespace: 'sign-outs' }) : null;
 
-/** Loaded only where there is one. */
+/** The OIDC client is imported only if a provider is configured. */
 async function providerOf(settings: GatewayConfig['oidc']): Promise<Provider | null> {
   if (settings.issuer === undefined) return null;
   const { Provider: AtProvider } = await import('./provider.js');

@@ -1,6 +1,6 @@
 /**
- * What this gateway brings to coordinators for a caller: the caller's own token, or its own for somebody who signed in
- * here, whom coordinators do not know.
+ * The credentials that the gateway sends to coordinators: the caller's token, or the gateway's own for a user who
+ * signed in here and is unknown to them.
  */
 import type { IncomingMessage } from 'node:http';
 import { SPEAKS_FOR_HEADER } from '@muster/contracts';
@@ -12,14 +12,14 @@ export class Credentials {
     private readonly own: () => string | undefined,
   ) {}
 
-  /** For reading. */
+  /** The `Authorization` header for a read. */
   async toRead(request: IncomingMessage): Promise<string | undefined> {
     const { authorization } = request.headers;
     if (authorization !== undefined && this.people.program(request.headers) === null) return authorization;
     return (await this.people.caller(request)) === undefined ? undefined : this.bearer();
   }
 
-  /** To give an order in the name of a person. */
+  /** The headers for an order on behalf of a user. */
   toSpeakFor(name: string): Record<string, string> {
     const authorization = this.bearer();
     return {

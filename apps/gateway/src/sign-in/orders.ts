@@ -1,4 +1,4 @@
-/** `POST /cluster/members/:nodeId/<order>` at the gateway: passed on in the name of who is signed in. */
+/** `POST /cluster/members/:nodeId/<order>` at the gateway: forwarded on behalf of the signed-in user. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { OPERATOR_ORDERS } from '@muster/contracts';
 import { AppError, errorResponse } from '@muster/observability';
@@ -7,13 +7,13 @@ import type { SurerReads } from '../status/surer-reads.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import type { GatewaySignIn } from './create-sign-in.js';
 
-/** What goes along to a coordinator. */
+/** What is forwarded to a coordinator. */
 interface Given {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: unknown;
 }
 
-/** `keeper`: who keeps the members. */
+/** `keeper`: the coordinators or the shared backend. */
 export function serveOrders(app: NestFastifyApplication, signIn: GatewaySignIn, keeper: SurerReads): void {
   const server = app.getHttpAdapter().getInstance();
   void server.register((scope, _options, done) => {
@@ -33,7 +33,7 @@ export function serveOrders(app: NestFastifyApplication, signIn: GatewaySignIn, 
   });
 }
 
-/** Throws an `AppError` for who may not. */
+/** Throws an `AppError` if the caller may not give orders. */
 async function givenBy(
   { signIn, callers, credentials }: GatewaySignIn,
   request: IncomingMessage,
@@ -43,7 +43,7 @@ async function givenBy(
   const { people } = signIn.options;
   const session = signIn.session(request, response);
   const program = people.program(request.headers);
-  // Whoever brings a token of his own speaks for himself, whatever cookies come along.
+  // An `Authorization` header takes precedence over cookies.
   const person = program ?? (request.headers.authorization === undefined ? await people.signedIn(session) : null);
   const caller = person === null ? await callers.caller(request) : { name: person.name, roles: [person.role] };
   const refusal = whyNotAllowed('operator', caller);

@@ -1,9 +1,9 @@
 /** The page of sign-in: a form that needs no script. Pure. */
 
 export interface LoginPage {
-  /** Where to go afterwards; safe already. */
+  /** The redirect target, already checked by `safeNext`. */
   readonly next: string;
-  /** What was typed, to be corrected. */
+  /** The name as typed, to refill the form. */
   readonly name?: string;
   readonly fault?: string;
   readonly notice?: string;
@@ -19,7 +19,7 @@ export interface SignedInPage {
   readonly csrfToken: string;
 }
 
-/** Nothing from elsewhere, no scripts, no frame around it; forms go to us, and on to a provider. */
+/** Allows no external resources, scripts or framing. Forms may post only to this origin. */
 export const PAGE_HEADERS = {
   'content-type': 'text/html; charset=utf-8',
   'cache-control': 'no-store',

@@ -1,6 +1,6 @@
 /**
- * Who is signed in: sessions and API keys, held against the file of users as it is now. Whoever is taken out of it, or
- * gets a new password, is signed out with that.
+ * Identifies users by session or API key, checked against the current users file. Removing a user or changing their
+ * password therefore signs them out.
  */
 import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
@@ -29,9 +29,9 @@ export interface PeopleOptions {
   readonly cookie: string;
 }
 
-/** Headers that may say who somebody is. */
+/** Headers that may carry credentials. */
 const PROVING = /^(?:cookie|authorization)$/i;
-/** Nothing is to be sent where only the question counts. */
+/** A stand-in response for lookups that must not set cookies. */
 const NO_ANSWER: CookieResponse = { headersSent: true, appendHeader: () => NO_ANSWER as never };
 
 export class People implements Callers {
@@ -41,12 +41,12 @@ export class People implements Callers {
     return new RequestSession(this.options.sessions, this.options.cookie, request, response);
   }
 
-  /** What a session holds of a user of ours. */
+  /** The session claims of a user from the users file. */
   claimsOf(user: User): { role: UserRole; password: string } {
     return { role: user.role, password: stampOf(user) };
   }
 
-  /** Null for nobody. Throws an `AppError` with 503 when that cannot be known now: nobody is signed out by an outage. */
+  /** Null if not signed in. Throws a 503 `AppError` if the store cannot say, so an outage signs nobody out. */
   async signedIn(
     session: RequestSession,
     options?: ReadOptions,
@@ -55,7 +55,7 @@ export class People implements Callers {
       throw storeIsAway(error);
     });
     if (found === null) return null;
-    // Not ended: a gateway that lacks the file of users for a moment would sign everybody out.
+    // Do not end the session: a briefly missing users file would sign everybody out.
     const person = this.personOf(found);
     return person === null ? null : { ...person, session: found };
   }
@@ -66,7 +66,7 @@ export class People implements Callers {
     return person === null ? undefined : { name: person.name, roles: [person.role] };
   }
 
-  /** Who brings an API key. */
+  /** The owner of the request's API key, or null. */
   program({ authorization }: IncomingHttpHeaders): Person | null {
     const key = keyIn(authorization);
     const owner = key === undefined ? undefined : this.options.accounts.byKey(key);
@@ -74,7 +74,7 @@ export class People implements Callers {
   }
 
   withoutProof(rawHeaders: readonly string[]): readonly string[] {
-    // Nearly all requests have none of them: they cost no copy.
+    // Few requests have these headers, so avoid the copy.
     if (!rawHeaders.some((name, at) => at % 2 === 0 && PROVING.test(name))) return rawHeaders;
     const { cookie } = this.options;
     const kept: string[] = [];
@@ -102,13 +102,13 @@ export class People implements Callers {
   }
 }
 
-/** Changes with the password, and tells nothing of it. */
+/** A digest that changes with the password but does not reveal it. */
 const stampOf = ({ proof }: User): string => createHash('sha256').update(proof).digest('base64url').slice(0, 16);
 
 const keyIn = (authorization: string | undefined): string | undefined =>
   /^Bearer (muster_\S+)$/i.exec(authorization ?? '')?.[1];
 
-/** As an answer; whatever else went wrong stays what it is. */
+/** Converts a `StoreError` to a 503. Returns other errors unchanged. */
 export function storeIsAway(error: unknown): unknown {
   if (!(error instanceof StoreError)) return error;
   return new AppError(

@@ -1,6 +1,6 @@
 /**
- * Signing in at an OpenID Connect provider: authorization code with PKCE. What has to be remembered until people come back
- * lies in a cookie of their browser, so nobody else can end what they began.
+ * Sign-in at an OpenID Connect provider: authorization code with PKCE. The state of the flow is kept in a cookie, so
+ * only the browser that began it can complete it.
  */
 import { AppError } from '@muster/observability';
 import * as client from 'openid-client';
@@ -33,7 +33,7 @@ export class Provider {
     return this.settings.label;
   }
 
-  /** Where to send the browser, and what it has to bring back. `here`: our address as the browser knows it. */
+  /** The provider URL and the state for the callback. `here`: the gateway's origin as the browser sees it. */
   async begin(here: string, next: string): Promise<{ readonly url: string; readonly journey: Journey }> {
     const journey = {
       verifier: client.randomPKCECodeVerifier(),
@@ -75,14 +75,14 @@ export class Provider {
     return this.settings.redirectUrl ?? `${here}/login/oidc/callback`;
   }
 
-  /** Asked for at the first use, and again after a failure: a provider that is away does not stop a gateway. */
+  /** Discovered on first use and again after a failure, so a provider outage does not stop the gateway. */
   private configuration(): Promise<client.Configuration> {
     const { clientId, clientSecret } = this.settings;
     const issuer = new URL(this.issuer);
     this.known ??= client
       .discovery(issuer, clientId, clientSecret, undefined, {
         timeout: ANSWER_S_MAX,
-        // Chosen by whoever wrote http:// into the settings.
+        // The operator opted in by configuring an http:// issuer.
         execute: issuer.protocol === 'http:' ? [client.allowInsecureRequests] : [],
       })
       .catch((error: unknown) => {
@@ -97,7 +97,7 @@ export class Provider {
   }
 }
 
-/** By groups, `sub:` with the subject, and verified address; null for whom no list names. Pure. */
+/** Assigns a role by groups, `sub:<subject>` or verified e-mail address. Null if no list matches. Pure. */
 export function personOf(
   claims: Readonly<Record<string, unknown>>,
   { groupsClaim, operators, viewers }: Pick<ProviderSettings, 'groupsClaim' | 'operators' | 'viewers'>,
@@ -109,7 +109,7 @@ export function personOf(
   const words = new Set([...groups, `sub:${sub}`, ...email]);
   const isIn = (list: readonly string[]): boolean => list.some((one) => words.has(one));
   const role = isIn(operators) ? 'operator' : viewers.includes('*') || isIn(viewers) ? 'viewer' : null;
-  // What people may choose for themselves never stands alone: orders are given in this name.
+  // Orders are attributed to this name, so a self-chosen username always gets the subject appended.
   const [name] = [...email, ...word('preferred_username').map((chosen) => `${chosen} (${sub})`), sub];
   return role === null || name === undefined || sub === '' ? null : { name: name.slice(0, 128), role };
 }

@@ -28,7 +28,7 @@ interface Reply {
 
 const FORM = 'application/x-www-form-urlencoded';
 const FORM_BYTES_MAX = 16 * 1024;
-/** Cookie that leads back from a provider. */
+/** The cookie that holds the state of an OIDC sign-in. */
 const JOURNEY = 'muster-journey';
 /** Time to sign in at a provider. Seconds. */
 const JOURNEY_S = 900;
@@ -90,7 +90,7 @@ class SignInRoutes {
 
   async signOut(request: Request, reply: Reply): Promise<Reply> {
     const session = this.signInHere.session(request.raw, reply.raw);
-    // Who is not signed in has nothing that another page could take from him.
+    // Without a session, there is nothing to protect from CSRF.
     if (session.csrfToken !== undefined)
       this.signInHere.checkCsrf(session, fieldOf(request.body, 'csrfToken') ?? request.headers['x-csrf-token']);
     await session.signOut();

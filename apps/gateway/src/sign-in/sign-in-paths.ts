@@ -1,4 +1,4 @@
-/** What the OpenAPI document says of sign-in and orders, which Nest does not know. */
+/** OpenAPI description of sign-in and orders, which are not Nest routes. */
 import { answerOf, OPERATOR_ORDERS, operatorResultSchema } from '@muster/contracts';
 
 const text = { type: 'string' };
@@ -6,7 +6,7 @@ const json = (schema: object): object => ({ content: { 'application/json': { sch
 const objectOf = (properties: Readonly<Record<string, object>>, required = Object.keys(properties)): object => ({
   type: 'object',
   properties,
-  // An empty list is no list to OpenAPI.
+  // OpenAPI forbids an empty `required` list.
   ...(required.length === 0 ? {} : { required }),
 });
 

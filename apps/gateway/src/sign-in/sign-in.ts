@@ -1,4 +1,4 @@
-/** Signs people in and out, and says who they are. Knows requests and answers, and no framework. */
+/** Signs users in and identifies them. Uses Node's requests and responses, without a framework. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type Accounts, clientAddress, type proxyList, type UserRole } from '@muster/accounts';
 import type { Logger } from '@muster/contracts';
@@ -13,7 +13,7 @@ export interface SignInOptions {
   readonly people: People;
   readonly accounts: Accounts;
   readonly provider: Provider | null;
-  /** Everybody who is known here, by whichever way. */
+  /** Identifies callers by any kind of credential. */
   readonly callers: Callers;
   readonly proxies: ReturnType<typeof proxyList>;
   readonly hasUsers: () => boolean;
@@ -27,7 +27,7 @@ export interface SessionAnswer {
   readonly role: UserRole;
   /** To be sent back in `X-CSRF-Token` with everything that changes something. Empty where no session is needed. */
   readonly csrfToken: string;
-  /** Null for who needs no session. */
+  /** Null for callers without a session. */
   readonly expiresAtUnixMs: number | null;
 }
 
@@ -48,7 +48,7 @@ export class SignIn {
     return this.options.people.session(request, response);
   }
 
-  /** Null for nobody. */
+  /** Null for an unknown caller. */
   async current(request: IncomingMessage, session: RequestSession): Promise<SessionAnswer | null> {
     const person = await this.options.people.signedIn(session);
     if (person !== null) {
@@ -61,7 +61,7 @@ export class SignIn {
     return { user: caller.name, role, csrfToken: '', expiresAtUnixMs: null };
   }
 
-  /** Throws an `AppError` that says why not. */
+  /** Throws an `AppError` with the reason if sign-in fails. */
   async byPassword(request: IncomingMessage, session: RequestSession, name: string, password: string): Promise<void> {
     const address = this.addressOf(request);
     const judged = await this.options.accounts.judge({ name, password, address }).catch((error: unknown) => {
@@ -73,7 +73,7 @@ export class SignIn {
         return this.let(session, judged.user, this.options.people.claimsOf(judged.user));
       case 'wrong':
         this.outcomes.inc({ outcome: 'wrong' });
-        // Not the name: people type their password there.
+        // Do not log the name: people sometimes type their password there.
         this.options.logger.warn({ address }, 'somebody could not sign in: wrong name or password');
         throw new AppError('SIGN_IN_REFUSED', 'name or password is wrong', { statusCode: 401 });
       case 'too-many':
@@ -108,7 +108,7 @@ export class SignIn {
     await this.let(session, person, { role: person.role });
   }
 
-  /** Throws unless what is asked comes from a page of this session. */
+  /** Throws unless `given` is the session's CSRF token. */
   checkCsrf(session: RequestSession, given: unknown): void {
     if (typeof given === 'string' && session.isCsrfToken(given)) return;
     throw new AppError(
@@ -160,7 +160,7 @@ export class TooManyTries extends AppError {
   }
 }
 
-/** Our address as the browser knows it. Whoever forges it is sent to where the provider refuses to go. */
+/** The gateway's origin as the browser sees it. A forged one gives a redirect URL that the provider rejects. */
 function hereOf(request: IncomingMessage): string {
   const { host = 'localhost', 'x-forwarded-host': forwarded } = request.headers;
   return `${cameOverHttps(request) ? 'https' : 'http'}://${[forwarded].flat()[0]?.split(',', 1)[0]?.trim() ?? host}`;

@@ -1,19 +1,19 @@
 /**
- * The file of users as it is now. It may appear later: `muster user add` makes it. One that makes no sense keeps people from
- * signing in, and no request from its way.
+ * The current users file. It may appear later, when `muster user add` creates it. An invalid file can prevent sign-in,
+ * but does not stop the gateway.
  */
 import { existsSync } from 'node:fs';
 import { readUsers, type User } from '@muster/accounts';
 import { WatchedText } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 
-/** Between two looks for a file that is not there, or of no use. Milliseconds. */
+/** Minimum time between attempts to load a missing or invalid file. Milliseconds. */
 const LOOK_MS = 1000;
 
 export class UsersSource {
   private file: WatchedText<readonly User[]> | null = null;
   private lookedAtMs = Number.NEGATIVE_INFINITY;
-  /** Told already. */
+  /** The last error logged. */
   private fault = '';
 
   constructor(

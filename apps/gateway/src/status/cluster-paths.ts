@@ -1,4 +1,4 @@
-/** What the OpenAPI document says of the questions about the cluster: the same as at a coordinator. */
+/** OpenAPI description of the cluster queries, which match those of a coordinator. */
 import {
   answerOf,
   answerSchema,

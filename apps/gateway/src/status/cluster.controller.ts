@@ -1,6 +1,6 @@
 /**
- * The cluster as this gateway knows it, with its age; the same questions as at a coordinator. What needs to be surer
- * than the view, or is not in it, is asked of who keeps the members: a coordinator, or the shared backend.
+ * Answers the same cluster queries as a coordinator, from the view and with its age. Queries that need stronger
+ * consistency or other data go to a coordinator or the shared backend.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import {

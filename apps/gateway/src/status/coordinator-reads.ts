@@ -1,9 +1,7 @@
 /**
- * Questions that the view cannot answer, passed on to a coordinator that can: surer answers, and why and when members
- * changed.
+ * Forwards to coordinators what the view cannot answer: consistent reads, reasons, history and operators' orders.
  *
- * Asks the one that is followed first, then the others; whoever cannot answer now is passed over. Orders of people who
- * signed in here go the same way.
+ * Tries the followed coordinator first, then the others, skipping any that cannot answer now.
  */
 import type { Readable } from 'node:stream';
 import { ClientTls, tlsFault } from '@muster/agent';
@@ -34,11 +32,11 @@ const CONNECT_MS_MAX = 1000;
 const HEAD_MS_MAX = 3000;
 /** Longest pause within an answer. Milliseconds. */
 const BODY_MS_MAX = 10_000;
-/** Questions under way at once. Count. */
+/** Maximum number of concurrent queries. */
 const UNDERWAY_MAX = 100;
-/** Coordinators that one question is put to. Count. */
+/** Maximum number of coordinators tried per query. */
 const ATTEMPTS_MAX = 5;
-/** Says that another coordinator may know. */
+/** Statuses after which the next coordinator is tried. */
 const NOT_NOW = new Set([502, 503, 504]);
 const PASSED_ON = ['content-type', 'retry-after', 'www-authenticate', ...Object.values(READ_HEADERS)];
 
@@ -63,7 +61,8 @@ export class CoordinatorReads implements SurerReads {
   }
 
   /**
-   * `path` begins with a slash and holds the query; `authorization` is the caller's own: the gateway lends it none. Throws an `AppError` when no coordinator says anything.
+   * `path` begins with a slash and includes the query. `authorization` is forwarded as given. Throws an `AppError` if
+   * no coordinator responds.
    */
   async ask(path: string, authorization?: string): Promise<CoordinatorAnswer> {
     if (this.underway >= UNDERWAY_MAX) {
@@ -82,9 +81,7 @@ export class CoordinatorReads implements SurerReads {
     }
   }
 
-  /**
-   * Gives an order, which must not be given twice: a second coordinator gets it only when the first surely did not.
-   */
+  /** Sends an order at most once: the next coordinator is tried only if no connection was made. */
   async order(path: string, { headers, body }: GivenOrder): Promise<CoordinatorAnswer> {
     let fault = 'none is known';
     for (const base of this.options.coordinators().slice(0, ATTEMPTS_MAX)) {
@@ -112,7 +109,7 @@ export class CoordinatorReads implements SurerReads {
     await this.agent.destroy();
   }
 
-  /** When nobody can answer, what the last one said who said anything. */
+  /** If no coordinator can answer, returns the last refusal received. */
   private async askInTurn(path: string, authorization: string | undefined): Promise<CoordinatorAnswer> {
     let refusal: Dispatcher.ResponseData | null = null;
     let fault = 'none is known';
@@ -157,7 +154,7 @@ export class CoordinatorReads implements SurerReads {
         ...asked,
         headers: { accept: 'application/json', ...asked.headers },
       });
-      // One that is let go unread may still break off, which is nobody's fault by then.
+      // A discarded body may still emit an error, which no longer matters.
       answer.body.on('error', () => {});
       return answer;
     } catch (error) {
@@ -166,7 +163,7 @@ export class CoordinatorReads implements SurerReads {
   }
 }
 
-/** No connection came about. */
+/** Whether the request failed before it had a connection. */
 const wasUnsent = (error: Error): boolean =>
   'code' in error &&
   ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH', 'UND_ERR_CONNECT_TIMEOUT'].includes(

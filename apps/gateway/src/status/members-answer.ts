@@ -1,7 +1,7 @@
-/** What is answered about members, whoever keeps them. */
+/** The response of `/cluster/members`, for any source of membership. */
 import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
 
-/** By name. */
+/** Sorted by node id. */
 export const membersAnswer = (
   { membership }: Pick<ClusterStatus, 'membership'>,
   isAsked: (member: MemberStatusView) => boolean,

@@ -1,4 +1,4 @@
-/** Past events and history from nothing but the events that are kept and the members of now. Pure. */
+/** Derives past events and history from the retained events and the current members. Pure. */
 import { MemberReports } from '@muster/consumption';
 import {
   type ClusterEvent,
@@ -18,7 +18,7 @@ import {
   type Turn,
 } from '@muster/observability';
 
-/** All that is kept, oldest first. */
+/** All retained events, oldest first. */
 export interface Kept {
   readonly events: readonly ClusterEvent[];
   /** Changes up to this index are forgotten; null when none is. */
@@ -63,7 +63,7 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
   }
 }
 
-/** That a member was forgotten is no event: one that is not there any more counts until its last one. */
+/** Forgetting a member produces no event, so a removed member counts until its last event. */
 function turnOf(event: ClusterEvent): Turn[] {
   if (!isMemberEvent(event) || event.data.update !== undefined) return [];
   const { from, to, member } = event.data;

@@ -1,8 +1,8 @@
 /**
- * Questions of the web page, put together from several answers: past events from coordinators and then from where
- * consumers store them, the last hour, who agrees on the members. Everything else is passed on as it is.
+ * Answers the web page's queries by combining sources: past events (from coordinators, then from consumers), recent
+ * history and the list of coordinators. Other queries are forwarded unchanged.
  *
- * Coordinators of the release before know none of these routes. What they do tell is enough for all of them.
+ * Coordinators of the previous release lack these routes, so the answers are then derived from their older ones.
  */
 import { json } from 'node:stream/consumers';
 import { Readable } from 'node:stream';
@@ -28,7 +28,7 @@ export interface OverviewReadsOptions {
   readonly stored: Pick<StoredEvents, 'addTo' | 'close'>;
 }
 
-/** An answer that is passed on as it is: it is not the one that was hoped for. */
+/** Carries a response other than 200, to be forwarded unchanged. */
 class Refused extends Error {
   constructor(readonly answer: SurerAnswer) {
     super(`answered ${answer.statusCode}`);
@@ -63,7 +63,7 @@ export class OverviewReads implements SurerReads {
     await Promise.all([this.options.reads.close(), this.options.stored.close()]);
   }
 
-  /** Null for what is passed on. */
+  /** Null if the query is simply forwarded. */
   private answerOf(path: string): ((ask: Ask) => Promise<object>) | null {
     switch (path.replace(/\?.*$/s, '')) {
       case '/cluster/events': {
@@ -85,7 +85,7 @@ export class OverviewReads implements SurerReads {
     const kept = await ask(path)
       .then(async (body) => pastEventsSchema.safeParse(body).data ?? pastOf(past, await allKept(ask), FORGOTTEN))
       .catch((error: unknown): PastEvents => {
-        // Stored events are there also while no coordinator is.
+        // Stored events remain available without coordinators.
         if (isUnanswered(error))
           return { events: [], nextBefore: past.before === NEWEST ? null : past.before, missing: messageOf(error) };
         throw error;
@@ -106,7 +106,7 @@ export class OverviewReads implements SurerReads {
 
   private async coordinators(ask: Ask): Promise<CoordinatorsView> {
     try {
-      // Only the leader hears all of them. Without one, whoever answers says what it knows.
+      // Only the leader is in contact with all coordinators. Without a leader, ask any of them.
       const status = await ask('/raft/status?consistency=leader').catch((error: unknown) => {
         if (isUnanswered(error)) return ask('/raft/status');
         throw error;
@@ -118,7 +118,7 @@ export class OverviewReads implements SurerReads {
     }
   }
 
-  /** Those that were members when there was an answer. */
+  /** Fallback when none answers: the coordinators of the last view, shown as silent. */
   private unanswering(): CoordinatorsView {
     const { membership = {}, term = 0, ageMs = 0 } = this.options.view.status() ?? {};
     return {
@@ -148,14 +148,14 @@ async function bodyOf(answer: SurerAnswer): Promise<unknown> {
   return answer.body instanceof Readable ? json(answer.body) : answer.body;
 }
 
-/** No coordinator, or none that can say it now. */
+/** No coordinator is reachable, or none can answer now. */
 const isUnanswered = (error: unknown): boolean =>
   (error instanceof AppError && error.code === 'NO_COORDINATOR') ||
   (error instanceof Refused && error.answer.statusCode === 503);
 const isUnknownRoute = (error: unknown): boolean => error instanceof Refused && error.answer.statusCode === 404;
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** Everything that a coordinator keeps, page by page, as every release tells it. */
+/** Reads all events that a coordinator retains, by the paging that every release supports. */
 async function allKept(ask: Ask): Promise<Kept> {
   const events: ClusterEvent[] = [];
   let missingUpToIndex: number | null = null;

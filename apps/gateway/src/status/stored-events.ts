@@ -1,4 +1,4 @@
-/** Events that coordinators no longer keep, from where consumers store them. */
+/** Fetches from consumers the events that coordinators no longer keep. */
 import type { ClientTls } from '@muster/agent';
 import { type ClusterStatus, clusterEventSchema, EVENTS_LIMIT_MAX, type PastEvents } from '@muster/contracts';
 import { indexOf, NEWEST, pageOf, type PastAsked } from '@muster/observability';
@@ -6,12 +6,12 @@ import { Agent } from 'undici';
 import { z } from 'zod';
 import { connectorFor } from '../connector.js';
 
-/** Longest wait for a connection, and for an answer: a database searches for it. Milliseconds. */
+/** Timeouts for connecting and for the response, which needs a database query. Milliseconds. */
 const CONNECT_MS_MAX = 1000;
 const ANSWER_MS_MAX = 8000;
-/** Consumers that are asked, one after the other. Count. */
+/** Maximum number of consumers tried. */
 const ATTEMPTS_MAX = 2;
-/** Asked for beyond a page, so that it ends with a whole entry. Count. */
+/** Extra events requested, so that a page can end with a complete log entry. */
 const BEYOND = 50;
 
 const answerSchema = z.object({ items: z.array(clusterEventSchema), nextCursor: z.string().nullable() });
@@ -29,7 +29,7 @@ export class StoredEvents {
     });
   }
 
-  /** Fills a page that ended because older events are forgotten. Where nobody can, the page says so. */
+  /** Fills a short page with older, stored events. If no consumer answers, `missing` says so. */
   async addTo(kept: PastEvents, past: PastAsked, status: ClusterStatus | null): Promise<PastEvents> {
     const before = Math.min(past.before, kept.nextBefore ?? past.before);
     const rest = { ...past, before, limit: past.limit - kept.events.length };
@@ -63,7 +63,7 @@ export class StoredEvents {
     const sorted = items.toSorted((one, other) => indexOf(other) - indexOf(one));
     const last = sorted.at(-1);
     if (nextCursor === null || last === undefined) return pageOf(rest, sorted, 0, '');
-    // Of the last entry some may be left out.
+    // The last log entry may be incomplete.
     const whole = sorted.filter((event) => indexOf(event) !== indexOf(last));
     const page = pageOf(rest, whole.length === 0 ? sorted : whole, 0, '');
     return { ...page, nextBefore: page.nextBefore ?? indexOf(whole.at(-1) ?? last) };
@@ -73,7 +73,7 @@ export class StoredEvents {
 function queryOf({ before, limit, filters }: PastAsked, status: ClusterStatus | null): string {
   const query = new URLSearchParams({ limit: String(Math.min(limit + BEYOND, EVENTS_LIMIT_MAX)) });
   if (before !== NEWEST) query.set('before', String(before));
-  // A cluster that was founded anew counts anew: what happened to the one before is not part of this list.
+  // A refounded cluster restarts its indexes, so exclude the events of its predecessor.
   if (typeof status?.clusterId === 'string') query.set('source', `/muster/${status.cluster}/${status.clusterId}`);
   for (const [name, values] of Object.entries(filters)) if (values.length > 0) query.set(name, values.join(','));
   return query.toString();

@@ -1,25 +1,25 @@
-/** The port for questions that the view cannot answer: surer answers, why and when members changed; and for orders. */
+/** The port for orders, and for queries that the view cannot answer: consistent reads, reasons and history. */
 
 export interface SurerAnswer {
   readonly statusCode: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** A stream of JSON, or what becomes JSON. */
+  /** A JSON stream, or a value to serialise. */
   readonly body: object;
 }
 
 export interface GivenOrder {
-  /** What proves who gives it. */
+  /** The caller's credentials. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: unknown;
 }
 
 export interface SurerReads {
   /**
-   * `path` begins with a slash and holds the query; `authorization` is the caller's own. Throws an `AppError` when
-   * nobody can say anything.
+   * `path` begins with a slash and includes the query. `authorization` is the credential to forward. Throws an
+   * `AppError` if no answer is available.
    */
   ask(path: string, authorization?: string): Promise<SurerAnswer>;
-  /** Gives an order of an operator about a member, once. The caller was judged before. */
+  /** Sends an operator's order at most once. The caller must already be authorised. */
   order(path: string, given: GivenOrder): Promise<SurerAnswer>;
   close(): Promise<void>;
 }

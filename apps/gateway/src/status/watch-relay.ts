@@ -1,8 +1,8 @@
 /**
- * `/cluster/watch` at the gateway: the live view passed on to any number of readers over one stream from a coordinator.
+ * `/cluster/watch` at the gateway: relays one coordinator stream to many readers.
  *
- * Each reader begins with a snapshot. While no coordinator is heard, a pulse each second tells that this gateway lives
- * and what it makes of the quorum. A reader that does not keep up is dropped; it comes back and gets a snapshot.
+ * Each reader begins with a snapshot. While no coordinator is heard, the gateway sends its own pulse each second, with
+ * its view of the quorum. A slow reader is dropped, and gets a snapshot when it reconnects.
  */
 import type { ServerResponse } from 'node:http';
 import type { ClusterStatus, WatchDetail, WatchMessage } from '@muster/contracts';
@@ -24,7 +24,7 @@ export interface WatchRelayOptions {
 
 export class WatchRelay implements OnModuleDestroy {
   private readonly readers = new Set<ServerResponse>();
-  /** Readers who say how much they want. */
+  /** Serves readers that ask for a level of detail. */
   private readonly live: LiveWatch;
   private readonly dropped: Counter;
   private readonly timer: NodeJS.Timeout;
@@ -36,7 +36,7 @@ export class WatchRelay implements OnModuleDestroy {
     const registers = [metrics];
     const count = (): number => this.count;
     this.live = new LiveWatch({
-      // Readers of a gateway that is gone come to the others, all at once.
+      // When a gateway fails, all its readers reconnect to the others at once.
       isEager: true,
       snapshot: () => {
         const status = view.status();
@@ -64,7 +64,7 @@ export class WatchRelay implements OnModuleDestroy {
     return this.readers.size + this.live.count;
   }
 
-  /** Throws when no further reader is taken; to be called before the response is taken over. */
+  /** Throws if no further reader is accepted. Call it before hijacking the response. */
   admit(): void {
     if (this.isEnding)
       throw new AppError('GATEWAY_ENDING', 'this gateway is shutting down: use another one', { statusCode: 503 });
@@ -87,7 +87,7 @@ export class WatchRelay implements OnModuleDestroy {
     this.readers.add(response);
   }
 
-  /** In that detail, from `place` on if that is remembered. */
+  /** Adds a reader with a level of detail, resuming from `place` if that is still retained. */
   addFrom(response: ServerResponse, detail: WatchDetail, place: Place | null): void {
     this.live.add(response, detail, place);
   }

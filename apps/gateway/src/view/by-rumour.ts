@@ -10,7 +10,7 @@ import type { Rumour } from '@muster/gossip-node';
 /** Nobody has computed the score of a member that only gossip knows. */
 const UNKNOWN_SCORE = 50;
 
-/** The member as it is to be shown; null where gossip has nothing to add, or says what no member could be. */
+/** The member to show; null if gossip adds nothing or describes an invalid member. */
 export function byRumour(agreed: MemberStatusView | null, rumour: Rumour, atUnixMs: number): MemberStatusView | null {
   const isNewBoot = agreed === null || rumour.incarnation > agreed.incarnation;
   // Gossip remembers the dead for longer than coordinators may.

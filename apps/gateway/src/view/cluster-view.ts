@@ -1,23 +1,23 @@
 /**
- * The cluster as the coordinators last described it, and how old that is.
+ * The cluster as the coordinators last described it, and the age of that description.
  *
- * Pure: messages and the time go in, answers come out. It believes the coordinator whose words it is given, its own
- * word on how old they are included; when nobody has spoken for long it says that it cannot know about a quorum.
+ * Pure: the caller supplies messages and the time. It trusts the messages, including the age that they report. After a
+ * long silence it reports no quorum.
  */
 import { type Brake, type ClusterStatus, isLive, type MemberStatusView, type WatchMessage } from '@muster/contracts';
 
 export class ClusterView {
   private status: ClusterStatus | null = null;
-  /** When `status` was right, on the caller's clock. */
+  /** When `status` was last current, on the caller's clock. */
   private asOfMs = 0;
   private members = new Map<string, MemberStatusView>();
 
   constructor(
-    /** Silence after which a quorum is not vouched for. Milliseconds, > 0. */
+    /** Silence after which `hasQuorum` becomes false. Milliseconds, > 0. */
     private readonly quorumDoubtMs: number,
   ) {}
 
-  /** True when who is there, or how well, changed. */
+  /** Returns true if the members or their health changed. */
   apply(message: WatchMessage, nowMs: number): boolean {
     switch (message.kind) {
       case 'snapshot':
@@ -47,7 +47,7 @@ export class ClusterView {
     }
   }
 
-  /** Takes a view that was saved earlier; a coordinator's word is never overwritten by it. */
+  /** Loads a saved view, unless a coordinator has already supplied one. */
   restore(status: ClusterStatus, asOfMs: number): boolean {
     if (this.status !== null) return false;
     this.replace(status, asOfMs);
@@ -63,7 +63,7 @@ export class ClusterView {
     return this.status !== null;
   }
 
-  /** Time since the view was last right, as a coordinator said; infinite before the first word. */
+  /** Time since the view was last current, according to a coordinator; infinite while there is no view. */
   ageMs(nowMs: number): number {
     return this.status === null ? Number.POSITIVE_INFINITY : Math.max(0, nowMs - this.asOfMs);
   }

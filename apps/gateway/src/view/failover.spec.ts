@@ -13,7 +13,7 @@ afterEach(async () => {
   for (const one of open.splice(0)) await one.close();
 });
 
-/** Names the member that it tells of after itself, so that a view shows whose it is. */
+/** A coordinator that lists one member called `name`, so that a view reveals its source. */
 async function coordinator(name: string, facts: Partial<ClusterStatus> = {}): Promise<FakeCoordinator> {
   const fake = await FakeCoordinator.start({ ...statusOf(memberOf(name)), ...facts });
   open.push(fake);
@@ -43,11 +43,11 @@ async function keeper(
 
 const shows = (view: ViewKeeper, name: string) => () => view.member(name) !== null;
 const urlsOf = (of: readonly FakeCoordinator[]) => of.map(({ url }) => url);
-/** What it says goes on, so that it is not taken for frozen. */
+/** Keeps the coordinator pulsing, so that it does not count as frozen. */
 const lives = (fake: FakeCoordinator, facts: Parameters<typeof pulseOf>[1] = {}) =>
   fake.pulses(() => pulseOf(memberOf('x'), { index: fake.status.index, ...facts }));
 
-/** Longer than a test waits: what ends sooner did not wait for it. */
+/** A timeout longer than any test, so a passing test cannot have relied on it. */
 const NEVER_MS = 600_000;
 
 test('E2: three coordinators that are killed one after the other are left one after the other, without waiting for silence', async () => {

@@ -1,7 +1,7 @@
 /**
- * One coordinator as it describes the cluster: its stream, and what it said, from the first word on.
+ * The watch stream from one coordinator.
  *
- * Keeps a view of its own until somebody decides to believe it, so that what it has told by then is not lost.
+ * Builds its own view until the watcher adopts the stream, so that earlier messages are not lost.
  */
 import type { ClientTls } from '@muster/agent';
 import type { ClusterStatus, WatchMessage } from '@muster/contracts';
@@ -17,18 +17,18 @@ export interface FollowingOptions {
   readonly silenceMs: number;
   readonly onMessage: (from: Following, message: WatchMessage) => void;
   readonly onUnreadable: (from: Following, reason: string) => void;
-  /** It ended by itself. */
+  /** Called when the stream ends other than by `stop`. */
   readonly onEnd: (from: Following, reason: string) => void;
 }
 
-/** Coordinators pulse once a second: after this one is late, though perhaps not gone. Milliseconds. */
+/** Silence after which a coordinator counts as late. Coordinators pulse once a second. Milliseconds. */
 const LATE_MS = 1300;
 
 export class Following {
   readonly base: string;
   readonly startedMs = performance.now();
   private readonly stopping = new AbortController();
-  /** What it said until it is believed; null from then on, because whoever believes it keeps a view of his own. */
+  /** Collects messages until `believe` is called. Null afterwards, when the caller keeps the view. */
   private view: ClusterView | null = new ClusterView(Number.POSITIVE_INFINITY);
   private wordMs = this.startedMs;
   private behindSinceMs: number | null = null;
@@ -67,7 +67,7 @@ export class Following {
     };
   }
 
-  /** Null before its first word. */
+  /** Null before the first snapshot or pulse. */
   candidate(shownIndex: number | null, nowMs: number): WatchCandidate | null {
     if (this.latest === null) return null;
     const isBehind = this.isSound && shownIndex !== null && this.latest.index < shownIndex;
@@ -79,14 +79,14 @@ export class Following {
     };
   }
 
-  /** All that it said so far; from here on it is told message by message. */
+  /** Adopts the stream: returns the status so far. The caller applies later messages itself. */
   believe(nowMs: number): ClusterStatus | null {
     const status = this.view?.statusAt(nowMs) ?? null;
     this.view = null;
     return status;
   }
 
-  /** Resolves when nothing more comes. */
+  /** Resolves when the stream has ended. */
   stop(): Promise<void> {
     this.stopping.abort();
     return this.ended;

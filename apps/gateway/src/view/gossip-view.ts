@@ -95,7 +95,7 @@ export class GossipView implements MembershipView {
     return this.changes?.get(nodeId) ?? this.agreed.member(nodeId);
   }
 
-  /** Of the agreed view; without any, the time since the start. */
+  /** Age of the agreed view; with only gossip, the time since the start. */
   ageMs(): number {
     const ageMs = this.agreed.ageMs();
     return this.changes === null || Number.isFinite(ageMs) ? ageMs : performance.now() - this.quorumAtMs;
@@ -185,7 +185,7 @@ export class GossipView implements MembershipView {
   }
 }
 
-/** What is worth a new snapshot when it changes. */
+/** A fingerprint of the fields whose change needs a new snapshot. */
 const textOf = (changes: Changes | null): string | null =>
   changes === null
     ? null

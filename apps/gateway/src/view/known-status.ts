@@ -2,7 +2,7 @@ import type { ClusterStatus } from '@muster/contracts';
 import { AppError } from '@muster/observability';
 import type { MembershipView } from './membership-view.js';
 
-/** Throws a refusal that says why while nothing is known. */
+/** The current status. Throws a 503 with the reason while there is no view. */
 export function knownStatus(view: Pick<MembershipView, 'status' | 'readiness'>): ClusterStatus {
   const status = view.status();
   if (status === null)

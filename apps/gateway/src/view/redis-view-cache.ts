@@ -11,7 +11,7 @@ import {
   type ViewCache,
 } from './view-cache.js';
 
-/** A view older than this helps nobody. Seconds. */
+/** Expiry of a saved view. Seconds. */
 const KEEP_S = 24 * 3600;
 
 /** Compare and set in one step: two gateways save at the same time, and one may be of a later release. */
@@ -27,7 +27,7 @@ return 1`;
 
 export class RedisViewCache implements ViewCache {
   private readonly key: string;
-  /** For ours, while the other one has a view of a later release. */
+  /** Used instead of `key` while that holds a view of a later release. */
   private readonly besideKey: string;
 
   constructor(

@@ -11,7 +11,7 @@ const folder = mkdtempSync(join(tmpdir(), 'muster-view-'));
 const file = join(folder, 'below', 'view.db');
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** On the file itself, as another gateway would have it. */
+/** Opens the file directly, as another gateway would. */
 function onFile<T>(work: (database: DatabaseSync) => T): T {
   const database = new DatabaseSync(file);
   try {

@@ -1,8 +1,8 @@
 /**
- * The view in a SQLite file of one machine.
+ * The view in a local SQLite file.
  *
- * Opened when first used, and again after it could not be: a cache that is damaged or has no disk is a fault of one
- * load or save, and no reason for a gateway not to start.
+ * Opened on first use, and retried after a failure. A damaged file or a disk error fails only that load or save, not
+ * the gateway's start.
  */
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -23,7 +23,7 @@ const BUSY_MS = 500;
 
 export class SqliteViewCache implements ViewCache {
   private database: DatabaseSync | null = null;
-  /** The name of our view, while the cluster's own has one of a later release. */
+  /** The row used while the cluster's main row holds a view of a later release. */
   private readonly beside: string;
 
   constructor(

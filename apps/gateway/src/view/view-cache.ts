@@ -1,4 +1,4 @@
-/** The port behind which the last view survives the gateway, so that a cold start need not wait for a coordinator. */
+/** The port for saving the last view, so that a cold start need not wait for a coordinator. */
 import { type ClusterStatus, clusterStatusSchema } from '@muster/contracts';
 import { z } from 'zod';
 
@@ -14,25 +14,25 @@ export interface SavedView {
   readonly status: ClusterStatus;
 }
 
-/** Version of what is kept; see `docs/stored-data.md`. */
+/** Version of the stored format; see `docs/stored-data.md`. */
 export const VIEW_FORMAT = 1;
 
 /**
- * A view of a later release stays as it is, since its gateways may still run: a cache keeps its own beside it, and says
- * so once.
+ * A view saved by a later release is never overwritten, since its gateways may still run. The cache then saves under
+ * another key and warns once.
  */
 export interface ViewCache {
   /** The newest view that was saved for the cluster; null when there is none, or none that this build reads. */
   load(): Promise<SavedView | null>;
-  /** Keeps it unless a newer one is kept. */
+  /** Saves the view unless a newer one is stored. */
   save(view: SavedView): Promise<void>;
   close(): Promise<void>;
 }
 
-/** Begins with its format: whoever saves looks there, and does not read the rest. */
+/** Puts the format first, so that a writer can check it without parsing the rest. */
 export const encodeView = ({ v, ...view }: SavedView): string => JSON.stringify({ v, ...view });
 
-/** The format of a view that this release does not read; null for all others, rubbish included. */
+/** The view's format if it is newer than this release reads; otherwise null, also for invalid text. */
 export function laterFormatOf(text: string | null): number | null {
   const format = Number(/^\{"v":(\d+)/.exec(text ?? '')?.[1]);
   return format > VIEW_FORMAT ? format : null;

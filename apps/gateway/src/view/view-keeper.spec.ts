@@ -26,10 +26,7 @@ async function coordinator(nodeId: string, port?: number): Promise<FakeCoordinat
   return fake;
 }
 
-/**
- * Takes no silence for an end, unless that is what a test is about: coordinators say nothing here while a machine
- * stands still.
- */
+/** Tolerates silence unless a test overrides that, because a stalled machine silences the fake coordinators. */
 function keeper(coordinators: readonly string[], options: Partial<ViewKeeperOptions> = {}): ViewKeeper {
   const view = new ViewKeeper({
     coordinators,

@@ -1,7 +1,7 @@
 /**
- * Holds the live view together: watcher in, subscribers and cache out.
+ * Maintains the live view: applies the watcher's messages, notifies subscribers and saves to the cache.
  *
- * Starts from the saved view when there is one, so that requests are answered before a coordinator is.
+ * Starts from the saved view if there is one, so that requests are served before a coordinator answers.
  */
 import { type ClientTls, CoordinatorList, type CoordinatorSource } from '@muster/agent';
 import type { ClusterStatus, Logger, MemberStatusView, WatchMessage } from '@muster/contracts';
@@ -12,7 +12,7 @@ import type { ViewCache } from './view-cache.js';
 import { Watcher } from './watcher.js';
 
 export interface ViewKeeperOptions {
-  /** Brought to coordinators that tell nothing without one. */
+  /** Sent to coordinators, which may require it for reads. */
   readonly token?: (() => string | undefined) | undefined;
   readonly tls?: ClientTls | undefined;
   readonly coordinators: CoordinatorSource;
@@ -100,16 +100,13 @@ export class ViewKeeper implements MembershipView {
     });
   }
 
-  /**
-   * Begins to follow as soon as the coordinators are known; the saved view is used if it is there before one of them
-   * is.
-   */
+  /** Starts watching once the coordinators are resolved. Uses the saved view if it loads before one answers. */
   async start(): Promise<void> {
     void this.coordinators.start().then(() => this.watcher.start());
     try {
       const saved = await this.options.cache.load();
       if (saved === null) return;
-      // The difference of two wall clocks, and no age below zero if they disagree.
+      // This compares two wall clocks, so clamp the age at zero.
       const asOfMs = performance.now() - Math.max(0, Date.now() - saved.asOfUnixMs);
       if (this.view.restore({ ...saved.status, ageMs: 0 }, asOfMs)) {
         this.options.logger.info(
@@ -152,12 +149,12 @@ export class ViewKeeper implements MembershipView {
     return this.view.ageMs(performance.now());
   }
 
-  /** Base URLs of the coordinators, who is followed first. */
+  /** Base URLs of the coordinators, the followed one first. */
   coordinatorUrls(): readonly string[] {
     return this.watcher.ranked();
   }
 
-  /** Ready with any view, however old: taking the gateway away would not make it younger. */
+  /** Ready with a view of any age: taking the gateway out of service would not refresh it. */
   readiness(): { ok: boolean; detail: string } {
     const ageMs = this.ageMs();
     if (!this.view.isKnown) return { ok: false, detail: `no view of the cluster yet: ${this.watcher.fault}` };

@@ -41,7 +41,7 @@ export function readWatchStream({
     signal,
     headers: { accept: 'text/event-stream', ...(token === undefined ? {} : { authorization: `Bearer ${token}` }) },
   });
-  // The stream is alive while bytes come; a socket that is open says nothing.
+  // Only incoming bytes prove that the stream is alive; an open socket does not.
   const silence = setTimeout(() => end(`no word for ${silenceMs} ms`), silenceMs);
   const end = (reason: string): void => {
     clearTimeout(silence);

@@ -12,14 +12,11 @@ import { Following } from './following.js';
 const BACK_OFF: BackOff = { pauseMsMin: 200, pauseMsMax: 5000 };
 /** A stream that lasted this long was a good one. Milliseconds. */
 const STEADY_MS = 1000;
-/** How often time alone is looked at. Milliseconds. */
+/** Interval of the check for timeouts. Milliseconds. */
 const LOOK_MS = 100;
-/**
- * How long one that is tried may take to say something, in the first round; twice as long in each further one.
- * Milliseconds.
- */
+/** Time limit for a candidate's first message. Doubles with each failed round. Milliseconds. */
 const WORD_MS_MAX = 1000;
-/** How long one that spoke and is not sound is waited for: until its next pulse. Milliseconds. */
+/** Time limit for a candidate without a quorum or leader: enough for its next pulse. Milliseconds. */
 const UNSOUND_MS_MAX = 1500;
 
 export interface WatcherOptions {
@@ -32,7 +29,7 @@ export interface WatcherOptions {
   readonly shownIndex: () => number | null;
   readonly logger: Logger;
   readonly onMessage: (message: WatchMessage) => void;
-  /** Another one is followed from here on. */
+  /** Called when the followed coordinator changes. */
   readonly onChange: () => void;
   /** A stream ended, or could not be opened. */
   readonly onEnd: () => void;
@@ -73,12 +70,12 @@ export class Watcher {
     return this.followed === null ? null : nameOf(this.followed);
   }
 
-  /** Why the last attempt ended, for whoever asks why there is no source. */
+  /** Why the last attempt ended. */
   get fault(): string {
     return this.lastFault;
   }
 
-  /** Base URLs in the order in which they are worth asking: who is followed first. */
+  /** Base URLs of the coordinators, the followed one first. */
   ranked(): readonly string[] {
     const { followed } = this;
     const all = this.options.coordinators();
@@ -95,7 +92,7 @@ export class Watcher {
     if (this.tried === null && nowMs >= this.nextTryMs) this.tryNext();
   }
 
-  /** Leaves who is followed for who is tried, if that is better. */
+  /** Switches to the candidate if it is better than the followed coordinator. */
   private decide(nowMs: number): void {
     const { tried, followed } = this;
     const shownIndex = this.options.shownIndex();
@@ -162,7 +159,7 @@ export class Watcher {
     this.followed = null;
     this.lastFault = `${nameOf(from)}: ${fault}`;
     this.options.logger.warn({ coordinator: nameOf(from), fault }, 'lost the coordinator: asking the next one');
-    // One that talks and hangs up at once would otherwise be asked in a tight loop.
+    // Back off, or a coordinator that answers and disconnects at once would cause a tight loop.
     if (nowMs - from.startedMs < STEADY_MS) return this.noteFailure(nowMs);
     this.failedInARow = 0;
     this.nextTryMs = nowMs;
@@ -181,7 +178,7 @@ export class Watcher {
     this.nextTryMs = nowMs + (isRoundOver ? jitteredBackOffMs(BACK_OFF, this.failedRounds - 1) : 0);
   }
 
-  /** One that lags behind and is sound is given the time that `isPreferred` gives it. */
+  /** A sound candidate never times out here. If it lags, `isPreferred` decides how long to wait. */
   private isHopeless(tried: Following, nowMs: number): boolean {
     if (tried.isSound) return false;
     const limitMs = tried.hasSpoken ? UNSOUND_MS_MAX : WORD_MS_MAX * 2 ** Math.min(this.failedRounds, 10);

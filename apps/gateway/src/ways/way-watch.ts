@@ -8,9 +8,9 @@ import { connect, type Socket } from 'node:net';
 import type { MemberStatusView, Unreached } from '@muster/contracts';
 import { type OnWay, type Way, wayOfError } from '../proxy/way.js';
 
-/** Members that are remembered. Count. */
+/** Maximum number of tracked members. */
 const KEPT_MAX = 16;
-/** Failures in a row from which on it is told: one may be a restart. Count. */
+/** Consecutive failures before a member is reported. A single one may be a restart. */
 const TOLD_FROM = 2;
 const LOOK_EVERY_MS = 5000;
 
@@ -45,7 +45,7 @@ export class WayWatch {
     this.timer ??= setTimeout(() => void this.lookAgain(), LOOK_EVERY_MS).unref();
   };
 
-  /** Forgets whom is gone, restarted or moved. */
+  /** Forgets members that are gone, restarted or moved. */
   update(members: readonly MemberStatusView[]): void {
     const before = new Map(this.urls);
     this.urls.clear();
@@ -58,7 +58,7 @@ export class WayWatch {
     }
   }
 
-  /** For the next beat. */
+  /** The list for the next heartbeat. */
   unreached(): Unreached[] {
     return [...this.kept].flatMap(([nodeId, { incarnation, failures, why }]) =>
       failures < TOLD_FROM ? [] : [{ nodeId, incarnation, why }],
@@ -84,7 +84,7 @@ export class WayWatch {
   }
 }
 
-/** Null where nothing can be said of it. */
+/** Probes by TCP. Null if the result is inconclusive. */
 function connection(httpUrl: string, timeLimitMs: number): Promise<Way | null> {
   const { hostname, port, protocol } = new URL(httpUrl);
   const { promise, resolve } = Promise.withResolvers<Way | null>();
