@@ -23,8 +23,7 @@ export type Tier = (typeof TIERS)[number];
 const WEIGHT_MIN = 0.05;
 
 /**
- * Null for one that never gets a request: it said its last word. `isBraked`: a brake protects it from being declared
- * dead.
+ * Null for a member that has left and never gets a request. `isBraked`: a brake protects it from being declared dead.
  */
 export function tierOf({ status, marks }: Candidate, isBraked = false): Exclude<Tier, 'ejected'> | null {
   switch (status) {

@@ -1,4 +1,4 @@
-/** The numbers that routing goes by. */
+/** Routing parameters and their defaults. */
 export interface RoutingConfig {
   /**
    * Connection failures in a row after which a member is ejected. Count, >= 1. Default 3. Raising it tries dead members
@@ -10,8 +10,8 @@ export interface RoutingConfig {
   /** Longest ejection. Milliseconds, >= ejectMs. Default 30000. Raising it finds recovered members later. */
   readonly ejectMsMax: number;
   /**
-   * Requests of this caller that a member with full weight takes before another zone, or a braked member, helps out.
-   * Count, >= 1. Default 32.
+   * Requests in flight at a full-weight member before load spills to another zone or a braked member. Count, >= 1.
+   * Default 32.
    */
   readonly zoneInflightMax: number;
   /**
@@ -27,21 +27,21 @@ export interface RoutingConfig {
   /** Share of its weight with which a newcomer begins. 0..1, > 0. Default 0.1. */
   readonly slowStartShareMin: number;
   /**
-   * Time in which what was observed of the latency of a member loses two thirds of its weight. Milliseconds, > 0. Default
-   * 10000. Raising it avoids members that were slow for longer.
+   * Time in which a latency sample loses two thirds of its weight. Milliseconds, > 0. Default 10000. Raising it avoids
+   * once-slow members for longer.
    */
   readonly latencyMemoryMs: number;
   /**
-   * By how much the better of two members has to be faster before its speed counts. Ratio, >= 1. Default 2. Raising it
-   * lets chance differences pass, and slower members have more.
+   * How much faster one of two members must be before latency decides. Ratio, >= 1. Default 2. Raising it ignores more
+   * noise and gives slower members more requests.
    */
   readonly latencyRatioMin: number;
   /**
-   * Silence to all that was sent after the last answer, after which a member is taken to stand still. Milliseconds, > 0.
-   * Default 2000; for slow members ten times their latency, if that is longer.
+   * A member counts as stalled if the requests sent since its last response go unanswered this long. Milliseconds, > 0.
+   * Default 2000, or ten times the member's latency if that is longer.
    */
   readonly stallMs: number;
-  /** Requests that have to wait so. Count, >= 1. Default 3; 1 for a member that failed last. */
+  /** Unanswered requests needed for a stall. Count, >= 1. Default 3; 1 if the member's last request failed. */
   readonly stallCountMin: number;
 }
 
@@ -59,7 +59,7 @@ export const ROUTING_DEFAULTS: RoutingConfig = {
   stallCountMin: 3,
 };
 
-/** Drawn numbers, given by the caller so that the same draws give the same choice. */
+/** Random numbers, supplied by the caller so that choices are reproducible. */
 export interface Random {
   /** A whole number, 0 <= n < bound. */
   nextInt(boundExclusive: number): number;

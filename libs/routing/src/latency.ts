@@ -13,7 +13,7 @@ export class Latency {
     this.atMs = nowMs;
   }
 
-  /** Nothing observed counts as fast: whoever was slow is tried again after a while. Milliseconds. */
+  /** Decays towards zero without samples, so a slow member is eventually tried again. Milliseconds. */
   at(nowMs: number, memoryMs: number): number {
     return this.valueMs * Math.exp(-Math.max(0, nowMs - this.atMs) / memoryMs);
   }

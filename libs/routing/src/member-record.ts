@@ -6,16 +6,16 @@ import type { RoutingConfig } from './config.js';
 import { Latency } from './latency.js';
 
 export type Outcome =
-  /** The member answered, whatever it said. */
+  /** The member responded, with any status. */
   | 'answered'
   /** No connection, or it broke before a byte of an answer. */
   | 'unreachable'
   /** The caller gave up, which says nothing about the member. */
   | 'abandoned';
 
-/** Differences below this are the machine's, not the member's. Milliseconds. */
+/** Latency differences below this are noise. Milliseconds. */
 const LATENCY_MS_MIN = 1;
-/** A slow member is waited for so many times its latency before it is taken to stand still. */
+/** A slow member counts as stalled only after this multiple of its latency. */
 const STALL_LATENCIES = 10;
 
 export class MemberRecord {
@@ -27,11 +27,11 @@ export class MemberRecord {
   private failedAtMs = Number.NEGATIVE_INFINITY;
   private ejections = 0;
   private ejectedUntilMs = Number.NEGATIVE_INFINITY;
-  /** Requests under way that were sent after it was last heard, and when the first of them was. */
+  /** Requests in flight that were sent since the last response, and the time of the first. */
   private unheard = 0;
   private unheardSinceMs = Number.POSITIVE_INFINITY;
 
-  /** `sinceMs`: when it was first seen; before all time for one that was there when the caller began. */
+  /** `sinceMs`: when the member was first seen; -Infinity if it was present when the caller started. */
   constructor(
     readonly incarnation: number,
     private readonly sinceMs = Number.NEGATIVE_INFINITY,
@@ -66,14 +66,14 @@ export class MemberRecord {
     }
   }
 
-  /** Until when it ought to be left alone; in the past when it need not. */
+  /** End of the requested ejection; in the past if there is none. */
   wantsEjectionUntilMs(): number {
     return this.ejectedUntilMs;
   }
 
   /**
-   * By how much failures in a row lower the weight. 0..1. This is what helps where ejecting is not allowed: of two
-   * members, a dead one gets every 17th request after three failures, not every second.
+   * Weight factor for consecutive failures. 0..1. It helps where ejection is not allowed: of two members, a dead one
+   * gets every 17th request after three failures, not every second one.
    */
   trust(): number {
     return 1 / (1 + Math.min(this.failuresInARow, 8)) ** 2;
@@ -85,14 +85,14 @@ export class MemberRecord {
     return ageMs >= slowStartMs ? 1 : Math.max(slowStartShareMin, ageMs / slowStartMs);
   }
 
-  /** What answers took of late; old ones count less and less. Milliseconds. */
+  /** Recent latency; older samples decay. Milliseconds. */
   latencyMs(nowMs: number, { latencyMemoryMs }: RoutingConfig): number {
     return this.latency.at(nowMs, latencyMemoryMs);
   }
 
   /**
-   * How long a request will wait there for its answer, more or less: as long as others did, or as those do that wait
-   * now. After failures it is worth a try once they are some time ago. Milliseconds, > 0.
+   * Expected wait for a response: the recent latency, or the age of unanswered requests if greater. Recent failures
+   * raise it until a back-off has passed. Milliseconds, > 0.
    */
   delayMs(nowMs: number, config: RoutingConfig): number {
     const observedMs = this.latencyMs(nowMs, config);
@@ -101,12 +101,12 @@ export class MemberRecord {
     return Math.max(LATENCY_MS_MIN, observedMs, waitingMs) / (isForgiven ? 1 : this.trust());
   }
 
-  /** Since when it has said nothing to what it was sent; null while nothing waits for its first word. */
+  /** When the first request since the last response was sent; null if none is waiting. */
   get silentSinceMs(): number | null {
     return this.unheard === 0 ? null : this.unheardSinceMs;
   }
 
-  /** Whether it seems to stand still, as a frozen process does: it takes requests and says nothing any more. */
+  /** Whether the member accepts requests but no longer answers, like a frozen process. */
   isStalled(nowMs: number, config: RoutingConfig): boolean {
     const countMin = this.failuresInARow > 0 ? 1 : config.stallCountMin;
     if (this.unheard < countMin) return false;

@@ -1,17 +1,14 @@
 /**
- * Attempts that wait for the head of an answer, by member, so that they can be called off when the member falls into
- * doubt, or stands still.
+ * Attempts that await response headers, by member, so that they can be cancelled if the member is suspected or stalls.
  *
- * A frozen process accepts connections and answers nobody: without this, whoever asked it would wait until the time
- * limit although others could answer at once. Decides nothing about what may be repeated; the proxy enlists only what
- * may.
+ * A frozen process accepts connections but never answers, so its callers would wait for the timeout although other
+ * members could answer at once. The caller decides whether an attempt may be retried.
  */
 import type { MemberStatusView } from '@muster/contracts';
 
-/** What is said of a member. */
 type Doubted = Pick<MemberStatusView, 'nodeId' | 'status' | 'reason'>;
 
-/** `isFault`: by what we saw of the member ourselves. */
+/** `isFault`: the doubt comes from the caller's own observations. */
 export interface Doubt {
   readonly isFault: boolean;
   readonly fault: string;
@@ -22,7 +19,7 @@ export class PendingAttempts {
   private readonly byMember = new Map<string, Set<CallOff>>();
   private count = 0;
 
-  /** Enlists an attempt until what it returns is called. */
+  /** Registers an attempt. Returns a function that unregisters it. */
   enlist(nodeId: string, callOff: CallOff): () => void {
     let waiters = this.byMember.get(nodeId);
     if (waiters === undefined) this.byMember.set(nodeId, (waiters = new Set()));
@@ -33,7 +30,6 @@ export class PendingAttempts {
     };
   }
 
-  /** Whether anybody waits. */
   get isEmpty(): boolean {
     return this.count === 0;
   }
@@ -42,9 +38,7 @@ export class PendingAttempts {
     for (const callOff of this.byMember.get(nodeId) ?? []) callOff(doubt);
   }
 
-  /**
-   * Calls off what waits for members that are SUSPECT or DOWN. Those under a brake are not doubted by silence alone.
-   */
+  /** Cancels attempts at SUSPECT or DOWN members, except those under a brake, where silence is no evidence. */
   update(members: readonly Doubted[], braked: ReadonlySet<string>): void {
     const present = new Set(members.map(({ nodeId }) => nodeId));
     for (const [nodeId, waiters] of this.byMember)

@@ -1,9 +1,8 @@
 /**
- * What a path may mean to the service behind the gateway, however it is written. Pure.
+ * Normalises a path as a service behind the gateway might. Pure.
  *
- * Servers differ: some decode `%2F` before they look for a route, some merge slashes, some take `\` for `/`, some cut
- * off `;…` from a segment, some do not mind capitals. A path is passed on as it came, so a route must hold for whatever
- * such a server makes of it.
+ * Servers differ: some decode `%2F` before routing, merge slashes, treat `\` as `/`, strip `;…` from a segment or
+ * ignore case. Paths are forwarded unchanged, so a route must be right for each of these readings.
  */
 
 /** Without query and fragment. */
@@ -28,7 +27,7 @@ export function plainPath(path: string): string {
     .replaceAll(/\/{2,}/g, '/');
 }
 
-/** Whether some server may take it for a path that leads up or stands still, or ends at a zero byte. */
+/** Whether the path has a backslash, or a server could find a `.` or `..` segment or a NUL byte in it. */
 export function leadsElsewhere(path: string): boolean {
   if (!/[.%\\]/.test(path)) return false;
   return (

@@ -1,10 +1,8 @@
 /**
- * How many retries are allowed: a share of the recent requests, never a number per request, so that a sick service is
- * not made sicker by everybody asking twice.
+ * Limits retries to a share of recent requests, not a number per request, so they do not overload a failing service.
  *
- * Only retries that put load on a member belong here. Trying the next member after a refused connection does not. The
- * share is reckoned over a window of time, because a member that dies takes all requests in its hands with it at once:
- * a budget that only trickles would refuse just those.
+ * Only retries that add load count; trying the next member after a refused connection does not. The share applies to a
+ * time window, because a dying member fails all its requests at once, and a steady rate would refuse their retries.
  */
 export interface RetryBudgetConfig {
   /**
@@ -40,7 +38,7 @@ export class RetryBudget {
     this.stepAt(nowMs).requests += 1;
   }
 
-  /** True and spent, or false and nothing left. */
+  /** Takes one retry from the budget. False if none is left. */
   takeRetry(nowMs: number): boolean {
     const step = this.stepAt(nowMs);
     if (this.left(nowMs) < 1) return false;

@@ -9,9 +9,9 @@ export interface FailedAttempt {
 }
 
 export type RetryVerdict =
-  /** It never left: trying elsewhere harms nobody. */
+  /** The request was never sent, so a retry is harmless. */
   | 'free'
-  /** It may be repeated, at the price of load: from the budget. */
+  /** A retry is safe but adds load, so it is charged to the budget. */
   | 'budget'
   | 'never';
 

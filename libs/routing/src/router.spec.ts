@@ -99,8 +99,7 @@ test('A4: whatever happened, a request goes to the best tier that anybody stands
         const rankOf = (one: Candidate): number => TIERS.indexOf(tierOf(one) ?? 'down');
         const best = Math.min(...usable.map(rankOf));
         const taken = usable.filter(({ nodeId }) => choice.kind === 'member' && nodeId === choice.nodeId);
-        // Whoever is routable shuts out all others; where nobody is, one under a brake may come first, if our own
-        // connections allow it.
+        // A routable member always wins. Without one, a braked member may come first, unless its connections fail.
         const isFair = (one: Candidate): boolean =>
           rankOf(one) === best ||
           (best > 0 && one.status === 'SUSPECT' && one.marks.length === 0 && braked.includes(one.nodeId));

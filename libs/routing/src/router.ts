@@ -1,11 +1,10 @@
 /**
  * Chooses which member of one service gets the next request.
  *
- * Two members are drawn by weight and the one with less work per weight is taken, which spreads load without herding;
- * where one is clearly faster, the one that is likely to answer first. Newcomers begin with a small weight.
- * Members of the caller's zone come first while they have room. Under a brake the agreed view is not enough: what this
- * caller lived through with a member decides. Pure: time and draws are parameters, and the caller reports what became
- * of each request.
+ * Draws two members by weight and takes the one with less work per weight, which spreads load without herding. If their
+ * latencies differ clearly, it takes the one likely to answer first. New members start with a small weight. Members in
+ * the caller's zone come first while they have room. Under a brake, the caller's own request outcomes decide. Pure:
+ * time and randomness are parameters, and the caller reports each outcome.
  */
 import { type Candidate, type Tier, tierOf, TIERS, weightOf } from './candidate.js';
 import { type Random, ROUTING_DEFAULTS, type RoutingConfig } from './config.js';
@@ -19,7 +18,7 @@ export interface ChooseRequest {
   readonly tried: ReadonlySet<string>;
   /** The view is so old that members it calls DOWN may have come back. */
   readonly isViewStale: boolean;
-  /** The connection will stay open for long, as a WebSocket does: those of its kind are spread evenly. */
+  /** The connection is long-lived, like a WebSocket. Such connections are spread evenly. */
   readonly isLasting?: boolean;
 }
 
@@ -35,11 +34,11 @@ export type Choice =
   /** `tried`: members that were left out because this request has been tried on them. */
   | { readonly kind: 'nobody'; readonly known: number; readonly tried: number };
 
-/** How one member stands with this caller. */
+/** The routing state of one member at this caller. */
 export interface Standing {
   readonly nodeId: string;
   readonly incarnation: number;
-  /** Null: it gets nothing, whatever happens. */
+  /** Null: the member never gets requests. */
   readonly tier: Tier | null;
   /** Its share in comparison to others of its tier. 0..1. */
   readonly weight: number;
@@ -47,7 +46,7 @@ export interface Standing {
   readonly inflight: number;
   /** Connections that stay open for long. Count. */
   readonly lasting: number;
-  /** What an answer took of late, as it counts. Milliseconds. */
+  /** Recent latency, after decay. Milliseconds. */
   readonly latencyMs: number;
   readonly isStalled: boolean;
 }
@@ -55,7 +54,7 @@ export interface Standing {
 interface Weighted {
   readonly candidate: Candidate;
   readonly record: MemberRecord;
-  /** What it could take, were it no newcomer. */
+  /** The weight without slow start. */
   readonly capacity: number;
   readonly weight: number;
 }
@@ -67,7 +66,7 @@ export class Router {
   private candidates: readonly Candidate[] = [];
   private braked: ReadonlySet<string> = new Set();
   private readonly records = new Map<string, MemberRecord>();
-  /** When any of them last began an answer. */
+  /** When any member last began a response. */
   private heardMs = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly config: RoutingConfig = ROUTING_DEFAULTS) {}
@@ -98,7 +97,7 @@ export class Router {
     for (const tier of TIERS) {
       if (tier === 'down' && !request.isViewStale) break;
       const inTier = tiers.get(tier) ?? [];
-      // What is left of a zone that fell silent must not be overrun while most of the silent ones may be well.
+      // Spill to braked members, most of which may be healthy, rather than overload the routable ones.
       const isOverrun = tier === 'routable' && !inTier.some((one) => this.hasRoom(one));
       const chosen = this.drawTwo(
         this.preferZone(isOverrun ? [...inTier, ...(tiers.get('braked') ?? [])] : inTier, request.zone),
@@ -127,28 +126,28 @@ export class Router {
     this.recordOf(answer)?.heard(answer.latencyMs, answer.nowMs, this.config);
   }
 
-  /** A connection to the member stays open from now on, or did until now. */
+  /** Counts a long-lived connection as opened (1) or closed (-1). */
   lasting(to: Omit<RequestTo, 'nowMs'>, change: 1 | -1): void {
     const record = this.recordOf(to);
     if (record !== null) record.lasting = Math.max(0, record.lasting + change);
   }
 
-  /** Members that take requests and answer none any more: what waits for them is better tried elsewhere. */
+  /** Members that accept requests but no longer answer. Their pending requests are better tried elsewhere. */
   stalled(nowMs: number): readonly string[] {
     return [...this.records].flatMap(([nodeId, record]) => (this.isStalled(record, nowMs) ? [nodeId] : []));
   }
 
-  /** What became of it. A report on an earlier incarnation is of no use any more. */
+  /** Records the outcome of a request. Ignored for an earlier incarnation. */
   finished(request: RequestTo & { readonly outcome: Outcome }): void {
     this.recordOf(request)?.finished(request.outcome, request.nowMs, this.config);
   }
 
   /**
-   * Members left alone for now on our own evidence: of N routable ones at most floor((N-1)/2), so never one of two and
-   * never the last. When more deserve it, those that deserve it longest.
+   * Members ejected for failed connections: at most floor((N-1)/2) of N routable ones, so never one of two and never
+   * the last. If more qualify, those whose ejection ends latest are chosen.
    */
   ejected(nowMs: number): ReadonlySet<string> {
-    // Asked for every request, and nearly always there are none.
+    // Fast path: this runs for every request, and usually no member is ejected.
     if (!this.candidates.some((candidate) => this.ejectionEndMs(candidate) > nowMs)) return NOBODY;
     const routable = this.candidates.filter((candidate) => tierOf(candidate) === 'routable');
     const deserving = routable
@@ -158,7 +157,7 @@ export class Router {
     return new Set(deserving.slice(0, Math.floor((routable.length - 1) / 2)).map(({ nodeId }) => nodeId));
   }
 
-  /** For people; decides nothing. */
+  /** For display only. */
   standings(nowMs: number): readonly Standing[] {
     const ejected = this.ejected(nowMs);
     return this.candidates.map((candidate) => {
@@ -190,15 +189,15 @@ export class Router {
   }
 
   /**
-   * A brake protects from the coordinators' doubt, not from failures of our own: a silent member whose connections fail
-   * too is as suspect as any. No limit as for the routable ones: two independent witnesses agree.
+   * A braked member whose connections also fail is treated as suspect. Unlike ejection, this has no limit, because two
+   * independent observers agree.
    */
   private standing(candidate: Candidate, nowMs: number): Tier | null {
     const tier = tierOf(candidate, this.braked.has(candidate.nodeId));
     return tier === 'braked' && this.ejectionEndMs(candidate) > nowMs ? 'suspect' : tier;
   }
 
-  /** Where other members keep callers waiting too, and none answers, what is asked takes long: nobody stands still. */
+  /** If other members also have requests waiting and none answers, the requests are slow: that is no stall. */
   private isStalled(record: MemberRecord, nowMs: number): boolean {
     if (!record.isStalled(nowMs, this.config)) return false;
     if (this.heardMs >= (record.silentSinceMs ?? nowMs)) return true;
@@ -243,7 +242,7 @@ export class Router {
     const { latencyRatioMin } = this.config;
     if (delayMs <= otherDelayMs * latencyRatioMin && otherDelayMs <= delayMs * latencyRatioMin)
       return workOf(one) < workOf(other);
-    // Each request that waits there already takes its time.
+    // Compare expected waits: each request in flight adds its delay.
     return (workOf(one) + 1) * delayMs < (workOf(other) + 1) * otherDelayMs;
   }
 
@@ -257,7 +256,7 @@ export class Router {
 const bestWeight = (weighted: readonly Weighted[]): number =>
   weighted.reduce((best, { weight }) => Math.max(best, weight), 0);
 
-/** One of them, but for `except`, with a chance in proportion to its weight; null of none. */
+/** A weighted random pick other than `except`; null if there is none. */
 function draw(weighted: readonly Weighted[], random: Random, except: Weighted | null = null): Weighted | null {
   let total = 0;
   for (const one of weighted) if (one !== except) total += one.weight;

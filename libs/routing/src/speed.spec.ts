@@ -1,4 +1,4 @@
-/** Newcomers, slow members and members that stand still: who gets the next request, and what callers wait for it. */
+/** New, slow and stalled members: which one gets the next request, and how long callers wait. */
 import type { Random } from './config.js';
 import { type Candidate, Router, ROUTING_DEFAULTS } from './index.js';
 import { type SimMember, simulate } from '../testing/requests.js';
@@ -162,7 +162,7 @@ test('connections that last are spread evenly, whatever else a member has to do'
 
 describe('in a simulation, beside a choice by load alone', () => {
   type Service = SimMember['serviceMs'];
-  /** Service times as of a queue of many small tasks. */
+  /** Exponentially distributed service times. */
   const about =
     (meanMs: number): Service =>
     (unit) =>

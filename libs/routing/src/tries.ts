@@ -1,8 +1,8 @@
 /**
- * One request on its way through the members of a service: whom to try next, whether to go on after a failure, and
- * whether a member that keeps it waiting is better left for another. Pure.
+ * The attempts of one request: which member to try next, whether to retry after a failure, and whether to abandon a
+ * slow member. Pure.
  *
- * Each member is tried once. What became of an attempt is reported to the router by whoever makes it.
+ * Each member is tried at most once. The caller reports each outcome to the router.
  */
 import { type Tier, TIERS } from './candidate.js';
 import type { Random } from './config.js';
@@ -23,9 +23,9 @@ export interface TriesOptions {
 export type Moment = Pick<ChooseRequest, 'nowMs' | 'isViewStale'>;
 export type Chosen = Extract<Choice, { kind: 'member' }>;
 
-/** Members that one request is sent to. */
+/** Maximum number of members that one request is sent to. */
 const SENT_MAX = 4;
-/** Members that are asked for a connection, should the others have none. */
+/** Maximum number of members tried, including those that the request never reached. */
 const TRIES_MAX = 16;
 
 export class Tries {
@@ -52,7 +52,7 @@ export class Tries {
     return chosen;
   }
 
-  /** After a failure; true costs a retry where it puts load on somebody. */
+  /** Whether to retry after a failure. Charges the budget if the retry adds load. */
   mayGoOn(failed: FailedAttempt, nowMs: number): boolean {
     const verdict = retryVerdict(this.options.method, failed);
     if (!failed.wasSent) this.unreached += 1;
@@ -60,8 +60,8 @@ export class Tries {
   }
 
   /**
-   * While an attempt waits for its answer: true when nothing is lost by asking somebody else, and somebody of tier
-   * `worst` or a better one is left. Costs a retry, as above.
+   * Whether to abandon a waiting attempt: a retry must be safe, and a member of tier `worst` or better must be left.
+   * Charges the budget like `mayGoOn`.
    */
   mayLeave(waiting: FailedAttempt, worst: Tier, moment: Moment): boolean {
     if (retryVerdict(this.options.method, waiting) === 'never') return false;

@@ -1,30 +1,26 @@
 /**
- * Which coordinator to believe when there are several. Pure.
+ * Chooses which coordinator to follow. Pure.
  *
- * One that has a quorum and knows its leader is sound. Any other may be cut off from the rest: what it says is true of
- * the past. The log index only grows at whoever belongs to the cluster, so one with a smaller index than was shown
- * already lags behind, and is waited for.
+ * A coordinator is sound if it has a quorum and knows its leader. Any other may be partitioned and out of date. Within
+ * a cluster the log index only grows, so a coordinator behind the index already shown gets time to catch up.
  */
 export interface WatchCandidate {
-  /** Log index that its word stands for. */
+  /** Log index of its latest message. */
   readonly index: number;
   /** It has a quorum and knows its leader. */
   readonly isSound: boolean;
-  /** It was sound and behind what is shown for so long without a break; 0 when it is not. Milliseconds. */
+  /** How long it has continuously been sound but behind the shown index; otherwise 0. Milliseconds. */
   readonly behindForMs: number;
 }
 
 export interface WatchCurrent {
   readonly index: number;
   readonly isSound: boolean;
-  /** No word from it for longer than between two of its pulses. */
+  /** It has sent nothing for longer than a pulse interval. */
   readonly isSilent: boolean;
 }
 
-/**
- * A sound coordinator catches up within this; one that does not belongs to a cluster that was made anew, or restored.
- * Milliseconds.
- */
+/** A sound coordinator that lags for longer belongs to a refounded or restored cluster. Milliseconds. */
 const BEHIND_MS_MAX = 5000;
 
 export const isContent = (current: WatchCurrent | null): boolean =>

@@ -1,6 +1,6 @@
 /**
- * Requests through the router in virtual time: members with so many workers each, requests that come at random, and
- * what their callers wait. One seed is one run.
+ * Simulates random requests through the router in virtual time, to members with a fixed number of workers, and measures
+ * the callers' waits. The same seed gives the same run.
  */
 import type { Random, Router } from '../src/index.js';
 
