@@ -1,15 +1,15 @@
 /**
- * Sign-outs that have to reach the store, whatever happens to it.
+ * Delivers sign-outs to the store, also across outages.
  *
- * Each is delivered twice, some seconds apart: Redis may forget its last second when it is killed, and a session that comes
- * back would be a sign-out undone. What is not delivered waits in memory, and in the journal for the next start.
+ * Each is delivered twice, a few seconds apart: a killed Redis may lose its last writes, which would restore the
+ * session. Pending sign-outs are kept in memory, and in the journal for the next start.
  */
 import type { SharedStore } from '@muster/shared-store';
 
-/** Between the first delivery and the one that makes sure; more than the two seconds that Redis may lose. */
+/** Delay before the second delivery. Longer than the two seconds of writes that Redis may lose. */
 const AGAIN_MS = 4000;
 const RETRY_MS = 1000;
-/** Beyond it a sign-out is refused while the store is away. Count. */
+/** Limit on pending sign-outs. Further ones fail while the store is unavailable. */
 const WAITING_MAX = 100_000;
 
 interface End {
@@ -30,7 +30,7 @@ export class Ends {
     private readonly keepMs: number,
   ) {}
 
-  /** Takes up what an earlier process left. */
+  /** Resumes the sign-outs that an earlier process left in the journal. */
   async start(): Promise<void> {
     for (let after: string | undefined; this.journal !== null;) {
       const page = await this.journal.list('', after === undefined ? {} : { after });
@@ -40,17 +40,17 @@ export class Ends {
     this.arm();
   }
 
-  /** Ended here, whether or not the store knows it yet. */
+  /** Whether a sign-out is pending here, even if the store does not have it yet. */
   has(key: string): boolean {
     return this.waiting.has(key);
   }
 
-  /** Resolves when the store has it, or when it will get it after its return. */
+  /** Resolves once the sign-out is delivered, or queued until the store is back. */
   async end(key: string): Promise<void> {
     if (this.waiting.size >= WAITING_MAX) return void (await this.store.delete(key));
     const end: End = { dueMs: 0, isDelivered: false };
     this.waiting.set(key, end);
-    // Without a journal the memory of this process has to do.
+    // If the journal is missing or fails, the sign-out is kept in memory only.
     await this.journal?.put(key, '', { ttlMs: this.keepMs }).catch(() => undefined);
     await this.deliver(key, end);
     this.arm();
@@ -69,7 +69,7 @@ export class Ends {
   private async deliverDue(): Promise<void> {
     for (const [key, end] of this.waiting) {
       if (end.dueMs > performance.now()) continue;
-      // One that is away is asked once a round, not once for each.
+      // Try an unavailable store once per round, not once per sign-out.
       if (!(await this.deliver(key, end))) break;
     }
     this.timer = null;
@@ -87,7 +87,7 @@ export class Ends {
       end.dueMs = performance.now() + AGAIN_MS;
       return true;
     } catch {
-      // Away: it is due until it is delivered.
+      // The sign-out stays due and is retried.
       return false;
     }
   }

@@ -1,7 +1,4 @@
-/**
- * The keys with which proofs are signed: made at random, shared through the store, kept in memory for the time in which
- * the store is away.
- */
+/** The keys that sign proofs. They are random, shared through the store, and cached for its outages. */
 import { randomBytes } from 'node:crypto';
 import type { SharedStore } from '@muster/shared-store';
 import { isMap } from './core/record.js';
@@ -13,13 +10,13 @@ export interface ProofKey {
 }
 
 const ENTRY = 'proof-keys';
-/** A key signs for a day, and is known for another one. */
+/** A new key is created daily. The newest `KEYS_MAX` keys verify proofs. */
 const ROTATE_MS = 24 * 3_600_000;
 const KEYS_MAX = 3;
 /** How often each process asks for new keys. */
 const REFRESH_MS = 60_000;
 const RETRY_MS = 2000;
-/** Until then a new key may be unknown to some process, so the one before it signs. */
+/** A younger key may be unknown to some processes, so its predecessor still signs. */
 const SETTLED_MS = 2 * REFRESH_MS;
 const ATTEMPTS_MAX = 5;
 
@@ -34,7 +31,7 @@ export class ProofKeys {
     private readonly nowUnixMs: () => number,
   ) {}
 
-  /** Learns the keys and goes on learning them; never rejects. */
+  /** Loads the keys and refreshes them periodically. Never rejects. */
   async start(): Promise<void> {
     const isLearnt = await this.refresh().then(
       () => true,
@@ -49,7 +46,7 @@ export class ProofKeys {
     if (this.timer !== null) clearTimeout(this.timer);
   }
 
-  /** The store answers now: who has no keys yet learns them without waiting for his turn. Never rejects. */
+  /** Loads the keys now if there are none yet. Call it when the store has just answered. Never rejects. */
   async learn(): Promise<void> {
     if (this.keys.length === 0) await this.refresh().catch(() => undefined);
   }

@@ -1,6 +1,6 @@
 /**
- * A proof that a session was there a short while ago, signed, in the cookie beside its id. It counts only while the store
- * does not answer, so that a gateway that never saw the session can know its user.
+ * A signed proof that a session existed recently, kept in the cookie beside its id. It counts only during a store
+ * outage, so that a gateway that never saw the session can identify its user.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { type Data, isMap, type SessionRecord } from './core/record.js';
@@ -19,7 +19,7 @@ export function proofOf(
   return `${payload}.${by.id}.${signature(id, payload, by)}`;
 }
 
-/** What is proven now; null for a proof that is over, forged, or not for this id. */
+/** The proven session; null if the proof is expired, forged or for another id. */
 export function proven(
   id: string,
   proof: string,

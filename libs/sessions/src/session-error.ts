@@ -1,4 +1,4 @@
-/** What goes wrong with a session itself. What goes wrong with the store is a `StoreError`. */
+/** Errors of a session itself. Failures of the store are `StoreError`s. */
 
 /**
  * `SESSION_ENDED`: there is no such session, or no longer. `SESSION_TOO_LARGE`: the change would exceed its size.

@@ -1,9 +1,8 @@
 /**
- * Sessions of people who signed in, shared by all processes on one store.
+ * Sessions of signed-in users, shared by all processes on one store.
  *
- * While the store is away, sessions that were seen a short while ago go on, read-only; nobody can sign in, and a sign-out
- * is delivered later. A session that can be neither confirmed nor refuted rejects with a `StoreError`: it is never taken
- * for none.
+ * During a store outage, recently seen sessions continue read-only, nobody can sign in, and sign-outs are delivered
+ * later. Reading a session that cannot be verified rejects with a `StoreError`; it is never treated as absent.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { PAGE_ENTRIES_MAX, type SharedStore, StoreError, type StoredValue } from '@muster/shared-store';
@@ -23,13 +22,13 @@ export interface SessionsOptions {
   readonly idleMs?: number;
   /** Every session ends after this time. Milliseconds, >= `idleMs`. Default twelve hours. */
   readonly absoluteMs?: number;
-  /** How long a session goes on after the store last confirmed it. Milliseconds, >= 0. Default 15 minutes. */
+  /** How long a session survives an outage, from its last confirmation. Milliseconds, >= 0. Default 15 minutes. */
   readonly outageMs?: number;
-  /** One of a user beyond it ends the one that was unused for longest. Count, > 0. Default 50. */
+  /** Sessions per user. A further one ends the least recently used. Count, > 0. Default 50. */
   readonly perUserMax?: number;
-  /** Of one session, as JSON. Bytes. Default 64 KiB. */
+  /** Size limit of one session as JSON. Bytes. Default 64 KiB. */
   readonly bytesMax?: number;
-  /** On this host: keeps sign-outs that the shared store did not get yet, over a restart. */
+  /** A local store that keeps undelivered sign-outs across restarts. */
   readonly journal?: SharedStore;
   readonly nowUnixMs?: () => number;
 }
@@ -37,19 +36,19 @@ export interface SessionsOptions {
 export interface Session extends SessionRecord {
   /** When it ends unless it is used. Milliseconds since 1970. */
   readonly expiresUnixMs: number;
-  /** False while the store is away: it was there a short while ago, and `data` may be old or empty. */
+  /** False during a store outage: the session existed recently, and `data` may be stale or empty. */
   readonly isConfirmed: boolean;
 }
 
 export interface Found {
   readonly session: Session;
-  /** What the cookie is to hold from now on; undefined: what it holds. */
+  /** The new cookie value; undefined if it is unchanged. */
   readonly token?: string;
 }
 
 export interface SignIn {
   readonly user: string;
-  /** What every request has to know, also while the store is away. Up to 1 KiB of JSON. */
+  /** Data that every request needs, even during a store outage. Up to 1 KiB of JSON. */
   readonly claims?: Data;
   readonly data?: Data;
 }
@@ -61,11 +60,11 @@ export interface ReadOptions {
 
 /** One session in the list of a user. */
 export interface ListedSession {
-  /** Names it to `endOne`; of no use in a cookie. */
+  /** Identifies the session to `endOne`. Not valid as a cookie. */
   readonly handle: string;
   readonly claims: Data;
   readonly startedUnixMs: number;
-  /** To a tenth of the idle time. Milliseconds. */
+  /** Accurate to a tenth of the idle time. Milliseconds. */
   readonly unusedMs: number;
 }
 
@@ -100,7 +99,7 @@ export class Sessions {
     this.recent = new Recent({ ageMsMax: outageMs, entriesMax: REMEMBERED_MAX });
   }
 
-  /** Learns what helps while the store is away. Without it everything works as long as the store does. */
+  /** Loads proof keys and pending sign-outs. They are needed only to survive store outages. */
   async start(): Promise<void> {
     await Promise.all([this.ends.start(), this.outageMs > 0 ? this.keys.start() : null]);
   }
@@ -111,7 +110,7 @@ export class Sessions {
     await this.ends.close();
   }
 
-  /** A new session with a new id, and the end of the one that `previous` names. */
+  /** Creates a session with a new id, and ends the one whose token is `previous`. */
   async signIn({ user, claims = {}, data = {} }: SignIn, previous?: string): Promise<Required<Found>> {
     if (Buffer.byteLength(JSON.stringify([user, claims])) > CLAIM_BYTES_MAX)
       throw new RangeError(`user and claims have more than ${CLAIM_BYTES_MAX} bytes: put them into data`);
@@ -130,7 +129,7 @@ export class Sessions {
     return { session: this.seen(record, idleMs), token: this.tokenOf(id, record) };
   }
 
-  /** Null when there is none. Rejects with a `StoreError` when that cannot be known now. */
+  /** Null if there is no session. Rejects with a `StoreError` if that cannot be determined. */
   async read(token: string | undefined, { isUse = true }: ReadOptions = {}): Promise<Found | null> {
     const id = idOf(token);
     if (id === null || token === undefined) return null;
@@ -161,7 +160,7 @@ export class Sessions {
     return this.seen(record, this.lifetimes.idleMs);
   }
 
-  /** From now on it counts no more here; elsewhere as soon as the store has heard of it. */
+  /** Ends the session: here at once, and in other processes once the store has deleted it. */
   async end(token: string | undefined): Promise<void> {
     const id = idOf(token);
     if (id === null) return;
@@ -183,7 +182,7 @@ export class Sessions {
     }
   }
 
-  /** All that are there, of whichever user. Reads them in pages. */
+  /** Counts the sessions of all users, by paging through them. */
   async count(): Promise<number> {
     let sum = 0;
     for (let after: string | undefined; ;) {
@@ -193,14 +192,14 @@ export class Sessions {
     }
   }
 
-  /** One of the list of this user. */
+  /** Ends one of the user's sessions, by a handle from `of`. */
   async endOne(user: string, handle: string): Promise<void> {
     if (!handle.startsWith(prefixOf(user))) throw ended();
     this.recent.forget(handle);
     await this.ends.end(handle);
   }
 
-  /** Ends all sessions of a user, but for the one of `except`. Gives their number. */
+  /** Ends all sessions of a user except the one with the token `except`. Returns their number. */
   async endAll(user: string, except?: string): Promise<number> {
     const kept = idOf(except);
     const sessions = (await this.of(user)).filter(({ handle }) => kept === null || handle !== keyOf(kept));
@@ -208,7 +207,7 @@ export class Sessions {
     return sessions.length;
   }
 
-  /** A word that only pages of this session know: a form that lacks it comes from elsewhere. */
+  /** A token known only to this session's pages. A form without it comes from another site. */
   csrfToken(token: string): string {
     return createHmac('sha256', idOf(token) ?? '')
       .update('csrf')
@@ -228,12 +227,12 @@ export class Sessions {
     this.recent.note(key, record, performance.now());
     if (!isUse || !isTouchDue(this.lifetimes, ttlMs, held.ttlMs))
       return { session: this.seen(record, held.ttlMs ?? ttlMs) };
-    // A store that only reads, as a full Redis does, still tells who is there.
+    // Ignore a failed renewal: a read-only store, such as a full Redis, still confirms sessions.
     const isThere = await this.store.touch(key, ttlMs).catch(() => true);
     return isThere ? { session: this.seen(record, ttlMs), token: this.tokenOf(id, record) } : null;
   }
 
-  /** What this process saw itself, else what the cookie proves. */
+  /** The session from this process's cache, or else from the proof in the cookie. */
   private remembered(id: string, token: string): SessionRecord | null {
     const nowUnixMs = this.nowUnixMs();
     const known = this.recent.get(keyOf(id), performance.now());
@@ -267,7 +266,7 @@ export class Sessions {
 
 const isAway = (error: unknown): boolean => error instanceof StoreError && error.retriable;
 
-/** A token is an id, and a proof behind a dot where there is one. */
+/** A token is `id` or `id.proof`. */
 function idOf(token: string | undefined): string | null {
   if (token === undefined || token.length > TOKEN_CHARACTERS_MAX) return null;
   const [id = ''] = token.split('.', 1);

@@ -1,8 +1,8 @@
 /**
- * Changes to sessions that lose none of them, however many processes write the same one.
+ * Writes session changes without lost updates, however many processes share a session.
  *
- * A write replaces only the version it was made from, and is made anew when somebody was faster. Changes that come while a
- * write of this process is under way go out together in the next one.
+ * Each write is a compare-and-set, retried after a conflict. Changes that arrive during a write of this process are
+ * batched into the next one.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SharedStore } from '@muster/shared-store';
@@ -13,7 +13,7 @@ import { ended, SessionError } from './session-error.js';
 export interface WritesOptions {
   readonly store: SharedStore;
   readonly lifetimes: Lifetimes;
-  /** Of a session, as JSON in UTF-8. Bytes. */
+  /** Size limit of a session as UTF-8 JSON. */
   readonly bytesMax: number;
   readonly nowUnixMs: () => number;
 }
@@ -29,10 +29,10 @@ interface Held {
   readonly version: string;
 }
 
-/** How often others may be faster. Each time one of them got on, so this is much more than they usually are. Count. */
+/** Limit on conflicts per write. Each means that another writer succeeded, so far fewer are usual. */
 const ATTEMPTS_MAX = 200;
 const PAUSE_MS_MAX = 100;
-/** Changes that wait in this process. Count. */
+/** Limit on the changes queued in this process. */
 const WAITING_MAX = 100_000;
 
 export class Writes {
@@ -72,7 +72,7 @@ export class Writes {
     this.queues.delete(key);
   }
 
-  /** What is there now, which the next write can begin with. */
+  /** Returns the stored record and version, from which the next write can start. */
   private async write(key: string, queue: readonly QueuedChange[], known: Held | null): Promise<Held> {
     const { store, lifetimes, nowUnixMs } = this.options;
     for (let held = known, attempt = 0; ; held = null, attempt++) {
@@ -102,7 +102,7 @@ export class Writes {
     return found === undefined || record === null ? null : { record, version: found.version };
   }
 
-  /** All at once where all have room, which is the rule; else each for itself. */
+  /** Applies the changes as one batch. If that fails or is too large, applies them one by one. */
   private apply(
     record: SessionRecord,
     queue: readonly QueuedChange[],
@@ -112,7 +112,7 @@ export class Writes {
       this.checkSize(all);
       return { record: all, done: [...queue], refused: [] };
     } catch {
-      // Found below whose fault it is.
+      // The loop below finds the change that failed.
     }
     const done: QueuedChange[] = [];
     const refused: { one: QueuedChange; error: unknown }[] = [];

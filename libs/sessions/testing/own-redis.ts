@@ -1,4 +1,4 @@
-/** A Redis of a test's own that can be killed and comes back with what it wrote down. */
+/** A private Redis that a test can kill and restart with its persisted data. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -13,14 +13,14 @@ export function setCookie(name: string, value: string, isHttps: boolean): string
 export const dropCookie = (name: string, isHttps: boolean): string => `${setCookie(name, '', isHttps)}; Max-Age=0`;
 
 /**
- * The cookie under the name of the scheme. Browsers send `__Host-` cookies over HTTPS only, so that one counts even
- * where a proxy does not say how it was reached; over HTTPS nothing else does, because plain HTTP could have set it.
+ * Reads the cookie. The `__Host-` one always counts, even if a proxy hides the scheme, because browsers send it only
+ * over HTTPS. The plain one is ignored over HTTPS, because plain HTTP could have set it.
  */
 export function readCookie(header: string | undefined, name: string, isHttps: boolean): string | undefined {
   return valueIn(header, cookieName(name, true)) ?? (isHttps ? undefined : valueIn(header, name));
 }
 
-/** Whether the browser sent the cookie that only HTTPS can set: it came over HTTPS, whoever tells otherwise. */
+/** Whether the `__Host-` cookie is present. It implies HTTPS, whatever other headers say. */
 export const hasSecureCookie = (header: string | undefined, name: string): boolean =>
   valueIn(header, cookieName(name, true)) !== undefined;
 

@@ -7,15 +7,15 @@ export interface Lifetimes {
   readonly absoluteMs: number;
 }
 
-/** A use is written down only when this share of the idle time has gone by: most requests then write nothing. */
+/** The TTL is renewed only after this share of the idle time, so most requests write nothing. */
 const TOUCH_SHARE = 0.1;
 
-/** What the store is to let it live from now on. Milliseconds, > 0; null when it is over. */
+/** The TTL to set in the store now. Milliseconds, > 0; null if the session has ended. */
 export function ttlOf({ idleMs }: Lifetimes, endsUnixMs: number, nowUnixMs: number): number | null {
   const leftMs = Math.floor(endsUnixMs - nowUnixMs);
   return leftMs < 1 ? null : Math.min(idleMs, leftMs);
 }
 
-/** `storedTtlMs`: what the store lets it live now; null: for ever. */
+/** `storedTtlMs`: the remaining TTL in the store; null if there is none. */
 export const isTouchDue = ({ idleMs }: Lifetimes, ttlMs: number, storedTtlMs: number | null): boolean =>
   storedTtlMs === null || ttlMs - storedTtlMs >= idleMs * TOUCH_SHARE;

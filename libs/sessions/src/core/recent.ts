@@ -1,9 +1,9 @@
-/** A bounded memory of what was true a short while ago. Pure: the caller brings the time, monotonic. */
+/** A cache bounded by size and age. Pure: the caller supplies monotonic time. */
 
 export interface RecentOptions {
   /** How long an entry counts. Milliseconds, >= 0. */
   readonly ageMsMax: number;
-  /** The oldest go first beyond it. Count, > 0. */
+  /** Beyond this limit the oldest entries are evicted. Count, > 0. */
   readonly entriesMax: number;
 }
 

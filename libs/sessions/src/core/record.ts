@@ -1,4 +1,4 @@
-/** What is kept of a session, and what parallel changes make of it. Pure: time comes in, text goes out. */
+/** The stored record of a session, its encoding, and how changes merge into it. Pure. */
 
 /** Whatever JSON can hold. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
@@ -10,13 +10,13 @@ export interface SessionRecord {
   readonly claims: Data;
   readonly data: Data;
   readonly startedUnixMs: number;
-  /** However much it is used, it ends then. */
+  /** Absolute expiry, regardless of use. */
   readonly endsUnixMs: number;
 }
 
 /** Keys to set; undefined removes one. Keys that are not named stay as they are, whoever changed them meanwhile. */
 export type Changes = Readonly<Record<string, Json | undefined>>;
-/** A function sees what the changes before it left, and may run more than once. */
+/** A function gets the data after all earlier changes, and may run more than once. */
 export type Change = Changes | ((data: Data) => Changes);
 
 const RECORD_FORMAT = 1;

@@ -16,7 +16,7 @@ export function sessionMiddleware(sessions: Sessions, cookie: string = COOKIE_NA
   };
 }
 
-/** Of a request of Node, Express or Fastify. */
+/** The session of a Node, Express or Fastify request. */
 export function sessionOf(request: object): RequestSession {
   const raw = 'raw' in request && typeof request.raw === 'object' && request.raw !== null ? request.raw : request;
   const session = known.get(raw);

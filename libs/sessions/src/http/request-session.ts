@@ -1,4 +1,4 @@
-/** The session of one request: found by its cookie when it is first asked for, and kept in the cookie of the answer. */
+/** The session of one request. Looked up by its cookie on first use; updates the cookie in the response. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { dropCookie, hasSecureCookie, readCookie, setCookie } from '../core/cookies.js';
 import type { Change } from '../core/record.js';
@@ -37,7 +37,7 @@ export class RequestSession {
     this.token = readCookie(header, cookie, this.isHttps);
   }
 
-  /** Null for nobody. Rejects with a `StoreError` when that cannot be known now: answer with 503, not with 401. */
+  /** Null without a session. Rejects with a `StoreError` if the store cannot say: respond with 503, not 401. */
   async read(options?: ReadOptions): Promise<Session | null> {
     this.found ??= this.sessions.read(this.token, options).then((found) => {
       if (found?.token !== undefined) this.keep(found.token);
@@ -46,7 +46,7 @@ export class RequestSession {
     return (await this.found)?.session ?? null;
   }
 
-  /** Before the answer begins: the new id travels in its head. */
+  /** Call before the response headers are sent, because they carry the new cookie. */
   async signIn(who: SignIn): Promise<Session> {
     if (this.response.headersSent)
       throw new Error('sign in before the response headers are sent: they carry the new cookie');
@@ -56,7 +56,7 @@ export class RequestSession {
     return found.session;
   }
 
-  /** Stored when it resolves: answer after that, and the next request sees it. */
+  /** Resolves once the change is stored. Respond after that, so that the next request sees it. */
   async change(change: Change): Promise<Session> {
     if (this.token === undefined) throw ended();
     const session = await this.sessions.change(this.token, change);

@@ -76,7 +76,7 @@ export class SessionsModule implements NestModule, OnModuleInit, OnApplicationSh
     consumer.apply(sessionMiddleware(this.sessions, this.options.cookie ?? COOKIE_NAME)).forRoutes('{*path}');
   }
 
-  /** A store that is away does not stop the start. */
+  /** An unavailable store does not prevent the start. */
   async onModuleInit(): Promise<void> {
     await this.sessions.start();
   }
