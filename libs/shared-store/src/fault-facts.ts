@@ -1,4 +1,4 @@
-/** What errors of Node, SQLite and Redis tell. Asked by their fields: an error may come from another realm. */
+/** Inspects errors of Node, SQLite and Redis by their fields, because an error may come from another realm. */
 
 interface Facts {
   readonly message?: unknown;

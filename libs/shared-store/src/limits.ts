@@ -1,4 +1,4 @@
-/** What a store takes. The same on every backend, so that a program may change from one to another. */
+/** Limits on input. They are the same for every backend, so that backends are interchangeable. */
 import type { DeleteOptions, ListOptions, PutOptions } from './shared-store.js';
 import { refused } from './store-error.js';
 
@@ -36,7 +36,7 @@ export function checkTtl(name: string, ttlMs: number): void {
     throw refused(`${name} must be a whole number of milliseconds from 1 to ${TTL_MS_MAX}, not ${ttlMs}`);
 }
 
-/** The number of entries that a page may have. */
+/** Validates the arguments and returns the page size. */
 export function checkList(prefix: string, { limit = PAGE_ENTRIES, after }: ListOptions): number {
   checkText('prefix', prefix, KEY_BYTES_MAX);
   if (after !== undefined) checkText('place to go on from', after, KEY_BYTES_MAX);
@@ -44,7 +44,7 @@ export function checkList(prefix: string, { limit = PAGE_ENTRIES, after }: ListO
   throw refused(`limit must be a whole number from 1 to ${PAGE_ENTRIES_MAX}, not ${limit}`);
 }
 
-/** Half a surrogate pair has no UTF-8: two different texts would become one. */
+/** A lone surrogate has no UTF-8 encoding, so two different strings could collide. */
 function checkText(what: string, text: string, bytesMax: number): void {
   if (!text.isWellFormed()) throw refused(`the ${what} holds half a character (a lone surrogate)`);
   const bytes = Buffer.byteLength(text);

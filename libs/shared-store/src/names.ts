@@ -5,8 +5,8 @@ import { refused } from './store-error.js';
 const NAMESPACE_BYTES_MAX = 80;
 
 /**
- * Lower-case letters, digits, `-` and `_` stay, all else becomes `%` and two hex digits: no dots, slashes or braces, and
- * no two names that a file system without case takes for one.
+ * Percent-encodes everything except lower-case letters, digits, `-` and `_`. The result has no dots, slashes or braces,
+ * and cannot collide on a case-insensitive file system.
  */
 export function safeName(namespace: string): string {
   const bytes = Buffer.from(namespace);
@@ -15,10 +15,7 @@ export function safeName(namespace: string): string {
   return [...bytes].map((byte) => (isPlain(byte) ? String.fromCodePoint(byte) : `%${hex(byte)}`)).join('');
 }
 
-/**
- * Drawn by who writes, not counted by the backend: a backend that lost its last writes in a failover would give out the
- * same number twice.
- */
+/** Versions are random. A counter in the backend would repeat numbers after a failover lost its last writes. */
 export const newVersion = (): string => randomBytes(12).toString('base64url');
 
 const isPlain = (byte: number): boolean => /[a-z0-9_-]/.test(String.fromCodePoint(byte));

@@ -1,4 +1,4 @@
-/** Opens the store that a URL names. Connects at the first use, so a backend that is away does not stop a start. */
+/** Opens the store that a URL names. Connects on first use, so an unavailable backend does not prevent a start. */
 import type { RedisConnection } from './redis/redis-connection.js';
 import type { SharedStore } from './shared-store.js';
 import { refused } from './store-error.js';
@@ -8,14 +8,14 @@ export interface StoreOptions {
   readonly url: string;
   /** Keeps the keys of one purpose apart from all others. 1..80 bytes. */
   readonly namespace: string;
-  /** What an operation may take. Milliseconds, > 0. Default 1000. */
+  /** Time limit of an operation. Milliseconds, > 0. Default 1000. */
   readonly timeoutMs?: number;
 }
 
-/** What an operation may take, where nobody says so. Milliseconds. */
+/** Default time limit of an operation. */
 const TIMEOUT_MS = 1000;
 
-/** For what is kept in Redis alone. Connects at the first use. */
+/** A plain connection, for data that is kept only in Redis. Connects on first use. */
 export async function openRedis(url: string, timeoutMs = TIMEOUT_MS): Promise<RedisConnection> {
   const { RedisConnection } = await import('./redis/redis-connection.js');
   return new RedisConnection(url, timeoutMs);

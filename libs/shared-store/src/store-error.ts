@@ -26,7 +26,7 @@ export class StoreError extends Error {
 export const refused = (message: string, cause?: unknown): StoreError =>
   new StoreError('STORE_REFUSED', message, cause);
 
-/** What went wrong at `place`, as a `StoreError`; one that is a `StoreError` already stays as it is. */
+/** Wraps a failure at `place` in a `StoreError`, unless it already is one. */
 export function unavailable(place: string, cause: unknown): StoreError {
   if (cause instanceof StoreError) return cause;
   return new StoreError('STORE_UNAVAILABLE', `the shared store at ${place} is away: ${messageOf(cause)}`, cause);

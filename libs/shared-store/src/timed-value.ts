@@ -1,4 +1,4 @@
-/** A value as it is told, where the clock of this host times it. */
+/** Computes the age and TTL of a stored value by this host's clock. */
 import type { StoredValue } from './shared-store.js';
 
 export interface Timed {

@@ -3,7 +3,7 @@ import { eventually, failureOf } from '@muster/testing';
 import { KEY_BYTES_MAX, type SharedStore, StoreError, type StoredEntry, VALUE_BYTES_MAX } from '../src/index.js';
 
 export interface StoreFixture {
-  /** Another one on the same backend. */
+  /** Opens another store on the same backend. */
   open(namespace?: string): Promise<SharedStore>;
 }
 

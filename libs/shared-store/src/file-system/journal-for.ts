@@ -1,10 +1,10 @@
-/** How SQLite may keep its journal in a folder; refuses folders whose file system does not lock. */
+/** Chooses SQLite's journal mode for a folder. Refuses file systems without reliable locks. */
 import { readFileSync, realpathSync } from 'node:fs';
 import { refused } from '../store-error.js';
 import { lockingOf, SHARED_FILE_SYSTEMS } from './locking.js';
 import { mountOf } from './mounts.js';
 
-/** A write-ahead log needs memory that all its processes share, so all of them on one host. */
+/** WAL needs shared memory, so all processes must be on one host. */
 export function journalFor(folder: string): 'wal' | 'delete' {
   const mount = mountOf(realpathSync(folder), mountinfo());
   if (mount === undefined) return 'wal';
@@ -16,7 +16,7 @@ export function journalFor(folder: string): 'wal' | 'delete' {
   return locking.kind === 'local' ? 'wal' : 'delete';
 }
 
-/** Only Linux tells; elsewhere a folder counts as local. */
+/** Only Linux has this file; elsewhere a folder counts as local. */
 function mountinfo(): string {
   try {
     return readFileSync('/proc/self/mountinfo', 'utf8');

@@ -1,8 +1,8 @@
 /**
  * Whether several processes can lock files on a file system.
  *
- * A lock that two hosts hold at once damages what it protects, without a word. So only file systems that are known to
- * lock rightly are used: local ones, and the shared ones named here.
+ * A lock that two hosts hold at once silently corrupts data. So only file systems known to lock correctly are accepted:
+ * local ones, and the shared ones named here.
  */
 import type { Mount } from './mounts.js';
 
@@ -13,9 +13,9 @@ export type Locking =
   | { readonly kind: 'shared' }
   | { readonly kind: 'none'; readonly reason: string };
 
-/** Those without a block device that live in one host. */
+/** Local file systems that report no block device. */
 const LOCAL = new Set(['tmpfs', 'ramfs', 'overlay', 'btrfs', 'zfs', 'bcachefs', 'aufs', 'rootfs']);
-/** On a block device that several hosts have. */
+/** File systems on a block device that several hosts share. */
 const CLUSTERED = new Set(['gfs2', 'ocfs2']);
 
 export const SHARED_FILE_SYSTEMS = 'NFS 4, CephFS and GFS2';

@@ -1,4 +1,4 @@
-/** Which file system a folder is on, after `/proc/self/mountinfo` (proc_pid_mountinfo(5)). */
+/** Which file system a folder is on, according to `/proc/self/mountinfo` (proc_pid_mountinfo(5)). */
 
 export interface Mount {
   readonly type: string;
@@ -8,7 +8,7 @@ export interface Mount {
   readonly isOnDevice: boolean;
 }
 
-/** The mount that holds `path`, an absolute one without links; undefined when no line says. */
+/** The mount that holds `path`, which must be absolute and free of symlinks; undefined if none matches. */
 export function mountOf(path: string, mountinfo: string): Mount | undefined {
   let best: { readonly point: string; readonly mount: Mount } | undefined;
   for (const line of mountinfo.split('\n')) {

@@ -51,7 +51,7 @@ export async function removeEntry(path: string): Promise<void> {
   await syncFolder(dirname(path));
 }
 
-/** A new name is on the disk only once its folder is. Windows does that by itself and has no call for it. */
+/** A rename is durable only once its folder is synced. Windows does that itself and has no call for it. */
 async function syncFolder(folder: string): Promise<void> {
   if (process.platform === 'win32') return;
   const handle = await open(folder);
@@ -67,7 +67,7 @@ function decoded(path: string, text: string): Entry {
   try {
     entry = JSON.parse(text) as Partial<Entry> & { readonly v?: unknown };
   } catch {
-    // Told below, with the name of the file.
+    // Reported below, with the name of the file.
   }
   const { v, key, value, version, putUnixMs, expiresUnixMs } = entry ?? {};
   if (

@@ -145,7 +145,7 @@ export class FileStore implements SharedStore {
     await this.lock.close();
   }
 
-  /** Does the work while nobody else writes, with what the key has. */
+  /** Runs `work` under the folder's lock, with the key's current entry. */
   private alone<T>(
     key: string,
     work: (path: string, held: Entry | undefined, nowMs: number) => Promise<T>,
@@ -179,7 +179,7 @@ export class FileStore implements SharedStore {
     }
   }
 
-  /** Each write clears one folder, so all are cleared in turn. */
+  /** Removes the expired entries of one folder per write, in rotation. */
   private async sweep(nowMs: number): Promise<void> {
     const shards = await this.shards();
     const next = shards.find((name) => name > this.lastSwept) ?? shards[0];

@@ -13,12 +13,12 @@ const RETRY_MS_MAX = 20;
 
 export class FolderLock {
   private database: DatabaseSync | null = null;
-  /** Resolves when whoever asked last in this process has left. */
+  /** Resolves when the last caller queued in this process has released the lock. */
   private last: Promise<void> = Promise.resolve();
 
   constructor(private readonly folder: string) {}
 
-  /** Does the work alone; rejects when its turn does not come in time. */
+  /** Runs `work` under the lock. Rejects if the lock is not acquired in time. */
   async during<T>(timeoutMs: number, work: () => Promise<T>): Promise<T> {
     const endMs = performance.now() + timeoutMs;
     const before = this.last;
@@ -37,7 +37,7 @@ export class FolderLock {
     }
   }
 
-  /** After the work that goes on. */
+  /** Waits for queued work first. */
   async close(): Promise<void> {
     await this.last;
     this.database?.close();

@@ -1,5 +1,5 @@
 /**
- * What the URL of a Redis says: one server, or a primary that Sentinels name. Pure.
+ * Parses a Redis URL: one server, or a primary that Sentinels name. Pure.
  *
  * A URL has room for one address, so Sentinels are parameters of it, spelled as the options of ioredis:
  * `redis://:password@any/1?sentinels=10.0.0.1:26379,10.0.0.2:26379&name=mymaster&sentinelPassword=…`.
@@ -7,10 +7,10 @@
 import { refused } from '../store-error.js';
 
 export interface RedisAddress {
-  /** Without what is in `options`. For ioredis, like these. */
+  /** The URL for ioredis, without the parameters that became `options`. */
   readonly url: string;
   readonly options: SentinelOptions | Record<string, never>;
-  /** For people; without passwords. */
+  /** For display; without passwords. */
   readonly place: string;
 }
 
@@ -20,7 +20,7 @@ export interface SentinelOptions {
   readonly sentinelUsername?: string;
   readonly sentinelPassword?: string;
   readonly sentinelRetryStrategy: (attempt: number) => number;
-  /** Sentinels tell of a new primary at once, also to whom the old one still answers. */
+  /** Sentinels announce a new primary at once, even to clients that still reach the old one. */
   readonly failoverDetector: boolean;
   readonly sentinelReconnectStrategy: () => number;
   readonly sentinelCommandTimeout: number;
@@ -54,7 +54,7 @@ export function redisAddress(text: string): RedisAddress {
       failoverDetector: true,
       sentinelReconnectStrategy: () => AGAIN_MS_MAX,
       sentinelCommandTimeout: ANSWER_MS_MAX,
-      // Who encrypts the one encrypts the other.
+      // TLS to Redis implies TLS to the Sentinels.
       ...(url.protocol === 'rediss:' ? { enableTLSForSentinelMode: true, sentinelTLS: {} } : {}),
     },
   };

@@ -1,27 +1,24 @@
-/**
- * A connection to Redis for callers who would rather hear "not now" than wait: what Redis cannot do at once fails, and
- * the connection comes back by itself.
- */
+/** A Redis connection that fails fast instead of queueing commands, and reconnects by itself. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { redisAddress } from './redis-address.js';
 
 const RECONNECT_MS_MAX = 2000;
-/** Wait for a socket that is already gone, which would hold up the end of the process. Milliseconds. */
+/** Limits the wait for a dead socket to close, which would delay process exit. Milliseconds. */
 const DISCONNECT_MS_MAX = 100;
 
 export class RedisConnection {
   readonly redis: Redis;
-  /** For people; without passwords. */
+  /** For display; without passwords. */
   readonly place: string;
-  /** Why the last attempt to connect failed: what a command says then is only that there is no connection. */
+  /** The last connection error. A failed command itself only reports that there is no connection. */
   lastFault: Error | null = null;
   private connecting: Promise<void> | null = null;
   private isClosed = false;
 
   constructor(
     url: string,
-    /** For a command, and for the first connection. Milliseconds. */
+    /** Time limit for a command and for the first connection. Milliseconds. */
     private readonly timeoutMs: number,
   ) {
     const address = redisAddress(url);
@@ -33,8 +30,7 @@ export class RedisConnection {
       lazyConnect: true,
       maxRetriesPerRequest: 0,
       commandTimeout: timeoutMs,
-      // A command that got no answer ends alone; the connection that owed it has to end as well, or the next one waits
-      // on it too.
+      // A command timeout leaves the connection open. Close it too, or the next command would also hang.
       socketTimeout: timeoutMs,
       connectTimeout: timeoutMs,
       disconnectTimeout: DISCONNECT_MS_MAX,
@@ -47,14 +43,14 @@ export class RedisConnection {
   }
 
   /**
-   * The first use connects, and whoever comes meanwhile waits with it; afterwards the client reconnects by itself. But it
-   * gives up (`end`) when Sentinels tell of a new primary just while it looks for the old one.
+   * The first use connects, and concurrent callers wait for it. Later the client reconnects by itself, except that it
+   * gives up (`end`) if Sentinels announce a new primary while it is looking for the old one.
    */
   async connected(): Promise<Redis> {
     const { status } = this.redis;
     if (status === 'wait' || (status === 'end' && !this.isClosed))
       this.connecting = this.redis.connect().finally(() => (this.connecting = null));
-    // While no Sentinel answers, that goes on for as long as it takes.
+    // While no Sentinel answers, `connect` retries without end.
     if (this.connecting !== null) await Promise.race([this.connecting, this.tooLate()]);
     return this.redis;
   }

@@ -71,7 +71,7 @@ export class RedisStore implements SharedStore {
   async list(prefix: string, options: ListOptions = {}): Promise<Page> {
     const limit = checkList(prefix, options);
     const from = options.after === undefined ? `[${prefix}` : `(${options.after}`;
-    // No text has this byte in UTF-8, so all keys with the prefix are below it.
+    // 0xff never occurs in UTF-8, so all keys with the prefix sort below it.
     const to = Buffer.concat([Buffer.from(`(${prefix}`), Buffer.from([0xff])]);
     const answer = await this.run(LIST, '', from, to, limit);
     const [next, listed] = answer as [string | null, ListedEntry[]];

@@ -1,5 +1,5 @@
 /**
- * The operations as Lua, each one step for everybody else.
+ * The operations as Lua scripts, each of them atomic.
  *
  * Keys of a namespace share a hash tag, so they live in one slot of a Redis Cluster:
  * KEYS[1] `muster:{ns}:entry:KEY`, a hash of b(ody), v(ersion), w(ritten at, ms), or x for a tombstone;
@@ -12,7 +12,7 @@ import { PAGE_BYTES, SWEEP_ENTRIES } from '../limits.js';
 
 export interface Script {
   readonly text: string;
-  /** By which Redis knows it once it has run. */
+  /** The digest for EVALSHA, valid once the script has run. */
   readonly sha: string;
 }
 
@@ -85,7 +85,7 @@ if tombstone > 0 and redis.call('pttl', KEYS[1]) < tombstone then
 end
 return version and 1 or 0`);
 
-/** ARGV: key, ttl, version. Answers the count and what is left of its time, or nothing for a value that is no count. */
+/** ARGV: key, ttl, version. Returns the count and its remaining TTL, or nil if the value is not a count. */
 export const INCREMENT = script(`${KEEP}
 local held = redis.call('hmget', KEYS[1], 'b', 'x')
 if held[2] or (held[1] and not string.match(held[1], '^%d+$')) then return false end

@@ -2,7 +2,7 @@ import { RedisGroup, whyNoRedisGroup } from '@muster/test-servers';
 import { until } from '@muster/testing';
 import { openRedis } from '../open-store.js';
 
-/** What the client asks Sentinels with; nothing outside it tells when it does. */
+/** The client's internal Sentinel connector. Its queries cannot be observed from outside. */
 interface Connector {
   resolve(sentinel: unknown): Promise<unknown>;
   disconnect(): void;

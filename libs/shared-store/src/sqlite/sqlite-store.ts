@@ -132,7 +132,7 @@ export class SqliteStore implements SharedStore {
   async list(prefix: string, options: ListOptions = {}): Promise<Page> {
     const limit = checkList(prefix, options);
     const from = Buffer.from(prefix);
-    // No text has this byte in UTF-8, so all keys with the prefix are below it.
+    // 0xff never occurs in UTF-8, so all keys with the prefix sort below it.
     const to = Buffer.concat([from, Buffer.from([0xff])]);
     return this.attempted((nowMs) => {
       const entries: StoredEntry[] = [];
@@ -196,7 +196,7 @@ export class SqliteStore implements SharedStore {
   private transaction<T>(work: (nowMs: number) => T): Promise<T> {
     return this.attempted((nowMs) => {
       const database = this.opened();
-      // Taken before the first read: two who read and then want to write would each wait for the other.
+      // Take the write lock before reading: two readers that both upgrade would deadlock.
       database.exec('begin immediate');
       try {
         const result = work(nowMs);
@@ -248,7 +248,7 @@ function openDatabase(file: string): DatabaseSync {
   const journal = journalFor(dirname(file));
   const database = new DatabaseSync(file, { timeout: BUSY_MS });
   try {
-    // What was acknowledged outlives a power cut.
+    // Acknowledged writes survive a power cut.
     database.exec(`pragma journal_mode = ${journal}; pragma synchronous = full; ${SCHEMA}`);
     return database;
   } catch (error) {
