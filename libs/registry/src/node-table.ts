@@ -1,12 +1,12 @@
 /**
- * Which registered nodes are active. Pure: what was read and the reader's own monotonic time go in.
+ * Decides which registered nodes are active. Pure: takes the registrations and the reader's monotonic time.
  *
- * Nobody's wall clock counts. A node is as old as the time since its registration was last seen to change; within one
- * interval between two reads, and at the first sight, the backend says how old it is.
+ * The nodes' wall clocks are not used. A node's silence starts when its registration last changed. The backend's age
+ * for it is trusted on first sight, and later only within the interval between two reads.
  */
 export interface ReadNode<F> {
   readonly nodeId: string;
-  /** Another one after every beat. */
+  /** Changes with every beat. */
   readonly version: string;
   /** Time since the beat by the clock of the backend. Milliseconds, >= 0. */
   readonly ageMs: number;
@@ -41,7 +41,7 @@ export class NodeTable<F> {
       nodes.map(({ nodeId, version, ageMs, facts }) => {
         const before = this.known.get(nodeId);
         if (before?.version === version) return [nodeId, before];
-        // A backend whose clock was set says much; the change itself is younger than the last read.
+        // The backend's clock may have jumped, but the change cannot be older than the last read.
         const beatMs = nowMs - (before === undefined ? ageMs : Math.min(ageMs, sinceReadMs));
         return [nodeId, { version, beatMs, facts }];
       }),
@@ -61,7 +61,7 @@ export class NodeTable<F> {
       .toSorted((one, other) => (one.nodeId < other.nodeId ? -1 : 1));
   }
 
-  /** Infinite before the first one. */
+  /** Infinite before the first read. */
   sinceReadMs(nowMs: number): number {
     return nowMs - this.readMs;
   }

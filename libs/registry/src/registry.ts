@@ -1,7 +1,7 @@
 /**
- * Nodes that know each other through a shared store, and nothing else: each registers, beats, and reads the others.
+ * Nodes that know each other only through a shared store: each registers, writes beats and reads the others.
  *
- * Decides nothing: who is active is in `NodeTable`.
+ * `NodeTable` decides which nodes are active.
  */
 import { randomUUID } from 'node:crypto';
 import type { Logger } from '@muster/contracts';
@@ -10,28 +10,28 @@ import { NodeTable, type ReadNode, type SeenNode } from './node-table.js';
 
 export interface RegistryOptions<F> {
   readonly store: SharedStore;
-  /** Ours, used by no other node. */
+  /** This node's id. Must be unique. */
   readonly nodeId: string;
-  /** What the others are to know of us; asked at every beat. Becomes JSON. */
+  /** The data to publish about this node, as JSON. Called at every beat. */
   readonly facts: () => F;
   /** Reads what another node wrote; null for what this release cannot read. */
   readonly read: (facts: unknown) => F | null;
   /** Time between two beats. Milliseconds, > 0. Default 10000. */
   readonly heartbeatIntervalMs?: number;
-  /** Time between two looks at the others. Milliseconds, > 0. Default 2000, or that between two beats if less. */
+  /** Time between reads of the other nodes, at most the beat interval. Milliseconds, > 0. Default 2000. */
   readonly readIntervalMs?: number;
   /** Silence after which a node is inactive; at least two beats. Milliseconds. Default 30000. */
   readonly nodeTimeoutMs?: number;
   /** Silence after which a node is no longer listed. Milliseconds. Default one day. */
   readonly forgetAfterMs?: number;
   readonly logger: Logger;
-  /** After every look, whether it reached the backend or not. */
+  /** Called after every read attempt, successful or not. */
   readonly onRead?: () => void;
 }
 
 export interface BackendState {
   readonly isConnected: boolean;
-  /** Why not; empty otherwise. */
+  /** The reason while disconnected; otherwise empty. */
   readonly fault: string;
   /** Time since the others were last read; infinite before. Milliseconds. */
   readonly ageMs: number;
@@ -68,13 +68,13 @@ export class Registry<F> {
     await this.beat();
   }
 
-  /** At once, for news that the others should not wait for. */
+  /** Writes a beat at once, to publish a change without delay. */
   beat(): Promise<void> {
     this.beatMs = Number.NEGATIVE_INFINITY;
     return this.look();
   }
 
-  /** All that are registered, ourselves among them, by name. */
+  /** All registered nodes, including this one, sorted by id. */
   nodes(): readonly SeenNode<F>[] {
     return this.table.nodes(performance.now());
   }
@@ -87,14 +87,14 @@ export class Registry<F> {
     };
   }
 
-  /** Takes our registration back, so that nobody waits for a time-out. Leaves the store open. */
+  /** Deregisters, so that others need not wait for the timeout. Leaves the store open. */
   async close(): Promise<void> {
     if (this.isClosed) return;
     this.isClosed = true;
     if (this.timer !== null) clearInterval(this.timer);
     await this.looking;
     const { store, nodeId } = this.options;
-    // A process that took our name has another version, and stays. Without the backend the time-out tells the others.
+    // The version check spares a process that took over this id. On failure, the others use the timeout.
     if (this.version !== undefined) await store.delete(PREFIX + nodeId, { expected: this.version }).catch(() => false);
   }
 
@@ -108,7 +108,7 @@ export class Registry<F> {
     const { logger, onRead, store } = this.options;
     const nowMs = performance.now();
     try {
-      // Timers are a little early at times: half a look too soon is better than one too late.
+      // Timers can fire slightly early. Without slack, the beat would slip by a whole read interval.
       if (nowMs - this.beatMs >= this.intervalMs - LOOK_SLACK_MS) {
         await this.register();
         this.beatMs = nowMs;
@@ -137,7 +137,7 @@ export class Registry<F> {
     this.version = await store.put(key, value, { ttlMs: forgetAfterMs });
   }
 
-  /** Our registration is another one than we made: lost with the backend, or written by somebody of our name. */
+  /** The registration changed unexpectedly: the backend lost it, or another process uses this node id. */
   private async reportConflict(key: string): Promise<void> {
     const held = await this.options.store.get(key);
     const instance = held === undefined ? this.instance : recordOf(held.value).instance;

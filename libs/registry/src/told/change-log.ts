@@ -1,8 +1,8 @@
-/** What is written to the log about a change of membership. */
+/** Logs changes of membership. */
 import type { Logger } from '@muster/contracts';
 import type { Change } from '@muster/membership';
 
-/** `isOld`: it happened before this coordinator was there. */
+/** `isOld`: the change predates this coordinator, so it is logged at debug level. */
 export function noteChange(logger: Logger, change: Change, isOld: boolean): void {
   const { index } = change;
   const say = (level: 'info' | 'warn', facts: object, text: string): void =>

@@ -1,4 +1,4 @@
-/** Changes as the world outside reads them: CloudEvents, with the same id however often they are told. Pure. */
+/** Converts changes to CloudEvents. An event keeps its id when it is published again. Pure. */
 import {
   type Brake,
   type BrakeEventType,
@@ -14,11 +14,11 @@ type BrakeChange = Extract<Change, { kind: 'brake' }>;
 export interface EventOrigin {
   /** Name of the cluster. */
   readonly name: string;
-  /** Which group of coordinators agreed: one that is founded anew counts its entries anew. Null before there is one. */
+  /** Identifies the group of coordinators, since a refounded one restarts its indexes. Null if there is none. */
   readonly founding: string | null;
 }
 
-/** Null for a member that was forgotten: nothing happened to it. */
+/** Null for a forgotten member, which produces no event. */
 export function clusterEvent({ name, founding }: EventOrigin, change: Change): ClusterEvent | null {
   const source = `/muster/${name}${founding === null ? '' : `/${founding}`}`;
   const head = { specversion: '1.0', id: eventId(name, change), source } as const;
@@ -57,9 +57,7 @@ export function clusterEvent({ name, founding }: EventOrigin, change: Change): C
   }
 }
 
-/**
- * One entry of the log may make several changes: the first has the number of the entry, the others count on behind it.
- */
+/** A log entry may make several changes. All but the first get their ordinal appended. */
 function eventId(cluster: string, { term, index, ordinal }: Change): string {
   return `${cluster}/${term}/${index}${ordinal === 0 ? '' : `/${ordinal}`}`;
 }
@@ -74,7 +72,7 @@ function brakeData({
   index,
   term,
 }: BrakeChange): Extract<ClusterEvent, { type: BrakeEventType }>['data'] {
-  // All names of a large cluster would not fit into one record, and the outbox would stand still behind it.
+  // The node ids of a large cluster would not fit into one record, which would block the outbox.
   return {
     brake: { ...brake, nodeIds: brake.nodeIds.slice(0, EVENT_NODES_MAX) },
     nodeCount: brake.nodeIds.length,

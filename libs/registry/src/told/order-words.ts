@@ -1,4 +1,4 @@
-/** Orders of operators in words: what is kept with the change, and what is answered when it is not carried out. */
+/** Texts for operators' orders: the reason stored with a change, and the errors for a refusal. */
 import { describeIssues, type OperatorOrder, operatorRequestSchema } from '@muster/contracts';
 import { describeRejection, type Rejection, type SingleOutcome } from '@muster/membership';
 import { AppError } from '@muster/observability';
@@ -19,9 +19,9 @@ export const unknownMember = (nodeId: string): AppError =>
   );
 
 /**
- * The reason to be kept with the change; throws an `AppError` for a body that makes no sense. `speaksFor`: whom a gateway
- * names, whatever the body says. A body is asked for even where it says nothing: a page in somebody's browser can send a
- * request without one to any address.
+ * The reason to store with the change. Throws an `AppError` for an invalid body. `speaksFor`: the user that a gateway
+ * names; overrides the body. A JSON body is always required, because any web page can make a browser send a request
+ * without one.
  */
 export function orderReason(order: OperatorOrder, body: unknown, speaksFor?: string): string {
   if (typeof body !== 'object' || body === null)
@@ -42,14 +42,14 @@ export function orderReason(order: OperatorOrder, body: unknown, speaksFor?: str
   return `${ORDERED[order]} by ${by === '' ? 'an operator' : by}${reason === '' ? '' : `: ${reason}`}`;
 }
 
-/** Whether anything became different; throws an `AppError` when the order was refused. */
+/** Whether the order changed anything. Throws an `AppError` if it was refused. */
 export function isCarriedOut(outcome: SingleOutcome, order: OperatorOrder, nodeId: string): boolean {
   if (outcome.kind !== 'rejected') return outcome.kind === 'changed';
   if (outcome.rejection.kind === 'already') return false;
   throw refused(outcome.rejection, order, nodeId);
 }
 
-/** One that was declared dead and beats all the same would join again with its next beat, and nothing known of it. */
+/** Refuses to forget a DOWN member that still sends beats: it would rejoin at once, without its history. */
 export const stillBeats = (nodeId: string, silenceMs: number): AppError =>
   alive(
     `${nodeId} was not forgotten: it is DOWN, and its process still beats (${(silenceMs / 1000).toFixed(1)} s ago)`,
