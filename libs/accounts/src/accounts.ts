@@ -1,10 +1,10 @@
-/** Judges names with passwords, and API keys. */
+/** Verifies passwords and API keys. */
 import { drawPassword, hashPassword, isPassword, ownerOfKey } from './passwords.js';
 import type { Tries } from './tries.js';
 import { isApiKeyUser, type User, userName } from './users-file.js';
 
 export interface AccountsOptions {
-  /** As they are now. */
+  /** The current users. */
   readonly users: () => readonly User[];
   readonly tries: Tries;
 }
@@ -12,19 +12,19 @@ export interface AccountsOptions {
 export interface Attempt {
   readonly name: string;
   readonly password: string;
-  /** Whose tries these are. */
+  /** The client's address, for rate limiting. */
   readonly address: string;
 }
 
 export type Judged =
   | { readonly kind: 'user'; readonly user: User }
-  /** The name, the password, or both: nobody is told which. */
+  /** Wrong name or password. The result does not reveal which. */
   | { readonly kind: 'wrong' }
   | { readonly kind: 'too-many'; readonly waitMs: number }
-  /** More are being judged than this process takes. */
+  /** Too many verifications are queued in this process. */
   | { readonly kind: 'busy' };
 
-/** Each takes 19 MiB and a thread for some 20 ms. Count. */
+/** Concurrent verifications. Each takes 19 MiB and a thread for about 20 ms. */
 const AT_ONCE = 2;
 const WAITING_MAX = 100;
 
@@ -43,7 +43,7 @@ export class Accounts {
     if (this.waiting.length >= WAITING_MAX) return { kind: 'busy' };
     const people = this.options.users().filter((user) => !isApiKeyUser(user));
     const user = people.find((one) => one.name === name);
-    // For a name that nobody has, the same work is done on another hash, so that the time tells nothing.
+    // For an unknown name, verify against another hash, so that timing does not reveal which names exist.
     const proof = user?.proof ?? people[0]?.proof ?? (await (this.decoy ??= hashPassword(drawPassword())));
     const isRight = await this.inTurn(() => isPassword(proof, password));
     if (user === undefined || !isRight) return { kind: 'wrong' };
@@ -51,12 +51,12 @@ export class Accounts {
     return { kind: 'user', user };
   }
 
-  /** The program that sends this API key. */
+  /** The owner of this API key. */
   byKey(key: string): User | undefined {
     return ownerOfKey(this.options.users(), key);
   }
 
-  /** As the file has him now. */
+  /** The user's current entry in the file. */
   user(name: string): User | undefined {
     return this.options.users().find((user) => user.name === name);
   }

@@ -1,7 +1,7 @@
-/** Whose address a request comes from, where proxies stand between. */
+/** Determines a client's address behind proxies. */
 import { BlockList, isIP } from 'node:net';
 
-/** Addresses and networks, such as `10.0.0.0/8`. Throws for what is neither. */
+/** Parses addresses and networks, such as `10.0.0.0/8`. Throws for anything else. */
 export function proxyList(proxies: readonly string[]): BlockList {
   const list = new BlockList();
   for (const proxy of proxies) {
@@ -17,8 +17,8 @@ export function proxyList(proxies: readonly string[]): BlockList {
 }
 
 /**
- * The last address that no proxy of ours has. What stands before it in `X-Forwarded-For` anybody could have written.
- * `peer` is the address of the connection.
+ * The last address that is not a trusted proxy. Earlier entries of `X-Forwarded-For` may be forged. `peer` is the
+ * address of the connection.
  */
 export function clientAddress(peer: string, forwardedFor: string | undefined, proxies: BlockList): string {
   const hops = [...(forwardedFor?.split(',') ?? []).map(plainAddress), plainAddress(peer)];
@@ -29,7 +29,7 @@ export function clientAddress(peer: string, forwardedFor: string | undefined, pr
   return hops[0] ?? '';
 }
 
-/** What counts as one guesser: an IPv6 network of /64 belongs to one customer. */
+/** The rate-limit key of an address. An IPv6 /64 counts as one, since it belongs to one customer. */
 export function sourceOf(address: string): string {
   if (isIP(address) !== 6) return address;
   const [head = '', tail] = address.split('::', 2);
@@ -45,7 +45,7 @@ const isListed = (address: string, list: BlockList): boolean => {
   return family !== 0 && list.check(address, family === 4 ? 'ipv4' : 'ipv6');
 };
 
-/** Without port, brackets and zone, and IPv4 as such. */
+/** Strips port, brackets and zone, and unwraps IPv4-mapped addresses. */
 function plainAddress(text: string): string {
   const trimmed = text
     .trim()

@@ -1,11 +1,11 @@
-/** Changes the file of users, whole or not at all. */
+/** Edits the users file atomically. */
 import { randomUUID } from 'node:crypto';
 import { chmod, chown, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** Others that edit the file wait for this long. Milliseconds. */
+/** Longest wait for another editor's lock. Milliseconds. */
 const LOCK_MS = 10_000;
-/** Edits of this process follow each other. */
+/** Serialises the edits of this process. */
 let last: Promise<unknown> = Promise.resolve();
 
 /** `edit` gets the text of the file, empty when there is none. */
@@ -15,10 +15,10 @@ export function editUsers(path: string, edit: (text: string) => string): Promise
   return edited;
 }
 
-/** The lock is one of the operating system, through SQLite: it ends with the process that holds it. */
+/** Uses an operating-system lock, through SQLite, which is released when its process ends. */
 async function editAlone(path: string, edit: (text: string) => string): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
-  // Only who edits needs it: older versions of Node, which have none, can judge passwords.
+  // Imported late, so that older Node versions without SQLite can still verify passwords.
   const { DatabaseSync } = await import('node:sqlite');
   const lock = new DatabaseSync(`${path}.lock`, { timeout: LOCK_MS });
   try {
@@ -37,7 +37,7 @@ async function replace(path: string, text: string): Promise<void> {
     await writeFile(draft, text, { flag: 'wx', mode: 0o600, flush: true });
     await keepOwner(path, draft);
     await rename(draft, path).catch(async (error: NodeJS.ErrnoException) => {
-      // A file that is mounted by itself, as into a container, can only be written over.
+      // A bind-mounted file, as in a container, can only be overwritten in place.
       if (error.code !== 'EBUSY' && error.code !== 'EXDEV') throw error;
       await writeFile(path, text, { flush: true });
     });
@@ -53,7 +53,7 @@ export async function textOf(path: string): Promise<string> {
   });
 }
 
-/** Root may write it for a gateway that runs as somebody else: of a new file that is who owns the folder. */
+/** Root may edit the file for a gateway that runs as another user. A new file gets the folder's owner. */
 async function keepOwner(path: string, draft: string): Promise<void> {
   const old = await stat(path).catch(() => null);
   if (old !== null) await chmod(draft, old.mode & 0o777);

@@ -9,10 +9,10 @@ const COST = { memoryCost: 19_456, timeCost: 2, parallelism: 1 };
 /** Without letters and digits that look alike. */
 const PLAIN = 'abcdefghjkmnpqrstuvwxyz23456789';
 
-/** The same characters, however they were typed (RFC 8265). */
+/** Normalises Unicode, so the input method does not matter (RFC 8265). */
 const typed = (password: string): string => password.normalize('NFC');
 
-/** Null for a good one. */
+/** Why the password is unacceptable, or null. */
 export function whyNoPassword(password: string, name: string): string | null {
   const characters = typed(password).length;
   if (characters < PASSWORD_CHARACTERS_MIN)
@@ -31,7 +31,7 @@ export const hashPassword = async (password: string): Promise<string> => (await 
 
 export async function isPassword(proof: string, password: string): Promise<boolean> {
   if (password.length > PASSWORD_CHARACTERS_MAX * 2) return false;
-  // A hash that is damaged proves nothing.
+  // A damaged hash matches no password.
   return (await argon2()).verify(proof, typed(password)).catch(() => false);
 }
 
@@ -42,7 +42,7 @@ export const drawPassword = (): string =>
 export const drawApiKey = (): string => `muster_${randomBytes(32).toString('base64url')}`;
 export const digestOfKey = (key: string): string => `sha256:${createHash('sha256').update(key).digest('hex')}`;
 
-/** The program that this key belongs to. Looks at all of them, always. */
+/** The owner of an API key. Always compares all keys, so timing reveals nothing. */
 export function ownerOfKey(users: readonly User[], key: string): User | undefined {
   const given = Buffer.from(digestOfKey(key));
   let owner: User | undefined;

@@ -1,17 +1,17 @@
-/** How often somebody may guess, counted by all processes on one store. */
+/** Rate limits for sign-in attempts, shared by all processes on one store. */
 import { createHash } from 'node:crypto';
 import type { SharedStore } from '@muster/shared-store';
 import { sourceOf } from './address.js';
 
-/** After so many tries for one of these, further ones wait until the time is over. */
+/** Attempts allowed per window. Further ones are refused until the window ends. */
 export interface TryLimits {
-  /** Milliseconds. */
+  /** Length of the window. Milliseconds. */
   readonly withinMs: number;
-  /** Of one user from one address. */
+  /** Per user and address. */
   readonly ofBoth: number;
-  /** Of one address, for whichever users; many people may share one. */
+  /** Per address, which many people may share. */
   readonly ofAddress: number;
-  /** Of one user, from wherever. Whoever uses them up locks the user out for the time, so there are many. */
+  /** Per user. High, because anybody who exhausts it locks the user out for the window. */
   readonly ofUser: number;
 }
 
@@ -23,11 +23,11 @@ export class Tries {
     private readonly limits: TryLimits = TRY_LIMITS,
   ) {}
 
-  /** Counts one try, before it is judged: many at once are many. Gives the time to wait; 0 to go on. Milliseconds. */
+  /** Counts an attempt before it is verified, so parallel ones count too. Returns the wait in milliseconds, or 0. */
   async count(name: string, address: string): Promise<number> {
     const { withinMs, ofBoth, ofAddress, ofUser } = this.limits;
     const { both, byAddress, byName } = keysOf(name, address);
-    // One that is over its limit does not use up those of others.
+    // An attempt refused by one limit does not count against the later ones.
     for (const [key, max] of [
       [both, ofBoth],
       [byAddress, ofAddress],
@@ -39,7 +39,7 @@ export class Tries {
     return 0;
   }
 
-  /** It was the right one: a person who mistyped begins anew. */
+  /** Resets the user's counts after a successful sign-in. */
   async forget(name: string, address: string): Promise<void> {
     const { both, byName } = keysOf(name, address);
     await Promise.all([this.store.delete(both), this.store.delete(byName)]);

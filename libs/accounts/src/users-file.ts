@@ -1,5 +1,5 @@
 /**
- * The file of users: a role, a name and what proves it, on a line each. Pure.
+ * The users file: one line per user, with role, name and hash. Pure.
  *
  *     operator ada $argon2id$v=19$…
  *     viewer grafana sha256:…
@@ -31,13 +31,13 @@ const HEAD = '# Users of Muster. Written by `muster user`; gateways read it anew
 
 export const isApiKeyUser = ({ proof }: User): boolean => proof.startsWith('sha256:');
 
-/** One name in all its spellings: phones write a capital first, and ü is one letter or two signs. Null: no name. */
+/** The canonical name, or null if invalid. Phones capitalise the first letter, and ü has two Unicode forms. */
 export function userName(text: string): string | null {
   const name = text.trim().normalize('NFC').toLowerCase().normalize('NFC');
   return name.length <= NAME_CHARACTERS_MAX && NAME.test(name) ? name : null;
 }
 
-/** Problems name lines and never what is in the place of a hash. */
+/** Problems give line numbers, and never quote the hash field. */
 export function readUsers(text: string): ReadUsers {
   const users: User[] = [];
   const problems: string[] = [];
@@ -52,7 +52,7 @@ export function readUsers(text: string): ReadUsers {
   return problems.length === 0 ? { kind: 'users', users } : { kind: 'unreadable', problems };
 }
 
-/** The text with this user in it, in the place of the line that had the name. */
+/** Returns the text with the user's line replaced or appended. */
 export function withUser(text: string, user: User): string {
   const line = `${user.role} ${user.name} ${user.proof}`;
   const lines = text.trim() === '' ? [HEAD] : linesOf(text.trimEnd());
