@@ -1,16 +1,16 @@
 /**
- * A member as other tools see it: an address of a service, whether it should get traffic, and how much of it.
+ * A member as other tools see it: a service address, whether it should get traffic, and how much.
  *
- * Who should is decided by routing, so that all who ask get what a gateway itself would do.
+ * Health and weight derive from the routing rules, so that other tools choose as a gateway would.
  */
 import type { MemberStatusView } from '@muster/contracts';
 
-/** `warning`: silent together with many others. Somebody else of its service serves. */
+/** `warning`: silent under a brake, while another instance of its service is passing. */
 export type Health = 'passing' | 'warning' | 'critical';
 
-/** What routing makes of a member. */
+/** A member's routing tier and weight. */
 export interface Standing {
-  /** `routable`, `braked`, or another word for one that should get nothing; null once it said its last word. */
+  /** `routable`, `braked`, or another tier, which gets no traffic; null once the member has left. */
   readonly tier: string | null;
   /** Share of traffic in comparison to others. 0..1. */
   readonly weight: number;
@@ -28,11 +28,11 @@ export interface Instance {
   /** Null for a member that serves no HTTP. */
   readonly address: Address | null;
   readonly health: Health;
-  /** Whole, 1..100. */
+  /** Integer, 1..100. */
   readonly weight: number;
 }
 
-/** By service and name. Members that left are not among them. */
+/** Sorted by service and name, without members that have left. */
 export function instancesOf(
   members: readonly MemberStatusView[],
   standingOf: (member: MemberStatusView) => Standing,
@@ -54,10 +54,10 @@ interface Standings extends Standing {
   readonly member: MemberStatusView;
 }
 
-/** A gateway tries newcomers with a little; clients without its retries are to wait until they are well. */
+/** A gateway sends JOINING members some traffic. Other clients lack its retries, so they must wait. */
 const isRoutable = ({ member, tier }: Standings): boolean => tier === 'routable' && member.status !== 'JOINING';
 
-/** When nobody else is left, the cluster has rather lost its sight than all of them. */
+/** If no instance is routable, a failure of detection is likelier than a failure of them all. */
 const healthOfBraked = ({ service }: MemberStatusView, served: ReadonlySet<string>): Health =>
   served.has(service) ? 'warning' : 'passing';
 

@@ -33,5 +33,5 @@ export const targetGroups = (instances: readonly Instance[]): readonly TargetGro
         ],
   );
 
-/** As Prometheus itself makes labels of foreign names. */
+/** Sanitises a label name as Prometheus does. */
 const labelOf = (name: string): string => name.replaceAll(/\W/g, '_');

@@ -1,13 +1,13 @@
 /**
- * The number that clients give back to hear of the next change (`X-Consul-Index`), for all members and for each service.
+ * The index for blocking queries (`X-Consul-Index`), for all members and for each service.
  *
- * It is the index of the agreed log times a million, so clients may change from one gateway to another. Weights are not
- * agreed on: each gateway counts their changes in the digits below, and they are lost when a client changes.
+ * It is the log index times a million, so clients can switch gateways. Weights are not in the log: each gateway counts
+ * their changes in the lower digits, and that count does not carry over to another gateway.
  */
 import type { Instance } from '../instance.js';
 
 const STEP = 1_000_000;
-/** Scores move with every beat; only this much wakes those who wait. */
+/** Smallest weight change that wakes blocking queries. Scores move with every beat. */
 const WEIGHT_CHANGE = 10;
 
 interface Told {
@@ -19,10 +19,10 @@ interface Told {
 export class Changes {
   private readonly services = new Map<string, Told>();
   private latest = 1;
-  /** Holds for services that nobody has. */
+  /** The index of services without instances. */
   private goneAt = 1;
 
-  /** `instances`: all, by service. `logIndex`: what they stand for. */
+  /** Records all instances, sorted by service, as of `logIndex`. */
   note(instances: readonly Instance[], logIndex: number): void {
     const index = this.next(logIndex);
     const found = new Map<string, Instance[]>();
@@ -45,12 +45,12 @@ export class Changes {
       }
   }
 
-  /** Null: of all members. >= 1. */
+  /** The index of a service, or of all members for null. >= 1. */
   of(service: string | null): number {
     return service === null ? this.latest : (this.services.get(service)?.index ?? this.goneAt);
   }
 
-  /** A log that begins anew takes all that was counted back. */
+  /** The next index. If the log went backwards, all indexes are reset. */
   private next(logIndex: number): number {
     const base = logIndex * STEP;
     const isAnew = base + STEP <= this.latest;
@@ -61,7 +61,7 @@ export class Changes {
   }
 }
 
-/** What is agreed on, and what follows from it. */
+/** A fingerprint of the agreed fields and the health derived from them. */
 const printOf = ({ member, health }: Instance): readonly unknown[] => [
   member.nodeId,
   member.incarnation,

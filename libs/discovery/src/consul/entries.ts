@@ -1,5 +1,5 @@
 /**
- * Instances in the words of Consul's HTTP API. Every member is a node of its own, with one service on it that has the
+ * Instances in the format of Consul's HTTP API. Every member is a node of its own, with one service on it that has the
  * node's name as its id.
  */
 import type { Health, Instance } from '../instance.js';
@@ -43,7 +43,7 @@ export interface CheckEntry {
   readonly ModifyIndex: number;
 }
 
-/** Labels of Consul are text without form: a tag with a value becomes `name=value`. */
+/** Consul's tags are plain strings, so a tag with a value becomes `name=value`. */
 export const tagsOf = ({ member }: Instance): readonly string[] =>
   Object.entries(member.tags).map(([name, value]) => (value === '' ? name : `${name}=${value}`));
 
@@ -87,7 +87,7 @@ export function serviceEntry(instance: Instance): ServiceEntry {
 
 export function checkEntry(instance: Instance): CheckEntry {
   const { member, health } = instance;
-  // By this id clients know that somebody took it out on purpose.
+  // Clients recognise maintenance mode by the check id.
   const isInMaintenance = member.marks.includes('cordoned');
   return {
     Node: member.nodeId,

@@ -1,4 +1,4 @@
-/** What clients of Consul ask for: which instances, in which order, and since which change. */
+/** Parses and applies Consul's query parameters: filters, order and blocking. */
 import type { Instance } from '../instance.js';
 import { tagsOf } from './entries.js';
 
@@ -56,7 +56,7 @@ export function readQuery(parameters: Iterable<readonly [name: string, value: st
 const refused = (reason: string): QueryRead => ({ kind: 'refused', reason });
 const cut = (text: string): string => text.slice(0, 60);
 
-/** Null when it is none. Like Consul, takes 5 minutes where nothing is said, and 10 for more. */
+/** Null if invalid. As in Consul, the default is 5 minutes and the maximum 10. */
 function durationMs(text: string): number | null {
   if (text === '' || text === '0') return WAIT_MS_DEFAULT;
   if (!DURATION.test(text)) return null;
@@ -72,7 +72,7 @@ export interface Nearby {
   readonly zone: string;
 }
 
-/** Those that the query means, the nearest first where it asks for that: the node itself, its zone, all others. */
+/** The matching instances. With `near`, that node comes first, then its zone, then the rest. */
 export function selected(
   instances: readonly Instance[],
   { isPassingOnly, tags, nodeMeta, near }: ConsulQuery,
