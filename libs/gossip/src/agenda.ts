@@ -1,4 +1,4 @@
-/** What is to be done at which time: a binary heap, so that one timer is enough for all. */
+/** Scheduled tasks in a binary heap, so that one timer serves them all. */
 
 export interface Entry<T> {
   atMs: number;
@@ -39,7 +39,7 @@ export class Agenda<T> {
     return task;
   }
 
-  /** Everything is due later by that much. */
+  /** Delays every task. */
   postpone(byMs: number): void {
     for (const entry of this.heap) entry.atMs += byMs;
   }

@@ -52,7 +52,7 @@ test.each([
   { told: suspect('me', 5, 'c'), incarnation: 6 },
   { told: suspect('me', 9, 'c'), incarnation: 10 },
   { told: dead('me', 5, 'c'), incarnation: 6 },
-  // It was said before we last spoke, so that our words answer it already.
+  // The accusation is older than our incarnation, so it is already refuted.
   { told: suspect('me', 4, 'c'), incarnation: 5 },
 ])('objects to $told.kind of incarnation $told.incarnation as $incarnation', ({ told, incarnation }) => {
   const member = new LoneMember(['b']);
@@ -85,7 +85,7 @@ describe('a suspicion among 100 members lasts', () => {
     const member = new LoneMember(others);
     const [victim = '', ...witnesses] = others;
     const all = ['me', ...witnesses.slice(0, confirmations)].map((from) => suspect(victim, 1, from));
-    // The same one again confirms nothing.
+    // A repeated suspicion from the same member is no confirmation.
     member.hear(...all, ...all);
     const answer = answering(member, victim);
     member.run(seconds * 1000 - 100, answer);

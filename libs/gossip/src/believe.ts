@@ -1,6 +1,6 @@
 /**
- * What to believe of a member: SWIM's rules of precedence. A higher incarnation is right; of the same one, dead beats
- * suspect, and suspect beats alive. Only the member itself raises its incarnation, to object.
+ * SWIM's precedence rules. A higher incarnation wins. Within one incarnation, dead overrides suspect, and suspect
+ * overrides alive. Only the member itself raises its incarnation, to refute.
  */
 import { isLive, type Member, type Suspicion } from './members.js';
 import { type Alive, type Dead, isSameAddress, isSameBytes, type Suspect } from './message.js';
@@ -13,7 +13,7 @@ export function aliveSelf(state: State): Alive {
   return { kind: 'alive', node: name, incarnation: state.incarnation, address, meta: state.meta, versions: VERSIONS };
 }
 
-/** Of memberlist's protocol 1 to 5, speaking 2; of serf's 2 to 5, speaking 4. */
+/** Lowest, highest and spoken protocol version: memberlist's, then serf's. */
 const VERSIONS: readonly number[] = [1, 5, 2, 2, 5, 4];
 const SPOKEN_VERSION = 2;
 /** How far an accusation may be ahead of the incarnation that we know. One near 2³² could never be refuted. */
@@ -29,8 +29,8 @@ export function hearAlive(state: State, news: Alive, nowMs: number): void {
   const hasMoved = !isSameAddress(member.address, news.address);
   if (news.incarnation <= member.incarnation) return;
   if (hasMoved && isLive(member)) {
-    // Two processes of one name, or one that moved before its end was noticed: the first one keeps the name until it
-    // is gone.
+    // A name conflict, or a move before the old process was found dead. The first process keeps the name until it is
+    // gone.
     if (news.incarnation <= (member.successor?.incarnation ?? 0)) return;
     member.successor = news;
     spread(state, news, nowMs, 'successor');
@@ -85,7 +85,7 @@ export function enter(state: State, news: Omit<Alive, 'kind'>, nowMs: number): v
   });
 }
 
-/** An echo of our own words is nothing new; anything else that is said in our name is objected to. */
+/** Ignores echoes of our own `alive` message, and refutes any other that is not outdated. */
 function hearAliveSelf(state: State, news: Alive, nowMs: number): void {
   if (state.is !== 'here' || news.incarnation < state.incarnation) return;
   const { address } = state.settings;
@@ -95,7 +95,7 @@ function hearAliveSelf(state: State, news: Alive, nowMs: number): void {
   speakUp(state, news.incarnation, nowMs);
 }
 
-/** Says that we are alive, louder than what was said. */
+/** Broadcasts `alive` with an incarnation above both ours and the given one. */
 export function speakUp(state: State, incarnation: number, nowMs: number): void {
   state.incarnation = Math.max(state.incarnation, incarnation) + 1;
   spread(state, aliveSelf(state), nowMs);
@@ -116,7 +116,7 @@ function object(state: State, { incarnation, from }: Suspect | Dead, nowMs: numb
   state.report({ kind: 'objected', to: from });
 }
 
-/** `isRefused`: its host says that nobody listens there, which is worth more than silence. */
+/** `isRefused`: the member's host refused the connection, which is stronger evidence than silence. */
 export function hearSuspect(state: State, news: Suspect, nowMs: number, isRefused = false): void {
   if (refuseImplausible(state, news)) return;
   if (news.node === state.name) return object(state, news, nowMs);
@@ -148,7 +148,7 @@ function suspectAnew(state: State, member: Member, from: string, nowMs: number, 
   setEnd(state, member, member.suspicion, nowMs, isRefused);
 }
 
-/** When a suspicion becomes a verdict. */
+/** Schedules the time at which the suspicion becomes a verdict. */
 function setEnd(state: State, member: Member, suspicion: Suspicion, nowMs: number, isRefused: boolean): void {
   const { settings, clusterSize } = state;
   const { minMs, maxMs, confirmations } = suspicionTimes(settings, clusterSize);
@@ -157,7 +157,7 @@ function setEnd(state: State, member: Member, suspicion: Suspicion, nowMs: numbe
   const objectedMs = suspicion.sinceMs + objectionMs(settings, clusterSize);
   const silentMs = settings.silenceMs === null ? byOthersMs : member.heardMs + settings.silenceMs;
   const endMs = Math.max(objectedMs, isRefused ? 0 : silentMs);
-  // What was refused once needs no other reason.
+  // A deadline only moves earlier, so one that a refusal shortened stays short.
   const atMs = Math.max(nowMs, suspicion.end.atMs > suspicion.sinceMs ? Math.min(endMs, suspicion.end.atMs) : endMs);
   suspicion.end.task = null;
   suspicion.end = state.agenda.add(atMs, { kind: 'suspicion', node: member.name });
@@ -168,21 +168,21 @@ function endSuspicion(member: Member): void {
   member.suspicion = null;
 }
 
-/** Among several members something arrives in every probe interval. A fixed `silenceMs` is a promise, and holds. */
+/** With three or more peers, some packet is due every probe interval. A fixed `silenceMs` disables this check. */
 const isDeaf = ({ settings, members, heardAtMs }: State, nowMs: number): boolean =>
   settings.silenceMs === null && members.liveCount >= 3 && nowMs - heardAtMs > 1.5 * settings.probeIntervalMs;
 
-/** Nobody objected in time. */
+/** Handles a suspicion that timed out without a refutation. */
 export function convict(state: State, name: string, nowMs: number): void {
   const member = state.members.get(name);
   if (member?.condition !== 'suspect' || member.suspicion === null) return;
   if (member.heardMs > member.suspicion.sinceMs) {
-    // It answers us, so that its objection has yet to arrive.
+    // The member has answered us since, so wait for its refutation.
     suspectAnew(state, member, state.name, nowMs);
     return;
   }
   if (isDeaf(state, nowMs) && nowMs - member.suspicion.sinceMs < state.settings.deafWaitMs) {
-    // Its objection may be among what does not reach us.
+    // We receive nothing at all, so we may have missed its refutation.
     member.suspicion.end = state.agenda.add(nowMs + state.settings.gossipIntervalMs, { kind: 'suspicion', node: name });
     return;
   }
@@ -203,7 +203,7 @@ export function hearDead(state: State, news: Dead, nowMs: number): void {
   const { successor } = member;
   if (successor === null) return;
   member.successor = null;
-  // Others need the end of the old process too, which the news of the new one would replace.
+  // Queue the old process's death under another topic, or the successor's `alive` would replace it.
   spread(state, news, nowMs, 'successor');
   hearAlive(state, successor, nowMs);
 }

@@ -1,18 +1,18 @@
-/** What a member is told, and what it wants done. */
+/** Inputs and effects of the gossip step machine. */
 import type { Address, Knowledge, Message, NodeState, UserEvent } from './message.js';
 
 export type Input =
-  /** The moment that was armed has come. */
+  /** The armed timer has fired. */
   | { readonly kind: 'alarm' }
   /** Messages of one packet. */
   | { readonly kind: 'packet'; readonly from: Address; readonly messages: readonly Message[] }
-  /** What came of a `knock`. `refused`: the host is there, and nobody listens on that port. */
+  /** The result of a `knock`. `refused`: the host is up, but the port is closed. */
   | { readonly kind: 'knocked'; readonly seq: number; readonly result: 'answered' | 'refused' | 'silent' }
-  /** What another member knows; both sides of an exchange give it in. */
+  /** Another member's full state. Both sides of an exchange get this input. */
   | { readonly kind: 'told-all'; readonly knowledge: Knowledge }
-  /** Find others by these addresses, and go on trying while they are away. */
+  /** Join through these addresses, and retry while they are unreachable. */
   | { readonly kind: 'join'; readonly addresses: readonly Address[] }
-  /** Members that everybody knows already, so that nothing is told: how a simulation skips the founding. */
+  /** Adds members without announcing them, so that a simulation can skip cluster formation. */
   | { readonly kind: 'recall'; readonly nodes: readonly NodeState[] }
   /** Our tags have changed. */
   | { readonly kind: 'describe'; readonly meta: Uint8Array }
@@ -24,12 +24,12 @@ export type Input =
     }
   | { readonly kind: 'leave' };
 
-/** What has changed for those who look at the members. */
+/** Changes and problems that are reported to the application. */
 export type Report =
   | {
       readonly kind: 'member';
       readonly name: string;
-      /** `back`: suspected, and alive after all. */
+      /** `back`: a suspicion was refuted. */
       readonly is: 'joined' | 'updated' | 'suspected' | 'back' | 'failed' | 'left' | 'forgotten';
     }
   | { readonly kind: 'event'; readonly event: UserEvent }
@@ -37,13 +37,13 @@ export type Report =
   | { readonly kind: 'name-taken'; readonly name: string; readonly address: Address }
   /** There are more members than `membersMax`. */
   | { readonly kind: 'full'; readonly name: string }
-  /** It speaks no version of the protocol that we do, and was not taken in. */
+  /** The member does not support our protocol version and was not added. */
   | { readonly kind: 'incompatible'; readonly name: string; readonly versions: readonly number[] }
   /** `by` accuses an incarnation that the member cannot have reached; ignored. */
   | { readonly kind: 'implausible'; readonly name: string; readonly by: string }
   /** It answers by TCP and not by UDP. */
   | { readonly kind: 'udp-blocked'; readonly name: string }
-  /** We were said to be gone, and objected. */
+  /** We refuted a claim that we are suspect or dead. */
   | { readonly kind: 'objected'; readonly to: string };
 
 export type Effect =
@@ -64,7 +64,7 @@ export type Effect =
       readonly seq: number;
       readonly timeLimitMs: number;
     }
-  /** Tell all that we know (`knowledge()`) by TCP, and give in the answer as `told-all`. */
+  /** Send our full state (`knowledge()`) by TCP, and pass the reply back as `told-all`. */
   | { readonly kind: 'exchange'; readonly with: Address; readonly isJoin: boolean }
   | { readonly kind: 'report'; readonly report: Report }
   /** We have left, and others have been told. */

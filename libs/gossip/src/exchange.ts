@@ -1,4 +1,4 @@
-/** Everything that two members know, told at once: how newcomers join, and how what gossip missed is made up for. */
+/** Full state exchange (push/pull) between two members. It lets members join, and repairs what gossip missed. */
 import { aliveSelf, enter, hearAlive, hearDead, hearSuspect } from './believe.js';
 import { hearTimes, intend } from './intents.js';
 import { isLive, type Member } from './members.js';
@@ -9,7 +9,7 @@ import type { State } from './state.js';
 /** First and longest time between two attempts to join while we are alone. Milliseconds. */
 const RETRY_MS = 1000;
 const RETRY_MS_MAX = 10_000;
-/** Those who failed are told of for so long; later it would be news to those who have forgotten them. */
+/** How long failed members are included. Later, the receiver may already have forgotten them. */
 const TELL_FAILED_MS = 30_000;
 
 export function join(state: State, addresses: readonly Address[], nowMs: number): void {
@@ -25,7 +25,7 @@ function reconnectAt(state: State, atMs: number): void {
   state.reconnection = state.agenda.add(atMs, { kind: 'reconnect' });
 }
 
-/** While alone, all seeds and one lost member are tried again; otherwise one of either, now and then. */
+/** While alone, retries all seeds and one dead member. Otherwise tries one missing seed or dead member. */
 export function reconnect(state: State, nowMs: number): void {
   const { members, settings, seeds } = state;
   const lost = members.pick(1, ({ condition }) => condition === 'dead').map(({ address }) => address);
@@ -87,8 +87,8 @@ const stateOf = ({ name, incarnation, address, meta, versions, condition }: Memb
 });
 
 /**
- * Others reach a member that we have given up: it hears from us that it is dead, objects, and answers with that. So two
- * halves of a cluster find together after one exchange, whatever each thinks of the other.
+ * Another node reports a member alive that we hold dead. Sends that member the verdict and a ping, so that its ack
+ * carries a refutation. A partition therefore heals after one exchange, whatever each side believed.
  */
 function challenge(state: State, { node, incarnation, address, versions }: Omit<Alive, 'kind'>): void {
   const member = state.members.get(node);
@@ -97,10 +97,10 @@ function challenge(state: State, { node, incarnation, address, versions }: Omit<
   state.send({ address, versions }, [verdict, { kind: 'ping', seq: state.nextSeq(), node }]);
 }
 
-/** Nobody dies by what is told at once: the dead of others are suspects here, who may still object. */
+/** Merges another member's state. Members that it holds dead only become suspects, so they can refute. */
 export function hearAll(state: State, told: Knowledge, nowMs: number): void {
   const isFirst = told.isJoin && state.members.liveCount === 0;
-  // What happened before we came is not for us.
+  // Skip events from before we joined.
   if (isFirst) state.recentEvents.begin(told.eventTime);
   for (const { condition, ...node } of told.nodes) {
     if (condition === 'alive') {

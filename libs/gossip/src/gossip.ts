@@ -1,6 +1,6 @@
 /**
- * One member of a cluster that knows itself by gossip: SWIM with Lifeguard, as memberlist speaks it, and serf's intents
- * and events. A step machine: inputs come in with their time, effects go out as data.
+ * One gossip member: SWIM with Lifeguard in memberlist's protocol, plus serf's intents and events. A step machine: it
+ * takes inputs with their time and returns effects as data.
  */
 import { aliveSelf, convict, hearAlive, hearDead, hearSuspect, speakUp } from './believe.js';
 import type { Effect, Input } from './effect.js';
@@ -13,13 +13,13 @@ import { askHelpers, failed, knocked, onAck, onAskPing, onNack, onPing, probeNex
 import { type Due, State } from './state.js';
 import { gossipRound } from './tell.js';
 
-/** An alarm that comes later than this says that we did not run. */
+/** An alarm later than this means that the process was paused. */
 const PAUSE_MS = 300;
-/** To read what arrived while we did not run, before anybody is judged by it. */
+/** Time to read queued packets after a pause, before deadlines expire. */
 const CATCH_UP_MS = 100;
-/** Between two looks for members to forget. */
+/** Interval of the sweep for members to forget. */
 const FORGET_EVERY_MS = 15_000;
-/** Those who are told directly that we leave. */
+/** Number of members notified directly in each step of leaving. */
 const FAREWELL_COUNT = 32;
 
 export interface MemberView {
@@ -43,7 +43,7 @@ export class Gossip {
     this.state = state;
     this.startedMs = nowMs;
     const { random, exchangeIntervalMs, probeIntervalMs } = state.settings;
-    // Members that start together do not act together.
+    // Random offsets keep members that start together out of step.
     state.agenda.add(nowMs + random() * probeIntervalMs, { kind: 'probe' });
     state.agenda.add(nowMs + (0.5 + random() / 2) * exchangeIntervalMs, { kind: 'exchange' });
     state.reconnection = state.agenda.add(nowMs + state.settings.reconnectIntervalMs, { kind: 'reconnect' });
@@ -65,12 +65,12 @@ export class Gossip {
     return effects;
   }
 
-  /** All that we know, for an `exchange`. */
+  /** Our full state, for an `exchange`. */
   knowledge(isJoin: boolean, nowMs: number): Knowledge {
     return knowledge(this.state, isJoin, nowMs);
   }
 
-  /** Everybody who is known, ourselves first. */
+  /** All known members, this one first. */
   members(nowMs: number): MemberView[] {
     const { state, startedMs: sinceMs } = this;
     const { node: name, address, meta, incarnation } = aliveSelf(state);
@@ -84,7 +84,7 @@ export class Gossip {
     return member === undefined ? null : viewOf(member);
   }
 
-  /** What we doubt of our own hearing: 0 is nothing, 7 the most. */
+  /** Lifeguard's local health score: 0 is healthy, 7 is worst. */
   get score(): number {
     return this.state.score;
   }
@@ -191,8 +191,8 @@ function hear(state: State, message: Message, from: Address, nowMs: number): voi
 }
 
 /**
- * Whoever leaves cannot count on others to pass it on, and tells many itself: first that it means to, then, once that
- * was read, that it is gone, and this twice.
+ * A leaving member cannot rely on gossip, so it notifies many members directly. It sends its intent first and, after
+ * time to process that, its own `dead` message twice.
  */
 function farewell(state: State, step: number, nowMs: number): void {
   const { members, agenda, incarnation, name } = state;

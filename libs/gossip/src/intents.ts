@@ -1,10 +1,10 @@
-/** Serf's part: who means to join or leave, and events of users, each in the order of its Lamport times. */
+/** Serf's layer: join and leave intents and user events, each ordered by Lamport time. */
 import { isLive } from './members.js';
 import type { Intent, Knowledge, Query, UserEvent } from './message.js';
 import type { State } from './state.js';
 import { spread } from './tell.js';
 
-/** Intents about nodes that nobody has told us of yet. Count. */
+/** Limit on buffered intents about unknown nodes. */
 const EARLY_MAX = 1024;
 
 export function hearIntent(state: State, intent: Intent, nowMs: number): void {
@@ -34,7 +34,7 @@ export function hearIntent(state: State, intent: Intent, nowMs: number): void {
   }
 }
 
-/** That we leave is said by us alone. */
+/** Refutes a leave intent that another member issued in our name. */
 function hearIntentOfSelf(state: State, { kind, time }: Intent, nowMs: number): void {
   if (kind === 'joins' || state.is !== 'here' || time <= state.ownIntentTime) return;
   intend(state, 'joins', nowMs);

@@ -1,4 +1,4 @@
-/** Everybody else who is known, in an order that is shuffled again and again: in it they are probed. */
+/** All other known members, in a probe order that is reshuffled regularly. */
 import type { Entry } from './agenda.js';
 import type { Address, Alive, Condition } from './message.js';
 import type { Due } from './state.js';
@@ -57,7 +57,7 @@ export class Members {
     return this.order;
   }
 
-  /** At a random place, so that newcomers are not all probed at the end. */
+  /** Inserts at a random position, so that new members are not all probed last. */
   add(member: Member): void {
     this.byName.set(member.name, member);
     const at = Math.floor(this.random() * (this.order.length + 1));
@@ -80,7 +80,10 @@ export class Members {
     this.live += (isLive(member) ? 1 : 0) - before;
   }
 
-  /** The next one to probe; null when nobody is live. Each round has an order of its own, unless all are to be `evenly` apart. */
+  /**
+   * The next member to probe; null if none is live. Reshuffles each round, unless `isEvenly` asks for evenly spaced
+   * probes of each member.
+   */
   nextLive(isEvenly: boolean): Member | null {
     if (this.live === 0) return null;
     for (;;) {
@@ -94,11 +97,11 @@ export class Members {
     }
   }
 
-  /** Up to `count` different ones that fit, at random. */
+  /** Picks up to `count` distinct members that fit, at random. */
   pick(count: number, fits: (member: Member) => boolean): Member[] {
     const { length } = this.order;
     const picked = new Set<Member>();
-    // From a random place on, where most fit; among few, all are looked at.
+    // Sample first, which is fast if most members fit. Otherwise, or in a small cluster, scan them all.
     for (let tries = 0; tries < 3 * count && picked.size < count && length > 3 * count; tries += 1) {
       const member = this.order[Math.floor(this.random() * length)];
       if (member !== undefined && fits(member)) picked.add(member);

@@ -1,4 +1,4 @@
-/** What members say to each other: memberlist's messages, and serf's on top of them, without their bytes. */
+/** The decoded messages of memberlist, and of serf on top of it. */
 
 export interface Address {
   /** IP address. */
@@ -7,11 +7,11 @@ export interface Address {
   readonly port: number;
 }
 
-/** What a member says of itself. */
+/** A member's announcement of itself. */
 export interface Alive {
   readonly kind: 'alive';
   readonly node: string;
-  /** Grows with everything that a member says anew of itself; the higher one is right. */
+  /** Grows with each new announcement. The higher one wins. */
   readonly incarnation: number;
   readonly address: Address;
   /** Tags, as they are encoded. */
@@ -26,14 +26,14 @@ export interface Suspect {
   /** Who suspects it. */
   readonly from: string;
 }
-/** A member that says it of itself leaves. */
+/** If `from` equals `node`, the member has left voluntarily. */
 export interface Dead {
   readonly kind: 'dead';
   readonly node: string;
   readonly incarnation: number;
   readonly from: string;
 }
-/** Serf: somebody means to join or leave. Its Lamport time orders it against others about the same node. */
+/** Serf: an intent to join or leave. Its Lamport time orders it among intents about the same node. */
 export interface Intent {
   readonly kind: 'joins' | 'leaves';
   readonly time: number;
@@ -46,10 +46,10 @@ export interface UserEvent {
   readonly time: number;
   readonly name: string;
   readonly payload: Uint8Array;
-  /** Receivers may take several of this name for one. */
+  /** Receivers may merge several events of this name. */
   readonly isCoalesced: boolean;
 }
-/** Serf: a question to all. We pass it on as it is, and do not answer. */
+/** Serf: a query to all members. We forward it unchanged and do not answer. */
 export interface Query {
   readonly kind: 'query';
   readonly time: number;
@@ -58,12 +58,12 @@ export interface Query {
   readonly bytes: Uint8Array;
 }
 
-/** What travels from member to member until all know it. */
+/** Messages that are broadcast by gossip. */
 export type News = Alive | Suspect | Dead | Intent | UserEvent | Query;
 
 export type Message =
   | { readonly kind: 'ping'; readonly seq: number; readonly node: string }
-  /** Please ping that node for me; with `wantsNack`, tell me also when it does not answer you. */
+  /** Requests an indirect ping. With `wantsNack`, the helper also reports a missing answer. */
   | {
       readonly kind: 'ask-ping';
       readonly seq: number;
@@ -77,14 +77,14 @@ export type Message =
 
 export type Condition = 'alive' | 'suspect' | 'dead' | 'left';
 
-/** One line of what a member knows of all. */
+/** One member's entry in a state exchange. */
 export interface NodeState extends Omit<Alive, 'kind'> {
   readonly condition: Condition;
 }
 
-/** Everything that one member knows, told to another one at once. */
+/** A member's full state, as sent in an exchange. */
 export interface Knowledge {
-  /** The sender has just come. */
+  /** The exchange is part of a join. */
   readonly isJoin: boolean;
   readonly nodes: readonly NodeState[];
   /** Lamport times of intents, events and queries. */

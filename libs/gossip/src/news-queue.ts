@@ -1,9 +1,9 @@
-/** News on its way to all: what was told least often goes first, and newer news of the same thing replaces older. */
+/** The broadcast queue. The least transmitted news goes first, and new news replaces old on the same subject. */
 import type { News } from './message.js';
 
 /** No news is smaller than this. Bytes. */
 const NEWS_BYTES_MIN = 16;
-/** Of the length of each message in a packet that holds several. */
+/** The length prefix of each message in a compound packet. */
 const HEADER_BYTES = 2;
 
 interface Told {
@@ -12,7 +12,7 @@ interface Told {
 }
 
 export class NewsQueue {
-  /** News by what it is about; the index says how often it was told. */
+  /** News by subject. The array index is its number of transmissions. */
   private readonly byTimes: Map<string, Told>[] = [new Map()];
   private count = 0;
 
@@ -32,7 +32,7 @@ export class NewsQueue {
     this.count += 1;
   }
 
-  /** Takes what fits into so many bytes, to be told once more; what was told `timesMax` times is done with. */
+  /** Takes the news that fits into `bytesMax`. News is dropped after `timesMax` transmissions. */
   take(bytesMax: number, timesMax: number): News[] {
     const taken: News[] = [];
     let bytesLeft = bytesMax;
@@ -54,7 +54,7 @@ export class NewsQueue {
     return taken;
   }
 
-  /** The oldest of what was told most often. */
+  /** Drops the oldest of the most transmitted news. */
   private dropOne(): void {
     const most = this.byTimes.findLast((told) => told.size > 0);
     const [oldest] = most?.keys() ?? [];

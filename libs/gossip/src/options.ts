@@ -6,48 +6,47 @@ export interface GossipOptions {
   /** Where others reach us. */
   readonly address: Address;
   readonly meta: Uint8Array;
-  /** Higher than that of an earlier process of this name, or its end is held against us until we object. */
+  /** Should exceed that of any earlier process of this name, or its death applies to us until we refute it. */
   readonly incarnation: number;
-  /** A number in [0, 1), drawn anew on each call. The only chance that the core knows. */
+  /** Returns a random number in [0, 1). The core's only source of randomness. */
   readonly random: () => number;
-  /** What a piece of news takes in a packet. Bytes. */
+  /** The encoded size of a message. Bytes. */
   readonly sizeOf: (news: News) => number;
 
-  /** Members told in one round. Count. */
+  /** Number of recipients per gossip round. */
   readonly fanout?: number;
-  /** Between two rounds while there is news. */
+  /** Time between gossip rounds while there is news. */
   readonly gossipIntervalMs?: number;
-  /** Between two probes. */
   readonly probeIntervalMs?: number;
   /** Every member is probed once within this time, if that takes no more than 20 probes a second; null: one each interval. */
   readonly probeRoundMs?: number | null;
-  /** Until others are asked to probe as well. */
+  /** Wait for an ack before indirect probes start. */
   readonly probeTimeoutMs?: number;
-  /** Until a probe without any answer is a suspicion. */
+  /** Time after which an unanswered probe raises a suspicion. */
   readonly probeDeadlineMs?: number;
-  /** Others that are asked to probe. Count. */
+  /** Number of members asked for an indirect probe. */
   readonly helpers?: number;
   /** Shortest suspicion, in probe intervals for each power of ten of members. */
   readonly suspicionMult?: number;
   /** Longest suspicion, as a multiple of the shortest. */
   readonly suspicionMaxMult?: number;
-  /** A member that did not answer for so long is dead, whoever confirms it; null: by the two settings above. */
+  /** Silence after which a suspect is dead, regardless of confirmations. Null: use the two settings above. */
   readonly silenceMs?: number | null;
-  /** Longest suspicion at a member that hears nobody at all, and may be the one at fault; 0 is plain Lifeguard. */
+  /** Longest suspicion while we receive nothing at all and may be at fault ourselves; 0 is plain Lifeguard. */
   readonly deafWaitMs?: number;
   /** How often a piece of news is sent on, for each power of ten of members. */
   readonly retransmitMult?: number;
-  /** Between two exchanges of all that is known; longer past 32 members. */
+  /** Time between full state exchanges. Grows beyond 32 members. */
   readonly exchangeIntervalMs?: number;
-  /** Between two attempts to reach somebody who is lost. */
+  /** Time between attempts to reach a dead member or missing seed. */
   readonly reconnectIntervalMs?: number;
-  /** After which members that failed, or left, are forgotten. */
+  /** Time until members that failed or left are forgotten. */
   readonly forgetMs?: number;
-  /** Between the three messages of a member that leaves. */
+  /** Time between the three messages of a leaving member. */
   readonly farewellStepMs?: number;
-  /** Of one packet, without its envelope. */
+  /** Size limit of a packet, without its envelope. */
   readonly packetBytesMax?: number;
-  /** Further ones are refused. Count. */
+  /** Members beyond this number are refused. */
   readonly membersMax?: number;
 }
 
@@ -77,15 +76,15 @@ export function settingsOf(options: GossipOptions): Settings {
   };
 }
 
-/** Probes faster than this help nobody. */
+/** Probing faster than this has no benefit. */
 const PROBE_EVERY_MS_MIN = 50;
-/** Members up to which everything is exchanged at the interval that was set. */
+/** Largest cluster that uses the configured exchange interval. */
 const EXCHANGE_FULL_RATE = 32;
 const QUIET_FULL_RATE = 16;
 
 const powersOfTen = (members: number): number => Math.max(1, Math.log10(Math.max(1, members)));
 
-/** Between two probes of a member that knows `others`. Milliseconds. */
+/** The probe interval, given the number of other live members. Milliseconds. */
 export function probeEveryMs({ probeIntervalMs, probeRoundMs }: Settings, others: number): number {
   if (probeRoundMs === null) return probeIntervalMs;
   return Math.max(PROBE_EVERY_MS_MIN, probeRoundMs / Math.max(1, others));
@@ -100,18 +99,18 @@ export function exchangeEveryMs({ exchangeIntervalMs }: Settings, members: numbe
   return exchangeIntervalMs * (Math.ceil(Math.log2(members) - Math.log2(EXCHANGE_FULL_RATE)) + 1);
 }
 
-/** An exchange grows with the cluster. While nobody comes or goes, it is spaced so that its bytes per second do not. */
+/** An exchange grows with the cluster. Without churn its interval grows too, which keeps bandwidth constant. */
 export const quietExchangeEveryMs = ({ exchangeIntervalMs }: Settings, members: number): number =>
   (exchangeIntervalMs * members) / QUIET_FULL_RATE;
 
 export interface SuspicionTimes {
   readonly minMs: number;
   readonly maxMs: number;
-  /** Independent confirmations that make it as short as it gets. */
+  /** Independent confirmations that shorten the suspicion to `minMs`. */
   readonly confirmations: number;
 }
 
-/** Lifeguard: a suspicion that nobody confirms lasts long, one that others share ends soon. */
+/** Lifeguard: the suspicion timeout starts long and shrinks with each confirmation. */
 export function suspicionTimes(settings: Settings, members: number): SuspicionTimes {
   const { suspicionMult, suspicionMaxMult, probeIntervalMs } = settings;
   const minMs = suspicionMult * powersOfTen(members) * probeIntervalMs;
@@ -121,6 +120,6 @@ export function suspicionTimes(settings: Settings, members: number): SuspicionTi
   return { minMs, maxMs: suspicionMaxMult * minMs, confirmations: wanted };
 }
 
-/** Long enough for a member that lives to hear of it, and to object. */
+/** Time for a live member to learn of a suspicion and refute it. */
 export const objectionMs = ({ probeIntervalMs }: Settings, members: number): number =>
   powersOfTen(members) * probeIntervalMs;

@@ -120,7 +120,7 @@ test('a ping for somebody else is not answered', () => {
 test('a process that did not run judges nobody by that', () => {
   const member = new LoneMember(['b', 'c']);
   member.run(500);
-  // As after SIGSTOP: the alarm of then comes a minute late.
+  // As after SIGSTOP: the pending alarm comes a minute late.
   member.nowMs += 60_000;
   member.give({ kind: 'alarm' });
   expect([member.is('b'), member.is('c')]).toEqual(['alive', 'alive']);

@@ -1,4 +1,4 @@
-/** Probes: a ping, then the same by others and by TCP, and after all of that a suspicion. */
+/** Probes: a direct ping, then indirect pings and a TCP ping. If all fail, the member is suspected. */
 import type { Entry } from './agenda.js';
 import { hearSuspect } from './believe.js';
 import type { Input } from './effect.js';
@@ -13,22 +13,22 @@ export interface Probe {
   readonly incarnation: number;
   readonly end: Entry<Due>;
   readonly deadlineMs: number;
-  /** Helpers that tell us when they hear nothing either, and how many have. Counts. */
+  /** Numbers of nacks expected from helpers, and received. */
   nacksExpected: number;
   nacks: number;
 }
 
-/** A ping for somebody else. */
+/** A ping on behalf of another member. */
 export interface Relay {
   readonly to: Address;
   readonly seq: number;
   readonly wantsNack: boolean;
 }
 
-/** First versions of memberlist's protocol that know it. */
+/** First memberlist protocol versions with these features. */
 const TCP_PING_VERSION = 3;
 const NACK_VERSION = 4;
-/** Pings for others at one time; further requests are not answered. Count. */
+/** Limit on concurrent relayed pings. Further requests are ignored. */
 const RELAYS_MAX = 1024;
 const NO_PAYLOAD = new Uint8Array();
 
@@ -36,7 +36,7 @@ const versionOf = ({ versions }: Member): number => versions[1] ?? 0;
 
 export function probeNext(state: State, nowMs: number): void {
   const { settings, members, score, agenda } = state;
-  // Where everybody is to be asked once in a round, the round is kept.
+  // Poor local health slows probing, unless the round time is fixed.
   const patience = settings.probeRoundMs === null ? score + 1 : 1;
   agenda.add(nowMs + probeEveryMs(settings, members.liveCount) * patience, { kind: 'probe' });
   const member = members.nextLive(settings.probeRoundMs !== null);
@@ -48,13 +48,13 @@ export function probeNext(state: State, nowMs: number): void {
   const end = agenda.add(deadlineMs, { kind: 'probe-end', seq });
   state.probes.set(seq, { member, incarnation, end, deadlineMs, nacksExpected: 0, nacks: 0 });
   const ping: Message = { kind: 'ping', seq, node };
-  // Whoever is suspected hears it from us, and can object.
+  // Send a suspect the suspicion, so that it can refute.
   const suspicion: Message[] =
     member.condition === 'suspect' ? [{ kind: 'suspect', node, incarnation, from: state.name }] : [];
   state.send(member, withNews(state, ping, ...suspicion));
 }
 
-/** No answer yet: others try, and we try another way. */
+/** No ack yet: starts indirect pings and a TCP ping. */
 export function askHelpers(state: State, seq: number, nowMs: number): void {
   const probe = state.probes.get(seq);
   if (probe === undefined) return;
@@ -90,7 +90,7 @@ function answered(state: State, seq: number, nowMs: number): void {
   state.doubt(-1);
 }
 
-/** All ways were tried. Helpers that heard nothing either say that our own hearing is good. */
+/** Ends a failed probe. Nacks from helpers show that our reception works; missing ones worsen local health. */
 export function failed(state: State, seq: number, nowMs: number, isRefused = false): void {
   const probe = state.probes.get(seq);
   if (probe === undefined) return;
@@ -140,7 +140,7 @@ export function relayEnds(state: State, seq: number): void {
   if (relay?.wantsNack === true) reply(state, relay.to, { kind: 'nack', seq: relay.seq });
 }
 
-/** To an address that may be nobody's we know. */
+/** Sends to an address that need not belong to a known member. */
 function reply(state: State, address: Address, message: Message): void {
   state.send({ address, versions: [] }, withNews(state, message));
 }

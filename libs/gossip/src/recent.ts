@@ -1,8 +1,8 @@
 /** Which events were seen already. Remembers a window of Lamport times; what is older counts as seen. */
 
-/** Lamport times. */
+/** Width of the window, in Lamport time. */
 const WINDOW = 512;
-/** Remembered at one time. Count. */
+/** Limit on remembered events. */
 const COUNT_MAX = 2048;
 
 export class Recent<T extends { readonly time: number }> {
@@ -14,12 +14,12 @@ export class Recent<T extends { readonly time: number }> {
     this.fromTime = Math.max(this.fromTime, time);
   }
 
-  /** Remembers it. `key` tells it from others of the same time, `clock` is the time by now. */
+  /** Also records the event. `key` distinguishes events of one time; `clock` is the current Lamport time. */
   isNew(event: T, key: string, clock: number): boolean {
     const whole = `${event.time} ${key}`;
     if (event.time < this.fromTime || event.time + WINDOW <= clock || this.byKey.has(whole)) return false;
     this.byKey.set(whole, event);
-    // Oldest first, nearly: what is forgotten must not count as new again.
+    // Evict roughly oldest first, and advance the start so that evicted events never count as new.
     for (const [old, { time }] of this.byKey) {
       if (time + WINDOW > clock && this.byKey.size <= COUNT_MAX) break;
       this.byKey.delete(old);
@@ -28,7 +28,7 @@ export class Recent<T extends { readonly time: number }> {
     return true;
   }
 
-  /** Those of the window. */
+  /** The remembered events. */
   all(): T[] {
     return [...this.byKey.values()];
   }

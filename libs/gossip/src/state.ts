@@ -1,4 +1,4 @@
-/** What one member keeps in mind. Only the functions around it change it. */
+/** The state of one gossip member. Only this library's functions change it. */
 import { Agenda, type Entry } from './agenda.js';
 import type { Effect, Report } from './effect.js';
 import { Members } from './members.js';
@@ -14,11 +14,11 @@ export type Due =
   | { readonly kind: 'suspicion'; readonly node: string }
   | { readonly kind: 'farewell'; readonly step: number };
 
-/** Worst opinion of ourselves. */
+/** Worst local health score. */
 const SCORE_MAX = 7;
-/** Pieces of news that wait to be told. Count. */
+/** Limit on queued membership news. */
 const NEWS_MAX = 4096;
-/** Events and queries that wait to be told. Count. */
+/** Limit on queued events and queries. */
 const EVENTS_MAX = 1024;
 /** First version of memberlist's protocol with checksums. */
 const CHECKSUM_VERSION = 5;
@@ -26,21 +26,21 @@ const CHECKSUM_VERSION = 5;
 export class State {
   readonly members: Members;
   readonly agenda = new Agenda<Due>();
-  /** Of members. */
+  /** Membership news. */
   readonly news: NewsQueue;
-  /** Of users; goes where news of members leaves room. */
+  /** Events and queries. They use the space that membership news leaves. */
   readonly userNews: NewsQueue;
   readonly probes = new Map<number, Probe>();
   readonly relays = new Map<number, Relay>();
   incarnation: number;
   meta: Uint8Array;
   is: 'here' | 'leaving' | 'gone' = 'here';
-  /** How much we doubt our own hearing; 0 is not at all (Lifeguard's local health). */
+  /** Lifeguard's local health score; 0 is healthy. */
   score = 0;
-  /** When the network last brought us anything. */
+  /** When we last received anything. */
   heardAtMs = Number.NEGATIVE_INFINITY;
   seeds: readonly Address[] = [];
-  /** While alone: until the next attempt to join. */
+  /** Current back-off between join attempts while alone. */
   joinRetryMs = 0;
   reconnection: Entry<Due> | null = null;
   /** When we last began a regular exchange, and whether somebody came or went since. */
@@ -71,7 +71,7 @@ export class State {
     return this.settings.name;
   }
 
-  /** Live members with ourselves. Count. */
+  /** Number of live members, including this one. */
   get clusterSize(): number {
     return this.members.liveCount + 1;
   }
@@ -95,7 +95,7 @@ export class State {
     this.effects.push({ kind: 'send', to: to.address, messages, isChecked });
   }
 
-  /** What there is to tell, as far as it fits. */
+  /** Takes the queued news that fits into `bytesMax`. */
   takeNews(bytesMax: number, timesMax: number): News[] {
     const news = this.news.take(bytesMax, timesMax);
     const bytesLeft = bytesMax - news.reduce((bytes, one) => bytes + this.settings.sizeOf(one) + 2, 0);

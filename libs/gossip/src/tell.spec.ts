@@ -1,4 +1,4 @@
-/** How news travels: how often it is told, how much fits, and what becomes of more. */
+/** Dissemination: retransmission counts, packet limits and overflow. */
 import fc from 'fast-check';
 import {
   addressOf,

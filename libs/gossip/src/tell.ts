@@ -1,14 +1,14 @@
-/** Rounds of gossip: news goes to a few members at random, at once when it is the first for a while. */
+/** Gossip rounds: news goes to a few random members. After a quiet period, the first round starts at once. */
 import { isLive } from './members.js';
 import type { Message, News } from './message.js';
 import { retransmits } from './options.js';
 import type { State } from './state.js';
 
-/** What comes within this time travels together. */
+/** News that arrives within this time is batched. */
 const TOGETHER_MS = 5;
-/** The dead are told for so long: one that is not dead learns of it, and objects. */
+/** Dead members still get gossip for this long, so that one wrongly declared dead can refute. */
 const TELL_DEAD_MS = 30_000;
-/** Of a ping or an answer, without the news that travels with it. Bytes. */
+/** Space reserved for a ping or ack, without piggybacked news. */
 const PROBE_BYTES = 200;
 
 /** News replaces older news of the same node and `topic`. */
@@ -16,7 +16,7 @@ export function spread(state: State, news: News, nowMs: number, topic: 'node' | 
   if (news.kind === 'event' || news.kind === 'query') {
     state.userNews.add(String(state.nextSeq()), news);
   } else {
-    // An intent and what came of it are told side by side.
+    // Intents have their own key, so the resulting state change does not replace them.
     state.news.add(`${news.kind === 'joins' || news.kind === 'leaves' ? 'intent' : topic} ${news.node}`, news);
   }
   if (state.isGossipDue) return;
@@ -44,7 +44,7 @@ export function gossipRound(state: State, nowMs: number): void {
   state.agenda.add(nowMs + settings.gossipIntervalMs, { kind: 'gossip' });
 }
 
-/** A message that is sent anyway, with news in the room that it leaves. */
+/** Piggybacks news on messages that are sent anyway. */
 export function withNews(state: State, ...messages: Message[]): Message[] {
   const { settings, clusterSize } = state;
   return [...messages, ...state.takeNews(settings.packetBytesMax - PROBE_BYTES, retransmits(settings, clusterSize))];

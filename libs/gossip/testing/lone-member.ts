@@ -1,4 +1,4 @@
-/** One member whose world is the test: what it is told, and what it does about it. */
+/** A single member driven by a test, which supplies its inputs and inspects its effects. */
 import {
   type Address,
   type Effect,
@@ -103,7 +103,7 @@ export class LoneMember {
     this.nowMs = untilMs;
   }
 
-  /** Forgets what it did so far. */
+  /** Clears the recorded effects. */
   hush(): this {
     this.effects.length = 0;
     return this;
@@ -134,7 +134,7 @@ export class LoneMember {
   }
 }
 
-/** Answers every ping, but for those that `isSilent` names. */
+/** Answers every ping, except those to the `silent` members. */
 export const answering =
   (member: LoneMember, ...silent: string[]) =>
   ({ messages }: Sent): void => {
