@@ -18,7 +18,7 @@ test('a service joins with the boot of its agent, and leaves', async () => {
       service: 'billing',
       httpUrl: options.httpUrl,
     });
-    // It gossips once it has read the answer; only then has it somebody to tell.
+    // It knows a member to notify only after it has read the join reply.
     await until('its first packet', () => other.traffic.packetsIn > 2);
     await gossip.leave();
     await until('it to leave', () => other.member('billing-1')?.condition === 'left');

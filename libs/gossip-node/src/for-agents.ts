@@ -5,7 +5,7 @@ import { GOSSIP_PORT, readAddress } from './member/seeds.js';
 import { KeyRing } from './wire/key-ring.js';
 
 export interface AgentGossipOptions {
-  /** These four as the agent has them. */
+  /** These four must match the agent's options. */
   readonly service: string;
   readonly httpUrl: string;
   readonly zone?: string | undefined;
@@ -24,7 +24,7 @@ export interface AgentGossipOptions {
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
-/** Starts to gossip; call it after `agent.start()`. Throws for options that make no sense, and never later. */
+/** Starts to gossip; call it after `agent.start()`. Throws for options that are invalid, and never later. */
 export function startGossip(
   agent: { readonly nodeId: string; readonly incarnation: number; readonly isDraining: boolean },
   options: AgentGossipOptions,
@@ -53,7 +53,7 @@ export function startGossip(
   return { leave: () => gossip.leave() };
 }
 
-/** For programs that no compiler checks, and for values read from the environment. */
+/** Runtime checks, for plain JavaScript callers and values from the environment. */
 function requireOptions({ service, httpUrl = '', key, join }: Partial<AgentGossipOptions> = {}): void {
   if (typeof service !== 'string') refuse("needs the agent's service, such as 'billing'");
   if (!/^https?:/.test(httpUrl) || !URL.canParse(httpUrl))

@@ -124,7 +124,7 @@ describe('is counted, told with a reason, and changes nothing:', () => {
     const node = await start('a', null, { ...options, onTrouble: (...words) => told.push(words.join(' ')) });
     const socket = createSocket('udp4');
     try {
-      // More than one, and one line in the log.
+      // Several packets must give only one log line.
       for (let times = 0; times < 3; times += 1) socket.send(await sent(), node.address.port, '127.0.0.1');
       await until('three packets', () => node.troubleCounts[trouble] === 3);
     } finally {

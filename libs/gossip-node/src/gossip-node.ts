@@ -1,4 +1,4 @@
-/** A member on real sockets: decodes what comes in, gives it to the core, and does what the core says. */
+/** A member on real sockets: decodes input, passes it to the core, and performs the core's effects. */
 import type { Socket as UdpSocket } from 'node:dgram';
 import type { Server as HttpServer } from 'node:http';
 import { isIPv4, isIPv6 } from 'node:net';
@@ -27,7 +27,7 @@ type CoreSettings = Omit<GossipOptions, 'name' | 'address' | 'meta' | 'incarnati
 
 export interface GossipNodeOptions extends CoreSettings {
   readonly name: string;
-  /** To listen on. */
+  /** Address to listen on. */
   readonly host: string;
   /** For UDP and TCP; 0 is any. */
   readonly port: number;
@@ -36,7 +36,7 @@ export interface GossipNodeOptions extends CoreSettings {
   /** Port at which others reach us; null: the one that we listen on. */
   readonly advertisePort?: number | null;
   readonly tags?: Tags;
-  /** Base64, the first one seals; none: nothing is encrypted. */
+  /** Base64 keys; the first encrypts. Without keys, nothing is encrypted. */
   readonly keys?: readonly string[];
   readonly label?: string;
   /** Answers HTTP on the same port. It need not listen itself. */
@@ -82,7 +82,7 @@ export class GossipNode {
         ...options,
         address: this.address,
         meta: encodeTags(options.tags ?? {}),
-        // Higher than that of any process before us, unless it objected more than once a second.
+        // Higher than that of any earlier process, unless it raised its own more than once a second.
         incarnation: Math.floor(Date.now() / 1000),
         random: Math.random,
         sizeOf: (news) => bytesOf(news).length,
@@ -95,7 +95,7 @@ export class GossipNode {
   static async start(options: GossipNodeOptions): Promise<GossipNode> {
     const { keys = [], label = '', http = null, onTrouble = () => {} } = options;
     const secrecy = { keys: keys.length === 0 ? null : new KeyRing(keys), label: checkLabel(label) };
-    // What makes no sense is refused before a port is open.
+    // Validate the options before opening a port.
     encodeTags(options.tags ?? {});
     advertised(options);
     const troubles = new Troubles(onTrouble);
@@ -112,7 +112,7 @@ export class GossipNode {
     return node;
   }
 
-  /** Everybody who is known, ourselves first. */
+  /** All known members, this one first. */
   members(): NodeMember[] {
     return this.core.members(performance.now()).map(withTags);
   }
@@ -122,12 +122,12 @@ export class GossipNode {
     return member === null ? null : withTags(member);
   }
 
-  /** How often each kind of trouble was had. Counts. */
+  /** Number of occurrences of each kind of trouble. */
   get troubleCounts(): Readonly<Record<Trouble, number>> {
     return this.troubles.counts;
   }
 
-  /** What we doubt of our own hearing: 0 is nothing, 7 the most. */
+  /** Lifeguard's local health score: 0 is healthy, 7 is worst. */
   get score(): number {
     return this.core.score;
   }
@@ -141,12 +141,12 @@ export class GossipNode {
     this.step({ kind: 'describe', meta: encodeTags(tags) });
   }
 
-  /** To all members, once each. */
+  /** Broadcasts an event. Each member reports it once. */
   publish(name: string, payload: Uint8Array, isCoalesced = false): void {
     this.step({ kind: 'publish', name, payload, isCoalesced });
   }
 
-  /** Changes the keys while we run: the first one seals, all of them open. */
+  /** Replaces the keys at run time. The first encrypts; all decrypt. */
   useKeys(keys: readonly string[]): void {
     if (this.secrecy.keys === null)
       throw new RangeError('this member began without encryption, and cannot change to it');
@@ -162,7 +162,7 @@ export class GossipNode {
     });
   }
 
-  /** Ends without a word. */
+  /** Closes without notifying other members. */
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;
@@ -188,7 +188,7 @@ export class GossipNode {
         this.broken(`${address}:${port}`, error);
       }
     });
-    // What cannot be sent is lost, as on any network.
+    // A send error counts as packet loss.
     this.udp.on('error', () => {});
     this.sockets.tcp.on('error', (error) => this.troubles.had('busy', 'this member', error.message));
     this.step({ kind: 'alarm' });
@@ -226,7 +226,7 @@ export class GossipNode {
 
   private arm(atMs: number): void {
     clearTimeout(this.timer);
-    // What has arrived is read before the alarm is told: an answer may be among it.
+    // Read pending packets before the alarm, since one may be an awaited ack.
     this.timer = setTimeout(
       () => setImmediate(() => this.step({ kind: 'alarm' })),
       Math.max(0, atMs - performance.now()),
@@ -234,7 +234,7 @@ export class GossipNode {
   }
 
   private send({ to, messages, isChecked }: Extract<Effect, { kind: 'send' }>): void {
-    // Node throws for this port, which others can name.
+    // Another member can announce port 0, for which Node throws.
     if (to.port === 0) return this.troubles.had('broken', to.host, 'it names port 0');
     const packet = encodePacket(messages, isChecked, this.secrecy);
     this.traffic.packetsOut += 1;
@@ -267,7 +267,7 @@ export class GossipNode {
     }
   }
 
-  /** What somebody said on a stream, and what to say in return. */
+  /** Handles a TCP message and returns the reply, if any. */
   private answer(message: StreamMessage): Buffer | null {
     if (message.kind === 'knowledge') {
       const knowledge = this.core.knowledge(message.knowledge.isJoin, performance.now());
@@ -283,7 +283,7 @@ export class GossipNode {
 
 const withTags = ({ meta, ...member }: MemberView): NodeMember => ({ ...member, tags: decodeTags(meta) });
 
-/** An error that stands for several, of both addresses of a name, says nothing itself. */
+/** An `AggregateError`, as for a name with two addresses, has no message of its own. */
 function reasonOf(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(reasonOf).join('; ');
   return error instanceof Error ? error.message : String(error);

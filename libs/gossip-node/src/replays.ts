@@ -1,6 +1,6 @@
 /**
- * Recognises encrypted packets that came before. Older ones are let through: their incarnations and sequence numbers are
- * out of date, so the protocol ignores them.
+ * Detects replays of recent encrypted packets. Older replays pass, but their incarnations and sequence numbers are out
+ * of date, so the protocol ignores them.
  */
 
 /** Packets that are remembered. Count. */
@@ -11,7 +11,7 @@ const TAG_BYTES = 16;
 export class Replays {
   private readonly tags = new Set<string>();
 
-  /** For a packet that a key has opened. Remembers it. */
+  /** Call only for a packet that was decrypted successfully. Also records it. */
   isRepeated(packet: Buffer): boolean {
     const tag = packet.toString('latin1', packet.length - TAG_BYTES);
     if (this.tags.has(tag)) return true;

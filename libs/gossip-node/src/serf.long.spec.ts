@@ -14,7 +14,7 @@ async function countsAt(one: Agent | GossipNode): Promise<{ alive: number; faile
   return { alive: count('alive'), failed: count('failed', 'dead') };
 }
 
-/** Each of them takes as many for alive as they are, and the rest of the 16 for failed. */
+/** Waits until each member of the side sees that many alive, and the rest of the 16 as failed. */
 async function areAmongThemselves(side: readonly (Agent | GossipNode)[]): Promise<void> {
   for (const one of side)
     await until(

@@ -86,7 +86,7 @@ withSerf('with agents of serf', () => {
     const agent = await Agent.start('serf-1', `-keyring-file=${keyring}`);
     const ours = await startOurs('ours', agent, { keys: [KEY] });
     await agent.sees('ours', 'alive');
-    // It also waits for word from ours, which leaves its keys to whoever runs it: that it fails says nothing.
+    // The command fails, because our member does not answer serf's key queries. Ignore that.
     const change = (order: string): Promise<unknown> => agent.do('keys', order).catch(() => null);
     const keysOf = (): string => readFileSync(keyring, 'utf8');
     await change(`-install=${NEXT_KEY}`);

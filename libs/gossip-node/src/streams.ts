@@ -1,4 +1,4 @@
-/** One question and one answer over TCP, from both ends. */
+/** Client and server for one request and one reply over TCP. */
 import type { Server as HttpServer } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import type { Address } from '@muster/gossip';
@@ -6,16 +6,16 @@ import { STREAM_BYTES_MAX, type Secrecy } from './wire/envelope.js';
 import { WireError } from './wire/msgpack.js';
 import { StreamReader, type StreamMessage } from './wire/stream.js';
 
-/** For all that one stream has to say. Milliseconds. */
+/** Time limit for a whole stream. Milliseconds. */
 export const STREAM_MS_MAX = 10_000;
-/** Served at one time. Count. */
+/** Limit on concurrent incoming streams. */
 const STREAMS_MAX = 128;
-/** Held of all streams together. */
+/** Limit on the bytes buffered by all incoming streams. */
 const HELD_BYTES_MAX = 4 * STREAM_BYTES_MAX;
 
 /**
- * Sends `question`, and resolves with what comes back. Rejects when nobody answers in time, or with something else. The
- * address may be a name, which is looked up each time.
+ * Sends `question` and resolves with the reply. Rejects on timeout, connection failure or an invalid reply. The address
+ * may be a name, which is resolved each time.
  */
 export function ask(to: Address, question: Buffer, secrecy: Secrecy, timeLimitMs: number): Promise<StreamMessage> {
   return new Promise((resolve, reject) => {
@@ -46,9 +46,9 @@ export function ask(to: Address, question: Buffer, secrecy: Secrecy, timeLimitMs
 
 export interface StreamHost {
   readonly secrecy: Secrecy;
-  /** Takes over connections that begin with a letter, which nothing of ours does. */
+  /** Takes over connections that begin with a capital letter, which no gossip message does. */
   readonly http: HttpServer | null;
-  /** What to answer; null: nothing. */
+  /** Returns the reply, or null for none. */
   readonly answer: (message: StreamMessage) => Buffer | null;
   readonly onBroken: (from: string, error: Error) => void;
   readonly onBusy: (from: string) => void;
@@ -72,7 +72,7 @@ export class StreamServer {
     socket.once('close', () => this.sockets.delete(socket));
     const timer = setTimeout(() => socket.destroy(), STREAM_MS_MAX);
     socket.once('close', () => clearTimeout(timer));
-    // Whoever has said all it had to say still gets its answer.
+    // A client that half-closes after its request still gets the reply.
     const finish = (): unknown => socket.end();
     socket.once('end', finish);
     socket.once('data', (first) => {

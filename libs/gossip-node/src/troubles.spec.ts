@@ -1,4 +1,4 @@
-/** Members that have the key and are wrong, and networks that are: each is counted, logged, and harms nobody. */
+/** Faulty networks, and faulty members that have the key: each problem is counted, logged and harmless. */
 import { connect } from 'node:net';
 import type { Message } from '@muster/gossip';
 import { until } from '@muster/testing';

@@ -1,4 +1,4 @@
-/** What goes wrong on the network is counted always, and told once a minute for each kind. */
+/** Counts every network problem, and reports each kind at most once a minute. */
 import { LogThrottle } from '@muster/base';
 import type { Report } from '@muster/gossip';
 import { spellAddress } from './wire/ip.js';
@@ -46,7 +46,7 @@ export class Troubles {
 
   had(trouble: Trouble, from: string, reason: string): void {
     this.counts[trouble] += 1;
-    // Whom we want to reach are few; who sends us something can be anybody.
+    // Throttle our few targets by address. Senders are unbounded, so throttle the rest by kind.
     const about = trouble === 'unreachable' ? from : trouble;
     if (this.throttle.admit(about, performance.now()) !== null) this.tell(trouble, from, reason);
   }

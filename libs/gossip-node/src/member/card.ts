@@ -1,4 +1,4 @@
-/** What a member of a Muster cluster says about itself, and how that is written into serf's tags. Pure. */
+/** A Muster member's description of itself, and its encoding as serf tags. Pure. */
 import type { Resources } from '@muster/contracts';
 import { fitInMeta, type Tags } from '../wire/tags.js';
 

@@ -1,10 +1,10 @@
-/** What a member's gossip shows to Prometheus. */
+/** Prometheus metrics of gossip. */
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 import type { GossipNode } from '../gossip-node.js';
 
 const CONDITIONS = ['alive', 'suspect', 'dead', 'leaving', 'left'] as const;
 
-/** `node` is null until the port is open. Returns what takes a propagation time in milliseconds. */
+/** `node` is null until the port is open. Returns a function that records a propagation time in milliseconds. */
 export function gossipMetrics(registry: Registry, node: () => GossipNode | null): (ms: number) => void {
   const registers = [registry];
   const count = (name: string, help: string, label: string, read: (of: GossipNode) => Record<string, number>) =>

@@ -1,8 +1,8 @@
 /**
- * Gossip beside the agent of a member: tells the member's card, finds the others, and keeps what they tell.
+ * Gossip beside a member's agent: announces the member's card, finds other members and keeps their cards.
  *
- * It shares nothing with heartbeats and direct lanes, and no fault of it reaches the service: a port that is taken or a
- * name that leads nowhere is logged and tried again.
+ * It is independent of heartbeats and direct lanes, and its failures never reach the service: a busy port or an
+ * unresolvable name is logged and retried.
  */
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
@@ -30,10 +30,10 @@ export interface MemberGossipOptions {
   readonly join: () => Promise<readonly Address[]>;
   readonly joinDir?: string | undefined;
   readonly fanout?: number;
-  /** Of a UDP payload. */
+  /** Size limit of a UDP payload. */
   readonly packetBytesMax?: number;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
-  /** The card of another member changed, and took so long to arrive. */
+  /** Called with the time that another member's changed card took to arrive. */
   readonly onPropagated?: (ms: number) => void;
 }
 
@@ -50,9 +50,9 @@ const TICK_MS = 1000;
 const SEARCH_TICKS_MAX = 16;
 /** Addresses tried in one search. Count. */
 const JOIN_COUNT = 3;
-/** One member writes its card anew after so many ticks, so that propagation is measured in a quiet cluster too. */
+/** One member restamps its card at this interval, so that propagation is measured in a quiet cluster too. */
 const RESTAMP_TICKS = 20;
-/** Encryption, and the head of a packet with several messages. */
+/** Overhead of encryption and of a compound packet's header. */
 const ENVELOPE_BYTES = 31;
 /** A service that shuts down waits for three of these. */
 const FAREWELL_STEP_MS = 20;
@@ -79,7 +79,7 @@ export class MemberGossip {
     this.folder = joinDir === undefined ? null : new AddressFolder(joinDir, nodeId);
   }
 
-  /** Waits for nobody. */
+  /** Returns at once; joining continues in the background. */
   start(): void {
     this.timer ??= setInterval(() => this.tick(), TICK_MS).unref();
     this.tick();
@@ -93,7 +93,7 @@ export class MemberGossip {
     await this.folder?.leave().catch((error: unknown) => this.fault('cannot remove its address', error));
   }
 
-  /** Falls silent without a word, as a crash would. */
+  /** Stops without notifying others, like a crash. */
   stop(): void {
     this.isEnded = true;
     clearInterval(this.timer);

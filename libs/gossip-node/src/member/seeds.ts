@@ -1,4 +1,4 @@
-/** Where other members may be: behind names, or in a folder in which members of one machine leave their addresses. */
+/** Finds seeds: by host name, or in a folder where the members of one machine write their addresses. */
 import { lookup } from 'node:dns/promises';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
@@ -9,7 +9,7 @@ import { plainIp, spellAddress } from '../wire/ip.js';
 export const GOSSIP_PORT = 7946;
 const ENDING = '.address';
 
-/** Of `host`, `host:port` or `[v6]:port`; null for anything else. */
+/** Parses `host`, `host:port` or `[v6]:port`; null for anything else. */
 export function readAddress(text: string): Address | null {
   const url = `gossip://${text.trim()}`;
   if (!URL.canParse(url)) return null;

@@ -1,4 +1,4 @@
-/** What a peer answers over HTTP. */
+/** The HTTP endpoints of a peer. */
 import { createServer, type Server } from 'node:http';
 import type { PeerStatus } from './status.js';
 

@@ -1,4 +1,4 @@
-/** A peer: a member that watches all others, needs nothing else, and tells over HTTP what it sees. */
+/** A peer: a standalone member that watches all others and reports its view over HTTP. */
 import type { Address } from '@muster/gossip';
 import { GossipNode, type NodeMember } from '../gossip-node.js';
 import { type Trouble, TROUBLES } from '../troubles.js';
@@ -29,10 +29,10 @@ export interface Peer {
   leave(): Promise<void>;
 }
 
-/** One of the lost is looked for as often. Milliseconds. */
+/** Time between attempts to reach a lost peer. Milliseconds. */
 const RECONNECT_MS = 2000;
 
-/** Rejects when the port is taken, or an option makes no sense (`RangeError`). */
+/** Rejects when the port is taken, or an option is invalid (`RangeError`). */
 export async function startPeer(options: PeerOptions, say: Say): Promise<Peer> {
   const { seeds, checkMs, downMs, tags, ...others } = options;
   const startedMs = performance.now();

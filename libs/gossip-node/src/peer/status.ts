@@ -1,4 +1,4 @@
-/** What a peer answers over HTTP, and what it says when something happens. Pure. */
+/** A peer's HTTP status and log messages. Pure. */
 import type { Report } from '@muster/gossip';
 import type { NodeMember } from '../gossip-node.js';
 import { spellAddress } from '../wire/ip.js';
@@ -9,10 +9,10 @@ export interface PeerRow {
   readonly nodeId: string;
   readonly status: PeerWord;
   readonly address: string;
-  /** Null for members that are no peers of ours, such as agents of serf. */
+  /** Null for members that are not Muster peers, such as serf agents. */
   readonly url: string | null;
   readonly pid: number | null;
-  /** When it last answered the one who tells this. */
+  /** When it last answered the reporting peer. */
   readonly lastHeartbeatTime: string;
   readonly tags: Readonly<Record<string, string>>;
 }
@@ -24,11 +24,11 @@ export interface PeerStatus {
   readonly uptimeMs: number;
   readonly upCount: number;
   readonly downCount: number;
-  /** The one who answers first. */
+  /** The reporting peer comes first. */
   readonly peers: readonly PeerRow[];
 }
 
-/** Tells peers from other members; its value is the process id. */
+/** The tag that marks a member as a peer. Its value is the process id. */
 export const PID_TAG = 'pid';
 
 const WORDS: Readonly<Record<NodeMember['condition'], PeerWord>> = {
@@ -77,7 +77,7 @@ function rowOf({ name, condition, address, tags, heardMs }: NodeMember, now: Clo
   };
 }
 
-/** Null for what nobody needs to know. */
+/** The log message for a report; null if it needs none. */
 export function sentenceOf(report: Report, addressOf: (name: string) => string): string | null {
   switch (report.kind) {
     case 'member':
@@ -90,7 +90,7 @@ export function sentenceOf(report: Report, addressOf: (name: string) => string):
     case 'objected':
     case 'incompatible':
     case 'implausible':
-      // Told as troubles.
+      // Reported as troubles.
       return null;
   }
 }

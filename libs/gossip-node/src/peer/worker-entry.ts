@@ -1,13 +1,13 @@
 /**
- * A peer in a thread of the program that starts it, such as the command line. Its options are the worker's data. It says
- * what happens, leaves when it is told anything, and ends then.
+ * Runs a peer in a worker thread, for example of the command line. `workerData` holds its options. It posts events to
+ * the parent, and leaves and exits on any message.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { startPeer, type PeerOptions } from './peer.js';
 
 export type PeerWord =
   | { readonly kind: 'ready'; readonly url: string }
-  /** `isUsage`: an option makes no sense; else the port is taken, or cannot be used. */
+  /** `isUsage`: an option is invalid; else the port is taken, or cannot be used. */
   | { readonly kind: 'failed'; readonly isUsage: boolean; readonly reason: string }
   | { readonly kind: 'said'; readonly what: string; readonly sentence: string };
 

@@ -31,9 +31,9 @@ export interface Witnessed {
 
 /** One way on a local network. Milliseconds. */
 const [DELAY_MS_MIN, DELAY_MS_MAX] = [0.2, 2];
-/** TCP sends what was lost again after this. Milliseconds. */
+/** TCP retransmission delay. Milliseconds. */
 const RESEND_MS = 200;
-/** Of the headers of IP and UDP, or TCP. */
+/** Size of the IP and UDP headers; also used for TCP. */
 const HEADER_BYTES = 28;
 const PORT = 7946;
 
@@ -74,7 +74,7 @@ export class GossipWorld {
     this.clock.runUntil(this.clock.nowMs + ms);
   }
 
-  /** Runs until it holds. Milliseconds that took; `Infinity` when it does not hold within the limit. */
+  /** Runs until the condition holds. Returns the milliseconds taken, or `Infinity` past the limit. */
   runUntil(holds: () => boolean, limitMs: number, stepMs = 10): number {
     const startMs = this.clock.nowMs;
     while (!holds()) {
@@ -84,13 +84,13 @@ export class GossipWorld {
     return this.clock.nowMs - startMs;
   }
 
-  /** Nothing passes between these and all others; without names, everything passes again. */
+  /** Partitions these members from the rest. Without names, heals the partition. */
   cut(names: readonly string[] = []): void {
     this.islands.clear();
     for (const name of names) this.islands.set(this.get(name).address.host, 'cut off');
   }
 
-  /** Everybody who runs sees exactly these as alive. */
+  /** Whether each of these members sees exactly this set as alive. */
   agree(names: readonly string[]): boolean {
     const wanted = names.toSorted().join();
     return names.every((name) => this.get(name).sees('alive').join() === wanted);
@@ -147,7 +147,7 @@ export class SimulatedMember {
     );
   }
 
-  /** Names of the members that it sees so, with its own. */
+  /** Names of the members that it sees in this condition, including itself. */
   sees(condition: MemberView['condition']): string[] {
     const all = this.core.members(this.world.clock.nowMs);
     return all.flatMap((member) => (member.condition === condition ? [member.name] : [])).toSorted();

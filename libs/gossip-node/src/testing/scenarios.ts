@@ -10,7 +10,7 @@ export interface Scale {
   readonly settings?: Partial<GossipOptions>;
 }
 
-/** Complete member lists take memory by the square. In larger clusters each member knows a random sample. */
+/** Complete member lists take quadratic memory, so in larger clusters each member knows a random sample. */
 const COMPLETE_UP_TO = 2000;
 const SAMPLE = 200;
 /** By then nobody passes a change on any more. */
@@ -52,7 +52,7 @@ function established({ members, seed, settings = {} }: Scale): GossipWorld {
 }
 
 export interface Propagation {
-  /** Of each change, until the last member had it; infinite when one never did. */
+  /** For each change, the time until the last member had it; infinite if one never did. */
   readonly timesMs: readonly number[];
   /** Mean of what a member sends in the half second after a change. */
   readonly burstBytesPerSecond: number;

@@ -1,4 +1,4 @@
-/** Packets of real agents, spoilt at random, for a member that must bear them. */
+/** Fuzzes a member with randomly corrupted packets of real serf agents. */
 import { readFileSync } from 'node:fs';
 import { Gossip, type GossipOptions } from '@muster/gossip';
 import { decodePacket, type Secrecy } from '../wire/envelope.js';
@@ -14,7 +14,7 @@ export interface Borne {
   /** Messages that were read, and packets that were refused with a reason. Counts. */
   readonly read: number;
   readonly refused: number;
-  /** Streams of which more was to come. Count. */
+  /** Number of incomplete streams. */
   readonly waiting: number;
   readonly members: number;
 }
@@ -26,7 +26,7 @@ const golden = JSON.parse(readFileSync(new URL('../../testdata/serf-0.8.2.json',
 const PACKETS_OF_SERF = Object.values(golden.packets).map((packet) => withoutChecksum(Buffer.from(packet, 'hex')));
 const EXCHANGE = Buffer.from(golden.exchange, 'hex');
 
-/** Or hardly any change would get past it. */
+/** With a checksum, nearly every corrupted packet would be rejected early. */
 function withoutChecksum(packet: Buffer): Buffer {
   return packet[0] === 12 ? packet.subarray(5) : packet;
 }
@@ -46,7 +46,7 @@ function spoilt(bytes: Buffer, draw: (below: number) => number): Buffer {
   return packet;
 }
 
-/** Throws what a member must not throw. */
+/** Feeds corrupted packets to a member. Any exception from it is a bug. */
 export function bearSpoilt(packets: number, seed: number): Borne {
   const random = seeded(seed);
   const draw = (below: number): number => Math.floor(random() * below);

@@ -1,4 +1,4 @@
-/** Time that passes only from happening to happening. Milliseconds. */
+/** Virtual time that jumps from one scheduled task to the next. Milliseconds. */
 import { Agenda } from '@muster/gossip';
 
 export class VirtualTime {
@@ -13,7 +13,7 @@ export class VirtualTime {
     this.agenda.add(this.nowMs + delayMs, happen);
   }
 
-  /** Lets everything happen that is due up to then. */
+  /** Runs all tasks due by `untilMs`. */
   runUntil(untilMs: number): void {
     for (let atMs = this.agenda.nextMs(); atMs !== null && atMs <= untilMs; atMs = this.agenda.nextMs()) {
       this.nowMs = atMs;

@@ -1,6 +1,6 @@
 /**
- * What is around messages. Packets, from the outside in: label, encryption, checksum, compression, several in one.
- * Streams: label, encryption with its length, compression.
+ * Message framing. Packets, from the outside in: label, encryption, checksum, compression, compound message. Streams:
+ * label, encryption with its length, compression.
  */
 import type { Message } from '@muster/gossip';
 import { crc32 } from './crc32.js';
@@ -11,20 +11,20 @@ import { decodeMessage, encodeMessage, TYPE } from './messages.js';
 import { ForeignError, Packer, WireError } from './msgpack.js';
 
 export interface Secrecy {
-  /** Null: nothing is encrypted, and what is cannot be read. */
+  /** Null: nothing is encrypted, and encrypted input is unreadable. */
   readonly keys: KeyRing | null;
   /** Keeps clusters apart that share a network; empty is none. */
   readonly label: string;
 }
 
-/** Of UDP, as far as it can get. */
+/** Upper bound of a UDP packet. */
 const PACKET_BYTES_MAX = 65_536;
-/** Of a message on a stream, plain. */
+/** Size limit of a stream message, also after decompression. */
 export const STREAM_BYTES_MAX = 20 * 1024 * 1024;
 const LABEL_BYTES_MAX = 255;
 const MESSAGES_MAX = 255;
 
-/** Encoded once, although it is told many times. */
+/** Caches encodings, because a message is sent many times. */
 const encoded = new WeakMap<Message, Buffer>();
 export function bytesOf(message: Message): Buffer {
   let bytes = encoded.get(message);
@@ -66,7 +66,7 @@ export function checkLabel(label: string): string {
 
 export interface Opened {
   readonly messages: readonly Message[];
-  /** Of the first message that makes no sense; the others count. */
+  /** The error of the first invalid message. Valid ones are still returned. */
   readonly problem: WireError | null;
 }
 
@@ -94,7 +94,7 @@ export function decodePacket(packet: Buffer, secrecy: Secrecy): Opened {
   return { messages, problem };
 }
 
-/** What comes after the label, which has to be ours. */
+/** Strips the label. Throws if it is not ours. */
 export function withoutLabel(bytes: Buffer, label: string): Buffer {
   const isLabelled = bytes[0] === TYPE.label;
   const end = isLabelled ? 2 + (bytes[1] ?? 0) : 0;

@@ -25,7 +25,7 @@ export class Fields {
     throw this.wrong(name, 'yes or no');
   }
 
-  /** A copy: it may be kept for long, and the packet it came in must not. */
+  /** Returns a copy, so that keeping it does not retain the whole packet. */
   bytes(name: string, bytesMax: number): Uint8Array {
     const value = this.values.get(name) ?? NOTHING;
     if (value instanceof Uint8Array && value.length <= bytesMax) return Uint8Array.from(value);

@@ -7,7 +7,7 @@ const SEED = Number(process.env['MUSTER_PROPERTY_SEED'] ?? 1);
 test(`${PACKETS} spoilt packets neither crash a member nor make it grow`, () => {
   const { read, refused, waiting, members } = bearSpoilt(PACKETS, SEED);
   expect(members).toBeLessThanOrEqual(MEMBERS_MAX + 1);
-  // Both ways are taken often.
+  // Both outcomes must be common.
   expect(read).toBeGreaterThan(PACKETS / 10);
   expect(refused).toBeGreaterThan(PACKETS / 10);
   expect(waiting).toBeGreaterThan(0);

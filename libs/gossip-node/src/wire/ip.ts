@@ -8,7 +8,7 @@ export function ipToBytes(host: string): Uint8Array {
   if (isIPv4(host)) return Uint8Array.from(host.split('.').map(Number));
   const [plain = ''] = host.split('%');
   if (!isIPv6(plain)) throw new RangeError(`'${host}' is no IP address`);
-  // Of the last four bytes, when they are written as IPv4.
+  // The last four bytes may be in IPv4 notation.
   const last = /[\d.]+$/.exec(plain)?.[0] ?? '';
   const groups = isIPv4(last) ? plain.slice(0, -last.length) + asGroups(ipToBytes(last)) : plain;
   const [head = '', tail] = groups.split('::');
@@ -23,7 +23,7 @@ const asGroups = (bytes: Uint8Array): string =>
     (((bytes[2 * at] ?? 0) << 8) | (bytes[2 * at + 1] ?? 0)).toString(16),
   ).join(':');
 
-/** Both ways to write an IPv4 address give the same text. */
+/** An IPv4 address gives the same text in its plain and IPv6-mapped forms. */
 export function ipFromBytes(bytes: Uint8Array): string {
   if (bytes.length === 4) return bytes.join('.');
   if (bytes.length !== 16) throw new WireError(`an address of ${bytes.length} bytes`);

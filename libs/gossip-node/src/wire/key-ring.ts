@@ -1,12 +1,12 @@
-/** Keys of a cluster: all of them open what comes in, the first one seals what goes out. So keys are changed while all run. */
+/** The cluster's keys. The first encrypts and all decrypt, so keys can be rotated without a restart. */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { ForeignError } from './msgpack.js';
 
-/** Of the sealed form: AES-GCM without padding. */
+/** Encryption format: AES-GCM without padding. */
 const VERSION = 1;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-/** What sealing adds. Bytes. */
+/** Overhead of encryption. Bytes. */
 export const SEAL_BYTES = 1 + NONCE_BYTES + TAG_BYTES;
 const CIPHERS: Readonly<Record<number, 'aes-128-gcm' | 'aes-192-gcm' | 'aes-256-gcm'>> = {
   16: 'aes-128-gcm',
@@ -23,12 +23,12 @@ export class KeyRing {
     this.keys = keys.map(readKey);
   }
 
-  /** Replaces the keys; give the new one last at first, then first everywhere, then alone. */
+  /** Replaces the keys. To rotate, do each step on all members: append the new key, put it first, drop the old. */
   use(keys: readonly string[]): void {
     this.keys = new KeyRing(keys).keys;
   }
 
-  /** `beside` is not secret, and has to be the same when it is opened. */
+  /** `beside`: additional authenticated data. It is not secret, and `open` needs the same. */
   seal(bytes: Uint8Array, beside: Uint8Array): Buffer {
     const [key = Buffer.alloc(0)] = this.keys;
     const nonce = randomBytes(NONCE_BYTES);
@@ -50,7 +50,7 @@ export class KeyRing {
       try {
         return Buffer.concat([cipher.update(text), cipher.final()]);
       } catch {
-        // Sealed with another key, perhaps the next one.
+        // Wrong key: try the next.
       }
     }
     throw new ForeignError('none of our keys opens it');

@@ -1,4 +1,4 @@
-/** Everything that a member knows, as it is told over a stream: a header, a line for each node, and serf's times. */
+/** The wire format of a state exchange: a header, an entry per node, and serf's state. */
 import type { Condition, Knowledge, NodeState, UserEvent } from '@muster/gossip';
 import { Fields } from './fields.js';
 import { ipToBytes } from './ip.js';
@@ -58,7 +58,7 @@ export function decodeKnowledge(bytes: Buffer): Knowledge {
   return { isJoin: header.flag('Join'), nodes, ...serfTimes(userState) };
 }
 
-/** Members that are not serf's tell nothing here, or something that we do not know. */
+/** Members that do not run serf send no user state, or an unknown format. */
 function serfTimes(bytes: Buffer): Omit<Knowledge, 'isJoin' | 'nodes'> {
   if (bytes[0] !== SERF.knowledge) return { time: 0, eventTime: 0, queryTime: 0, intents: [], left: [], events: [] };
   const fields = Fields.of(bytes.subarray(1));
@@ -76,7 +76,7 @@ function serfTimes(bytes: Buffer): Omit<Knowledge, 'isJoin' | 'nodes'> {
   };
 }
 
-/** Serf keeps a place for each time, and most are empty. */
+/** Serf has a slot per Lamport time, and most are empty. */
 function eventsOf(value: Value): UserEvent[] {
   if (value === null) return [];
   const same = new Fields(value);

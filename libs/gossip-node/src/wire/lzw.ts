@@ -1,4 +1,4 @@
-/** LZW as in GIF files: codes of 9 to 12 bits, lowest bits first, which begin anew when all are used. */
+/** LZW as in GIF: codes of 9 to 12 bits, least significant bit first. The table resets when it is full. */
 import { WireError } from './msgpack.js';
 
 const CLEAR = 256;
@@ -7,11 +7,11 @@ const WIDTH_MIN = 9;
 const WIDTH_MAX = 12;
 const CODES = 1 << WIDTH_MAX;
 
-/** Throws `WireError` for what is not compressed text, or gives more than `bytesMax`. */
+/** Throws `WireError` for invalid input, or if the output exceeds `bytesMax`. */
 export function expand(bytes: Uint8Array, bytesMax: number): Buffer {
   const codes = new BitReader(bytes);
   const out = new Output(bytesMax);
-  // The text of a code stands in the output, where it was made: that of the code before, and the byte after it.
+  // Each code refers to a range of the output: the previous code's text plus the following byte.
   const [starts, lengths] = [new Uint32Array(CODES), new Uint16Array(CODES)];
   let [width, next, lastStart, lastLength] = [WIDTH_MIN, END, 0, 0];
   for (let code = codes.take(width); code !== END; code = codes.take(width)) {
@@ -38,7 +38,7 @@ export function expand(bytes: Uint8Array, bytesMax: number): Buffer {
 
 export function compress(bytes: Uint8Array): Buffer {
   const out = new BitWriter(bytes.length);
-  /** Code of what a code and a byte after it make. */
+  /** Maps a prefix code and the next byte to their code. */
   let made = new Map<number, number>();
   let [width, next] = [WIDTH_MIN, END];
   out.put(CLEAR, width);
@@ -138,7 +138,7 @@ class Output {
     this.length += 1;
   }
 
-  /** What was written from there on once more; it may reach into what is being written. */
+  /** Appends a copy of earlier output. The range may overlap the bytes being written. */
   again(start: number, length: number): void {
     this.makeRoom(length);
     for (let at = start; at < start + length; at += 1) {

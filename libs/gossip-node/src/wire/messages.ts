@@ -1,4 +1,4 @@
-/** Messages to bytes and back: those of memberlist, and serf's inside its message for users. */
+/** Encodes and decodes memberlist's messages, and serf's inside its user message. */
 import type { Address, Intent, Message, Query, UserEvent } from '@muster/gossip';
 import { Fields } from './fields.js';
 import { ipFromBytes, ipToBytes } from './ip.js';
@@ -23,7 +23,7 @@ export const TYPE = {
   label: 244,
 } as const;
 
-/** Instead of a first byte. */
+/** The type of an empty message. */
 const NONE = -1;
 
 /** First byte of serf's messages. */
@@ -32,7 +32,7 @@ export const SERF = { leave: 0, join: 1, knowledge: 2, event: 3, query: 4 } as c
 export const NAME_BYTES_MAX = 256;
 /** Also the most that serf sends. */
 export const META_BYTES_MAX = 512;
-/** Of an event; serf takes 9 KiB when told to. */
+/** Size limit of an event's payload. Serf can be configured for up to 9 KiB. */
 export const PAYLOAD_BYTES_MAX = 9 * 1024;
 const INCARNATION_MAX = 0xffffffff;
 const PASSED_ON_NOT = 2;
@@ -41,7 +41,7 @@ const typed = (type: number, fields: PackableMap): Buffer => Buffer.concat([Buff
 const serf = (type: number, fields: PackableMap): Buffer =>
   Buffer.concat([Buffer.of(TYPE.user, type), Packer.pack(fields)]);
 
-/** Fields stand in the order of the alphabet, as serf has them. */
+/** Fields are in alphabetical order, as serf writes them. */
 export function encodeMessage(message: Message): Buffer {
   switch (message.kind) {
     case 'ping':
@@ -84,7 +84,7 @@ export function encodeMessage(message: Message): Buffer {
   }
 }
 
-/** Null: a kind that is of no use to us. Throws `WireError` for what makes no sense. */
+/** Null for a serf message that we do not use. Throws `WireError` for invalid input. */
 export function decodeMessage(bytes: Buffer): Message | null {
   const type = bytes[0] ?? NONE;
   const body = bytes.subarray(1);
@@ -127,7 +127,7 @@ export function decodeMessage(bytes: Buffer): Message | null {
   }
 }
 
-/** What `alive` and the exchange tell of a node in the same way. */
+/** The fields that `alive` messages and exchange entries share. */
 export const aliveOf = (
   fields: Fields,
 ): Pick<Message & { kind: 'alive' }, 'incarnation' | 'address' | 'meta' | 'versions'> => ({

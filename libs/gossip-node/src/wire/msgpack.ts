@@ -1,6 +1,6 @@
 /**
- * MessagePack as memberlist writes it: the first edition of the format, which knows one kind of raw bytes for text and
- * bytes alike. Encoders for the edition of today write kinds that it does not read.
+ * MessagePack as memberlist writes it: the original specification, with one raw type for strings and bytes. Current
+ * encoders write types that memberlist cannot read.
  */
 
 export type Value = null | boolean | number | Uint8Array | readonly Value[] | ReadonlyMap<string, Value>;
@@ -11,11 +11,11 @@ export class Real {
   constructor(readonly value: number) {}
 }
 
-/** Input that is not what it should be. The message is for the log. */
+/** Malformed input. The message is for the log. */
 export class WireError extends Error {
   override readonly name = 'WireError';
 
-  /** Without a stack, which takes longer than reading a packet: whoever sends noise must not keep us busy. */
+  /** Captures no stack trace: that costs more than decoding a packet, so junk traffic could keep us busy. */
   constructor(message: string) {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
@@ -67,7 +67,7 @@ export class Packer {
     this.at(bytes.length, (at) => this.buffer.set(bytes, at));
   }
 
-  /** The kind with a count of 32 bits is always one above that with 16. */
+  /** The type byte for a 32-bit count is always one above that for a 16-bit count. */
   private head(count: number, { small, smallMax, wide }: { small: number; smallMax: number; wide: number }): void {
     if (count <= smallMax) this.byte(small | count);
     else if (count <= 0xffff) this.at(3, (at) => this.buffer.writeUInt16BE(count, this.mark(at, wide)));
@@ -106,7 +106,7 @@ export class Packer {
 const isList = (value: readonly Packable[] | PackableMap): value is readonly Packable[] => Array.isArray(value);
 
 const DEPTH_MAX = 8;
-/** Of one message with all that is in it. Count. */
+/** Limit on the values in one message, including nested ones. */
 const VALUES_MAX = 1_000_000;
 
 /** Reads one value after the other. Takes both editions of the format. */
@@ -131,7 +131,7 @@ export class Unpacker {
     return this.wide(kind, depth);
   }
 
-  /** So many bytes as they are. */
+  /** Reads `count` raw bytes. */
   raw(count: number): Buffer {
     if (count > this.bytes.length - this.at) throw new EndOfInput('the message ends in the middle of a value');
     this.at += count;

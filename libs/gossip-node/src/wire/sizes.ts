@@ -1,4 +1,4 @@
-/** What things take on the network without encryption. Bytes. */
+/** Encoded sizes in bytes, without encryption. */
 import type { Knowledge, Message, News } from '@muster/gossip';
 import { bytesOf, encodePacket } from './envelope.js';
 import { encodeExchange } from './stream.js';

@@ -1,6 +1,6 @@
 /**
- * One message of a stream, out of the pieces in which it arrives. Neither side closes the stream after it, so that where
- * it ends has to be read from it; what was measured once is not measured again.
+ * Assembles one message from the chunks of a stream. Neither side closes the stream after it, so its end must be found
+ * by parsing. Complete values are not scanned again for each chunk.
  */
 import type { Knowledge, Message } from '@muster/gossip';
 import { encodeStream, type Secrecy, STREAM_BYTES_MAX, uncompressed, withoutLabel } from './envelope.js';
@@ -12,7 +12,7 @@ import { EndOfInput, ForeignError, Unpacker, WireError } from './msgpack.js';
 export type StreamMessage =
   | { readonly kind: 'knowledge'; readonly knowledge: Knowledge }
   | { readonly kind: 'message'; readonly message: Message }
-  /** What the other side says went wrong. */
+  /** An error reported by the other side. */
   | { readonly kind: 'error'; readonly text: string };
 
 export const encodeExchange = (knowledge: Knowledge, secrecy: Secrecy): Buffer =>
@@ -25,14 +25,14 @@ export class StreamReader {
   private length = 0;
   /** Where the message begins, after the label; -1 while that is not known. */
   private start = -1;
-  /** Up to where whole values were found, and how many more there are. */
+  /** End offset of the complete values so far, and the number still expected. */
   private measured = 0;
   private valuesLeft = 1;
   private bytesAfter = 0;
 
   constructor(private readonly secrecy: Secrecy) {}
 
-  /** Held in memory. */
+  /** Size of the buffer. */
   get bytes(): number {
     return this.buffer.length;
   }
@@ -79,7 +79,7 @@ export class StreamReader {
     return true;
   }
 
-  /** Everything is one value, but for what all know: a header, a value for each node, and so many bytes. */
+  /** A message is one value, except an exchange: a header, a value per node, then `UserStateLen` bytes. */
   private isWhole(all: Buffer, type: number): boolean {
     const unpacker = new Unpacker(all, this.measured);
     try {

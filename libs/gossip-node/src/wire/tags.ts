@@ -1,8 +1,8 @@
-/** Tags of a member, as serf writes them into what memberlist tells of a node. */
+/** A member's tags, as serf encodes them in memberlist's node metadata. */
 import { META_BYTES_MAX } from './messages.js';
 import { Packer, Unpacker, WireError } from './msgpack.js';
 
-/** Of the form with several tags; before it there was only one, without a mark. */
+/** Marks the tag-map format. The older format holds only the role, without a mark. */
 const MARK = 0xff;
 
 export type Tags = Readonly<Record<string, string>>;
@@ -15,7 +15,7 @@ export function encodeTags(tags: Tags): Uint8Array {
   throw new RangeError(`the tags take ${meta.length} bytes together, and members pass on ${META_BYTES_MAX}`);
 }
 
-/** What is no tags, as other programs on memberlist write it, is none. */
+/** Unmarked metadata becomes the `role` tag. Malformed metadata gives no tags. */
 export function decodeTags(meta: Uint8Array): Tags {
   const bytes = Buffer.from(meta);
   if (bytes[0] !== MARK) return bytes.length === 0 ? {} : { role: bytes.toString() };
