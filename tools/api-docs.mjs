@@ -15,7 +15,7 @@ import { fileURLToPath } from 'node:url';
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const folder = join(root, 'docs', 'api');
 const SERVICES = ['coordinator', 'gateway', 'producer', 'consumer'];
-/** A busy machine takes its time; what takes longer hangs. Milliseconds. */
+/** Enough for a busy machine; a longer start is a hang. */
 const START_MS_MAX = 180_000;
 
 const freePort = () =>
@@ -27,7 +27,7 @@ const freePort = () =>
     });
   });
 
-/** Settings of whoever runs this are not those of the service. */
+/** The service must not inherit the developer's settings. */
 const inherited = Object.fromEntries(
   Object.entries(process.env).filter(
     ([name]) => !name.startsWith('MUSTER_') && !['KAFKA_BROKERS', 'DATABASE_URL', 'REDIS_URL'].includes(name),
@@ -94,7 +94,7 @@ function faultsOf(service, { paths }) {
 /** Without the version: it changes with each release, and the API does not. */
 const written = (document) => `${JSON.stringify({ ...document, info: { ...document.info, version: '' } }, null, 2)}\n`;
 
-// All are waited for, also when one fails: each ends what it started.
+// Wait for all even if one fails, so that each stops its process.
 const asked = await Promise.allSettled(SERVICES.map(async (service) => [service, await documentOf(service)]));
 const failure = asked.find(({ status }) => status === 'rejected');
 if (failure !== undefined) throw failure.reason;

@@ -1,6 +1,6 @@
 /**
- * Who may import whom, and what a core may name. Fails closed: a graph that lacks a declared edge is a broken
- * analysis, not a clean one. Run by `npm run boundaries` and by `npm test`.
+ * Checks imports between projects and the purity of cores. Also fails if the graph lacks a declared dependency, which
+ * means that the analysis is broken. Run by `npm run boundaries` and by `npm test`.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -24,15 +24,15 @@ const CORE_EDGES = {
   '@muster/raft-group': ['@muster/raft'],
   '@muster/evidence': ['@muster/failure-detector', '@muster/health-score', '@muster/membership'],
 };
-/** The only edges between shells: these keep what they know in the shared store; the registry also words answers. */
+/** The only edges between shells: these keep data in the shared store, and the registry also builds responses. */
 const SHELL_EDGES = {
   '@muster/registry': ['@muster/observability', '@muster/shared-store'],
   '@muster/sessions': ['@muster/shared-store'],
   '@muster/accounts': ['@muster/shared-store'],
 };
-/** npm packages that a type may name at all; null: whatever its package.json declares. */
+/** npm packages that each type may import; null: any in its package.json. */
 const PACKAGES = { app: null, shell: null, testing: null, core: [], contract: ['zod'], util: ['zod', 'yaml'] };
-/** The one folder that may name the Kafka client in production code. */
+/** The only folder whose production code may import the Kafka client. */
 const KAFKA_DOOR = join('libs', 'messaging', 'src', 'kafka');
 /** What makes a core impure although it compiles. */
 const CLOCKS = ['Date', 'performance', 'setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'];
@@ -142,7 +142,7 @@ function checkPurity(path, source) {
   visit(source);
 }
 
-/** `it.process`, or a field that is called so, names nothing global. */
+/** A property name, as in `it.process`, does not refer to a global. */
 function isOnlyAName(node) {
   const { parent } = node;
   const isMember = ts.isPropertyAccessExpression(parent) && parent.name === node;

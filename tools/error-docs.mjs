@@ -1,13 +1,10 @@
-/**
- * Holds docs/errors.md and the source to each other: every code that can reach a user is explained there, and nothing
- * is explained that no longer exists.
- */
+/** Checks that docs/errors.md lists exactly the error codes that can reach a user. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
-/** How a code is written where it is made: an error, a body, a table by status. */
+/** Where codes originate: error constructors, response bodies, tables by status. */
 const MADE = [
   /new (?:App|Bus|Cli)Error\(\s*'([A-Z][A-Z0-9_]+)'/g,
   /\bfault\(\s*'([A-Z][A-Z0-9_]+)'/g,
@@ -15,7 +12,7 @@ const MADE = [
   /\b[45]\d\d: '([A-Z][A-Z0-9_]+)'/g,
 ];
 const BUS_CODES = /export type BusErrorCode = ([^;]+);/;
-/** Codes of the operating system and of Node, which are read here and never made. */
+/** System and library codes, which Muster only reads. */
 const FOREIGN = /^E[A-Z]+$|^ERR_|^UND_ERR|^FST_|^SQLITE_/;
 
 function sources(folder) {

@@ -1,15 +1,15 @@
 /**
- * `npm run mutants [-- --project P … --json --check]`: breaks lines on purpose and expects the tests of their project
- * to notice; with `--check` it only sees that each mutant still applies. In a file of a folder below `src` the specs of
- * that folder have to notice: the rest of such a project may need processes and minutes.
+ * `npm run mutants [-- --project P … --json --check]`: breaks lines on purpose and expects the project's tests to fail.
+ * `--check` only verifies that each mutant still applies. For a file in a subfolder of `src`, only that folder's specs
+ * run, because the others may need processes and minutes.
  *
  * The lists lie in the projects, `mutants.json`: [{ "file", "find", "replace", "why" }], where `find` must occur
  * exactly once in `file` and `why` says what the line is for. Nothing in the checkout is touched: each mutant is tried
  * in a copy of its project. A mutant that survives is printed with its place, and the exit code is 1, as it is for a
  * mutant that does not apply or does not even load.
  *
- * A `file` may lie in a library that the project runs (`../raft-node/src/…`); `specs` then names the folder of the
- * specs that have to notice.
+ * A `file` may be in a library that the project runs (`../raft-node/src/…`). `specs` then names the folder of the specs
+ * that must catch the mutant.
  */
 import { spawn } from 'node:child_process';
 import {
@@ -32,12 +32,12 @@ import { parseArgs } from 'node:util';
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const LIST = 'mutants.json';
 const LANES_MAX = 2;
-/** A mutant that makes a test go round for ever is noticed as well. */
+/** A mutant that makes a test hang counts as killed. */
 const RUN_MS_MAX = 120_000;
-/** What passes without a mutant may take longer on a busy machine. */
+/** The baseline run may take longer on a busy machine. */
 const WHOLE_RUN_MS_MAX = 600_000;
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
-/** Specs that take longer, such as random faults, are asked last. Milliseconds. */
+/** Slower specs, such as random faults, run last. */
 const SLOW_SPEC_MS = 1500;
 const NOT_COPIED = new Set(['node_modules', '.nx']);
 
@@ -87,7 +87,7 @@ function mutantsOf(project) {
   });
 }
 
-/** A copy of a project in which its tests run as they do at home. Other projects are those of the checkout. */
+/** Copies a project so that its tests can run. Libraries without mutants come from the checkout. */
 function copyOf(project, lane, mutants) {
   const home = join(scratch, String(lane));
   const folder = join(home, project);
@@ -112,12 +112,9 @@ function copyOf(project, lane, mutants) {
   return folder;
 }
 
-/**
- * Runs jest in a copy. `killed`: a test failed, or none ended; `lived`: all passed; `broken`: the code did not even
- * load.
- */
+/** Runs jest in a copy. `killed`: a test failed or hung; `lived`: all passed; `broken`: the code did not load. */
 function test(folder, specs, limitMs = RUN_MS_MAX) {
-  // It stops at the first failure, and then says so in words only: not even with --json does it write a report.
+  // When jest bails it only prints text, and writes no report even with --json.
   const args = [
     '--experimental-vm-modules',
     '--disable-warning=ExperimentalWarning',
@@ -164,12 +161,12 @@ function specsInTurn(folder, file, slowOnes) {
   return [...first, [...withinOf(file), '--testPathIgnorePatterns', ...ignored], only(slow)];
 }
 
-/** Where the specs lie that have to notice; all of the project's for a file right in `src`. */
+/** The folder of the specs that must catch the mutant; empty (all) for a file directly in `src`. */
 function withinOf(file) {
   return dirname(file) === 'src' ? [] : [`${dirname(file)}/`];
 }
 
-/** Runs all tests as they are: else everything would look noticed. Says which specs are slow. */
+/** Returns the slow specs of a baseline run. That run must pass, or every mutant would look killed. */
 async function specsThatAreSlow(folder, project, mutants) {
   const report = join(scratch, 'report.json');
   const folders = mutants.map(({ file, specs }) => (specs === undefined ? withinOf(file) : [specs]));

@@ -14,7 +14,7 @@ import { fileURLToPath } from 'node:url';
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const releases = join(root, 'node_modules', '.cache', 'muster', 'releases');
 
-/** The first release: what was written against it, and what it stored, has to go on working. */
+/** Programs written for this release, and data stored by it, must keep working. */
 export const FIRST_RELEASE = 'bef4165';
 
 /** Resolves with the folder of the built release. Throws with what to do when the history does not hold it. */
@@ -30,7 +30,7 @@ export async function pastRelease(commit = FIRST_RELEASE) {
     );
   const folder = join(releases, id.slice(0, 12));
   if (existsSync(folder)) return folder;
-  // Made aside, so that a build that was cut off never passes for a release.
+  // Build in a temporary folder, so that an interrupted build is never used.
   const draft = `${folder}.${process.pid}`;
   mkdirSync(draft, { recursive: true });
   try {

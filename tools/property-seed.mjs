@@ -1,7 +1,6 @@
 /**
- * Set up before each spec file: in continuous integration property tests draw from one seed, so that a result is one of
- * the commit and not of luck; everywhere else each run draws anew, and finds what nobody thought of.
- * `MUSTER_PROPERTY_SEED` repeats a run.
+ * Runs before each spec file. In CI, property tests use a fixed seed, so that results depend only on the commit.
+ * Elsewhere each run uses a new seed to find new cases. `MUSTER_PROPERTY_SEED` repeats a run.
  */
 const { CI = '', MUSTER_PROPERTY_SEED: wanted = '' } = process.env;
 const isCi = !['', '0', 'false'].includes(CI);

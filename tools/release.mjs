@@ -54,7 +54,7 @@ function readArguments() {
     const { values, positionals } = parseArgs({ options: { 'dry-run': { type: 'boolean' } }, allowPositionals: true });
     if (positionals.length === 1) return { wanted: positionals[0], isDryRun: values['dry-run'] === true };
   } catch {
-    // An unknown option is told of as a missing word is.
+    // An unknown option gets the usage message below.
   }
   throw new Error('say which release: npm run release -- patch|minor|major|VERSION [--dry-run]');
 }
@@ -73,7 +73,7 @@ function look(wanted) {
   };
 }
 
-/** What programs written for the last release would miss. */
+/** Refuses changes that break programs written for the last release. */
 function surfaceRefusals() {
   const { status, stdout, stderr } = node([SURFACE]);
   if (status === 0) {
@@ -84,7 +84,7 @@ function surfaceRefusals() {
   return ['the public surface has lost what is listed above: give it back, or do as tools/surface/README.md says'];
 }
 
-/** Runs what has not passed in this very state; a server that is missing is a failure here. */
+/** Runs the suites that have not passed on this tree. A missing server is a failure. */
 function test() {
   for (const [script, args] of Object.entries(TEST_SCRIPTS)) {
     if (hasPassed(root, script)) continue;
@@ -99,7 +99,7 @@ function test() {
     throw new Error('files were changed while the tests ran: commit or stash them, and try again');
 }
 
-/** Everything up to the commit can be taken back, and is when something fails. */
+/** Rolls back if any step up to the commit fails. */
 async function commitRelease(version, folder) {
   const files = [...placesOfVersion(root), CHANGELOG, SURFACE_EXCEPTIONS];
   try {
@@ -134,7 +134,7 @@ async function release(version) {
   tellPushing(version);
 }
 
-/** The same steps, each said instead of done; packages are packed, looked at and thrown away. */
+/** The dry run: prints the steps, and packs into a temporary folder. */
 async function rehearse(version) {
   const folder = mkdtempSync(join(tmpdir(), 'muster-release-'));
   try {

@@ -74,8 +74,8 @@ function seconds(sinceMs) {
 }
 
 /**
- * Runs a step whose output matters only when it fails; says that it is at work once it takes longer than two seconds.
- * A step that fails ends the program, unless `failed` takes it from there, with the reason and all that it said.
+ * Runs a step, showing progress after two seconds and output only on failure. A failure exits the program, unless
+ * `failed` is given: it receives the reason and the output.
  */
 function step(label, command, args, done, failed) {
   var startedMs = Date.now();
@@ -129,7 +129,7 @@ function isAlive(pid) {
   }
 }
 
-/** One at a time may install or compile in a checkout; a lock whose owner is gone is taken over. */
+/** Only one process may install or compile in a checkout. The lock of a dead process is taken over. */
 function withLock(work) {
   var startedMs = Date.now();
   var isWaitingShown = false;
@@ -169,8 +169,8 @@ function withLock(work) {
 }
 
 /**
- * A first installation takes exactly what package-lock.json says and leaves it as it is. Later ones keep what is there,
- * and write into the lock what somebody changed in a package.json.
+ * The first installation uses `npm ci`, which leaves package-lock.json unchanged. Later ones use `npm install`, which
+ * keeps installed packages and updates the lock file.
  */
 function install(stamp, done) {
   if (!staleness.isInstallStale(root, stamp)) return done();
@@ -269,8 +269,8 @@ function preparePageIfPossible(done) {
 }
 
 /**
- * The empty database that `muster up` copies for its consumer; its name there is the same. Without one things only take
- * longer.
+ * Creates the empty database that `muster up` copies for its consumer; both must use the same folder name. Without it
+ * the start is only slower.
  */
 function prepareDatabase(done) {
   var engine = staleness.readJson(path.join(root, 'node_modules', '@electric-sql', 'pglite', 'package.json'));
@@ -314,7 +314,7 @@ function projectNode() {
   return fail('Muster runs on ' + needed + '. ' + packaged + ',\n        and this is Node ' + thisNode + '. ' + remedy);
 }
 
-/** Becomes the program where Node can replace itself; else runs it as a child, passing on signals and exit code. */
+/** Replaces this process if Node has `execve`. Otherwise runs a child, passing on signals and exit code. */
 function run(file, args) {
   var node = projectNode();
   var argv = ['--enable-source-maps', path.join(root, file)].concat(args);
@@ -348,7 +348,7 @@ function prepareForCluster(done) {
   });
 }
 
-/** Takes a few seconds, and each start needs half of its time from then on. Without it the compiled files are run. */
+/** Bundling takes a few seconds and halves later start times. Without a bundle the compiled files run. */
 function prepareBundle(done) {
   if (fs.existsSync(path.join(root, staleness.bundleFolder(root, apps())))) return done();
   withLock(function (unlock) {
@@ -369,7 +369,7 @@ function prepareBundle(done) {
   });
 }
 
-/** The command line, bundled if this state of the sources is. */
+/** The command line's bundle if it is up to date, else its compiled file. */
 function commandLine() {
   var bundled = path.join(staleness.bundleFolder(root, apps()), 'muster.js');
   return fs.existsSync(path.join(root, bundled)) ? bundled : path.join('apps', 'cli', 'dist', 'main.js');
@@ -383,7 +383,7 @@ function allProjects() {
   return staleness.referencesOf(root, '.');
 }
 
-/** All that run here. The web page runs in browsers: Vite builds it, and nobody has to wait for its types. */
+/** The Node apps. Vite builds the web page, so a start need not wait for its type check. */
 function apps() {
   return allProjects().filter(function (project) {
     return project.split(path.sep)[0] === 'apps' && project !== path.join('apps', 'dashboard');
@@ -454,7 +454,7 @@ switch (wanted) {
     });
     break;
   case '--prepare':
-    // npm runs it after each installation, too, and says only to those that it packs where they come from.
+    // npm also runs `prepare` after each installation, but sets this variable only when it packs.
     if (process.env.npm_package_resolved === undefined) break;
     compile(packed(), function () {
       preparePage(function () {

@@ -81,7 +81,7 @@ function isInstallStale(root, stamp) {
 
 /** What the compiler reads. */
 var CODE = /\.[cm]?tsx?$/;
-/** What the web page is made of besides. */
+/** Source files of the web page. */
 var PAGE_PARTS = /\.([cm]?tsx?|mjs|css|html|svg)$/;
 
 function sourcesOf(root, folder, kinds) {
@@ -103,7 +103,7 @@ function referencesOf(root, project) {
   });
 }
 
-/** The projects and everything they reference, each after what it references. */
+/** The projects and their transitive references, dependencies first. */
 function closureOf(root, projects) {
   var ordered = [];
   function visit(project, trail) {
@@ -137,7 +137,7 @@ function buildDigests(root, projects) {
   return digests;
 }
 
-/** True when what the compiler once wrote for a project is gone, in part at least. */
+/** True if some of a project's compiled output is missing. */
 function isOutputMissing(root, project) {
   if (!fs.existsSync(path.join(root, project, 'dist', '.tsbuildinfo'))) return true;
   return ['index', 'main'].some(function (name) {
@@ -177,7 +177,7 @@ function isPageStale(root, stamp) {
   return !isBuilt || stamp.page !== pageDigest(root);
 }
 
-/** Where the bundle of the programs lies, there or not, which are made of `projects`: what is in it is in its name. */
+/** The folder for the bundle of `projects`, named by a digest of its inputs. It may not exist yet. */
 function bundleFolder(root, projects) {
   var digests = buildDigests(root, projects);
   var made = Object.keys(digests).map(function (project) {

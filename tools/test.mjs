@@ -21,12 +21,12 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const results = join(root, '.nx', 'test-results');
 const nx = join(root, 'node_modules', 'nx', 'dist', 'bin', 'nx.js');
 const isCi = !['', '0', 'false', undefined].includes(process.env.CI);
-/** Starts whole clusters and watches the clock: it gets the machine for itself, after the others. */
+/** This project times whole clusters, so it runs alone, after the others. */
 const ALONE = '@muster/integration-tests';
 const STOP_GRACE_MS = 10_000;
 const isLong = process.argv[2] === '--long';
 const LONG_SPEC = '.long.spec.ts';
-/** A step that takes longer hangs, also on a busy machine: on a quiet one `npm test` as a whole takes a fourth of it. */
+/** A longer step is a hang, even on a busy machine. On an idle one, all of `npm test` takes a quarter of this. */
 const STEP_MS_MAX = 60 * 60_000;
 const SKIPPED_GROUPS_SHOWN = 40;
 const SLOW_FILES_SHOWN = 5;
@@ -35,7 +35,7 @@ const startedMs = performance.now();
 const say = (text) => console.log(`\n[test ${((performance.now() - startedMs) / 1000).toFixed(0)} s] ${text}`);
 // The targets in nx.json say `node`: it has to be the one that runs this, whatever else is on the PATH.
 const path = `${dirname(process.execPath)}${delimiter}${process.env.PATH}`;
-// Nx would ask for colours on behalf of all, also into a file.
+// Nx would force colours on all tasks, even when output goes to a file.
 const colour = process.stdout.isTTY ? {} : { FORCE_COLOR: '0' };
 const env = {
   ...process.env,
@@ -81,9 +81,7 @@ function hasSpec(folder) {
   );
 }
 
-/**
- * Runs one step in a process group of its own, so that ending it ends what it started. Answers whether it succeeded.
- */
+/** Runs a step in its own process group, so that its children can be stopped too. Resolves with its success. */
 function step(title, args) {
   if (interruptedBy !== null) return Promise.resolve(false);
   say(title);
@@ -107,7 +105,7 @@ function step(title, args) {
   });
 }
 
-/** Ends what the running step started; what does not end in time is killed. */
+/** Sends SIGTERM to the step's process group, and SIGKILL after the grace period. */
 function endGroup() {
   const group = running?.pid;
   if (group === undefined) return;
@@ -131,10 +129,7 @@ function interrupt(signal) {
 
 const lookFor = (kind) => findServer(kind, { env: process.env, onProgress: (text) => say(text) });
 
-/**
- * What took too long to start beside the other steps, or could not be downloaded, is looked for once more where its
- * absence is a failure.
- */
+/** In CI, where a missing server fails the run, retries servers that started too slowly or failed to download. */
 async function foundServers(search) {
   return Promise.all(
     (await search).map((server) => (server.found || !isCi || interruptedBy !== null ? server : lookFor(server.kind))),
@@ -152,7 +147,7 @@ function tellServers() {
     }
     env[name] = server.url;
     console.log(`  ${server.kind}: ${server.foundBy}, ${server.detail}`);
-    // A variable that leads nowhere is a mistake worth a line, also when another server was found.
+    // Report a variable that names an unreachable server, even if another was found.
     for (const reason of server.passedOver.filter((text) => process.env[name] && text.startsWith('environment')))
       console.log(`    passed over ${reason}`);
   }
@@ -176,7 +171,7 @@ async function runTests(projects) {
   if (names.includes(ALONE)) await run('integration tests', [ALONE], 1);
 }
 
-/** The counts of each project; one that left none did not get to its end, which is a failure. */
+/** The counts of each project. A project without counts did not finish, which is a failure. */
 function collect(projects) {
   const files = readdirSync(results).map((name) => JSON.parse(readFileSync(join(results, name), 'utf8')));
   return projects.map(({ folder, name }) => ({
@@ -207,7 +202,7 @@ function tellSkipped(counts) {
     console.log(isCi ? 'CI is set, so this is a failure.' : 'Set CI=true to make this a failure.');
 }
 
-/** So that growth is seen by whoever adds to it. */
+/** Lists the slowest files, so that authors notice when they add to them. */
 function tellSlowest(counts) {
   const files = counts.flatMap(({ name, files: ran = [] }) => ran.map((file) => ({ ...file, name })));
   const slowest = files.toSorted((a, b) => b.runtimeMs - a.runtimeMs).slice(0, SLOW_FILES_SHOWN);

@@ -1,12 +1,12 @@
 /**
- * What compiled code needs to run out of a bundle, where neither its neighbours nor its packages lie where they did.
+ * Adapts compiled code to a bundle, where neighbouring files and packages have other paths.
  *
- * Every adaptation names the file it is for, and one that finds nothing to change any more fails the build.
+ * Each adaptation names its file. The build fails if one no longer applies.
  */
 import { readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 
-/** Files that are found by their place beside the program. */
+/** Relative paths that change in the bundle. */
 const MOVED = {
   'libs/agent/dist/engine/worker-program.js': ["'./worker-entry.js'", "'./agent-worker.js'"],
   'libs/raft-node/dist/driver/raft-thread.js': ["'./worker-entry.js'", "'./raft-worker.js'"],
@@ -20,7 +20,7 @@ const REPLACED = {
 const KAFKA_READER = 'node_modules/kafkajs/src/protocol/requests/fetch/v4/decodeMessages.js';
 const OUR_READER = 'libs/messaging/dist/kafka/records/record-batches.js';
 
-/** No bundler follows `createRequire`; a plain `require` it does. */
+/** Bundlers follow `require`, but not `createRequire`. */
 const REQUIRED = /createRequire\(import\.meta\.url\)\((['"][^'"]+['"])\)/g;
 const REQUIRE = /^const require = createRequire\(import\.meta\.url\);$/m;
 
@@ -33,7 +33,7 @@ const BUILTIN_IMPORT =
 const builtinTaken = (_line, names, module) =>
   `var ${names.replaceAll(' as ', ': ')} = globalThis.process.getBuiltinModule("${module}");`;
 
-/** A plugin for rolldown. Third-party code gets no source map: it would cost every process more than it tells. */
+/** A rolldown plugin. Third-party code gets no source map, which is not worth its cost in every process. */
 export function adaptations(root) {
   const nameOf = (id) => relative(root, id).split(sep).join('/');
   const pending = new Set([...Object.keys(MOVED), ...Object.keys(REPLACED), KAFKA_READER]);
@@ -70,7 +70,7 @@ export function adaptations(root) {
       if (pending.size > 0)
         throw new Error(`no longer as tools/bundle/adapt.mjs knows them: ${[...pending].join(', ')}`);
     },
-    // Node keeps a source that has one letter beyond Latin-1 at two bytes a letter.
+    // One character beyond Latin-1 makes Node store the whole source at two bytes per character.
     renderChunk: (code) => ({
       code: code.replace(BUILTIN_IMPORT, builtinTaken).replace(/[^\0-\x7f]/g, escaped),
       map: null,

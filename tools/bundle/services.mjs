@@ -1,10 +1,10 @@
 /**
- * Bundles all services and the command line into one folder, where they share what several of them need.
+ * Bundles all services and the command line into one folder, with shared chunks.
  *
  *   node tools/bundle/services.mjs FOLDER
  *
- * A service loads a dozen files then instead of two thousand, which halves the time of a start. Written under another
- * name and renamed, so that a half-made bundle is never run.
+ * A service then loads a dozen files instead of two thousand, which halves its start time. The folder is written under
+ * a temporary name, so that an incomplete bundle never runs.
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -26,7 +26,7 @@ const PROGRAMS = {
 };
 /** Packages that bring files or machine code of their own: they are installed beside the bundle. */
 export const INSTALLED = ['@electric-sql/pglite', '@node-rs/argon2', 'lz4-napi', 'snappy'];
-/** What Nest and TypeORM would take if it were there. We do not use it. */
+/** Optional dependencies of Nest and TypeORM that we do not use. */
 const NOT_USED = [
   /^@grpc\//,
   /^@nats-io\//,
@@ -84,7 +84,7 @@ function packagesIn(files) {
   return [...new Set(folders.filter((folder) => folder !== undefined))];
 }
 
-/** A cluster that still runs loads parts of its bundle when it first needs them. */
+/** Keeps the newest bundles, because a running cluster loads chunks lazily. */
 function removeOldest(folder) {
   const bundles = readdirSync(folder).map((name) => join(folder, name));
   const oldestFirst = bundles.toSorted((a, b) => statSync(a).mtimeMs - statSync(b).mtimeMs);

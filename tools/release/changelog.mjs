@@ -1,10 +1,10 @@
-/** Reads and turns the pages of CHANGELOG.md, which keeps the form of https://keepachangelog.com. */
+/** Reads and updates CHANGELOG.md, in the format of https://keepachangelog.com. */
 
 const UNRELEASED = '## [Unreleased]';
-/** What SemVer asks of a release that brings entries under these headings. */
+/** The SemVer step that entries under each heading require. */
 const STEP_OF = { Added: 'minor', Deprecated: 'minor', Removed: 'major' };
 
-/** The headings that have entries in what is not released yet, and the step that they ask for. */
+/** The non-empty headings under Unreleased, and the SemVer step they require. */
 export function unreleased(text) {
   const page = pageOf(text, UNRELEASED);
   const headings = page
@@ -16,7 +16,7 @@ export function unreleased(text) {
   return { headings, step: ['major', 'minor'].find((step) => steps.includes(step)) ?? 'patch' };
 }
 
-/** The text with all that was not released yet under a heading of its own. */
+/** Moves the unreleased entries under a heading for `version`. */
 export const withRelease = (text, version, date) =>
   text.replace(`${UNRELEASED}\n`, `${UNRELEASED}\n\n## [${version}] - ${date}\n`);
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { bundleServices, INSTALLED } from '../bundle/services.mjs';
 import { licencesOf } from './licences.mjs';
 
-/** What bundles need beside them, each in the version that this checkout has. */
+/** The installed version of a dependency that is not bundled. */
 const versionIn = (root, name) =>
   JSON.parse(readFileSync(join(root, 'node_modules', ...name.split('/'), 'package.json'), 'utf8')).version;
 
@@ -22,7 +22,7 @@ export async function draftCluster(root, folder, version) {
     exports: { './package.json': './package.json' },
     engines,
     dependencies: Object.fromEntries(INSTALLED.map((name) => [name, versionIn(root, name)])),
-    // A Node that runs the services, where npm has one for the machine.
+    // The Node binary for the services, on platforms where npm has one.
     optionalDependencies,
   };
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);

@@ -1,10 +1,10 @@
 /**
- * Writes the packages that run outside of a checkout: `muster-cluster`, the command `muster` with all services, and
- * `muster-agent`, what a service of somebody else embeds.
+ * Writes the standalone packages: `muster-cluster` (the command `muster` with all services) and `muster-agent` (for
+ * embedding in users' services).
  *
  *   npm run pack [-- FOLDER]     default: dist/packages
  *
- * Names say what is in them and are nobody else's; install the files, never a package of that name from the registry.
+ * The names are descriptive and unclaimed. Install the files, never a registry package of the same name.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';

@@ -1,10 +1,10 @@
 /**
- * Packs what a service of somebody else installs to be a member: `@muster/agent` and `@muster/contracts`.
+ * Packs `@muster/agent` and `@muster/contracts`, which a user's service installs to become a member.
  *
  *   npm run packages -- FOLDER     writes muster-agent-VERSION.tgz and muster-contracts-VERSION.tgz there
  *
- * A package holds what runs and what a compiler reads, manual and licence. It names the other one in the exact version,
- * so that npm never takes a stranger of that name for it.
+ * A package holds code, declarations, README and licence. The dependency between the two is pinned, so that npm never
+ * substitutes an unrelated package of that name.
  */
 import {
   copyFileSync,
@@ -86,7 +86,7 @@ function manifestFor(manifest, version) {
   };
 }
 
-/** What the compiler made of the sources there are; it leaves what it made of those that are gone. */
+/** Compiled files whose source still exists: the compiler does not delete stale output. */
 function compiledFiles(source) {
   return readdirSync(join(source, 'dist'), { recursive: true })
     .filter((file) => /\.(js|d\.ts)$/.test(file))

@@ -1,7 +1,7 @@
 /**
- * Remembers which state of the checkout its tests passed in, so that a release need not run them again.
+ * Records the state of the checkout in which the tests passed, so that a release need not rerun them.
  *
- * By the tree of files, not by the commit: a changed message changes no result.
+ * The key is the git tree, not the commit, because a commit message cannot change a result.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ function passed(root) {
   try {
     return JSON.parse(readFileSync(fileOf(root), 'utf8'));
   } catch {
-    // Nothing was remembered, or not to its end: the tests are run again.
+    // The file is missing or truncated: the tests run again.
     return {};
   }
 }

@@ -1,10 +1,9 @@
 /**
- * Makes of a fresh clone the package that `npm install git+…` takes: npm installs what the clone needs to be built, runs
- * this as its `prepare` script, and packs `dist/cluster` and `dist/agent`. A git URL is one package to npm, so this one
- * has both the command and the exports of `muster-agent`.
+ * The `prepare` script for `npm install git+…`. npm installs the clone's dependencies, runs this, and packs
+ * `dist/cluster` and `dist/agent`. A git URL is one package, so it has both the command and the exports of
+ * `muster-agent`.
  *
- * npm read the dependencies from the manifest of the clone, which is that of the workspace. What services and agent need
- * beside them is therefore packed as well.
+ * npm takes dependencies from the workspace's root manifest, so the runtime dependencies must be packed too.
  */
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -13,7 +12,7 @@ import { draftCluster } from './draft-cluster.mjs';
 import { statedVersion } from './version.mjs';
 
 const root = resolve(import.meta.dirname, '..', '..');
-/** Found from `root`, where npm puts everything that exists in one version only. */
+/** npm hoists every package with a single version to `root`. */
 const sourceOf = (name) => join(root, 'node_modules', ...name.split('/'));
 
 for (const [part, draft] of Object.entries({ cluster: draftCluster, agent: draftAgent })) {
@@ -25,7 +24,7 @@ for (const [part, draft] of Object.entries({ cluster: draftCluster, agent: draft
     cpSync(sourceOf(name), join(folder, 'node_modules', ...name.split('/')), { recursive: true });
 }
 
-/** The packages and what they need, as far as it is for this machine. */
+/** The packages and their transitive dependencies, if installed on this machine. */
 function withTheirs(names) {
   const found = new Set();
   const visit = (name) => {

@@ -1,4 +1,4 @@
-/** Why a release cannot be made, each reason in one line with its remedy. Decides only; release.mjs looks and acts. */
+/** Reasons to refuse a release, one line each with the remedy. Pure: release.mjs gathers the facts and acts. */
 import { compareVersions, stepBetween, wantedVersion } from './version.mjs';
 
 const FILES_NAMED = 3;

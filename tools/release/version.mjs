@@ -20,7 +20,7 @@ const STEPS = ['major', 'minor', 'patch'];
 
 export const statedVersion = (root) => JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version;
 
-/** What is released when somebody wants `0.2.0`, `v0.2.0` or `minor` after the release `last`; null for other words. */
+/** Resolves `0.2.0`, `v0.2.0` or a step such as `minor` after `last` to a version; null if invalid. */
 export function wantedVersion(last, wanted) {
   const step = STEPS.indexOf(wanted);
   if (step === -1) return RELEASED.test(wanted.replace(/^v/, '')) ? wanted.replace(/^v/, '') : null;
@@ -29,10 +29,10 @@ export function wantedVersion(last, wanted) {
     .join('.');
 }
 
-/** What a checkout calls itself once `released` is out. */
+/** The development version that follows `released`. */
 export const versionAfter = (released) => `${wantedVersion(released, 'patch')}-dev`;
 
-/** Less than 0 when `a` is the older one. What `-dev` leads to counts as that release. */
+/** Negative if `a` is older. Ignores `-dev`. */
 export function compareVersions(a, b) {
   const theirs = numbersOf(b);
   return numbersOf(a).reduce((order, number, place) => order || number - theirs[place], 0);
@@ -46,7 +46,7 @@ export function stepBetween(last, next) {
 
 const numbersOf = (version) => version.replace(/-.*/, '').split('.').map(Number);
 
-/** A line for every place that does not carry what the root's package.json states. */
+/** One message for each version that differs from the root package.json. */
 export function strayVersions(root) {
   const stated = statedVersion(root);
   return places(root).flatMap(({ file, read }) => {
@@ -60,7 +60,6 @@ export function strayVersions(root) {
 /** Files that carry the version. */
 export const placesOfVersion = (root) => places(root).map(({ file }) => file);
 
-/** Writes it to every place. */
 export function writeVersion(root, version) {
   for (const { file, write } of places(root)) {
     const path = join(root, file);

@@ -1,4 +1,4 @@
-/** The file of the embedded bus: all topics, records of each kind, the oldest of them gone, positions of groups. */
+/** Writes an embedded bus file with all topics, each kind of record, expired records, and group offsets. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -15,7 +15,7 @@ export async function writeBus({ load, folder }, records) {
   const file = join(folder, 'bus', 'bus.sqlite');
   const store = new RecordStore(file);
   for (const topic of ALL_TOPICS) store.createTopic(topic);
-  // First what is too old by the end, then all of it.
+  // First some records that will expire, then all records.
   for (const [round, unixMs] of [UNIX_MS - 400 * HOUR_MS, UNIX_MS].entries())
     for (const [name, all] of Object.entries(records)) {
       const { partitions } = store.topics.get(name);

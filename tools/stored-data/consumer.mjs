@@ -29,7 +29,7 @@ export async function writeConsumer({ load, folder }, records) {
   try {
     const onServer = await filled(parts, server.url, records);
     const dump = execFileSync('pg_dump', ['--inserts', '--no-owner', '--no-acl', server.url], { encoding: 'utf8' });
-    // Commands of psql around it: whoever runs the dump may have no psql.
+    // Strip psql's meta-commands, so that other clients can load the dump.
     writeFileSync(join(folder, 'consumer.sql'), dump.replaceAll(/^\\(un)?restrict \w+$/gm, ''));
     if (JSON.stringify(onServer) !== JSON.stringify(embedded)) throw new Error('the databases hold different rows');
     return { consumer: embedded };
@@ -60,7 +60,7 @@ async function filled(parts, url, records) {
     await query(`UPDATE ${table} SET updated_at = '2026-11-21T14:10:25.125Z'`);
   const rows = {};
   for (const table of TABLES) rows[table] = await query(`SELECT * FROM ${table} ORDER BY 1, 2, 3`);
-  // What the write-ahead log holds of the past is needed no more, and would be most of what is kept here.
+  // Drop the old write-ahead log, which would make up most of the archive.
   await query('SET wal_recycle = off');
   await query('SELECT pg_switch_wal()');
   await query('CHECKPOINT');

@@ -1,6 +1,6 @@
 /**
- * The Raft store of a coordinator as a kill leaves it, and a saved state: a snapshot in parts, a log after it with each
- * kind of entry, the changes of its members included.
+ * Writes a saved state, and a Raft store as a kill leaves it: a snapshot in parts, then a log with every kind of entry,
+ * including changes of the group.
  */
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
@@ -9,7 +9,7 @@ import { expectAll, kindsIn } from './kinds.mjs';
 import { liveThrough, Proposer, RULES } from './membership.mjs';
 
 const CLUSTER_ID = '7b1f9e2c-0d00-8b04-8b67-eab639a5d95e';
-/** Changes that make a state larger than one entry, and its history full. Count. */
+/** Enough changes to fill the history and make the state exceed one entry. */
 const ORDERS = 1000;
 
 const quiet = { debug() {}, info() {}, warn() {}, error() {} };
@@ -239,7 +239,7 @@ function readBack(release, path, unixMs) {
   };
 }
 
-/** Why commands were not carried out; what the others did is among the changes. */
+/** The rejection of each command, or null. Applied commands show up in the changes. */
 function refusalsIn(outcome) {
   const singles = outcome.outcomes ?? [outcome];
   return singles.map(({ rejection, refused }) => rejection ?? refused ?? null);
@@ -253,7 +253,7 @@ function contentOf({ openEntry, decodeState }, data) {
   return { kind: entry.kind, part: { ...head, sha256: createHash('sha256').update(bytes).digest('hex') } };
 }
 
-/** What is agreed, as those read it who go on from there at that time. */
+/** The agreed state as its readers see it at `unixMs`. */
 function stateOf(membership, unixMs) {
   const members = [...membership.all()];
   const { index, term, rules, publishedIndex, outboxLength, outboxDropped, forgottenIndex } = membership;

@@ -1,4 +1,4 @@
-/** Whether all that a release can write was written: what it knows is read from its own source. */
+/** Checks that the test data covers every kind that the release's source declares. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -9,7 +9,7 @@ export function expectAll(what, known, seen) {
     throw new Error(`${what}: ${missing.join(', ') || 'none are known'} would not be in the stored data`);
 }
 
-/** The words that `kind` can have in the types of a source file. */
+/** The literal values of `kind` in the types of a source file. */
 export function kindsIn(release, file) {
   const source = readFileSync(join(release, file), 'utf8');
   const unions = source.matchAll(/readonly kind: ((?:'[a-z-]+'(?:\s*\|\s*)?)+)/g);

@@ -1,7 +1,4 @@
-/**
- * A history of members in which everything happens that the commands of a release can bring about: each command, each
- * status, mark, brake step and refusal. Times are made up, so that every run gives the same.
- */
+/** A membership history with every command, status, mark, brake step and refusal. Fixed times make it reproducible. */
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 const BEGIN_UNIX_MS = Date.UTC(2026, 10, 21, 14, 10, 25);
@@ -21,7 +18,7 @@ export const RULES = {
   outboxMax: 10_000,
 };
 
-/** Proposes as a leader would: `agree` appends a command to the log, and answers what came of it. */
+/** Proposes as a leader would: `agree` appends a command to the log and returns its outcome. */
 export class Proposer {
   unixMs = BEGIN_UNIX_MS;
   /** Incarnation and last beat of each node. */
@@ -41,7 +38,7 @@ export class Proposer {
     return { term: this.term, atUnixMs: this.unixMs, reason };
   }
 
-  /** A command of detection about a node, knowing one beat more than before. */
+  /** A detection command about a node, with its next beat number. */
   about(nodeId, kind, more = {}) {
     const node = this.nodes.get(nodeId) ?? { incarnation: 1_800_000_000_000_000 + this.nodes.size, seq: 0 };
     node.seq += 1;
@@ -83,7 +80,7 @@ function profileOf(nodeId, facts) {
 const DOWN = { silenceMs: 12_000.5, failure: 'crashed' };
 const SILENT = { cause: 'silence', silenceMs: 2500 };
 
-/** All of it with nodes whose names begin with `name`. Afterwards each status and mark is there, and two brakes hold. */
+/** Plays the history on nodes prefixed with `name`. It ends with every status and mark, and two active brakes. */
 export function liveThrough(proposer, name) {
   comeAndGo(proposer, name);
   standings(proposer, name);
@@ -180,7 +177,7 @@ function brakes(proposer, name) {
   proposer.judge(silent[0], 'down', { ...DOWN, failure: 'unreachable' });
   proposer.later(2 * MINUTE_MS);
   proposer.judge(silent[0], 'down', { ...DOWN, failure: 'unreachable' });
-  // The one of the cluster protects a single member, and ends with its return; the next one holds.
+  // The first cluster-wide brake ends when its only member returns. The second stays active.
   proposer.judge(silent[1], 'suspect', SILENT);
   brake(null, [silent[1]]);
   proposer.judge(silent[1], 'clear');

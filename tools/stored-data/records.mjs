@@ -1,4 +1,4 @@
-/** What is on the bus of a cluster in which everything happened: records of each format, topic and kind. */
+/** Sample bus records of every format, topic and kind. */
 import { expectAll } from './kinds.mjs';
 import { liveThrough, Proposer, RULES } from './membership.mjs';
 

@@ -1,4 +1,4 @@
-/** The view that a gateway saves, in SQLite and in Redis, and where a producer stands in the file that it follows. */
+/** Writes a gateway's saved view (SQLite and Redis), and a producer's position in a followed file. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Writes small stores with the code of a past release, and what that code reads back from them. What they are for, and
- * how those of a new format come beside them: `integration-tests/testdata/format-1/README.md`.
+ * Writes small stores with the code of a past release, and what that code reads back from them. For their purpose and
+ * how to add a format, see `integration-tests/testdata/format-1/README.md`.
  *
  *   node_modules/.bin/node tools/stored-data/write.mjs [COMMIT] [FOLDER]
  *
@@ -25,7 +25,7 @@ const [commit = FIRST_RELEASE, folder = 'integration-tests/testdata/format-1'] =
 /** Levels of `expected.json` that have a line for each value. */
 const LINES_DEEP = 4;
 
-// Names that stores give themselves: the same in each run.
+// Make the ids that stores generate reproducible.
 let names = 0;
 crypto.randomUUID = () => `00000000-0000-4000-8000-${String((names += 1)).padStart(12, '0')}`;
 syncBuiltinESMExports();
@@ -60,7 +60,7 @@ try {
   rmSync(work, { recursive: true, force: true });
 }
 
-/** Puts what was written in the place of what was there; a folder becomes an archive, which has its holes and repeats. */
+/** Replaces the old test data. Folders become archives, which compress their empty and repeated parts. */
 function keep(from) {
   mkdirSync(target, { recursive: true });
   for (const name of readdirSync(from)) {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { shape } from './shapes.mjs';
 
-/** Numbers that a flag may take; which of them it does says what its limits are. */
+/** Sample values that are tried on each flag to find its limits. */
 const NUMBERS = ['0', '1', '2', '3', '4', '5', '7', '10', '20', '50', '100', '1000', '10000', '100000', '1000000'];
 
 export async function readCommandLine(folder) {
@@ -41,7 +41,7 @@ async function programOf(createProgram, file) {
   return program;
 }
 
-/** Those that do something; groups of commands only hold others. */
+/** The leaf commands, without command groups. */
 const commandsOf = (command) =>
   command.commands.length === 0 ? [command] : command.commands.flatMap((inner) => commandsOf(inner));
 

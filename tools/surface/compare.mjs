@@ -1,5 +1,5 @@
 /**
- * What a later surface lacks of an earlier one, and what it adds. Pure.
+ * Finds losses and additions between two public surfaces. Pure.
  *
  * Which change breaks programs depends on the side that makes the value:
  *
@@ -9,7 +9,7 @@
  */
 import { byText, oneOf, without } from './shapes.mjs';
 
-/** Facts that are limits, and which way a limit is wider. */
+/** Limits, with the direction that relaxes each. */
 const LIMITS = {
   minimum: -1,
   exclusiveMinimum: -1,
@@ -20,7 +20,7 @@ const LIMITS = {
   maxLength: 1,
   maxItems: 1,
 };
-/** What names something in a list may be relied on; more in a list harms nobody. */
+/** Facts that are lists: removing an item breaks users, adding one does not. */
 const LISTS = {
   labels: 'label',
   services: 'service',
@@ -34,7 +34,7 @@ const LISTS = {
 const ON_THEIR_OWN = /^#(schemas|topics)\./;
 const OPEN_DEPTH_MAX = 8;
 
-/** `{ losses, additions }`, sentences that begin with where it is. Surfaces: section -> name -> shape. */
+/** Returns `{ losses, additions }`, messages that begin with a path. Surfaces: section -> name -> shape. */
 export function compare(before, now) {
   return new Comparison(before, now).result();
 }
@@ -52,7 +52,7 @@ class Comparison {
     for (const [section, names] of Object.entries(this.before)) {
       for (const name of Object.keys(names))
         if (this.now[section]?.[name] === undefined) this.lose(`${section} ${name}`, 'is gone');
-      // Types last: how they are used by functions says who makes them.
+      // Types come last, because their use in functions determines their role.
       const later = Object.keys(names).filter((name) => isType(section, name, names[name]));
       for (const name of Object.keys(names).filter((each) => !later.includes(each)))
         this.visit(`#${section}.${name}`, this.roleOf(section, name));
@@ -72,7 +72,7 @@ class Comparison {
     return 'gives';
   }
 
-  /** The body of a request goes one way; what has a version (`v`) is kept and passed on as well. */
+  /** Request bodies go one way, except versioned ones (`v`), which are also stored and forwarded. */
   isRequest(name) {
     this.requests ??= new Set(
       Object.values(this.before.http ?? {}).flatMap(({ parts }) => {
@@ -83,12 +83,12 @@ class Comparison {
     return this.requests.has(`#schemas.${name}`) && !('.v' in this.before.schemas[name].parts);
   }
 
-  /** Compares what a name stands for, once for each side that makes it. */
+  /** Compares the target of a reference, once per role. */
   visit(ref, role, isNamed = false) {
     this.reached.add(ref);
     const [before, now] = [find(this.before, ref), find(this.now, ref)];
     if (before === undefined || now === undefined || this.reached.has(`${ref} ${role}`)) return;
-    // Nobody but the class itself makes one.
+    // Only the class itself creates instances.
     if (isNamed && before.type.includes('class') && role === 'takes') return;
     this.reached.add(`${ref} ${role}`);
     this.walk(before, now, role, ref.slice(1).replace('.', ' '));
@@ -113,7 +113,7 @@ class Comparison {
     }
   }
 
-  /** Both shapes with the names in them that they do not share replaced by what these stand for. */
+  /** Expands the references that the two shapes do not share. */
   opened(before, now, role) {
     let pair = [before, now];
     for (let depth = 0; depth < OPEN_DEPTH_MAX; depth++) {
@@ -132,7 +132,7 @@ class Comparison {
     else if (role !== 'gives') this.lose(at, 'has to be given now');
   }
 
-  /** `same`, `wider` when there are only more of them, else `other`. */
+  /** Returns `same`, `wider` if types were only added, else `other`. */
   types(before, now, role, at) {
     const gone = before.filter((type) => !covers(now, type));
     const come = now.filter((type) => !covers(before, type));
@@ -199,7 +199,7 @@ function changeOf(fact, was, is) {
 function isBreak(before, gone, come, role) {
   if (role === 'both') return true;
   if (role === 'takes') return gone.length > 0;
-  // One more word among words is passed over by those who do not know it.
+  // A new literal in a union of literals is harmless: old readers ignore it.
   const isHarmless = (type) => isWord(type) && before.some(isWord);
   return gone.some(isWord) || !come.every(isHarmless);
 }
@@ -217,22 +217,22 @@ function open(shape, surface, isShared) {
   return { ...oneOf([...(rest.length > 0 ? [{ type: rest, parts }] : []), ...opened]), ...facts };
 }
 
-/** Who makes a part: what a call takes comes from the other side. */
+/** The role of a part. It is reversed for parameters. */
 function sideOf(label, role) {
   if (!/^\(.+\)$/.test(label) || role === 'both') return role;
   return role === 'gives' ? 'takes' : 'gives';
 }
 
-/** Names say it: types begin with a capital letter, constants have no other letters. */
+/** Decided by name: types are PascalCase, constants are all capitals. */
 const isType = (section, name, { parts }) =>
   ['agent', 'contracts'].includes(section) &&
   /^[A-Z].*[a-z]/.test(name) &&
   !Object.keys(parts).some((label) => label.startsWith(' new') || label.startsWith(' static'));
 
-/** A value that is written out, not a kind of value. */
+/** Whether the type is a string or number literal. */
 const isWord = (type) => /^'|^-?\d/.test(type);
 
-/** Whether everything of a type is of one of these types as well. */
+/** Whether `type` is assignable to one of `types`. */
 function covers(types, type) {
   if (types.includes(type) || ['unknown', 'any', 'void'].some((wide) => types.includes(wide))) return true;
   if (type.startsWith("'")) return types.includes('string');

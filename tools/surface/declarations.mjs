@@ -79,7 +79,7 @@ class Reader {
     throw new Error(`${node.getText().slice(0, 80)}: exports of this kind are not read yet`);
   }
 
-  /** Members of our own bases are members; other bases are known by their names. */
+  /** Inlines the members of workspace base types. Other bases are recorded by name. */
   inherit(heir, base) {
     const declaration = this.own(original(this.checker, this.checker.getSymbolAtLocation(base.expression)));
     if (declaration === null) heir.extends = base.getText();
@@ -164,7 +164,7 @@ class Reader {
     return found;
   }
 
-  /** What is calculated from other types, the compiler works out; words and numbers come one by one. */
+  /** Has the compiler resolve a computed type. Literals are listed one by one. */
   worked(node) {
     const type = this.checker.getTypeFromTypeNode(node);
     const all = type.isUnion() ? type.types : [type];

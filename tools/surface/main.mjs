@@ -48,7 +48,7 @@ async function surfaceOf(what) {
   return parse(readFileSync(fileOf(what), 'utf8'));
 }
 
-/** A release of this folder; with a folder, one that was made before. */
+/** Saves the surface of this checkout, or of a past release in `folder`. */
 async function keep(version, folder) {
   if (!VERSION.test(version ?? '')) throw new Error('--write needs a version, such as 1.2.3');
   const text = write(await readSurface(resolve(folder ?? root)));
@@ -58,7 +58,7 @@ async function keep(version, folder) {
   console.log(`docs/releases/surface-${version}.json is written`);
 }
 
-/** Tells them for the last time: the next release is compared with this one. */
+/** Prints and clears the exceptions: the next release is compared with this one. */
 async function endExceptions(version, text) {
   if (existsSync(fileOf(version)) && readFileSync(fileOf(version), 'utf8') !== text)
     throw new Error(`${version} is released, with another surface than this folder has: ${fileOf(version)} stays`);
@@ -80,7 +80,7 @@ async function endExceptions(version, text) {
 
 const listed = (mark, lines) => lines.map((line) => `  ${mark} ${line}`).join('\n');
 
-/** Losses that nobody explained, and explanations that explain nothing. */
+/** Losses without an exception, and exceptions that are unused or lack a reason. */
 function problemsOf(losses) {
   const exceptions = JSON.parse(readFileSync(exceptionsFile, 'utf8'));
   const excused = exceptions.map(({ loss }) => loss);
@@ -100,7 +100,7 @@ async function main() {
   const [from = last, to = root] = args;
   const { losses, additions } = compare(await surfaceOf(from), await surfaceOf(to));
   if (additions.length > 0) console.log(`New since ${from}:\n${listed('+', additions)}\n`);
-  // Exceptions are about the last release and what will follow it.
+  // Exceptions apply only between the last release and this checkout.
   const problems = from === last && to === root ? problemsOf(losses) : losses;
   if (problems.length > 0) {
     console.error(`Lost since ${from}:\n${listed('-', problems)}\n`);

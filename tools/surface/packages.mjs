@@ -42,7 +42,7 @@ export async function readPackages(folder) {
   return { surface, nameOf: namesOf(z, ids) };
 }
 
-/** A package asks for a Node and for peers, as a function asks for arguments. */
+/** Models the required Node version and peer dependencies as parameters. */
 function packageOf(file) {
   const manifest = JSON.parse(readFileSync(file, 'utf8'));
   const parts = { '(node)': shape(manifest.engines.node) };
@@ -56,7 +56,7 @@ function packageOf(file) {
 const mapped = (object, change) =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]));
 
-/** Types that follow from a schema are that schema; one that is not exported is loaded from where it is declared. */
+/** An inferred type is represented by its schema. An unexported schema is loaded from its own file. */
 async function declaredIn(dists, schemas, toJson) {
   const hidden = [];
   const declared = declarationsOf(dists, (file, name) => {
@@ -75,7 +75,7 @@ function shapeOfValue(value, known) {
   if (Array.isArray(value)) return shape('list', {}, { values: value.map((item) => item?.name ?? item) });
   if (typeof value !== 'object' || value === null) return literal(value);
   if (value === known.topics[value.name]) return shape(`#topics.${value.name}`);
-  // What a format is called in messages, and how it is read quickly, is nobody's business.
+  // A format's display name and fast reader are not public.
   const fields = 'bytesMax' in value ? without(value, 'name', 'read') : value;
   return shape(
     'object',
@@ -83,7 +83,7 @@ function shapeOfValue(value, known) {
   );
 }
 
-/** Services write schemas into their documents in full; this finds the name again. */
+/** OpenAPI documents inline schemas; this maps them back to their names. */
 function namesOf(z, ids) {
   const textOf = (schema) => JSON.stringify(without(schema, '$schema'));
   const names = new Map();

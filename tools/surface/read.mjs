@@ -10,7 +10,7 @@ import { shape } from './shapes.mjs';
 export async function readSurface(folder) {
   if (!existsSync(join(folder, 'libs', 'contracts', 'dist', 'index.js')))
     throw new Error(`${folder} holds no build of Muster: run npm run build there`);
-  // Another process starts them meanwhile.
+  // The services start in another process meanwhile.
   const services = readServices(folder);
   services.catch(() => undefined);
   const { surface, nameOf } = await readPackages(folder);
@@ -20,7 +20,7 @@ export async function readSurface(folder) {
   return { ...surface, commands: { ...commands, ...programs }, errors: errorsOf(folder), http, metrics, settings };
 }
 
-/** The page holds every code: another check sees to that. */
+/** tools/error-docs.mjs ensures that the page lists every code. */
 function errorsOf(folder) {
   const page = readFileSync(join(folder, 'docs', 'errors.md'), 'utf8');
   const rows = [...page.matchAll(/^\| `([A-Z][A-Z0-9_]+)` \| ([^|]*) \|/gm)];

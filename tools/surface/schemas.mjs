@@ -34,7 +34,7 @@ function partsOf({ properties = {}, required = [], items, prefixItems = [], addi
   for (const [name, property] of Object.entries(properties))
     parts[`.${name}`] = { ...read(property), ...(required.includes(name) ? {} : { optional: true }) };
   for (const [index, item] of prefixItems.entries()) parts[`[${index}]`] = read(item);
-  // False: a list of exactly those before.
+  // `items: false` means a tuple of only the prefix items.
   if (items !== undefined && items !== false) parts['[]'] = read(items);
   if (typeof others === 'object') parts['{}'] = read(others);
   return parts;
@@ -42,11 +42,11 @@ function partsOf({ properties = {}, required = [], items, prefixItems = [], addi
 
 function factsOf(schema) {
   const facts = Object.fromEntries(FACTS.filter((fact) => fact in schema).map((fact) => [fact, schema[fact]]));
-  // Every whole number that JavaScript has: no limit that anybody set.
+  // The safe integer range is implicit, not a chosen limit.
   if (Math.abs(facts.minimum) === Number.MAX_SAFE_INTEGER) delete facts.minimum;
   if (facts.maximum === Number.MAX_SAFE_INTEGER) delete facts.maximum;
-  // How the library checks a format is its own business.
+  // The pattern of a format is a detail of the library.
   if ('format' in facts) delete facts.pattern;
-  // Fields that nobody knows are refused.
+  // `closed`: unknown fields are rejected.
   return schema.additionalProperties === false ? { ...facts, closed: true } : facts;
 }

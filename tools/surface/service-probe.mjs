@@ -1,11 +1,10 @@
 /**
- * Starts services of a built folder in this process and writes down what they show, in `services.json` of the data
- * folder:
+ * Starts the services of a build in this process, and writes their routes, metrics and flags to DATA/services.json:
  *
  *   node service-probe.mjs FOLDER DATA SERVICE…
  *
- * Listens in on the libraries where services declare things, so that it needs to know none of the services' own files
- * but `main.js`. Ends by exiting: the services have work that would go on.
+ * It hooks the libraries in which services register these, so it needs only each `main.js`. It exits explicitly,
+ * because the services would keep running.
  */
 import { subscribe } from 'node:diagnostics_channel';
 import { writeFileSync } from 'node:fs';
@@ -33,7 +32,7 @@ function listenToMetrics() {
 
 const METRIC_TYPES = new Set(['counter', 'gauge', 'histogram', 'summary']);
 
-/** That of the client library which the class of a metric is, or comes from. */
+/** The prom-client class that the metric is or extends. */
 function typeOf(metric) {
   for (let kind = Object.getPrototypeOf(metric); kind !== null; kind = Object.getPrototypeOf(kind)) {
     const name = kind.constructor.name.toLowerCase();
@@ -66,7 +65,7 @@ function listenToRoutes() {
   });
 }
 
-/** Stands in for all coordinators, and has nothing to say. */
+/** A stub coordinator that always answers 503. */
 async function nobody() {
   const server = createServer((_, response) => response.writeHead(503).end());
   await new Promise((done) => server.listen(0, '127.0.0.1', done));
@@ -82,7 +81,7 @@ for (const service of services) {
   seen[service] = { metrics: [], routes: [], flags: {} };
   process.env.MUSTER_NODE_DATA_DIR = join(data, service);
   const up = new Promise((done) => (isUp = done));
-  // Its end is not waited for: it may wait for a bus, for ever.
+  // Not awaited: the service may wait for a bus for ever.
   const main = import(pathToFileURL(join(folder, 'apps', service, 'dist', 'main.js')).href);
   const fastify = await Promise.race([up, main.then(() => up)]);
   const answer = await fastify.inject('/docs-json');

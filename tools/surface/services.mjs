@@ -1,7 +1,4 @@
-/**
- * What running services show: HTTP routes, metrics, and the flags of their programs. The services are started for that,
- * all in one process that is given nothing to talk to, and ended as soon as they were asked.
- */
+/** Reads HTTP routes, metrics and flags by briefly running all services in one process, without real servers. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -36,7 +33,7 @@ export async function readServices(folder) {
 }
 
 function run(folder, data) {
-  // Nothing of the environment: what it names may be servers that somebody uses.
+  // Do not inherit settings: they may name servers that are in use.
   const env = {
     ...Object.fromEntries(
       ['PATH', 'HOME', 'TMPDIR'].flatMap((name) => (name in process.env ? [[name, process.env[name]]] : [])),
@@ -67,18 +64,18 @@ function run(folder, data) {
   });
 }
 
-/** An OpenAPI document with its named schemas in the place of what refers to them: programs see no difference. */
+/** Inlines the schema references of an OpenAPI document, which makes no difference to clients. */
 function opened(part, schemas) {
   if (Array.isArray(part)) return part.map((one) => opened(one, schemas));
   if (typeof part !== 'object' || part === null) return part;
-  // What may be null stands around the reference.
+  // A nullable reference is wrapped in `allOf`.
   const { $ref, ...rest } = part.allOf?.length === 1 ? { ...without(part, 'allOf'), ...part.allOf[0] } : part;
   const named = typeof $ref === 'string' ? schemas[$ref.split('/').at(-1)] : undefined;
   if (named !== undefined) return opened({ ...named, ...rest }, schemas);
   return Object.fromEntries(Object.entries(part).map(([name, inner]) => [name, opened(inner, schemas)]));
 }
 
-/** A route is a function: of its parameters and its body, to its answer. What its path holds has no name. */
+/** Models a route as a function from parameters and body to response. Names of path parameters are ignored. */
 function routesOf(service, { routes, api }, nameOf) {
   const found = {};
   const nameless = (path) => path.replaceAll(/\{[^}]*\}|:[^/]+/g, '{}');

@@ -1,4 +1,4 @@
-/** Settings of the services: names, environment variables, what is taken, and the default in each service. */
+/** Settings of the services: names, environment variables, accepted values, and defaults per service. */
 import { existsSync, readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -17,7 +17,7 @@ export const byText = (a, b) => (a < b ? -1 : a > b ? 1 : 0);
 export const shape = (type, parts = {}, facts = {}) => ({ type: [type].flat(), parts, ...facts });
 export const literal = (value) => shape(typeof value === 'string' ? `'${value}'` : String(value));
 
-/** What is one of several shapes. Objects are told apart by a field that has another value in each. */
+/** The union of shapes. Objects are distinguished by a discriminator field. */
 export function oneOf(all) {
   const objects = all.filter(({ parts }) => Object.keys(parts).some((label) => label.startsWith('.')));
   const merged = { type: [], parts: {} };
@@ -35,7 +35,7 @@ export function oneOf(all) {
   return merged;
 }
 
-/** `{kind=ok}`; of several words what they begin with, so that one more changes no name. */
+/** Labels such as `{kind=ok}`. Several literals give their common prefix, so that adding one keeps the label. */
 function namesOf(objects) {
   const fields = Object.keys(objects[0].parts).filter((label) => label.startsWith('.'));
   for (const field of fields) {
@@ -70,7 +70,7 @@ export function toLines(roots) {
   return Object.fromEntries(Object.entries(lines).sort(([a], [b]) => byText(a, b)));
 }
 
-/** The opposite: an object of name -> shape. */
+/** The inverse of `toLines`: name -> shape. */
 export function fromLines(lines) {
   const roots = {};
   const known = new Map();
@@ -82,7 +82,7 @@ export function fromLines(lines) {
   for (const [key, found] of known) {
     let length = key.length - 1;
     while (length > 0 && !(known.has(key.slice(0, length)) && /[ .([{<]/.test(key[length]))) length -= 1;
-    // What a parameter is called makes no difference.
+    // Parameter names are ignored.
     const label = key
       .slice(length)
       .replace(/\?$/, '')
