@@ -1,6 +1,6 @@
-/*
- * Makes a disk bad at command, for one process: preloaded, it looks into a file before each sync.
- * "freeze": the sync stands still until the file says otherwise. "error": it returns an I/O error. "slow": it takes 300 ms longer. Else: as it is.
+/**
+ * A preloaded library that injects disk faults into one process. It reads DISK_FAULT_FILE before each sync: "freeze"
+ * blocks until the file changes, "error" returns an I/O error, "slow" adds 300 ms. Otherwise the sync is normal.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>

@@ -1,26 +1,25 @@
 /**
- * A program of ours in a process of its own, asked over IPC: each question has a number, and the answer tells it. What
- * the program says of its own accord is handed on. It can be stopped and killed at any moment, and then answers nothing
- * more.
+ * A child process with request and reply over IPC, matched by id. Messages without an id go to `onSaid`. The process
+ * can be paused or killed at any time, and then sends no replies.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-/** Where its standard output goes too: ours may hold a report alone. */
+/** The child's stdout goes here too, because ours may be reserved for a report. */
 const STDERR = 2;
 
 export interface AskedProcessOptions {
   /** For error messages. */
   readonly name: string;
-  /** The program, and what is given to it. */
+  /** The program and its arguments. */
   readonly args: readonly string[];
-  /** What is put before the command, such as another program that starts it. */
+  /** A command prefix, such as a launcher. */
   readonly before?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly onSaid: (message: object) => void;
 }
 
-/** `error` and what else it tells, such as `code`, become the error that the question fails with. */
+/** `error` and further fields, such as `code`, become the error with which `ask` rejects. */
 type Reply = { readonly id: number } & ({ readonly value?: unknown } | { readonly error: string });
 
 interface PendingCall {

@@ -1,17 +1,17 @@
 /**
- * Disks that go bad at command, one per process: by a library that is preloaded (needs `cc`), or by a file system that
- * is small (needs `unshare`). How a process is started on one goes into `AskedProcess.start`.
+ * Disk faults for a single process, by a preloaded library (needs `cc`) or a small file system (needs `unshare`). Pass
+ * the resulting `Launch` to `AskedProcess.start`.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
-/** From the next sync on. */
+/** Applies from the next sync on. */
 export type DiskFault = 'well' | 'freeze' | 'error' | 'slow';
 
 export interface Launch {
-  /** What is put before the command. */
+  /** A command prefix. */
   readonly before: readonly string[];
   readonly env: Readonly<Record<string, string>>;
 }
@@ -55,7 +55,7 @@ export function canFillDisks(): boolean {
   return works('unshare', '--user', '--map-root-user', '--mount', 'mount', '-t', 'tmpfs', 'none', '/mnt');
 }
 
-/** For a process whose folder is a file system of so many bytes, gone with it. */
+/** Mounts a tmpfs of `bytes` on `folder` for the lifetime of the process. */
 export function smallDisk(folder: string, bytes: number): Launch {
   return {
     before: [

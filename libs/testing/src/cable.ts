@@ -1,6 +1,6 @@
 /**
- * A way to a server that tests can cut, mend and hush. What is cut is closed at once, as by a server that ends; what is
- * hushed stays open and is never answered, as behind a firewall that forgot the connection.
+ * A TCP proxy for fault tests. `cut` closes connections at once, like a server that exits. `hush` leaves them open but
+ * silent, like a firewall that forgot them.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { freePort } from './free-port.js';
@@ -30,7 +30,7 @@ export class Cable {
       near.pipe(far).pipe(near);
     });
     this.server = server;
-    // Nobody else may take it while the cable is cut.
+    // A reserved port stays free while the cable is cut.
     if (this.port === 0) this.port = await freePort();
     await new Promise<void>((done) => server.listen(this.port, '127.0.0.1', done));
   }
@@ -41,7 +41,7 @@ export class Cable {
     this.sockets.clear();
   }
 
-  /** Connections that are open hear nothing any more, and nobody hears them; new ones work. */
+  /** Discards all data on open connections. New connections work. */
   hush(): void {
     for (const socket of this.sockets) socket.removeAllListeners('close').unpipe().resume();
   }

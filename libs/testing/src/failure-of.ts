@@ -1,7 +1,4 @@
-/**
- * What some work failed with, for tests that look at more of an error than its message; that it succeeds is a failure
- * of the test.
- */
+/** Returns the error of `work`, for tests that check more than its message. Throws if `work` succeeds. */
 export async function failureOf(work: Promise<unknown>): Promise<Error & { code?: string; retriable?: boolean }> {
   try {
     await work;

@@ -1,7 +1,6 @@
 /**
- * A TCP port of loopback that nobody listens on, below those that systems give out by themselves: neither a connection
- * nor a server that asked for any port takes it before it is used, or after it was left. On Linux no two processes are
- * given the same while both run.
+ * Finds a free loopback TCP port below the ephemeral range, so that the system never assigns it to another socket. On
+ * Linux, no two running processes get the same port.
  */
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
@@ -10,10 +9,10 @@ import { createServer } from 'node:net';
 const FIRST = 20_000;
 const BEYOND = 32_768;
 const ATTEMPTS_MAX = 100;
-/** By this process, to nobody twice. */
+/** This process never returns a port twice. */
 const given = new Set<number>();
 
-/** `draw`: which one is tried next. */
+/** `draw` picks the next candidate. */
 export async function freePort(draw = () => randomInt(FIRST, BEYOND)): Promise<number> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     const port = draw();
@@ -22,15 +21,12 @@ export async function freePort(draw = () => randomInt(FIRST, BEYOND)): Promise<n
   throw new Error(`none of ${ATTEMPTS_MAX} ports between ${FIRST} and ${BEYOND - 1} was free on 127.0.0.1`);
 }
 
-/**
- * Before it is looked at, so that nobody else listens on it for a moment when whoever was given it does. False when it
- * is somebody's.
- */
+/** Reserves a port; false if it is taken. Must precede `isFree`, whose brief listen could block the port's owner. */
 function claim(port: number): Promise<boolean> {
   if (given.has(port)) return Promise.resolve(false);
   given.add(port);
   if (process.platform !== 'linux') return Promise.resolve(true);
-  // A name of the abstract namespace: the kernel gives it to one process, and takes it back when that ends.
+  // An abstract socket is a lock that the kernel releases when the process exits.
   return new Promise((resolve) => {
     const name = createServer().unref();
     name.once('error', () => resolve(false));

@@ -9,7 +9,7 @@ const DATA = new URL('../../../integration-tests/testdata/', import.meta.url);
 export const storedFile = (format: number, name: string): string =>
   fileURLToPath(new URL(`format-${format}/${name}`, DATA));
 
-/** Unpacks the folder of that name into another one. */
+/** Extracts the archived folder `name`. */
 export function unpackStored(format: number, name: string, into: string): void {
   const archive = zstdDecompressSync(readFileSync(storedFile(format, `${name}.tar.zst`)));
   const { status, error, stderr } = spawnSync('tar', ['-x', '-C', into], { input: archive });

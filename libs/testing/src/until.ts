@@ -1,13 +1,13 @@
-/** Waiting in tests: for a condition, with a deadline, never for a time. What is thrown while looking ends the wait. */
+/** Tests wait for a condition with a deadline, never for a fixed time. An exception ends the wait. */
 
-/** Above what a slow machine takes, so that what takes longer is broken and not slow. Milliseconds. */
+/** Enough for a slow machine, so that a timeout means a bug. */
 const LIMIT_MS = 45_000;
 const POLL_MS = 5;
 const SEEN_CHARS_MAX = 2000;
 
 type Nothing = false | null | undefined;
 
-/** Resolves with what `look` sees once that is something. */
+/** Resolves with the first result of `look` that is not false, null or undefined. */
 export async function until<T>(
   claim: string,
   look: () => T | Nothing | Promise<T | Nothing>,
@@ -22,7 +22,7 @@ export async function until<T>(
   return seen as T;
 }
 
-/** Resolves with what `look` sees once it `holds`; the error shows what was seen last. */
+/** Resolves with the first result of `look` that `holds`. A timeout shows the last result. */
 export async function eventually<T>(
   claim: string,
   look: () => T | Promise<T>,

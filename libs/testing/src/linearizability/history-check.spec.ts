@@ -1,12 +1,9 @@
-/**
- * A checker that finds nothing is worth nothing: bad histories, known ones and made ones, and an oracle that tries
- * everything.
- */
+/** Proves that the checker finds violations: known and generated bad histories, and a brute-force oracle. */
 import fc from 'fast-check';
 import { checkLinearizable, HistoryCheck } from './history-check.js';
 import type { Operation } from './operation.js';
 
-/** Above every time that a slow machine takes. */
+/** Enough for a slow machine. */
 const TEST_MS = 120_000;
 
 /**
@@ -162,7 +159,7 @@ const made = fc
       value: value === 0 && !isWrite ? null : String(value),
       startMs,
       endMs: isLost ? null : startMs + tookMs,
-      // Near the order of time, so that not every history fails for it.
+      // Indexes roughly follow time, so that not every history fails on index order.
       index: isLost || index === null ? null : (startMs + index) * 10 + (isWrite ? position : 0),
     })),
   );
@@ -201,10 +198,7 @@ const answered = fc
     });
   });
 
-/**
- * Tries every order of every choice of the writes that were not answered. Places order writes; a read has seen all up
- * to its own.
- */
+/** Tries every order, with every subset of unanswered writes. Indexes order writes; a read sees all up to its own. */
 function isLinearizable(rest: readonly Operation[], value: string | null): boolean {
   if (rest.every(({ endMs }) => endMs === null)) return true;
   return rest.some((next) => {
@@ -225,7 +219,7 @@ function isLinearizable(rest: readonly Operation[], value: string | null): boole
   });
 }
 
-/** What was told before something began is not less far than what it tells itself. */
+/** No operation has a lower index than one that ended before it began. */
 function isInOrder(history: readonly Operation[]): boolean {
   return history.every((earlier) =>
     history.every((later) => {

@@ -1,7 +1,6 @@
 /**
- * The verdict over a history: order over all registers by index, values register by register. A long history is handed
- * over piece by piece, cut where no operation is open, so that no piece has to be kept; the verdict is that over the
- * whole.
+ * Checks linearizability: index order across all registers, and values per register. To save memory, pass a long
+ * history in pieces, cut where no operation is open. The verdict is the same as for the whole.
  */
 import { IndexOrder } from './index-order.js';
 import type { Linearizability, Operation } from './operation.js';
@@ -15,9 +14,8 @@ export class HistoryCheck {
   constructor(private readonly initial: string | null = null) {}
 
   /**
-   * The next piece: all of it takes effect after everything that was taken before was answered, but for writes whose
-   * answer was lost, which are given once, with the piece in which they began or, when the log shows them later, in the
-   * one that they are found in. After a violation it is of no more use.
+   * Checks the next piece, which must take effect after all replies of earlier pieces. Writes with a lost reply are
+   * exempt: pass each once, in the piece where it began or where it was found in the log. Unusable after a violation.
    */
   take(operations: readonly Operation[]): Linearizability {
     const outOfOrder = this.order.take(operations);
@@ -36,7 +34,7 @@ export class HistoryCheck {
   }
 }
 
-/** Of a history that is there as a whole. */
+/** Checks a complete history. */
 export function checkLinearizable(history: readonly Operation[], initial: string | null = null): Linearizability {
   return new HistoryCheck(initial).take(history);
 }

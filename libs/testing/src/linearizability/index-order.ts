@@ -1,19 +1,18 @@
 /**
- * Whether the places in the log that answers named agree with the order in which they were given, over all registers
- * together. O(n log n).
+ * Checks that the log indexes in replies agree with real-time order, across all registers. O(n log n).
  *
- * Of two operations of which one ended before the other began the later one has no smaller index, and a greater one
- * when it is a write; no two writes share one. That alone does not make values right: see `register-check.ts`.
+ * If A ended before B began, B's index is at least A's, and greater if B is a write. No two writes share an index.
+ * Values are checked in `register-check.ts`.
  */
 import { type Answered, inWords, isAnswered, type Operation, type Violation } from './operation.js';
 
 type Indexed = Answered & { readonly index: number };
 
 export class IndexOrder {
-  /** Of all that was answered before the next piece begins, what has the greatest index. */
+  /** The completed operation with the highest index so far. */
   private furthest: Indexed | null = null;
 
-  /** The next piece of the history: all of it takes effect after what was taken before was answered. */
+  /** Checks the next piece, which must take effect after all replies of earlier pieces. */
   take(operations: readonly Operation[]): Violation | null {
     const indexed = operations.filter(
       (operation): operation is Indexed => isAnswered(operation) && operation.index !== null,

@@ -9,15 +9,14 @@ export interface Operation {
   /** When it was asked, by a monotonic clock that all clients share. */
   readonly startMs: number;
   /**
-   * When the answer came. Null when none did: a write may have happened at any time since, or never. One that certainly
-   * did not is left out.
+   * Null without a reply: such a write may take effect at any later time, or never. Omit writes that certainly failed.
    */
   readonly endMs: number | null;
-  /** The place in the log that the answer stands for; null when it was not told. */
+  /** The log index in the reply, or null. */
   readonly index: number | null;
 }
 
-/** `operations` are those that contradict each other, the one that brought it to light last. */
+/** `operations` contradict each other. The last one revealed the violation. */
 export interface Violation {
   readonly kind: 'violation';
   readonly key: string;

@@ -1,17 +1,16 @@
 /**
- * Whether one register behaved as if every operation took effect at one moment between question and answer: the search
- * of Wing and Gong, in the form that goes through the history once and keeps all ways in which it can have gone so far
- * (Lowe, "Testing for linearizability").
+ * Checks that every operation on one register took effect at one instant between request and reply. This is Wing and
+ * Gong's search in a single pass that keeps all possible states, or "ways" (Lowe, "Testing for linearizability").
  *
- * Reads change nothing, so that each takes effect as soon as its value is there; only writes are tried in all orders,
- * and those only when an answer demands it. Where answers told places in the log, writes take effect in that order, and
- * a read after all that its place stands for; it may have seen more. Where nothing is open only the possible values are
- * left, so that a history can be checked piece by piece.
+ * A read changes nothing, so it takes effect as soon as the register has its value. Only writes are permuted, and only
+ * when a reply requires it. Writes with log indexes take effect in index order. A read follows all writes up to its
+ * index, and may have seen later ones. When no operation is open, only the possible values remain, so a history can be
+ * checked in pieces.
  */
 import { inWords, isAnswered, type Operation, type Violation } from './operation.js';
 import { type Way, Ways } from './ways.js';
 
-/** Beyond it a history has too many writes at once to be searched. Count. */
+/** More states mean too many concurrent writes to search. */
 const WAYS_MAX = 200_000;
 
 interface Step {
@@ -29,10 +28,7 @@ export class RegisterCheck {
     this.ways = Ways.of([{ value: initial, writes: [], reads: [], used: new Map() }]);
   }
 
-  /**
-   * The next operations on the register, none of which was answered before another of an earlier call was. After a
-   * violation it is of no more use.
-   */
+  /** Checks the next operations. None may have ended before one of an earlier call. Unusable after a violation. */
   take(operations: readonly Operation[]): Violation | null {
     const piece = new Piece(operations, this.lost, this.ways);
     const found = piece.check();
@@ -41,14 +37,14 @@ export class RegisterCheck {
   }
 }
 
-/** One stretch of the history, from where nothing is open to where nothing is. */
+/** A part of the history with no open operation at its start or end. */
 class Piece {
   private readonly operations: readonly Operation[];
   private readonly openWrites = new Set<number>();
   private readonly openReads = new Set<number>();
-  /** Answered, so that every way has it. */
+  /** By position: answered, and so applied in every way. */
   private readonly isOver: boolean[] = [];
-  /** By position: the write that is to take effect before it, as its place in the log demands. */
+  /** By position: the write that must come first according to the log. */
   private readonly after: (number | null)[];
 
   constructor(
@@ -106,7 +102,7 @@ class Piece {
     return true;
   }
 
-  /** One write more has taken effect. Of those that need not have, only one whose value somebody waits to read. */
+  /** Applies one more write. A lost write is tried only if an open read needs its value. */
   private *nextOf(way: Way): Generator<Way> {
     for (const position of this.openWrites) {
       if (way.writes.includes(position) || !this.isDue(position, way)) continue;
@@ -161,10 +157,7 @@ function isLost({ endMs, index }: Operation): boolean {
   return endMs === null && index === null;
 }
 
-/**
- * Of what happens at the same moment a beginning comes first: the two may have overlapped. What is in the log has
- * happened by the end.
- */
+/** At equal times starts sort first, since the operations may overlap. Unanswered writes in the log end last. */
 function stepsOf(operations: readonly Operation[]): Step[] {
   const steps = operations.flatMap((operation, position): Step[] => {
     const begin = { atMs: operation.startMs, isEnd: false, position };
@@ -173,7 +166,7 @@ function stepsOf(operations: readonly Operation[]): Step[] {
   return steps.toSorted((a, b) => (a.atMs === b.atMs ? Number(a.isEnd) - Number(b.isEnd) : a.atMs - b.atMs));
 }
 
-/** For each operation with a place in the log the last write that has one no later; of a write, before it. */
+/** For each indexed operation, the last other write with an index no greater than its own. */
 function predecessors(operations: readonly Operation[]): (number | null)[] {
   const placed = operations.flatMap(({ index, kind }, position) =>
     index === null ? [] : [{ index, isRead: kind === 'read', position }],

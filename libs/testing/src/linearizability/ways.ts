@@ -1,9 +1,9 @@
 /**
- * The ways in which one register can have gone so far, without those that could do nothing that another of them cannot.
+ * The possible states ("ways") of one register, without those that another state dominates.
  *
- * A way that took more reads and used up fewer of the writes whose answer was lost has every future that the other has.
- * That, and not looking at which of several such writes of one value it was, keeps their number small however long the
- * history is and however many answers were lost.
+ * A state dominates if it has satisfied more reads and used fewer lost writes: it allows every continuation of the
+ * other. Lost writes of one value are interchangeable. Both rules keep the set small, however long or lossy the
+ * history.
  */
 
 export interface Way {
@@ -30,7 +30,7 @@ export class Ways {
     return this.count;
   }
 
-  /** False when there is one already that can do all that this one can. */
+  /** False if an existing way dominates this one. */
   add(way: Way): boolean {
     const key = `${way.value === null ? '' : `=${way.value}`} ${way.writes.join(',')}`;
     const known = this.alike.get(key);
@@ -50,7 +50,7 @@ export class Ways {
   }
 }
 
-/** Whether `one` has every future that `other` has, given that value and writes are the same. */
+/** Whether `one` dominates `other`, given equal value and writes. */
 function canAll(one: Way, other: Way): boolean {
   if (!other.reads.every((read) => one.reads.includes(read))) return false;
   for (const [value, count] of one.used) if (count > (other.used.get(value) ?? 0)) return false;
