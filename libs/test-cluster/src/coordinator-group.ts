@@ -15,22 +15,22 @@ export const SECRET = 'only-for-tests-0123456789';
 
 export interface CoordinatorGroupOptions {
   readonly count: number;
-  /** True inside a network of our own: each coordinator gets a link that can be cut. */
+  /** True inside a private network namespace: each coordinator gets a link that can be cut. */
   readonly isApart: boolean;
-  /** Settings beside the defaults. */
+  /** Overrides default settings. */
   readonly env?: Readonly<Record<string, string>>;
   /** The folder of the build that all start from. Default: this one. */
   readonly build?: string;
-  /** A bus that is there. Default: an embedded one of their own. */
+  /** An existing bus. Default: a new embedded one. */
   readonly busUrl?: string;
 }
 
-/** One coordinator: its place stays, its process comes and goes. */
+/** One coordinator, across restarts of its process. */
 export class Seat {
   private service: Service | null = null;
   private link: Link | null = null;
   url = '';
-  /** Where it speaks Raft: another one each time, 0 for any. */
+  /** Chosen anew at each start; 0 lets the system choose. */
   raftPort = 0;
 
   /** `build`: the folder of the build that it starts from the next time. */
@@ -54,11 +54,11 @@ export class Seat {
     return this.service?.output ?? '';
   }
 
-  /** `slot`: its link; null: none, it shares our network. */
+  /** `slot` is the number of its link, or null to share our network. */
   async start(slot: number | null): Promise<void> {
     const program = [programOf('coordinator', this.build)];
     if (slot === null) {
-      // One that the system gives out may be another suite's between the moments at which it is held and listened on.
+      // Another suite could take an ephemeral port between its reservation and its use.
       this.raftPort = await freePort();
       this.service = Service.start(this.nodeId, program, this.settings(this));
       return;
@@ -86,12 +86,12 @@ export class Seat {
     this.service?.resume();
   }
 
-  /** In order, or as the signal says. */
+  /** Sends SIGTERM by default. */
   async stop(signal?: NodeJS.Signals): Promise<void> {
     await this.service?.stop(signal);
   }
 
-  /** What it sends to `other` is lost. */
+  /** Drops its packets to `other`. */
   mute(other: Seat): void {
     this.link?.mute(new URL(other.url).hostname);
   }
@@ -109,7 +109,7 @@ export class Seat {
 export class CoordinatorGroup {
   readonly seats: readonly Seat[];
   readonly busUrl: string;
-  /** Null: somebody else's. */
+  /** Null if the bus is external. */
   private readonly bus: Service | null;
   private generation = 0;
 
@@ -128,7 +128,7 @@ export class CoordinatorGroup {
     });
   }
 
-  /** Started, formed, and led. */
+  /** Resolves once the group has a leader. */
   static async start(options: CoordinatorGroupOptions): Promise<CoordinatorGroup> {
     const group = new CoordinatorGroup(options, scratchFolder('coordinators'));
     try {
@@ -164,7 +164,7 @@ export class CoordinatorGroup {
     return seat.start(this.options.isApart ? this.slot(seat) : null);
   }
 
-  /** The one that says it leads, in the greatest term that anybody knows, and that a majority follows. */
+  /** Waits for a leader in the highest known term that a majority follows. */
   leader(timeoutMs: number, among: readonly Seat[] = this.seats): Promise<Seat> {
     return until(`a leader among ${among.map(({ nodeId }) => nodeId).join(', ')}`, timeoutMs, async () => {
       const heard = await Promise.all(

@@ -1,4 +1,4 @@
-/** What a member program is told over IPC, and what it tells back. */
+/** IPC messages to and from the member program. */
 import { z } from 'zod';
 
 export const orderSchema = z.discriminatedUnion('kind', [
@@ -16,7 +16,7 @@ export const orderSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('block'), forMs: z.number() }),
 ]);
 export type Order = z.infer<typeof orderSchema>;
-/** What it tells back. */
+/** Messages from the member. */
 export const wordSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('here') }),
   z.object({ kind: z.literal('drain'), isDraining: z.boolean(), reason: z.string() }),

@@ -1,8 +1,7 @@
 /**
- * A member that does nothing but be one, as a program of its own: `node member.js`, told over IPC when to join and when
- * to stand still.
+ * A minimal member program, `node member.js`. It joins or blocks its main loop on orders over IPC.
  *
- * Small, so that dozens of them fit beside each other and fifty trials take minutes.
+ * It is small, so that dozens can run at once and fifty trials take minutes.
  */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -64,6 +63,6 @@ process.on('message', (message) => {
   if (order.kind === 'join') void join(order);
   else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, order.forMs);
 });
-// Its only purpose is gone.
+// Exit with the parent.
 process.on('disconnect', () => process.exit(0));
 say({ kind: 'here' });

@@ -1,9 +1,7 @@
 /**
- * Clients that give orders to coordinators and look at what became of them, all the time, and write down what they were
- * answered.
+ * Clients that continuously send orders to coordinators, read the results, and record the replies.
  *
- * The registers are members: one is cordoned or it is not. Any coordinator is asked, also one that is stopped or cut
- * off.
+ * Each member is a register: cordoned or not. Requests also go to coordinators that are paused or cut off.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import {
@@ -24,26 +22,23 @@ const FOLLOW_EVERY_MS = 500;
 const READ_MS_MAX = 30_000;
 
 export interface OrderHistoryOptions {
-  /** Where coordinators answer, asked anew before each request. */
+  /** Coordinator URLs, evaluated before each request. */
   readonly urls: () => readonly string[];
   /** Members to be cordoned and uncordoned. */
   readonly keys: readonly string[];
   readonly clients: number;
   /** Between two operations of a client. Milliseconds. */
   readonly paceMs: number;
-  /**
-   * How long an answer is waited for: longer than any harm lasts, since late answers are those that may be stale.
-   * Milliseconds.
-   */
+  /** Must be longer than any fault, because late replies are the ones that may be stale. */
   readonly timeoutMs: number;
-  /** Told every change that the log holds, once and in order. */
+  /** Called for every change in the log, once and in order. */
   readonly onEvent?: (event: ClusterEvent) => void;
 }
 
-/** Some time of the history, from where nothing was asked to where everything was answered or given up. */
+/** A part of the history with no request in flight at its start or end. */
 export interface HistoryPiece {
   readonly operations: readonly Operation[];
-  /** Orders that the log knows otherwise than those who gave them were told. */
+  /** Orders whose reply contradicts the log. */
   readonly contradictions: readonly string[];
 }
 
@@ -66,15 +61,14 @@ export class OrderHistory {
     this.running = Promise.all([...clients, this.follow()]);
   }
 
-  /** Place in the log of the order that was carried out last; 0 before any was. */
+  /** Log index of the last order since the last cut; 0 if there is none. */
   get index(): number {
     return this.answered.findLast(({ kind }) => kind === 'write')?.index ?? 0;
   }
 
   /**
-   * Lets clients wait until all that they asked is answered, and resolves with what was since the last cut. The log has
-   * the last word about orders whose answer was lost: those that are in it count as answered by now, the others have
-   * changed nothing so far.
+   * Pauses the clients, waits for open requests, and resolves with the history since the last cut. An order whose reply
+   * was lost counts as answered now if it is in the log. Otherwise it has had no effect so far.
    */
   async cut(leaderUrl: () => Promise<string>): Promise<HistoryPiece> {
     this.held = Promise.withResolvers();
@@ -95,14 +89,14 @@ export class OrderHistory {
     }
   }
 
-  /** The last piece; nothing is asked any more. */
+  /** Stops the clients and returns the last piece. */
   async stop(leaderUrl: () => Promise<string>): Promise<HistoryPiece> {
     this.stopping.abort();
     await this.running;
     return this.cut(leaderUrl);
   }
 
-  /** The log of changes is read all the time, at whoever answers: it is not kept for ever. */
+  /** Reads the log continuously from any coordinator, because old changes are dropped. */
   private async follow(): Promise<void> {
     while (!this.stopping.signal.aborted) {
       for (const url of this.options.urls()) await this.log.read(url, 'stale').catch(() => undefined);
@@ -114,8 +108,7 @@ export class OrderHistory {
     const { urls, keys, paceMs } = this.options;
     for (let count = seat; !this.stopping.signal.aborted; count++) {
       while (this.held !== null) await this.held.promise;
-      // Each keeps to one coordinator: were it to go round, all of them would soon wait for the one that does not
-      // answer.
+      // Each client keeps to one coordinator. If they rotated, all would soon wait for the unresponsive one.
       const url = urls()[seat % urls().length] ?? '';
       const key = keys[Math.floor(count / 3) % keys.length] ?? '';
       const turn =
@@ -153,7 +146,7 @@ export class OrderHistory {
     this.answered.push({ client, key, kind: 'read', value, startMs, endMs: performance.now(), index });
   }
 
-  /** Null: nobody knows what became of it. */
+  /** Null if the outcome is unknown. */
   private async ask(
     url: string,
     init: RequestInit,

@@ -1,4 +1,4 @@
-/** What is said of an order, and what the log says of it: only the two together show what was lost or done twice. */
+/** Lost and duplicated orders show only when replies are compared with the log. */
 import type { Operation } from '@muster/testing';
 import { OrderLedger } from './order-ledger.js';
 

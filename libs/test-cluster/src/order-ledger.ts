@@ -1,26 +1,22 @@
 /**
- * Compares what those who gave orders were told with the log of changes, which has the last word: each order carries a
- * mark, and a change tells the mark of the order that made it. An order that changed nothing leaves no trace there, and
- * needs none.
+ * Compares the replies to orders with the log, which is authoritative. Each order has a unique mark, which appears in
+ * the change that it causes. An order that changed nothing need not be in the log.
  */
 import type { Operation } from '@muster/testing';
 
-/**
- * Orders without an answer, and refused ones, that are still looked for in the log; the oldest are forgotten first.
- * Count.
- */
+/** How many unanswered orders, and how many refused ones, are tracked. The oldest are dropped first. */
 const WATCHED_MAX = 20_000;
 
 export class OrderLedger {
-  /** By mark: where the log has it. */
+  /** Log index by mark. */
   private readonly carriedOut = new Map<string, number>();
-  /** By mark: where it is said to have changed something; null: it is said to have changed nothing. */
+  /** Index in the reply, by mark; null if the reply said that nothing changed. */
   private readonly told = new Map<string, number | null>();
   private readonly lost = new Map<string, Operation>();
   private readonly denied = new Set<string>();
   private readonly contradictions: string[] = [];
 
-  /** The log has the order there. */
+  /** Records an order found in the log. */
   note(mark: string, index: number): void {
     const before = this.carriedOut.get(mark);
     if (before === undefined) this.carriedOut.set(mark, index);
@@ -56,8 +52,8 @@ export class OrderLedger {
   }
 
   /**
-   * To be called when nothing is asked and the log is read up to all that was told. Whose answer was lost and what is
-   * in the log is found; it was done by `nowMs`.
+   * Call when no request is open and the log has been read past all replies. `found` holds the unanswered orders that
+   * are in the log, with `nowMs` as their end.
    */
   settle(nowMs: number): { readonly found: readonly Operation[]; readonly contradictions: readonly string[] } {
     const found: Operation[] = [];

@@ -1,4 +1,4 @@
-/** Reads on in the log of changes at one coordinator or another, and hands on which orders it finds there. */
+/** Follows the log of changes at any coordinator, and reports its orders to the ledger. */
 import { type ClusterEvent, clusterEventSchema, isMemberEvent } from '@muster/contracts';
 import { z } from 'zod';
 import type { OrderLedger } from './order-ledger.js';
@@ -15,15 +15,15 @@ export class OrderLog {
   private readUpTo = 0;
   private reading: Promise<void> = Promise.resolve();
 
-  /** `onEvent` is told every change, once and in order. */
+  /** `onEvent` gets every change, once and in order. */
   constructor(
     private readonly ledger: OrderLedger,
     private readonly onEvent: (event: ClusterEvent) => void,
   ) {}
 
-  /** Up to what that coordinator knows, or to all that is agreed on. */
+  /** Reads what that coordinator knows (`stale`), or all committed changes. */
   read(url: string, consistency: 'stale' | 'linearizable'): Promise<void> {
-    // One after the other: two that read the same page would see everything twice.
+    // Serialised: concurrent reads of one page would report its events twice.
     const next = this.reading.then(() => this.readOn(url, consistency));
     this.reading = next.catch(() => undefined);
     return next;

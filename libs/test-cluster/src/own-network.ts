@@ -1,18 +1,16 @@
 /**
- * A network and a process table of a program's own, so that links can be cut without touching the machine's, and
- * nothing can be left behind: when the program ends, however it ends, the kernel ends everything in there, stopped
- * processes included.
+ * Runs a program in private network and PID namespaces, so that links can be cut without affecting the host. However
+ * the program ends, the kernel kills all processes inside, including stopped ones.
  *
- * Linux with `unshare` and `ip`; no rights are needed where user namespaces are allowed. Elsewhere whoever
- * needs links has to do without.
+ * Needs Linux with `unshare` and `ip`, but no privileges if user namespaces are allowed. Elsewhere there are no links.
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readlinkSync } from 'node:fs';
 
-/** Set for the program inside; tells it that it need not enter again. */
+/** Set inside the namespace, so that the program does not enter another. */
 export const INSIDE = 'MUSTER_TEST_OWN_NETWORK';
-/** Everybody in there can be reached at this address by everybody, over links or not. */
+/** Reachable by every process inside, with or without a link. */
 export const HUB_ADDRESS = '10.213.0.1';
 
 const APART = ['--net', '--pid', '--fork', '--mount-proc', '--kill-child'];
@@ -23,7 +21,7 @@ const wayIn = (): readonly string[] | undefined =>
     (args) => spawnSync('unshare', [...args, 'ip', 'link', 'set', 'lo', 'up'], { stdio: 'ignore' }).status === 0,
   );
 
-/** Runs this very command inside and resolves with its exit code; null when there is no way in. */
+/** Reruns the current command in the namespaces. Resolves with its exit code, or null if they are unavailable. */
 export async function runInside(env: Readonly<Record<string, string | undefined>>): Promise<number | null> {
   const args = wayIn();
   if (args === undefined) return null;
@@ -44,16 +42,16 @@ export function isApart(pid: number): boolean {
 
 const ip = (...args: readonly string[]): void => void execFileSync('ip', args, { stdio: 'pipe' });
 
-/** Makes the new network usable: loopback, the hub's address, and a way from link to link. */
+/** Sets up loopback, the hub's address, and forwarding between links. */
 export function furnish(): void {
   ip('link', 'set', 'lo', 'up');
   ip('addr', 'add', `${HUB_ADDRESS}/32`, 'dev', 'lo');
   execFileSync('sysctl', ['-q', '-w', 'net.ipv4.ip_forward=1'], { stdio: 'pipe' });
-  // The first process of a process table hears only those signals that it asks for.
+  // PID 1 receives only the signals that it handles.
   process.on('SIGTERM', () => process.exit(143)).on('SIGINT', () => process.exit(130));
 }
 
-/** A cable from the hub to one process in a network of its own. It goes with the process. */
+/** A veth pair from the hub to a process's network namespace. It is removed with the process. */
 export class Link {
   private constructor(
     private readonly pid: number,
@@ -61,10 +59,10 @@ export class Link {
     readonly address: string,
   ) {}
 
-  /** `slot`: which of the cables that exist at once. 1..250. The process was started by `unshare --net`. */
+  /** `slot` is 1..250, unique among existing links. The process must be started by `unshare --net`. */
   static plugIn(pid: number, slot: number): Link {
     const [hub, leaf] = [`10.213.${slot}.1`, Link.addressAt(slot)];
-    // Of a process that ended the kernel takes its cable away in its own time.
+    // The kernel may not yet have removed the link of an earlier process.
     spawnSync('ip', ['link', 'delete', `hub${slot}`], { stdio: 'ignore' });
     ip('link', 'add', `hub${slot}`, 'type', 'veth', 'peer', 'name', 'up0', 'netns', String(pid));
     ip('addr', 'add', `${hub}/30`, 'dev', `hub${slot}`);
@@ -83,12 +81,12 @@ export class Link {
     return `10.213.${slot}.2`;
   }
 
-  /** Nothing gets through any more, and nobody is told. */
+  /** Silently drops all traffic. */
   cut(): void {
     this.within('ip link set up0 down');
   }
 
-  /** What it sends to that address is lost from now on; what comes from there still arrives. */
+  /** Drops packets to `address`. Packets from there still arrive. */
   mute(address: string): void {
     this.within(`ip route replace blackhole ${address}/32`);
   }

@@ -15,7 +15,7 @@ afterAll(() => {
   }
 });
 
-/** Those names alone: a whole environment may be longer than the output that is kept. */
+/** Prints only these variables: the whole environment may exceed the output that is kept. */
 const PROGRAM = `console.log(JSON.stringify(process.env, ${JSON.stringify(['PATH', ...Object.keys(SHARED)])})); setInterval(() => {}, 1000)`;
 
 /** What a service finds in its environment. */

@@ -14,10 +14,7 @@ export const programOf = (app: App, build = ROOT): string => join(build, 'apps',
 
 const TAIL_BYTES_MAX = 8192;
 
-/**
- * Names servers that all tests share, or settings of whoever runs the tests: a service that took them up would find
- * what another one left.
- */
+/** Shared test servers and the developer's settings are not inherited: a service would find another one's data. */
 const isForeign = (name: string): boolean =>
   name.startsWith('MUSTER_') || ['KAFKA_BROKERS', 'DATABASE_URL', 'REDIS_URL'].includes(name);
 const inherited = () => Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));
@@ -40,7 +37,7 @@ export class Service {
     return Service.run(name, process.execPath, args, env);
   }
 
-  /** In a network of its own, which has no way out yet; see `Link`. */
+  /** Starts in a new network namespace, isolated until it gets a `Link`. */
   static startApart(name: string, args: readonly string[], env: Readonly<Record<string, string>>): Service {
     return Service.run(name, 'unshare', ['--net', process.execPath, ...args], env);
   }
@@ -67,7 +64,7 @@ export class Service {
     return this.tail;
   }
 
-  /** Frozen: it holds what it holds and does nothing. `stop` ends it all the same. */
+  /** Freezes the process, which keeps its resources. `stop` still works. */
   pause(): void {
     this.child.kill('SIGSTOP');
   }

@@ -1,7 +1,4 @@
-/**
- * The cluster under test: bus, coordinator and gateway as they are shipped, and members that can be harmed in every way
- * we know.
- */
+/** The cluster under test: the shipped bus, coordinator and gateway, and members with fault injection. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -18,9 +15,9 @@ const MEMBER_PROGRAM = join(ROOT, 'libs', 'test-cluster', 'dist', 'member.js');
 const MEMBER_ARGS = ['--max-semi-space-size=1', MEMBER_PROGRAM];
 
 export interface TestClusterOptions {
-  /** True inside a network of our own. */
+  /** True inside a private network namespace. */
   readonly isApart: boolean;
-  /** Settings of the coordinator beside its defaults. */
+  /** Overrides the coordinator's default settings. */
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -28,7 +25,7 @@ export interface GatewayOptions {
   readonly nodeId: string;
   /** Arguments for Node itself. */
   readonly nodeArgs?: readonly string[];
-  /** Settings beside those that the cluster needs. */
+  /** Additional settings. */
   readonly env?: Readonly<Record<string, string>>;
 }
 export interface Gateway {
@@ -39,9 +36,9 @@ export interface Gateway {
 export interface MemberOptions {
   readonly nodeId: string;
   readonly intervalMs: number;
-  /** What it serves, any path of it by HTTP; `consumer` gets what the gateway takes at `/api/logs`. Default `node`. */
+  /** Default `node`. The member answers any HTTP path; a `consumer` gets the gateway's `/api/logs` requests. */
   readonly service?: string;
-  /** A network of its own behind a link that can be cut. Which one, of those that exist at once; null: none. */
+  /** Number of a link that can be cut, to the member's own network namespace; null for none. */
   readonly linkSlot: number | null;
 }
 
@@ -83,7 +80,7 @@ export class Member {
     return member;
   }
 
-  /** What its agent was last told about draining; null: nothing. */
+  /** The last drain notice that its agent received, or null. */
   get drain(): Extract<Word, { kind: 'drain' }> | null {
     return this.heard.findLast((word) => word.kind === 'drain') ?? null;
   }
@@ -100,13 +97,13 @@ export class Member {
     this.child.kill('SIGCONT');
   }
 
-  /** Its host is gone, as far as anybody can tell: nothing comes out, nothing gets in, no connection is closed. */
+  /** Simulates a lost host: no packet passes, and no connection is closed. */
   vanish(): void {
     this.link?.cut();
     this.pause();
   }
 
-  /** Its main loop stands still; the process does not. */
+  /** Blocks only the main loop. */
   block(forMs: number): void {
     this.tell({ kind: 'block', forMs });
   }
@@ -191,7 +188,7 @@ export class TestCluster {
     return `http://${this.facts.address}:${this.facts.coordinatorPort}`;
   }
 
-  /** Started and HEALTHY. */
+  /** Starts a member and waits until it is HEALTHY. */
   async join(options: MemberOptions, zone = 'default'): Promise<Member> {
     const { busUrl, address, coordinatorPort } = this.facts;
     const member = await Member.start(options, { busUrl, address, coordinatorPort, zone });
@@ -200,7 +197,7 @@ export class TestCluster {
     return member;
   }
 
-  /** One more, as shipped, ready for requests. `port`: where one ran before that it replaces. */
+  /** Starts another gateway and waits until it is ready. Pass `port` to replace an earlier one. */
   async startGateway(options: GatewayOptions, port?: number): Promise<Gateway> {
     const at = port ?? (await freePort());
     const service = this.startService('gateway', at, options);
@@ -214,7 +211,7 @@ export class TestCluster {
     return { url, service };
   }
 
-  /** Kills it, whatever state it is in, and expects it to be missed. */
+  /** Kills the member. Verdicts about it no longer count as false. */
   remove(member: Member): void {
     this.verdicts.expect(member.nodeId);
     member.kill();

@@ -1,7 +1,4 @@
-/**
- * What the gateway says of members, as it says it: its live view is what decides about traffic, so the clock stops when
- * that changes.
- */
+/** Records changes in a gateway's live view. That view decides routing, so detection times are measured there. */
 import { isLive, type MemberStatusView, type WatchMessage, watchMessageSchema } from '@muster/contracts';
 
 export interface Turn {
@@ -25,9 +22,7 @@ export class Verdicts {
   private readonly expected = new Set<string>();
   private brakes = 0;
 
-  /**
-   * Follows the gateway's stream until `stop`. When it breaks, whoever waits for a verdict gives up by the time limit.
-   */
+  /** Follows the gateway's stream until `stop`. If the stream breaks, waiting callers time out. */
   follow(url: string): void {
     void this.read(`${url}/cluster/watch`).catch(() => undefined);
   }
@@ -36,12 +31,12 @@ export class Verdicts {
     this.stopping.abort();
   }
 
-  /** From now on verdicts about the node are no mistakes. */
+  /** Excludes the node from `wrong`. */
   expect(nodeId: string): void {
     this.expected.add(nodeId);
   }
 
-  /** Verdicts about nodes that nothing was done to. */
+  /** Verdicts about nodes without an injected fault. */
   wrong(): readonly Turn[] {
     return this.turns.filter(
       (turn) => !this.expected.has(turn.nodeId) && (turn.status === 'SUSPECT' || !isLive(turn.status)),
@@ -53,7 +48,7 @@ export class Verdicts {
     return this.brakes;
   }
 
-  /** The first time at or after `sinceMs` that the node is given up; rejects when that does not come in time. */
+  /** The node's first DOWN at or after `sinceMs`. Rejects on timeout. */
   async down(nodeId: string, sinceMs: number, timeoutMs: number): Promise<Turn> {
     return this.until(
       `${nodeId} DOWN`,
@@ -62,10 +57,7 @@ export class Verdicts {
     );
   }
 
-  /**
-   * The first time at or after `sinceMs` that the node gets no new requests, or gets them again; rejects when that does
-   * not come in time.
-   */
+  /** The node's first change at or after `sinceMs` that matches `isServing`. Rejects on timeout. */
   async serving(nodeId: string, isServing: boolean, sinceMs: number, timeoutMs: number): Promise<Turn> {
     return this.until(
       `${nodeId} ${isServing ? 'with' : 'without'} traffic`,
@@ -74,7 +66,7 @@ export class Verdicts {
     );
   }
 
-  /** All turns of the node since then. */
+  /** The node's changes since `sinceMs`. */
   turnsOf(nodeId: string, sinceMs: number): readonly Turn[] {
     return this.turns.filter((turn) => turn.nodeId === nodeId && turn.atMs >= sinceMs);
   }
