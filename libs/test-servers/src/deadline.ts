@@ -1,11 +1,9 @@
-/** Waiting with an end: for a condition that is polled, or for a promise that may never settle. */
+/** Time limits for polled conditions and for promises. */
 import { setTimeout as pause } from 'node:timers/promises';
 
 const POLL_MS = 50;
 
-/**
- * Polls until `check` answers true; false when `withinMs` has passed or `isHopeless` says that waiting makes no sense.
- */
+/** Polls until `check` is true. Returns false after `withinMs`, or once `isHopeless` is true. */
 export async function becomesTrue(
   check: () => Promise<boolean>,
   withinMs: number,
@@ -14,7 +12,7 @@ export async function becomesTrue(
   const endMs = performance.now() + withinMs;
   while (!isHopeless()) {
     if (await check()) return true;
-    // Not before the look: whoever stood still past the end may find that it is true by now.
+    // Test the deadline last: the condition may have become true while this process was stalled.
     if (performance.now() >= endMs) return false;
     await pause(POLL_MS);
   }

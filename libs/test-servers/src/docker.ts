@@ -108,7 +108,7 @@ async function postgres({ GenericContainer, Wait }: Testcontainers): Promise<Rec
     .withExposedPorts(5432)
     .withEnvironment({ POSTGRES_PASSWORD: 'muster' })
     .withCommand(['postgres', '-c', 'fsync=off'])
-    // It says so twice: the first time is the server that sets up the cluster and listens on its socket only.
+    // Logged twice: first by the temporary set-up server, which listens only on a Unix socket.
     .withWaitStrategy(Wait.forLogMessage(/database system is ready to accept connections/, 2));
   return {
     container,

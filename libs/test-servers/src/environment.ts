@@ -1,7 +1,4 @@
-/**
- * A server that the environment names. It is asked before it is believed: a forgotten variable must not look like a
- * broken product.
- */
+/** A server named by the environment. It is probed first, so that a stale variable does not look like a bug. */
 import { type PlaceAnswer, SERVER_ENV, type SearchOptions, type ServerKind } from './found-server.js';
 import { whyNotServing } from './serving.js';
 

@@ -27,7 +27,7 @@ const PLACES: Readonly<Record<FoundBy, Place>> = {
 
 const ORDER: readonly FoundBy[] = ['environment', 'docker', 'local'];
 
-/** Never rejects: whatever goes wrong at one place is its reason, and the next place is tried. */
+/** Never rejects: an error is recorded as a reason, and the next place is tried. */
 export async function findServer(kind: ServerKind, options: SearchOptions): Promise<SearchResult> {
   const reasons: string[] = [];
   for (const foundBy of options.places ?? ORDER) {

@@ -29,7 +29,7 @@ export class FoundServers {
   }
 }
 
-/** Rejects with every reason when one of them is not to be had; what was started for the others has ended by then. */
+/** If any server is missing, stops those that were started and rejects with all reasons. */
 export async function findServers({
   needed,
   ...options

@@ -1,4 +1,4 @@
-/** What a search for a server answers: the server with how it was found, or why there is none. Types and names only. */
+/** Types of a server search: the server and how it was found, or why there is none. */
 
 export const SERVER_KINDS = ['kafka', 'postgres', 'redis'] as const;
 export type ServerKind = (typeof SERVER_KINDS)[number];
@@ -41,7 +41,7 @@ export type SearchResult = FoundServer | MissingServer;
 export interface SearchOptions {
   /** Where the variables are read from; usually `process.env`. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Told what takes time (a download, an image). Default: nobody. */
+  /** Called for slow steps, such as downloads. */
   readonly onProgress?: (text: string) => void;
   /** Places to look at, in this order. Default: all three. */
   readonly places?: readonly FoundBy[];

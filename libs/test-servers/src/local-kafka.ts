@@ -31,7 +31,7 @@ interface Broker {
   readonly extras: BrokerExtras;
 }
 
-/** What a broker has beside the open listener for tests. */
+/** Additions to a broker's default test configuration. */
 export interface BrokerExtras {
   /** More listeners, by name, each on a free port. */
   readonly listeners: Readonly<Record<string, 'SSL' | 'SASL_SSL' | 'SASL_PLAINTEXT'>>;
@@ -126,7 +126,7 @@ async function start(broker: Broker, data: string): Promise<BrokerAnswer> {
     return { reason: `Kafka did not serve within ${START_WITHIN_MS} ms: ${server.report()}` };
   }
   const stop = async () => {
-    // Its data goes too, so there is nothing to shut down in order.
+    // The data is deleted, so a graceful shutdown is not needed.
     await server.end('SIGKILL', 1_000);
     await rm(broker.folder, { recursive: true, force: true });
   };

@@ -71,7 +71,7 @@ export async function postgresPlace(env: SearchOptions['env']): Promise<Postgres
   return { programs: dirname(initdb), folder, options: { cwd: folder, env, user } };
 }
 
-/** A new cluster in the folder `data`; null, or why there is none. */
+/** Creates a cluster in the folder `data`. Returns null, or why that failed. */
 export async function initialise({ programs, folder, options }: PostgresPlace): Promise<string | null> {
   const locale = process.platform === 'linux' ? 'C.UTF-8' : 'C';
   const initdb = new OwnedProcess(

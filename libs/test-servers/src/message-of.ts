@@ -1,4 +1,4 @@
-/** The sentence of whatever was thrown; an error that stands for several says all of theirs, its own says nothing. */
+/** The message of a thrown value. Joins the inner messages of an AggregateError, whose own is empty. */
 export function messageOf(error: unknown): string {
   if (error instanceof Object && 'errors' in error && Array.isArray(error.errors))
     return error.errors.map(messageOf).join('; ');

@@ -1,14 +1,14 @@
-/** A database of one's own on a PostgreSQL server that others use too. */
+/** A private database on a shared PostgreSQL server. */
 import { randomUUID } from 'node:crypto';
 import pg from 'pg';
 
 export interface OwnDatabase {
   readonly url: string;
-  /** Ends connections that are left. */
+  /** Also closes remaining connections. */
   drop(): Promise<void>;
 }
 
-/** Empty. The user of `serverUrl` may create databases. */
+/** Creates an empty database. The user of `serverUrl` needs that right. */
 export async function ownDatabase(serverUrl: string): Promise<OwnDatabase> {
   const name = `muster_test_${randomUUID().replaceAll('-', '')}`;
   await command(serverUrl, `CREATE DATABASE ${name}`);

@@ -74,7 +74,7 @@ export class OwnedProcess {
     this.child.kill(name);
   }
 
-  /** Resolves when it is gone; what does not follow the signal in time is killed. */
+  /** Resolves when the process has exited. Sends SIGKILL after `graceMs`. */
   async end(signal: NodeJS.Signals, graceMs: number): Promise<void> {
     if (this.hasEnded) return;
     this.child.kill(signal);

@@ -49,7 +49,7 @@ export class PgBouncer {
       },
     );
     const isUp = await becomesTrue(
-      // It listens when it serves; what it wants of its clients is up to its settings.
+      // An open port means ready. A log-in would depend on its settings.
       () => canConnect(pooler.port),
       START_WITHIN_MS,
       () => pooler.process?.hasEnded === true,
@@ -67,7 +67,7 @@ export class PgBouncer {
     return url.href;
   }
 
-  /** Sends everybody to another server from here on; clients stay connected. */
+  /** Switches to another server. Clients stay connected. */
   async point(serverUrl: string): Promise<void> {
     await this.configure(serverUrl);
     this.process?.signal('SIGHUP');

@@ -20,7 +20,7 @@ export class PostgresPair {
     private readonly served: { primary: ServedPostgres; replica: ServedPostgres },
   ) {}
 
-  /** Rejects with what is missing. */
+  /** Rejects with the reason if it cannot start. */
   static async start(env: Readonly<Record<string, string | undefined>> = process.env): Promise<PostgresPair> {
     const place = there(await postgresPlace(env));
     try {
@@ -48,7 +48,7 @@ export class PostgresPair {
     return this.served.replica.url;
   }
 
-  /** What the primary commits from here on the replica does not get. */
+  /** Later commits no longer reach the replica. */
   async cutReplication(): Promise<void> {
     await ask(this.replicaUrl, `ALTER SYSTEM SET primary_conninfo = ''`);
     await ask(this.replicaUrl, 'SELECT pg_reload_conf()');
@@ -57,7 +57,7 @@ export class PostgresPair {
     if (!(await becomesTrue(isCut, CUT_WITHIN_MS))) throw new Error('the replica went on receiving');
   }
 
-  /** Without a chance to send what it has not sent yet. */
+  /** Commits that were not yet replicated are lost. */
   async killPrimary(): Promise<void> {
     await this.served.primary.process.end('SIGKILL', 5_000);
   }

@@ -1,8 +1,7 @@
 /**
- * A Redis with a replica that follows it, and three Sentinels that put the one in the place of the other, for tests of a
- * failover: kill the primary, and wait.
+ * A Redis primary, a replica and three Sentinels, for failover tests: kill the primary, and wait.
  *
- * Replication is asynchronous, as Redis has no other: what the primary confirmed last may be missing in the replica.
+ * Redis replicates asynchronously, so the replica may lack the last acknowledged writes.
  */
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -15,7 +14,7 @@ import { OwnedProcess, programIn } from './owned-process.js';
 
 const NAME = 'mymaster';
 const SENTINELS = 3;
-/** Silence after which a Sentinel gives the primary up. Milliseconds. */
+/** Silence after which a Sentinel declares the primary down. */
 const DOWN_AFTER_MS = 1000;
 const WITHIN_MS = 45_000;
 
@@ -23,7 +22,7 @@ const run = promisify(execFile);
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** Null when there can be one. */
+/** Null if a group can be started. */
 export const whyNoRedisGroup = (env: Env = process.env): string | null =>
   programIn('redis-server', env) !== null && programIn('redis-cli', env) !== null
     ? null
@@ -72,18 +71,18 @@ export class RedisGroup {
       throw new Error('the replica does not follow');
   }
 
-  /** Has the primary refuse what needs memory, as one that is full; or no longer. */
+  /** Switches out-of-memory errors of the primary on or off. */
   async fill(isFull: boolean): Promise<void> {
     if ((await this.ask(this.ports.primary, 'CONFIG', 'SET', 'maxmemory', isFull ? '1' : '0')) !== 'OK')
       throw new Error('the limit was not taken');
   }
 
-  /** Without a chance to send what it has not sent yet. */
+  /** Writes that were not yet replicated are lost. */
   async killPrimary(): Promise<void> {
     await this.processes[0]?.end('SIGKILL', 5000);
   }
 
-  /** Where clients are sent to now. */
+  /** Whether the first Sentinel names the replica as primary. */
   async isReplicaPrimary(): Promise<boolean> {
     const [first = 0] = this.ports.sentinels;
     const said = await this.ask(first, 'SENTINEL', 'get-master-addr-by-name', NAME);

@@ -1,9 +1,4 @@
-/**
- * A local Kafka as companies run it: TLS, log-ins of every kind, and rights that it enforces. Whoever has no right has
- * none by default.
- *
- * `url` is the open listener for whoever sets the test up: it may do everything.
- */
+/** A local Kafka with TLS, SASL log-ins, and ACLs that deny by default. */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +8,7 @@ import { messageOf } from './message-of.js';
 import { TestAuthority } from '@muster/testing';
 
 export interface SecuredKafka {
-  /** `host:port` of the listener that asks for nothing and may do everything. */
+  /** `host:port` of the listener for test set-up: no log-in, all rights. */
   readonly url: string;
   /** TLS and a log-in: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER with an unsigned token. */
   readonly saslUrl: string;
@@ -34,9 +29,9 @@ export const SECURED_USERS: Readonly<Record<string, string>> = {
 };
 
 const MODULES = 'org.apache.kafka.common.security';
-/** As the configuration of Java's log-ins wants a text. */
+/** Quotes a string for a JAAS configuration. */
 const quoted = (text: string): string => `"${text.replaceAll(/["\\]/g, String.raw`\$&`)}"`;
-/** In a properties file a backslash stands for itself only when there are two. */
+/** Escapes backslashes for a properties file. */
 const inProperties = (text: string): string => text.replaceAll('\\', '\\\\');
 
 export async function startSecuredKafka(

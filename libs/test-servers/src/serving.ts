@@ -59,7 +59,7 @@ function apiVersionsRequest(): Buffer {
 
 async function askPostgres(url: string, withinMs: number): Promise<void> {
   const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: withinMs, query_timeout: withinMs });
-  // The server may go away while the client is closing; whoever asked has had the answer by then.
+  // The server may go away while the client closes; the caller has its result by then.
   client.on('error', () => {});
   try {
     await client.connect();

@@ -1,4 +1,4 @@
-/** Servers that refuse to run as root are handed to somebody else, with a folder that this user may write to. */
+/** Finds a user, and a writable folder, for servers that refuse to run as root. */
 import { existsSync, readFileSync } from 'node:fs';
 import { chown, mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ export interface ServerUser {
   readonly gid: number;
 }
 
-/** Undefined where we are not root and servers run as we do; null where there is nobody to hand them to. */
+/** Undefined if we are not root; null if there is no suitable user. */
 export function unprivilegedUser(): ServerUser | null | undefined {
   if (process.getuid?.() !== 0) return undefined;
   const users = existsSync('/etc/passwd') ? readFileSync('/etc/passwd', 'utf8').split('\n') : [];
