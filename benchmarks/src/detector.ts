@@ -1,10 +1,8 @@
 /**
- * The detector alone: beats per CPU second and bytes per node, beside a plain φ detector with an array per node that is
- * polled.
+ * Beats per CPU second and bytes per node of the detector, compared with a naive, polled φ detector.
  *
- * Time is simulated; gaps are those of real senders (jitter, a way of 1 to 21 ms, one beat in a hundred lost), and node
- * ids are strings that were just decoded, as in a coordinator. Both look for late nodes every 100 ms of that time,
- * which is part of the cost.
+ * Time is simulated. Gaps are realistic (jitter, 1 to 21 ms of latency, 1 % loss), and node ids are freshly decoded
+ * strings, as in a coordinator. The cost includes a scan for late nodes every 100 simulated ms.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
@@ -18,15 +16,15 @@ const INTERVAL_MS = 1000;
 const LOOK_EVERY_MS = 100;
 const WINDOW = 128;
 const PHI = 8;
-/** Draws that are used over and over: a power of two. Count. */
+/** Size of the reused pool of random numbers. Must be a power of two. */
 const DRAWS = 65_536;
-/** The plain one passes over every gap of every node at each look: it gets fewer beats. */
+/** The naive detector gets fewer beats, because each scan reads every gap of every node. */
 const NAIVE_SHARE = 0.02;
 
 interface Subject {
   watch(nodeId: string, nowMs: number): void;
   beat(nodeId: string, seq: number, sentMonoMs: number, nowMs: number): void;
-  /** Finds who is late, and says how many. */
+  /** Returns the number of late nodes. */
   look(nowMs: number): number;
 }
 
@@ -47,7 +45,7 @@ function ours(): Subject {
   };
 }
 
-/** As it is usually written: an array of gaps per node, mean and deviation counted anew at each look. */
+/** The usual implementation: an array of gaps per node, with mean and deviation recomputed at each scan. */
 function naive(): Subject {
   const nodes = new Map<string, { readonly gaps: number[]; lastMs: number }>();
   return {
@@ -92,7 +90,7 @@ async function measure(make: () => Subject, nodes: number, beatsWanted: number):
   const subject = make();
   ids().forEach((nodeId, position) => subject.watch(nodeId, (position * INTERVAL_MS) / nodes));
   const rounds = Math.max(2, Math.ceil(beatsWanted / nodes));
-  // Every window is full before it counts: half of one would be half the bytes and half the work of a look.
+  // Fill every window first: half-full ones would halve the memory and the work of a scan.
   const warmUp = Math.ceil(1.1 * WINDOW);
   let [beats, cpuMicros, draw] = [0, 0, 0];
   for (let round = 1; round <= warmUp + rounds; round++) {
@@ -115,7 +113,7 @@ async function measure(make: () => Subject, nodes: number, beatsWanted: number):
     else beats = beatsBefore;
   }
   const bytesPerNode = ((await heldBytes()) - before) / nodes;
-  // Used after the measure, so that it is still held then.
+  // Keeps the subject from being collected before its memory is measured.
   subject.look((warmUp + rounds + 2) * INTERVAL_MS);
   return { beats, beatsPerCpuSecond: (beats * 1e6) / cpuMicros, nsPerBeat: (cpuMicros * 1000) / beats, bytesPerNode };
 }
@@ -128,7 +126,7 @@ export async function detector(options: {
   const results: BenchResult[] = [];
   for (const nodes of options.nodes) {
     tell(`detector: ${nodes} nodes`);
-    // What is compiled on first use is no memory of a node.
+    // Warm up, so that compiled code does not count as memory per node.
     for (const make of [ours, naive]) await measure(make, 100, 10_000);
     const own = await measure(ours, nodes, options.beats);
     const peer = await measure(naive, nodes, options.beats * NAIVE_SHARE);
@@ -155,10 +153,7 @@ export async function detector(options: {
   };
 }
 
-/**
- * What is held after everything that can be collected was; the memory of typed arrays is given back a moment later.
- * Bytes.
- */
+/** Bytes retained after garbage collection. Pauses, because typed arrays are freed with a delay. */
 async function heldBytes(): Promise<number> {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;

@@ -1,10 +1,8 @@
 /**
- * Beats through real Kafka into the state of one coordinator: the bus, the decoder, the observer and the membership
- * that a coordinator runs, with a log that takes every entry at once.
+ * Feeds beats through real Kafka into a coordinator's bus, decoder, observer and membership. The log commits at once.
  *
- * The beats lie in Kafka before reading begins, so that the writer takes no CPU from the reader: what is measured is
- * how fast a backlog is worked off, and what a beat costs while nobody is late. The first fifth, in which every member
- * joins and the code gets warm, does not count.
+ * The beats are written first, so that the writer takes no CPU from the reader. This measures how fast a backlog is
+ * processed, and the cost of a beat while no member is late. The first fifth (joins and warm-up) does not count.
  */
 import { randomUUID } from 'node:crypto';
 import {
@@ -27,10 +25,7 @@ import { memoryOf } from './processes.js';
 import { tell, tellProgress } from './progress.js';
 import type { BenchReport } from './report.js';
 
-/**
- * Long, so that nobody is late while the partition of its beats waits its turn: a backlog is read partition by
- * partition.
- */
+/** Long, so that no member becomes late while the backlog is read partition by partition. */
 const INTERVAL_MS = 60_000;
 const FAILURE_TIMEOUT_MS = 300_000;
 const WARM_UP_SHARE = 0.2;
@@ -78,16 +73,14 @@ function beatOf(position: number, seq: number): Beat {
   };
 }
 
-/**
- * What a coordinator knows, and the little that its shell does: proposals are applied at once, probes find out nothing.
- */
+/** A coordinator's state with a minimal shell: proposals apply at once, and probes are inconclusive. */
 class State {
   readonly membership = new Membership(membershipRules({ stabilisationMs: 0 }));
   private readonly observer: Observer;
   private readonly ticker: NodeJS.Timeout;
   private alarm: NodeJS.Timeout | undefined;
   private index = 0;
-  /** Spent on what beats do not ask for: ticks, alarms, probes. Milliseconds. */
+  /** Time spent on ticks, alarms and probes rather than on beats. */
   aroundMs = 0;
 
   constructor() {
@@ -197,13 +190,13 @@ interface Read {
   readonly aroundMs: number;
 }
 
-/** CPU of the main thread: on a busy machine the clock on the wall says more about its neighbours. Milliseconds. */
+/** CPU time of the main thread. On a busy machine, wall time mostly measures other processes. */
 function ownCpuMs(): number {
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1000;
 }
 
-/** Works off what lies in Kafka. */
+/** Consumes the backlog. */
 async function read(bus: MessageBus, topic: TopicSpec, total: number, state: State): Promise<Read> {
   const warmUp = Math.floor(total * WARM_UP_SHARE);
   let [read, unreadable, decodeMs, stateMs, startedMs] = [0, 0, 0, 0, 0];

@@ -1,8 +1,8 @@
 /**
- * What a log record costs the producer until the bus has it: read from a file in the forms of common loggers, and
- * posted. A past release can run beside, on the same lines in the same run.
+ * The producer's CPU cost per log record, read from files in common formats or posted. A past release can be measured
+ * on the same lines in the same run.
  *
- * The bus is the embedded one, in the process of the benchmark: what is counted is the CPU time of the producer alone.
+ * The embedded bus runs in the benchmark's process, so that only the producer's CPU time counts.
  */
 import { spawnSync } from 'node:child_process';
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -21,10 +21,10 @@ export interface IntakeOptions {
 }
 
 const TIMEOUT_MS = 300_000;
-/** Each look costs the producer a request. */
+/** Each poll costs the producer a request. */
 const LOOK_EVERY_MS = 200;
 const POST_RECORDS = 1000;
-/** Records before the first that counts: by then the code is compiled. */
+/** Unmeasured records that get the code compiled. */
 const WARM_UP_RECORDS = 20_000;
 const AT_UNIX_MS = 1_795_218_041_000;
 
@@ -112,7 +112,7 @@ class Subject {
     }
   }
 
-  /** Since it started. Microseconds. */
+  /** CPU time since the producer started. */
   async cpuMicros(): Promise<number> {
     const text = await (await fetch(`${this.url}/metrics`)).text();
     return Number(/^process_cpu_seconds_total\S* (\S+)/m.exec(text)?.[1]) * 1e6;

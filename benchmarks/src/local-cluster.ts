@@ -22,10 +22,7 @@ export class LocalCluster {
     readonly coordinatorUrl: string,
   ) {}
 
-  /**
-   * Starts on an empty data directory; resolves at once, `allHealthy` waits. `program`: what to start instead of what
-   * `npm start` does.
-   */
+  /** Starts on an empty data directory and returns at once; `allHealthy` waits. `program` replaces `tools/run.cjs`. */
   static start(options: { portOffset: number; arguments?: readonly string[]; program?: string }): LocalCluster {
     const data = scratchFolder('cluster');
     const args = [
@@ -52,7 +49,7 @@ export class LocalCluster {
     return clusterStatusSchema.parse(await response.json());
   }
 
-  /** Members, once at least `membersMin` are there and all of them are HEALTHY. */
+  /** Resolves with the member count once it is at least `membersMin` and all are HEALTHY. */
   async allHealthy(membersMin: number): Promise<number> {
     const probe = async (): Promise<number | undefined> => {
       const members = Object.values((await this.status()).membership);

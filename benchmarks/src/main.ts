@@ -18,7 +18,7 @@ const count = (text: string): number => {
 
 const counts = (text: string): readonly number[] => text.split(',').map(count);
 
-/** Of an option that may be given several times. */
+/** Collects the words of a repeatable option. */
 const wordsToo = (text: string, before: readonly (readonly string[])[]): readonly (readonly string[])[] => [
   ...before,
   text.split(/\s+/).filter((word) => word !== ''),
@@ -318,7 +318,7 @@ else {
     await program.parseAsync();
   } catch (error) {
     console.error(`bench: ${error instanceof Error ? error.message : String(error)}`);
-    // What else was running is of no use any more, and every benchmark has cleaned up after itself by now.
+    // Do not wait for pending work: every benchmark has cleaned up by now.
     process.exit(1);
   }
 }

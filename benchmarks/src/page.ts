@@ -1,4 +1,4 @@
-/** The web page of the gateway in a real browser, with made-up members: apps/dashboard measures, this tells. */
+/** Reports what apps/dashboard measures of the web page in a real browser, with fake members. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';

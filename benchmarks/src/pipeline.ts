@@ -83,7 +83,7 @@ class Pipeline {
     return this.consumer.pid;
   }
 
-  /** `kill -9`, then the same again as a new process. Resolves when it is ready; how long that took in ms. */
+  /** Kills the consumer with -9 and restarts it. Resolves with the milliseconds until it is ready. */
   async crashConsumer(): Promise<number> {
     await this.consumer.stop('SIGKILL');
     const startedMs = performance.now();
@@ -202,7 +202,7 @@ interface Measured {
   readonly restartMs: readonly number[];
   /** From the end of the load until the last record is in PostgreSQL. Milliseconds. */
   readonly settleMs: number;
-  /** Of every record that PostgreSQL gives back. */
+  /** Ids of all records read back from PostgreSQL. */
   readonly ids: readonly string[];
   readonly producerRssBytes: number;
   readonly consumerRssBytes: number;

@@ -1,4 +1,4 @@
-/** What a process and its children take, as Linux tells it. */
+/** CPU and memory use of processes, from Linux's /proc. */
 import { readdirSync, readFileSync } from 'node:fs';
 
 /** A process and all its descendants, by the parents that /proc names. Linux only. */
@@ -31,7 +31,7 @@ export function memoryOf(pid: number): { rssBytes: number; pssBytes: number; ano
   return { rssBytes: kib('Rss') * 1024, pssBytes: kib('Pss') * 1024, anonymousBytes: kib('Anonymous') * 1024 };
 }
 
-/** Linux counts CPU time in hundredths of a second for programs, whatever the kernel does. */
+/** /proc reports hundredths of a second, whatever the kernel's tick rate. */
 const TICKS_PER_SECOND = 100;
 
 /** CPU time that processes took since they began, user and system, all threads. Seconds. */

@@ -13,7 +13,7 @@ export interface BenchResult {
   readonly p95?: number;
   readonly p99?: number;
   readonly max?: number;
-  /** The longest standstill that is forgiven at these settings: a detection time means nothing without it. */
+  /** The longest pause tolerated at these settings. A detection time means nothing without it. */
   readonly pauseTolerated?: string;
   /** The other system in the same run, if this row is about one. */
   readonly peer?: string;

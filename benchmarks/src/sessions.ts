@@ -17,7 +17,7 @@ export interface SessionsOptions {
 }
 
 const LOAD = join(ROOT, 'libs', 'sessions', 'testing', 'load.ts');
-/** One that all write, and as many as people who are signed in at once. */
+/** One session for all writers, then a realistic number of signed-in users. */
 const SESSION_COUNTS = [1, 100];
 
 export async function sessions({ writes, processes }: SessionsOptions): Promise<BenchReport> {

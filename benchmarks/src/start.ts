@@ -1,7 +1,4 @@
-/**
- * How long `npm start` takes until the gateway shows every member HEALTHY, and how much memory the whole cluster takes;
- * beside it the same cluster out of the compiled files, without the bundle.
- */
+/** Time until `npm start` has every member HEALTHY at the gateway, and total memory, with and without the bundle. */
 import { machineConditions } from './conditions.js';
 import { LocalCluster } from './local-cluster.js';
 import { memoryOf, processTree } from './processes.js';

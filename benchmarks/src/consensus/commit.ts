@@ -1,10 +1,9 @@
 /**
- * How many writes a group of three processes commits a second, and how long one takes, on this disk with a sync each;
- * etcd beside.
+ * Commit throughput and latency of three Raft processes that sync to this disk, compared with etcd.
  *
- * What a sync costs is measured in three ways, none of which is the whole truth: by one process alone; by the three at
- * once, as each commit has it; and beside the writes, where it meets their processors as well. Each gives a time that a
- * commit may take: two syncs, one at the leader or beside it and one at a follower, and 3 ms.
+ * No single measurement gives the true cost of a sync, so there are three: one process alone, all three at once (as in
+ * a commit), and during the writes (competing for CPU too). Each gives a time budget for a commit: one sync at the
+ * leader, one at a follower, and 3 ms.
  */
 import { machineConditions } from '../conditions.js';
 import { etcdVersion } from '../detection/etcd.js';
@@ -18,9 +17,7 @@ const BYTES = 128;
 const LANES = [1, 8, 16, 256] as const;
 const PER_SECOND = 5000;
 const SYNCS = 1000;
-/**
- * Until what runs is compiled and the write-ahead logs have come round once, as at a member that has run for a while.
- */
+/** Enough to compile the code and cycle the write-ahead logs once, as in a long-running member. */
 const WARM_UP = { count: 20_000, lanes: 8 };
 const ALLOWED_MS = 3;
 
@@ -84,7 +81,7 @@ export async function commit({ writes }: { readonly writes: number }): Promise<B
   };
 }
 
-/** The disk before each load and beside it: what it takes changes with whoever else uses it. */
+/** Measures the disk before and during each load, because other programs change its latency. */
 async function underLoad(ours: RaftProcesses, { name, begin }: Load): Promise<BenchResult[]> {
   const alone = syncs(ours.folder, SYNCS);
   const three = (await Promise.all(

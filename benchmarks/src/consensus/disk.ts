@@ -1,4 +1,4 @@
-/** What one durable write costs on a disk, without any of ours around it: 4 KiB and `fdatasync`. */
+/** The raw cost of one durable write: 4 KiB and `fdatasync`. */
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 const BESIDE_EVERY_MS = 2;
 const page = Buffer.alloc(4096, 1);
 
-/** One after the other; milliseconds each. */
+/** Returns the milliseconds of each of `count` sequential syncs. */
 export function syncs(folder: string, count: number): number[] {
   const { file, close } = scratchFile(folder);
   try {
@@ -16,10 +16,7 @@ export function syncs(folder: string, count: number): number[] {
   }
 }
 
-/**
- * Now and then while something else goes on: what its own syncs cost, as they meet the same disk and the same
- * processors.
- */
+/** Samples sync times during `work`, whose own syncs compete for the same disk and CPUs. */
 export async function syncsBeside<T>(
   folder: string,
   work: Promise<T>,

@@ -1,7 +1,4 @@
-/**
- * Three members of etcd, as it is packaged and with its own defaults, beside ours: the same writes, over its HTTP
- * gateway.
- */
+/** Three etcd members with default settings, for comparison. They get the same writes through etcd's HTTP gateway. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -12,7 +9,7 @@ import { freePort } from '@muster/testing';
 import { z } from 'zod';
 
 const START_MS_MAX = 30_000;
-/** A write that waits for a leader that is gone is asked again at the others after so long. */
+/** A write is retried after this time, because it may be waiting for a dead leader. */
 const WRITE_MS_MAX = 250;
 const statusSchema = z.object({
   header: z.object({ member_id: z.string() }),
@@ -46,7 +43,7 @@ export class EtcdProcesses {
     return group;
   }
 
-  /** Runs again with the data that it has. */
+  /** Starts a member, keeping any data that it has. */
   run(name: string, state: 'new' | 'existing' = 'existing'): void {
     const { client, peer } = this.place(name);
     const cluster = this.places.map((place) => `${place.name}=${place.peer}`).join(',');
@@ -70,7 +67,7 @@ export class EtcdProcesses {
     );
   }
 
-  /** All run and know one leader: resolves with its name. */
+  /** Resolves with the leader's name once all members agree on it. */
   settled(): Promise<string> {
     return until(
       'etcd to have a leader that all know',
@@ -90,7 +87,7 @@ export class EtcdProcesses {
     );
   }
 
-  /** One write, at all but `except` in turn, until one has committed it. */
+  /** Retries a write at all members but `except`, in parallel, until one commits it. */
   async commit(except = ''): Promise<void> {
     const others = this.places.filter(({ name }) => name !== except);
     const isDone = { yes: false };
@@ -103,7 +100,7 @@ export class EtcdProcesses {
     await Promise.race(others.map(lane));
   }
 
-  /** So many writes at the leader, so many at once; milliseconds each. */
+  /** Sends `count` writes to the leader, `lanes` at a time. Samples are milliseconds. */
   async many(count: number, lanes: number): Promise<{ readonly tookMs: number; readonly samples: readonly number[] }> {
     const { client } = this.place(await this.settled());
     const samples: number[] = [];

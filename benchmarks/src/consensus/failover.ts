@@ -1,6 +1,6 @@
 /**
- * How long a group of three processes commits nothing when its leader is killed, hands over, or gets a disk that stands
- * still; etcd beside.
+ * How long three Raft processes commit nothing after the leader is killed, hands over, or has its disk frozen. Compared
+ * with etcd.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@muster/test-cluster';
@@ -17,7 +17,7 @@ export interface FailoverOptions {
   readonly etcdTrials: number;
 }
 
-/** After a handover writes are watched for so long. Milliseconds. */
+/** How long writes are measured after a handover. */
 const WATCH_MS = 300;
 
 export async function failover({ trials, etcdTrials }: FailoverOptions): Promise<BenchReport> {
@@ -30,7 +30,7 @@ export async function failover({ trials, etcdTrials }: FailoverOptions): Promise
     void results.push({ case: name, metric, unit: 'ms', ...spread(samples) });
   try {
     await ours.startAll();
-    // Turn by turn with etcd, so that both have the same machine with the same load.
+    // Trials alternate with etcd's, so that both run under the same load.
     const kills: number[] = [];
     const peers: number[] = [];
     const etcd = version === null ? null : await EtcdProcesses.start();
@@ -115,7 +115,7 @@ async function etcdKilled(group: EtcdProcesses): Promise<number> {
   return tookMs;
 }
 
-/** Writes one after the other, while leadership moves: the longest that one of them took. */
+/** Returns the longest latency of sequential writes during a leadership transfer. */
 async function handedOver(group: RaftProcesses): Promise<number> {
   const leader = await group.settled();
   const to = group.ids[(group.ids.findIndex((id) => id === leader) + 1) % group.ids.length] ?? '';

@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { RaftNode } from '@muster/raft-node';
 import { syncs } from './disk.js';
 
-/** What the benchmark asks; each is answered with its id. */
+/** A request from the benchmark. The reply has the same id. */
 export type Order =
   | { readonly id: number; readonly kind: 'propose'; readonly bytes: number; readonly timeoutMs: number }
   | {
@@ -76,7 +76,7 @@ const node = await RaftNode.start(
   machine,
 ).catch((error: unknown) => end(String(error)));
 
-/** So many proposals, so many at once; milliseconds each. */
+/** Makes `count` proposals, `lanes` at a time. Samples are milliseconds. */
 async function many(
   count: number,
   lanes: number,
@@ -97,10 +97,7 @@ async function many(
   return { tookMs: performance.now() - startedMs, samples };
 }
 
-/**
- * So many proposals at a steady rate, whether or not those before are answered; milliseconds each, and by how much each
- * was proposed too late.
- */
+/** Proposes at a fixed rate without waiting for replies. Returns each latency and scheduling delay in milliseconds. */
 async function paced(
   count: number,
   perSecond: number,

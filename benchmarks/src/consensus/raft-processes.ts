@@ -82,7 +82,7 @@ export class RaftProcesses {
     return found;
   }
 
-  /** Who leads the latest term, as far as members said; `except` is not asked. */
+  /** The member that reported leading the highest term, ignoring `except`. */
   leader(except = ''): string | null {
     const leaders = [...this.members]
       .filter(([id, { role }]) => role === 'leader' && id !== except)
@@ -90,7 +90,7 @@ export class RaftProcesses {
     return leaders[0]?.[0] ?? null;
   }
 
-  /** All run, one leads, and the others follow it closely: resolves with who leads. */
+  /** Resolves with the leader once all followers have caught up. */
   settled(): Promise<string> {
     return until(
       'one to lead and the others to follow',
@@ -105,7 +105,7 @@ export class RaftProcesses {
     );
   }
 
-  /** One write, at whoever leads but `except`, again until it is committed. */
+  /** Retries a write at the leader, ignoring `except`, until it commits. */
   async commit(except = ''): Promise<void> {
     for (;;) {
       const leader = this.leader(except);

@@ -1,4 +1,4 @@
-/** The benchmarks of the watch over consumers. */
+/** The benchmarks of stuck-consumer detection. */
 import type { Command } from 'commander';
 import type { BenchReport } from '../report.js';
 

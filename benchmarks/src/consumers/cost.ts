@@ -45,7 +45,7 @@ export async function cost({ groups }: { readonly groups: number }): Promise<Ben
   }
 }
 
-/** The handler that the watch gives to kafkajs against the bare one. Beside real fetches the difference is lost in noise. */
+/** Compares the wrapped handler with the bare one. With real fetches, noise would hide the difference. */
 async function perRecord(stage: Stage, agent: Agent): Promise<BenchResult> {
   const bare: ConsumerRunConfig = { eachMessage: () => Promise.resolve() };
   let watched = bare;
@@ -77,7 +77,7 @@ async function makeGroups(stage: Stage, groups: number): Promise<void> {
   await producer.connect();
   for (const topic of TOPICS) await producer.send({ topic, messages: records(10 * PARTITIONS.length) });
   await producer.disconnect();
-  // Assigners are the public way to a connection of the library.
+  // An assigner is the public way to get at a kafkajs connection.
   const given = Promise.withResolvers<Cluster>();
   stage.kafka.consumer({
     groupId: 'cost',

@@ -27,7 +27,7 @@ export async function found(): Promise<BenchReport> {
     stage.every(500, () => producer.send({ topic: 'orders', messages: records(4) }));
     stage.watchFromOutside();
     await pause(30_000);
-    // Spread over a round of questions.
+    // Spread the faults over one polling interval.
     for (const group of Object.values(CASES).flat())
       harmedAtMs.set(group, await pause(1100).then(() => performance.now()));
     await pause(40_000);

@@ -1,4 +1,4 @@
-/** Healthy consumers of many habits through rebalances and broker restarts: every verdict "stuck" is a false one. */
+/** Runs varied healthy consumers through rebalances and broker restarts: every "stuck" is a false alarm. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ConsumerRunConfig } from 'kafkajs';
 import { machineConditions } from '../conditions.js';
@@ -7,7 +7,7 @@ import type { BenchReport } from '../report.js';
 import { records, Stage } from './stage.js';
 
 const QUICK: ConsumerRunConfig = { eachMessage: () => Promise.resolve() };
-/** Hangs at the end, to show that both watches still see. */
+/** This group hangs at the end, to prove that both detectors still work. */
 const CONTROL = 'control';
 
 export async function quiet({ minutes }: { readonly minutes: number }): Promise<BenchReport> {

@@ -1,4 +1,4 @@
-/** A broker of its own with consumers of kafkajs on it, watched from inside by agents and from outside as a leader does. */
+/** A private broker with kafkajs consumers, watched from inside by agents and from outside as a leader would. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { Agent } from '@muster/agent';
 import { KafkaJudge, LOOK_OUTSIDE_MS, reportIn } from '@muster/consumption';
@@ -13,7 +13,7 @@ export class Stage {
   readonly judge = new KafkaJudge();
   /** When each group was first called stuck, by a heartbeat and by the brokers' answers. */
   readonly named = { inside: new Map<string, number>(), outside: new Map<string, number>() };
-  /** Groups whose agents the watch from outside listens to. All others it judges alone. */
+  /** Groups for which the outside watch also uses the agents' reports. */
   readonly heard = new Set<string>();
   isOver = false;
   private readonly says = new Map<string, string>();
@@ -62,7 +62,7 @@ export class Stage {
     return consumer;
   }
 
-  /** Until the stage closes. A turn that fails, as it does while the broker is away, is left out. */
+  /** Repeats `work` until the stage closes. Ignores failures, which broker outages cause. */
   every(intervalMs: number, work: () => Promise<unknown>): void {
     void (async () => {
       while (!this.isOver) await Promise.all([work().catch(() => undefined), pause(intervalMs)]);

@@ -1,7 +1,6 @@
 /**
- * Three coordinators as real processes, harmed in every way we know while clients give orders and read: how long no
- * order is carried out, whether any answer was stale or any acknowledged order lost, and whether anybody was declared
- * DOWN who was not harmed.
+ * Injects faults into three coordinator processes while clients send orders and read. Measures the longest time without
+ * a completed order, stale reads, lost acknowledged orders, and false DOWN verdicts.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { clusterStatusSchema, type ErrorBody } from '@muster/contracts';
@@ -16,20 +15,20 @@ export interface CoordinatorsOptions {
   readonly trials: number;
   /** Keys of `HARM_KEYS`; empty: all. */
   readonly only: readonly string[];
-  /** True inside a network of our own. */
+  /** True inside a private network namespace. */
   readonly isApart: boolean;
 }
 
-/** Coordinators that come back serve at once, and are not damped for what is done to them here. */
+/** Restarted coordinators serve at once, and the injected faults do not get them damped. */
 const SETTINGS = { MUSTER_STABILISATION_PERIOD_MS: '0', MUSTER_FLAP_SUPPRESS: '100' };
 const COUNT = 3;
 const CLIENTS = 6;
 const PACE_MS = 10;
-/** Longer than any harm: a coordinator that was stopped answers late, and must not answer what was true before. */
+/** Longer than any fault, so that the late replies of a paused coordinator are checked for staleness. */
 const ANSWER_MS_MAX = 9000;
 const LEADER_MS_MAX = 15_000;
 const HEALTHY_MS_MAX = 60_000;
-/** Within this time after the harm began the next order counts as the first after it. Milliseconds. */
+/** Gaps between orders are measured for at least this long after a fault begins. */
 const SETTLE_MS = 700;
 
 interface Drill {
@@ -40,9 +39,9 @@ interface Drill {
 }
 
 interface Trials {
-  /** Of each trial the longest time without an order carried out, from the harm on. Milliseconds. */
+  /** Per trial, the longest time without a completed order since the fault began. */
   readonly gapsMs: readonly number[];
-  /** Declared DOWN, but not harmed. Count. */
+  /** Number of false DOWN verdicts. */
   readonly wrong: number;
 }
 
@@ -95,7 +94,7 @@ export async function coordinators({ trials, only, isApart }: CoordinatorsOption
   }
 }
 
-/** What the run showed as a whole, whatever was harmed. `wrong`: declared DOWN, but not harmed. */
+/** Totals over all faults. `wrong` counts false DOWN verdicts. */
 function totals(history: OrderHistory, judge: Judge, wrong: number): readonly BenchResult[] {
   const counted = (about: string, metric: string, unit: string, value: number): BenchResult => ({
     case: about,
@@ -118,7 +117,7 @@ function totals(history: OrderHistory, judge: Judge, wrong: number): readonly Be
   ];
 }
 
-/** Ends early when an answer did not fit. */
+/** Ends early after a linearizability violation. */
 async function tried({ group, history, judge, trials }: Drill, harm: Harm): Promise<Trials> {
   const gapsMs: number[] = [];
   let wrong = 0;
@@ -180,7 +179,7 @@ async function newestIndex(seat: Seat): Promise<number> {
   return (await seat.raft()).appliedIndex;
 }
 
-/** DOWN since then of coordinators that were not harmed, or not by enough. */
+/** Counts DOWN events after index `since`, except those about `excused`. */
 async function downsOfOthers(seat: Seat, since: number, excused: Seat | null): Promise<number> {
   const answer = await fetch(`${seat.url}/cluster/events?format=json&limit=1000&since=${since}`);
   const page = (await answer.json()) as

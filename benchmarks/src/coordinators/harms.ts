@@ -1,4 +1,4 @@
-/** What is done to coordinators, one at a time; each undoes itself. */
+/** Faults injected into coordinators, one at a time. Each undoes itself. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CoordinatorGroup, Seat } from '@muster/test-cluster';
 
@@ -6,7 +6,7 @@ export interface Harm {
   readonly key: string;
   readonly title: string;
   readonly needsLinks: boolean;
-  /** Who is rightly given up meanwhile. */
+  /** The coordinator that may correctly be declared DOWN. */
   readonly mayFall: 'leader' | 'follower' | 'nobody';
   /** Resolves when the harm is undone. */
   readonly run: (group: CoordinatorGroup, leader: Seat) => Promise<void>;
@@ -19,7 +19,7 @@ const BUS_MS = 4000;
 
 const others = (group: CoordinatorGroup, seat: Seat): readonly Seat[] => group.seats.filter((other) => other !== seat);
 
-/** The one that is harmed when a follower is. */
+/** The target of faults that affect a follower. */
 export function follower(group: CoordinatorGroup, leader: Seat): Seat {
   const found = others(group, leader)[0];
   if (found === undefined) throw new Error('a group of one has no follower');
@@ -38,7 +38,7 @@ async function stopped(seat: Seat): Promise<void> {
   seat.resume();
 }
 
-/** `deaf`: nothing reaches it; `dumb`: nothing it says arrives. Both: it is cut off. */
+/** `deaf` drops packets from the other coordinators; `dumb` drops packets to them. */
 async function cut(
   group: CoordinatorGroup,
   seat: Seat,

@@ -1,24 +1,18 @@
-/**
- * Judges what clients were told, trial by trial, so that a long drill keeps only the trial that is going on. Tells what
- * it finds at once.
- */
+/** Checks client histories trial by trial, so that only the current one stays in memory. Prints violations at once. */
 import type { HistoryPiece } from '@muster/test-cluster';
 import { HistoryCheck } from '@muster/testing';
 import { tell } from '../progress.js';
 
 export class Judge {
-  /** Members were not cordoned when it began. */
+  /** Initially no member is cordoned. */
   private readonly check = new HistoryCheck('false');
   private broken = false;
   /** Operations that were answered. Count. */
   operations = 0;
-  /**
-   * Orders that the log knows otherwise than was told: acknowledged and lost, refused and carried out, carried out
-   * twice. Count.
-   */
+  /** Number of orders whose reply contradicts the log: acknowledged but lost, refused but applied, or applied twice. */
   contradictions = 0;
 
-  /** True since an answer did not fit: what comes after it proves nothing. */
+  /** True after a linearizability violation: later results prove nothing. */
   get isBroken(): boolean {
     return this.broken;
   }

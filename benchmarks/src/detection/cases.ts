@@ -1,15 +1,15 @@
-/** What is done to members, one trial each, and when the gateway's view follows. */
+/** Each case injects one fault into a member and times the change in the gateway's view. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Member, TestCluster } from '@muster/test-cluster';
 
 /** Silence beyond which detection has failed altogether; above every time limit under test. Milliseconds. */
 const GIVE_UP_MS = 60_000;
-/** After a pause or a freeze the member is waited for. Milliseconds. */
+/** How long a member may take to recover from a pause or freeze. */
 const BACK_MS_MAX = 60_000;
 const FREEZE_MS = 3000;
 
 export interface Sample {
-  /** From the harm to no new requests; null: it never came to that. Milliseconds. */
+  /** From the fault until the member gets no new requests; null if that never happened. */
   readonly noTrafficMs: number | null;
   /** From the harm to DOWN. Milliseconds. */
   readonly downMs: number | null;
@@ -23,7 +23,7 @@ async function untilDown({ verdicts }: TestCluster, { nodeId }: Member, sinceMs:
   return { noTrafficMs: first.atMs - sinceMs, downMs: down.atMs - sinceMs };
 }
 
-/** What became of it by the time it serves again. */
+/** Waits until the member serves again, and returns the times of any verdicts. */
 async function untilBack(
   { verdicts }: TestCluster,
   { nodeId }: Member,

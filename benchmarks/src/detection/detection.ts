@@ -1,7 +1,4 @@
-/**
- * How fast harm of every kind becomes no traffic and DOWN, as the gateway shows it, and how often somebody else is
- * blamed.
- */
+/** How soon the gateway stops traffic and shows DOWN after each kind of fault, and how many verdicts are false. */
 import { machineConditions } from '../conditions.js';
 import { tell } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
@@ -12,7 +9,7 @@ import { type Quake, QUAKES, runQuakes } from './quakes.js';
 import { peers } from './peers.js';
 import { runTrials } from './trials.js';
 
-/** Members that nothing is done to. With those harmed at once the share stays well below the brake's. */
+/** Healthy members, enough to keep the share of faulty ones well below the brake's threshold. */
 const BYSTANDERS = 16;
 /** Members that are new serve at once; nobody here is harmed often enough to be damped. */
 const SETTINGS = { MUSTER_STABILISATION_PERIOD_MS: '0' };
@@ -21,7 +18,7 @@ export interface DetectionOptions {
   readonly trials: number;
   /** Keys of `CASE_KEYS`; empty: all. */
   readonly only: readonly string[];
-  /** True inside a network of our own. */
+  /** True inside a private network namespace. */
   readonly isApart: boolean;
 }
 
@@ -32,7 +29,7 @@ export async function detection({ trials, only, isApart }: DetectionOptions): Pr
   const wanted = CASES.filter(({ key, needsLink }) => isWanted(key) && (isApart || !needsLink));
   const leftOut = CASES.filter(({ key, needsLink }) => isWanted(key) && needsLink && !isApart).map(({ key }) => key);
   const quakes = QUAKES.filter(({ key }) => isWanted(key));
-  // At the same time, so that all of them have the same machine with the same load.
+  // In parallel, so that all systems run under the same load.
   const [results, others] = await Promise.all([
     wanted.length + quakes.length > 0 ? ours(wanted, quakes, { trials, isApart }) : [],
     peers(isWanted, trials),
@@ -122,7 +119,7 @@ function rows({ title, pauseTolerated, isFatal }: DetectionCase, samples: readon
     samples.flatMap(({ noTrafficMs }) => noTrafficMs ?? []),
   );
   const downs = samples.flatMap(({ downMs }) => downMs ?? []);
-  // What comes back must never have been given up.
+  // A member that recovers must never have been declared DOWN.
   return isFatal
     ? [...noTraffic, ...times('to DOWN', downs)]
     : [...noTraffic, { case: title, metric: 'wrong DOWN', unit: 'verdicts', n: samples.length, value: downs.length }];

@@ -1,7 +1,4 @@
-/**
- * The same `kill -9` for a lease in etcd, which is how many systems notice a crash: the key goes when nobody renews its
- * lease.
- */
+/** The `kill -9` trial for etcd leases, a common way to detect crashes: a key expires unless its lease is renewed. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -11,11 +8,11 @@ import { freePort } from '@muster/testing';
 import { z } from 'zod';
 import { tellProgress } from '../progress.js';
 
-/** Seconds. Renewed three times in it, as etcd's own clients do. */
+/** A lease is renewed three times per TTL, as etcd's own clients do. */
 export const LEASE_TTL_S = 5;
 const START_MS_MAX = 20_000;
 const GIVE_UP_MS = 60_000;
-/** Holders at once: they do not know of each other. */
+/** Number of concurrent, independent lease holders. */
 const WIDTH = 10;
 
 /** Holds a lease with a key and renews it until it is killed. */
@@ -44,7 +41,7 @@ export function etcdVersion(): string | null {
   }
 }
 
-/** When keys went, by name; until the signal ends it. */
+/** Records when each key is deleted, until `signal` aborts. */
 async function watch(url: string, gone: Map<string, number>, signal: AbortSignal): Promise<void> {
   const everything = btoa('\0');
   const answer = await fetch(`${url}/v3/watch`, {

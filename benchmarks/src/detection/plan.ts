@@ -1,7 +1,4 @@
-/**
- * Which cases there are, what each promises, and how many of its trials may run beside each other without looking like
- * a catastrophe.
- */
+/** The detection cases, their guarantees, and how many trials may run at once without engaging the brake. */
 import { frozen, type Harm, killed, stoppedFor, stoppedForGood, vanished } from './cases.js';
 import { QUAKES } from './quakes.js';
 
@@ -11,13 +8,13 @@ export interface DetectionCase {
   readonly harm: Harm;
   /** Between two beats of the members that are harmed. Milliseconds. */
   readonly intervalMs: number;
-  /** True: it ends in DOWN. Otherwise it must never come to that. */
+  /** True if the member must become DOWN, false if it must not. */
   readonly isFatal: boolean;
   /** True: needs a link that can be cut. */
   readonly needsLink: boolean;
   /** Trials at once. Count, well below `brake.fraction` of the members. */
   readonly width: number;
-  /** The longest standstill without a wrong verdict DOWN at these settings, for people. */
+  /** The longest pause that causes no false DOWN at these settings, as display text. */
   readonly pauseTolerated: string;
 }
 

@@ -1,4 +1,4 @@
-/** Harm to what everybody depends on: it must lead to no verdict about anybody. */
+/** Faults of shared infrastructure. They must cause no verdict about any member. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Service, TestCluster } from '@muster/test-cluster';
 import { tellProgress } from '../progress.js';
@@ -8,11 +8,11 @@ export interface Quake {
   readonly title: string;
   readonly target: (cluster: TestCluster) => Service;
   readonly forMs: number;
-  /** It is the length that counts, not how often. Count. */
+  /** Caps the trials: the duration of the fault matters more than repetition. */
   readonly trialsMax: number;
 }
 
-/** After a quake, for every deadline that it could have upset. Milliseconds. */
+/** The wait after a fault, long enough for every affected deadline to pass. */
 const AFTERMATH_MS = 8000;
 
 export const QUAKES: readonly Quake[] = [

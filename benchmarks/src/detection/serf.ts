@@ -43,7 +43,7 @@ class SerfAgent {
     this.child.on('error', () => undefined);
   }
 
-  /** Forgets what was said so far. */
+  /** Discards the output collected so far. */
   hush(): void {
     this.text = '';
   }

@@ -13,7 +13,7 @@ export async function runTrials(cluster: TestCluster, one: DetectionCase, count:
   let begun = 0;
   const lane = async (slot: number): Promise<void> => {
     while (begun < count) {
-      // A new one each time: what a detector learnt from one pause would make the next look slower.
+      // Use a new member each time: a detector that has learnt one pause detects the next more slowly.
       const member = await join(cluster, one, `${one.key}-${++begun}`, slot);
       // Somewhere between two beats: right after one, detection would always look alike.
       await pause(Math.random() * one.intervalMs);

@@ -11,7 +11,7 @@ import { machineConditions } from '../conditions.js';
 import { memoryOf } from '../processes.js';
 import type { BenchReport, BenchResult } from '../report.js';
 
-/** V8 gives back what a start needed within this time. */
+/** V8 releases start-up memory within this time. */
 const SETTLE_SECONDS = 30;
 
 function casesFor(coordinators: readonly string[]): Readonly<Record<string, string>> {
@@ -73,7 +73,7 @@ async function measure({ name, pid }: Service, seconds: number): Promise<BenchRe
   ];
 }
 
-/** Of all threads, from the scheduler: the ticks of /proc/PID/stat are too coarse for an idle process. */
+/** CPU time of all threads, from the scheduler: /proc/PID/stat is too coarse for an idle process. */
 const runTimeNs = (pid: number): number =>
   readdirSync(`/proc/${pid}/task`)
     .map((task) => Number.parseInt(readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8'), 10))

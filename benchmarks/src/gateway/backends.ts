@@ -1,4 +1,4 @@
-/** Where the members of a cluster answer HTTP, for programs that know no cluster. */
+/** HTTP addresses of members, for proxies without discovery. */
 import { type TestCluster, until } from '@muster/test-cluster';
 
 /** Host and port. */

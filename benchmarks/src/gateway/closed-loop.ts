@@ -1,19 +1,19 @@
 /**
- * GETs over a fixed number of connections, each sent when the answer before it came. Speaks HTTP itself: a client that
- * took more of the machine than what it measures would measure itself.
+ * Closed-loop load: each connection sends its next GET after the previous response. Uses raw sockets, because a client
+ * that needs more CPU than the server would be the bottleneck.
  */
 import { connect } from 'node:net';
 
 export interface Rounds {
-  /** Good answers. Count. */
+  /** Number of successful responses. */
   readonly answered: number;
   readonly failed: number;
   readonly seconds: number;
 }
 
-/** A turn ends by then: on a busy machine others want theirs. Milliseconds. */
+/** Limits a turn, so that the other proxies get theirs on a busy machine. */
 const TURN_MS_MAX = 5000;
-/** Every server here names the length of its answers, so the head tells where they end. */
+/** Every server here sends Content-Length, so the headers say where a response ends. */
 const HEAD_END = '\r\n\r\n';
 
 export async function closedLoop(url: string, connections: number, requests: number): Promise<Rounds> {
@@ -49,7 +49,7 @@ export async function closedLoop(url: string, connections: number, requests: num
   return { answered, failed, seconds: (performance.now() - startedMs) / 1000 };
 }
 
-/** Characters up to the end of the first answer; null while its head is not whole. */
+/** Length of the first response in characters; null while its headers are incomplete. */
 function endOfAnswer(text: string): number | null {
   const head = text.indexOf(HEAD_END);
   if (head === -1) return null;

@@ -1,8 +1,7 @@
 /**
- * What a request costs a gateway: requests for each second of CPU time of its process. HAProxy, nginx and the least that
- * a proxy in Node can do go before the same backends.
+ * Requests per CPU second of a gateway, compared with HAProxy, nginx and a minimal Node proxy on the same backends.
  *
- * All take turns, several times: what else the machine does then falls on all of them alike.
+ * The proxies take turns for several rounds, so that other load affects them equally.
  */
 import { TestCluster } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
@@ -15,10 +14,10 @@ import { PEERS, PLAIN, type RunningPeer } from './peers.js';
 
 export interface CostOptions {
   readonly rounds: number;
-  /** Of a turn. */
+  /** Per turn. */
   readonly requests: number;
   readonly connections: number;
-  /** Arguments of Node for further gateways beside the first. */
+  /** Node arguments of each additional gateway. */
   readonly nodeArgs: readonly (readonly string[])[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * B10: One gateway alone, and three behind HAProxy with the file of `docker/haproxy`: requests a second, what one costs, and
- * what clients notice when a gateway is killed and comes back.
+ * Compares one gateway with three behind HAProxy (`docker/haproxy`): throughput, cost per request, and what clients
+ * notice when a gateway is killed and restarted.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ import { versionOf } from './peers.js';
 
 export interface GroupOptions {
   readonly rounds: number;
-  /** Of a turn. */
+  /** Per turn. */
   readonly requests: number;
   readonly connections: number;
   /** Requests a second while a gateway is killed. */
@@ -138,7 +138,7 @@ class Balancer {
     private readonly folder: string,
   ) {}
 
-  /** The file as users have it, with further gateways added as it says. */
+  /** Uses the shipped configuration, with a `server` line for each extra gateway. */
   static async start(hosts: readonly string[]): Promise<Balancer> {
     const folder = mkdtempSync(join(tmpdir(), 'muster-haproxy-'));
     const port = await freePort();
@@ -156,7 +156,7 @@ class Balancer {
     return balancer;
   }
 
-  /** Waits until it has told that of the first gateway. */
+  /** Waits until HAProxy logs this state for the first gateway. */
   async says(state: 'DOWN' | 'UP'): Promise<void> {
     const told = new RegExp(`gateways/gateway-1 is ${state}`);
     await until(`HAProxy to take the gateway for ${state}`, CHANGE_MS_MAX, async () =>

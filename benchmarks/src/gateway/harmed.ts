@@ -1,7 +1,4 @@
-/**
- * What callers notice when a backend dies or stands still under load: through our gateway, and through HAProxy and nginx
- * before the same backends, one after the other.
- */
+/** What callers notice when a backend dies or freezes under load, through our gateway, HAProxy and nginx. */
 import { type Member, TestCluster } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
 import { tell } from '../progress.js';
@@ -13,16 +10,16 @@ import { type Peer, PEERS } from './peers.js';
 export interface HarmedOptions {
   readonly perSecond: number;
   readonly seconds: number;
-  /** All at the same time, before the same backends. */
+  /** Runs all proxies at once, on the same backends. */
   readonly together: boolean;
 }
 interface Harm {
   readonly bench: string;
   readonly what: string;
   readonly do: (member: Member) => void;
-  /** Makes it whole again; the others are as they were. */
+  /** Ends the fault of this member. */
   readonly undo: (member: Member) => void;
-  /** After the harm. Milliseconds; null: never. */
+  /** Counted from the start of the fault; null: never. */
   readonly undoAfterMs: number | null;
 }
 
@@ -30,7 +27,7 @@ const BACKENDS = 3;
 /** When the harm is done, as a share of the run. */
 const HARM_AT = 0.25;
 const WARM_SECONDS = 5;
-/** What was under way when the harm was done belongs to it. Milliseconds. */
+/** Requests sent this shortly before the fault count as affected by it. */
 const MARGIN_MS = 20;
 const LONG_MS = 1000;
 
@@ -52,7 +49,7 @@ const FROZEN: Harm = {
 export const killed = (options: HarmedOptions): Promise<BenchReport> => harmed(KILLED, options);
 export const frozen = (options: HarmedOptions): Promise<BenchReport> => harmed(FROZEN, options);
 
-/** What answers for the backends: our gateway or a peer. */
+/** The proxy under test. */
 interface Side {
   readonly name: string;
   readonly url: string;
@@ -70,7 +67,7 @@ async function harmed(harm: Harm, options: HarmedOptions): Promise<BenchReport> 
       return { name: 'our gateway', url: `${cluster.gatewayUrl}/api/logs`, stop: async () => {} };
     };
     const opening = [ours, ...PEERS.map((peer) => () => sideOf(peer, backends))];
-    // One after the other they have the machine for themselves; together they share whatever else goes on there.
+    // In sequence each proxy has the machine to itself; together they see the same background load.
     const groups = options.together ? [opening] : opening.map((open) => [open]);
     for (const group of groups) {
       const sides: Side[] = [];
@@ -115,7 +112,7 @@ async function run(
   sides: readonly Side[],
 ): Promise<BenchResult[]> {
   if (sides.length === 0) return [];
-  // What a program does for the first time takes longer.
+  // Warm up: first requests are slower.
   for (const { url } of sides) await load(url, Math.min(perSecond, 200), WARM_SECONDS);
   const victim = backends.takeOne();
   const harmAtMs = seconds * 1000 * HARM_AT;
@@ -127,7 +124,7 @@ async function run(
     harm.undo(victim);
   }
   const answers = await Promise.all(loads);
-  // A harmed one is no fair start for the next.
+  // Reusing this backend would be unfair to the next proxy.
   backends.remove(victim);
   return sides.flatMap(({ name }, at) => {
     const rows = rowsOf(name, answers[at] ?? [], harmAtMs);
@@ -136,7 +133,7 @@ async function run(
   });
 }
 
-/** Three that are well, at the start of each run. */
+/** Provides three healthy backends for each run. */
 class Backends {
   private readonly members = new Map<string, Member>();
   private started = 0;
@@ -152,7 +149,7 @@ class Backends {
     return Promise.all([...this.members.keys()].map((nodeId) => hostOf(this.cluster, nodeId)));
   }
 
-  /** One that is about to be harmed. */
+  /** Picks the target of the next fault. */
   takeOne(): Member {
     const [nodeId, member] = [...this.members][0] ?? [];
     if (nodeId === undefined || member === undefined) throw new Error('there is no backend');

@@ -5,14 +5,14 @@ export interface Answered {
   /** Since the load began. Milliseconds. */
   readonly atMs: number;
   readonly waitedMs: number;
-  /** Empty: a good answer. */
+  /** Empty on success. */
   readonly fault: string;
 }
 
-/** Callers lose patience after this. Milliseconds. */
+/** The request timeout. */
 export const PATIENCE_MS = 20_000;
 
-/** GETs, which may be repeated by whoever is between. */
+/** Sends GETs, which proxies may retry. */
 export async function load(url: string, perSecond: number, seconds: number): Promise<readonly Answered[]> {
   const agent = new Agent({ keepAlive: true, maxSockets: 2000 });
   const answers = await steadily((startedMs) => ask(url, agent, startedMs), perSecond, seconds);

@@ -1,4 +1,4 @@
-/** HAProxy and nginx before the same backends, set up as well as we know how for backends that fail. */
+/** HAProxy and nginx for comparison, tuned as well as we can for failing backends. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -71,7 +71,7 @@ http {
 }
 `;
 
-/** As a program says of itself. */
+/** The version printed by `program -v`, or null. */
 export function versionOf(program: string): string | null {
   const { status, stdout, stderr } = spawnSync(program, ['-v'], { encoding: 'utf8' });
   return status === 0 ? (/\d+\.\d+\.\d+/.exec(stdout + stderr)?.[0] ?? 'unknown') : null;
@@ -128,7 +128,7 @@ export const PEERS: readonly Peer[] = [
   },
 ];
 
-/** The least that a proxy in Node can do. */
+/** A minimal proxy in Node. */
 export const PLAIN: Peer = {
   name: 'plain proxy in Node',
   version: () => process.version,

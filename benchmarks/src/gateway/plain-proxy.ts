@@ -1,7 +1,4 @@
-/**
- * The least that a proxy in Node can do: `node plain-proxy.js PORT BACKEND…`. It pipes, knows no member, and repeats
- * nothing.
- */
+/** A minimal proxy without discovery or retries: `node plain-proxy.js PORT BACKEND…`. */
 import { Agent, createServer, request } from 'node:http';
 
 const [port = '0', ...backends] = process.argv.slice(2);

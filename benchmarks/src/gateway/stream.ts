@@ -1,6 +1,4 @@
-/**
- * A body of many gigabytes through the gateway, down and up: its memory must not grow with it. HAProxy and nginx beside.
- */
+/** Downloads and uploads gigabytes through the gateway, whose memory must not grow. Compared with HAProxy and nginx. */
 import { request } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -12,10 +10,10 @@ import type { BenchReport, BenchResult } from '../report.js';
 import { hostOf } from './backends.js';
 import { PEERS } from './peers.js';
 
-/** Between two looks at the memory. Milliseconds. */
+/** Interval between memory samples. */
 const LOOK_MS = 200;
 const BLOCK = Buffer.alloc(256 * 1024);
-/** What the first request needs is no growth. Bytes. */
+/** A warm-up keeps first-use allocations from counting as growth. */
 const WARM_BYTES = 100e6;
 
 interface Way {
@@ -116,7 +114,7 @@ function download(url: string, bytes: number): Promise<number> {
   });
 }
 
-/** The backend tells how much came. */
+/** Returns the bytes that the backend received. */
 async function upload(url: string, bytes: number): Promise<number> {
   const asked = request(url, { method: 'POST', agent: false, headers: { 'content-length': bytes } });
   const told = new Promise<number>((resolve, reject) => {

@@ -1,6 +1,6 @@
 /**
- * What readers of the live view cost a gateway: a thousand members of which a tenth have a peak of CPU each second, and
- * a thousand readers in brief; then a hundredth of them in full, which is more than enough.
+ * What readers of the live view cost a gateway, while a tenth of the members have a CPU peak each second. Measures
+ * `brief` readers, then a hundredth as many `full` readers, which is load enough.
  */
 import { readFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
@@ -19,7 +19,7 @@ export interface WatchersOptions {
 
 /** Beats in one request. Count. */
 const BATCH = 500;
-/** Of so many members one has a peak of CPU with each beat. Count. */
+/** One in this many members reports a CPU peak per beat. */
 const CHANGING_ONE_OF = 10;
 /** Ticks in a second of processor time, as Linux counts them. */
 const TICKS = 100;
@@ -42,14 +42,14 @@ export async function watchers({ members, readers, seconds }: WatchersOptions): 
       const status = (await (await fetch(`${cluster.gatewayUrl}/cluster/status`)).json()) as { totalNodes: number };
       return status.totalNodes > members ? true : undefined;
     });
-    // It reads the live view as well.
+    // It would be one more reader.
     cluster.verdicts.stop();
     const { pid } = cluster.services.gateway;
     const idle = await watched(pid, seconds);
     results.push({ case: 'without readers', metric: 'of one core', unit: '%', n: seconds, value: idle.core });
     for (const detail of ['brief', 'full'] as const) {
       const open = new Readers(`${cluster.gatewayUrl}/cluster/watch?detail=${detail}`, detail);
-      // All that a browser costs at first is told apart from what it costs then.
+      // Measure the steady state, without the initial snapshots.
       const wanted = detail === 'brief' ? readers : Math.ceil(readers / 100);
       await open.add(wanted);
       await until('all readers have their snapshot', 60_000, async () => (open.loading.size === 0 ? true : undefined));
@@ -115,7 +115,7 @@ class Readers {
     return this.answers.size;
   }
 
-  /** Some at a time, as people come. */
+  /** Connects readers in small batches, as real users arrive. */
   async add(count: number): Promise<void> {
     for (let at = 0; at < count; at += 20)
       await Promise.all(Array.from({ length: Math.min(20, count - at) }, () => this.addOne()));

@@ -1,4 +1,4 @@
-/** Gossip alone: simulated up to 10,000 members, on real processes beside serf, and under spoilt packets. */
+/** Gossip alone: up to 10,000 simulated members, real processes compared with serf, and corrupt packets. */
 import { loadTrials } from '@muster/gossip-node';
 import { machineConditions } from '../conditions.js';
 import { serfVersion } from '../detection/serf.js';
@@ -72,7 +72,7 @@ export async function gossip({ only, members, processes, trials, packets }: Goss
   if (wants('processes')) {
     const systems: readonly System[] = serf === null ? ['muster'] : ['muster', 'serf'];
     const runs = systems.map((system) => realProcesses(system, processes, trials));
-    // Each ends its processes before an error of the other ends this one.
+    // Let both runs stop their processes before an error ends the benchmark.
     await Promise.allSettled(runs);
     results.push(...(await Promise.all(runs)).flat());
   }

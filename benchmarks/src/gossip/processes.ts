@@ -1,4 +1,4 @@
-/** The same harm to a cluster of our members and to one of serf's agents: real processes on loopback. */
+/** Injects the same faults into our members and into serf agents: real processes on loopback. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -14,9 +14,9 @@ interface Member {
   readonly name: string;
   readonly port: number;
   readonly child: ChildProcess;
-  /** Its latest word about each member, and when it came. */
+  /** Its latest event about each member, with the arrival time. */
   readonly sees: Map<string, { readonly is: string; readonly atMs: number }>;
-  /** Everybody whom it ever took for failed. */
+  /** All members that it ever reported as failed. */
   readonly failed: string[];
 }
 
@@ -26,7 +26,7 @@ class Cluster {
 
   constructor(private readonly system: System) {}
 
-  /** Resolves with the time from the first member's knowing it to the last one's. */
+  /** Adds a member. Resolves with the time between the first and the last member seeing it. */
   async add(): Promise<number> {
     const [name, port] = [`member-${(this.startedCount += 1)}`, await freePort()];
     const seed = this.members[0]?.port ?? port;
