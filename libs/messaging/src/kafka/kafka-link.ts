@@ -50,8 +50,7 @@ export class KafkaLink {
     this.#openSocket = socketOpener(tls, settings.logger);
     this.#logIn = sasl === undefined ? {} : { sasl: logInOf(sasl) };
     quickenFetches();
-    this.#library = import('kafkajs').then(async (module) => {
-      await restIdleQueues();
+    this.#library = Promise.all([import('kafkajs'), restIdleQueues()]).then(([module]) => {
       const library = module.default as unknown as KafkaLibrary;
       teachCodecs(library.CompressionCodecs);
       return library;
