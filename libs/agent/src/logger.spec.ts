@@ -49,6 +49,7 @@ test("NestJS' own logger fits as it is", () => {
     const agent = new Agent({
       service: 'billing',
       coordinators: ['http://127.0.0.1:1'],
+      probe: false,
       logger: new NestLogger('muster'),
     });
     agent['logger'].info({ lane: 'bus' }, 'beating through the bus');
