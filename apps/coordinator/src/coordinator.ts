@@ -8,7 +8,7 @@
 import { Agent, type ClientTls, Lanes, probe, Reach } from '@muster/agent';
 import { isLive, type Logger, type MemberStatus, type MessageBus } from '@muster/contracts';
 import { type AgreedView, Observer, type ObserverOptions } from '@muster/evidence';
-import { spellTrouble, worstTrouble } from '@muster/explain';
+import { spellSymptom, worstSymptom } from '@muster/explain';
 import { detectorConfig } from '@muster/failure-detector';
 import { SCORE_DEFAULTS } from '@muster/health-score';
 import { type Member, type MembershipRules, membershipRules, type Outcome } from '@muster/membership';
@@ -378,9 +378,9 @@ function observerOptions(
     score: SCORE_DEFAULTS,
     intervalMs: heartbeat.intervalMs,
     partitionOf: (id) => partitionOf(id, partitions.count),
-    describeTrouble: (reading) => {
-      const trouble = worstTrouble(reading);
-      return trouble === null ? '' : spellTrouble(trouble);
+    describeSymptom: (reading) => {
+      const symptom = worstSymptom(reading);
+      return symptom === null ? '' : spellSymptom(symptom);
     },
     rules: {
       failureTimeoutMs: failure.timeoutMs,

@@ -128,10 +128,10 @@ function certificatesIn<C>(path: string, text: string, read: (pem: string) => C)
   return found.map((pem) => inFile(path, 'a certificate in it cannot be read', () => read(pem)));
 }
 
-function inFile<T>(path: string, trouble: string, read: () => T): T {
+function inFile<T>(path: string, problem: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw new Error(`${path}: ${trouble} (${(error as Error).message})`, { cause: error });
+    throw new Error(`${path}: ${problem} (${(error as Error).message})`, { cause: error });
   }
 }

@@ -229,7 +229,7 @@ export class Facts {
   }
 
   /** There is a finding against the node now, so it is not steady. */
-  troubled(nodeId: string, nowMs: number): void {
+  markUnsteady(nodeId: string, nowMs: number): void {
     const node = this.nodes.get(nodeId);
     if (node !== undefined) [node.steadySinceMs, node.lastFindingAtMs] = [nowMs, nowMs];
   }

@@ -10,7 +10,7 @@ const late = { stage: 'late', isBeatLate: true, silenceMs: 1400 } as const;
 const overdue = { stage: 'overdue', isBeatLate: true, silenceMs: 3100, phi: 8.2 } as const;
 const silent = { stage: 'silent', isBeatLate: true, silenceMs: 12_000, phi: 300 } as const;
 
-interface Case extends Partial<Omit<Evidence, 'sight' | 'trouble'>> {
+interface Case extends Partial<Omit<Evidence, 'sight'>> {
   readonly name: string;
   readonly sight: Partial<Sight>;
   /** `who result` for each probe that came back, oldest first. */

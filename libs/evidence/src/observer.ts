@@ -319,7 +319,7 @@ export class Observer {
   /** Also records what the finding means for later judgements. */
   private assessed(node: NodeFacts, sight: Sight, finding: Finding, now: Now): Assessment {
     const { membership } = this.options;
-    if (finding.kind !== 'well') this.facts.troubled(node.nodeId, now.ms);
+    if (finding.kind !== 'well') this.facts.markUnsteady(node.nodeId, now.ms);
     const assessment = assess({ node, sight, finding }, this.facts, membership, now);
     if (finding.kind === 'well' && assessment.proposal === null)
       this.facts.profileAgreed(node.nodeId, membership.member(node.nodeId)?.record.incarnation === node.incarnation);
@@ -356,7 +356,7 @@ export class Observer {
 
   private weaknessOf(nodeId: string, now: Now): string {
     const reading = this.facts.nodes.pulse(nodeId, now.ms);
-    const weakness = reading === null ? '' : (this.options.describeTrouble?.(reading) ?? '');
+    const weakness = reading === null ? '' : (this.options.describeSymptom?.(reading) ?? '');
     return weakness === '' ? '' : `: ${weakness}`.slice(0, WEAKNESS_LENGTH_MAX);
   }
 

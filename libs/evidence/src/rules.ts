@@ -33,6 +33,6 @@ export interface ObserverOptions {
   /** Partition that will carry the heartbeats of a node; null if unknown, which is the default. */
   readonly partitionOf?: ((nodeId: string) => number | null) | undefined;
   /** Why a member has a low score, in words that are stored with the change. Default: only the score is stored. */
-  readonly describeTrouble?: ((reading: Pick<Pulse, 'healthTerms' | 'vitals'>) => string) | undefined;
+  readonly describeSymptom?: ((reading: Pick<Pulse, 'healthTerms' | 'vitals'>) => string) | undefined;
   readonly rules: ObserverRules;
 }

@@ -119,7 +119,7 @@ export class World {
         detector: detectorConfig({ phiThreshold: 8, failureTimeoutMs }),
         score: SCORE_DEFAULTS,
         intervalMs: ownIntervalMs,
-        describeTrouble: ({ healthTerms }) => healthTerms.toSorted((a, b) => a.value - b.value)[0]?.name ?? '',
+        describeSymptom: ({ healthTerms }) => healthTerms.toSorted((a, b) => a.value - b.value)[0]?.name ?? '',
         rules: { failureTimeoutMs, hungTimeoutMs, brakeFraction, brakeHoldMs: 60_000, probeTimeLimitMs: 500 },
       },
       this.now,

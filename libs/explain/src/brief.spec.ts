@@ -180,7 +180,7 @@ test('each state has a word, and no sentence is empty', () => {
       expect(briefly(member({ status, marks, reason: 'x' }), NOW)).toMatch(/^[A-Z].*\.$/);
 });
 
-test('a mark is told of one that runs; trouble comes first', () => {
+test('a mark is told of one that runs; a fault comes first', () => {
   expect(stateOf({ status: 'DEGRADED', marks: ['draining'] })).toBe('held back');
   expect(stateOf({ status: 'DOWN', marks: ['damped'] })).toBe('down');
   expect(stateOf({ status: 'SUSPECT', marks: ['cordoned'] })).toBe('suspected');

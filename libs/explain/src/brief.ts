@@ -3,7 +3,7 @@ import type { MemberMark, MemberStatus, MemberStatusView } from '@muster/contrac
 import { type Cause, causeOf } from './cause.js';
 import { markSentence } from './marks.js';
 import { asSentence, plain, spellSeconds, withStop } from './spelling.js';
-import { type Readings, spellTrouble, STUCK, type Trouble, worstTrouble } from './trouble.js';
+import { type Readings, spellSymptom, STUCK, type Symptom, worstSymptom } from './symptom.js';
 
 /** What a list knows of a member. What older coordinators and slim streams leave out may be missing. */
 export interface Listed
@@ -72,19 +72,19 @@ function heldBack({ marks = [], marked }: Listed): string {
 }
 
 /** Why the member is degraded: `served` if the agreed reason says so, else its worst current reading. */
-export function troubleOf(member: Listed): Trouble | null {
-  return causeOf(member.reason).kind === 'unserved' ? { kind: 'served', reading: null } : worstTrouble(member);
+export function symptomOf(member: Listed): Symptom | null {
+  return causeOf(member.reason).kind === 'unserved' ? { kind: 'served', reading: null } : worstSymptom(member);
 }
 
 function degraded(member: Listed): string {
   const cause = causeOf(member.reason);
   if (cause.kind === 'unserved') return `Requests do not reach it: ${withStop(cause.text)}`;
-  const trouble = worstTrouble(member);
+  const symptom = worstSymptom(member);
   const agreed =
-    cause.kind === 'score' ? cause.trouble || `its health score is ${cause.score} of 100` : plain(member.reason);
-  const measured = trouble === null ? '' : spellTrouble(trouble);
+    cause.kind === 'score' ? cause.symptom || `its health score is ${cause.score} of 100` : plain(member.reason);
+  const measured = symptom === null ? '' : spellSymptom(symptom);
   // Brief streams name a failing check without its detail.
-  const isTold = trouble === null || (trouble.kind === 'check' && agreed.startsWith(measured));
+  const isTold = symptom === null || (symptom.kind === 'check' && agreed.startsWith(measured));
   const words = isTold ? agreed : measured;
   if (words.startsWith(STUCK)) return withStop(`It is alive, and stuck${words.slice(STUCK.length)}`);
   return `It runs badly: ${withStop(words)} It gets fewer requests.`;

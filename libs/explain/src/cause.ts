@@ -15,7 +15,7 @@ export type Cause =
   | { readonly kind: 'lossy' }
   /** Requests do not reach it. */
   | { readonly kind: 'unserved'; readonly text: string }
-  | { readonly kind: 'score'; readonly text: string; readonly score: number; readonly trouble: string }
+  | { readonly kind: 'score'; readonly text: string; readonly score: number; readonly symptom: string }
   /** An operator's order with who gave it and why: `evicted by ada: sick`. */
   | { readonly kind: 'ordered'; readonly text: string }
   | { readonly kind: 'other'; readonly text: string };
@@ -33,7 +33,7 @@ export function causeOf(agreed: string): Cause {
   if (reason.startsWith('its beats are lost again and again')) return { kind: 'lossy' };
   if (/ cannot connect to \S+: /.test(reason) && !ORDERED.test(reason)) return { kind: 'unserved', text: reason };
   const score = /^health score (\d+(?:\.\d+)?)(?:: ([^]*))?$/.exec(reason);
-  if (score !== null) return { kind: 'score', text: reason, score: Number(score[1]), trouble: score[2] ?? '' };
+  if (score !== null) return { kind: 'score', text: reason, score: Number(score[1]), symptom: score[2] ?? '' };
   return ORDERED.test(reason) ? { kind: 'ordered', text: reason } : { kind: 'other', text: reason };
 }
 
@@ -83,7 +83,7 @@ export function spellReason(reason: string): string {
     case 'lossy':
       return 'most of its heartbeats are lost on the way';
     case 'score':
-      return cause.trouble === '' ? `health score ${cause.score}` : cause.trouble;
+      return cause.symptom === '' ? `health score ${cause.score}` : cause.symptom;
     case 'ordered':
     case 'unserved':
       return cause.text;

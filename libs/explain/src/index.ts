@@ -12,8 +12,8 @@ export {
 } from './spelling.js';
 export { briefly, isServing, type State, stateOf, STATES } from './brief.js';
 export { EVIDENCE_WORDS } from './cause.js';
-export { spellTrouble, type Trouble, WELL_FROM, worstTerm, worstTrouble } from './trouble.js';
-export { brakeSentences, brakeTitle, type ListedMember, together, type TroubleRow, troubleRows } from './many.js';
+export { spellSymptom, type Symptom, WELL_FROM, worstTerm, worstSymptom } from './symptom.js';
+export { brakeSentences, brakeTitle, type ListedMember, together, type IncidentRow, incidentRows } from './many.js';
 export { brakeHappened, happened, happenedTogether } from './event.js';
 export {
   doubtSentence,

@@ -1,5 +1,5 @@
 import type { Brake } from '@muster/contracts';
-import { brakeSentences, type ListedMember, troubleRows } from './many.js';
+import { brakeSentences, type ListedMember, incidentRows } from './many.js';
 
 const NOW = 1_795_218_053_000;
 const gone = 'process is gone: connection refused, as a, b saw, no heartbeat for 0.4 s (phi 0.1)';
@@ -26,7 +26,7 @@ const late = (eventLoopDelayMs: number): Partial<ListedMember> => ({
   vitals: { cpuProcess: 0, cpuHost: 0, memory: 0, eventLoopDelayMs, errorRate: 0, checks: [] },
 });
 const rows = (members: readonly ListedMember[], brakes: readonly Brake[] = []): string[] =>
-  troubleRows(members, brakes, NOW).map(({ state, name, sentence }) => `${state} | ${name} | ${sentence}`);
+  incidentRows(members, brakes, NOW).map(({ state, name, sentence }) => `${state} | ${name} | ${sentence}`);
 
 const groups: ReadonlyArray<readonly [string, ListedMember[], string[]]> = [
   ['nothing where all are well', [member('a-1'), member('a-2', { marks: ['draining'] })], []],
@@ -66,7 +66,7 @@ const groups: ReadonlyArray<readonly [string, ListedMember[], string[]]> = [
     ['down | 2 × search | Nobody can reach them.'],
   ],
   [
-    'different trouble apart, the worst first and then the newest',
+    'different symptoms apart, the worst first and then the newest',
     [
       member('a-1', { status: 'SUSPECT', reason: stopped }),
       member('a-2', { status: 'DOWN', reason: silent, changedAtUnixMs: NOW - 9000 }),

@@ -3,16 +3,16 @@
  * a service.
  */
 import type { Brake, MemberStatusView } from '@muster/contracts';
-import { briefly, type Listed, type State, stateOf, STATES, troubleOf } from './brief.js';
+import { briefly, type Listed, type State, stateOf, STATES, symptomOf } from './brief.js';
 import { causeOf } from './cause.js';
 import { spellCount, spellNumber, spellSeconds, spellZone } from './spelling.js';
-import { spellTroubles } from './trouble.js';
+import { spellSymptoms } from './symptom.js';
 
 export type ListedMember = Listed & Pick<MemberStatusView, 'nodeId' | 'service' | 'zone'>;
 
-/** One line of trouble. */
-export interface TroubleRow {
-  /** Stays the same while the trouble does. */
+/** One line in the list of incidents. */
+export interface IncidentRow {
+  /** Stays the same while the incident lasts. */
   readonly key: string;
   /** One member, several of one service, or a zone. */
   readonly of: 'member' | 'service' | 'zone';
@@ -25,18 +25,18 @@ export interface TroubleRow {
   readonly members: readonly ListedMember[];
 }
 
-const TROUBLED: readonly State[] = ['down', 'suspected', 'degraded'];
+const UNHEALTHY: readonly State[] = ['down', 'suspected', 'degraded'];
 /** Smaller zones are never summarised in one row. */
 const ZONE_MEMBERS_MIN = 3;
 
-export function troubleRows(
+export function incidentRows(
   members: readonly ListedMember[],
   brakes: readonly Brake[],
   nowUnixMs: number,
-): TroubleRow[] {
-  const rows: TroubleRow[] = [];
+): IncidentRow[] {
+  const rows: IncidentRow[] = [];
   const told = new Set<string>();
-  const add = (row: TroubleRow): void => {
+  const add = (row: IncidentRow): void => {
     rows.push(row);
     for (const { nodeId } of row.members) told.add(nodeId);
   };
@@ -51,7 +51,7 @@ export function troubleRows(
   ))
     add(row);
   const alike = Map.groupBy(
-    members.filter((member) => !told.has(member.nodeId) && TROUBLED.includes(stateOf(member))),
+    members.filter((member) => !told.has(member.nodeId) && UNHEALTHY.includes(stateOf(member))),
     (member) => `${stateOf(member)} ${kindOf(member)} ${member.service}`,
   );
   for (const [key, group] of alike) rows.push(groupRow(key, group, nowUnixMs));
@@ -63,13 +63,13 @@ export function troubleRows(
 
 /** The key for grouping members by problem. It excludes measured values. */
 function kindOf(member: ListedMember): string {
-  const trouble = stateOf(member) === 'degraded' ? troubleOf(member) : null;
-  if (trouble !== null) return trouble.kind === 'check' ? `check ${trouble.name}` : trouble.kind;
+  const symptom = stateOf(member) === 'degraded' ? symptomOf(member) : null;
+  if (symptom !== null) return symptom.kind === 'check' ? `check ${symptom.name}` : symptom.kind;
   const cause = causeOf(member.reason);
   return cause.kind === 'other' || cause.kind === 'ordered' ? cause.text : cause.kind;
 }
 
-function groupRow(key: string, members: readonly ListedMember[], nowUnixMs: number): TroubleRow {
+function groupRow(key: string, members: readonly ListedMember[], nowUnixMs: number): IncidentRow {
   const [first] = members;
   if (first === undefined) throw new Error('a group has at least one member');
   const common = { key, state: stateOf(first), sinceUnixMs: sinceOf(members), members };
@@ -85,7 +85,7 @@ function groupRow(key: string, members: readonly ListedMember[], nowUnixMs: numb
 const sinceOf = (members: readonly ListedMember[]): number =>
   Math.min(...members.map(({ changedAtUnixMs }) => changedAtUnixMs));
 
-/** `briefly` for several that share their trouble. */
+/** `briefly` for several that share their symptom. */
 export function together(members: readonly ListedMember[], nowUnixMs: number): string {
   const [first] = members;
   if (first === undefined) return '';
@@ -93,10 +93,10 @@ export function together(members: readonly ListedMember[], nowUnixMs: number): s
   const isDown = stateOf(first) === 'down';
   if (stateOf(first) === 'degraded') {
     if (cause.kind === 'unserved') return 'Requests do not reach them: gateways cannot connect.';
-    const troubles = members.map(troubleOf).filter((trouble) => trouble !== null);
-    return troubles.length === 0
+    const symptoms = members.map(symptomOf).filter((symptom) => symptom !== null);
+    return symptoms.length === 0
       ? 'They run badly and get fewer requests.'
-      : `They run badly: ${spellTroubles(troubles)}. They get fewer requests.`;
+      : `They run badly: ${spellSymptoms(symptoms)}. They get fewer requests.`;
   }
   switch (cause.kind) {
     case 'ended':
@@ -118,7 +118,7 @@ export function together(members: readonly ListedMember[], nowUnixMs: number): s
   }
 }
 
-function lostZones(members: readonly ListedMember[], all: readonly ListedMember[]): TroubleRow[] {
+function lostZones(members: readonly ListedMember[], all: readonly ListedMember[]): IncidentRow[] {
   const zones = Map.groupBy(
     all.filter(({ status }) => status !== 'LEFT'),
     ({ zone }) => zone,
@@ -148,7 +148,7 @@ const isLost = ({ status }: ListedMember): boolean => status === 'DOWN' || statu
 const zoneLost = (zone: string, count: number, isDown: boolean): string =>
   `All ${spellCount(count, 'member')} of ${spellZone(zone)} ${isDown ? 'are down' : 'have fallen silent'}: look for what they share, such as a network, power or a host.`;
 
-function brakeRow(brake: Brake, members: readonly ListedMember[]): TroubleRow {
+function brakeRow(brake: Brake, members: readonly ListedMember[]): IncidentRow {
   return {
     key: `brake ${brake.zone ?? ''}`,
     of: 'zone',

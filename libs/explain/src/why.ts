@@ -216,8 +216,8 @@ function degradedRemedies({ now }: Why, cause: Cause): string[] {
     return [
       `Check that its address can be reached from ${by.length === 0 ? 'the gateways' : spellNames(by.map((one) => one.by))}.`,
     ];
-  const trouble = cause.kind === 'score' ? cause.trouble : '';
-  return REMEDIES.flatMap(([pattern, remedy]) => (pattern.test(trouble) ? [remedy] : [])).slice(0, 1);
+  const symptom = cause.kind === 'score' ? cause.symptom : '';
+  return REMEDIES.flatMap(([pattern, remedy]) => (pattern.test(symptom) ? [remedy] : [])).slice(0, 1);
 }
 
 const REMEDIES: ReadonlyArray<readonly [RegExp, string]> = [

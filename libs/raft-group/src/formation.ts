@@ -92,8 +92,8 @@ function belong({ self, promise, formed, clusterIdOf }: Seen): FormationStep {
 
 function form(seen: Seen): FormationStep {
   const { self, promise, unformed, clusterIdOf } = seen;
-  const trouble = disagreement(self, unformed);
-  if (trouble !== null) return { kind: 'wait', promise, detail: trouble };
+  const problem = disagreement(self, unformed);
+  if (problem !== null) return { kind: 'wait', promise, detail: problem };
   if (promise !== null && isKept(seen, promise))
     return { kind: 'found', clusterId: clusterIdOf(self.cluster, promise.members), members: promise.members };
   if (promise !== null && !isVoid(seen, promise)) return { kind: 'wait', promise, detail: missing(seen, promise) };

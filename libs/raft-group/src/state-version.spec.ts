@@ -4,7 +4,7 @@ import { upgradeRefusal, type Reader } from './state-version.js';
 const reads = (nodeId: string, versionMax: number | null): Reader => ({
   nodeId,
   versionMax,
-  trouble: versionMax === null ? 'http://h:1: connection refused' : '',
+  problem: versionMax === null ? 'http://h:1: connection refused' : '',
 });
 
 test.each<{ readers: readonly Reader[]; says: string | null }>([

@@ -37,14 +37,14 @@ export interface Reader {
   /** Null if it did not answer. */
   readonly versionMax: number | null;
   /** Why it did not answer; otherwise empty. */
-  readonly trouble: string;
+  readonly problem: string;
 }
 
 /** Why the state cannot be raised to version `to` now, for an operator; null if it can. */
 export function upgradeRefusal(to: number, readers: readonly Reader[]): string | null {
-  const reasons = readers.flatMap(({ nodeId, versionMax, trouble }) => {
+  const reasons = readers.flatMap(({ nodeId, versionMax, problem }) => {
     if (versionMax === null)
-      return [`'${nodeId}' does not say what it reads (${trouble}): start it, or remove it from the group`];
+      return [`'${nodeId}' does not say what it reads (${problem}): start it, or remove it from the group`];
     return versionMax < to ? [`'${nodeId}' reads up to version ${versionMax}: start it with a later release`] : [];
   });
   return reasons.length === 0 ? null : `version ${to} of the agreed state has to wait: ${reasons.join('; ')}`;

@@ -15,7 +15,7 @@ const node = await RaftNode.start(
   {
     ...JSON.parse(process.argv[2]),
     onRole: (role) => tell({ role, atMs: Date.now() }),
-    onTrouble: () => {},
+    onWarning: () => {},
     onFailed: (text) => (tell({ failed: text }), process.exit(1)),
   },
   machine,

@@ -88,7 +88,7 @@ describe('status', () => {
     });
     const { code, out } = await muster('status', '--json');
     expect(code).toBe(EXIT.unhealthy);
-    expect((JSON.parse(out) as { troubles: string[] }).troubles[0]).toMatch(
+    expect((JSON.parse(out) as { problems: string[] }).problems[0]).toMatch(
       /^there are 2 groups: c1, c3 in f0000000-\S+, and c2 in e0000000-\S+: .*cluster\.coordinators and raft\.expect/,
     );
   });
@@ -124,7 +124,7 @@ describe('status', () => {
       lastIndex: 5000,
     });
     expect(JSON.parse((await muster('status', '--json')).out)).toMatchObject({
-      troubles: ['c3 has no vote yet: it is catching up', 'c2 is 5000 entries behind', 'c3 is 4900 entries behind'],
+      problems: ['c3 has no vote yet: it is catching up', 'c2 is 5000 entries behind', 'c3 is 4900 entries behind'],
     });
   });
 

@@ -6,7 +6,7 @@ import { getJson, sendJson } from '../cluster-client/http-json.js';
 import { readRaft } from '../cluster-client/raft-client.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
-import { describePeers, describeRaft, troubles } from '../terminal/raft-table.js';
+import { describePeers, describeRaft, problems } from '../terminal/raft-table.js';
 import { asCalledHere } from '../terminal/terminal.js';
 import { type ClusterOptions, urlsFor } from './cluster-urls.js';
 import { confirm, secretFor, type SecretOptions, tokenFor } from './credentials.js';
@@ -19,7 +19,7 @@ const ASK_MS_MAX = 5_000;
 
 export async function runRaftStatus(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
   const view = await readRaft(urlsFor(context, options), tokenFor(context, options));
-  const wrong = troubles(view);
+  const wrong = problems(view);
   if (options.json) {
     const { leader, best, answers } = view;
     context.terminal.print(
@@ -30,7 +30,7 @@ export async function runRaftStatus(context: CliContext, options: ClusterOptions
           leaderId: leader?.nodeId ?? null,
           term: best.term,
           commitIndex: best.commitIndex,
-          troubles: wrong,
+          problems: wrong,
           coordinators: answers.map(({ status }) => status),
         },
         null,

@@ -6,7 +6,7 @@ import type { PortTrial } from '../cluster-client/port-trial.js';
 import type { RaftView } from '../cluster-client/raft-client.js';
 import type { ProcessRow } from '../local-cluster/state-file.js';
 import { spellBytes } from './layout.js';
-import { troubles } from './raft-table.js';
+import { problems } from './raft-table.js';
 import { stateVersionsOf, upgradeAdvice } from './state-version.js';
 
 export interface Finding {
@@ -90,7 +90,7 @@ function ofCoordinators(raft: RaftView | null, { hasQuorum }: ClusterStatus): Fi
   if (raft === null && !hasQuorum)
     return [wrong('coordinators', 'no quorum: none of them answers', 'start them, or repair the network to them')];
   if (raft === null) return unknown('coordinators', 'none answers here: name one with --url http://HOST:8081');
-  const found = troubles(raft).map((text) => wrong('coordinators', text, '`muster raft status`'));
+  const found = problems(raft).map((text) => wrong('coordinators', text, '`muster raft status`'));
   const advice = upgradeAdvice(stateVersionsOf(raft));
   const version = advice === null ? [] : [wrong('version', `of the agreed state: ${advice}`, null)];
   const voters = raft.members.filter(({ peer }) => peer.voter).length;

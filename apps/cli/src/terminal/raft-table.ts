@@ -10,7 +10,7 @@ import type { Colours } from './terminal.js';
 const BEHIND_MAX = 100;
 
 /** What is wrong with the group, most urgent first; empty when nothing is. */
-export function troubles({ answers, leader, best, members }: RaftView): string[] {
+export function problems({ answers, leader, best, members }: RaftView): string[] {
   const { state, detail } = best;
   const groups = groupsOf(answers);
   if (best.peers.length === 0)
@@ -74,7 +74,7 @@ export function describeRaft(
   width: number | null = null,
 ): string[] {
   const { leader, best, members } = view;
-  const wrong = troubles(view);
+  const wrong = problems(view);
   const versions = stateVersionsOf(view);
   const advice = upgradeAdvice(versions);
   const verdict =

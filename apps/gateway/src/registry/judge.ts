@@ -17,7 +17,7 @@ import {
   type Sight as NodeSight,
   WELL,
 } from '@muster/evidence';
-import { spellTrouble, worstTrouble } from '@muster/explain';
+import { spellSymptom, worstSymptom } from '@muster/explain';
 import { SCORE_DEFAULTS } from '@muster/health-score';
 import type { Member, Membership, SingleCommand } from '@muster/membership';
 import { TERM } from './agreed-members.js';
@@ -35,7 +35,7 @@ export interface JudgeOptions {
 
 /** Share of `brakeHoldMs` for which others must be seen before anybody is removed under a brake. */
 const RESPITE_SHARE = 1 / 6;
-const TROUBLE_LENGTH_MAX = 200;
+const SYMPTOM_LENGTH_MAX = 200;
 
 export class Judge {
   private readonly brakes: BrakeWatch;
@@ -132,10 +132,10 @@ export class Judge {
     const isBelieved = !isAgreed || this.isBelieved(nodeId, steadyMs, now);
     const proposal = decide({ member, sight, finding: this.finding(sight.silenceMs), isBelieved });
     if (proposal?.kind !== 'grade' || proposal.to !== 'DEGRADED') return proposal;
-    const trouble = worstTrouble({ healthTerms: health.shown(NO_DOUBT).terms, vitals: beat.vitals });
-    return trouble === null
+    const symptom = worstSymptom({ healthTerms: health.shown(NO_DOUBT).terms, vitals: beat.vitals });
+    return symptom === null
       ? proposal
-      : { ...proposal, reason: `${proposal.reason}: ${spellTrouble(trouble).slice(0, TROUBLE_LENGTH_MAX)}` };
+      : { ...proposal, reason: `${proposal.reason}: ${spellSymptom(symptom).slice(0, SYMPTOM_LENGTH_MAX)}` };
   }
 
   private isBelieved(nodeId: string, steadyForMs: number, now: Now): boolean {

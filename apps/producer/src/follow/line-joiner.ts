@@ -64,7 +64,7 @@ export class LineJoiner<Line extends TextLine = TextLine> {
     }
     const next = this.first === null || this.chars + line.text.length > RECORD_CHARS_MAX ? null : this.next(line.text);
     if (next !== null) this.append(line, next);
-    else if (this.first !== null && isThrown(line.text) && this.isTrouble()) this.doubtful = line;
+    else if (this.first !== null && isThrown(line.text) && this.reportsFailure()) this.doubtful = line;
     else whole.push(...this.begin(line));
     return whole;
   }
@@ -129,14 +129,14 @@ export class LineJoiner<Line extends TextLine = TextLine> {
       case 'text':
         break;
     }
-    if (text.startsWith(PYTHON)) return this.isTrouble() ? 'python' : null;
+    if (text.startsWith(PYTHON)) return this.reportsFailure() ? 'python' : null;
     if (!FRAME.test(text)) return null;
     // Node shows the properties of an error behind its last frame.
     return text.endsWith(' {') ? 'json' : 'text';
   }
 
   /** Whether the record has level warn or higher, so that an error name below it may belong to it. */
-  private isTrouble(): boolean {
+  private reportsFailure(): boolean {
     const [first = '', second = ''] = this.texts;
     const level = isThrown(first) ? undefined : levelOfHead(`${first}\n${second}`);
     return level === 'warn' || level === 'error' || level === 'fatal';

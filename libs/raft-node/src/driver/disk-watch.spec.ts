@@ -11,25 +11,25 @@ test('three slow writes in ten seconds are too many, fewer or older ones are not
     [200, 2000],
   ] as const)
     disk.wrote(tookMs, nowMs);
-  expect(disk.trouble(2000)).toBeNull();
+  expect(disk.problem(2000)).toBeNull();
   disk.wrote(260, 9000);
-  expect(disk.trouble(9000)).toBe('3 writes took longer than 250 ms each within 10 s');
-  expect(disk.trouble(10_500)).toBeNull();
+  expect(disk.problem(9000)).toBe('3 writes took longer than 250 ms each within 10 s');
+  expect(disk.problem(10_500)).toBeNull();
 });
 
 test('a disk that is nearly full is no place for a leader; one of which nothing is known is', () => {
   const disk = watch();
-  expect(disk.trouble(0)).toBeNull();
+  expect(disk.problem(0)).toBeNull();
   disk.freeBytes = 1000;
-  expect(disk.trouble(0)).toBeNull();
+  expect(disk.problem(0)).toBeNull();
   disk.freeBytes = 999;
-  expect(disk.trouble(0)).toBe('only 999 bytes are free on its disk, less than 1000');
+  expect(disk.problem(0)).toBe('only 999 bytes are free on its disk, less than 1000');
 });
 
 test('leadership does not go round: one handover a minute', () => {
   const disk = watch();
   disk.freeBytes = 0;
   disk.told(5000);
-  expect(disk.trouble(64_999)).toBeNull();
-  expect(disk.trouble(65_000)).not.toBeNull();
+  expect(disk.problem(64_999)).toBeNull();
+  expect(disk.problem(65_000)).not.toBeNull();
 });

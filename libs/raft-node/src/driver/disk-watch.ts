@@ -30,7 +30,7 @@ export class DiskWatch {
   }
 
   /** Why the leader should hand over now; null if it should not. */
-  trouble(nowMs: number): string | null {
+  problem(nowMs: number): string | null {
     if (nowMs - this.toldAtMs < PAUSE_MS) return null;
     const { slowMs, lowWaterBytes } = this.limits;
     if (this.freeBytes !== null && this.freeBytes < lowWaterBytes)

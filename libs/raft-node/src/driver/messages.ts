@@ -77,6 +77,6 @@ export type FromLoop =
   | { readonly kind: 'role'; readonly role: Role }
   | { readonly kind: 'pulse'; readonly pulse: Pulse }
   | { readonly kind: 'address'; readonly nodeId: PeerId; readonly address: string }
-  | { readonly kind: 'trouble'; readonly text: string }
+  | { readonly kind: 'warning'; readonly text: string }
   /** The loop has stopped and closed its connections. */
   | { readonly kind: 'failed'; readonly text: string };

@@ -207,7 +207,7 @@ test.each([
     }),
   );
   a.loop.receive({ kind: 'peers', peers: peersFor(toldOf(b.told, 'started')[0]?.storeId ?? '') });
-  await until('b is told', () => toldOf(b.told, 'trouble').some(({ text }) => text.includes(says)));
+  await until('b is told', () => toldOf(b.told, 'warning').some(({ text }) => text.includes(says)));
 });
 
 test('it says without being asked how it stands, again and again', async () => {
@@ -237,9 +237,9 @@ test('a leader whose disk is nearly full hands over while it can', async () => {
   await until('each has led', () =>
     both.every(({ told }) => toldOf(told, 'role').some(({ role }) => role.role === 'leader')),
   );
-  const troubles = (): string[] => both.flatMap(({ told }) => toldOf(told, 'trouble').map(({ text }) => text));
+  const problems = (): string[] => both.flatMap(({ told }) => toldOf(told, 'warning').map(({ text }) => text));
   await until('it is told', () =>
-    troubles().some((text) => /^leadership goes to '[ab]': only \d+ bytes are free on its disk/.test(text)),
+    problems().some((text) => /^leadership goes to '[ab]': only \d+ bytes are free on its disk/.test(text)),
   );
   await until('it is counted', () =>
     both.some(({ told }) => toldOf(told, 'pulse').at(-1)?.pulse.counts.diskHandovers === 1),

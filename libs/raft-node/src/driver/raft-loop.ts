@@ -169,7 +169,7 @@ export class RaftLoop {
         this.due();
       },
       onAddress: (peer, address) => this.tell({ kind: 'address', nodeId: peer, address }),
-      onTrouble: (text) => this.tell({ kind: 'trouble', text }),
+      onWarning: (text) => this.tell({ kind: 'warning', text }),
     });
   }
 
@@ -274,13 +274,13 @@ export class RaftLoop {
   private handOverIfDiskIsBad(): void {
     if (!this.raft.isLeader) return;
     const nowMs = performance.now();
-    const trouble = this.disk.trouble(nowMs);
-    if (trouble === null) return;
+    const problem = this.disk.problem(nowMs);
+    if (problem === null) return;
     const successor = successorOf(this.raft.status(), 2 * this.setup.heartbeatTicks);
     if (successor === null || this.raft.transferLeadership(successor).kind !== 'transferring') return;
     this.disk.told(nowMs);
     this.counts.diskHandovers += 1;
-    this.tell({ kind: 'trouble', text: `leadership goes to '${successor}': ${trouble}` });
+    this.tell({ kind: 'warning', text: `leadership goes to '${successor}': ${problem}` });
     this.due();
   }
 

@@ -43,7 +43,7 @@ export type NodeOptions = Omit<
     readonly snapshotBytes?: number;
     readonly onRole?: (role: Role) => void;
     readonly onAddress?: (nodeId: PeerId, address: string) => void;
-    readonly onTrouble?: (text: string) => void;
+    readonly onWarning?: (text: string) => void;
     /** The member has stopped permanently. Restart the process to reload its state. */
     readonly onFailed: (text: string) => void;
   };
@@ -121,7 +121,7 @@ export class RaftNode {
       snapshotBytes = SNAPSHOT_BYTES,
       onRole: _r,
       onAddress: _a,
-      onTrouble: _t,
+      onWarning: _t,
       onFailed: _f,
       ...setup
     } = options;
@@ -252,14 +252,14 @@ export class RaftNode {
     await this.thread.stop();
   }
 
-  private ask<T>(message: (id: number) => ToLoop, timeoutMs: number, trouble: string): Promise<T> {
+  private ask<T>(message: (id: number) => ToLoop, timeoutMs: number, problem: string): Promise<T> {
     this.nextId += 1;
     const id = this.nextId;
     return new Promise<T>((done, failed) => {
       if (this.stopped !== null)
         return failed(new RaftUnavailable('unknown', `this member does not run: ${this.stopped}`));
       const timer = this.timers.wakeAfter(timeoutMs, () =>
-        this.settle(id, new RaftUnavailable('unknown', `${trouble} within ${timeoutMs} ms`, this.latestRole.leaderId)),
+        this.settle(id, new RaftUnavailable('unknown', `${problem} within ${timeoutMs} ms`, this.latestRole.leaderId)),
       );
       this.requests.set(id, { done: done as PendingRequest['done'], failed, timer, index: 0, term: 0 });
       this.post(message(id));
@@ -319,8 +319,8 @@ export class RaftNode {
         return this.options.onRole?.(message.role);
       case 'address':
         return this.options.onAddress?.(message.nodeId, message.address);
-      case 'trouble':
-        return this.options.onTrouble?.(message.text);
+      case 'warning':
+        return this.options.onWarning?.(message.text);
       case 'failed':
         return this.fail(message.text);
     }

@@ -140,7 +140,7 @@ function whereToAsk(via: readonly RaftIntroduction[]): string[] {
   return [...new Set([...leaders, ...via.map(({ httpUrl }) => httpUrl)])];
 }
 
-function unanswered({ troubles }: Found): string {
-  const told = [...troubles].slice(0, 4).map(([address, trouble]) => `${address}: ${trouble}`);
+function unanswered({ problems }: Found): string {
+  const told = [...problems].slice(0, 4).map(([address, problem]) => `${address}: ${problem}`);
   return told.length === 0 ? '' : ` (${told.join('; ')})`;
 }

@@ -52,12 +52,12 @@ const asked = async (...addresses: string[]) => {
       () => Promise.resolve(addresses),
     ).ask(calm);
   // Retry if a stall of this machine caused a timeout.
-  const { introductions, troubles } = await eventually(
+  const { introductions, problems } = await eventually(
     'answers in time',
     ask,
-    (found) => ![...found.troubles.values()].some((text) => text.includes('timeout')),
+    (found) => ![...found.problems.values()].some((text) => text.includes('timeout')),
   );
-  return { names: introductions.map(({ nodeId }) => nodeId), troubles: [...troubles.values()] };
+  return { names: introductions.map(({ nodeId }) => nodeId), problems: [...problems.values()] };
 };
 
 test('one that signs what we asked is believed, and counted once under two addresses', async () => {
@@ -65,7 +65,7 @@ test('one that signs what we asked is believed, and counted once under two addre
     saying(body, (nonce) => signatureOf(secret, 'introduction', nonce, body)),
     saying(body, (nonce) => signatureOf(secret, 'introduction', nonce, body)),
   ]);
-  expect(await asked(one, two)).toEqual({ names: ['a'], troubles: [] });
+  expect(await asked(one, two)).toEqual({ names: ['a'], problems: [] });
 });
 
 test('an old answer, one of another purpose, of another secret and one that was changed are not believed', async () => {
@@ -79,28 +79,28 @@ test('an old answer, one of another purpose, of another secret and one that was 
   ]);
   expect(await asked(...liars)).toEqual({
     names: [],
-    troubles: liars.map(
+    problems: liars.map(
       () => 'it does not know the secret of the cluster: give all coordinators the same cluster.secret',
     ),
   });
 });
 
-test('endless answers, refusals and hosts that are not there are troubles in words', async () => {
+test('endless answers, refusals and hosts that are not there are problems in words', async () => {
   const endless = await saying('x'.repeat(70_000), () => '');
   const refusing = await listen((_, response) => response.writeHead(503).end(JSON.stringify({ message: 'it starts' })));
-  const { names, troubles } = await asked(endless, refusing, `http://127.0.0.1:${await freePort()}`);
+  const { names, problems } = await asked(endless, refusing, `http://127.0.0.1:${await freePort()}`);
   expect(names).toEqual([]);
-  expect(troubles).toEqual(
+  expect(problems).toEqual(
     expect.arrayContaining(['its answer exceeds 65536 bytes', 'it starts', expect.stringContaining('ECONNREFUSED')]),
   );
 });
 
-test('a discovery that fails is a trouble, not an end', async () => {
-  const { troubles } = await new Introductions(
+test('a discovery that fails is a problem, not an end', async () => {
+  const { problems } = await new Introductions(
     () => [secret],
     () => Promise.reject(new Error('no DNS')),
   ).ask(calm);
-  expect([...troubles]).toEqual([['discovery', 'no DNS']]);
+  expect([...problems]).toEqual([['discovery', 'no DNS']]);
 });
 
 test('a wish to join is signed over a nonce of the other side, another one each time, and its answer tells welcome, never and later apart', async () => {

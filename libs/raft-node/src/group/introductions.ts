@@ -20,7 +20,7 @@ import { isSigned, signatureOf } from './signature.js';
 export interface Found {
   readonly introductions: readonly RaftIntroduction[];
   /** Errors by address. */
-  readonly troubles: ReadonlyMap<string, string>;
+  readonly problems: ReadonlyMap<string, string>;
   /** Upper bound for the age of the answers. */
   readonly tookMs: number;
 }
@@ -48,9 +48,9 @@ export class Introductions {
   ) {}
 
   async ask(signal: AbortSignal): Promise<Found> {
-    const troubles = new Map<string, string>();
+    const problems = new Map<string, string>();
     const addresses = await this.discover().catch((error: unknown) => {
-      troubles.set('discovery', textOf(error));
+      problems.set('discovery', textOf(error));
       return [];
     });
     const askedAtMs = systemTimers.nowMs();
@@ -59,14 +59,14 @@ export class Introductions {
         try {
           return [await this.of(address, signal)];
         } catch (error) {
-          troubles.set(address, textOf(error));
+          problems.set(address, textOf(error));
           return [];
         }
       }),
     );
     // One coordinator may be found under several addresses.
     const byStore = new Map(answers.flat().map((introduction) => [introduction.storeId, introduction]));
-    return { introductions: [...byStore.values()], troubles, tookMs: systemTimers.nowMs() - askedAtMs };
+    return { introductions: [...byStore.values()], problems, tookMs: systemTimers.nowMs() - askedAtMs };
   }
 
   /** Fetches a nonce from the leader first, so that the request cannot be replayed. */

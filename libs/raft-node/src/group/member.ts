@@ -163,7 +163,7 @@ function nodeOptions(options: MemberOptions, known: KnownPeers): NodeOptions {
   const { self, clusterId, secrets, tls, storePath, host, hold, heartbeatMs, electionTimeoutMs, logger } = options;
   const { snapshotEntries, keepEntries, onRole, onFailed, stateVersionMax } = options;
   const { timers, tickMs } = options.platform;
-  const troubles = new ProblemLog(logger);
+  const problems = new ProblemLog(logger);
   const heartbeatTicks = Math.max(1, Math.round(heartbeatMs / tickMs));
   return {
     nodeId: self.nodeId,
@@ -180,7 +180,7 @@ function nodeOptions(options: MemberOptions, known: KnownPeers): NodeOptions {
     heartbeatTicks,
     electionTicks: Math.max(5 * heartbeatTicks, Math.round(electionTimeoutMs / tickMs)),
     onAddress: (nodeId, address) => known.connected(nodeId, address),
-    onTrouble: (text) => troubles.note(text, timers.nowMs()),
+    onWarning: (text) => problems.note(text, timers.nowMs()),
     onFailed,
     stateVersionMax,
     ...(snapshotEntries === undefined ? {} : { snapshotEntries }),

@@ -19,14 +19,14 @@ export class ProblemLog {
     private readonly what = 'Raft connection failed',
   ) {}
 
-  note(trouble: string, nowMs: number): void {
+  note(problem: string, nowMs: number): void {
     for (const [text, atMs] of this.toldAtMs) if (nowMs - atMs >= QUIET_MS) this.toldAtMs.delete(text);
-    if (this.toldAtMs.has(trouble) || this.toldAtMs.size >= LINES_MAX) {
+    if (this.toldAtMs.has(problem) || this.toldAtMs.size >= LINES_MAX) {
       this.untold += 1;
       return;
     }
-    this.toldAtMs.set(trouble, nowMs);
-    this.logger.warn({ trouble, untold: this.untold }, this.what);
+    this.toldAtMs.set(problem, nowMs);
+    this.logger.warn({ problem, untold: this.untold }, this.what);
     this.untold = 0;
   }
 }

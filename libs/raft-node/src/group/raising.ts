@@ -60,13 +60,13 @@ export class Raising {
 
   private async ask(peer: DirectoryPeer, signal: AbortSignal): Promise<Reader> {
     const { nodeId, storeId } = peer;
-    if (storeId === this.member.node.storeId) return { nodeId, versionMax: this.versionMax, trouble: '' };
+    if (storeId === this.member.node.storeId) return { nodeId, versionMax: this.versionMax, problem: '' };
     const url = this.member.httpUrlOf(peer);
-    const silent = (trouble: string): Reader => ({ nodeId, versionMax: null, trouble: `${url}: ${trouble}` });
+    const silent = (problem: string): Reader => ({ nodeId, versionMax: null, problem: `${url}: ${problem}` });
     try {
       const told = await this.introductions.of(url, signal);
       if (told.storeId !== storeId) return silent(`'${told.nodeId}' answers with the store ${told.storeId}`);
-      return { nodeId, versionMax: told.stateVersionMax ?? 1, trouble: '' };
+      return { nodeId, versionMax: told.stateVersionMax ?? 1, problem: '' };
     } catch (error) {
       return silent(textOf(error));
     }

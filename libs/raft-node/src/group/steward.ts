@@ -69,7 +69,7 @@ export class Steward {
 
   private async repeat(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      await work().catch((error: unknown) => this.trouble(error));
+      await work().catch((error: unknown) => this.problem(error));
       await this.options.timers.sleep(ROUND_MS, signal);
     }
   }
@@ -142,7 +142,7 @@ export class Steward {
     const outcome = await this.options.introductions.join(url, this.options.self, signal);
     this.removed = outcome.kind === 'refused' ? outcome.reason : null;
     if (outcome.kind === 'welcome') this.options.known.taught(outcome.answer.peers);
-    else this.trouble(outcome.reason);
+    else this.problem(outcome.reason);
   }
 
   private isAddressCurrent(): boolean {
@@ -159,10 +159,10 @@ export class Steward {
     return peers.some(({ isConnected }) => !isConnected);
   }
 
-  private trouble(error: unknown): void {
+  private problem(error: unknown): void {
     const text = error instanceof Error ? error.message : String(error);
     if (text === this.lastProblem) return;
     this.lastProblem = text;
-    this.options.logger.warn({ trouble: text }, 'Raft membership: tried again soon');
+    this.options.logger.warn({ problem: text }, 'Raft membership: tried again soon');
   }
 }

@@ -18,7 +18,7 @@ export interface LinkEvents {
   readonly onGone: () => void;
   readonly onState: (isConnected: boolean) => void;
   /** Called once for each kind of failure. */
-  readonly onTrouble: (text: string) => void;
+  readonly onWarning: (text: string) => void;
 }
 
 const BACK_OFF = { pauseMsMin: 20, pauseMsMax: 1000 };
@@ -191,9 +191,9 @@ export class PeerLink {
     this.socket?.destroy(new Error('it takes messages and answers none: connecting anew'));
   }
 
-  private guard(limitMs: number, trouble: string): void {
+  private guard(limitMs: number, problem: string): void {
     clearTimeout(this.watch);
-    this.watch = setTimeout(() => this.socket?.destroy(new Error(`${trouble} for ${limitMs} ms`)), limitMs);
+    this.watch = setTimeout(() => this.socket?.destroy(new Error(`${problem} for ${limitMs} ms`)), limitMs);
   }
 
   private closed(socket: Socket, fault: NodeJS.ErrnoException | null): void {
@@ -231,6 +231,6 @@ export class PeerLink {
     const text = fault === null ? 'it closed the connection' : problemOf(fault);
     if (text === this.lastProblem) return;
     this.lastProblem = text;
-    this.events.onTrouble(`'${this.peer}' at ${this.address}: ${text}`);
+    this.events.onWarning(`'${this.peer}' at ${this.address}: ${text}`);
   }
 }

@@ -12,7 +12,7 @@ interface Member {
   readonly address: string;
   readonly heard: Message[];
   readonly gone: string[];
-  readonly troubles: string[];
+  readonly problems: string[];
   readonly moved: string[];
 }
 
@@ -38,7 +38,7 @@ const heartbeat = (from: string, to: string, round: number): Message => ({
 });
 
 async function member(nodeId: string, more: Partial<TransportOptions> = {}): Promise<Member> {
-  const [heard, gone, troubles, moved]: [Message[], string[], string[], string[]] = [[], [], [], []];
+  const [heard, gone, problems, moved]: [Message[], string[], string[], string[]] = [[], [], [], []];
   const transport = new RaftTransport({
     identity: { clusterId: 'one', nodeId, storeId: `store of ${nodeId}` },
     secrets: [SECRET],
@@ -50,10 +50,10 @@ async function member(nodeId: string, more: Partial<TransportOptions> = {}): Pro
     onMessage: (message) => heard.push(message),
     onGone: (peer) => gone.push(peer),
     onAddress: (_, address) => moved.push(address),
-    onTrouble: (text) => troubles.push(text),
+    onWarning: (text) => problems.push(text),
     ...more,
   });
-  const made = { transport, address: await transport.listen(), heard, gone, troubles, moved };
+  const made = { transport, address: await transport.listen(), heard, gone, problems, moved };
   members.push(made);
   return made;
 }
@@ -95,7 +95,7 @@ test.each([
 ])('$name is refused', async ({ tls }) => {
   const [a, b] = [await member('a', { tls }), await member('b', { tls: tlsOf('b') })];
   a.transport.setPeers(new Map([['b', b.address]]));
-  await until('it is refused', () => b.troubles.length > 0 && a.troubles.length > 0);
+  await until('it is refused', () => b.problems.length > 0 && a.problems.length > 0);
   expect(a.transport.connected()).toEqual([]);
 });
 
@@ -122,10 +122,10 @@ test('a secret is replaced while messages go on, and who knows only the old one 
   renew(b, 'the new one', SECRET);
   expect([a.transport.connected(), b.transport.connected()]).toEqual([['b'], ['a']]);
   renew(a, 'the new one');
-  await until('it was connected anew', () => a.troubles.some((text) => text.includes('the secret was replaced')));
+  await until('it was connected anew', () => a.problems.some((text) => text.includes('the secret was replaced')));
   await connected(a, b);
   renew(a, 'a third one');
-  await until('both say so', () => [a, b].every((one) => one.troubles.join().includes('does not know the secret')));
+  await until('both say so', () => [a, b].every((one) => one.problems.join().includes('does not know the secret')));
   expect([a.transport.connected(), b.transport.connected()]).toEqual([[], []]);
 });
 
@@ -139,15 +139,15 @@ test('a certificate is replaced for new connections, and open ones live on', asy
   await until('b heard over the open connection', () => b.heard.length > 0);
   const c = await member('c', { tls: tlsOf('a') });
   c.transport.setPeers(new Map([['b', b.address]]));
-  await until('a new one meets the new certificate', () => c.troubles.length > 0);
+  await until('a new one meets the new certificate', () => c.problems.length > 0);
   expect(c.transport.connected()).toEqual([]);
 });
 
 test('who knows another secret hears why, and no message of his counts', async () => {
   const [a, b] = [await member('a', { secrets: ['other'] }), await member('b')];
   introduce(a, b);
-  await until('both say so', () => a.troubles.length > 0 && b.troubles.length > 0);
-  expect(a.troubles.join()).toContain('does not know the secret of the cluster');
+  await until('both say so', () => a.problems.length > 0 && b.problems.length > 0);
+  expect(a.problems.join()).toContain('does not know the secret of the cluster');
   expect([a.transport.connected(), b.transport.connected()]).toEqual([[], []]);
 });
 
@@ -159,7 +159,7 @@ test('who is not admitted is told the reason, and does not call again and again 
   ];
   a.transport.setPeers(new Map([['b', b.address]]));
   await until('it was refused again and again', () => atMs.length >= 5);
-  await until('it is told', () => a.troubles.some((text) => /refused \d times/.test(text)));
+  await until('it is told', () => a.problems.some((text) => /refused \d times/.test(text)));
   expect((atMs[4] ?? 0) - (atMs[2] ?? 0)).toBeGreaterThan(100);
 });
 
@@ -171,7 +171,7 @@ test('who is not admitted any more loses the connections that he has, and is tol
   reason = 'it was replaced';
   b.transport.setPeers(new Map([['a', a.address]]));
   await until('both connections are gone', () => a.transport.connected().length + b.transport.connected().length === 0);
-  await until('it is told', () => a.troubles.some((text) => text.includes('it was replaced')));
+  await until('it is told', () => a.problems.some((text) => text.includes('it was replaced')));
   a.transport.send([heartbeat('a', 'b', 7)]);
   reason = null;
   await connected(a, b);
@@ -199,7 +199,7 @@ test('a peer that calls us has not ended, though the address that it tells refus
   introduce(a, b);
   await until(
     'b calls, and cannot be called',
-    () => b.transport.connected().length === 1 && a.troubles.some((text) => text.includes('ECONNREFUSED')),
+    () => b.transport.connected().length === 1 && a.problems.some((text) => text.includes('ECONNREFUSED')),
   );
   a.gone.length = 0;
   // Long enough for several attempts, each of which is refused.
@@ -215,7 +215,7 @@ test('nobody speaks for somebody else', async () => {
   introduce(a, b);
   await connected(a, b);
   a.transport.send([heartbeat('c', 'b', 1)]);
-  await until('it is refused', () => b.troubles.some((text) => text.includes("'a' sent a message from 'c'")));
+  await until('it is refused', () => b.problems.some((text) => text.includes("'a' sent a message from 'c'")));
   expect(b.heard).toEqual([]);
 });
 
@@ -309,7 +309,7 @@ test.each(['questions', 'answers'])('a connection that went silent is replaced w
   // Discard messages that were in flight.
   a.heard.length = 0;
   await isAnswered();
-  expect(a.troubles.join()).toContain('answers none');
+  expect(a.problems.join()).toContain('answers none');
 });
 
 test('a heartbeat overtakes large appends that have not left yet', async () => {

@@ -37,7 +37,7 @@ export interface TransportOptions {
   readonly onGone: (peer: PeerId) => void;
   /** A peer said where it listens. */
   readonly onAddress: (peer: PeerId, address: string) => void;
-  readonly onTrouble: (text: string) => void;
+  readonly onWarning: (text: string) => void;
 }
 
 /** Limit of authenticated incoming connections. */
@@ -149,13 +149,13 @@ export class RaftTransport {
 
   private linkTo(peer: PeerId, address: string): PeerLink {
     if (this.own === null) throw new Error('a transport calls nobody before it listens');
-    const { onTrouble } = this.options;
+    const { onWarning } = this.options;
     const onGone = (): void => {
       this.refusing.add(peer);
       this.tellGone(peer);
     };
     const tls = (): TlsOptions | null => this.tls;
-    return new PeerLink(peer, address, this.own, tls, { onGone, onState: () => this.refusing.delete(peer), onTrouble });
+    return new PeerLink(peer, address, this.own, tls, { onGone, onState: () => this.refusing.delete(peer), onWarning });
   }
 
   /** A peer that is still connected to us is not gone: we only have a wrong address. */
@@ -265,6 +265,6 @@ export class RaftTransport {
 
   private refuse(text: string): void {
     this.counted.refused += 1;
-    this.options.onTrouble(text);
+    this.options.onWarning(text);
   }
 }

@@ -21,7 +21,7 @@ export class SimulatedPeerClient implements PeerClient {
     const askedAtMs = world.clock.nowMs();
     const answers = await Promise.all(world.discover(this.site).map((url) => this.introduction(url)));
     const byStore = new Map(answers.filter((answer) => answer !== null).map((answer) => [answer.storeId, answer]));
-    return { introductions: [...byStore.values()], troubles: new Map(), tookMs: world.clock.nowMs() - askedAtMs };
+    return { introductions: [...byStore.values()], problems: new Map(), tookMs: world.clock.nowMs() - askedAtMs };
   }
 
   async of(url: string): Promise<RaftIntroduction> {

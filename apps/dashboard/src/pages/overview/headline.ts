@@ -56,7 +56,7 @@ export function headlineOf(situation: Situation): Headline {
     return {
       headline: 'No coordinator can decide.',
       rest: 'Gossip keeps the members up to date.',
-      lead: `${troubleOf(present)} Requests go to the members that others can reach. Health scores are ${spellSeconds(ageMs)} old.`.trim(),
+      lead: `${incidentOf(present)} Requests go to the members that others can reach. Health scores are ${spellSeconds(ageMs)} old.`.trim(),
     };
   const undecided = hasCoordinators ? NO_MAJORITY : NO_BACKEND;
   const silent = unanswered(present, brakes);
@@ -65,7 +65,7 @@ export function headlineOf(situation: Situation): Headline {
     return {
       headline: `Nobody answers for ${spellNames(silent)}.`,
       rest: hasQuorum ? '' : undecided.headline,
-      lead: [troubleOf(present), share].join(' ').trim(),
+      lead: [incidentOf(present), share].join(' ').trim(),
     };
   if (!hasQuorum)
     return {
@@ -80,15 +80,15 @@ export function headlineOf(situation: Situation): Headline {
       rest: tail,
       lead: 'One common fault is more likely than one in each of them, so none is declared down for now. Look for what they share: a host, a network, power, a Kafka broker.',
     };
-  const trouble = troubleOf(present);
-  if (trouble !== '') return { headline: trouble, rest: tail, lead: share };
+  const incident = incidentOf(present);
+  if (incident !== '') return { headline: incident, rest: tail, lead: share };
   if (hasNoService(present))
     return { headline: 'No service has joined yet.', rest: '', lead: 'The cluster runs and waits for the first one.' };
   return wellOf(present, share, nowUnixMs);
 }
 
 /** Describes only the worst state, as in `2 members are down.`; empty if there is no problem. */
-function troubleOf(members: readonly Member[]): string {
+function incidentOf(members: readonly Member[]): string {
   const count = (state: ReturnType<typeof stateOf>): number => members.filter((one) => stateOf(one) === state).length;
   const [down, suspected, degraded] = [count('down'), count('suspected'), count('degraded')];
   const be = (many: number): string => (many === 1 ? 'is' : 'are');

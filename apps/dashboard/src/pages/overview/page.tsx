@@ -13,7 +13,7 @@ import { hasNoService, headlineOf } from './headline.js';
 import { LastHour } from './last-hour.js';
 import { MemberMap } from './map.js';
 import styles from './page.module.css';
-import { Troubles } from './troubles.js';
+import { Incidents } from './incidents.js';
 import { WhatHappened } from './what-happened.js';
 
 const COORDINATORS_EVERY_MS = 5000;
@@ -63,7 +63,7 @@ function Known(): ReactNode {
           </>
         }
       >
-        <Troubles coordinators={coordinators} />
+        <Incidents coordinators={coordinators} />
         <Section title="Members by service and zone" isQuiet id="map">
           <MemberMap filter={isFiltering(filter) ? filter : null} />
         </Section>

@@ -1,5 +1,5 @@
 import type { MemberStatusView } from '@muster/contracts';
-import { spellTrouble, worstTerm, worstTrouble } from './trouble.js';
+import { spellSymptom, worstTerm, worstSymptom } from './symptom.js';
 
 const healthTerms = [
   { name: 'heartbeat', value: 1, weight: 0.25 },
@@ -25,10 +25,10 @@ test.each([
   ['a loop that stands still, which has no term', { factor: 0.5, by: 'moving' }, 'its event loop is blocked'],
 ])('the worst reading is what costs most of the score: %s', (_, healthGate, sentence) => {
   const readings = { healthTerms, vitals, healthGate };
-  const trouble = worstTrouble(readings);
-  expect(trouble === null ? '' : spellTrouble(trouble)).toBe(sentence);
-  // A brief stream sends only the worst term, which must give the same kind of trouble.
-  expect(worstTrouble({ worst: worstTerm(readings) })?.kind).toBe(trouble?.kind);
+  const symptom = worstSymptom(readings);
+  expect(symptom === null ? '' : spellSymptom(symptom)).toBe(sentence);
+  // A brief stream sends only the worst term, which must give the same kind of symptom.
+  expect(worstSymptom({ worst: worstTerm(readings) })?.kind).toBe(symptom?.kind);
 });
 
 test('a member whose score is good has no worst reading, and neither has one of which nothing is known', () => {

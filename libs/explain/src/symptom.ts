@@ -2,7 +2,7 @@
 import type { HealthGate, MemberStatusView, WorstTerm } from '@muster/contracts';
 import { plain, spellShare, spellShort } from './spelling.js';
 
-export type Trouble =
+export type Symptom =
   | { readonly kind: 'check'; readonly name: string; readonly detail: string }
   /** `reading`: a share of 0..1, or milliseconds for `eventLoop`; null when it is not known. */
   | {
@@ -16,7 +16,7 @@ export interface Readings extends Partial<
   /** The precomputed `worstTerm`, from a stream that omits the readings. */
   readonly worst?: WorstTerm | null | undefined;
 }
-type Term = Exclude<Trouble['kind'], 'check'>;
+type Term = Exclude<Symptom['kind'], 'check'>;
 
 /** From this score on, a member is healthy and lost points are noise. See `ScoreConfig.healthyFrom`. */
 export const WELL_FROM = 80;
@@ -57,7 +57,7 @@ function gateIn(terms: MemberStatusView['healthTerms']): HealthGate | null {
 }
 
 /** The reading that costs the member most of its score; null when nothing is known to be wrong. */
-export function worstTrouble(readings: Readings): Trouble | null {
+export function worstSymptom(readings: Readings): Symptom | null {
   const { vitals = null } = readings;
   const worst = readings.worst ?? worstTerm(readings);
   if (worst === null) return null;
@@ -108,27 +108,27 @@ const MANY: typeof ONE = {
 };
 
 /** `its event loop is late by 310 ms`. */
-export const spellTrouble = (trouble: Trouble): string => spelled(trouble, ONE, '');
+export const spellSymptom = (symptom: Symptom): string => spelled(symptom, ONE, '');
 
-/** The same trouble of several members; the worst reading stands for all. */
-export function spellTroubles(troubles: readonly Trouble[]): string {
-  const worst = troubles.toSorted((a, b) => readingIn(b) - readingIn(a))[0];
+/** The same symptom of several members; the worst reading stands for all. */
+export function spellSymptoms(symptoms: readonly Symptom[]): string {
+  const worst = symptoms.toSorted((a, b) => readingIn(b) - readingIn(a))[0];
   if (worst === undefined) return '';
-  const isSame = new Set(troubles.map((trouble) => spelled(trouble, MANY, ''))).size === 1;
+  const isSame = new Set(symptoms.map((symptom) => spelled(symptom, MANY, ''))).size === 1;
   return spelled(worst, MANY, isSame ? '' : 'up to ');
 }
 
-const readingIn = (trouble: Trouble): number => (trouble.kind === 'check' ? 0 : (trouble.reading ?? 0));
+const readingIn = (symptom: Symptom): number => (symptom.kind === 'check' ? 0 : (symptom.reading ?? 0));
 
-function spelled(trouble: Trouble, words: typeof ONE, before: string): string {
-  if (trouble.kind === 'check') {
-    const named = trouble.name === '' ? 'a check fails' : `the check "${plain(trouble.name)}" fails`;
-    const check = trouble.name.startsWith('consumes:') ? STUCK : named;
-    return trouble.detail === '' || words === MANY ? check : `${check}: ${plain(trouble.detail)}`;
+function spelled(symptom: Symptom, words: typeof ONE, before: string): string {
+  if (symptom.kind === 'check') {
+    const named = symptom.name === '' ? 'a check fails' : `the check "${plain(symptom.name)}" fails`;
+    const check = symptom.name.startsWith('consumes:') ? STUCK : named;
+    return symptom.detail === '' || words === MANY ? check : `${check}: ${plain(symptom.detail)}`;
   }
-  const [exact, vague] = words[trouble.kind];
+  const [exact, vague] = words[symptom.kind];
   // A reading near zero has recovered ahead of the smoothed term, so the number is omitted.
-  if (trouble.reading === null || exact === '' || trouble.reading < 0.005) return vague;
-  const reading = trouble.kind === 'eventLoop' ? spellShort(trouble.reading) : spellShare(trouble.reading);
+  if (symptom.reading === null || exact === '' || symptom.reading < 0.005) return vague;
+  const reading = symptom.kind === 'eventLoop' ? spellShort(symptom.reading) : spellShare(symptom.reading);
   return exact.replace('#', () => `${before}${reading}`);
 }

@@ -1,6 +1,6 @@
 /** Problems that need attention, worst first. The same problem within one service is one row. */
 import type { Brake, CoordinatorsView } from '@muster/contracts';
-import { brakeSentences, type ListedMember, spellCount, troubleRows, type TroubleRow } from '@muster/explain';
+import { brakeSentences, type ListedMember, spellCount, incidentRows, type IncidentRow } from '@muster/explain';
 import { memo, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { queryFor } from '../../data/filter.js';
@@ -8,20 +8,20 @@ import { useBrakes, useMembers, useNow } from '../../data/hooks.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { Ago, spellAge, spellClock } from '../../parts/time.js';
-import styles from './troubles.module.css';
+import styles from './incidents.module.css';
 
 const ROWS_MAX = 6;
 
-interface TroublesProps {
+interface IncidentsProps {
   /** Undefined: not known yet. */
   readonly coordinators: CoordinatorsView | undefined;
 }
 
-export const Troubles = memo(function Troubles({ coordinators }: TroublesProps): ReactNode {
+export const Incidents = memo(function Incidents({ coordinators }: IncidentsProps): ReactNode {
   const [members, brakes, nowUnixMs] = [useMembers(), useBrakes(), useNow()];
   const away = awayOf(coordinators);
   const others = members.filter(({ nodeId }) => !away.some((one) => one.nodeId === nodeId));
-  const rows = troubleRows(others, brakes, nowUnixMs);
+  const rows = incidentRows(others, brakes, nowUnixMs);
   if (rows.length + away.length === 0) return null;
   const hidden = rows.slice(ROWS_MAX);
   return (
@@ -66,14 +66,14 @@ const awayOf = (group: CoordinatorsView | undefined): CoordinatorsView['coordina
     : group.coordinators.filter(({ state }) => state === 'silent' || state === 'shutdown');
 
 /** For a brake, shows how long it lasts, since the headline already explains it. */
-function sentenceOf({ key, sentence }: TroubleRow, brakes: readonly Brake[], nowUnixMs: number): string {
+function sentenceOf({ key, sentence }: IncidentRow, brakes: readonly Brake[], nowUnixMs: number): string {
   const brake = brakes.find(({ zone }) => key === `brake ${zone ?? ''}`);
   if (brake === undefined) return sentence;
   const [, , howLong = sentence] = brakeSentences(brake, { nowUnixMs, clock: spellClock });
   return `${spellCount(brake.nodeIds.length, 'member')} protected. ${howLong}`;
 }
 
-function linkOf({ of, members, state }: TroubleRow): string {
+function linkOf({ of, members, state }: IncidentRow): string {
   const [first] = members as readonly [ListedMember, ...ListedMember[]];
   if (of === 'member') return `/members/${encodeURIComponent(first.nodeId)}`;
   return `/members${queryFor(of === 'zone' ? { zone: first.zone, states: [state] } : { service: first.service, states: [state] })}`;
