@@ -263,8 +263,9 @@ export class Coordinator {
       );
     const limitMs = (): number => (areOthersLeaving() ? OTHERS_LEAVE_MS_MAX : OTHERS_LEAVE_MS);
     const hasOthers = (): boolean => this.group.status().peers.length > 1;
+    const isGone = (id: string): boolean => !LIVE.has(this.cluster.membership.member(id)?.record.status ?? 'JOINING');
     await this.waitWhile(
-      () => hasOthers() && isNeeded(this.group.status()) && this.clock.nowMs() - startedMs < limitMs(),
+      () => hasOthers() && isNeeded(this.group.status(), isGone) && this.clock.nowMs() - startedMs < limitMs(),
     );
   }
 

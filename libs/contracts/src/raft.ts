@@ -33,7 +33,7 @@ export const raftPeerSchema = z.object({
   voter: z.boolean(),
   /** Highest entry that the peer is known to hold; null if only the leader knows it. */
   matchIndex: z.int().min(0).nullable(),
-  /** Time since the peer's last message; null if there was none, or there is no connection to it. Milliseconds. */
+  /** Time since the peer's last message; null if there was none. Milliseconds. */
   silentMs: z.number().min(0).nullable(),
   /** Round trip of a heartbeat, smoothed; null where only the leader knows. Milliseconds. */
   rttMs: z.number().min(0).nullable(),

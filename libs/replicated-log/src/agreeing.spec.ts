@@ -51,3 +51,8 @@ test('who goes is needed while the others are too few without it, and not once t
   expect(isNeeded(group('ABCde', 'leader', 'a'))).toBe(true);
   expect(isNeeded(group('A', 'leader', 'a'))).toBe(true);
 });
+
+test('a voter that has left makes no majority, however recently it was heard', () => {
+  expect(isNeeded(group('ABC', 'leader', 'a'), (nodeId) => nodeId === 'c')).toBe(true);
+  expect(isNeeded(group('ABCDE', 'leader', 'a'), (nodeId) => nodeId === 'c')).toBe(false);
+});

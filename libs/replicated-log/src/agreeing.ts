@@ -14,9 +14,13 @@ export function canAgree(status: Seen): boolean {
   return status.hasQuorum && status.peers.some((peer) => peer.nodeId === status.leaderId && isInTouch(peer));
 }
 
-/** Whether the others would lose their majority without this coordinator. */
-export function isNeeded(status: Seen): boolean {
-  return canAgree(status) && votersInTouch(status) - 1 < majorityOf(status);
+/**
+ * Whether the others would lose their majority without this coordinator. The last contact with a voter stays on record
+ * after it has ended, so `isGone` says which ones left or failed.
+ */
+export function isNeeded(status: Seen, isGone: (nodeId: string) => boolean = () => false): boolean {
+  const others = status.peers.filter((peer) => peer.voter && peer.nodeId !== status.nodeId && isInTouch(peer));
+  return canAgree(status) && others.filter(({ nodeId }) => !isGone(nodeId)).length < majorityOf(status);
 }
 
 /** Every handover is briefly leaderless. A responsive majority elects a new leader at once. */
