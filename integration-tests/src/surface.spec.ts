@@ -50,7 +50,7 @@ test('what is taken from a build is found, each by its name', async () => {
   change(copy, 'libs/agent/dist/index.d.ts', `export { defaultNodeId } from './incarnation.js';`, '');
   change(copy, 'libs/agent/dist/options.d.ts', 'readonly zone?: string | undefined;', 'readonly zone: string;');
   change(copy, 'libs/contracts/dist/log-record.js', 'producerId: z', 'producer: z');
-  change(copy, 'apps/cli/dist/program.js', `.option('--fresh', 'begin without what earlier runs left')`, '');
+  change(copy, 'apps/cli/dist/program.js', `.option('--fresh',`, `.option('--anew',`);
   change(copy, 'apps/consumer/dist/config.js', 'default(8)', 'default(9)');
   change(
     copy,
