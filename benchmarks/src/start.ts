@@ -42,6 +42,8 @@ async function onceThrough(program: string | null): Promise<Sample> {
 export async function start(options: { runs: number }): Promise<BenchReport> {
   const conditions = machineConditions();
   const ways = Object.entries(WAYS).map(([name, program]) => ({ name, program, samples: [] as Sample[] }));
+  // The first start after a change also bundles the services and prepares the database.
+  await onceThrough(null);
   for (let run = 0; run < options.runs; run++)
     for (const { name, program, samples } of ways) {
       const sample = await onceThrough(program);
