@@ -17,8 +17,16 @@ export const place = ({ topic, partition }: TopicPartition): string => `partitio
 export const recordsWait = (count: number): string =>
   count === 1 ? '1 record waits' : `${count.toLocaleString('en-US')} records wait`;
 
-export function standstill(group: string, at: TopicPartition, stillMs: number, waiting: number): string {
+/** A consumer that hangs knows only what waited at its last fetch: its count is a lower bound. */
+export function standstill(
+  group: string,
+  at: TopicPartition,
+  stillMs: number,
+  waiting: number,
+  count: 'exact' | 'lower-bound' = 'exact',
+): string {
   const holds = `it holds ${place(at)} for group ${quoted(group)}`;
   const still = `has not moved for ${duration(stillMs)}`;
-  return waiting > 0 ? `${holds}, ${still}, and ${recordsWait(waiting)}` : `${holds} and ${still}`;
+  const bound = count === 'exact' ? '' : 'at least ';
+  return waiting > 0 ? `${holds}, ${still}, and ${bound}${recordsWait(waiting)}` : `${holds} and ${still}`;
 }

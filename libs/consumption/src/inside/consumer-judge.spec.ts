@@ -26,7 +26,7 @@ test('a handler that hangs is named with partition, offset and what waits, until
     state: 'stuck',
     cause: 'hanging',
     reason:
-      'it holds partition 3 of "orders" for group "billing", has not moved for 12 s, and 4,211 records wait; its handler hangs at offset 100',
+      'it holds partition 3 of "orders" for group "billing", has not moved for 12 s, and at least 4,211 records wait; its handler hangs at offset 100',
   });
   work.finished(100);
   expect(after(1).state).toBe('flowing');

@@ -198,7 +198,11 @@ export class ConsumerJudge {
   }
 
   private stuck(cause: Cause, work: PartitionWork, stillMs: number, why: string): ConsumerVerdict {
-    return { state: 'stuck', cause, reason: `${standstill(this.group, work, stillMs, work.waiting)}; ${why}` };
+    return {
+      state: 'stuck',
+      cause,
+      reason: `${standstill(this.group, work, stillMs, work.waiting, 'lower-bound')}; ${why}`,
+    };
   }
 
   private state(): Exclude<ConsumerVerdict['state'], 'stuck'> {
