@@ -90,9 +90,8 @@ class ClusterStore {
     this.due.add(topic);
     if (this.isScheduled || (document.hidden && !this.due.has('state'))) return;
     this.isScheduled = true;
-    // Frames stop while the page is hidden.
-    if (document.hidden) setTimeout(() => this.tell(), HIDDEN_MS);
-    else setTimeout(() => requestAnimationFrame(() => this.tell()), this.toldMs + BETWEEN_MS - performance.now());
+    // Not in an animation frame, where rendering, layout and painting would add up to one long task.
+    setTimeout(() => this.tell(), document.hidden ? HIDDEN_MS : this.toldMs + BETWEEN_MS - performance.now());
   }
 
   /** Notifies the listeners of pending topics. Also called when the page becomes visible. */
