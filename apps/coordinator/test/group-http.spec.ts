@@ -13,9 +13,13 @@ import { CoordinatorTrio, type Place, TRIO_SECRET } from '../testing/coordinator
 let trio: CoordinatorTrio;
 const begin = async (): Promise<void> => {
   trio = await CoordinatorTrio.start();
+  // Once for each group: heartbeats that began at number 1 again would be dropped as old ones.
+  beating({ nodeId: 'n1' }, overBus(trio.bus));
 };
-const end = (): Promise<void> => trio.close();
-afterEach(endAll);
+const end = async (): Promise<void> => {
+  await endAll();
+  await trio.close();
+};
 
 async function ask({ url }: Pick<Place, 'url'>, method: string, path: string, body?: object) {
   const response = await fetch(url + path, {
@@ -31,7 +35,6 @@ async function ask({ url }: Pick<Place, 'url'>, method: string, path: string, bo
 
 /** The leader and the others, with a member n1 that everybody knows. */
 async function settled() {
-  beating({ nodeId: 'n1' }, overBus(trio.bus));
   const leader = await trio.leader();
   for (const place of trio.places.values()) await trio.until(place, 'n1', 'HEALTHY');
   return { leader, others: trio.others(leader) };
