@@ -6,7 +6,7 @@
  * group. The creator of the bus closes it.
  */
 import { Agent, type ClientTls, Lanes, probe, Reach } from '@muster/agent';
-import { isLive, type Logger, type MemberStatus, type MessageBus } from '@muster/contracts';
+import { isLive, type Logger, type MessageBus } from '@muster/contracts';
 import { type AgreedView, Observer, type ObserverOptions } from '@muster/evidence';
 import { spellSymptom, worstSymptom } from '@muster/explain';
 import { detectorConfig } from '@muster/failure-detector';
@@ -23,7 +23,7 @@ import { Canary } from './beats/canary.js';
 import { HeartbeatPartitions } from './beats/heartbeat-partitions.js';
 import { ownBeats } from './beats/own-beats.js';
 import { Vouched } from './beats/vouched.js';
-import { type Clock, systemClock } from './clock.js';
+import { type Clock, systemClock } from './time/clock.js';
 import { type AgreedCommand, AgreedState } from './agreement/agreed-state.js';
 import { Cluster } from './agreement/cluster.js';
 import type { CoordinatorConfig } from './config.js';
@@ -60,8 +60,6 @@ export interface CoordinatorParts {
   readonly onIncarnation?: (incarnation: number) => void;
 }
 
-/** All statuses except DOWN and LEFT. */
-const LIVE: ReadonlySet<MemberStatus> = new Set(['JOINING', 'HEALTHY', 'DEGRADED', 'SUSPECT', 'LEAVING']);
 /** How long the last changes may take to get onto the bus. Milliseconds. */
 const LAST_PUBLISH_MS = 2000;
 /** How long a probe may take. Milliseconds. */
@@ -246,7 +244,7 @@ export class Coordinator {
     void this.agent.leave().then(() => (isSaid = true));
     const isOpen = (): boolean =>
       !isSaid ||
-      LIVE.has(cluster.membership.member(this.parts.nodeId)?.record.status ?? 'LEFT') ||
+      isLive(cluster.membership.member(this.parts.nodeId)?.record.status ?? 'LEFT') ||
       !this.detection.isSettled;
     const limitMs = (): number => (canAgree(this.group.status()) ? LAST_WORDS_MS_MAX : UNHEARD_MS_MAX);
     await this.waitWhile(() => isOpen() && this.clock.nowMs() - startedMs < limitMs());
@@ -263,7 +261,7 @@ export class Coordinator {
       );
     const limitMs = (): number => (areOthersLeaving() ? OTHERS_LEAVE_MS_MAX : OTHERS_LEAVE_MS);
     const hasOthers = (): boolean => this.group.status().peers.length > 1;
-    const isGone = (id: string): boolean => !LIVE.has(this.cluster.membership.member(id)?.record.status ?? 'JOINING');
+    const isGone = (id: string): boolean => !isLive(this.cluster.membership.member(id)?.record.status ?? 'JOINING');
     await this.waitWhile(
       () => hasOthers() && isNeeded(this.group.status(), isGone) && this.clock.nowMs() - startedMs < limitMs(),
     );

@@ -7,7 +7,7 @@ import { type RunningService, startService } from '@muster/observability';
 import type { DynamicModule } from '@nestjs/common';
 import type { AtLeaderOptions } from '../src/http/at-leader.js';
 import { describeCoordinatorApi } from '../src/http/api/api-description.js';
-import { systemClock } from '../src/clock.js';
+import { systemClock } from '../src/time/clock.js';
 import { coordinatorSchema } from '../src/config.js';
 import { coordinatorHttp } from '../src/http/coordinator-http.js';
 import { Orders } from '../src/http/orders.js';

@@ -1,5 +1,5 @@
 /** A clock that moves when told, for tests of whole minutes in milliseconds. */
-import type { Clock } from '../src/clock.js';
+import type { Clock } from '../src/time/clock.js';
 
 interface Wake {
   readonly atMs: number;

@@ -1,7 +1,7 @@
 /** `muster raft recover` and store inspection. Both work offline, on the data of a stopped coordinator. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { inspectStore, type Recovery, recoverStore, type StoreReport } from '@muster/raft-node';
+import { inspectStore, recoverStore } from '@muster/raft-node';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
 import { layOutRows, spellBytes } from '../terminal/layout.js';
@@ -67,7 +67,7 @@ function storeIn({ cwd }: CliContext, { dataDir, node }: RecoverOptions): string
   return found;
 }
 
-function describePlan(plan: Recovery, colours: CliContext['terminal']['colours']): string[] {
+function describePlan(plan: ReturnType<typeof recoverStore>, colours: CliContext['terminal']['colours']): string[] {
   const { bold, yellow } = colours;
   return [
     bold(`${plan.keepsVoter} as the only member of a new group`),
@@ -78,7 +78,7 @@ function describePlan(plan: Recovery, colours: CliContext['terminal']['colours']
   ];
 }
 
-function factsOf(report: StoreReport, colours: CliContext['terminal']['colours']): string[] {
+function factsOf(report: ReturnType<typeof inspectStore>, colours: CliContext['terminal']['colours']): string[] {
   const {
     clusterId,
     storeId,

@@ -1,5 +1,5 @@
 /** Time since our own beat came back through each heartbeat partition. For metrics; the observer keeps its own. */
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 import type { HeartbeatPartitions } from './heartbeat-partitions.js';
 
 export class Canary {

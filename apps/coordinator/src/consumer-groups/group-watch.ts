@@ -2,7 +2,7 @@
 import { MemberReports, RemedyTurns, type ReportingMember, withBlame } from '@muster/consumption';
 import type { Beat, ConsumerGroups, Logger, RemedyTurn } from '@muster/contracts';
 import { GroupReader, kafkaOptions } from '@muster/messaging';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 import { KafkaWatch, type Reader } from './kafka-watch.js';
 import type { GroupsSettings } from './settings.js';
 

@@ -2,7 +2,7 @@
 import { KafkaJudge, LOOK_OUTSIDE_MS, type Recognise } from '@muster/consumption';
 import type { ConsumerGroup, Logger } from '@muster/contracts';
 import type { GroupReader } from '@muster/messaging';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 
 export type Reader = Pick<GroupReader, 'read' | 'resolve' | 'close'>;
 

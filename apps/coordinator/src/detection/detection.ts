@@ -17,7 +17,7 @@ import {
 } from '@muster/evidence';
 import type { Command, SingleCommand } from '@muster/membership';
 import type { Mandate } from '@muster/replicated-log';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 import type { Cluster } from '../agreement/cluster.js';
 import { DetectionLog } from './detection-log.js';
 import type { DetectionMetrics } from './detection-metrics.js';

@@ -3,7 +3,7 @@ import type { ClientTls } from '@muster/agent';
 import type { Provider, Type } from '@nestjs/common';
 import { Access } from '@muster/observability';
 import type { Registry } from 'prom-client';
-import { CLOCK, type Clock, systemClock } from '../clock.js';
+import { CLOCK, type Clock, systemClock } from '../time/clock.js';
 import { Cluster } from '../agreement/cluster.js';
 import { Views } from './views.js';
 import { AtLeader, type AtLeaderOptions } from './at-leader.js';

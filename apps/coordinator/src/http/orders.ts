@@ -4,7 +4,7 @@ import { describeRejection, type Outcome } from '@muster/membership';
 import { AppError } from '@muster/observability';
 import { isCarriedOut, ORDERED, orderReason, stillBeats, unknownMember } from '@muster/registry';
 import type { Proposed } from '@muster/replicated-log';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 import type { Cluster } from '../agreement/cluster.js';
 import type { Views } from './views.js';
 import { NotNow } from './at-leader.js';

@@ -3,7 +3,7 @@ import type { ClusterHistory, CoordinatorsView } from '@muster/contracts';
 import type { Change } from '@muster/membership';
 import { coordinatorsOf, historyOf, minutesAsked, type Turn } from '@muster/observability';
 import { Controller, Get, Inject } from '@nestjs/common';
-import { CLOCK, type Clock } from '../clock.js';
+import { CLOCK, type Clock } from '../time/clock.js';
 import { Cluster } from '../agreement/cluster.js';
 import type { Asked } from './asked.js';
 import { Ask, queryOf } from './asked.js';

@@ -10,7 +10,7 @@ import {
 import type { MembershipSnapshot, Outcome } from '@muster/membership';
 import { AppError } from '@muster/observability';
 import { STATE_VERSION_MAX } from '@muster/raft-group';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 import type { Asked } from './asked.js';
 import { type AtLeader, NotNow } from './at-leader.js';
 import type { Operators } from './operators.js';

@@ -13,7 +13,7 @@ import type { Next, ObservedPulse } from '@muster/evidence';
 import { accountOf, type Change } from '@muster/membership';
 import type { LiveChange } from '@muster/observability';
 import type { Vouched } from '../beats/vouched.js';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 import type { Cluster } from '../agreement/cluster.js';
 import type { Stamp } from './reads.js';
 

@@ -13,7 +13,7 @@ import {
   type OutgoingRecord,
 } from '@muster/contracts';
 import { type Change, Publishing, type PublishingTask } from '@muster/membership';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../time/clock.js';
 import type { Cluster } from '../agreement/cluster.js';
 import type { CoordinatorMetrics } from '../metrics/metrics.js';
 import { clusterEvent } from '@muster/registry';

@@ -138,12 +138,12 @@ export class ConsumerJudge {
     this.hasFetched = false;
     if (isActive && this.graceMs === 0) this.fetching.learn(this.silentMs, nowMs);
     // Fetches are reported also while all is paused, so brokers that go away meanwhile are noticed.
-    const isDue = this.fetches === 'reported' ? this.held.length > 0 : this.owed() !== undefined;
+    const isDue = this.fetches === 'reported' ? this.held.length > 0 : this.unfinished() !== undefined;
     this.silentMs = isActive || this.isJoining || !isDue ? 0 : this.silentMs + passedMs;
   }
 
   /** A partition for which a fetch is due. One offset alone may be a transaction marker. */
-  private owed(): PartitionWork | undefined {
+  private unfinished(): PartitionWork | undefined {
     if (this.fetches === 'unwatched') return undefined;
     return this.held.find((work) => !work.isPaused && (this.fetches === 'reported' || work.waiting > 1));
   }
@@ -188,13 +188,13 @@ export class ConsumerJudge {
       if (stillMs > this.allowanceMs(work))
         return this.stuck('hanging', work, stillMs, `its handler hangs at offset ${offset}`);
     }
-    const owed = this.silentMs > this.fetching.limitMs ? this.owed() : undefined;
-    if (owed === undefined) return null;
+    const unfinished = this.silentMs > this.fetching.limitMs ? this.unfinished() : undefined;
+    if (unfinished === undefined) return null;
     const why =
       this.fetches === 'reported'
         ? 'it has stopped fetching although the brokers answer'
-        : `it does not go on with offset ${owed.offset}`;
-    return this.stuck('not-fetching', owed, this.silentMs, why);
+        : `it does not go on with offset ${unfinished.offset}`;
+    return this.stuck('not-fetching', unfinished, this.silentMs, why);
   }
 
   private stuck(cause: Cause, work: PartitionWork, stillMs: number, why: string): ConsumerVerdict {
