@@ -30,6 +30,8 @@ const SHELL_EDGES = {
   '@muster/sessions': ['@muster/shared-store'],
   '@muster/accounts': ['@muster/shared-store'],
 };
+/** Public modules beside an index, for code that most users of the package must not load. */
+const FURTHER_ENTRIES = new Set(['@muster/gossip-node/protocol']);
 /** npm packages that each type may import; null: any in its package.json. */
 const PACKAGES = { app: null, shell: null, testing: null, core: [], contract: ['zod'], util: ['zod', 'yaml'] };
 /** The only folder whose production code may import the Kafka client. */
@@ -105,7 +107,7 @@ function checkImports(project, path, source, types) {
     const name = packageName(specifier);
     const target = types.get(name);
     if (target !== undefined) {
-      if (specifier !== name)
+      if (specifier !== name && !FURTHER_ENTRIES.has(specifier))
         problem(`${where}: import '${name}', not '${specifier}': only what its index exports is public`);
       if (target === 'app') problem(`${where}: nothing imports an app, yet it imports '${name}'`);
       const allowed = isTestCode(path) ? [...ALLOWED[project.type], 'testing'] : ALLOWED[project.type];

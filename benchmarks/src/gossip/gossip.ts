@@ -1,5 +1,5 @@
 /** Gossip alone: up to 10,000 simulated members, real processes compared with serf, and corrupt packets. */
-import { loadTrials } from '@muster/gossip-node';
+import { falseFailures, feedDamagedPackets, propagation, quietBytesPerSecond } from '@muster/simulation';
 import { machineConditions } from '../conditions.js';
 import { serfVersion } from '../detection/serf.js';
 import { tellProgress } from '../progress.js';
@@ -15,7 +15,6 @@ export interface GossipOptions {
   readonly packets: number;
 }
 
-const { bearSpoilt, falseFailures, propagation, quietBytesPerSecond } = await loadTrials();
 const SEED = 1;
 const QUIET_SECONDS = 180;
 
@@ -49,10 +48,10 @@ function slowMembers(): BenchResult[] {
 }
 
 /** A crash of the member ends the benchmark. */
-function spoilt(packets: number): BenchResult[] {
-  tellProgress(`gossip: ${packets} spoilt packets`);
-  const { refused, members } = bearSpoilt(packets, SEED);
-  const row = { case: 'spoilt packets', unit: 'count', n: packets };
+function damaged(packets: number): BenchResult[] {
+  tellProgress(`gossip: ${packets} damaged packets`);
+  const { refused, members } = feedDamagedPackets(packets, SEED);
+  const row = { case: 'damaged packets', unit: 'count', n: packets };
   return [
     { ...row, metric: 'refused with a reason', value: refused },
     { ...row, metric: 'others known afterwards (limit 500)', value: members - 1 },
@@ -79,6 +78,6 @@ export async function gossip({ only, members, processes, trials, packets }: Goss
   if (wants('scale')) results.push(...members.flatMap(simulated));
   if (wants('fanout')) results.push(...[2, 3, 5].flatMap(withFanout));
   if (wants('slow')) results.push(...slowMembers());
-  if (wants('packets')) results.push(...spoilt(packets));
+  if (wants('packets')) results.push(...damaged(packets));
   return { bench: 'gossip', conditions, results };
 }

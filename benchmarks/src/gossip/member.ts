@@ -1,7 +1,6 @@
 /** `member.js NAME PORT JOIN_PORT`: one of our members with default settings, which prints changes in serf's words. */
-import { loadTrials } from '@muster/gossip-node';
+import { GossipNode } from '@muster/gossip-node/protocol';
 
-const { GossipNode } = await loadTrials();
 const HOST = '127.0.0.1';
 const [name = '', port, joinPort] = process.argv.slice(2);
 

@@ -145,8 +145,8 @@ export const dashboard = {
           each('cluster_gossip_members{condition="alive"}'),
           ['sum(gateway_view_by_gossip)', 'gateways that rely on it'],
         ),
-        perSecond('Gossip troubles', 'Refused packets and other troubles, by kind; the logs name the senders.', [
-          rateBy('kind', 'cluster_gossip_troubles_total'),
+        perSecond('Gossip errors', 'Refused packets and other errors, by kind; the logs name the senders.', [
+          rateBy('kind', 'cluster_gossip_errors_total'),
           '{{kind}}',
         ]),
       ],

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { eventually, until } from '@muster/testing';
 import { GossipNode, type GossipNodeOptions } from './gossip-node.js';
-import type { Trouble } from './troubles.js';
+import type { ErrorKind } from './errors.js';
 import { encodePacket } from './wire/envelope.js';
 
 const KEY = Buffer.alloc(32, 1).toString('base64');
@@ -57,7 +57,7 @@ test('members that start before those they join find them later', async () => {
   late.close();
   const early = await start('early', null);
   early.join([address]);
-  await until('an attempt', () => early.troubleCounts.unreachable > 0);
+  await until('an attempt', () => early.errorCounts.unreachable > 0);
   await start('late', null, { port: address.port });
   await sees(early, 'early alive,late alive');
 });
@@ -97,7 +97,7 @@ test('keys change while members go on', async () => {
   for (const keys of [[KEY, NEXT_KEY], [NEXT_KEY, KEY], [NEXT_KEY]]) for (const node of [a, b]) node.useKeys(keys);
   const c = await start('c', a, { keys: [NEXT_KEY] });
   for (const node of [a, b, c]) await sees(node, 'a alive,b alive,c alive');
-  expect(a.troubleCounts.foreign).toBe(0);
+  expect(a.errorCounts.foreign).toBe(0);
 });
 
 describe('is counted, told with a reason, and changes nothing:', () => {
@@ -113,25 +113,25 @@ describe('is counted, told with a reason, and changes nothing:', () => {
     import('./wire/key-ring.js').then(({ KeyRing }) =>
       encodePacket([alive], false, { keys: keys.length === 0 ? null : new KeyRing(keys), label }),
     );
-  test.each<[name: string, options: Partial<GossipNodeOptions>, sent: () => Promise<Buffer>, trouble: Trouble]>([
+  test.each<[name: string, options: Partial<GossipNodeOptions>, sent: () => Promise<Buffer>, kind: ErrorKind]>([
     ['a packet with the label of another cluster', { label: 'blue' }, () => packet([], 'green'), 'foreign'],
     ['a packet without our label', { label: 'blue' }, () => packet([], ''), 'foreign'],
     ['a packet sealed with another key', { keys: [KEY] }, () => packet([NEXT_KEY], ''), 'foreign'],
     ['a packet that is not sealed', { keys: [KEY] }, () => packet([], ''), 'foreign'],
     ['a packet that makes no sense', {}, () => Promise.resolve(Buffer.from('hello')), 'broken'],
-  ])('%s', async (_, options, sent, trouble) => {
+  ])('%s', async (_, options, sent, kind) => {
     const told: string[] = [];
-    const node = await start('a', null, { ...options, onTrouble: (...words) => told.push(words.join(' ')) });
+    const node = await start('a', null, { ...options, onError: (...words) => told.push(words.join(' ')) });
     const socket = createSocket('udp4');
     try {
       // Several packets must give only one log line.
       for (let times = 0; times < 3; times += 1) socket.send(await sent(), node.address.port, '127.0.0.1');
-      await until('three packets', () => node.troubleCounts[trouble] === 3);
+      await until('three packets', () => node.errorCounts[kind] === 3);
     } finally {
       socket.close();
     }
     expect(told).toHaveLength(1);
-    expect(told[0]).toMatch(new RegExp(`^${trouble} 127\\.0\\.0\\.1:\\d+ .+`));
+    expect(told[0]).toMatch(new RegExp(`^${kind} 127\\.0\\.0\\.1:\\d+ .+`));
     expect(seenBy(node)).toBe('a alive');
   });
 });
@@ -140,7 +140,7 @@ test('streams that say nothing are turned away past 128, and hold up nobody', as
   const a = await start('a', null);
   const idle = Array.from({ length: 140 }, () => connect(a.address.port, '127.0.0.1').on('error', () => {}));
   try {
-    await until('some are turned away', () => a.troubleCounts.busy >= 12);
+    await until('some are turned away', () => a.errorCounts.busy >= 12);
     for (const socket of idle) socket.destroy();
     const b = await start('b', a);
     await sees(b, 'a alive,b alive');

@@ -15,7 +15,7 @@ import {
 import { Replays } from './replays.js';
 import { openSockets, type Sockets } from './sockets.js';
 import { ask, STREAM_MS_MAX, StreamServer } from './streams.js';
-import { type Trouble, Troubles } from './troubles.js';
+import { type ErrorKind, ErrorCounter } from './errors.js';
 import { bytesOf, checkLabel, decodePacket, encodePacket, type Secrecy } from './wire/envelope.js';
 import { plainIp } from './wire/ip.js';
 import { KeyRing } from './wire/key-ring.js';
@@ -42,7 +42,7 @@ export interface GossipNodeOptions extends CoreSettings {
   /** Answers HTTP on the same port. It need not listen itself. */
   readonly http?: HttpServer | null;
   readonly onReport?: (report: Report) => void;
-  readonly onTrouble?: (trouble: Trouble, from: string, reason: string) => void;
+  readonly onError?: (kind: ErrorKind, from: string, reason: string) => void;
 }
 
 export interface NodeMember extends Omit<MemberView, 'meta'> {
@@ -73,7 +73,7 @@ export class GossipNode {
     private readonly sockets: Sockets,
     private readonly streams: StreamServer,
     private readonly secrecy: Secrecy,
-    private readonly troubles: Troubles,
+    private readonly errors: ErrorCounter,
   ) {
     this.udp = sockets.udp;
     this.address = { host: advertised(options), port: options.advertisePort ?? sockets.port };
@@ -93,21 +93,21 @@ export class GossipNode {
 
   /** Rejects when the port is taken. */
   static async start(options: GossipNodeOptions): Promise<GossipNode> {
-    const { keys = [], label = '', http = null, onTrouble = () => {} } = options;
+    const { keys = [], label = '', http = null, onError = () => {} } = options;
     const secrecy = { keys: keys.length === 0 ? null : new KeyRing(keys), label: checkLabel(label) };
     // Validate the options before opening a port.
     encodeTags(options.tags ?? {});
     advertised(options);
-    const troubles = new Troubles(onTrouble);
+    const errors = new ErrorCounter(onError);
     const streams = new StreamServer({
       secrecy,
       http,
       answer: (message) => node.answer(message),
       onBroken: (from, error) => node.broken(from, error),
-      onBusy: (from) => troubles.had('busy', from, 'it was turned away'),
+      onBusy: (from) => errors.count('busy', from, 'it was turned away'),
     });
     const sockets = await openSockets(options.host, options.port, (socket) => streams.serve(socket));
-    const node = new GossipNode(options, sockets, streams, secrecy, troubles);
+    const node = new GossipNode(options, sockets, streams, secrecy, errors);
     node.listen();
     return node;
   }
@@ -122,9 +122,9 @@ export class GossipNode {
     return member === null ? null : withTags(member);
   }
 
-  /** Number of occurrences of each kind of trouble. */
-  get troubleCounts(): Readonly<Record<Trouble, number>> {
-    return this.troubles.counts;
+  /** Number of occurrences of each kind of error. */
+  get errorCounts(): Readonly<Record<ErrorKind, number>> {
+    return this.errors.counts;
   }
 
   /** Lifeguard's local health score: 0 is healthy, 7 is worst. */
@@ -180,7 +180,7 @@ export class GossipNode {
       try {
         const { messages, problem } = decodePacket(packet, this.secrecy);
         if (this.secrecy.keys !== null && this.replays.isRepeated(packet))
-          return this.troubles.had('replayed', `${address}:${port}`, 'it was ignored');
+          return this.errors.count('replayed', `${address}:${port}`, 'it was ignored');
         if (problem !== null) this.broken(`${address}:${port}`, problem);
         this.step({ kind: 'packet', from: { host: plainIp(address), port }, messages });
       } catch (error) {
@@ -190,12 +190,12 @@ export class GossipNode {
     });
     // A send error counts as packet loss.
     this.udp.on('error', () => {});
-    this.sockets.tcp.on('error', (error) => this.troubles.had('busy', 'this member', error.message));
+    this.sockets.tcp.on('error', (error) => this.errors.count('busy', 'this member', error.message));
     this.step({ kind: 'alarm' });
   }
 
   private broken(from: string, error: Error): void {
-    this.troubles.had(error instanceof ForeignError ? 'foreign' : 'broken', from, error.message);
+    this.errors.count(error instanceof ForeignError ? 'foreign' : 'broken', from, error.message);
   }
 
   private step(input: Input): void {
@@ -217,7 +217,7 @@ export class GossipNode {
         void this.exchange(effect.with, effect.isJoin);
         return;
       case 'report':
-        this.troubles.note(effect.report);
+        this.errors.note(effect.report);
         return this.options.onReport?.(effect.report);
       case 'gone':
         return this.close();
@@ -235,7 +235,7 @@ export class GossipNode {
 
   private send({ to, messages, isChecked }: Extract<Effect, { kind: 'send' }>): void {
     // Another member can announce port 0, for which Node throws.
-    if (to.port === 0) return this.troubles.had('broken', to.host, 'it names port 0');
+    if (to.port === 0) return this.errors.count('broken', to.host, 'it names port 0');
     const packet = encodePacket(messages, isChecked, this.secrecy);
     this.traffic.packetsOut += 1;
     this.traffic.bytesOut += packet.length;
@@ -263,7 +263,7 @@ export class GossipNode {
       if (answer.kind === 'knowledge') this.step({ kind: 'told-all', knowledge: answer.knowledge });
       else throw new Error(answer.kind === 'error' ? answer.text : 'it answered something else');
     } catch (error) {
-      if (!this.isClosed) this.troubles.had('unreachable', `${to.host}:${to.port}`, reasonOf(error));
+      if (!this.isClosed) this.errors.count('unreachable', `${to.host}:${to.port}`, reasonOf(error));
     }
   }
 

@@ -5,6 +5,3 @@
  */
 export { gossipOf, gossipProvider } from './member/gossip-provider.js';
 export type { Rumour } from './member/member-gossip.js';
-
-/** For benchmarks: simulated clusters, spoilt packets, and a bare member. */
-export const loadTrials = () => import('./testing/index.js');

@@ -50,6 +50,6 @@ withSerf('a mixed cluster of 16', () => {
     for (const node of island) node.useKeys([KEY]);
     for (const agent of stopped) agent.signal('SIGCONT');
     await areAmongThemselves([...ours, ...agents]);
-    for (const node of ours) expect(node.troubleCounts.broken).toBe(0);
+    for (const node of ours) expect(node.errorCounts.broken).toBe(0);
   }, 600_000);
 });

@@ -101,7 +101,7 @@ withSerf('with agents of serf', () => {
     await sees(late, 'ours', 'alive');
     await agent.sees('late', 'alive');
     expect(ours.member('serf-1')?.condition).toBe('alive');
-    expect(ours.troubleCounts.foreign).toBe(0);
+    expect(ours.errorCounts.foreign).toBe(0);
     rmSync(folder, { recursive: true });
   });
 });

@@ -23,7 +23,7 @@ export function gossipMetrics(registry: Registry, node: () => GossipNode | null)
     in: traffic.bytesIn,
     out: traffic.bytesOut,
   }));
-  count('cluster_gossip_troubles_total', 'Refused packets and other troubles', 'kind', (open) => open.troubleCounts);
+  count('cluster_gossip_errors_total', 'Refused packets and other errors', 'kind', (open) => open.errorCounts);
   new Gauge({
     name: 'cluster_gossip_members',
     help: 'Members that this one knows by gossip, itself included',

@@ -10,7 +10,7 @@ import { LogThrottle } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import type { Address, Report } from '@muster/gossip';
 import { GossipNode, type NodeMember } from '../gossip-node.js';
-import { TROUBLES } from '../troubles.js';
+import { ERROR_TEXTS } from '../errors.js';
 import { spellAddress } from '../wire/ip.js';
 import { type Card, cardOf, tagsOf, writtenAtUnixMs } from './card.js';
 import { AddressFolder, resolveAll, withoutBrackets } from './seeds.js';
@@ -185,9 +185,9 @@ export class MemberGossip {
       ...(packetBytesMax === undefined ? {} : { packetBytesMax: packetBytesMax - ENVELOPE_BYTES }),
       farewellStepMs: FAREWELL_STEP_MS,
       onReport: (report) => this.take(report),
-      onTrouble: (trouble, from, reason) =>
+      onError: (kind, from, reason) =>
         // Members that have not started yet, or have failed, are part of normal operation.
-        logger[trouble === 'unreachable' ? 'info' : 'warn']({ trouble, from, reason }, `gossip: ${TROUBLES[trouble]}`),
+        logger[kind === 'unreachable' ? 'info' : 'warn']({ kind, from, reason }, `gossip: ${ERROR_TEXTS[kind]}`),
     });
     logger.info({ address: spellAddress(node.address) }, 'gossip listens');
     return node;

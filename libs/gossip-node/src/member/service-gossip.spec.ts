@@ -73,7 +73,7 @@ test('neither a member with another key nor one of another cluster is known', as
   await until('the refusal', () => a.lines.some((line) => line.includes('a key that is not ours')));
   await until('the other cluster', () => a.gossip.node?.member('other') ?? undefined);
   expect(a.gossip.rumours()).toEqual([]);
-  expect(await a.metrics.metrics()).toMatch(/^cluster_gossip_troubles_total\{kind="foreign"\} [1-9]/m);
+  expect(await a.metrics.metrics()).toMatch(/^cluster_gossip_errors_total\{kind="foreign"\} [1-9]/m);
 });
 
 test('a member whose tags do not fit is known without them, and says so', async () => {

@@ -1,7 +1,7 @@
 /** A peer: a standalone member that watches all others and reports its view over HTTP. */
 import type { Address } from '@muster/gossip';
 import { GossipNode, type NodeMember } from '../gossip-node.js';
-import { type Trouble, TROUBLES } from '../troubles.js';
+import { type ErrorKind, ERROR_TEXTS } from '../errors.js';
 import { spellAddress } from '../wire/ip.js';
 import type { Tags } from '../wire/tags.js';
 import { peerHttp } from './http.js';
@@ -21,7 +21,7 @@ export interface PeerOptions {
   readonly downMs: number;
 }
 
-/** `what` is for programs: `started`, or the kind of report or trouble. */
+/** `what` is for programs: `started`, or the kind of report or error. */
 export type Say = (what: string, sentence: string) => void;
 
 export interface Peer {
@@ -50,7 +50,7 @@ export async function startPeer(options: PeerOptions, say: Say): Promise<Peer> {
       const sentence = sentenceOf(report, (name) => whereIs(node.member(name)));
       if (sentence !== null) say(report.kind === 'member' ? report.is : report.kind, sentence);
     },
-    onTrouble: (trouble, from, reason) => say(trouble, troubleSentence(trouble, from, reason)),
+    onError: (kind, from, reason) => say(kind, errorSentence(kind, from, reason)),
   });
   const url = `http://${spellAddress(node.address)}`;
   say('started', `${options.name} runs as pid ${process.pid}: ${url}/status`);
@@ -66,7 +66,7 @@ export async function startPeer(options: PeerOptions, say: Say): Promise<Peer> {
 
 const whereIs = (member: NodeMember | null): string => (member === null ? 'nowhere' : spellAddress(member.address));
 
-const troubleSentence = (trouble: Trouble, from: string, reason: string): string =>
-  trouble === 'unreachable'
+const errorSentence = (kind: ErrorKind, from: string, reason: string): string =>
+  kind === 'unreachable'
     ? `nobody answers at ${from} (${reason}); trying again until somebody does`
-    : `${TROUBLES[trouble]} (${from}): ${reason}`;
+    : `${ERROR_TEXTS[kind]} (${from}): ${reason}`;

@@ -90,7 +90,7 @@ export function sentenceOf(report: Report, addressOf: (name: string) => string):
     case 'objected':
     case 'incompatible':
     case 'implausible':
-      // Reported as troubles.
+      // Reported as errors.
       return null;
   }
 }

@@ -1,7 +1,6 @@
 /** What is measured on simulated clusters: members with the cards of real services, on a network that loses 1 %. */
 import type { GossipOptions } from '@muster/gossip';
-import { tagsOf } from '../member/card.js';
-import { encodeTags } from '../wire/tags.js';
+import { tagsOf, encodeTags } from '@muster/gossip-node/protocol';
 import { GossipWorld } from './gossip-world.js';
 
 export interface Scale {

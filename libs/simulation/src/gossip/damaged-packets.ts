@@ -1,16 +1,12 @@
 /** Fuzzes a member with randomly corrupted packets of real serf agents. */
 import { readFileSync } from 'node:fs';
 import { Gossip, type GossipOptions } from '@muster/gossip';
-import { decodePacket, type Secrecy } from '../wire/envelope.js';
-import { KeyRing } from '../wire/key-ring.js';
-import { WireError } from '../wire/msgpack.js';
-import { newsBytes } from '../wire/sizes.js';
-import { StreamReader } from '../wire/stream.js';
-import { seeded } from './seeded.js';
+import { decodePacket, type Secrecy, KeyRing, WireError, newsBytes, StreamReader } from '@muster/gossip-node/protocol';
+import { SeededRandom } from '../seeded-random.js';
 
 export const MEMBERS_MAX = 500;
 
-export interface Borne {
+export interface FuzzResult {
   /** Messages that were read, and packets that were refused with a reason. Counts. */
   readonly read: number;
   readonly refused: number;
@@ -19,7 +15,9 @@ export interface Borne {
   readonly members: number;
 }
 
-const golden = JSON.parse(readFileSync(new URL('../../testdata/serf-0.8.2.json', import.meta.url), 'utf8')) as {
+const golden = JSON.parse(
+  readFileSync(new URL('../../../gossip-node/testdata/serf-0.8.2.json', import.meta.url), 'utf8'),
+) as {
   readonly packets: Readonly<Record<string, string>>;
   readonly exchange: string;
 };
@@ -32,7 +30,7 @@ function withoutChecksum(packet: Buffer): Buffer {
 }
 
 /** Real ones with some bytes changed, removed or doubled, and now and then nothing but noise. */
-function spoilt(bytes: Buffer, draw: (below: number) => number): Buffer {
+function damaged(bytes: Buffer, draw: (below: number) => number): Buffer {
   if (draw(10) === 0) return Buffer.from(Array.from({ length: draw(200) }, () => draw(256)));
   let packet: Buffer = Buffer.from(bytes);
   for (let changes = 1 + draw(4); changes > 0 && packet.length > 0; changes -= 1) {
@@ -47,15 +45,15 @@ function spoilt(bytes: Buffer, draw: (below: number) => number): Buffer {
 }
 
 /** Feeds corrupted packets to a member. Any exception from it is a bug. */
-export function bearSpoilt(packets: number, seed: number): Borne {
-  const random = seeded(seed);
-  const draw = (below: number): number => Math.floor(random() * below);
+export function feedDamagedPackets(packets: number, seed: number): FuzzResult {
+  const random = new SeededRandom(seed);
+  const draw = (below: number): number => random.nextInt(below);
   const options: GossipOptions = {
     name: 'ours',
     address: { host: '127.0.0.1', port: 7001 },
     meta: new Uint8Array(),
     incarnation: 1,
-    random,
+    random: () => random.next(),
     sizeOf: newsBytes,
     membersMax: MEMBERS_MAX,
   };
@@ -78,7 +76,7 @@ export function bearSpoilt(packets: number, seed: number): Borne {
     const secret = secrets[at % 50 === 0 ? 1 : 0] as Secrecy;
     const from = { host: `10.0.0.${draw(250)}`, port: 7946 };
     read(() => {
-      const packet = spoilt(PACKETS_OF_SERF[draw(PACKETS_OF_SERF.length)] ?? EXCHANGE, draw);
+      const packet = damaged(PACKETS_OF_SERF[draw(PACKETS_OF_SERF.length)] ?? EXCHANGE, draw);
       const { messages, problem } = decodePacket(packet, secret);
       counts.read += messages.length;
       for (const effect of member.step({ kind: 'packet', from, messages }, at)) {
@@ -88,7 +86,7 @@ export function bearSpoilt(packets: number, seed: number): Borne {
     });
     if (at % 10 === 0)
       read(() => {
-        const told = new StreamReader(secret).take(spoilt(EXCHANGE, draw));
+        const told = new StreamReader(secret).take(damaged(EXCHANGE, draw));
         if (told === null) counts.waiting += 1;
         else if (told.kind === 'knowledge') member.step({ kind: 'told-all', knowledge: told.knowledge }, at);
       });

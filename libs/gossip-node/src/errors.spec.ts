@@ -4,7 +4,7 @@ import type { Message } from '@muster/gossip';
 import { until } from '@muster/testing';
 import { GossipNode, type GossipNodeOptions } from './gossip-node.js';
 import { openSockets, type Sockets } from './sockets.js';
-import type { Trouble } from './troubles.js';
+import type { ErrorKind } from './errors.js';
 import { encodePacket } from './wire/envelope.js';
 import { KeyRing } from './wire/key-ring.js';
 
@@ -33,16 +33,16 @@ afterEach(() => {
 });
 
 async function start(name: string, more: Partial<GossipNodeOptions> = {}): Promise<GossipNode> {
-  const onTrouble = (trouble: Trouble): void => void logged.push(trouble);
-  const node = await GossipNode.start({ name, host: HOST, port: 0, keys, onTrouble, ...more });
+  const onError = (kind: ErrorKind): void => void logged.push(kind);
+  const node = await GossipNode.start({ name, host: HOST, port: 0, keys, onError, ...more });
   nodes.push(node);
   behindMock = node.address.port;
   return node;
 }
 
-async function had(node: GossipNode, trouble: Trouble): Promise<void> {
-  await until(trouble, () => node.troubleCounts[trouble] > 0);
-  expect(logged).toContain(trouble);
+async function had(node: GossipNode, kind: ErrorKind): Promise<void> {
+  await until(kind, () => node.errorCounts[kind] > 0);
+  expect(logged).toContain(kind);
 }
 
 const alive = (node: string, versions = [1, 5, 2, 2, 5, 4]): Buffer =>
@@ -56,7 +56,7 @@ const alive = (node: string, versions = [1, 5, 2, 2, 5, 4]): Buffer =>
   });
 const ping = sealed({ kind: 'ping', seq: 1, node: 'a' });
 
-test.each<[string, Trouble, () => Buffer[]]>([
+test.each<[string, ErrorKind, () => Buffer[]]>([
   ['a packet that is sent again', 'replayed', () => [ping, ping]],
   ['a packet that the network cut short', 'foreign', () => [alive('cut').subarray(0, 60)]],
   ['a member of protocol 1', 'incompatible', () => [alive('old', [1, 1, 1, 2, 2, 2])]],
@@ -71,11 +71,11 @@ test.each<[string, Trouble, () => Buffer[]]>([
     'broken',
     () => [sealed({ kind: 'ask-ping', seq: 1, node: 'b', target: { host: HOST, port: 0 }, wantsNack: false })],
   ],
-])('%s counts as %s, and changes nothing', async (_, trouble, packets) => {
+])('%s counts as %s, and changes nothing', async (_, kind, packets) => {
   const a = await start('a');
   const [before] = a.members();
   for (const packet of packets()) mock.udp.send(packet, a.address.port, HOST);
-  await had(a, trouble);
+  await had(a, kind);
   expect(a.members()).toMatchObject([{ name: 'a', incarnation: before?.incarnation }]);
 });
 

@@ -11,9 +11,8 @@ import {
   type MemberView,
   type Report,
 } from '@muster/gossip';
-import { SEAL_BYTES } from '../wire/key-ring.js';
-import { exchangeBytes, newsBytes, packetBytes } from '../wire/sizes.js';
-import { seeded } from './seeded.js';
+import { SEAL_BYTES, exchangeBytes, newsBytes, packetBytes } from '@muster/gossip-node/protocol';
+import { SeededRandom } from '../seeded-random.js';
 import { VirtualTime } from './virtual-time.js';
 
 export interface GossipWorldOptions {
@@ -46,7 +45,8 @@ export class GossipWorld {
   private readonly islands = new Map<string, string>();
 
   constructor(readonly options: GossipWorldOptions) {
-    this.random = seeded(options.seed);
+    const generator = new SeededRandom(options.seed);
+    this.random = () => generator.next();
   }
 
   /** Starts a member, or a new process of one that has ended. It joins `through` another one. */
