@@ -8,6 +8,7 @@ import type { CostOptions } from './gateway/cost.js';
 import type { GroupOptions } from './gateway/group.js';
 import type { GossipOptions } from './gossip/gossip.js';
 import { type BenchReport, toTable } from './report.js';
+import type { RestOptions } from './rest.js';
 
 const count = (text: string): number => {
   const value = Number(text);
@@ -56,6 +57,17 @@ program
   .option('--json', 'machine-readable')
   .action(async (options: { runs: number; json?: boolean }) =>
     print(await (await import('./start.js')).start(options), options.json),
+  );
+
+program
+  .command('rest')
+  .description('CPU time and wake-ups of a local cluster that nobody uses; Node with an empty timer beside')
+  .option('--seconds <n>', 'how long to measure', count, 30)
+  .option('--settle <n>', 'seconds to wait first', countOrNone, 60)
+  .option('--threads', 'also show the threads of each process', false)
+  .option('--json', 'machine-readable')
+  .action(async (options: RestOptions & { json?: boolean }) =>
+    print(await (await import('./rest.js')).rest(options), options.json),
   );
 
 program

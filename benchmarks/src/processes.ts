@@ -42,3 +42,24 @@ export function cpuSecondsOf(pids: readonly number[]): number {
     return sum + (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
   }, 0);
 }
+
+export interface ThreadUse {
+  readonly id: number;
+  readonly name: string;
+  readonly cpuSeconds: number;
+  /** How often the thread went to sleep of its own accord. Being preempted by other programs does not count. */
+  readonly wakeUps: number;
+}
+
+/** What each thread of a process has used since it began. */
+export function threadsOf(pid: number): ThreadUse[] {
+  return readdirSync(`/proc/${pid}/task`).flatMap((id) => {
+    const read = (file: string): string => readFileSync(`/proc/${pid}/task/${id}/${file}`, 'utf8');
+    try {
+      const wakeUps = Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(read('status'))?.[1]);
+      return [{ id: Number(id), name: read('comm').trim(), cpuSeconds: parseInt(read('schedstat')) / 1e9, wakeUps }];
+    } catch {
+      return []; // it ended while we looked
+    }
+  });
+}
