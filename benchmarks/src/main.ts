@@ -243,10 +243,11 @@ program
   );
 
 program
-  .command('gateway-cost')
-  .description('requests for each second of CPU time; HAProxy, nginx and a plain proxy in Node beside')
-  .option('--rounds <n>', 'turns of each', count, 20)
-  .option('--requests <n>', 'of a turn', count, 2500)
+  .command('proxy')
+  .alias('gateway-cost')
+  .description('requests for each second of CPU time; HAProxy, nginx, http-proxy-3 and minimal proxies in Node beside')
+  .option('--rounds <n>', 'turns of each', count, 7)
+  .option('--requests <n>', 'of a turn', count, 10_000)
   .option('--connections <n>', 'requests under way at once', count, 32)
   .option('--node-args <args>', 'arguments of Node for one more gateway beside; may be repeated', wordsToo, [])
   .option('--json', 'machine-readable')

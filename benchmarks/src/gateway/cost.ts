@@ -1,5 +1,5 @@
 /**
- * Requests per CPU second of a gateway, compared with HAProxy, nginx and a minimal Node proxy on the same backends.
+ * Requests per CPU second of a gateway, compared with HAProxy, nginx and minimal Node proxies on the same backends.
  *
  * The proxies take turns for several rounds, so that other load affects them equally.
  */
@@ -10,7 +10,7 @@ import { tell } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { hostOf } from './backends.js';
 import { closedLoop } from './closed-loop.js';
-import { PEERS, PLAIN, type RunningPeer } from './peers.js';
+import { NODE_PEERS, PEERS, type RunningPeer } from './peers.js';
 
 export interface CostOptions {
   readonly rounds: number;
@@ -30,6 +30,8 @@ interface Runner {
   rssBytes: number;
 }
 const BACKENDS = 2;
+/** Not counted: V8 is still compiling. */
+const WARM_UP_ROUNDS = 2;
 
 export async function cost(options: CostOptions): Promise<BenchReport> {
   const conditions = machineConditions();
@@ -48,36 +50,32 @@ export async function cost(options: CostOptions): Promise<BenchReport> {
       const { url, service } = await cluster.startGateway({ nodeId, nodeArgs, env: { MUSTER_LOG_LEVEL: 'info' } });
       enter(name, `${url}/api/logs`, service.pid);
     };
-    await Promise.all([
-      gateway('our gateway', 'gateway-2', []),
-      ...options.nodeArgs.map((nodeArgs, at) =>
-        gateway(`our gateway, node ${nodeArgs.join(' ')}`, `gateway-${at + 3}`, nodeArgs),
-      ),
-    ]);
-    for (const peer of [PLAIN, ...PEERS]) {
+    await gateway('our gateway', 'gateway-2', []);
+    for (const [at, nodeArgs] of options.nodeArgs.entries())
+      await gateway(`our gateway, node ${nodeArgs.join(' ')}`, `gateway-${at + 3}`, nodeArgs);
+    for (const peer of [...NODE_PEERS, ...PEERS]) {
       const version = peer.version();
       if (version === null) continue;
       const running = await peer.start(hosts);
       peers.push(running);
-      enter(`${peer.name} ${version}`, `${running.url}/logs`, running.pid);
+      enter(`${peer.name} ${version}`.trim(), `${running.url}/logs`, running.pid);
     }
-    // The first turn warms up and does not count.
-    for (let round = 0; round <= options.rounds; round++) {
+    for (let round = 1 - WARM_UP_ROUNDS; round <= options.rounds; round++) {
       for (const runner of runners) await turn(runner, options, round > 0);
-      tell(`gateway-cost: round ${round} of ${options.rounds}`);
+      tell(round > 0 ? `proxy: round ${round} of ${options.rounds}` : 'proxy: warming up');
     }
   } finally {
     await Promise.all(peers.map((peer) => peer.stop()));
     await cluster.stop();
   }
   return {
-    bench: 'gateway-cost',
+    bench: 'proxy',
     conditions: {
       ...conditions,
       load: `GETs over ${options.connections} connections, each as soon as the last was answered; ${options.rounds} turns of ${options.requests} each`,
       counted: 'CPU time of the whole process, user and system; metrics and logs on',
     },
-    results: runners.flatMap(rowsOf),
+    results: rowsOf(runners),
   };
 }
 
@@ -93,8 +91,20 @@ async function turn(runner: Runner, { connections, requests }: CostOptions, isCo
   runner.perSecond.push(done.answered / done.seconds);
 }
 
-const rowsOf = ({ name, perCpuSecond, perSecond, rssBytes }: Runner): BenchResult[] => [
-  { case: name, metric: 'requests per CPU second', unit: 'count', ...spread(perCpuSecond) },
-  { case: name, metric: 'requests per second', unit: 'count', ...spread(perSecond) },
-  { case: name, metric: 'memory after it', unit: 'MiB', n: 1, value: rssBytes / 2 ** 20 },
-];
+/** The first runner is our gateway. Ratios compare the turns of one round. */
+function rowsOf(runners: readonly Runner[]): BenchResult[] {
+  const ours = runners[0]?.perCpuSecond ?? [];
+  const rows = (metric: string, unit: string, samplesOf: (runner: Runner) => number[]): BenchResult[] =>
+    runners.map((runner) => {
+      const { n, p50, max } = spread(samplesOf(runner));
+      return { case: runner.name, metric, unit, n, p50, max };
+    });
+  return [
+    ...rows('requests per CPU second', 'count', ({ perCpuSecond }) => perCpuSecond),
+    ...rows('ours to this, per CPU second', 'ratio', ({ perCpuSecond }) =>
+      perCpuSecond.map((theirs, round) => (ours[round] ?? 0) / theirs),
+    ).slice(1),
+    ...rows('requests per second', 'count', ({ perSecond }) => perSecond),
+    ...rows('memory after it', 'MiB', ({ rssBytes }) => [rssBytes / 2 ** 20]),
+  ];
+}

@@ -7,6 +7,7 @@ import { until } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import type { NodeProxy } from './node-proxies.js';
 
 export interface Peer {
   readonly name: string;
@@ -128,14 +129,19 @@ export const PEERS: readonly Peer[] = [
   },
 ];
 
-/** A minimal proxy in Node. */
-export const PLAIN: Peer = {
-  name: 'plain proxy in Node',
-  version: () => process.version,
+const inNode = (name: string, kind: NodeProxy): Peer => ({
+  name,
+  version: () => '',
   start: (backends) =>
     run(
       process.execPath,
       () => '',
-      (_, port) => [join(import.meta.dirname, 'plain-proxy.js'), String(port), ...backends],
+      (_, port) => [join(import.meta.dirname, 'node-proxies.js'), kind, String(port), ...backends],
     ),
-};
+});
+
+export const NODE_PEERS: readonly Peer[] = [
+  inNode('http-proxy-3', 'library'),
+  inNode('node:http and undici alone', 'undici'),
+  inNode('Node copying bytes, no HTTP', 'bytes'),
+];

@@ -1,0 +1,50 @@
+/** Minimal proxies without discovery, retries or metrics: `node node-proxies.js KIND PORT BACKEND…`. */
+import { Agent, createServer } from 'node:http';
+import { connect, createServer as createTcpServer, type Server } from 'node:net';
+import { createProxyServer } from 'http-proxy-3';
+import { Pool } from 'undici';
+
+const PROXIES = { library, undici, bytes };
+export type NodeProxy = keyof typeof PROXIES;
+
+function library(backends: readonly URL[]): Server {
+  const agent = new Agent({ keepAlive: true });
+  const next = inTurn(backends.map((target) => createProxyServer({ target, agent, xfwd: true })));
+  return createServer((request, response) => next().web(request, response, {}, () => response.destroy()));
+}
+
+/** The gateway's HTTP server and client with nothing between them. Forwards no request bodies. */
+function undici(backends: readonly URL[]): Server {
+  const next = inTurn(backends.map((backend) => new Pool(backend)));
+  return createServer(({ url: path = '/', method = 'GET', rawHeaders }, response) => {
+    next().dispatch(
+      { path, method, headers: rawHeaders },
+      {
+        onRequestStart: () => {},
+        onResponseStart: (_, statusCode, headers) => void response.writeHead(statusCode, headers),
+        onResponseData: (_, chunk) => void response.write(chunk),
+        onResponseEnd: () => void response.end(),
+        onResponseError: () => void response.destroy(),
+      },
+    );
+  });
+}
+
+/** Reads no HTTP: the cost of the system calls and of Node's sockets. */
+function bytes(backends: readonly URL[]): Server {
+  const next = inTurn(backends);
+  return createTcpServer({ noDelay: true }, (client) => {
+    const { hostname: host, port } = next();
+    const backend = connect({ host, port: Number(port), noDelay: true });
+    client.on('error', () => backend.destroy()).pipe(backend);
+    backend.on('error', () => client.destroy()).pipe(client);
+  });
+}
+
+function inTurn<T>(all: readonly T[]): () => T {
+  let turn = 0;
+  return () => all[(turn += 1) % all.length] as T;
+}
+
+const [kind, listenPort, ...hosts] = process.argv.slice(2);
+PROXIES[kind as NodeProxy](hosts.map((host) => new URL(`http://${host}`))).listen(Number(listenPort), '127.0.0.1');
