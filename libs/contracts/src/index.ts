@@ -2,6 +2,7 @@ export { answerOf, answerSchema, namedSchemas } from './api-schemas.js';
 export {
   logCountSchema,
   logsAcceptedSchema,
+  type MissingParts,
   storedEventsSchema,
   storedLogSchema,
   storedLogsSchema,

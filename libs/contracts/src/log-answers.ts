@@ -12,6 +12,15 @@ export const logsAcceptedSchema = z.object({
 
 export const storedLogSchema = logRecordSchema.omit({ v: true, timeUnixMs: true }).extend({ time: z.iso.datetime() });
 
+/** With several databases: parts of the records for which an answer may be incomplete. */
+export const missingPartsSchema = z.object({
+  reason: z.enum(['unanswered', 'filling', 'behind', 'no-quorum']),
+  /** The databases that should hold these parts. */
+  databases: z.array(z.string()),
+  parts: z.array(z.int()),
+});
+export type MissingParts = z.infer<typeof missingPartsSchema>;
+
 const nextCursor = z.string().nullable();
 /** `GET /logs` at a consumer, newest first. `nextCursor`: give it as `cursor` for the next page; null on the last one. */
 export const storedLogsSchema = z.object({ items: z.array(storedLogSchema), nextCursor });

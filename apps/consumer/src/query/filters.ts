@@ -103,6 +103,8 @@ export interface LogFilter {
   readonly service?: string | undefined;
   /** Text that the message contains, upper and lower case alike. */
   readonly q?: string | undefined;
+  /** Only records of these parts; see `partOf`. Not a parameter of the public API. */
+  readonly parts?: readonly number[] | undefined;
 }
 export interface Page {
   readonly limit: number;

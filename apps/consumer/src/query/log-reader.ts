@@ -102,12 +102,13 @@ function eventsAsked(
 
 function filtered(
   query: SelectQueryBuilder<LogRecordEntity>,
-  { from, to, level, service, q }: LogFilter,
+  { from, to, level, service, q, parts }: LogFilter,
 ): SelectQueryBuilder<LogRecordEntity> {
   if (from !== undefined) query.andWhere('log.time >= :from', { from });
   if (to !== undefined) query.andWhere('log.time < :to', { to });
   if (level !== undefined) query.andWhere('log.level IN (:...level)', { level });
   if (service !== undefined) query.andWhere('log.service = :service', { service });
+  if (parts !== undefined) query.andWhere('(get_byte(uuid_send(log.id), 15) & 63) = ANY(:parts)', { parts });
   if (q !== undefined)
     query.andWhere('log.message ILIKE :q', {
       q: `%${q

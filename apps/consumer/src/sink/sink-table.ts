@@ -5,7 +5,9 @@ export type DecodedRow =
   | { readonly kind: 'row'; readonly row: Readonly<Record<string, unknown>> }
   | { readonly kind: 'poison'; readonly reason: string }
   /** Older than the retention period, so it would be deleted at once. */
-  | { readonly kind: 'expired' };
+  | { readonly kind: 'expired' }
+  /** Other databases hold its part. */
+  | { readonly kind: 'skipped' };
 
 export interface SinkTable {
   /** The row that a record becomes, or why it never can. */
