@@ -1,6 +1,6 @@
 /**
  * How long a member takes to begin its answers: a moving average that follows every rise at once and forgets it slowly
- * (peak EWMA, as in Finagle), so that a member that turns slow is avoided after its first slow answer.
+ * (peak EWMA, as in Finagle).
  */
 export class Latency {
   private valueMs = 0;
@@ -16,5 +16,25 @@ export class Latency {
   /** Decays towards zero without samples, so a slow member is eventually tried again. Milliseconds. */
   at(nowMs: number, memoryMs: number): number {
     return this.valueMs * Math.exp(-Math.max(0, nowMs - this.atMs) / memoryMs);
+  }
+}
+
+/**
+ * Follows a rise only when a request that was sent after the slow answer is slow too. A single pause, such as the
+ * warm-up of a new process, would otherwise cost a member its traffic, and with it the chance to show that it is fast.
+ */
+export class ConfirmedLatency extends Latency {
+  /** A round begins with an answer, and includes the requests that were under way then. */
+  private roundBeganMs = Number.NEGATIVE_INFINITY;
+  private roundLatencyMs = 0;
+  private previousLatencyMs = 0;
+
+  override observe(latencyMs: number, nowMs: number, memoryMs: number): void {
+    if (nowMs - latencyMs >= this.roundBeganMs) {
+      this.previousLatencyMs = this.roundLatencyMs;
+      this.roundLatencyMs = latencyMs;
+      this.roundBeganMs = nowMs;
+    }
+    super.observe(Math.min(latencyMs, this.previousLatencyMs), nowMs, memoryMs);
   }
 }

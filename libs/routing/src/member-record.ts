@@ -3,7 +3,7 @@
  * should be ejected and for how long; the router limits how many are ejected at once.
  */
 import type { RoutingConfig } from './config.js';
-import { Latency } from './latency.js';
+import { ConfirmedLatency, Latency } from './latency.js';
 
 export type Outcome =
   /** The member responded, with any status. */
@@ -23,6 +23,7 @@ export class MemberRecord {
   /** Connections that stay open for long, such as WebSockets. Count. */
   lasting = 0;
   private readonly latency = new Latency();
+  private readonly confirmed = new ConfirmedLatency();
   private failuresInARow = 0;
   private failedAtMs = Number.NEGATIVE_INFINITY;
   private ejections = 0;
@@ -46,6 +47,7 @@ export class MemberRecord {
   /** The head of an answer came, `latencyMs` after its request was sent. */
   heard(latencyMs: number, nowMs: number, config: RoutingConfig): void {
     this.latency.observe(latencyMs, nowMs, config.latencyMemoryMs);
+    this.confirmed.observe(latencyMs, nowMs, config.latencyMemoryMs);
     this.unheard = 0;
   }
 
@@ -95,7 +97,7 @@ export class MemberRecord {
    * raise it until a back-off has passed. Milliseconds, > 0.
    */
   delayMs(nowMs: number, config: RoutingConfig): number {
-    const observedMs = this.latencyMs(nowMs, config);
+    const observedMs = this.confirmed.at(nowMs, config.latencyMemoryMs);
     const waitingMs = this.unheard > 0 ? nowMs - this.unheardSinceMs : 0;
     const isForgiven = nowMs - this.failedAtMs >= (config.ejectMs * 2 ** Math.min(this.failuresInARow, 4)) / 4;
     return Math.max(LATENCY_MS_MIN, observedMs, waitingMs) / (isForgiven ? 1 : this.trust());

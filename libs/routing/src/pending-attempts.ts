@@ -16,17 +16,24 @@ export interface Doubt {
 type CallOff = (doubt: Doubt) => void;
 
 export class PendingAttempts {
-  private readonly byMember = new Map<string, Set<CallOff>>();
+  /**
+   * Arrays, not sets. V8 links each table that a changing `Set` has outgrown to the next one, so finished requests would
+   * stay reachable until a full garbage collection.
+   */
+  private readonly byMember = new Map<string, CallOff[]>();
   private count = 0;
 
   /** Registers an attempt. Returns a function that unregisters it. */
   enlist(nodeId: string, callOff: CallOff): () => void {
     let waiters = this.byMember.get(nodeId);
-    if (waiters === undefined) this.byMember.set(nodeId, (waiters = new Set()));
-    waiters.add(callOff);
+    if (waiters === undefined) this.byMember.set(nodeId, (waiters = []));
+    waiters.push(callOff);
     this.count += 1;
     return () => {
-      if (waiters.delete(callOff)) this.count -= 1;
+      const at = waiters.indexOf(callOff);
+      if (at === -1) return;
+      waiters.splice(at, 1);
+      this.count -= 1;
     };
   }
 
@@ -35,14 +42,14 @@ export class PendingAttempts {
   }
 
   callOff(nodeId: string, doubt: Doubt): void {
-    for (const callOff of this.byMember.get(nodeId) ?? []) callOff(doubt);
+    for (const callOff of this.byMember.get(nodeId)?.slice() ?? []) callOff(doubt);
   }
 
   /** Cancels attempts at SUSPECT or DOWN members, except those under a brake, where silence is no evidence. */
   update(members: readonly Doubted[], braked: ReadonlySet<string>): void {
     const present = new Set(members.map(({ nodeId }) => nodeId));
     for (const [nodeId, waiters] of this.byMember)
-      if (waiters.size === 0 && !present.has(nodeId)) this.byMember.delete(nodeId);
+      if (waiters.length === 0 && !present.has(nodeId)) this.byMember.delete(nodeId);
     if (this.count === 0) return;
     for (const { nodeId, status, reason } of members) {
       if ((status !== 'SUSPECT' && status !== 'DOWN') || braked.has(nodeId)) continue;

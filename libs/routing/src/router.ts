@@ -9,6 +9,7 @@
 import { type Candidate, type Tier, tierOf, TIERS, weightOf } from './candidate.js';
 import { type Random, ROUTING_DEFAULTS, type RoutingConfig } from './config.js';
 import { MemberRecord, type Outcome } from './member-record.js';
+import { Shortlist } from './shortlist.js';
 
 export interface ChooseRequest {
   readonly nowMs: number;
@@ -60,12 +61,15 @@ interface Weighted {
 }
 
 const DRAW_STEPS = 2 ** 30;
+/** From this many members on, the choice is made among a sample. */
+const SHORTLIST_FROM = 32;
 const NOBODY: ReadonlySet<string> = new Set();
 
 export class Router {
   private candidates: readonly Candidate[] = [];
   private braked: ReadonlySet<string> = new Set();
   private readonly records = new Map<string, MemberRecord>();
+  private shortlist: Shortlist | null = null;
   /** When any member last began a response. */
   private heardMs = Number.NEGATIVE_INFINITY;
 
@@ -82,6 +86,7 @@ export class Router {
   ): void {
     const sinceMs = this.candidates.length === 0 ? Number.NEGATIVE_INFINITY : nowMs;
     this.candidates = members;
+    this.shortlist = null;
     this.braked = braked;
     const present = new Set(members.map(({ nodeId }) => nodeId));
     for (const nodeId of this.records.keys()) if (!present.has(nodeId)) this.records.delete(nodeId);
@@ -91,6 +96,9 @@ export class Router {
   }
 
   choose(request: ChooseRequest, random: Random): Choice {
+    const listed = this.candidates.length < SHORTLIST_FROM ? null : this.fromShortlist(request, random);
+    if (listed !== null)
+      return { kind: 'member', nodeId: listed.nodeId, incarnation: listed.incarnation, tier: 'routable' };
     const { tried } = request;
     const untried = tried.size === 0 ? this.candidates : this.candidates.filter(({ nodeId }) => !tried.has(nodeId));
     const tiers = this.byTier(untried, request.nowMs);
@@ -134,7 +142,9 @@ export class Router {
 
   /** Members that accept requests but no longer answer. Their pending requests are better tried elsewhere. */
   stalled(nowMs: number): readonly string[] {
-    return [...this.records].flatMap(([nodeId, record]) => (this.isStalled(record, nowMs) ? [nodeId] : []));
+    const stalled: string[] = [];
+    for (const [nodeId, record] of this.records) if (this.isStalled(record, nowMs)) stalled.push(nodeId);
+    return stalled;
   }
 
   /** Records the outcome of a request. Ignored for an earlier incarnation. */
@@ -173,6 +183,19 @@ export class Router {
         isStalled: this.isStalled(record, nowMs),
       };
     });
+  }
+
+  /** Null if no member of the sample is usable and has room. All members are considered then. */
+  private fromShortlist(request: ChooseRequest, random: Random): Candidate | null {
+    const { zone, tried, nowMs } = request;
+    if (this.shortlist?.zone !== zone) this.shortlist = new Shortlist(this.candidates, zone);
+    const usable = this.shortlist
+      .draw(random)
+      .filter((candidate) => !tried.has(candidate.nodeId) && this.ejectionEndMs(candidate) <= nowMs)
+      .map((candidate) => this.weigh(candidate, nowMs));
+    return usable.some((one) => this.hasRoom(one))
+      ? this.drawTwo(this.preferZone(usable, zone), request, random)
+      : null;
   }
 
   private byTier(candidates: readonly Candidate[], nowMs: number): ReadonlyMap<Tier, readonly Weighted[]> {

@@ -85,6 +85,52 @@ test('a slow member is left alone, and tried again after a while', () => {
   expect(shareOf('slow', router, 60_000)).toBeGreaterThan(0.3);
 });
 
+test('slow first answers do not cost a member its share, but a slow answer after them does', () => {
+  const router = routerOf('a', 'cold');
+  for (const nowMs of [990, 1000]) answer(router, 'a', 1, nowMs);
+  for (const nowMs of [1000, 1001, 1002]) answer(router, 'cold', 80, nowMs);
+  expect(shareOf('cold', router, 1002)).toBeCloseTo(0.5, 1);
+  answer(router, 'cold', 80, 1100);
+  expect(shareOf('cold', router, 1100)).toBe(0);
+});
+
+describe('in a large service', () => {
+  const largeWith = (factsOf: (at: number) => Partial<Candidate>): Router => {
+    const router = new Router();
+    router.update(Array.from({ length: 200 }, (_, at) => member(String(at), factsOf(at))));
+    return router;
+  };
+  const chosenBy = (router: Router, zone: string | null, tried: readonly string[] = []): number[] => {
+    const random = seeded(5);
+    return Array.from({ length: 3000 }, () => {
+      const choice = router.choose({ nowMs: 0, zone, tried: new Set(tried), isViewStale: false }, random);
+      return choice.kind === 'member' ? Number(choice.nodeId) : -1;
+    });
+  };
+
+  test('every member gets requests, by its weight', () => {
+    const chosen = chosenBy(
+      largeWith((at) => ({ healthScore: at < 100 ? 100 : 50 })),
+      null,
+    );
+    expect(new Set(chosen).size).toBe(200);
+    expect(chosen.filter((at) => at < 100).length / chosen.length).toBeCloseTo(2 / 3, 1);
+  });
+
+  test("the few members in the caller's zone come first, unless they are suspect, tried or ejected", () => {
+    const router = largeWith((at) => ({ zone: at < 5 ? 'near' : 'far', status: at === 0 ? 'SUSPECT' : 'HEALTHY' }));
+    for (let n = 0; n < 3; n++) router.finished({ nodeId: '1', incarnation: 1, outcome: 'unreachable', nowMs: 0 });
+    expect(new Set(chosenBy(router, 'near', ['2']))).toEqual(new Set([3, 4]));
+  });
+
+  test('a new view counts at once, and the last resort is still found', () => {
+    const router = largeWith(() => ({}));
+    chosenBy(router, null);
+    router.update(Array.from({ length: 40 }, (_, at) => member(String(at), { status: at === 7 ? 'SUSPECT' : 'DOWN' })));
+    expect(new Set(chosenBy(router, null))).toEqual(new Set([7]));
+  });
+});
+
 test('a member that says nothing any more is avoided before anybody gives up on it', () => {
   const router = routerOf('a', 'frozen');
   for (const nodeId of ['a', 'frozen']) answer(router, nodeId, 5, 1000);
