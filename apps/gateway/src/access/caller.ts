@@ -19,16 +19,16 @@ export interface Callers {
   withoutProof(rawHeaders: readonly string[]): readonly string[];
 }
 
-/** Tries the sources in order and returns the first caller found. */
+/** Tries the sources in order and returns the first caller found, without a promise if none needed a lookup. */
 export function anyOf(all: readonly Callers[]): Callers {
+  const from = (index: number, request: IncomingMessage, options?: ReadOptions): ReturnType<Callers['caller']> => {
+    if (index === all.length) return undefined;
+    const found = all[index]?.caller(request, options);
+    if (found instanceof Promise) return found.then((caller) => caller ?? from(index + 1, request, options));
+    return found ?? from(index + 1, request, options);
+  };
   return {
-    caller: async (request, options) => {
-      for (const one of all) {
-        const caller = await one.caller(request, options);
-        if (caller !== undefined) return caller;
-      }
-      return undefined;
-    },
+    caller: (request, options) => from(0, request, options),
     withoutProof: (rawHeaders) => all.reduce((headers, one) => one.withoutProof(headers), rawHeaders),
   };
 }

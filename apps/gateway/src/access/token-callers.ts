@@ -12,6 +12,8 @@ export interface TokenCallersOptions {
 
 const LOCAL: Caller = { name: 'local', roles: ROLES };
 const AUTHORIZATION = /^authorization$/i;
+/** Saves parsing a URL for each request. */
+const USUAL_HOST = /^(?:127\.0\.0\.1|localhost):\d+$/;
 const SIGNED_IN: readonly Role[] = ['viewer', 'operator'];
 
 export class TokenCallers implements Callers {
@@ -44,6 +46,7 @@ export class TokenCallers implements Callers {
  */
 function isFromHere(headers: IncomingHttpHeaders): boolean {
   if (headers['x-forwarded-for'] !== undefined || headers.forwarded !== undefined) return false;
+  if (USUAL_HOST.test(headers.host ?? '')) return true;
   const url = `http://${headers.host ?? 'localhost'}`;
   const name = URL.canParse(url) ? new URL(url).hostname.replaceAll(/^\[|\]$|\.$/g, '') : '';
   return isIP(name) !== 0 || name === 'localhost' || name.endsWith('.localhost');

@@ -50,6 +50,8 @@ export interface Attempt {
   callOff(reason: { readonly isFault: boolean; readonly fault: string }): void;
 }
 
+const SHORT_BODY_BYTES = 8192;
+const EVENT_STREAM = /^text\/event-stream/i;
 const TIMEOUT_CODES = new Set(['UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_BODY_TIMEOUT', 'UND_ERR_CONNECT_TIMEOUT']);
 
 export function attempt(input: AttemptInput): Attempt {
@@ -94,6 +96,10 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   private statusCode: number | null = null;
   private isClientGone: boolean;
   private isDrainAwaited = false;
+  /** The announced length of the response's body; NaN without one. Bytes. */
+  private bodyBytes = Number.NaN;
+  /** A short body that arrived in one piece, as Latin-1 text. */
+  private wholeBody = '';
 
   constructor(private readonly input: AttemptInput) {
     const { response } = input.passage;
@@ -144,7 +150,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   onResponseStart(
     controller: Dispatcher.DispatchController,
     statusCode: number,
-    _headers: object,
+    headers: IncomingHttpHeaders,
     statusMessage?: string,
   ): void {
     // 103 and its like are hints; the answer is still to come.
@@ -153,9 +159,17 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     const { passage, member, onHead } = this.input;
     onHead();
     passage.response.writeHead(statusCode, phraseOf(statusMessage), responseHeaders(rawHeadersOf(controller), member));
+    this.bodyBytes = Number(headers['content-length']);
+    // Node holds the head back until the body begins, and the first event may be far off.
+    if (EVENT_STREAM.test(headers['content-type'] ?? '')) passage.response.flushHeaders();
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
+    // The end follows at once. Given a last piece as text, Node sends head and body in one plain write.
+    if (chunk.length === this.bodyBytes && chunk.length <= SHORT_BODY_BYTES) {
+      this.wholeBody = chunk.toString('latin1');
+      return;
+    }
     if (this.input.passage.response.write(chunk)) return;
     controller.pause();
     // Listen only when needed: most responses fit in the buffer.
@@ -164,7 +178,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   }
 
   onResponseEnd(): void {
-    this.input.passage.response.end();
+    this.input.passage.response.end(this.wholeBody, 'latin1');
     this.finish({ kind: 'answered', statusCode: this.statusCode ?? 0, isWhole: true });
   }
 

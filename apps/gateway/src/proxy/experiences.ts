@@ -53,10 +53,9 @@ export class Experiences {
   }
 
   /** Forgets boots that are gone. */
-  keepOnly(members: readonly MemberStatusView[]): void {
-    const present = new Map(members.map(({ nodeId, incarnation }) => [nodeId, incarnation]));
+  keepOnly(memberOf: (nodeId: string) => MemberStatusView | null): void {
     for (const [nodeId, { incarnation }] of this.byNode)
-      if (present.get(nodeId) !== incarnation) this.byNode.delete(nodeId);
+      if (memberOf(nodeId)?.incarnation !== incarnation) this.byNode.delete(nodeId);
   }
 
   private of({

@@ -90,7 +90,10 @@ export function responseHeaders(
   for (let index = 0; index + 1 < raw.length; index += 2) {
     const name = raw[index] as string;
     const lowerName = name.toLowerCase();
-    if (!ENDING.has(lowerName) && !named.has(lowerName)) headers.push(name, raw[index + 1] as string);
+    if (ENDING.has(lowerName) || named.has(lowerName)) continue;
+    // After a Content-Length, Node decodes this header as UTF-8, which damages or refuses a file name.
+    if (lowerName === 'content-disposition') headers.unshift(name, raw[index + 1] as string);
+    else headers.push(name, raw[index + 1] as string);
   }
   headers.push('Via', via('1.1'), NODE_HEADER, by.nodeId);
   if (by.tier !== 'routable') headers.push(TIER_HEADER, by.tier);

@@ -54,9 +54,8 @@ export class Pools {
   }
 
   /** Closes the pools of members that are gone, restarted or moved. */
-  keepOnly(members: readonly MemberStatusView[]): void {
-    const present = new Map(members.map((member) => [member.nodeId, member]));
-    for (const [nodeId, kept] of this.kept) if (!isSame(kept, present.get(nodeId))) this.letGo(nodeId, kept);
+  keepOnly(memberOf: (nodeId: string) => MemberStatusView | null): void {
+    for (const [nodeId, kept] of this.kept) if (!isSame(kept, memberOf(nodeId))) this.letGo(nodeId, kept);
   }
 
   async close(): Promise<void> {
@@ -71,5 +70,5 @@ export class Pools {
   }
 }
 
-const isSame = ({ incarnation, httpUrl }: Kept, member: MemberStatusView | undefined): boolean =>
+const isSame = ({ incarnation, httpUrl }: Kept, member: MemberStatusView | null): boolean =>
   incarnation === member?.incarnation && httpUrl === member.httpUrl;

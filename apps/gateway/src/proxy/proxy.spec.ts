@@ -56,6 +56,24 @@ test('path, query, status, reason and repeated headers go through as they are', 
   expect(answer.rawHeaders[answer.rawHeaders.indexOf('X-Odd') + 1]).toBe('caf\u00e9');
 });
 
+test('a short download keeps every byte of its body and of its file name', async () => {
+  const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
+  const disposition = 'attachment; filename="gr\u00fc\u00dfe \u62a5\u544a.bin"';
+  const head = `HTTP/1.1 200 OK\r\nContent-Length: 256\r\nContent-Disposition: ${disposition}\r\n\r\n`;
+  const one = await upstream((request) => request.socket.end(Buffer.concat([Buffer.from(head), bytes])));
+  const answer = await (await proxyTo([at('consumer-1', one)])).ask('/api/logs');
+  expect(answer.body).toEqual(bytes);
+  expect(Buffer.from(answer.headers['content-disposition'] ?? '', 'latin1').toString()).toBe(disposition);
+});
+
+test('a stream of events opens before its first event', async () => {
+  const one = await upstream((_, response) => response.setHeader('Content-Type', 'text/event-stream').flushHeaders());
+  const proxy = await proxyTo([at('consumer-1', one)]);
+  const answer = await fetch(`http://127.0.0.1:${proxy.port}/api/logs`);
+  expect(answer.status).toBe(200);
+  await answer.body?.cancel();
+});
+
 test('a reason phrase that HTTP has no letters for stays behind; the answer goes on', async () => {
   const chinese = await upstream((request) => {
     request.socket.end('HTTP/1.1 404 \u672a\u627e\u5230\r\nContent-Length: 2\r\nConnection: close\r\n\r\nno');

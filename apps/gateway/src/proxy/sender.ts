@@ -77,8 +77,9 @@ export class Sender {
   update(members: readonly MemberStatusView[], brakes: readonly Brake[]): void {
     const braked = new Set(brakes.flatMap(({ nodeIds }) => nodeIds));
     this.routers.update(members, braked);
-    this.pools.keepOnly(members);
-    this.experiences.keepOnly(members);
+    const memberOf = (nodeId: string): Reachable | null => this.routers.member(nodeId);
+    this.pools.keepOnly(memberOf);
+    this.experiences.keepOnly(memberOf);
     this.waiting.update(members, braked);
   }
 
@@ -105,7 +106,7 @@ export class Sender {
   }
 
   async close(): Promise<void> {
-    if (this.lookout !== null) clearInterval(this.lookout);
+    this.stopLooking();
     await this.pools.close();
   }
 
@@ -210,9 +211,15 @@ export class Sender {
     const nowMs = performance.now();
     if (nowMs - this.lookedMs > LATE_MS) this.doubtsItselfUntilMs = nowMs + this.options.limits.doubtTimeoutMs;
     this.lookedMs = nowMs;
-    if (this.waiting.isEmpty || nowMs < this.doubtsItselfUntilMs) return;
+    if (this.waiting.isEmpty) return this.stopLooking();
+    if (nowMs < this.doubtsItselfUntilMs) return;
     const fault = 'it takes requests and answers none any more';
     for (const nodeId of this.routers.stalled(nowMs)) this.waiting.callOff(nodeId, { isFault: true, fault });
+  }
+
+  private stopLooking(): void {
+    if (this.lookout !== null) clearInterval(this.lookout);
+    this.lookout = null;
   }
 
   /**
@@ -247,8 +254,10 @@ export class Sender {
   }
 }
 
-const leftOut = (isByTag: boolean, { closed }: ServiceRoute, tried: ReadonlySet<string>): ReadonlySet<string> =>
-  isByTag && closed.size > 0 ? new Set([...closed, ...tried]) : tried;
+function leftOut(isByTag: boolean, { closed }: ServiceRoute, tried: ReadonlySet<string>): ReadonlySet<string> {
+  if (!isByTag || closed.size === 0) return tried;
+  return tried.size === 0 ? closed : new Set([...closed, ...tried]);
+}
 
 function outcomeOf(result: AttemptResult): Outcome {
   switch (result.kind) {

@@ -24,6 +24,7 @@ export interface ServiceLook {
 export class ServiceRouters {
   private readonly routes = new Map<string, ServiceRoute>();
   private members = new Map<string, Reachable>();
+  private byService = new Map<string, Reachable[]>();
   private braked: ReadonlySet<string> = new Set();
 
   constructor(
@@ -37,6 +38,7 @@ export class ServiceRouters {
   update(members: readonly MemberStatusView[], braked: ReadonlySet<string>): void {
     const reachable = members.filter(isReachable);
     this.members = new Map(reachable.map((member) => [member.nodeId, member]));
+    this.byService = Map.groupBy(reachable, ({ service }) => service);
     this.braked = braked;
     for (const [service, route] of this.routes) this.fill(service, route);
   }
@@ -56,14 +58,12 @@ export class ServiceRouters {
   isOpen(service: string): boolean {
     const known = this.routes.get(service);
     if (known !== undefined) return known.openCount > 0;
-    return [...this.members.values()].some(
-      (member) => member.service === service && isOpenedByTag(member, this.isLocal),
-    );
+    return this.byService.get(service)?.some((member) => isOpenedByTag(member, this.isLocal)) ?? false;
   }
 
   /** Why no tag opens the service. */
   whyClosed(service: string): 'no-member' | 'no-tag' | 'no-tag-or-token' {
-    if (![...this.members.values()].some((member) => member.service === service)) return 'no-member';
+    if (!this.byService.has(service)) return 'no-member';
     return this.isLocal ? 'no-tag' : 'no-tag-or-token';
   }
 
@@ -77,7 +77,7 @@ export class ServiceRouters {
 
   /** The state of each service that has been used or is exposed by tag. */
   look(nowMs: number): readonly ServiceLook[] {
-    for (const { service } of this.members.values()) if (this.isOpen(service)) this.of(service);
+    for (const service of this.byService.keys()) if (this.isOpen(service)) this.of(service);
     return [...this.routes].map(([service, { router, openCount }]) => ({
       service,
       isOpen: openCount > 0,
@@ -91,7 +91,7 @@ export class ServiceRouters {
   }
 
   private fill(service: string, route: ServiceRoute): void {
-    const members = [...this.members.values()].filter((member) => member.service === service);
+    const members = this.byService.get(service) ?? [];
     route.router.update(members, this.braked, performance.now());
     route.closed = new Set(
       members.filter((member) => !isOpenedByTag(member, this.isLocal)).map(({ nodeId }) => nodeId),

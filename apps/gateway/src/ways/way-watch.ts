@@ -28,7 +28,7 @@ export interface WayWatchOptions {
 
 export class WayWatch {
   private readonly kept = new Map<string, Kept>();
-  private readonly urls = new Map<string, { readonly incarnation: number; readonly httpUrl: string }>();
+  private urls = new Map<string, { readonly incarnation: number; readonly httpUrl: string }>();
   private timer: NodeJS.Timeout | undefined;
 
   constructor(private readonly options: WayWatchOptions) {}
@@ -47,8 +47,8 @@ export class WayWatch {
 
   /** Forgets members that are gone, restarted or moved. */
   update(members: readonly MemberStatusView[]): void {
-    const before = new Map(this.urls);
-    this.urls.clear();
+    const before = this.urls;
+    this.urls = new Map();
     for (const { nodeId, incarnation, httpUrl, status } of members)
       if (httpUrl !== null && status !== 'DOWN' && status !== 'LEFT') this.urls.set(nodeId, { incarnation, httpUrl });
     for (const nodeId of this.kept.keys()) {
