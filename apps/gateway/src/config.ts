@@ -32,7 +32,7 @@ const gateway = z.strictObject({
     raising: 'More memory and more copies of each change.',
   }),
   cacheSaveMs: z.int().min(100).max(600_000).default(2000).meta({
-    doc: 'Minimum time between two saves of the view for the next start.',
+    doc: 'Minimum time between two saves of the view for the next start. It is at least 2 ms per member.',
     unit: 'ms',
     range: '100 to 600000',
     raising: 'Less writing; a gateway starts with an older view.',

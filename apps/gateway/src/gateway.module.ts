@@ -21,6 +21,7 @@ import { RoutesController } from './status/routes.controller.js';
 import { SURER_READS } from './status/surer-reads.js';
 import { WatchRelay } from './status/watch-relay.js';
 import { MEMBERSHIP_VIEW, type MembershipView } from './view/membership-view.js';
+import { paced } from './view/paced.js';
 import type { WayWatch } from './ways/way-watch.js';
 
 export interface GatewayParts {
@@ -90,9 +91,11 @@ export function createProxy(
     metrics: host.metrics,
     logger: host.logger,
   });
-  view.subscribe((members, brakes) => {
-    proxy.update(members, brakes);
-    ways.update(members);
-  });
+  view.subscribe(
+    paced((members, brakes) => {
+      proxy.update(members, brakes);
+      ways.update(members);
+    }),
+  );
   return proxy;
 }

@@ -68,6 +68,8 @@ export const clusterStatusSchema = z.object({
   brakes: z.array(brakeSchema).default([]),
   /** The Raft group that `index` belongs to; a newly founded group restarts the count. Absent without a group. */
   clusterId: clusterIdSchema.nullable().optional(),
+  /** Only on pages: the value of `after` for the next page, or null on the last. */
+  nextAfter: z.string().nullable().optional(),
   membership: z.record(z.string(), memberStatusViewSchema),
 });
 export type ClusterStatus = z.infer<typeof clusterStatusSchema>;

@@ -24,4 +24,5 @@ export { createMetrics, METRICS, type MetricsLabels } from './metrics.js';
 export { type ProcessPort, runService } from './run-service.js';
 export { type HostedConfig, isLoopback, SERVICE_HOST, type ServiceHost } from './service-host.js';
 export { type RunningService, type ServiceDefinition, startService } from './start-service.js';
+export { type MemberPart, STATUS_PARAMETERS, type StatusPart, statusQuery } from './status-query.js';
 export { listenFailure } from './start-failure.js';

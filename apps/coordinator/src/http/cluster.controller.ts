@@ -1,7 +1,6 @@
 /** Read routes of the cluster: status, members, explanations, events and the live view. */
 import type { ServerResponse } from 'node:http';
 import {
-  type ClusterStatus,
   type EventPage,
   EVENTS_LIMIT_DEFAULT,
   EVENTS_LIMIT_MAX,
@@ -16,6 +15,8 @@ import {
   type PastAsked,
   pastAsked,
   refuseForeign,
+  type StatusPart,
+  statusQuery,
   watchAsked,
 } from '@muster/observability';
 import { clusterEvent, unknownMember } from '@muster/registry';
@@ -47,8 +48,9 @@ export class ClusterController {
   ) {}
 
   @Get('status')
-  status(@Ask() asked: Asked): Promise<ClusterStatus> {
-    return this.reads.answer(asked, (stamp) => this.views.status(stamp));
+  async status(@Ask() asked: Asked): Promise<StatusPart> {
+    const partOf = statusQuery(asked.url);
+    return this.reads.answer(asked, (stamp) => partOf(this.views.status(stamp)));
   }
 
   @Get('members')

@@ -5,7 +5,10 @@ const ENCODINGS = ['br', 'gzip'] as const;
 export type Encoding = (typeof ENCODINGS)[number];
 
 /** Null: uncompressed. */
-export function chooseEncoding(accepted: string | undefined): Encoding | null {
+export function chooseEncoding(
+  accepted: string | undefined,
+  offered: readonly Encoding[] = ENCODINGS,
+): Encoding | null {
   const weights = new Map(
     (accepted ?? '').split(',').map((part) => {
       const [name = '', ...parameters] = part.split(';').map((text) => text.trim().toLowerCase());
@@ -13,5 +16,5 @@ export function chooseEncoding(accepted: string | undefined): Encoding | null {
       return [name, quality === undefined ? 1 : Number(quality.slice(2))] as const;
     }),
   );
-  return ENCODINGS.find((encoding) => (weights.get(encoding) ?? weights.get('*') ?? 0) > 0) ?? null;
+  return offered.find((encoding) => (weights.get(encoding) ?? weights.get('*') ?? 0) > 0) ?? null;
 }

@@ -4,7 +4,7 @@
  */
 import { type Consistency, CONSISTENCIES, READ_HEADERS, type Why } from '@muster/contracts';
 import { accountOf } from '@muster/membership';
-import { AppError, memberQuery } from '@muster/observability';
+import { AppError, memberQuery, statusQuery } from '@muster/observability';
 import { unknownMember } from '@muster/registry';
 import type { GivenOrder, SurerAnswer, SurerReads } from '../status/surer-reads.js';
 import { membersAnswer } from '../status/members-answer.js';
@@ -64,7 +64,7 @@ export class BackendReads implements SurerReads {
     );
     if (overview !== null) return overview;
     const [, , what, member, why] = url.pathname.split('/').map((part) => decodeURIComponent(part));
-    if (what === 'status') return { ...status, consistency, servedBy: nodeId };
+    if (what === 'status') return statusQuery(url.search)({ ...status, consistency, servedBy: nodeId });
     if (what === 'events')
       return eventPage(cluster, view.members, whole(url, 'since', 0), whole(url, 'limit', LIMIT_DEFAULT, LIMIT_MAX));
     if (member === undefined) return membersAnswer(status, memberQuery(url.pathname + url.search));

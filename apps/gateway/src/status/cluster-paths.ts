@@ -14,7 +14,7 @@ import {
   watchMessageSchema,
   whySchema,
 } from '@muster/contracts';
-import { LAST_EVENT_ID, WATCH_DETAIL } from '@muster/observability';
+import { LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL } from '@muster/observability';
 import { z } from 'zod';
 
 const query = (name: string, description: string, schema: object, required = false): object => ({
@@ -103,7 +103,8 @@ const memberPaths = (): Record<string, object> => ({
     operationId: 'getCluster',
     summary: 'The whole cluster as this gateway sees it, with the age of that view.',
     answer: answerOf('members by name, quorum, leader, brakes', clusterStatusSchema),
-    parameters: [CONSISTENCY],
+    parameters: [CONSISTENCY, ...STATUS_PARAMETERS],
+    refusals: SENSELESS,
   }),
   '/cluster/members': read({
     operationId: 'listMembers',

@@ -10,13 +10,13 @@ import {
   consistencySchema,
   READ_HEADERS,
 } from '@muster/contracts';
-import { AppError, memberQuery, SERVICE_HOST, type ServiceHost, watchAsked } from '@muster/observability';
+import { AppError, memberQuery, SERVICE_HOST, type ServiceHost, statusQuery, watchAsked } from '@muster/observability';
 import { unknownMember } from '@muster/registry';
 import { Controller, Get, Inject, Param, Query, Req, Res } from '@nestjs/common';
 import { Credentials } from '../sign-in/credentials.js';
 import { knownStatus } from '../view/known-status.js';
 import { MEMBERSHIP_VIEW, type MembershipView } from '../view/membership-view.js';
-import { membersAnswer } from './members-answer.js';
+import { type Body, MemberBodies } from './member-bodies.js';
 import { SURER_READS, type SurerReads } from './surer-reads.js';
 import { WatchRelay } from './watch-relay.js';
 
@@ -36,6 +36,8 @@ interface Reply {
 
 @Controller('cluster')
 export class ClusterController {
+  private readonly bodies = new MemberBodies();
+
   constructor(
     @Inject(MEMBERSHIP_VIEW) private readonly view: MembershipView,
     @Inject(WatchRelay) private readonly relay: WatchRelay,
@@ -50,7 +52,10 @@ export class ClusterController {
     @Req() request: Request,
     @Res() reply: Reply,
   ): Promise<void> {
-    return this.answer(consistency, request, reply, (status) => status);
+    const partOf = statusQuery(request.url);
+    return this.answer(consistency, request, reply, (status, accepted) =>
+      this.bodies.status(status, partOf(status), accepted),
+    );
   }
 
   @Get('members')
@@ -60,7 +65,9 @@ export class ClusterController {
     @Res() reply: Reply,
   ): Promise<void> {
     const isAsked = memberQuery(request.url);
-    return this.answer(consistency, request, reply, (status) => membersAnswer(status, isAsked));
+    return this.answer(consistency, request, reply, (status, accepted) =>
+      this.bodies.members(status, isAsked, accepted),
+    );
   }
 
   @Get('members/:id')
@@ -73,7 +80,7 @@ export class ClusterController {
     return this.answer(consistency, request, reply, () => {
       const member = this.view.member(nodeId);
       if (member === null) throw unknownMember(nodeId);
-      return member;
+      return { body: member };
     });
   }
 
@@ -122,14 +129,15 @@ export class ClusterController {
     consistency: string | undefined,
     request: Request,
     reply: Reply,
-    of: (status: ClusterStatus) => object,
+    of: (status: ClusterStatus, acceptEncoding: string | undefined) => Body | Promise<Body>,
   ): Promise<void> {
     if (consistencyOf(consistency) !== 'stale') return this.passOn(request, reply);
     const status = knownStatus(this.view);
-    const body = of(status);
+    const { headers, body } = await of(status, request.raw.headers['accept-encoding']);
     const { index, term, ageMs } = status;
     reply
       .headers({
+        ...headers,
         [READ_HEADERS.index]: String(index),
         [READ_HEADERS.term]: String(term),
         [READ_HEADERS.ageMs]: String(ageMs),

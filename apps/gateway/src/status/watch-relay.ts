@@ -27,7 +27,8 @@ export class WatchRelay implements OnModuleDestroy {
   /** Serves readers that ask for a level of detail. */
   private readonly live: LiveWatch;
   private readonly dropped: Counter;
-  private readonly timer: NodeJS.Timeout;
+  /** Runs only while there are readers. */
+  private timer: NodeJS.Timeout | undefined;
   private lastSentMs = Number.NEGATIVE_INFINITY;
   private isEnding = false;
 
@@ -57,7 +58,6 @@ export class WatchRelay implements OnModuleDestroy {
       registers,
     });
     view.listen((message) => this.send(message));
-    this.timer = setInterval(() => this.fillSilence(), PULSE_MS).unref();
   }
 
   get count(): number {
@@ -85,11 +85,13 @@ export class WatchRelay implements OnModuleDestroy {
     response.on('error', () => {}).on('close', () => this.readers.delete(response));
     response.write(frame({ event: 'snapshot', id: status.index, data: { kind: 'snapshot', status } }));
     this.readers.add(response);
+    this.watchForSilence();
   }
 
   /** Adds a reader with a level of detail, resuming from `place` if that is still retained. */
   addFrom(response: ServerResponse, detail: WatchDetail, place: Place | null): void {
     this.live.add(response, detail, place);
+    this.watchForSilence();
   }
 
   onModuleDestroy(): void {
@@ -114,9 +116,18 @@ export class WatchRelay implements OnModuleDestroy {
     }
   }
 
+  private watchForSilence(): void {
+    this.timer ??= setInterval(() => this.fillSilence(), PULSE_MS).unref();
+  }
+
   private fillSilence(): void {
-    const status = this.count === 0 ? null : this.options.view.status();
-    if (status === null || performance.now() - this.lastSentMs < PULSE_MS) return;
+    if (this.count === 0) {
+      clearInterval(this.timer);
+      this.timer = undefined;
+      return;
+    }
+    const status = performance.now() - this.lastSentMs < PULSE_MS ? null : this.options.view.status();
+    if (status === null) return;
     const { hasQuorum, leaderId, index, term, ageMs } = status;
     this.send({ kind: 'pulse', hasQuorum, leaderId, index, term, ageMs, pulses: [] });
   }

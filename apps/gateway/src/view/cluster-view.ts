@@ -6,11 +6,15 @@
  */
 import { type Brake, type ClusterStatus, isLive, type MemberStatusView, type WatchMessage } from '@muster/contracts';
 
+type Listing = Pick<ClusterStatus, 'totalNodes' | 'healthyNodes' | 'membership'>;
+
 export class ClusterView {
   private status: ClusterStatus | null = null;
   /** When `status` was last current, on the caller's clock. */
   private asOfMs = 0;
   private members = new Map<string, MemberStatusView>();
+  /** Cached until the next message. */
+  private listing: Listing | null = null;
 
   constructor(
     /** Silence after which `hasQuorum` becomes false. Milliseconds, > 0. */
@@ -19,6 +23,7 @@ export class ClusterView {
 
   /** Returns true if the members or their health changed. */
   apply(message: WatchMessage, nowMs: number): boolean {
+    this.listing = null;
     switch (message.kind) {
       case 'snapshot':
         this.replace(message.status, nowMs);
@@ -72,15 +77,11 @@ export class ClusterView {
   statusAt(nowMs: number): ClusterStatus | null {
     if (this.status === null) return null;
     const ageMs = this.ageMs(nowMs);
-    const membership = Object.fromEntries(this.members);
-    const all = [...this.members.values()];
     return {
       ...this.status,
-      totalNodes: all.filter((member) => isLive(member.status)).length,
-      healthyNodes: all.filter((member) => member.status === 'HEALTHY').length,
+      ...(this.listing ??= this.list()),
       hasQuorum: this.status.hasQuorum && ageMs <= this.quorumDoubtMs,
       ageMs: Math.round(ageMs),
-      membership,
     };
   }
 
@@ -96,8 +97,21 @@ export class ClusterView {
     return this.status?.brakes ?? [];
   }
 
+  get size(): number {
+    return this.members.size;
+  }
+
+  private list(): Listing {
+    const all = this.all();
+    return {
+      totalNodes: all.filter((member) => isLive(member.status)).length,
+      healthyNodes: all.filter((member) => member.status === 'HEALTHY').length,
+      membership: Object.fromEntries(this.members),
+    };
+  }
+
   private replace(status: ClusterStatus, asOfMs: number): void {
-    this.status = status;
+    this.status = { ...status, membership: {} };
     this.asOfMs = asOfMs - status.ageMs;
     this.members = new Map(Object.entries(status.membership));
   }

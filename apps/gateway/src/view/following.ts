@@ -59,11 +59,16 @@ export class Following {
     return this.latest !== null && this.latest.hasQuorum && this.latest.leaderId !== null;
   }
 
+  /** When the coordinator counts as silent, unless another message comes. */
+  get lateAtMs(): number {
+    return this.wordMs + Math.min(LATE_MS, this.options.silenceMs);
+  }
+
   current(nowMs: number): WatchCurrent {
     return {
       index: this.latest?.index ?? 0,
       isSound: this.isSound,
-      isSilent: nowMs - this.wordMs > Math.min(LATE_MS, this.options.silenceMs),
+      isSilent: nowMs > this.lateAtMs,
     };
   }
 

@@ -24,6 +24,9 @@ export interface ViewKeeperOptions {
   readonly logger: Logger;
 }
 
+/** A save writes all members, so a large view is saved less often. */
+const SAVE_PAUSE_MS_PER_MEMBER = 2;
+
 export class ViewKeeper implements MembershipView {
   private readonly view: ClusterView;
   private readonly coordinators: CoordinatorList;
@@ -171,13 +174,15 @@ export class ViewKeeper implements MembershipView {
   }
 
   private tell(): void {
-    for (const listener of this.listeners) listener(this.view.all(), this.view.brakes);
+    const members = this.view.all();
+    for (const listener of this.listeners) listener(members, this.view.brakes);
   }
 
   /** At most one at a time and one per `cacheSaveMs`; what happens meanwhile is saved with the next message. */
   private async save(): Promise<void> {
     const nowMs = performance.now();
-    if (this.isSaving || nowMs - this.savedAtMs < this.options.cacheSaveMs) return;
+    const pauseMs = Math.max(this.options.cacheSaveMs, this.view.size * SAVE_PAUSE_MS_PER_MEMBER);
+    if (this.isSaving || nowMs - this.savedAtMs < pauseMs) return;
     const status = this.view.statusAt(nowMs);
     if (status === null) return;
     this.isSaving = true;

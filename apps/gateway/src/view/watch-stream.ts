@@ -8,7 +8,10 @@ import { request as httpsRequest } from 'node:https';
 import { type ClientTls, tlsFault } from '@muster/agent';
 import { describeIssues, type WatchMessage, watchMessageSchema } from '@muster/contracts';
 import { createParser } from 'eventsource-parser';
+import { z } from 'zod';
 
+/** Every second brings the readings of many members. */
+const compiledSchema = z.compile(watchMessageSchema);
 /** A snapshot of ten thousand members fits. Characters. */
 const MESSAGE_CHARACTERS_MAX = 32 * 1024 * 1024;
 
@@ -90,7 +93,7 @@ function read(data: string, onMessage: (message: WatchMessage) => void, onUnread
     onUnreadable(`not JSON: ${data.slice(0, 80)}`);
     return;
   }
-  const parsed = watchMessageSchema.safeParse(json);
+  const parsed = compiledSchema.safeParse(json);
   if (parsed.success) onMessage(parsed.data);
   else onUnreadable(describeIssues(parsed.error).slice(0, 300));
 }

@@ -12,7 +12,7 @@ import { Following } from './following.js';
 const BACK_OFF: BackOff = { pauseMsMin: 200, pauseMsMax: 5000 };
 /** A stream that lasted this long was a good one. Milliseconds. */
 const STEADY_MS = 1000;
-/** Interval of the check for timeouts. Milliseconds. */
+/** Interval of the check for timeouts while a better coordinator is sought. Milliseconds. */
 const LOOK_MS = 100;
 /** Time limit for a candidate's first message. Doubles with each failed round. Milliseconds. */
 const WORD_MS_MAX = 1000;
@@ -52,13 +52,12 @@ export class Watcher {
 
   start(): void {
     if (this.looking !== undefined || this.isClosed) return;
-    this.looking = setInterval(() => this.look(), LOOK_MS);
     this.look();
   }
 
   async close(): Promise<void> {
     this.isClosed = true;
-    clearInterval(this.looking);
+    clearTimeout(this.looking);
     for (const one of [this.followed, this.tried]) if (one !== null) this.stop(one);
     this.followed = null;
     this.tried = null;
@@ -86,10 +85,20 @@ export class Watcher {
     if (this.isClosed) return;
     const nowMs = performance.now();
     this.decide(nowMs);
-    if (isContent(this.followed?.current(nowMs) ?? null)) return this.stopTrying();
+    if (this.followed !== null && isContent(this.followed.current(nowMs))) {
+      this.lookAgainIn(this.followed.lateAtMs - nowMs);
+      return this.stopTrying();
+    }
+    this.lookAgainIn(LOOK_MS);
     if (this.tried !== null && this.isHopeless(this.tried, nowMs))
       this.failed(this.tried, 'it says nothing that is of use', nowMs);
     if (this.tried === null && nowMs >= this.nextTryMs) this.tryNext();
+  }
+
+  private lookAgainIn(delayMs: number): void {
+    clearTimeout(this.looking);
+    // Deferred, because a late timer runs before messages that arrived meanwhile are read.
+    this.looking = setTimeout(() => setImmediate(() => this.look()), Math.ceil(delayMs));
   }
 
   /** Switches to the candidate if it is better than the followed coordinator. */

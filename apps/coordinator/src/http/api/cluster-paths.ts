@@ -22,7 +22,7 @@ import {
 import { z } from 'zod';
 import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, query, read, schemaOf } from './openapi.js';
 import { groupsPaths } from './groups-paths.js';
-import { LAST_EVENT_ID, WATCH_DETAIL } from '@muster/observability';
+import { LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL } from '@muster/observability';
 
 const ORDERS: Readonly<Record<OperatorOrder, string>> = {
   cordon: 'Gives the node no new work, even after restarts, until it is uncordoned.',
@@ -46,8 +46,8 @@ function memberPaths(): Paths {
       get: {
         operationId: 'getCluster',
         summary: 'The agreed membership, with health score and suspicion as seen now.',
-        parameters: [CONSISTENCY],
-        responses: { 200: read('the cluster', clusterStatusSchema), 503: ERROR },
+        parameters: [CONSISTENCY, ...STATUS_PARAMETERS],
+        responses: { 200: read('the cluster', clusterStatusSchema), 400: ERROR, 503: ERROR },
       },
     },
     '/cluster/members': {
