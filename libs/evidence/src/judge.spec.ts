@@ -144,6 +144,13 @@ const cases: readonly Case[] = [
     expected: 'stalled',
   },
   {
+    name: 'a node is silent past failure.timeoutMs, and only one probe of four connects',
+    sight: { ...silent, silenceMs: 15_000 },
+    ...suspected,
+    probes: [...twiceSilent, 'b silent', 'self accepted'],
+    expected: 'silent!',
+  },
+  {
     name: 'one that accepts where others are not answered',
     sight: overdue,
     ...suspected,

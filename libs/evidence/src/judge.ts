@@ -59,7 +59,7 @@ export function judge(evidence: Evidence, rules: JudgeRules, nowMs: number): Fin
   const counts = accepted.length > 0 && (isOverdue || evidence.wasHeard);
   if (!counts && !isOverdue) return mainLoopStallMs > 0 ? frozen(mainLoopStallMs, rules) : WELL;
   if (!evidence.wouldReceive) return { kind: 'unsure', withheld: { cause: 'blind', detail: evidence.doubt } };
-  if (accepted.length > 0) return stopped(evidence, accepted, rules);
+  if (accepted.length > 0 && !isCutOff(evidence, rules)) return stopped(evidence, accepted, rules);
   return silent(evidence, rules, nowMs);
 }
 
@@ -80,6 +80,16 @@ function crash(evidence: Evidence, investigation: KnownInvestigation, nowMs: num
     observers: refusers,
     reason: `process is gone: ${lane}connection refused, as ${names(refusers)} saw, ${heard(sight)}`,
   };
+}
+
+/**
+ * The kernel accepts connections for a stopped process. If most probes could not even connect by the time a verdict is
+ * due, the network may be at fault: the node counts as unreachable, which brakes can hold back, and not as hung.
+ */
+function isCutOff({ investigation, stallMs }: Evidence, { failureTimeoutMs }: JudgeRules): boolean {
+  if (investigation === undefined || stallMs < failureTimeoutMs) return false;
+  const { probes } = investigation;
+  return probes.filter(({ result }) => result === 'silent').length * 2 > probes.length;
 }
 
 function frozen(mainLoopStallMs: number, { hungTimeoutMs }: JudgeRules): Finding {
@@ -137,8 +147,7 @@ function whyUnconfirmed(
   counts: { readonly asked: number; readonly trusted: number; readonly agreeing: number },
 ): string {
   const isAddressed = sight.profile.probeUrl !== null || sight.profile.httpUrl !== null;
-  if (isAddressed && own?.result !== 'silent' && own?.result !== 'refused')
-    return 'our own probe has not come back yet';
+  if (isAddressed && (own === undefined || own.result === 'answered')) return 'our own probe has not come back yet';
   // After that much silence, nobody else is needed.
   if (sight.stage === 'silent') return '';
   if (own?.result !== 'silent' || own.inRow < OWN_SILENT_PROBES) return 'our own probes have not failed twice yet';
