@@ -15,7 +15,7 @@ export { type Admission, type Damping, isGone, type Member, type Profile, type S
 export { type Entry, Membership } from './membership.js';
 export { changesOf, type Outcome, type SingleOutcome } from './outcome.js';
 export { type Forgetting } from './membership.js';
-export { Publishing, type PublishingTask, type PublishingView } from './publishing.js';
+export { Publishing, type SendingTask } from './publishing.js';
 export { describeRejection, type Rejection } from './rejection.js';
 export { type MembershipRules, membershipRules, type MembershipSettings, rulesIn } from './rules.js';
 export { type MembershipSnapshot } from './snapshot.js';

@@ -2,19 +2,22 @@
  * What the leader has to publish, and when to try again. Changes go out in their order, each at least once. How far
  * that got is part of the agreed state, so the next leader goes on from there and repeats only what was under way.
  *
- * There is one task at a time, and its result gives the next one. This class sends nothing and holds no timer; the
- * coordinator and the simulation perform the same tasks.
+ * There is one task at a time, and its result gives the next one. This class sends nothing and holds no timer:
+ * `PublishingLoop` of `replicated-log` performs the tasks.
  */
 import type { MemberRecord } from '@muster/contracts';
 import type { Change } from './change.js';
 import type { PublishedCommand } from './command.js';
 import type { Membership } from './membership.js';
 
-export type PublishingTask =
+export type SendingTask =
   /** Publish these changes, which are whole entries of the log. */
   | { readonly kind: 'changes'; readonly changes: readonly Change[] }
   /** Publish the records of all members, because so many changes were dropped while the bus was away. */
-  | { readonly kind: 'members'; readonly members: readonly MemberRecord[]; readonly dropped: number }
+  | { readonly kind: 'members'; readonly members: readonly MemberRecord[]; readonly dropped: number };
+
+export type PublishingTask =
+  | SendingTask
   /** Propose this command, which records how far publishing got. */
   | { readonly kind: 'propose'; readonly command: PublishedCommand }
   /** Wait after a failure. `isFirst`: the attempt before it succeeded. */

@@ -1,6 +1,7 @@
 export { canAgree, isNeeded } from './agreeing.js';
 export { type LogGroup } from './log-group.js';
 export { whyNoPart } from './log-status.js';
+export { PublishingLoop } from './publishing-loop.js';
 export { RaftLog } from './raft-log.js';
 export {
   type LogEntry,

@@ -1,6 +1,6 @@
 /**
  * Publishes the agreed changes of the membership on the bus. What to publish, and in which order, is decided by
- * `Publishing` of `membership`; this file encodes it, sends it and waits.
+ * `Publishing` of `membership`; this file encodes and sends it.
  */
 import {
   encodeClusterEvent,
@@ -12,7 +12,8 @@ import {
   type MessageBus,
   type OutgoingRecord,
 } from '@muster/contracts';
-import { type Change, Publishing, type PublishingTask } from '@muster/membership';
+import { type Change, type PublishedCommand, Publishing, type SendingTask } from '@muster/membership';
+import { PublishingLoop } from '@muster/replicated-log';
 import type { Clock } from '../time/clock.js';
 import type { Cluster } from '../agreement/cluster.js';
 import type { CoordinatorMetrics } from '../metrics/metrics.js';
@@ -38,68 +39,50 @@ export interface PublisherOptions {
 }
 
 export class Publisher {
-  private readonly publishing: Publishing;
-  private isStopped = false;
-  private pause: { cancel(): void } | null = null;
+  private readonly loop: PublishingLoop<SendingTask, PublishedCommand>;
   private stopListening: () => void = () => undefined;
 
   constructor(private readonly options: PublisherOptions) {
     const { cluster } = options;
-    this.publishing = new Publishing(() => ({ membership: cluster.membership, mandate: cluster.mandate() }));
+    this.loop = new PublishingLoop<SendingTask, PublishedCommand>({
+      plan: new Publishing(() => ({ membership: cluster.membership, mandate: cluster.mandate() })),
+      timers: options.clock,
+      send: (task) => this.send(task),
+      propose: (command) => cluster.propose(command),
+      onFailure: (error, isFirst) => this.failed(error, isFirst),
+    });
   }
 
   start(): void {
     const { cluster } = this.options;
-    this.stopListening = cluster.listen(() => this.begin(this.publishing.wake()));
-    cluster.onMandate(() => this.hurry());
-    this.begin(this.publishing.wake());
+    this.stopListening = cluster.listen(() => this.loop.wake());
+    cluster.onMandate(() => this.loop.hurry());
+    this.loop.wake();
   }
 
   /** Publishes what is left, if this coordinator leads, for as long as the time given. */
   async stop(limitMs: number): Promise<void> {
     const { clock, cluster } = this.options;
     const deadlineMs = clock.nowMs() + limitMs;
-    this.hurry();
+    this.loop.hurry();
     while (cluster.mandate().isLeader && cluster.membership.outboxLength > 0 && clock.nowMs() < deadlineMs)
       await new Promise<void>((resolve) => clock.wakeAfter(LOOK_MS, resolve));
-    this.isStopped = true;
-    this.pause?.cancel();
+    this.loop.stop();
     this.stopListening();
   }
 
-  private hurry(): void {
-    this.pause?.cancel();
-    this.pause = null;
-    this.begin(this.publishing.hurry());
-  }
-
-  private begin(task: PublishingTask | null): void {
-    if (task === null || this.isStopped) return;
-    if (task.kind === 'pause') {
-      this.pause = this.options.clock.wakeAfter(task.pauseMs, () => this.begin(this.publishing.done()));
-      return;
-    }
-    this.perform(task).then(
-      () => this.begin(this.publishing.done()),
-      (error: unknown) => this.failed(error),
-    );
-  }
-
-  private failed(error: unknown): void {
+  private failed(error: unknown, isFirst: boolean): void {
     const { cluster, metrics, logger } = this.options;
-    const pause = this.isStopped ? null : this.publishing.failed();
-    if (pause === null) return;
     metrics.publishFailed();
-    if (pause.isFirst)
+    if (isFirst)
       logger.warn(
         { error: String(error), waiting: cluster.membership.outboxLength },
         'changes of membership cannot be published now; they wait, in order',
       );
-    this.begin(pause);
   }
 
-  private async perform(task: Exclude<PublishingTask, { kind: 'pause' }>): Promise<void> {
-    const { cluster, metrics, logger } = this.options;
+  private async send(task: SendingTask): Promise<void> {
+    const { metrics, logger } = this.options;
     switch (task.kind) {
       case 'changes':
         await this.publish(task.changes);
@@ -110,10 +93,6 @@ export class Publisher {
           { dropped: task.dropped, members: task.members.length },
           'events were lost because the bus was unavailable for too long; the state of every member was published again',
         );
-      case 'propose': {
-        const proposed = await cluster.propose(task.command);
-        if (proposed.kind === 'unavailable') throw new Error(proposed.reason);
-      }
     }
   }
 

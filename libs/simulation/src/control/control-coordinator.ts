@@ -21,8 +21,10 @@ import {
   type MembershipRules,
   type Outcome,
   type SingleCommand,
+  Publishing,
+  type SendingTask,
 } from '@muster/membership';
-import { type Proposed, type ProposeOptions, RaftLog } from '@muster/replicated-log';
+import { type Proposed, type ProposeOptions, PublishingLoop, RaftLog } from '@muster/replicated-log';
 import { Alarm } from '../coordinator/alarm.js';
 import { observe } from '../observe.js';
 import type { RaftMember } from '../raft/raft-member.js';
@@ -36,7 +38,6 @@ import type { VirtualClock } from '../virtual-clock.js';
 import { NO_LOG, ThreadPlatform } from '../platform/thread-platform.js';
 import { VirtualTimers } from '../platform/virtual-timers.js';
 import type { KafkaModel } from './kafka-model.js';
-import { SimulatedPublisher } from './simulated-publisher.js';
 import type { ControlSettings } from './control-settings.js';
 import { WatchedState } from './watched-state.js';
 import { openFixedGroup } from './fixed-group.js';
@@ -64,7 +65,7 @@ export class ControlCoordinator implements LaneServer {
   readonly bus: SimulatedBus;
   log: RaftLog<Command, Outcome>;
   appliedIndex = 0;
-  readonly publisher: SimulatedPublisher;
+  private publisher: PublishingLoop<SendingTask, Command>;
   private readonly alarm: Alarm;
   private readonly lanes = new Map<string, LaneConnection>();
   private readonly asked = new Map<number, (report: ProbeReport | null) => void>();
@@ -84,7 +85,7 @@ export class ControlCoordinator implements LaneServer {
     private readonly wallErrorMs: number,
     private readonly host: CoordinatorHost,
   ) {
-    const { clock, network, kafka } = host;
+    const { clock, network } = host;
     this.main = new SimulatedProcess(clock);
     this.main.end();
     this.bus = new SimulatedBus({
@@ -96,12 +97,7 @@ export class ControlCoordinator implements LaneServer {
     this.alarm = new Alarm(clock, this.main, () => this.give({ kind: 'alarm' }));
     this.timers = new VirtualTimers(clock, this.main);
     [this.state, this.log] = this.makeLog();
-    this.publisher = new SimulatedPublisher({
-      process: this.main,
-      kafka,
-      view: () => ({ membership: this.membership, mandate: this.log.mandate() }),
-      propose: (command, done) => this.submit(command, {}, ({ kind }) => done(kind === 'applied')),
-    });
+    this.publisher = this.makePublisher();
     this.observer = this.makeObserver();
   }
 
@@ -117,7 +113,7 @@ export class ControlCoordinator implements LaneServer {
     this.main.begin();
     [this.state, this.log] = this.makeLog();
     this.appliedIndex = 0;
-    this.publisher.begin();
+    this.publisher = this.makePublisher();
     this.observer = this.makeObserver();
     this.inputs = [];
     this.isStepping = false;
@@ -177,6 +173,16 @@ export class ControlCoordinator implements LaneServer {
 
   handOver(): void {
     this.timers.immediately(() => void this.log.handOver());
+  }
+
+  private makePublisher(): PublishingLoop<SendingTask, Command> {
+    const { timers, host } = this;
+    return new PublishingLoop<SendingTask, Command>({
+      plan: new Publishing(() => ({ membership: this.membership, mandate: this.log.mandate() })),
+      timers,
+      send: (task) => host.kafka.send(task, timers),
+      propose: (command) => new Promise((settled) => this.submit(command, {}, settled)),
+    });
   }
 
   private makeLog(): [WatchedState, RaftLog<Command, Outcome>] {

@@ -2,15 +2,16 @@
  * The topic of changes, with duplicates and slow or lost acknowledgements. Checks that changes first appear in log
  * order, whoever leads.
  */
+import type { Timers } from '@muster/base';
 import type { MemberRecord } from '@muster/contracts';
-import type { Change } from '@muster/membership';
+import type { Change, SendingTask } from '@muster/membership';
 import type { SeededRandom } from '../seeded-random.js';
 import type { VirtualClock } from '../virtual-clock.js';
 
 const ACK_MS_MEAN = 5;
 const SLOW_ACK_MS_MEAN = 2000;
 /** The client's timeout for an acknowledgement. */
-export const PUBLISH_MS_MAX = 3000;
+const PUBLISH_MS_MAX = 3000;
 
 export class KafkaModel {
   /** Index of the latest published change. */
@@ -60,13 +61,20 @@ export class KafkaModel {
     return Math.max(this.awayUntilMs, this.slowUntilMs);
   }
 
+  /** What a client sees: an acknowledgement, or a timeout. */
+  async send(task: SendingTask, timers: Timers): Promise<void> {
+    const afterMs = task.kind === 'changes' ? this.publish(task.changes) : this.publishMembers(task.members);
+    await timers.sleep(afterMs ?? PUBLISH_MS_MAX);
+    if (afterMs === null) throw new Error('Kafka did not acknowledge');
+  }
+
   /** Returns the acknowledgement's delay, or null if none comes. The records may be stored even then. */
   publish(changes: readonly Change[]): number | null {
     return this.take(() => this.keep(changes));
   }
 
   /** The same for the records of all members. */
-  publishMembers(members: readonly MemberRecord[]): number | null {
+  private publishMembers(members: readonly MemberRecord[]): number | null {
     return this.take(() => {
       this.areMembersTold = true;
       for (const { nodeId, index } of members) this.recorded(nodeId, index);

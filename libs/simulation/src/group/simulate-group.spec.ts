@@ -62,6 +62,22 @@ test('four candidates for three seats, who start, crash at every step and see on
   expect(sum(results, 'founded')).toBe(30);
 });
 
+test('a leader that has moved corrects its own address, also if discovery does not list it', async () => {
+  const random = new SeededRandom(1);
+  const world = new GroupWorld({ ...drawGroupSettings(random.fork('settings'), 1), ...QUIET }, random, null);
+  const site = world.sites[0]!;
+  site.start();
+  await world.clock.settleUntil(30_000);
+  expect(world.leader()).toBe(site);
+  const before = site.httpUrl;
+  world.discover = () => [];
+  world.move(site);
+  site.start();
+  await world.clock.settleUntil(60_000);
+  expect(site.httpUrl).not.toBe(before);
+  expect(site.directory.peers).toMatchObject([{ httpUrl: site.httpUrl }]);
+});
+
 test.each(GROUP_CORPUS)('seed $seed, which once failed, does not: $why', async (run) => {
   expect(broken([await simulateGroup(run)])).toEqual([]);
 });
