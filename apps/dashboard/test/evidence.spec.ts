@@ -16,7 +16,7 @@ else
     let gateway: RunningGateway;
     let browser: Browser;
     beforeAll(async () => {
-      standIn = await StandIn.start(fleetOf(120, 'trouble', Date.now()));
+      standIn = await StandIn.start(fleetOf(120, 'failures', Date.now()));
       [gateway, browser] = await Promise.all([runGateway([standIn.url], await freePort()), launch()]);
     });
     afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));

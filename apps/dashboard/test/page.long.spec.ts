@@ -95,7 +95,7 @@ test('an answer that takes longer than the pause between two requests is shown',
 test('by keys alone: sign in, find the member that is down, read why, cordon it, take that back, sign out', async () => {
   const closed = closedTo({ ada: 'operator' });
   opened.push(() => closed.remove());
-  const { standIn, gateway } = await cluster(120, 'trouble', { ...closed.env, MUSTER_HTTP_HOST: '0.0.0.0' });
+  const { standIn, gateway } = await cluster(120, 'failures', { ...closed.env, MUSTER_HTTP_HOST: '0.0.0.0' });
   const { page } = await open(browser, `${gateway.url}/ui/members?status=down`);
   const { keyboard } = page;
   await page.getByRole('dialog', { name: 'Sign in' }).waitFor();
@@ -184,7 +184,7 @@ test('eight tabs share one stream by an address that is not loopback, share a si
 });
 
 test('the row under the pointer and the scroll position stay through 100 changes', async () => {
-  const { standIn, gateway } = await cluster(1000, 'trouble');
+  const { standIn, gateway } = await cluster(1000, 'failures');
   const { page } = await open(browser, `${gateway.url}/ui/members`);
   await heading(page, /^1,000 members/);
   expect(await page.locator('tbody tr').count()).toBeLessThan(80);
@@ -263,7 +263,7 @@ test('an open page goes on when a load balancer moves it to a gateway of the fir
 }, 600_000);
 
 test('every filter is in the address, and survives a reload and the way back', async () => {
-  const { gateway } = await cluster(120, 'trouble');
+  const { gateway } = await cluster(120, 'failures');
   const { page } = await open(browser, `${gateway.url}/ui/members`);
   await page.getByRole('button', { name: '2 degraded' }).click();
   await page.getByRole('button', { name: '2 down' }).click();
@@ -287,7 +287,7 @@ test('every filter is in the address, and survives a reload and the way back', a
 });
 
 test.each(SIGHTS)('each state has a shape that tells it from all others, with %s', async (sight) => {
-  const { gateway } = await cluster(120, 'trouble');
+  const { gateway } = await cluster(120, 'failures');
   const { page } = await open(browser, gateway.url, { deviceScaleFactor: 3 });
   await heading(page, /^2 members are down/);
   await seeAs(page, sight);

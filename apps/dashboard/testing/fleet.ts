@@ -1,7 +1,7 @@
 /** Fake members for the situations that the page has to show. Pure. */
 import type { Brake, ClusterStatus, MemberStatusView } from '@muster/contracts';
 
-export const SCENES = ['trouble', 'well', 'brake', 'noquorum', 'lost', 'empty', 'odd'] as const;
+export const SCENES = ['failures', 'well', 'brake', 'noquorum', 'lost', 'empty', 'odd'] as const;
 export type Scene = (typeof SCENES)[number];
 
 export interface Fleet {
@@ -105,7 +105,7 @@ const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet 
   well: () => undefined,
   empty: () => undefined,
   noquorum: () => undefined,
-  trouble: (fleet, now) => {
+  failures: (fleet, now) => {
     const isFew = fleet.members.size <= 16;
     set(fleet, isFew ? 'billing-2' : 'billing-4', { status: 'DOWN', healthScore: 0, reason: CRASHED, ageS: 12 }, now);
     set(

@@ -132,7 +132,7 @@ function delays(changes: readonly Change[], seen: readonly Change[]): number[] {
   });
 }
 
-const standIn = await StandIn.start(fleetOf(members, 'trouble', Date.now()));
+const standIn = await StandIn.start(fleetOf(members, 'failures', Date.now()));
 const gateway = await runGateway([standIn.url], await freePort());
 const browser = await launch();
 const measured: Measured[] = [

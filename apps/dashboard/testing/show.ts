@@ -1,7 +1,7 @@
 /**
  * Shows the page with made-up members, as it is being written:
  *
- *     npm run page -- [--members 120] [--scene trouble] [--port 8090]
+ *     npm run page -- [--members 120] [--scene failures] [--port 8090]
  */
 import { parseArgs } from 'node:util';
 import { createServer } from 'vite';
@@ -13,7 +13,7 @@ import { StandIn } from './stand-in.ts';
 const { values } = parseArgs({
   options: {
     members: { type: 'string', default: '120' },
-    scene: { type: 'string', default: 'trouble' },
+    scene: { type: 'string', default: 'failures' },
     port: { type: 'string', default: '8090' },
   },
 });
