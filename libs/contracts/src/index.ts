@@ -149,6 +149,19 @@ export {
   type PastEvents,
   pastEventsSchema,
 } from './cluster-past.js';
+export type {
+  Availability,
+  Condition,
+  Durations,
+  MemberChange,
+  MemberHistory,
+  MembersAt,
+  Outage,
+  Period,
+  ServiceHistory,
+  ServicesHistory,
+} from './history.js';
+export { HISTORY_LIMITS, historyPaths } from './history-paths.js';
 export {
   type CoordinatorsView,
   coordinatorsViewSchema,

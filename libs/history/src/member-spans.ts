@@ -1,0 +1,69 @@
+/** Turns the changes of members into spans of time with one condition each. */
+import type { Condition, MemberChange, MemberStatus, Period } from '@muster/contracts';
+import { groupBy } from './group-by.js';
+
+export interface StoredChange extends MemberChange {
+  /** The group of coordinators that agreed on it. */
+  readonly source: string;
+  readonly incarnation: number;
+  readonly index: number;
+  /** Position among the changes of one log entry. */
+  readonly ordinal: number;
+  /** Copied from the current state because its event is missing. What led up to it is unknown. */
+  readonly isSnapshot: boolean;
+}
+
+export interface Span extends Period {
+  readonly condition: Condition;
+  /** The change that began the span. The span before a member's first change has that change. */
+  readonly change: StoredChange;
+}
+
+/** The spans of each member under each group of coordinators are adjacent and in order. */
+export function memberSpans(changes: readonly StoredChange[]): Span[] {
+  const chains = groupBy(changes, ({ nodeId, source }) => `${nodeId} ${source}`);
+  return [...chains.values()].flatMap(spansOfChain);
+}
+
+export const isGone = (status: MemberStatus): boolean => status === 'DOWN' || status === 'LEFT';
+
+/** The log gives the order, since the clocks of two leaders may differ. No change begins later than its successor. */
+function spansOfChain(chain: StoredChange[]): Span[] {
+  chain.sort(
+    (one, other) => other.incarnation - one.incarnation || other.index - one.index || other.ordinal - one.ordinal,
+  );
+  const spans: Span[] = [];
+  let toUnixMs = Infinity;
+  let next: StoredChange | undefined;
+  for (const change of chain) {
+    const fromUnixMs = Math.min(change.atUnixMs, toUnixMs);
+    const condition = next === undefined || follows(next, change) ? conditionOf(change) : 'unknown';
+    // A restart that was faster than its detection is an outage without a length.
+    if (next !== undefined && isSuddenRestart(next, change))
+      spans.push({ fromUnixMs: toUnixMs, toUnixMs, condition: 'down', change: next });
+    spans.push({ fromUnixMs, toUnixMs, condition, change });
+    toUnixMs = fromUnixMs;
+    next = change;
+  }
+  if (next !== undefined && !isArrival(next))
+    spans.push({ fromUnixMs: -Infinity, toUnixMs, condition: 'unknown', change: next });
+  return spans.reverse();
+}
+
+function conditionOf({ to, marks }: StoredChange): Condition {
+  if (to === 'LEAVING' || to === 'LEFT') return 'off';
+  if (to === 'DOWN' || to === 'SUSPECT' || marks.includes('damped')) return 'down';
+  return marks.length > 0 ? 'off' : 'up';
+}
+
+/** False if changes between the two must be missing. */
+function follows(next: StoredChange, before: StoredChange): boolean {
+  if (next.isSnapshot) return false;
+  if (next.from === null) return isGone(before.to);
+  return next.from === before.to && (next.incarnation === before.incarnation || next.to === 'JOINING');
+}
+
+const isArrival = ({ from, isSnapshot }: StoredChange): boolean => !isSnapshot && (from === null || from === 'LEFT');
+
+const isSuddenRestart = (next: StoredChange, before: StoredChange): boolean =>
+  next.incarnation !== before.incarnation && follows(next, before) && !isGone(before.to) && before.to !== 'LEAVING';
