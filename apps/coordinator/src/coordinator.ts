@@ -25,6 +25,7 @@ import { ownBeats } from './beats/own-beats.js';
 import { Vouched } from './beats/vouched.js';
 import { type Clock, systemClock } from './time/clock.js';
 import { type AgreedCommand, AgreedState } from './agreement/agreed-state.js';
+import { ChangeTraces } from './agreement/change-traces.js';
 import { Cluster } from './agreement/cluster.js';
 import type { CoordinatorConfig } from './config.js';
 import { observeGroups } from './consumer-groups/group-metrics.js';
@@ -98,7 +99,7 @@ export class Coordinator {
   static async open(parts: CoordinatorParts): Promise<Coordinator> {
     const { config, nodeId, logger, onFailed } = parts;
     const rules = rulesOf(config);
-    const state = new AgreedState(rules, logger);
+    const state = new AgreedState(rules, logger, ChangeTraces.of(parts.bus));
     const log = new RaftLog<AgreedCommand, Outcome>(state, {
       logger,
       onCaughtUp: () => {

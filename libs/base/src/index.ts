@@ -1,4 +1,15 @@
 export { type BackOff, backOffMs, jitteredBackOffMs } from './back-off.js';
 export { LogThrottle } from './log-throttle.js';
 export { systemTimers, type Timers } from './timers.js';
+export {
+  activeSpan,
+  endAfter,
+  inSpan,
+  type ReceivedHeaders,
+  type Span,
+  type SpanAttributes,
+  type SpanKind,
+  type Tracer,
+  withSpans,
+} from './tracing.js';
 export { withinMs, withinMsOrThrow } from './within-ms.js';

@@ -13,3 +13,4 @@ export { BusErrors } from './nest/bus-errors.js';
 export { BusContext } from './nest/bus-context.js';
 export { MessageBusStrategy, type MessageBusStrategyOptions } from './nest/message-bus-strategy.js';
 export { MESSAGE_BUS, MessagingModule, type MessagingAsyncOptions } from './nest/messaging.module.js';
+export { TracedBus } from './shared/traced-bus.js';

@@ -4,11 +4,13 @@
  * Secrets in files are read at every log-in, so that a new one needs no restart.
  */
 import { readFileSync } from 'node:fs';
+import type { Tracer } from '@muster/base';
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { Registry } from 'prom-client';
 import { createMessageBus, parseBusUrl } from './create-message-bus.js';
 import { tokenClient } from './kafka/security/token-client.js';
 import type { Compression, KafkaOptions, KafkaSasl, KafkaTlsFiles } from './shared/kafka-options.js';
+import { TracedBus } from './shared/traced-bus.js';
 
 /** The section `kafka` of a configuration; each setting is described there. */
 export interface KafkaSettings {
@@ -33,18 +35,24 @@ export interface ServiceBusParts {
     readonly bus: { readonly url: string; readonly requestTimeoutMs: number };
     readonly kafka: KafkaSettings;
   };
-  readonly host: { readonly nodeId: string; readonly logger: Logger; readonly metrics?: Registry };
+  readonly host: {
+    readonly nodeId: string;
+    readonly logger: Logger;
+    readonly metrics?: Registry;
+    readonly tracer?: Tracer | undefined;
+  };
 }
 
 /** Throws when a file that the settings name cannot be used. */
 export function serviceBus({ config: { bus, kafka }, host }: ServiceBusParts): MessageBus {
-  return createMessageBus(bus.url, {
+  const plain = createMessageBus(bus.url, {
     clientId: host.nodeId,
     logger: host.logger,
     ...(host.metrics === undefined ? {} : { metrics: host.metrics }),
     requestTimeoutMs: bus.requestTimeoutMs,
     kafka: parseBusUrl(bus.url).kind === 'kafka' ? kafkaOptions(kafka) : {},
   });
+  return host.tracer === undefined ? plain : new TracedBus(plain, host.tracer);
 }
 
 export function kafkaOptions(settings: KafkaSettings): KafkaOptions {

@@ -8,6 +8,7 @@
 import { createServer, type IncomingMessage, type RequestListener, type Server, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import type { Tracer } from '@muster/base';
 import type { TlsFiles } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import { Histogram } from 'prom-client';
@@ -19,6 +20,7 @@ import { answerSelf, json, pathOf, type SelfIdentity } from './self-answers.js';
 import { isLoopback } from './service-host.js';
 import { type ClientCerts, whyUncertified } from './tls/callers.js';
 import { httpsServer } from './tls/https-server.js';
+import { traceRequest } from './tracing/trace-request.js';
 
 /** Gets a request before the application; true means that it has taken it, false that it left it untouched. */
 export type RawHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
@@ -28,6 +30,7 @@ export type UpgradeHandler = (request: IncomingMessage, stream: Duplex, head: Bu
 
 export interface FrontIdentity extends SelfIdentity {
   readonly logger: Logger;
+  readonly tracer?: Tracer | undefined;
   /** Host names under which the service is reached, beside addresses. */
   readonly ownNames: readonly string[];
 }
@@ -76,7 +79,9 @@ export class HttpFront {
     const listener: RequestListener = (request, response) => {
       this.track(request.socket, response);
       toOriginForm(request);
-      this.route(request, response);
+      const tracer = this.identity?.tracer;
+      if (tracer === undefined) this.route(request, response);
+      else traceRequest(tracer, request, response, () => this.route(request, response));
     };
     const shouldUpgradeCallback = (request: IncomingMessage): boolean => {
       toOriginForm(request);

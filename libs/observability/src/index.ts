@@ -26,3 +26,4 @@ export { type HostedConfig, isLoopback, SERVICE_HOST, type ServiceHost } from '.
 export { type RunningService, type ServiceDefinition, startService } from './start-service.js';
 export { type MemberPart, STATUS_PARAMETERS, type StatusPart, statusQuery } from './status-query.js';
 export { listenFailure } from './start-failure.js';
+export { spanOf } from './tracing/trace-request.js';

@@ -4,6 +4,7 @@
  * Writes are asynchronous. If standard output blocks (a paused terminal, a full log driver), entries are dropped and
  * counted, and heartbeats are never delayed.
  */
+import { activeSpan } from '@muster/base';
 import { destination, type Logger as PinoLogger, pino } from 'pino';
 import { prettyLine } from './pretty-line.js';
 
@@ -30,6 +31,12 @@ export interface Logging {
 const WAITING_BYTES_MAX = 1024 * 1024;
 const CLOSE_MS_MAX = 500;
 
+/** The field names are those that OpenTelemetry specifies for JSON logs. */
+function traceIds(): object {
+  const span = activeSpan();
+  return span === undefined ? {} : { trace_id: span.traceId, span_id: span.spanId };
+}
+
 export function createLogging({
   service,
   nodeId,
@@ -49,6 +56,7 @@ export function createLogging({
     {
       level,
       base: { service, nodeId },
+      mixin: traceIds,
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
     },

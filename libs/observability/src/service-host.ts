@@ -1,5 +1,6 @@
 /** The identity and facilities that a service gets from its process. */
 import { hostname } from 'node:os';
+import type { Tracer } from '@muster/base';
 import type { TlsSettings } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import type { Registry } from 'prom-client';
@@ -22,6 +23,8 @@ export interface ServiceHost {
   readonly logger: Logger;
   readonly metrics: Registry;
   readonly health: HealthRegistry;
+  /** Absent while tracing is off. */
+  readonly tracer?: Tracer | undefined;
 }
 
 /** Nest token of the `ServiceHost`. */

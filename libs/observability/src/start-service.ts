@@ -28,6 +28,8 @@ import { nameOtherMethods } from './other-methods.js';
 import { type HostedConfig, httpUrlOf, nodeIdOf, ownNamesOf, type ServiceHost } from './service-host.js';
 import { listenFailure } from './start-failure.js';
 import { watchCertificates } from './tls/watch-certificates.js';
+import { startTracing } from './tracing/start-tracing.js';
+import { traceRoutes } from './tracing/trace-request.js';
 
 export interface ServiceDefinition<C extends HostedConfig> {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -125,7 +127,9 @@ async function startBehind<C extends HostedConfig>(
     registers: [metrics],
   });
   const { logger, close: closeLog } = createLogging({ service, nodeId, ...config.log, onDrop: () => dropped.inc() });
-  const host: ServiceHost = { service, version, nodeId, httpUrl: httpUrlOf(config, port), logger, metrics, health };
+  const identity = { service, version, nodeId, logger, metrics };
+  const tracing = await startTracing(definition.env, identity);
+  const host: ServiceHost = { ...identity, httpUrl: httpUrlOf(config, port), health, tracer: tracing?.tracer };
   exposeReadiness(host.metrics, health);
   const unwatch = tls === null ? undefined : watchCertificates(tls, { metrics, logger });
   front.identify({ ...host, ownNames: ownNamesOf(config) });
@@ -150,7 +154,10 @@ async function startBehind<C extends HostedConfig>(
     app,
     port,
     subscribed,
-    close: () => closeService({ app, front, health }).finally(() => (unwatch?.(), tls?.close())),
+    close: () =>
+      closeService({ app, front, health })
+        .then(() => tracing?.close())
+        .finally(() => (unwatch?.(), tls?.close())),
     closeLog,
   };
 }
@@ -186,6 +193,7 @@ async function createApp(front: HttpFront, root: DynamicModule, host: ServiceHos
   app.useGlobalFilters(new AppErrorFilter(host.logger));
   readJsonBodies(app, BODY_BYTES_MAX);
   nameOtherMethods(app);
+  if (host.tracer !== undefined) traceRoutes(app);
   // Closing the adapter is where Nest stops serving: after the leave of the application, before its connections close.
   adapter.getInstance().addHook('preClose', () => front.close());
   return app;

@@ -5,6 +5,7 @@
  * id. A replaced consumer is fenced by its epoch. Records that can never be stored go to the dead-letter topic, and the
  * rest is stored. The batch waits during an outage. Commits that the database lost are read from the bus again.
  */
+import { inSpan } from '@muster/base';
 import { type BusRecord, partitionKey, type RecordBatch, RetryLater } from '@muster/contracts';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { faultOf, reasonOf } from '../database/error-facts.js';
@@ -61,7 +62,9 @@ export class BatchWriter {
     const rows = batch.records.map((record) => this.table.decode(record));
     try {
       await this.setPoisonAside(batch, rows);
-      await this.store(batch, { records: batch.records, rows });
+      await inSpan('INSERT', { 'db.system.name': 'postgresql', 'db.operation.batch.size': rows.length }, () =>
+        this.store(batch, { records: batch.records, rows }),
+      );
       this.setAside.delete(partitionKey(batch));
       this.parts.operation(true);
     } catch (error) {

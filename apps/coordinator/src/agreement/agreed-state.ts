@@ -15,6 +15,7 @@ import {
 } from '@muster/membership';
 import { noteChange } from '@muster/registry';
 import type { LogEntry, StateMachine } from '@muster/replicated-log';
+import type { ChangeTraces } from './change-traces.js';
 import { missedBetween, restoredAt } from './restoring.js';
 
 /** Receives all changes of one entry, in order. The list is never empty. */
@@ -42,6 +43,7 @@ export class AgreedState implements StateMachine<AgreedCommand, Outcome> {
   constructor(
     private readonly rules: MembershipRules,
     private readonly logger: Logger,
+    readonly traces?: ChangeTraces,
   ) {
     this.current = new Membership(rules);
     this.view = viewOf(() => this.current);
@@ -111,7 +113,11 @@ export class AgreedState implements StateMachine<AgreedCommand, Outcome> {
 
   private tell(changes: readonly Change[]): void {
     if (changes.length === 0) return;
-    for (const change of changes) noteChange(this.logger, change, this.isCatchingUp);
+    for (const change of changes) {
+      const log = (): void => noteChange(this.logger, change, this.isCatchingUp);
+      if (this.traces === undefined) log();
+      else this.traces.note(change, log);
+    }
     for (const listener of this.listeners) {
       try {
         listener(changes);

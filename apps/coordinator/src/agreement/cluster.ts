@@ -5,6 +5,7 @@
  */
 import type { Logger } from '@muster/contracts';
 import {
+  type Change,
   hindranceTo,
   type Membership,
   type MembershipRules,
@@ -55,7 +56,13 @@ export class Cluster {
   propose(command: AgreedCommand, options?: ProposeOptions<AgreedCommand>): Promise<Proposed<Outcome>> {
     const reason = command.kind === 'restore' ? null : hindranceTo(command, this.membership.stateVersion);
     if (reason !== null) return Promise.resolve({ kind: 'unavailable', code: 'refused', reason });
-    return this.log.propose(command, options);
+    const propose = (): Promise<Proposed<Outcome>> => this.log.propose(command, options);
+    return this.state.traces?.commit(command, propose) ?? propose();
+  }
+
+  /** The headers that continue the trace of a change, if it has one. */
+  traceHeaders(change: Change): Readonly<Record<string, string>> | undefined {
+    return this.state.traces?.headersOf(change);
   }
 
   /** Whether we may propose, and in which term; cheap. */

@@ -5,6 +5,7 @@
 import { request, type IncomingMessage } from 'node:http';
 import { request as requestTls } from 'node:https';
 import { type ClientTls, tlsFault } from '@muster/agent';
+import { activeSpan } from '@muster/base';
 
 export interface Passed {
   readonly method: string;
@@ -49,9 +50,10 @@ export function passOn(passed: Passed, isOver: () => boolean, tls?: ClientTls): 
       outgoing.destroy();
     };
     const fail = (reason: string): void => settle({ kind: isConnected ? 'unknown' : 'unsent', reason });
+    const headers = { ...passed.headers, ...activeSpan()?.headers() };
     const outgoing = (passed.url.startsWith('https:') ? requestTls : request)(
       passed.url,
-      { ...tls?.connect(), method: passed.method, headers: passed.headers, agent: false },
+      { ...tls?.connect(), method: passed.method, headers, agent: false },
       (response) => {
         collect(response).then(
           (body) => settle({ kind: 'answered', statusCode: response.statusCode ?? 0, headers: response.headers, body }),

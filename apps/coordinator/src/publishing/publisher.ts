@@ -105,17 +105,13 @@ export class Publisher {
   /** Events first: whoever reads a record finds its event already there. */
   private async publish(changes: readonly Change[]): Promise<void> {
     const { bus, cluster } = this.options;
-    const events = changes.map((change) => clusterEvent(cluster, change)).filter((event) => event !== null);
-    if (events.length > 0)
-      await bus.publish(
-        EVENTS_TOPIC.name,
-        events.map((event) => ({
-          key: event.subject,
-          value: encodeClusterEvent(event),
-          partition: PARTITION,
-          headers: EVENT_HEADERS,
-        })),
-      );
+    const events = changes.flatMap((change) => {
+      const event = clusterEvent(cluster, change);
+      if (event === null) return [];
+      const headers = { ...EVENT_HEADERS, ...cluster.traceHeaders(change) };
+      return [{ key: event.subject, value: encodeClusterEvent(event), partition: PARTITION, headers }];
+    });
+    if (events.length > 0) await bus.publish(EVENTS_TOPIC.name, events);
     const records = changes.map(changedRecord).filter((record) => record !== null);
     if (records.length > 0) await bus.publish(MEMBERSHIP_TOPIC.name, records);
   }

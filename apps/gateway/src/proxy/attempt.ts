@@ -12,6 +12,7 @@ import type { Dispatcher } from 'undici';
 import { requestHeaders, responseHeaders } from './headers.js';
 import type { Passage } from './passage.js';
 import { hasBody, RequestBody } from './request-body.js';
+import { traceAttempt } from './trace-attempt.js';
 
 export interface AttemptInput {
   readonly passage: Passage;
@@ -55,7 +56,7 @@ const EVENT_STREAM = /^text\/event-stream/i;
 const TIMEOUT_CODES = new Set(['UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_BODY_TIMEOUT', 'UND_ERR_CONNECT_TIMEOUT']);
 
 export function attempt(input: AttemptInput): Attempt {
-  const { request, rawHeaders, route, path, caller, upgrade, bodyUse } = input.passage;
+  const { request, route, path, caller, upgrade, bodyUse } = input.passage;
   const { headersTimeoutMs, bodyTimeoutMs } = route;
   const handler = new StreamingHandler(input);
   const socket = request.socket as Partial<TLSSocket>;
@@ -64,7 +65,7 @@ export function attempt(input: AttemptInput): Attempt {
       {
         path,
         method: request.method as Dispatcher.HttpMethod,
-        headers: requestHeaders(rawHeaders, {
+        headers: requestHeaders(traceAttempt(input, handler), {
           address: request.socket.remoteAddress ?? 'unknown',
           isTls: socket.encrypted === true,
           httpVersion: request.httpVersion,

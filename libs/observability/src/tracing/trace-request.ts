@@ -1,0 +1,44 @@
+/** The server span of an HTTP request. It holds no query, header or body, because they may contain secrets. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { type Span, type Tracer, withSpans } from '@muster/base';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { pathOf } from '../self-answers.js';
+
+const POLLED = /^\/(?:health|metrics)(?:$|[/?])/;
+const spans = new WeakMap<IncomingMessage, Span>();
+
+/** Undefined unless the request is sampled. */
+export const spanOf = (request: IncomingMessage): Span | undefined => spans.get(request);
+
+export function traceRequest(
+  tracer: Tracer,
+  request: IncomingMessage,
+  response: ServerResponse,
+  answer: () => void,
+): void {
+  const { method = '', url = '/' } = request;
+  const span = POLLED.test(url) ? null : tracer.start(method, 'server', request.headers);
+  if (span === null) return answer();
+  spans.set(request, span);
+  span.set({ 'http.request.method': method, 'url.path': pathOf(url) });
+  response.on('close', () => {
+    if (!response.headersSent) return span.end('the client went away before the answer');
+    const { statusCode } = response;
+    span.set({ 'http.response.status_code': statusCode }).end(statusCode >= 500 ? `status ${statusCode}` : undefined);
+  });
+  withSpans([span], answer);
+}
+
+/** Names spans after their routes, and makes them active again after the body was read from the socket. */
+export function traceRoutes(app: NestFastifyApplication): void {
+  app
+    .getHttpAdapter()
+    .getInstance()
+    .addHook('preHandler', (request, _reply, done) => {
+      const span = spanOf(request.raw);
+      if (span === undefined) return done();
+      const { url } = request.routeOptions;
+      if (url !== undefined) span.rename(`${request.method} ${url}`).set({ 'http.route': url });
+      withSpans([span], done);
+    });
+}
