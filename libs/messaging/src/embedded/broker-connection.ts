@@ -17,6 +17,8 @@ export class BrokerConnection {
   readonly #reader = new FrameReader(FRAME_BYTES_MAX);
   /** Requests that were read but must wait until the client has read its answers. */
   #backlog: Frame[] = [];
+  /** Ids of requests whose empty answers go out with the next frame. */
+  readonly #owed: number[] = [];
   #waiting = 0;
   #isClosed = false;
   #isCorked = false;
@@ -43,6 +45,11 @@ export class BrokerConnection {
     this.notify(ANSWER.ok, facts, id, body);
   }
 
+  /** Saves a wake-up of a client that does not wait for the answer. */
+  answerWithNext(id: number): void {
+    this.#owed.push(id);
+  }
+
   refuse(id: number, error: unknown): void {
     this.#waiting--;
     const known =
@@ -66,6 +73,7 @@ export class BrokerConnection {
         this.socket.uncork();
       });
     }
+    for (const owed of this.#owed.splice(0)) this.answer(owed, {});
     this.socket.write(encodeFrame(kind, id, facts, body));
   }
 

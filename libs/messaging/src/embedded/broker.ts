@@ -36,6 +36,8 @@ interface PendingFetch {
 interface Write {
   readonly connection: BrokerConnection;
   readonly requestId: number;
+  /** The client does not wait for the answer. */
+  readonly isUnhurried?: boolean;
   perform(): void;
 }
 
@@ -228,6 +230,8 @@ export class Broker {
   }
 
   #remove(member: Member): void {
+    // As in `#release`: its last commits may still be pending.
+    this.#flush();
     this.#members.get(member.connection)?.delete(member.subscription);
     for (const topic of member.topics)
       for (const at of this.#store.topics.get(topic)?.partitions ?? []) this.#dropWaiting(member, at);
@@ -274,6 +278,7 @@ export class Broker {
     this.#write({
       connection,
       requestId: frame.id,
+      isUnhurried: frame.facts['isUnhurried'] === true,
       perform: () => this.#store.commit(member.group.name, at, offset, Date.now()),
     });
   }
@@ -309,7 +314,10 @@ export class Broker {
         );
       return;
     }
-    for (const { connection, requestId } of writes) connection.answer(requestId, {});
+    for (const { connection, requestId, isUnhurried } of writes) {
+      if (isUnhurried === true) connection.answerWithNext(requestId);
+      else connection.answer(requestId, {});
+    }
     for (const at of this.#grown) {
       this.#moved.add(at);
       for (const waiting of this.#waiting.get(at) ?? [])
@@ -324,13 +332,17 @@ export class Broker {
     for (const group of this.#groups.values()) {
       const news = new Map<Seat, { topic: string; partition: number; high: number }[]>();
       for (const [seat, at] of group.holders()) {
-        if (this.#moved.has(at))
+        if (this.#moved.has(at) && !this.#isWaiting(seat, at))
           news.set(seat, [...(news.get(seat) ?? []), { topic: at.topic, partition: at.partition, high: at.high }]);
       }
       for (const [seat, highs] of news)
         (seat as Member).connection.notify(NOTICE.watermarks, { subscription: (seat as Member).subscription, highs });
     }
     this.#moved.clear();
+  }
+
+  #isWaiting(seat: Seat, at: StoredPartition): boolean {
+    return [...(this.#waiting.get(at) ?? [])].some(({ member }) => member === seat);
   }
 
   #member(connection: BrokerConnection, facts: Facts): Member {

@@ -319,8 +319,20 @@ export class EmbeddedSubscription implements Subscription {
     if (last === undefined) return;
     held.position = Number(last.offset) + 1;
     this.context.metrics.handled(held.topic, this.group, done, (performance.now() - startMs) / 1000);
-    if (held.state !== 'gone')
-      await this.context.link.request(REQUEST.commit, { ...this.#at(held), offset: held.position });
+    if (held.state !== 'gone') this.#commit(held);
+  }
+
+  /**
+   * Not awaited, so that it travels in one write with the next fetch. The broker stores it before it gives the partition
+   * to another member, and the next commit makes up for one that fails.
+   */
+  #commit(held: Held): void {
+    const { link, settings } = this.context;
+    const facts = { ...this.#at(held), offset: held.position, isUnhurried: true };
+    link.request(REQUEST.commit, facts, undefined, true).catch((error: unknown) => {
+      if (this.#mayGoOn(held))
+        settings.logger.warn({ ...this.#at(held), error: String(error) }, 'the embedded bus refused a commit');
+    });
   }
 
   #batch(held: Held, records: BusRecord[]): RecordBatch {
