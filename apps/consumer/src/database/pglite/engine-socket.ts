@@ -5,6 +5,7 @@
  * time. It has a single session, so whoever makes sockets must see that only one is in use (a pool of one).
  */
 import { Duplex } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /** Uses the streaming call, because the plain call retains every response in memory. */
 export interface ProtocolEngine {
@@ -81,7 +82,8 @@ export class EngineSocket extends Duplex {
 
   private async hand({ messages, isLast }: { messages: Buffer; isLast: boolean }): Promise<void> {
     if (messages.length > 0) this.answer(await this.exchange(messages));
-    if (!isLast) return;
+    // The engine never waits for I/O, so a series of statements would otherwise block the event loop to its end.
+    if (!isLast) return nextTurn();
     await this.rollBack();
     this.push(null);
   }
