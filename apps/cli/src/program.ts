@@ -57,6 +57,7 @@ interface UpFlags {
   readonly portOffset: number;
   readonly rate?: number;
   readonly data?: string;
+  readonly config?: string;
   readonly fresh?: boolean;
 }
 
@@ -141,6 +142,7 @@ function declareUp(program: Command, context: CliContext, done: (code: ExitCode)
     .option('--rate <number>', 'sample log records that each producer generates per second', count(0, 100_000))
     .option('--port-offset <number>', 'added to every port', count(0, PORT_OFFSET_MAX), 0)
     .option('--data <folder>', 'folder of the cluster', '.muster')
+    .option('--config <file>', 'settings for all services, as `muster init` writes them (default: MUSTER_CONFIG)')
     .option('--fresh', 'start without the data of earlier runs')
     .action(async (flags: UpFlags) => {
       const { runUp } = await import('./commands/up.js');

@@ -42,7 +42,7 @@ export async function askFirst(
     unknownMember,
     token,
     proof = token,
-  }: { readonly unknownMember?: string; readonly token?: Token; readonly proof?: Token } = {},
+  }: { readonly unknownMember?: () => Promise<string>; readonly token?: Token; readonly proof?: Token } = {},
 ): Promise<unknown> {
   const refusals: string[] = [];
   /** Answers of servers that do not serve this path. */
@@ -61,7 +61,9 @@ export async function askFirst(
       }
       const code = codeOf(body);
       const isStranger = code === 'NOT_FOUND';
-      if (code !== '' && !isStranger && status < 500) throw refusalOf(code, messageIn(body), unknownMember);
+      if (code === 'MEMBER_UNKNOWN') throw new CliError(EXIT.usage, (await unknownMember?.()) ?? messageIn(body));
+      if (code !== '' && !isStranger && status < 500)
+        throw new CliError(code === 'PEER_UNKNOWN' ? EXIT.usage : EXIT.failed, messageIn(body));
       isAnswered ||= code !== '' && !isStranger;
       if (isStranger && gatewayUrl === null) {
         gatewayUrl = url;
@@ -85,11 +87,6 @@ export async function askFirst(
   if (isAnswered)
     throw new CliError(EXIT.failed, ['nobody could do that now.', ...refusals.map((line) => `  ${line}`)].join('\n'));
   throw nobodyAnswers(refusals);
-}
-
-function refusalOf(code: string, words: string, unknownMember: string | undefined): CliError {
-  if (code === 'MEMBER_UNKNOWN') return new CliError(EXIT.usage, unknownMember ?? words);
-  return new CliError(code === 'PEER_UNKNOWN' ? EXIT.usage : EXIT.failed, words);
 }
 
 /** Addresses of the coordinators that a gateway lists; empty if the request fails. */

@@ -39,15 +39,6 @@ function urlsIn({ env }: CliContext, variable: string): readonly string[] {
   return words.map((word) => usableUrl(word.replace(/^dns\+/, ''), variable));
 }
 
-/** The error message for an unknown member, with the command that lists the members. */
-export function unknownMember(
-  { terminal }: Pick<CliContext, 'terminal'>,
-  node: string,
-  { url, data }: ClusterOptions,
-): string {
-  return `no member is named "${node}"; \`${sameCluster(terminal.command, 'members', { url, data })}\` lists those there are`;
-}
-
 /** Rewrites each `muster …` in a text to the local command name, with the options that select this cluster. */
 export const forSameCluster = (text: string, command: string, options: Partial<ClusterOptions>): string =>
   asCalledHere(

@@ -85,3 +85,11 @@ test.each([
     err: expect.stringMatching(message),
   });
 });
+
+test.each(['forget', 'drain', 'why'])('%s with the name of a service names its members', async (command) => {
+  const { url } = await cluster({ 'pod-2': ['DOWN', 1], 'pod-1': ['HEALTHY', 1], 'web-1': ['HEALTHY', 1] });
+  expect(await muster(command, 'pod', '--url', url)).toMatchObject({
+    code: EXIT.usage,
+    err: expect.stringContaining('"pod" is a service; name one of its members: pod-1, pod-2\n'),
+  });
+});

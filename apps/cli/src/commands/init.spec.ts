@@ -12,7 +12,7 @@ const load = (text: string) => loadConfig(schema, { env: { MUSTER_CONFIG: 'muste
 const written = (file = 'muster.yaml'): string => readFileSync(join(visit.cwd, file), 'utf8');
 
 test('the file means the defaults, also with every setting uncommented, and an edit takes effect', async () => {
-  expect(await visit.muster(['init'])).toMatchObject({ code: EXIT.ok, out: expect.stringContaining('MUSTER_CONFIG=') });
+  expect(await visit.muster(['init'])).toMatchObject({ code: EXIT.ok, out: expect.stringContaining('up --config ') });
   const text = written();
   for (const { env } of describeConfig(schema)) expect(text).toContain(env);
   expect(load(text)).toEqual(load(''));
@@ -35,4 +35,11 @@ test('an existing file is replaced only with --force', async () => {
 test('missing folders are made, and "-" prints the same text', async () => {
   await visit.muster(['init', 'etc/muster/']);
   expect((await visit.muster(['init', '-'])).out).toBe(written('etc/muster/muster.yaml'));
+});
+
+test('up --config names a missing file before it starts anything', async () => {
+  expect(await visit.muster(['up', '--config', 'none.yaml'])).toMatchObject({
+    code: EXIT.usage,
+    err: expect.stringContaining(`there is no file ${join(visit.cwd, 'none.yaml')}`),
+  });
 });

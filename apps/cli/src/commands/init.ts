@@ -32,6 +32,6 @@ export function runInit({ cwd, terminal }: CliContext, { file, force }: InitOpti
     throw new CliError(EXIT.failed, `cannot write ${path}: ${messageOf(error)}`);
   }
   terminal.print(`Wrote ${path}: ${SETTINGS.length} settings, each explained and at its default.`);
-  terminal.print(`Edit it, then try it with\n  MUSTER_CONFIG=${quoted(path)} ${terminal.command} up`);
+  terminal.print(`Edit it, then try it with\n  ${terminal.command} up --config ${quoted(path)}`);
   return EXIT.ok;
 }

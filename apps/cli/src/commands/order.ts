@@ -4,8 +4,9 @@ import { askFirst } from '../cluster-client/cluster-client.js';
 import { postJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
-import { type ClusterOptions, sameCluster, unknownMember, urlsFor } from './cluster-urls.js';
+import { type ClusterOptions, sameCluster, urlsFor } from './cluster-urls.js';
 import { tokenFor } from './credentials.js';
+import { unknownMember } from './unknown-member.js';
 
 export interface OrderOptions extends ClusterOptions {
   readonly order: Exclude<OperatorOrder, 'forget'>;
@@ -45,7 +46,7 @@ export async function sendOrder(
     urls.toReversed(),
     (url, proof) =>
       postJson(`${url}/cluster/members/${encodeURIComponent(node)}/${order}`, request, ANSWER_MS_MAX, proof),
-    { unknownMember: unknownMember(context, node, options), token },
+    { unknownMember: () => unknownMember(context, node, options), token },
   );
   if (!looksLikeResult(answer))
     throw new CliError(

@@ -39,6 +39,7 @@ export interface UpOptions {
   readonly rate: number | null;
   readonly data: string | undefined;
   readonly fresh: boolean;
+  readonly config?: string;
 }
 
 const programs = programsAt(import.meta.url);
@@ -47,6 +48,7 @@ export async function runUp(context: CliContext, options: UpOptions): Promise<Ex
   if (process.platform === 'win32')
     throw new CliError(EXIT.failed, 'a local cluster needs Unix sockets and signals: on Windows, use WSL 2 or Docker');
   const home = resolve(context.cwd, options.data ?? DEFAULT_HOME);
+  const env = { ...context.env, ...configVariable(context, options.config) };
   const stop = context.stopRequested;
   await refuseSecondCluster(context, home);
   if (!options.fresh) refuseMinority(home, options.coordinators);
@@ -69,6 +71,7 @@ export async function runUp(context: CliContext, options: UpOptions): Promise<Ex
     const coordinatorUrls = coordinatorUrlsAt(options.portOffset, options.coordinators);
     return await runCluster(context, {
       home,
+      env,
       specs,
       socketFolder: sockets.folder,
       gatewayUrl: gatewayUrlAt(options.portOffset),
@@ -79,6 +82,14 @@ export async function runUp(context: CliContext, options: UpOptions): Promise<Ex
     removeState(home);
     sockets.remove();
   }
+}
+
+function configVariable({ cwd, terminal }: CliContext, file: string | undefined): CliContext['env'] {
+  if (file === undefined) return {};
+  const path = resolve(cwd, file);
+  if (!existsSync(path))
+    throw new CliError(EXIT.usage, `--config: there is no file ${path}; \`${terminal.command} init\` writes one`);
+  return { MUSTER_CONFIG: path };
 }
 
 /** Turns file system errors into a `CliError` that suggests another folder. */
@@ -104,6 +115,7 @@ function prepareFolders(home: string, specs: readonly ProcessSpec[], isFresh: bo
 }
 
 interface Running {
+  readonly env: CliContext['env'];
   readonly home: string;
   readonly specs: readonly ProcessSpec[];
   readonly socketFolder: string;
@@ -131,7 +143,7 @@ async function runCluster(context: CliContext, running: Running): Promise<ExitCo
     specs,
     nodePath: process.execPath,
     nodeArgs: [...NODE_ARGS, '--import', programs.parentGuard],
-    env: childEnvironment(context.env),
+    env: childEnvironment(running.env),
     logsFolder: join(home, 'logs'),
     listener: {
       onReady: (row, tookMs) => view.ready(row, tookMs),

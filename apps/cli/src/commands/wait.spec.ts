@@ -13,3 +13,12 @@ test.each([
 ])('beside a dead predecessor, services %j with count %s wait because of: %s', (services, count, why) => {
   expect(whyNotWell({ hasQuorum: true, membership }, { services, count })).toBe(why);
 });
+
+test.each([
+  ['cordoned', null],
+  ['draining', null],
+  ['damped', 'old is DOWN'],
+] as const)('a dead member that is %s is waited for only if no operator took it out', (mark, why) => {
+  const marked = { ...membership, old: { ...membership.old, marks: [mark] } };
+  expect(whyNotWell({ hasQuorum: true, membership: marked }, { services: [], count: undefined })).toBe(why);
+});

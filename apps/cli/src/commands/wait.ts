@@ -51,13 +51,15 @@ export async function runWait(context: CliContext, options: WaitOptions): Promis
   }
 }
 
-/** Null when healthy. Members that leave or left are ignored; marked members do not count towards the minimum. */
+/** Null when healthy. Ignores members that leave, have left, or that an operator cordoned or drains. */
 export function whyNotWell(
   { hasQuorum, membership }: Pick<ClusterStatus, 'hasQuorum' | 'membership'>,
   { services, count }: Pick<WaitOptions, 'services' | 'count'>,
 ): string | null {
   if (!hasQuorum) return 'the coordinators have no majority';
-  const members = Object.values(membership).filter(({ status }) => status !== 'LEFT' && status !== 'LEAVING');
+  const members = Object.values(membership).filter(
+    ({ status, marks }) => status !== 'LEFT' && status !== 'LEAVING' && !marks.some((mark) => mark !== 'damped'),
+  );
   const well = members.filter(({ status, marks }) => status === 'HEALTHY' && marks.length === 0);
   const wanted = count ?? 1;
   for (const service of services) {
@@ -66,7 +68,7 @@ export function whyNotWell(
   }
   if (count !== undefined) return well.length < count ? `${well.length} of ${count} members HEALTHY` : null;
   const meant = services.length === 0 ? members : members.filter(({ service }) => services.includes(service));
-  if (meant.length === 0) return 'there are no members';
+  if (meant.length === 0) return 'there are no members in service';
   const sick = meant.filter(({ status }) => status !== 'HEALTHY');
   return sick.length === 0 ? null : sick.map(({ nodeId, status }) => `${nodeId} is ${status}`).join(', ');
 }

@@ -5,8 +5,9 @@ import { getJson, type JsonAnswer, type Token } from '../cluster-client/http-jso
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
 import { explain } from '../terminal/explanation.js';
-import { type ClusterOptions, sameCluster, unknownMember, urlsFor } from './cluster-urls.js';
+import { type ClusterOptions, sameCluster, urlsFor } from './cluster-urls.js';
 import { tokenFor } from './credentials.js';
+import { unknownMember } from './unknown-member.js';
 
 const ANSWER_MS_MAX = 5_000;
 
@@ -22,7 +23,7 @@ export async function runWhy(
     urlsFor(context, options).toReversed(),
     (url, proof) => fromLeader(`${url}${path}`, proof),
     {
-      unknownMember: unknownMember(context, options.node, options),
+      unknownMember: () => unknownMember(context, options.node, options),
       token,
     },
   );
