@@ -25,9 +25,14 @@ WORKDIR /app
 COPY --from=sources /manifests ./
 RUN --mount=type=cache,target=/root/.npm npm install --no-audit --no-fund --ignore-scripts
 COPY --from=sources /app ./
+# Services and `muster` run from the bundle; each main.js only leads there. The libraries stay for programs that embed the agent.
 RUN node node_modules/ts7/bin/tsc -b apps/coordinator apps/producer apps/consumer apps/gateway apps/cli \
  && node apps/dashboard/tools/build.mjs \
- && mkdir /built && find apps libs -path '*/dist/*' -type f ! -path '*/node_modules/*' ! -name '*.d.ts' ! -name '.tsbuildinfo' -exec cp --parents -t /built {} +
+ && node tools/bundle/services.mjs /app/dist/services/image \
+ && for app in cli coordinator producer consumer gateway; do mkdir -p /built/apps/$app/dist \
+    && echo "import '../../cli/services/$(echo $app | sed s/^cli$/muster/).js';" > /built/apps/$app/dist/main.js; done \
+ && mv dist/services/image /built/apps/cli/services \
+ && find libs -path '*/dist/*' -type f ! -path '*/node_modules/*' ! -name '*.d.ts' ! -name '.tsbuildinfo' -exec cp --parents -t /built {} +
 
 FROM ${NODE_IMAGE}
 ARG VERSION

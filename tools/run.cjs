@@ -348,9 +348,15 @@ function prepareForCluster(done) {
   });
 }
 
+var knownBundleFolder;
+/** Computed once, because it reads all sources. */
+function bundleFolder() {
+  return (knownBundleFolder = knownBundleFolder || staleness.bundleFolder(root, apps()));
+}
+
 /** Bundling takes a few seconds and halves later start times. Without a bundle the compiled files run. */
 function prepareBundle(done) {
-  if (fs.existsSync(path.join(root, staleness.bundleFolder(root, apps())))) return done();
+  if (fs.existsSync(path.join(root, bundleFolder()))) return done();
   withLock(function (unlock) {
     function go() {
       unlock();
@@ -359,7 +365,7 @@ function prepareBundle(done) {
     step(
       'bundling the services',
       projectNode(),
-      [path.join(root, 'tools', 'bundle', 'services.mjs'), staleness.bundleFolder(root, apps())],
+      [path.join(root, 'tools', 'bundle', 'services.mjs'), bundleFolder()],
       go,
       function (why, output) {
         say('the services could not be bundled (' + why + '); they start more slowly:\n' + output.slice(0, 2000));
@@ -371,7 +377,7 @@ function prepareBundle(done) {
 
 /** The command line's bundle if it is up to date, else its compiled file. */
 function commandLine() {
-  var bundled = path.join(staleness.bundleFolder(root, apps()), 'muster.js');
+  var bundled = path.join(bundleFolder(), 'muster.js');
   return fs.existsSync(path.join(root, bundled)) ? bundled : path.join('apps', 'cli', 'dist', 'main.js');
 }
 
@@ -408,7 +414,10 @@ switch (wanted) {
   case '--test':
     prepare(allProjects(), function () {
       preparePage(function () {
-        run(path.join('tools', 'test.mjs'), rest);
+        // Otherwise the first test that starts a cluster does it, within its time limit.
+        (rest.length === 0 ? prepareForCluster : runAtOnce)(function () {
+          run(path.join('tools', 'test.mjs'), rest);
+        });
       });
     });
     break;

@@ -183,11 +183,7 @@ function bundleFolder(root, projects) {
   var made = Object.keys(digests).map(function (project) {
     return digests[project];
   });
-  var files = ['package-lock.json'].concat(
-    ['adapt.mjs', 'services.mjs'].map(function (file) {
-      return path.join('tools', 'bundle', file);
-    })
-  );
+  var files = ['package-lock.json'].concat(sourcesOf(root, path.join('tools', 'bundle'), /\.[cm]js$/));
   return path.join('dist', 'services', digestOf(root, files, made.concat(pageDigest(root))).slice(0, 16));
 }
 

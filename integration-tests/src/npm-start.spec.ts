@@ -2,13 +2,15 @@
  * A7, A8, A14: what `npm start` starts is a cluster of real processes, which the scripts of this folder can prove
  * themselves on.
  */
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { until } from '@muster/testing';
+import { repositoryFile } from './repository.js';
 import { StartedCluster } from '../testing/started-cluster.js';
 
 const HEALTHY_MS_MAX = 200_000;
 
-const cluster = new StartedCluster();
+const cluster = new StartedCluster(['--config', repositoryFile('integration-tests/testdata/own-settings.yaml')]);
 const isAlive = (pid: number): boolean => {
   try {
     // A zombie has ended; only whoever started it has not heard of that yet.
@@ -39,6 +41,30 @@ test('ps --json names every process with its role, node, pid and address', () =>
     ['producer-2', 'producer', 'producer-2', 8092],
   ]);
   expect(cluster.processes().every(({ pid }) => pid !== null && isAlive(pid))).toBe(true);
+});
+
+describe('the bundle', () => {
+  /** Runs Node with the flags and the program of a running producer. */
+  function asProducer(...args: string[]) {
+    const { pid } = cluster.processes().find(({ role }) => role === 'producer')!;
+    const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(1, -1);
+    const flags = words.slice(0, words.indexOf('--import'));
+    const options = { encoding: 'utf8', env: { NODE_DEBUG: 'muster-bundle' } } as const;
+    return spawnSync(process.execPath, [...flags, words.at(-1)!, ...args], options).stderr;
+  }
+
+  test('loads from bytecode under the flags of `up`, and its stack traces name source files', () => {
+    const printed = asProducer('--no-such-option');
+    expect(printed).toMatch(/producer-\S+\.js: bytecode/);
+    expect(printed).not.toContain('.js: compiled');
+    expect(printed).toMatch(/at .*apps\/producer\/src\/main\.ts:\d+/);
+  });
+
+  test('loads the YAML parser and the API documents on demand', async () => {
+    for (const { httpUrl } of cluster.processes().filter(({ name }) => name.endsWith('-1')))
+      expect(await (await fetch(`${httpUrl}/docs-json`)).json()).toHaveProperty('openapi');
+    expect(cluster.muster('members', '--json').out).toContain('from-the-file');
+  });
 });
 
 test('test-cluster-health.sh finds it healthy', () => {

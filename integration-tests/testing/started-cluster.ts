@@ -85,7 +85,15 @@ export class StartedCluster {
   private async start(): Promise<void> {
     this.cwd = mkdtempSync(join(tmpdir(), 'muster-start-'));
     this.portOffset = await freeOffset();
-    const args = [muster, 'up', '--producers', '2', '--port-offset', String(this.portOffset), ...this.more];
+    const args = [
+      repositoryFile('tools/run.cjs'),
+      'up',
+      '--producers',
+      '2',
+      '--port-offset',
+      String(this.portOffset),
+      ...this.more,
+    ];
     const env = { ...process.env, ...settings };
     const up = spawn(process.execPath, args, { cwd: this.cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [up.stdout, up.stderr])

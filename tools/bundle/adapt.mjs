@@ -24,17 +24,11 @@ const OUR_READER = 'libs/messaging/dist/kafka/records/record-batches.js';
 const REQUIRED = /createRequire\(import\.meta\.url\)\((['"][^'"]+['"])\)/g;
 const REQUIRE = /^const require = createRequire\(import\.meta\.url\);$/m;
 
-/**
- * `import` of one of Node's modules evaluates all its lazy exports: that of `http` loads the whole of undici for
- * `WebSocket`, 4 MB in every thread. `getBuiltinModule` does not.
- */
-const BUILTIN_IMPORT =
-  /^import (?:\* as )?(\{.*\}|(?<=as )\S+) from "(?:node:)?(http|https|crypto|fs|util|tls|net)";$/gm;
-const builtinTaken = (_line, names, module) =>
-  `var ${names.replaceAll(' as ', ': ')} = globalThis.process.getBuiltinModule("${module}");`;
+/** CommonJS has no top-level `await`. So what follows the imports of an entry becomes an async function. */
+const inAsyncFunction = (code) => `${code.replace(/^(?:[^]*\nimport .*;|)/, '$& (async () => {')}\n})();`;
 
 /** A rolldown plugin. Third-party code gets no source map, which is not worth its cost in every process. */
-export function adaptations(root) {
+export function adaptations(root, entries) {
   const nameOf = (id) => relative(root, id).split(sep).join('/');
   const pending = new Set([...Object.keys(MOVED), ...Object.keys(REPLACED), KAFKA_READER]);
   return {
@@ -54,6 +48,7 @@ export function adaptations(root) {
     transform(code, id) {
       const name = nameOf(id);
       let text = code.replace(REQUIRED, 'require($1)').replace(REQUIRE, '');
+      if (entries.includes(name) && text.includes('await ')) text = inAsyncFunction(text);
       if (name in MOVED && text.includes(MOVED[name][0])) {
         pending.delete(name);
         text = text.replace(...MOVED[name]);
@@ -70,11 +65,11 @@ export function adaptations(root) {
       if (pending.size > 0)
         throw new Error(`no longer as tools/bundle/adapt.mjs knows them: ${[...pending].join(', ')}`);
     },
-    // One character beyond Latin-1 makes Node store the whole source at two bytes per character.
-    renderChunk: (code) => ({
-      code: code.replace(BUILTIN_IMPORT, builtinTaken).replace(/[^\0-\x7f]/g, escaped),
-      map: null,
-    }),
+    // The loader reads chunks as Latin-1, so that V8 stores them at one byte per character.
+    generateBundle(_options, files) {
+      for (const file of Object.values(files))
+        if (file.type === 'chunk') file.code = file.code.replace(/[^\0-\x7f]/g, escaped);
+    },
   };
 }
 

@@ -3,15 +3,17 @@
  *
  *   node tools/bundle/services.mjs FOLDER
  *
- * A service then loads a dozen files instead of two thousand, which halves its start time. The folder is written under
- * a temporary name, so that an incomplete bundle never runs.
+ * A service then loads a dozen files instead of two thousand, with their bytecode. The folder is written under a
+ * temporary name, so that an incomplete bundle never runs.
  */
-import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { adaptations } from './adapt.mjs';
+import { trimming } from './trim.mjs';
+import { warmUp } from './warm-up.mjs';
 
 const PROGRAMS = {
   muster: 'apps/cli/dist/main.js',
@@ -50,7 +52,8 @@ export async function bundleServices(root, folder) {
     input: Object.fromEntries(Object.entries(PROGRAMS).map(([name, file]) => [name, join(root, file)])),
     platform: 'node',
     external: [...INSTALLED, ...NOT_USED],
-    plugins: [adaptations(root)],
+    plugins: [adaptations(root, Object.values(PROGRAMS)), trimming(root)],
+    makeAbsoluteExternalsRelative: false,
     onLog(level, log, report) {
       if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message);
       if (level === 'error') report(level, log);
@@ -58,17 +61,37 @@ export async function bundleServices(root, folder) {
   });
   const { output } = await bundle.write({
     dir: part,
-    format: 'esm',
+    // Only scripts can be compiled from recorded bytecode. Each chunk is a function, which runtime/load.cjs calls.
+    format: 'cjs',
+    strict: true,
+    dynamicImportInCjs: false,
+    postBanner: '(function (exports, require, module, __filename, __dirname) {',
+    postFooter: '})',
     comments: false,
     sourcemap: true,
     sourcemapExcludeSources: true,
+    sourcemapPathTransform: (source) => relative(root, resolve(part, source)),
+    entryFileNames: '[name]-[hash].js',
     chunkFileNames: '[name]-[hash].js',
   });
   await bundle.close();
   copyParts(root, part);
+  writePrograms(
+    part,
+    output.filter(({ isEntry, name }) => isEntry && name in PROGRAMS),
+  );
+  if (process.platform !== 'win32')
+    await warmUp(part).catch((error) => console.error(`No bytecode, so services start more slowly: ${error.message}`));
   rmSync(folder, { recursive: true, force: true });
   renameSync(part, folder);
   return packagesIn(output.flatMap((chunk) => Object.keys(chunk.modules ?? {})));
+}
+
+function writePrograms(folder, entries) {
+  cpSync(join(import.meta.dirname, 'runtime'), folder, { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }\n');
+  for (const { name, fileName } of entries)
+    writeFileSync(join(folder, `${name}.js`), `require('./load.cjs')('${name}', './${fileName}');\n`);
 }
 
 function copyParts(root, folder) {

@@ -1,14 +1,18 @@
 /**
  * Node options and environment for the processes of a local cluster. Pure.
  *
- * On one shared machine, memory matters more than speed. A young generation of 1 MiB instead of 16 saves 25 MB per
- * process; `--optimize-for-size` and fewer malloc arenas save 80 MB in total. They cost CPU under load, but only the
- * gateway gets outside load. The compile cache is off: it takes 70 MB in total, and Node writes it on exit, which took
- * 20 s for seven processes on a busy machine and cannot be cut short by a shutdown deadline.
+ * On one shared machine, memory matters more than speed, so the young generation is small and malloc has few arenas.
+ * Most other V8 flags, such as `--optimize-for-size`, make V8 reject the bytecode of the bundle and of Node itself.
+ * Node's compile cache is off: it is written on exit, which cannot be cut short by a shutdown deadline.
  */
-export const NODE_ARGS = ['--enable-source-maps', '--max-semi-space-size=1', '--optimize-for-size'];
-/** The gateway serves outside requests, and `--optimize-for-size` would add an eighth to their CPU cost. */
-export const GATEWAY_NODE_ARGS = ['--no-optimize-for-size'];
+export const NODE_ARGS = [
+  '--enable-source-maps',
+  '--max-semi-space-size=1',
+  // With so little to collect, waking helper threads costs more than they save.
+  '--no-parallel-scavenge',
+];
+/** The gateway serves outside requests, which a small young generation makes dearer. */
+export const GATEWAY_NODE_ARGS = ['--max-semi-space-size=8'];
 const SETTINGS = { MALLOC_ARENA_MAX: '2', NODE_DISABLE_COMPILE_CACHE: '1' };
 /** Generic aliases of Muster's settings. Dropped, so that a local cluster never uses another program's database. */
 const FOREIGN_SETTINGS = [

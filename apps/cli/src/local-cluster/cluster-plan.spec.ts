@@ -105,15 +105,15 @@ describe('the plan of a local cluster', () => {
     expect(zones).toEqual(Array.from({ length: 11 }, (_, at) => `zone-${'abc'[at % 3]}`));
   });
 
-  test('members need the bus and a coordinator to start, except for the consumer, whose database takes longest', () => {
+  test('only bare members wait for a coordinator to start', () => {
     expect(plan({ nodeCount: 1 }).map(({ name, startsAfter }) => [name, startsAfter.join(' ')])).toEqual([
       ['bus', ''],
       ['coordinator-1', ''],
       ['coordinator-2', ''],
       ['coordinator-3', ''],
-      ['producer-1', 'bus coordinator-1'],
+      ['producer-1', 'bus'],
       ['consumer-1', ''],
-      ['gateway-1', 'bus coordinator-1'],
+      ['gateway-1', 'bus'],
       ['node-1', 'bus coordinator-1'],
     ]);
   });

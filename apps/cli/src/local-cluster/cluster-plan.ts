@@ -146,9 +146,9 @@ function memberSeeds(options: ClusterPlanOptions): MemberSeed[] {
 }
 
 /**
- * The consumer starts at once, because its database is slowest to open. So do coordinators, since the bus is up before
- * they have loaded. The others learn the membership from coordinators, so they wait for the first one, which is ready
- * once the group has formed.
+ * Services start together: a member needs three heartbeats to become HEALTHY, and sends them while the coordinators form
+ * their group. Coordinators and the consumer take longest, so they do not even wait for the bus. Bare members can be
+ * hundreds, which would starve the others.
  */
 function startsAfter(role: MemberSeed['role']): readonly string[] {
   switch (role) {
@@ -157,6 +157,7 @@ function startsAfter(role: MemberSeed['role']): readonly string[] {
       return [];
     case 'producer':
     case 'gateway':
+      return ['bus'];
     case 'node':
       return ['bus', coordinatorName(0)];
   }

@@ -1,0 +1,3 @@
+node:
+  tags:
+    origin: from-the-file
