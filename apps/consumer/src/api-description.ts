@@ -1,5 +1,12 @@
 /** Parameters and responses for `/docs` that Nest cannot infer. Loaded on the first request for the document. */
-import { answerOf, LOG_LEVELS, logCountSchema, storedEventsSchema, storedLogsSchema } from '@muster/contracts';
+import {
+  answerOf,
+  historyPaths,
+  LOG_LEVELS,
+  logCountSchema,
+  storedEventsSchema,
+  storedLogsSchema,
+} from '@muster/contracts';
 import type { ApiDocument } from '@muster/observability';
 import { z } from 'zod';
 import { EVENT_STATUSES, LIMIT_DEFAULT, LIMIT_MAX } from './query/filters.js';
@@ -84,6 +91,7 @@ export function describeConsumerApi({ paths }: ApiDocument): void {
     [...EVENT_FILTERS, ...PAGE],
     storedEventsSchema,
   );
+  Object.assign(paths, historyPaths('/history'));
   paths['/stats'] = get(
     'getStats',
     'Records stored since the start, lag, partitions and the state of the database.',

@@ -57,6 +57,13 @@ const consumer = z.strictObject({
     range: '1 to 64',
     raising: 'More throughput where the database is far away; more connections.',
   }),
+  historyKeepDays: z.int().min(0).max(36_500).optional().meta({
+    doc: 'Retention of events and of the [history](history.md). The last change of each member is kept beyond it. 0 keeps all.',
+    unit: 'days',
+    range: '0 to 36500',
+    raising: 'Availability over longer periods; a larger database.',
+    defaultDoc: '90; unlimited in a database from release 0.1',
+  }),
   lagRecordsMax: z.int().min(1).default(100_000).meta({
     doc: 'Unread records above which this member reports itself as lagging.',
     unit: 'count',

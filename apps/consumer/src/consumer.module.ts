@@ -14,6 +14,7 @@ import { ConsumerLifecycle } from './consumer-lifecycle.js';
 import { ConsumerState } from './consumer-state.js';
 import { Database } from './database/database.js';
 import { modeWithoutProof } from './database/server/server-url.js';
+import { HistoryModule } from './history/history.module.js';
 import { LogReader } from './query/log-reader.js';
 import { LogsController } from './query/logs.controller.js';
 import { limitNew } from './retention/keeping.js';
@@ -87,7 +88,7 @@ export function consumerApp({ config, host, bus }: ConsumerAppParts): ConsumerAp
     });
   const module: DynamicModule = {
     module: ConsumerModule,
-    imports: importsOf({ config, host, bus }),
+    imports: [...importsOf({ config, host, bus }), HistoryModule.forRoot(config, database, logger)],
     controllers: [RecordsConsumer, LogsController, StatsController],
     providers: [
       gossipProvider(config, host),

@@ -22,7 +22,11 @@ test('each migration belongs to a format', async () => {
   // One more? Raise `OWN` in format.ts, add the format to docs/stored-data.md, and keep what it writes as test data.
   expect([OWN, await rowsOf(database, 'SELECT name FROM consumer_migration ORDER BY id')]).toEqual([
     { format: 1, readableFrom: 1 },
-    [{ name: 'LogStore1763500000000' }, { name: 'SeveralChangesPerEntry1763700000000' }],
+    [
+      { name: 'LogStore1763500000000' },
+      { name: 'SeveralChangesPerEntry1763700000000' },
+      { name: 'MemberHistory1766700000000' },
+    ],
   ]);
   await database.stop();
   await target.drop();

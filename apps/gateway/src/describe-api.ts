@@ -1,5 +1,5 @@
 /** Adds to the OpenAPI document what Nest cannot derive: the cluster queries and the proxied routes. */
-import { answerOf, logsAcceptedSchema, storedLogsSchema } from '@muster/contracts';
+import { answerOf, historyPaths, logsAcceptedSchema, storedLogsSchema } from '@muster/contracts';
 import type { ApiDocument } from '@muster/observability';
 import { discoveryPaths, isDescribedElsewhere } from './discovery/discovery-paths.js';
 import { backendPaths } from './registry/backend-paths.js';
@@ -17,6 +17,7 @@ const REFUSALS = {
 
 export function describeApi(document: ApiDocument): void {
   Object.assign(document.paths, clusterPaths(), fleetPaths(), discoveryPaths(), signInPaths());
+  Object.assign(document.paths, historyPaths('/cluster/history'));
   for (const path of Object.keys(document.paths)) if (isDescribedElsewhere(path)) delete document.paths[path];
   describePage(document);
   // Nest registers these routes only when there are no coordinators.

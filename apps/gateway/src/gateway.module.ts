@@ -11,6 +11,7 @@ import { FLEET } from './fleet/fleet.js';
 import { FleetController } from './fleet/fleet.controller.js';
 import { HealthChecks } from './fleet/health-checks.js';
 import { GatewayLifecycle } from './gateway-lifecycle.js';
+import { HistoryController } from './history/history.controller.js';
 import type { MembershipSource } from './membership-source.js';
 import { Proxy } from './proxy/proxy.js';
 import { RouteSource } from './proxy/route-source.js';
@@ -44,7 +45,7 @@ export class GatewayModule {
     return {
       module: GatewayModule,
       imports: [...source.imports, AgentModule.forRoot(source.agent)],
-      controllers: [ClusterController, RoutesController, FleetController, ...source.controllers],
+      controllers: [ClusterController, RoutesController, FleetController, HistoryController, ...source.controllers],
       providers: [
         ...source.providers,
         { provide: MEMBERSHIP_VIEW, useValue: view },

@@ -69,7 +69,9 @@ async function consumer(items: readonly ClusterEvent[]): Promise<{ url: string; 
   const asked: string[] = [];
   const server = createServer((request, response) => {
     asked.push(request.url ?? '');
-    say(response, { items, nextCursor: null });
+    if (request.url?.endsWith('/nobody') === true)
+      say(response, { code: 'HISTORY_UNKNOWN', message: 'no history' }, 404);
+    else say(response, { items, nextCursor: null });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   all.open.push(async () => {
@@ -93,6 +95,22 @@ test('past events go back beyond what coordinators keep, to where consumers stor
   expect([kept.events.length, kept.nextBefore, stored.asked.length]).toEqual([1, 10, 1]);
 });
 
+test('history comes from the next consumer when the best one fails, and so does a refusal', async () => {
+  const stored = await consumer([]);
+  const fake = await all.coordinator(
+    ['consumer-1', { httpUrl: 'http://127.0.0.1:1' }],
+    ['consumer-2', { httpUrl: stored.url, healthScore: 50 }],
+  );
+  const running = await all.gateway([fake.url]);
+  await until('ready', isReady(running));
+  expect((await ask(running, '/cluster/history/services/billing?from=30d')).status).toBe(200);
+  expect(stored.asked).toEqual(['/history/services/billing?from=30d']);
+  expect(await get(running, '/cluster/history/members/nobody')).toMatchObject({
+    statusCode: 404,
+    message: 'no history',
+  });
+});
+
 test('where no consumer answers the list says where it ends, and why', async () => {
   const fake = await all.coordinator(['consumer-1', { httpUrl: 'http://127.0.0.1:1' }]);
   older(fake, [event(8, 'HEALTHY', 20)], 7);
@@ -102,6 +120,7 @@ test('where no consumer answers the list says where it ends, and why', async () 
     events: [{ id: 'muster/1/8' }],
     missing: expect.stringMatching(/before index 8 is stored by consumers, and none of them tells it \(.*127.0.0.1:1/),
   });
+  expect(await get(running, '/cluster/history/services')).toMatchObject({ statusCode: 503, code: 'NO_MEMBER' });
   await fake.close();
   expect(await get(running, '/cluster/events?format=json&nodeId=a')).toMatchObject({
     events: [],

@@ -9,6 +9,7 @@ import { MemberStateEntity } from './entities/member-state.entity.js';
 import { claimFormat } from './format.js';
 import { LogStore1763500000000 } from './migrations/1763500000000-log-store.js';
 import { SeveralChangesPerEntry1763700000000 } from './migrations/1763700000000-several-changes-per-entry.js';
+import { MemberHistory1766700000000 } from './migrations/1766700000000-member-history.js';
 
 /** Any number, the same in all replicas. */
 const MIGRATION_LOCK = 7_316_508_312;
@@ -18,7 +19,7 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
   // Otherwise TypeORM searches the disk for the driver, which an installed package has only inside its bundle.
   driver: pg,
   entities: [LogRecordEntity, ClusterEventEntity, MemberStateEntity, BusPositionEntity],
-  migrations: [LogStore1763500000000, SeveralChangesPerEntry1763700000000],
+  migrations: [LogStore1763500000000, SeveralChangesPerEntry1763700000000, MemberHistory1766700000000],
   migrationsTableName: 'consumer_migration',
   installExtensions: false,
   applicationName: 'muster-consumer',

@@ -128,7 +128,7 @@ export const parseLogFilter = (query: unknown): Parsed<LogFilter> => parse(logCo
 export const parseLogPage = (query: unknown): Parsed<LogFilter & Page> => parse(logList, query);
 export const parseEventPage = (query: unknown): Parsed<EventFilter & Page> => parse(eventList, query);
 
-function parse<T>(schema: z.ZodType<T>, query: unknown): Parsed<T> {
+export function parse<T>(schema: z.ZodType<T>, query: unknown): Parsed<T> {
   const parsed = schema.safeParse(query);
   if (parsed.success) return { kind: 'ok', value: parsed.data };
   return { kind: 'rejected', reason: parsed.error.issues.map((issue) => describe(issue, query)).join('; ') };

@@ -45,10 +45,11 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
     gossip === null
       ? agreed
       : new GossipView({ agreed, rumours: () => gossip.rumours(), cluster, quorumDoubtMs, metrics, logger });
+  const stored = new StoredEvents(tls);
   const reads = new OverviewReads({
     reads: new CoordinatorReads({ coordinators: () => agreed.coordinatorUrls(), metrics, tls }),
     view,
-    stored: new StoredEvents(tls),
+    stored,
   });
   return {
     view,
@@ -57,6 +58,9 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
     agent: memberOptions({ config, host, bus, coordinators, token }),
     imports: [MessagingModule.forRoot({ bus })],
     controllers: [],
-    providers: [{ provide: 'GOSSIP', useValue: gossip }],
+    providers: [
+      { provide: StoredEvents, useValue: stored },
+      { provide: 'GOSSIP', useValue: gossip },
+    ],
   };
 }

@@ -1,7 +1,7 @@
-/** Fetches from consumers the events that coordinators no longer keep. */
+/** Fetches from consumers the events that coordinators no longer keep, and the history that follows from them. */
 import type { ClientTls } from '@muster/agent';
 import { type ClusterStatus, clusterEventSchema, EVENTS_LIMIT_MAX, type PastEvents } from '@muster/contracts';
-import { indexOf, NEWEST, pageOf, type PastAsked } from '@muster/observability';
+import { AppError, indexOf, NEWEST, pageOf, type PastAsked } from '@muster/observability';
 import { Agent } from 'undici';
 import { z } from 'zod';
 import { connectorFor } from '../connector.js';
@@ -15,7 +15,7 @@ const ATTEMPTS_MAX = 2;
 const BEYOND = 50;
 
 const answerSchema = z.object({ items: z.array(clusterEventSchema), nextCursor: z.string().nullable() });
-const refusalSchema = z.object({ message: z.string() });
+const refusalSchema = z.object({ code: z.string().optional(), message: z.string() });
 
 export class StoredEvents {
   private readonly agent: Agent;
@@ -39,18 +39,33 @@ export class StoredEvents {
         const { events, nextBefore } = await this.page(new URL(`events?${queryOf(rest, status)}`, base), rest);
         return { events: [...kept.events, ...events], nextBefore, missing: null };
       } catch (error) {
-        fault = `${base}: ${error instanceof Error ? error.message : String(error)}`;
+        fault = faultAt(base, error);
       }
     }
     const where = before === NEWEST ? 'What happened' : `What happened before index ${before}`;
     return { ...kept, missing: `${where} is stored by consumers, and none of them tells it (${fault})` };
   }
 
+  /** The answer of the healthiest consumer that can give one. `path` has no leading slash. */
+  async read(path: string, status: ClusterStatus): Promise<unknown> {
+    let fault = 'none is running';
+    for (const base of consumersIn(status).slice(0, ATTEMPTS_MAX)) {
+      try {
+        return await this.get(new URL(path, base));
+      } catch (error) {
+        if (error instanceof AppError) throw error;
+        fault = faultAt(base, error);
+      }
+    }
+    throw new AppError('NO_MEMBER', `consumers store the history, and none answers (${fault})`, { statusCode: 503 });
+  }
+
   async close(): Promise<void> {
     await this.agent.destroy();
   }
 
-  private async page(url: URL, rest: PastAsked): Promise<PastEvents> {
+  /** Throws an `AppError` only if every consumer would refuse the query. */
+  private async get(url: URL): Promise<unknown> {
     const { statusCode, body } = await this.agent.request({
       origin: url.origin,
       path: url.pathname + url.search,
@@ -58,8 +73,14 @@ export class StoredEvents {
       headers: { accept: 'application/json' },
     });
     const answer: unknown = await body.json();
-    if (statusCode !== 200) throw new Error(refusalSchema.safeParse(answer).data?.message ?? `answered ${statusCode}`);
-    const { items, nextCursor } = answerSchema.parse(answer);
+    if (statusCode === 200) return answer;
+    const { code, message = `answered ${statusCode}` } = refusalSchema.safeParse(answer).data ?? {};
+    if (code === 'QUERY_INVALID' || code === 'HISTORY_UNKNOWN') throw new AppError(code, message, { statusCode });
+    throw new Error(code === 'NOT_FOUND' ? 'it runs an older release' : message);
+  }
+
+  private async page(url: URL, rest: PastAsked): Promise<PastEvents> {
+    const { items, nextCursor } = answerSchema.parse(await this.get(url));
     const sorted = items.toSorted((one, other) => indexOf(other) - indexOf(one));
     const last = sorted.at(-1);
     if (nextCursor === null || last === undefined) return pageOf(rest, sorted, 0, '');
@@ -69,6 +90,9 @@ export class StoredEvents {
     return { ...page, nextBefore: page.nextBefore ?? indexOf(whole.at(-1) ?? last) };
   }
 }
+
+const faultAt = (base: string, error: unknown): string =>
+  `${base}: ${error instanceof Error ? error.message : String(error)}`;
 
 function queryOf({ before, limit, filters }: PastAsked, status: ClusterStatus | null): string {
   const query = new URLSearchParams({ limit: String(Math.min(limit + BEYOND, EVENTS_LIMIT_MAX)) });

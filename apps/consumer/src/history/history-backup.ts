@@ -1,0 +1,34 @@
+/** Saves and restores the parts of the history that do not follow from events: confirmations, snapshots, retention. */
+import type { Database } from '../database/database.js';
+import { queryRows } from '../sink/position-store.js';
+
+const SAVE = `SELECT
+  (SELECT COALESCE(jsonb_agg(t), '[]') FROM history_term t) AS terms,
+  (SELECT COALESCE(jsonb_agg(c), '[]') FROM member_change c WHERE is_snapshot) AS snapshots,
+  (SELECT to_jsonb(r) FROM history_retention r) AS retention`;
+
+/** `last_index` is left to the restored events. Of two retentions the longer one holds; 0 is unlimited. */
+const RESTORE = `WITH terms AS (
+    INSERT INTO history_term AS seen
+    SELECT source, term, first_seen, last_seen, 0 FROM jsonb_populate_recordset(NULL::history_term, $1::jsonb -> 'terms')
+    ORDER BY 1, 2
+    ON CONFLICT (source, term) DO UPDATE
+    SET first_seen = LEAST(seen.first_seen, excluded.first_seen), last_seen = GREATEST(seen.last_seen, excluded.last_seen)
+  ), snapshots AS (
+    INSERT INTO member_change SELECT * FROM jsonb_populate_recordset(NULL::member_change, $1::jsonb -> 'snapshots')
+    ON CONFLICT DO NOTHING
+  )
+  UPDATE history_retention own SET kept_from = GREATEST(own.kept_from, saved.kept_from),
+    keep_days = CASE WHEN 0 IN (own.keep_days, saved.keep_days) THEN 0 ELSE GREATEST(own.keep_days, saved.keep_days) END
+  FROM jsonb_populate_record(NULL::history_retention, $1::jsonb -> 'retention') AS saved`;
+
+/** The result is plain JSON. */
+export async function saveHistory(database: Database): Promise<object> {
+  const [saved = {}] = await database.use((manager) => queryRows<object>(manager, SAVE, []));
+  return saved;
+}
+
+/** Merges what `saveHistory` returned into a database. Repeating it changes nothing. */
+export async function restoreHistory(database: Database, saved: object): Promise<void> {
+  await database.use((manager) => manager.query(RESTORE, [JSON.stringify(saved)]));
+}

@@ -1,0 +1,48 @@
+/** `GET /history/…`: availability, outages and changes over a period, and the members at a moment. */
+import type { MemberHistory, MembersAt, ServiceHistory, ServicesHistory } from '@muster/contracts';
+import {
+  type HistoryQuery,
+  memberHistory,
+  membersAt,
+  serviceHistory,
+  servicesHistory,
+  type StoredHistory,
+} from '@muster/history';
+import { Controller, Get, Inject, Param, Query } from '@nestjs/common';
+import { accepted, answered } from '../query/answers.js';
+import { parseMoment, parseName, parsePeriod } from './history-query.js';
+import { HistoryReader, type Subject } from './history-reader.js';
+
+@Controller('history')
+export class HistoryController {
+  constructor(@Inject(HistoryReader) private readonly reader: HistoryReader) {}
+
+  @Get('services')
+  async services(@Query() query: unknown): Promise<ServicesHistory> {
+    return servicesHistory(...(await this.read(query)));
+  }
+
+  @Get('services/:name')
+  async service(@Param('name') name: string, @Query() query: unknown): Promise<ServiceHistory> {
+    return serviceHistory(name, ...(await this.read(query, { kind: 'service', name: accepted(parseName(name)) })));
+  }
+
+  @Get('members/:name')
+  async member(@Param('name') name: string, @Query() query: unknown): Promise<MemberHistory> {
+    return memberHistory(name, ...(await this.read(query, { kind: 'member', name: accepted(parseName(name)) })));
+  }
+
+  @Get('at')
+  async at(@Query() query: unknown): Promise<MembersAt> {
+    const nowUnixMs = Date.now();
+    const atUnixMs = accepted(parseMoment(query, nowUnixMs));
+    const moment = { fromUnixMs: atUnixMs, toUnixMs: atUnixMs + 1 };
+    return membersAt(await answered(this.reader.read(moment, nowUnixMs)), atUnixMs);
+  }
+
+  private async read(query: unknown, subject?: Subject): Promise<[StoredHistory, HistoryQuery]> {
+    const nowUnixMs = Date.now();
+    const period = accepted(parsePeriod(query, nowUnixMs));
+    return [await answered(this.reader.read(period, nowUnixMs, subject)), period];
+  }
+}

@@ -1,0 +1,183 @@
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { loadConfig } from '@muster/config';
+import { type ClusterStatus, EVENTS_TOPIC, type MemberEvent, type MemberStatus } from '@muster/contracts';
+import { consumerSchema } from '../src/config.js';
+import type { Database } from '../src/database/database.js';
+import { MemberHistory1766700000000 } from '../src/database/migrations/1766700000000-member-history.js';
+import { coordinatorStatus } from '../src/history/coordinator-status.js';
+import { expireHistory } from '../src/history/expire-history.js';
+import { restoreHistory, saveHistory } from '../src/history/history-backup.js';
+import { HistoryKeeper } from '../src/history/history-keeper.js';
+import { HistoryReader } from '../src/history/history-reader.js';
+import { HistoryController } from '../src/history/history.controller.js';
+import { EVENT_TABLE } from '../src/sink/event-table.js';
+import { brakeEvent, clusterEvent, eventBatch } from '../testing/batches.js';
+import { DATABASE_KINDS, newDatabase, type TestDatabase } from '../testing/databases.js';
+import { openDatabase, quiet, replica, rowsOf } from '../testing/sink-fixture.js';
+
+const DAY = 86_400_000;
+const NOW = Date.now();
+const ago = (days: number): string => new Date(NOW - days * DAY).toISOString();
+const days = (from: number, to = 0) => ({ from: ago(from), to: ago(to) });
+
+function event(daysAgo: number, nodeId: string, from: MemberStatus | null, to: MemberStatus): MemberEvent {
+  const { data, ...rest } = clusterEvent({ nodeId, to, index: 1000 - daysAgo, time: ago(daysAgo) });
+  const member = { ...data.member, service: nodeId.replace(/-.*/, ''), changedAtUnixMs: NOW - daysAgo * DAY };
+  return { ...rest, source: '/muster/test', data: { ...data, from, member } };
+}
+
+function statusOf(...latest: readonly MemberEvent[]): ClusterStatus {
+  const readings = { healthScore: 100, healthTerms: [], phiScore: 0, lastHeartbeatTime: ago(0), vitals: null };
+  const membership = Object.fromEntries(latest.map(({ subject, data }) => [subject, { ...data.member, ...readings }]));
+  const counts = { totalNodes: latest.length, healthyNodes: latest.length };
+  return {
+    ...counts,
+    cluster: 'test',
+    hasQuorum: true,
+    leaderId: 'c',
+    index: 1000,
+    term: 1,
+    ageMs: 0,
+    brakes: [],
+    membership,
+  };
+}
+
+const STEADY = event(199, 'shop-1', 'JOINING', 'HEALTHY');
+const BACK = event(18, 'billing-2', 'DOWN', 'JOINING');
+const EVENTS = [
+  event(200, 'shop-1', null, 'JOINING'),
+  STEADY,
+  event(150, 'billing-1', null, 'JOINING'),
+  event(140, 'billing-1', 'JOINING', 'LEFT'),
+  event(130, 'billing-2', null, 'JOINING'),
+  event(20, 'billing-2', 'JOINING', 'DOWN'),
+  BACK,
+];
+
+describe.each(DATABASE_KINDS)('history on %s', (kind) => {
+  let target: TestDatabase;
+  let database: Database;
+  let api: HistoryController;
+
+  const migrateAgain = (): Promise<void> =>
+    database.use(async ({ queryRunner }) => {
+      if (queryRunner === undefined) throw new Error('work has no connection of its own');
+      await new MemberHistory1766700000000().down(queryRunner);
+      await new MemberHistory1766700000000().up(queryRunner);
+    });
+  /** Stores the events in a database that is as new, newest first as a restore does. */
+  async function install(): Promise<void> {
+    await rowsOf(database, 'DELETE FROM cluster_event; DELETE FROM member_state; DELETE FROM bus_position');
+    await migrateAgain();
+    const { positions, writer } = replica(database, EVENT_TABLE);
+    await positions.assign([{ topic: EVENTS_TOPIC.name, partition: 0 }]);
+    await writer.write(
+      eventBatch([{ ...brakeEvent(900, 0), source: STEADY.source, time: ago(100) }, ...EVENTS.toReversed()]),
+    );
+  }
+  const keeperOf = (status: ClusterStatus): HistoryKeeper =>
+    new HistoryKeeper({ database, status: async () => status, keepDays: null, logger: quiet });
+  const conditionsAt = async (daysAgo: number): Promise<string[]> =>
+    (await api.at({ time: ago(daysAgo) })).members.map(({ nodeId, condition }) => `${nodeId} ${condition}`);
+
+  beforeAll(async () => {
+    target = await newDatabase(kind);
+    database = await openDatabase(target.url);
+    api = new HistoryController(new HistoryReader(database));
+  });
+  beforeEach(install);
+  afterAll(async () => {
+    await database.stop();
+    await target.drop();
+  });
+
+  test('answers for any period, also one without changes', async () => {
+    expect(await api.service('billing', days(28, 18))).toMatchObject({
+      availability: 0.8,
+      betweenFailuresMs: 8 * DAY,
+      members: [{ name: 'billing-2' }],
+      changes: [{ atUnixMs: NOW - 20 * DAY, from: 'JOINING', to: 'DOWN', reason: 'test', marks: [] }],
+    });
+    expect(await api.service('billing', days(136, 135))).toMatchObject({ availability: 0, failureCount: 0 });
+    expect(await api.member('shop-1', days(201, 100))).toMatchObject({ upMs: 100 * DAY, unknownMs: DAY });
+    expect(await conditionsAt(19.5)).toEqual(['billing-2 down', 'shop-1 up']);
+  });
+
+  test('time after the last event is known only with a quorum and with every event stored', async () => {
+    const unknownAfter = async (status: ClusterStatus): Promise<number> => {
+      await keeperOf(status).round();
+      return (await api.member('shop-1', days(30))).unknownMs;
+    };
+    expect(await unknownAfter({ ...statusOf(STEADY, BACK), hasQuorum: false })).toBe(18 * DAY);
+    expect(await unknownAfter(statusOf(BACK, event(1, 'shop-1', 'HEALTHY', 'DOWN')))).toBe(18 * DAY);
+    expect(await unknownAfter(statusOf(STEADY, BACK))).toBe(0);
+  });
+
+  test('members whose events were lost are taken from the status', async () => {
+    await keeperOf(statusOf(BACK, event(300, 'mail-1', 'JOINING', 'HEALTHY'))).round();
+    expect(await conditionsAt(1)).toEqual(['billing-2 up', 'mail-1 up', 'shop-1 unknown']);
+  });
+
+  test('a new database keeps 90 days, and the state of members that last changed before', async () => {
+    const keeper = keeperOf(statusOf(STEADY, BACK));
+    await keeper.round();
+    const before = await api.services(days(89));
+    for (let round = 1; round < 10; round++) await keeper.round();
+    const kept = await rowsOf<{ age: number }>(
+      database,
+      'SELECT 1000 - log_index::int AS age FROM cluster_event ORDER BY time',
+    );
+    expect(kept.map(({ age }) => age)).toEqual([199, 130, 20, 18]);
+    expect(await api.services(days(89))).toEqual(before);
+    expect(await conditionsAt(89)).toEqual(['billing-2 up', 'shop-1 up']);
+    expect(await api.at({ time: ago(91) })).toMatchObject({ isKnown: false });
+  });
+
+  test('an existing database gets its history, and keeps it until a retention is set', async () => {
+    await migrateAgain();
+    expect(await expireHistory(database, null)).toBe(0);
+    expect(await conditionsAt(145)).toEqual(['billing-1 up', 'shop-1 up']);
+    expect(await expireHistory(database, 30)).toBeGreaterThan(0);
+  });
+
+  test('a restore brings back confirmations, snapshots and the unlimited retention', async () => {
+    await migrateAgain();
+    await keeperOf(statusOf(STEADY, BACK, event(300, 'mail-1', null, 'HEALTHY'))).round();
+    const before = await api.services(days(365));
+    const saved = await saveHistory(database);
+    await install();
+    await restoreHistory(database, saved);
+    expect(await expireHistory(database, null)).toBe(0);
+    expect(await api.services(days(365))).toEqual(before);
+  });
+
+  test('an unknown name and a period with too many changes are refused with the cause', async () => {
+    await expect(api.service('biling', {})).rejects.toThrow("a service named 'biling'");
+    await expect(api.member('a\0', {})).rejects.toMatchObject({ code: 'QUERY_INVALID' });
+    await expect(new HistoryController(new HistoryReader(database, 3)).services(days(365))).rejects.toThrow(
+      'more than 3 changes',
+    );
+  });
+});
+
+test('the status comes from a coordinator with a quorum, and a refusal names the missing role', async () => {
+  const token = 't'.repeat(40);
+  const server = createServer(({ url = '', headers }, response) => {
+    response.statusCode = headers.authorization === `Bearer ${token}` ? 200 : 401;
+    response.end(JSON.stringify({ ...statusOf(STEADY), hasQuorum: url.startsWith('/second/') }));
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const read = (env: object) =>
+    coordinatorStatus(
+      loadConfig(consumerSchema, { env: { MUSTER_CLUSTER_COORDINATORS: `${url}/first,${url}/second`, ...env } }),
+    )();
+  try {
+    expect(await read({ MUSTER_TOKEN: token })).toMatchObject({ hasQuorum: true });
+    await expect(read({})).rejects.toThrow('needs the role viewer');
+  } finally {
+    server.close();
+  }
+});
