@@ -206,7 +206,7 @@ const raft = z.strictObject({
     .default(7081)
     .meta({ doc: 'Port for the other coordinators; 0 takes any free one.', range: '0 to 65535' }),
   heartbeatMs: z.int().min(10).max(5000).default(50).meta({
-    doc: 'Time between two heartbeats of the leader.',
+    doc: 'Time between two heartbeats of the leader. While nothing is being decided it is doubled, up to a fifth of `raft.electionTimeoutMs`.',
     unit: 'ms',
     range: '10 to 5000',
     raising: 'Less traffic; `raft.electionTimeoutMs` has to rise as well.',

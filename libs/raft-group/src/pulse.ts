@@ -50,7 +50,7 @@ export interface LoopCounts {
   snapshotsReceived: number;
 }
 
-/** Posted every `PULSE_MS` and on each change of role. Times are those of `Timers.nowMs`. */
+/** Posted about every `PULSE_MS` and on each change of role. Times are those of `Timers.nowMs`. */
 export interface Pulse extends Role {
   readonly atMs: number;
   readonly commitIndex: number;

@@ -28,7 +28,23 @@ export function tickLeader(state: State): void {
     if (!hasQuorum(state.log.config, isHeard)) return becomeFollower(state, state.term, null);
     for (const progress of state.peers.values()) progress.isActive = false;
   }
-  if (state.heartbeatElapsed >= state.settings.heartbeatTicks) broadcastHeartbeat(state);
+  if (state.heartbeatElapsed >= heartbeatTicks(state)) broadcastHeartbeat(state);
+}
+
+/** Ticks until the first one that can have an effect, unless other input comes first. At least 1. */
+export function ticksUntilDue(state: State): number {
+  if (state.role !== 'leader')
+    return canCampaign(state) ? Math.max(1, state.electionTimeout - state.electionElapsed) : Infinity;
+  if (state.transferTo !== null) return 1;
+  const untilQuorumCheck = state.settings.electionTicks - state.electionElapsed;
+  return Math.max(1, Math.min(untilQuorumCheck, heartbeatTicks(state) - state.heartbeatElapsed));
+}
+
+/** Heartbeats also repeat what was lost, so they slow down only while nothing is outstanding. */
+function heartbeatTicks({ settings, log, peers, pendingReads, transferTo }: State): number {
+  if (pendingReads.length > 0 || transferTo !== null) return settings.heartbeatTicks;
+  for (const { match } of peers.values()) if (match < log.lastIndex) return settings.heartbeatTicks;
+  return settings.idleHeartbeatTicks;
 }
 
 export function campaign(state: State, kind: Campaign): void {

@@ -7,6 +7,11 @@ export interface RaftOptions {
   readonly electionTicks: number;
   /** Ticks between two heartbeats of a leader. Count, >= 1. */
   readonly heartbeatTicks: number;
+  /**
+   * Ticks between two heartbeats while every member has the whole log. Default: twice `heartbeatTicks`, as far as five
+   * heartbeats still fit into `electionTicks`. Followers keep their timeout, so a lost leader is replaced no later.
+   */
+  readonly idleHeartbeatTicks?: number;
   /** Returns a number in [0, 1). The core's only source of randomness. */
   readonly random: () => number;
   /** Maximum bytes of entries in one append. Default 256 KiB. */
@@ -42,6 +47,7 @@ export function settingsOf(options: RaftOptions): Settings {
     );
   }
   return {
+    idleHeartbeatTicks: Math.min(2 * heartbeatTicks, Math.floor(electionTicks / 5)),
     appendBytesMax: 256 * 1024,
     inFlightMax: 256,
     inFlightBytesMax: 4 * 1024 * 1024,

@@ -15,6 +15,7 @@ import {
   onVoteReply,
   tickElection,
   tickLeader,
+  ticksUntilDue,
 } from './election.js';
 import { invariant } from './invariant.js';
 import type { Message } from './message.js';
@@ -101,6 +102,11 @@ export class Raft {
     this.state.ticks += 1;
     if (this.state.role === 'leader') tickLeader(this.state);
     else tickElection(this.state);
+  }
+
+  /** The driver may sleep for so many ticks, if it makes up for those that have passed before any other input. */
+  get ticksUntilDue(): number {
+    return ticksUntilDue(this.state);
   }
 
   /** Handles a message. One that is misaddressed or has an older term changes no state. */

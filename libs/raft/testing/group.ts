@@ -61,7 +61,14 @@ export class Group {
   start(id: PeerId): void {
     const { hard, snapshot, entries } = this.store(id);
     const raft = new Raft(
-      { id, electionTicks: 10, heartbeatTicks: 1, random: this.random, ...this.options.settings },
+      {
+        id,
+        electionTicks: 10,
+        heartbeatTicks: 1,
+        idleHeartbeatTicks: this.options.settings?.heartbeatTicks ?? 1,
+        random: this.random,
+        ...this.options.settings,
+      },
       { hard, snapshot, entries: [...entries] },
     );
     this.running.set(id, raft);

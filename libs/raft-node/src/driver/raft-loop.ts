@@ -30,6 +30,8 @@ import { TickClock } from './tick-clock.js';
 
 const PROPOSAL_BYTES_MAX = 1024 * 1024;
 const DISK_LOOK_MS = 1000;
+/** Longest time without a turn, and so without a pulse. */
+const SLEEP_MS_MAX = 250;
 
 type Proposal = Extract<ToLoop, { readonly kind: 'propose' }>;
 
@@ -49,7 +51,8 @@ export class RaftLoop {
   private isDue = false;
   private isEnded = false;
   private ticking: NodeJS.Timeout | undefined;
-  private lookingAtDisk: NodeJS.Timeout | undefined;
+  private wakeAtMs: number | null = null;
+  private lookedAtDiskMs = -Infinity;
   private lastRole: Role | null = null;
   private lastLeaderId: PeerId | null = null;
   private electionTerm = 0;
@@ -113,6 +116,7 @@ export class RaftLoop {
         return this.due();
       case 'change':
       case 'transfer':
+        this.tick();
         this.order(message);
         return this.due();
       case 'status':
@@ -137,9 +141,6 @@ export class RaftLoop {
   private async begin(): Promise<void> {
     this.address = await this.transport.listen();
     this.transport.setPeers(addressesOf(this.peers));
-    this.ticking = setInterval(() => this.tick(), this.setup.tickMs);
-    this.lookingAtDisk = setInterval(() => this.lookAtDisk(), DISK_LOOK_MS);
-    this.lookAtDisk();
     this.tell({
       kind: 'started',
       address: this.address,
@@ -165,6 +166,7 @@ export class RaftLoop {
         this.due();
       },
       onGone: (peer) => {
+        this.tick();
         this.raft.peerGone(peer);
         this.due();
       },
@@ -184,22 +186,46 @@ export class RaftLoop {
     });
   }
 
+  /** Gives the core the ticks that have passed. Must precede other input, which may restart its timeouts. */
   private tick(): void {
-    if (systemTimers.nowMs() - this.pulsedAtMs >= PULSE_MS) this.pulse();
     const { ticks, isStalled } = this.clock.due(performance.now());
     if (isStalled) this.counts.stalls += 1;
     for (let ticked = 0; ticked < ticks; ticked++) this.raft.tick();
-    if (ticks > 0) this.due();
+  }
+
+  /**
+   * Sleeps until the core is due, not from tick to tick: wake-ups are most of what an idle member costs. A stall during
+   * a sleep goes unnoticed, so one sleep never takes more than half of an election timeout.
+   */
+  private sleep(): void {
+    const { electionTicks, tickMs } = this.setup;
+    const ticksMax = Math.ceil(Math.min(electionTicks / 2, SLEEP_MS_MAX / tickMs));
+    const wakeAtMs = this.clock.sleep(Math.min(this.raft.ticksUntilDue, ticksMax));
+    if (wakeAtMs === this.wakeAtMs) return;
+    this.wakeAtMs = wakeAtMs;
+    clearTimeout(this.ticking);
+    const wake = (): void => {
+      this.wakeAtMs = null;
+      this.due();
+    };
+    // Timers count whole milliseconds, and can be one early.
+    this.ticking = setTimeout(wake, Math.max(0, Math.ceil(wakeAtMs - performance.now())) + 1);
   }
 
   private turn(): void {
     this.isDue = false;
+    this.tick();
     for (const message of this.inbox.splice(0)) this.step(message);
     for (const id of this.reads.splice(0)) this.raft.requestRead(id);
     this.proposeAll();
     for (let ready = this.raft.ready(); ready !== null; ready = this.raft.ready()) this.perform(ready);
     this.handOverIfDiskIsBad();
     this.tellRole();
+    const nowMs = systemTimers.nowMs();
+    // The slack keeps a pulse from waiting for the next heartbeat when this one came a little early.
+    if (nowMs - this.pulsedAtMs >= 0.8 * PULSE_MS) this.pulse();
+    if (nowMs - this.lookedAtDiskMs >= DISK_LOOK_MS) this.lookAtDisk(nowMs);
+    this.sleep();
   }
 
   private step(message: Message): void {
@@ -263,7 +289,8 @@ export class RaftLoop {
     this.disk.wrote(tookMs, startedMs + tookMs);
   }
 
-  private lookAtDisk(): void {
+  private lookAtDisk(nowMs: number): void {
+    this.lookedAtDiskMs = nowMs;
     statfs(dirname(this.setup.storePath), (error, found) => {
       this.disk.freeBytes = error === null ? found.bavail * found.bsize : null;
       this.due();
@@ -276,7 +303,7 @@ export class RaftLoop {
     const nowMs = performance.now();
     const problem = this.disk.problem(nowMs);
     if (problem === null) return;
-    const successor = successorOf(this.raft.status(), 2 * this.setup.heartbeatTicks);
+    const successor = successorOf(this.raft.status(), 3 * this.setup.heartbeatTicks);
     if (successor === null || this.raft.transferLeadership(successor).kind !== 'transferring') return;
     this.disk.told(nowMs);
     this.counts.diskHandovers += 1;
@@ -410,8 +437,7 @@ export class RaftLoop {
   private end(): void {
     if (this.isEnded) return;
     this.isEnded = true;
-    clearInterval(this.ticking);
-    clearInterval(this.lookingAtDisk);
+    clearTimeout(this.ticking);
     this.transport.stop();
     this.store.close();
   }

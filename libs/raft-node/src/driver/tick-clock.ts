@@ -11,6 +11,8 @@ export interface Due {
 
 export class TickClock {
   private lastMs: number;
+  /** Ticks that the driver means to sleep through: they are no stall. */
+  private skipped = 0;
 
   constructor(
     private readonly tickMs: number,
@@ -20,11 +22,17 @@ export class TickClock {
     this.lastMs = nowMs;
   }
 
+  /** Announces a sleep of `ticks` ticks, and returns the time at which it ends. */
+  sleep(ticks: number): number {
+    this.skipped = ticks - 1;
+    return this.lastMs + ticks * this.tickMs;
+  }
+
   due(nowMs: number): Due {
     const ticks = Math.floor((nowMs - this.lastMs) / this.tickMs);
-    if (ticks > this.ticksMax) {
+    if (ticks > this.skipped + this.ticksMax) {
       this.lastMs = nowMs;
-      return { ticks: this.ticksMax, isStalled: true };
+      return { ticks: Math.max(this.skipped + 1, this.ticksMax), isStalled: true };
     }
     this.lastMs += ticks * this.tickMs;
     return { ticks, isStalled: false };
