@@ -31,6 +31,9 @@ const coordinator = z.strictObject({
     range: '1 to 100000',
     raising: 'More memory and open files.',
   }),
+  beatFormat: z.enum(['json', 'compact']).default('json').meta({
+    doc: 'Format in which agents are asked to send heartbeats over the bus; both are always read. `compact` saves bytes and CPU time, but other readers of the topic must understand it. It applies once all coordinators have it, and after an upgrade only once `muster raft upgrade` has run.',
+  }),
   stateBytesMax: z
     .int()
     .min(1024 * 1024)

@@ -20,6 +20,7 @@ import type { Registry } from 'prom-client';
 import { BeatIntake } from './beats/beat-intake.js';
 import { BeatRelay } from './beats/beat-relay.js';
 import { Canary } from './beats/canary.js';
+import { askForCompactBeats } from './beats/compact-beats.js';
 import { HeartbeatPartitions } from './beats/heartbeat-partitions.js';
 import { ownBeats } from './beats/own-beats.js';
 import { Vouched } from './beats/vouched.js';
@@ -33,6 +34,7 @@ import { GroupWatch, readersOf } from './consumer-groups/group-watch.js';
 import { Detection, type DetectionOptions } from './detection/detection.js';
 import type { GroupCredentials } from './connections/group-credentials.js';
 import { groupOptions } from './connections/group-options.js';
+import { laneLimit } from './connections/lane-limit.js';
 import { passOn } from './connections/leader-client.js';
 import { Orders } from './http/orders.js';
 import { Streams } from './http/streams.js';
@@ -170,7 +172,7 @@ export class Coordinator {
     this.relay = relayOf(parts, group);
     this.lanes = new Lanes({
       coordinatorId: nodeId,
-      lanesMax: config.coordinator.lanesMax,
+      ...laneLimit(config.coordinator.lanesMax, logger),
       whyNot: (authorization, nodeIds) => parts.access.whyBody('agent', authorization, nodeIds),
       beat: (beat, authorization) => this.intake.fromLane(beat, authorization),
       knownIncarnation: (id) => this.detection.incarnation(id),
@@ -212,6 +214,7 @@ export class Coordinator {
     cluster.onRaise(lead);
     lead();
     this.detection.start();
+    if (this.parts.config.coordinator.beatFormat === 'compact') askForCompactBeats(cluster, this.lanes);
     this.lanes.open();
     this.publisher.start();
     await this.agent.start();

@@ -282,7 +282,7 @@ export class Agent {
   private async sendByBus(beat: Beat): Promise<string | null> {
     if (this.bus === null) return 'there is no bus';
     try {
-      await this.bus.sendBeat(beat);
+      await this.bus.sendBeat(beat, this.shared.get('compactBeats') === 1);
       this.metrics.sentByBus();
       return null;
     } catch (error) {

@@ -1,6 +1,6 @@
 /** The lane through the message bus: one record per beat, keyed by node, under a time limit. */
 import { withinMsOrThrow } from '@muster/base';
-import { type Beat, encodeBeat, HEARTBEATS_TOPIC, type MessageBus } from '@muster/contracts';
+import { type Beat, encodeBeat, encodeCompactBeat, HEARTBEATS_TOPIC, type MessageBus } from '@muster/contracts';
 
 /** With this many publishes in flight, the bus counts as stuck. */
 const UNDERWAY_MAX = 3;
@@ -15,17 +15,17 @@ export class BusLane {
   ) {}
 
   /** Resolves when the bus has the beat; rejects when it does not take it in time. */
-  async sendBeat(beat: Beat): Promise<void> {
+  async sendBeat(beat: Beat, isCompact = false): Promise<void> {
     if (this.underway >= UNDERWAY_MAX) throw new Error(`${this.underway} beats wait for the bus already`);
     const late = (): Error => new Error(`the bus took longer than ${this.timeLimitMs} ms`);
-    await withinMsOrThrow(this.publish(beat), this.timeLimitMs, late);
+    await withinMsOrThrow(this.publish(beat, isCompact ? encodeCompactBeat : encodeBeat), this.timeLimitMs, late);
   }
 
   /** Frees its in-flight slot on any failure, including an encoding error. */
-  private async publish(beat: Beat): Promise<void> {
+  private async publish(beat: Beat, encode: typeof encodeBeat): Promise<void> {
     this.underway += 1;
     try {
-      await this.bus.publish(HEARTBEATS_TOPIC.name, [{ key: beat.nodeId, value: encodeBeat(beat) }]);
+      await this.bus.publish(HEARTBEATS_TOPIC.name, [{ key: beat.nodeId, value: encode(beat) }]);
     } finally {
       this.underway -= 1;
     }

@@ -59,6 +59,13 @@ export function readBeat(json: unknown): Beat | null {
   };
 }
 
+/** Whether the numbers that change from beat to beat are within the limits of the schema. */
+export function hasValidReadings({ seq, sentMonoMs, sentUnixMs, mainLagMs, vitals }: Beat): boolean {
+  const { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate } = vitals;
+  if (!isCount(seq, 1) || !isAmount(sentMonoMs) || !isCount(sentUnixMs, 0) || !isAmount(mainLagMs)) return false;
+  return isRatio(cpuProcess) && isRatio(cpuHost) && isRatio(memory) && isAmount(eventLoopDelayMs) && isRatio(errorRate);
+}
+
 function readVitals(json: unknown): Vitals | null {
   if (!isFields(json)) return null;
   const { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate } = json;

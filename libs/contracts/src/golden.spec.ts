@@ -15,6 +15,7 @@ import {
   sampleReportingBeat,
 } from '../testing/samples.js';
 import {
+  BeatDecoder,
   type Decoded,
   decodeBeat,
   decodeClusterEvent,
@@ -22,6 +23,7 @@ import {
   decodeMember,
   encodeBeat,
   encodeClusterEvent,
+  encodeCompactBeat,
   encodeLog,
   encodeMember,
 } from './index.js';
@@ -40,6 +42,12 @@ const cases: Case[] = [
     bytes: encodeBeat(sampleReportingBeat),
     sample: sampleReportingBeat,
     decode: decodeBeat,
+  },
+  {
+    file: 'compact-beat.v1.bin',
+    bytes: encodeCompactBeat(sampleReportingBeat),
+    sample: sampleReportingBeat,
+    decode: (bytes) => new BeatDecoder().decode(bytes),
   },
   { file: 'member.v1.json', bytes: encodeMember(sampleMember), sample: sampleMember, decode: decodeMember },
   {
@@ -63,6 +71,6 @@ describe.each(cases)('$file', ({ file, bytes, sample, decode }) => {
   const golden = readFileSync(path);
 
   test('encoding gives these bytes, to the last one', () =>
-    expect(Buffer.from(bytes).toString('utf8')).toBe(golden.toString('utf8')));
+    expect(Buffer.from(bytes).toString('latin1')).toBe(golden.toString('latin1')));
   test('these bytes decode to the value', () => expect(decode(golden)).toEqual({ kind: 'ok', value: sample }));
 });

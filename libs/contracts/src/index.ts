@@ -78,6 +78,7 @@ export {
   type Vitals,
   vitalsSchema,
 } from './beat.js';
+export { BeatDecoder, encodeCompactBeat } from './compact-beat.js';
 export { isPlainUrl, readBeat } from './beat-reader.js';
 export {
   decodeMember,

@@ -4,6 +4,7 @@
  * in itself: the process at the other end may be gone.
  */
 import { z } from 'zod';
+import { readBeat } from './beat-reader.js';
 import { beatSchema } from './beat.js';
 import { beatResultSchema } from './coordinator-api.js';
 import { type Decoded, decodeJson, type Format } from './decoded.js';
@@ -56,6 +57,8 @@ export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
     coordinatorId: nodeIdSchema,
     knownIncarnation: incarnationSchema.nullable(),
     isGone: z.boolean().optional(),
+    /** Every coordinator of the group reads compact beats from the bus, and this one asks for them. */
+    wantsCompactBeats: z.boolean().optional(),
   }),
   z.object({ v, kind: z.literal('heard'), seq: z.int().min(1), result: beatResultSchema }),
   /** Asks the agent to probe a member; answered by `probed` with the same id. */
@@ -80,10 +83,18 @@ export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
 ]);
 export type CoordinatorMessage = z.infer<typeof coordinatorMessageSchema>;
 
+/** Nearly all messages of agents are beats, which have a fast path. */
+function readBeatMessage(json: unknown): AgentMessage | null {
+  const message = json as Readonly<Record<string, unknown>> | null | undefined;
+  const beat = message?.v === 1 && message.kind === 'beat' ? readBeat(message.beat) : null;
+  return beat === null ? null : { v: 1, kind: 'beat', beat };
+}
+
 export const AGENT_MESSAGE_FORMAT: Format<AgentMessage> = {
   name: 'lane message of an agent',
   version: 1,
   schema: agentMessageSchema,
+  read: readBeatMessage,
   bytesMax: LANE_LINE_BYTES_MAX,
 };
 export const COORDINATOR_MESSAGE_FORMAT: Format<CoordinatorMessage> = {

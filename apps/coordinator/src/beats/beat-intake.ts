@@ -2,7 +2,7 @@
  * Decodes beats from any lane and passes the newest of each node to detection. Unlike stale beats, unreadable ones are
  * the sender's fault and are reported.
  */
-import { type Beat, type BeatResult, decodeBeat, decodeBeatJson, type Decoded } from '@muster/contracts';
+import { type Beat, BeatDecoder, type BeatResult, decodeBeatJson, type Decoded } from '@muster/contracts';
 import { type Lane, type NewestBeat, newestBeats } from '@muster/evidence';
 import type { Detection } from '../detection/detection.js';
 import type { CoordinatorMetrics } from '../metrics/metrics.js';
@@ -26,6 +26,8 @@ type Unreadable = Exclude<Decoded<unknown>, { kind: 'ok' }>;
 type Outcome = 'accepted' | 'stale' | 'full';
 
 export class BeatIntake {
+  private readonly decoder = new BeatDecoder();
+
   constructor(private readonly options: BeatIntakeOptions) {}
 
   /** Takes one batch from a bus partition. Returns the reason for each unreadable value, by position. */
@@ -34,7 +36,7 @@ export class BeatIntake {
     const beats: Beat[] = [];
     values.forEach((value, position) => {
       const decoded: Decoded<Beat> =
-        value === null ? { kind: 'malformed', reason: 'beat: the record has no value' } : decodeBeat(value);
+        value === null ? { kind: 'malformed', reason: 'beat: the record has no value' } : this.decoder.decode(value);
       if (decoded.kind === 'ok') {
         beats.push(decoded.value);
       } else {
@@ -74,7 +76,7 @@ export class BeatIntake {
 
   /** Takes this coordinator's own beat directly, without the bus. */
   fromSelf(bytes: Uint8Array): void {
-    const decoded = decodeBeat(bytes);
+    const decoded = this.decoder.decode(bytes);
     if (decoded.kind === 'ok') this.options.detection.heard([{ beat: decoded.value, count: 1 }], 'local', null);
   }
 

@@ -16,6 +16,8 @@ const SLOTS = [
   'lanesOpen',
   /** Direct lanes that should be open. */
   'lanesWanted',
+  /** 1 while the coordinators ask for compact beats on the bus. */
+  'compactBeats',
   'laneOpens',
   'sentDirect',
   'failedDirect',

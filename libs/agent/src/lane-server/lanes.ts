@@ -61,6 +61,7 @@ export class Lanes implements LaneListener {
   /** Identified lanes by node id and incarnation: the newest of each process. */
   private readonly byNode = new Map<string, Map<number, Lane>>();
   private state: LaneRoom['state'] = 'starting';
+  private wantsCompactBeats = false;
 
   private readonly cutLog: CutLog;
 
@@ -128,6 +129,13 @@ export class Lanes implements LaneListener {
           index: change.member.index,
         });
     }
+  }
+
+  /** Asks all agents, those that connect later too, for compact beats on the bus. */
+  askForCompactBeats(): void {
+    if (this.wantsCompactBeats) return;
+    this.wantsCompactBeats = true;
+    for (const lane of this.connected) if (lane.identity !== null) this.welcome(lane, lane.identity.nodeId);
   }
 
   /** Call after tokens changed. Closes the lanes whose token is no longer valid; their agents may reconnect. */
@@ -203,7 +211,14 @@ export class Lanes implements LaneListener {
     const { coordinatorId, isGone } = this.options;
     const knownIncarnation = this.options.knownIncarnation(nodeId);
     const wasLeft = knownIncarnation !== null && isGone(nodeId, knownIncarnation);
-    this.say(lane, { v: 1, kind: 'welcome', coordinatorId, knownIncarnation, ...(wasLeft ? { isGone: true } : {}) });
+    this.say(lane, {
+      v: 1,
+      kind: 'welcome',
+      coordinatorId,
+      knownIncarnation,
+      ...(wasLeft ? { isGone: true } : {}),
+      ...(this.wantsCompactBeats ? { wantsCompactBeats: true } : {}),
+    });
   }
 
   private leave(lane: Lane, isNews: boolean): void {

@@ -42,6 +42,8 @@ export class DirectLane {
   coordinatorId: string | null = null;
   /** At least one connection attempt has succeeded or failed. */
   hasTried = false;
+  /** As the latest welcome said. */
+  wantsCompactBeats = false;
   private readonly backOff = new LaneBackOff();
   private connection: LaneConnection | null = null;
   /** Null while it is not open. */
@@ -158,6 +160,7 @@ export class DirectLane {
 
   private welcomed(welcome: Welcome): void {
     const isAgain = this.isOpen;
+    this.wantsCompactBeats = welcome.wantsCompactBeats === true;
     if (!isAgain) {
       this.openedMs = monoMs();
       this.heardMs = this.openedMs;

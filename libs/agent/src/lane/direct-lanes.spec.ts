@@ -289,3 +289,21 @@ test('lanes without coordinators are lanes that are not there', () => {
   lanes.look(monoMs(), 0);
   expect([lanes.isOpen, lanes.fault, shared.get('missed')]).toEqual([false, 'no coordinator is known', 0]);
 });
+
+test('beats are compact only while every coordinator that is reached asks for that', async () => {
+  const [one, other] = (await coordinators(null, null)) as Pair;
+  const { shared, known, isOpenTo } = lanesTo(urlsOf([one, other]));
+  const ask = async (fake: FakeCoordinator): Promise<void> => {
+    const { coordinatorId } = fake;
+    fake.say({ v: 1, kind: 'welcome', coordinatorId, knownIncarnation: 1, wantsCompactBeats: true });
+    await until('the welcome is read', () => known.get(coordinatorId) === 1);
+  };
+  await isOpenTo(2);
+  await ask(one);
+  expect(shared.get('compactBeats')).toBe(0);
+  await ask(other);
+  expect(shared.get('compactBeats')).toBe(1);
+  await Promise.all([one.close(), other.close()]);
+  await isOpenTo(0);
+  expect(shared.get('compactBeats')).toBe(0);
+});

@@ -147,6 +147,7 @@ export class DirectLanes implements LaneListener {
 
   welcomed(lane: DirectLane, { knownIncarnation, isGone = false }: Welcome, isAgain: boolean): void {
     if (!isAgain) this.opened(lane);
+    this.tellCounts();
     if (lane.coordinatorId !== null && !lane.isAtRest)
       this.options.onKnown(knownIncarnation, lane.coordinatorId, isGone);
     this.options.onTried();
@@ -200,7 +201,6 @@ export class DirectLanes implements LaneListener {
     for (const other of this.openLanes)
       if (other !== lane && other.coordinatorId === lane.coordinatorId)
         other.rest(`${lane.coordinatorId} is reached under another address`);
-    this.tellCounts();
   }
 
   /** Reopens the lanes that were suspended as duplicates of this one. */
@@ -250,7 +250,10 @@ export class DirectLanes implements LaneListener {
   }
 
   private tellCounts(): void {
-    this.options.shared.set('lanesOpen', this.openLanes.length);
+    const open = this.openLanes;
+    // Without a lane it is unknown who reads the bus, and every release reads JSON.
+    this.options.shared.set('compactBeats', open.length > 0 && open.every((lane) => lane.wantsCompactBeats) ? 1 : 0);
+    this.options.shared.set('lanesOpen', open.length);
     this.options.shared.set('lanesWanted', [...this.lanes.values()].filter(({ isAtRest }) => !isAtRest).length);
   }
 

@@ -34,10 +34,17 @@ export function readProbeAnswer(line: string): ProbeAnswer | null {
     : null;
 }
 
-function welcome({ coordinatorId, knownIncarnation, isGone }: Fields): CoordinatorMessage | null {
+function welcome({ coordinatorId, knownIncarnation, isGone, wantsCompactBeats }: Fields): CoordinatorMessage | null {
   if (!isNodeId(coordinatorId) || !isKnown(knownIncarnation)) return null;
-  if (isGone === undefined) return { v: 1, kind: 'welcome', coordinatorId, knownIncarnation };
-  return typeof isGone === 'boolean' ? { v: 1, kind: 'welcome', coordinatorId, knownIncarnation, isGone } : null;
+  if (!isFlag(isGone) || !isFlag(wantsCompactBeats)) return null;
+  return {
+    v: 1,
+    kind: 'welcome',
+    coordinatorId,
+    knownIncarnation,
+    ...(isGone === undefined ? {} : { isGone }),
+    ...(wantsCompactBeats === undefined ? {} : { wantsCompactBeats }),
+  };
 }
 
 function heard({ seq, result }: Fields): CoordinatorMessage | null {
@@ -88,6 +95,7 @@ function fieldsOf(line: string): Fields | null {
 
 const asFields = (value: unknown): Fields | null =>
   typeof value === 'object' && value !== null ? (value as Fields) : null;
+const isFlag = (value: unknown): value is boolean | undefined => value === undefined || typeof value === 'boolean';
 const isNodeId = (value: unknown): value is string => typeof value === 'string' && NODE_ID.test(value);
 const isCount = (value: unknown, least: number): value is number =>
   Number.isSafeInteger(value) && (value as number) >= least;

@@ -1,0 +1,54 @@
+import fc from 'fast-check';
+import { anyBeat, sampleBeat, sampleReportingBeat } from '../testing/samples.js';
+import { BeatDecoder, beatSchema, decodeBeat, encodeBeat, encodeCompactBeat } from './index.js';
+
+const sample = encodeCompactBeat(sampleBeat);
+const described = (text: string): Uint8Array => Buffer.concat([sample.subarray(0, 74), Buffer.from(text)]);
+
+function acquainted(): BeatDecoder {
+  const decoder = new BeatDecoder();
+  decoder.decode(sample);
+  return decoder;
+}
+
+test.each([undefined, 300])('both forms give the same beat, whatever came before (memory: %s)', (lengthMax) => {
+  const decoder = new BeatDecoder(lengthMax);
+  fc.assert(
+    fc.property(anyBeat, anyBeat, (first, other) => {
+      const { seq, sentMonoMs, sentUnixMs, mainLagMs } = other;
+      const vitals = { ...other.vitals, checks: first.vitals.checks };
+      const next = { ...first, seq, sentMonoMs, sentUnixMs, mainLagMs, vitals };
+      for (const beat of [first, next, { ...other, nodeId: first.nodeId }, sampleReportingBeat, sampleBeat]) {
+        const expected = JSON.stringify(decodeBeat(encodeBeat(beat)));
+        expect(JSON.stringify(decoder.decode(encodeCompactBeat(beat)))).toBe(expected);
+        expect(JSON.stringify(decoder.decode(encodeBeat(beat)))).toBe(expected);
+      }
+    }),
+  );
+});
+
+test('every number of a known member is checked like that of a stranger', () => {
+  for (let at = 2; at < 74; at += 8)
+    for (const value of [-1, 0, 0.5, 2, 2 ** 53, Infinity, NaN]) {
+      const bytes = Buffer.from(sample);
+      bytes.writeDoubleLE(value, at);
+      expect(acquainted().decode(bytes)).toEqual(new BeatDecoder().decode(bytes));
+    }
+});
+
+test('a cut record is refused, and a damaged one never gives an invalid beat', () => {
+  for (let at = 0; at < sample.length; at++) {
+    expect(acquainted().decode(sample.subarray(0, at)).kind).toBe('malformed');
+    const decoded = acquainted().decode(sample.with(at, sample[at]! ^ 0x41));
+    expect(decoded.kind !== 'ok' || beatSchema.safeParse(decoded.value).success).toBe(true);
+  }
+});
+
+test.each([
+  ['unknown-version', 'upgrade the reader first', sample.with(1, 2)],
+  ['malformed', 'not a JSON array', described('{}')],
+  ['malformed', 'incarnation', described('["a"]')],
+  ['too-large', 'at most 131072', described(' '.repeat(131_072))],
+])('a refusal names its cause: %s, %s', (kind, reason, bytes) => {
+  expect(acquainted().decode(bytes)).toMatchObject({ kind, reason: expect.stringContaining(reason) });
+});

@@ -1,0 +1,130 @@
+/**
+ * The compact form of a beat on the bus. It separates the numbers that change with every beat from the description of
+ * the member, which rarely changes, so that a reader parses and checks each description only once.
+ *
+ *   byte 0      0xFF, which no UTF-8 text contains
+ *   byte 1      version of the form: 1
+ *   bytes 2-73  nine little-endian doubles: seq, sentMonoMs, sentUnixMs, mainLagMs, cpuProcess, cpuHost, memory,
+ *               eventLoopDelayMs, errorRate
+ *   the rest    a JSON array in UTF-8: nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl,
+ *               probeUrl, checks and, if present, unreached
+ *
+ * Every beat is complete: a reader may begin anywhere in the topic.
+ */
+import { hasValidReadings, readBeat } from './beat-reader.js';
+import { type Beat, BEAT_FORMAT, beatSchema, decodeBeat, decodeBeatJson } from './beat.js';
+import type { Decoded } from './decoded.js';
+
+const MARK = 0xff;
+const VERSION = 1;
+const NUMBERS_AT = 2;
+const DESCRIPTION_AT = NUMBERS_AT + 9 * 8;
+/** Characters of all remembered descriptions; enough for 100,000 typical members. */
+const REMEMBERED_LENGTH_MAX = 32 * 1024 * 1024;
+
+const utf8 = new TextDecoder('utf-8', { fatal: true });
+const encoder = new TextEncoder();
+
+/** Throws for an invalid beat. */
+export function encodeCompactBeat(given: Beat): Uint8Array {
+  const beat = readBeat(given) ?? beatSchema.parse(given);
+  const { nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl, probeUrl, unreached } = beat;
+  const { seq, sentMonoMs, sentUnixMs, mainLagMs } = beat;
+  const { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate, checks } = beat.vitals;
+  const fields = [nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl, probeUrl, checks];
+  const numbers = [seq, sentMonoMs, sentUnixMs, mainLagMs, cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate];
+  const description = encoder.encode(JSON.stringify(unreached === undefined ? fields : [...fields, unreached]));
+  const bytes = new Uint8Array(DESCRIPTION_AT + description.length);
+  const view = new DataView(bytes.buffer);
+  bytes.set([MARK, VERSION]);
+  numbers.forEach((value, at) => view.setFloat64(NUMBERS_AT + 8 * at, value, true));
+  bytes.set(description, DESCRIPTION_AT);
+  return bytes;
+}
+
+/** Reads beats in both forms. Compact beats of one member share their tags, resources and checks: do not change them. */
+export class BeatDecoder {
+  /** The latest description of each node, with the checked beat that brought it. */
+  private readonly known = new Map<string, { readonly description: string; readonly beat: Beat }>();
+  private knownLength = 0;
+
+  constructor(private readonly rememberedLengthMax = REMEMBERED_LENGTH_MAX) {}
+
+  decode(bytes: Uint8Array): Decoded<Beat> {
+    if (bytes[0] !== MARK || bytes.length <= DESCRIPTION_AT || bytes.length > BEAT_FORMAT.bytesMax)
+      return decodeBeat(bytes);
+    const version = bytes[1];
+    if (version !== VERSION) {
+      const reason = `compact beat has version ${version}, this build reads version ${VERSION}: upgrade the reader first`;
+      return { kind: 'unknown-version', version, reason };
+    }
+    try {
+      return this.read(bytes);
+    } catch (error) {
+      return { kind: 'malformed', reason: `compact beat: ${error instanceof Error ? error.message : String(error)}` };
+    }
+  }
+
+  private read({ buffer, byteOffset, length }: Uint8Array): Decoded<Beat> {
+    const numbers = new DataView(buffer, byteOffset + NUMBERS_AT);
+    const description = utf8.decode(new Uint8Array(buffer, byteOffset + DESCRIPTION_AT, length - DESCRIPTION_AT));
+    // It begins with `["`, and a node id has no character that JSON escapes.
+    const known = this.known.get(description.slice(2, description.indexOf('"', 2)));
+    if (known?.description === description) {
+      const beat = withNumbers(known.beat, numbers);
+      if (hasValidReadings(beat)) return { kind: 'ok', value: beat };
+    }
+    const decoded = decodeBeatJson(withNumbers(parseDescription(description), numbers));
+    if (decoded.kind === 'ok') this.remember(description, decoded.value);
+    return decoded;
+  }
+
+  /** Starts afresh at the limit, which also drops the nodes that are gone. */
+  private remember(description: string, beat: Beat): void {
+    this.knownLength += description.length - (this.known.get(beat.nodeId)?.description.length ?? 0);
+    if (this.knownLength > this.rememberedLengthMax) {
+      this.known.clear();
+      this.knownLength = description.length;
+    }
+    this.known.set(beat.nodeId, { description, beat });
+  }
+}
+
+/** The result is unchecked, and lacks the numbers. */
+function parseDescription(description: string): Beat {
+  const fields: unknown = JSON.parse(description);
+  if (!Array.isArray(fields)) throw new Error('the description is not a JSON array');
+  const [nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl, probeUrl, checks, unreached] =
+    fields as unknown[];
+  const profile = { service, zone, tags, resources, httpUrl, probeUrl };
+  return { nodeId, incarnation, intervalMs, state, ...profile, vitals: { checks }, unreached } as Beat;
+}
+
+function withNumbers(described: Beat, numbers: DataView): Beat {
+  const beat: Beat = {
+    v: 1,
+    nodeId: described.nodeId,
+    incarnation: described.incarnation,
+    seq: numbers.getFloat64(0, true),
+    sentMonoMs: numbers.getFloat64(8, true),
+    sentUnixMs: numbers.getFloat64(16, true),
+    intervalMs: described.intervalMs,
+    state: described.state,
+    service: described.service,
+    zone: described.zone,
+    tags: described.tags,
+    resources: described.resources,
+    httpUrl: described.httpUrl,
+    probeUrl: described.probeUrl,
+    mainLagMs: numbers.getFloat64(24, true),
+    vitals: {
+      cpuProcess: numbers.getFloat64(32, true),
+      cpuHost: numbers.getFloat64(40, true),
+      memory: numbers.getFloat64(48, true),
+      eventLoopDelayMs: numbers.getFloat64(56, true),
+      errorRate: numbers.getFloat64(64, true),
+      checks: described.vitals.checks,
+    },
+  };
+  return described.unreached === undefined ? beat : { ...beat, unreached: described.unreached };
+}
