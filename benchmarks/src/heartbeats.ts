@@ -7,8 +7,9 @@
 import { randomUUID } from 'node:crypto';
 import {
   type Beat,
-  decodeBeat,
+  BeatDecoder,
   encodeBeat,
+  encodeCompactBeat,
   HEARTBEATS_TOPIC,
   type MessageBus,
   type RecordBatch,
@@ -21,9 +22,9 @@ import { changesOf, Membership, membershipRules, type SingleCommand } from '@mus
 import { createMessageBus } from '@muster/messaging';
 import { findServers } from '@muster/test-servers';
 import { machineConditions } from './conditions.js';
-import { memoryOf } from './processes.js';
 import { tell, tellProgress } from './progress.js';
-import type { BenchReport } from './report.js';
+import type { BenchReport, BenchResult } from './report.js';
+import { beatOf, nodeIdOf } from './sample-beat.js';
 
 /** Long, so that no member becomes late while the backlog is read partition by partition. */
 const INTERVAL_MS = 60_000;
@@ -33,44 +34,13 @@ const PUBLISH_RECORDS = 2000;
 /** Publications under way at once. Count. */
 const PUBLISH_UNDERWAY = 4;
 const READ_TIMEOUT_MS = 300_000;
+/** Records taken at once. A whole batch of a backlog holds several beats of a node, and only the newest would cost. */
+const SLICE_RECORDS = 500;
+const FORMATS = { JSON: encodeBeat, compact: encodeCompactBeat };
 
 export interface HeartbeatsOptions {
   readonly nodes: number;
   readonly beats: number;
-}
-
-const nodeIdOf = (position: number): string => `payments-worker-${position}`;
-const incarnation = 1_795_218_000_123_456;
-
-function beatOf(position: number, seq: number): Beat {
-  return {
-    v: 1,
-    nodeId: nodeIdOf(position),
-    incarnation,
-    seq,
-    sentMonoMs: seq * INTERVAL_MS + ((position * 7919) % 1000) / 16,
-    sentUnixMs: 1_795_218_000_000 + seq * INTERVAL_MS,
-    intervalMs: INTERVAL_MS,
-    state: 'running',
-    service: 'payments-worker',
-    zone: `zone-${position % 3}`,
-    tags: { version: '4.12.1', rack: `r${position % 40}` },
-    resources: { cores: 2, memoryBytes: 2_147_483_648 },
-    httpUrl: `http://10.0.${(position >> 8) & 255}.${position & 255}:8080`,
-    probeUrl: `tcp://10.0.${(position >> 8) & 255}.${position & 255}:40123`,
-    mainLagMs: 0,
-    vitals: {
-      cpuProcess: 0.0625 + (seq % 7) / 100,
-      cpuHost: 0.21 + (seq % 5) / 100,
-      memory: 0.4375,
-      eventLoopDelayMs: 11.2 + (seq % 3),
-      errorRate: 0,
-      checks: [
-        { name: 'database', ok: true },
-        { name: 'bus', ok: true },
-      ],
-    },
-  };
 }
 
 /** A coordinator's state with a minimal shell: proposals apply at once, and probes are inconclusive. */
@@ -196,8 +166,9 @@ function ownCpuMs(): number {
   return (user + system) / 1000;
 }
 
-/** Consumes the backlog. */
-async function read(bus: MessageBus, topic: TopicSpec, total: number, state: State): Promise<Read> {
+/** Consumes the backlog. With `isBare` the records are only counted, which shows the limit that the client sets. */
+async function read(bus: MessageBus, topic: TopicSpec, total: number, state: State, isBare: boolean): Promise<Read> {
+  const decoder = new BeatDecoder();
   const warmUp = Math.floor(total * WARM_UP_SHARE);
   let [read, unreadable, decodeMs, stateMs, startedMs] = [0, 0, 0, 0, 0];
   let cpu = process.cpuUsage();
@@ -206,11 +177,11 @@ async function read(bus: MessageBus, topic: TopicSpec, total: number, state: Sta
     () => reject(new Error(`only ${read} of ${total} beats were read within ${READ_TIMEOUT_MS / 1000} s`)),
     READ_TIMEOUT_MS,
   );
-  const take = (batch: RecordBatch): void => {
+  const take = (batch: Pick<RecordBatch, 'records' | 'partition'>): void => {
     const fromMs = ownCpuMs();
     const beats: Beat[] = [];
-    for (const { value } of batch.records) {
-      const decoded = value === null ? null : decodeBeat(value);
+    for (const { value } of isBare ? [] : batch.records) {
+      const decoded = value === null ? null : decoder.decode(value);
       if (decoded?.kind === 'ok') beats.push(decoded.value);
       else unreadable += 1;
     }
@@ -244,7 +215,10 @@ async function read(bus: MessageBus, topic: TopicSpec, total: number, state: Sta
     topics: [topic.name],
     group: `bench-${randomUUID()}`,
     from: 'earliest',
-    onBatch: (batch) => Promise.resolve(take(batch)),
+    onBatch: async ({ records, partition }) => {
+      for (let at = 0; at < records.length; at += SLICE_RECORDS)
+        take({ records: records.slice(at, at + SLICE_RECORDS), partition });
+    },
   });
   try {
     return await done;
@@ -254,17 +228,17 @@ async function read(bus: MessageBus, topic: TopicSpec, total: number, state: Sta
   }
 }
 
-async function publish(bus: MessageBus, topic: TopicSpec, { nodes, beats }: HeartbeatsOptions): Promise<number> {
-  // One is checked against the schema; the others differ from it in numbers only.
-  encodeBeat(beatOf(0, 1));
-  const encoder = new TextEncoder();
+async function publish(
+  bus: MessageBus,
+  topic: TopicSpec,
+  { nodes, beats }: HeartbeatsOptions,
+  encode: typeof encodeBeat,
+): Promise<number> {
   const underway = new Set<Promise<void>>();
   let bytes = 0;
   for (let from = 0; from < beats; from += PUBLISH_RECORDS) {
     const records = Array.from({ length: Math.min(PUBLISH_RECORDS, beats - from) }, (_, offset) => {
-      const value = encoder.encode(
-        JSON.stringify(beatOf((from + offset) % nodes, Math.floor((from + offset) / nodes) + 1)),
-      );
+      const value = encode(beatOf((from + offset) % nodes, Math.floor((from + offset) / nodes) + 1, INTERVAL_MS));
       bytes += value.byteLength;
       return { key: nodeIdOf((from + offset) % nodes), value };
     });
@@ -278,70 +252,57 @@ async function publish(bus: MessageBus, topic: TopicSpec, { nodes, beats }: Hear
 }
 
 export async function heartbeats(options: HeartbeatsOptions): Promise<BenchReport> {
-  const conditions = machineConditions();
+  const machine = machineConditions();
   tell('heartbeats: looking for Kafka');
   const servers = await findServers({ needed: ['kafka'] });
   const bus = createMessageBus(`kafka://${servers.kafka.url}`, { clientId: 'bench-heartbeats' });
-  const topic: TopicSpec = { ...HEARTBEATS_TOPIC, name: `bench.heartbeats.${randomUUID().slice(0, 8)}` };
+  const conditions = {
+    ...machine,
+    kafka: servers.kafka.foundBy,
+    nodes: options.nodes,
+    'interval of a node': `${INTERVAL_MS / 1000} s`,
+    beats: options.beats,
+    partitions: HEARTBEATS_TOPIC.partitionCount,
+  };
   try {
-    await bus.ensureTopics([topic]);
-    const bytesPerBeat = await publish(bus, topic, options);
-    const state = new State();
-    try {
-      const { beats, unreadable, elapsedMs, cpuMs, decodeMs, stateMs, aroundMs } = await read(
-        bus,
-        topic,
-        options.beats,
-        state,
-      );
-      const each = (ms: number): number => (ms * 1000) / beats;
-      return {
-        bench: 'heartbeats',
-        conditions: {
-          ...conditions,
-          kafka: servers.kafka.foundBy,
-          nodes: options.nodes,
-          'interval of a node': `${INTERVAL_MS / 1000} s`,
-          beats: options.beats,
-          'bytes of a beat': Math.round(bytesPerBeat),
-          partitions: topic.partitionCount,
-        },
-        results: [
-          { case: 'Kafka to state', metric: 'beats', unit: 'beats/s', n: beats, value: (beats * 1000) / elapsedMs },
-          {
-            case: 'Kafka to state',
-            metric: 'beats by CPU of the reader',
-            unit: 'beats/CPU s',
-            n: beats,
-            value: (beats * 1000) / cpuMs,
-          },
-          { case: 'one beat', metric: 'CPU, all threads', unit: 'us', n: beats, value: each(cpuMs) },
-          { case: 'one beat', metric: 'of that: decoding', unit: 'us', n: beats, value: each(decodeMs) },
-          { case: 'one beat', metric: 'of that: detector, score, rules', unit: 'us', n: beats, value: each(stateMs) },
-          { case: 'one beat', metric: 'of that: looking at late members', unit: 'us', n: beats, value: each(aroundMs) },
-          {
-            case: 'one beat',
-            metric: 'of that: Kafka client and the rest',
-            unit: 'us',
-            n: beats,
-            value: each(cpuMs - decodeMs - stateMs - aroundMs),
-          },
-          { case: 'result', metric: 'members HEALTHY', unit: 'members', n: 1, value: state.healthy() },
-          { case: 'result', metric: 'beats that could not be read', unit: 'beats', n: 1, value: unreadable },
-          {
-            case: 'reader',
-            metric: 'memory, resident',
-            unit: 'MiB',
-            n: 1,
-            value: memoryOf(process.pid).rssBytes / 2 ** 20,
-          },
-        ],
-      };
-    } finally {
-      state.close();
-    }
+    const results = [...(await measure(bus, 'compact', options)), ...(await measure(bus, 'JSON', options))];
+    return { bench: 'heartbeats', conditions, results };
   } finally {
     await bus.close();
     await servers.stop();
+  }
+}
+
+async function measure(
+  bus: MessageBus,
+  format: keyof typeof FORMATS,
+  options: HeartbeatsOptions,
+): Promise<BenchResult[]> {
+  const topic: TopicSpec = { ...HEARTBEATS_TOPIC, name: `bench.heartbeats.${randomUUID().slice(0, 8)}` };
+  await bus.ensureTopics([topic]);
+  const bytesPerBeat = await publish(bus, topic, options, FORMATS[format]);
+  const state = new State();
+  try {
+    const bare = await read(bus, topic, options.beats, state, true);
+    const whole = await read(bus, topic, options.beats, state, false);
+    const { beats, cpuMs, decodeMs, stateMs, aroundMs } = whole;
+    const row = (metric: string, unit: string, value: number) => ({ case: format, metric, unit, n: beats, value });
+    const each = (metric: string, ms: number) => row(metric, 'us', (ms * 1000) / beats);
+    return [
+      row('Kafka to state', 'beats/s', (beats * 1000) / whole.elapsedMs),
+      row('Kafka to state, by CPU of the reader', 'beats/CPU s', (beats * 1000) / cpuMs),
+      row('the Kafka client alone', 'beats/CPU s', (beats * 1000) / bare.cpuMs),
+      row('Kafka to state / the client alone', 'ratio', bare.cpuMs / cpuMs),
+      each('CPU of one beat, all threads', cpuMs),
+      each('  decoding', decodeMs),
+      each('  detector, score, rules', stateMs),
+      each('  looking at late members', aroundMs),
+      each('  Kafka client and the rest', cpuMs - decodeMs - stateMs - aroundMs),
+      row('size of one beat', 'bytes', bytesPerBeat),
+      row('members HEALTHY', 'members', state.healthy()),
+      row('beats that could not be read', 'beats', whole.unreadable),
+    ];
+  } finally {
+    state.close();
   }
 }

@@ -9,6 +9,7 @@ import type { GroupOptions } from './gateway/group.js';
 import type { GossipOptions } from './gossip/gossip.js';
 import { type BenchReport, toTable } from './report.js';
 import type { RestOptions } from './rest.js';
+import type { ScaleOptions } from './scale/scale.js';
 
 const count = (text: string): number => {
   const value = Number(text);
@@ -112,13 +113,15 @@ program
   );
 
 program
-  .command('sizes')
-  .description('CPU and memory of a coordinator and a gateway, by the number of members')
-  .option('--members <n,n>', 'sizes of the cluster', counts, [100, 1000, 3000])
-  .option('--seconds <n>', 'how long each is watched', count, 15)
+  .command('scale')
+  .description('three coordinators and a gateway by the number of members: CPU, memory, status, a killed leader')
+  .option('--members <n,n>', 'sizes of the cluster', counts, [100, 1000, 10_000])
+  .option('--seconds <n>', 'how long each is watched', count, 12)
+  .option('--kills <n>', 'of the leader, at each size', countOrNone, 3)
+  .option('--compact', 'heartbeats in the compact format', false)
   .option('--json', 'machine-readable')
-  .action(async (options: { members: number[]; seconds: number; json?: boolean }) =>
-    print(await (await import('./sizes.js')).sizes(options), options.json),
+  .action(async (options: ScaleOptions & { json?: boolean }) =>
+    print(await (await import('./scale/scale.js')).scale(options), options.json),
   );
 
 program

@@ -1,0 +1,36 @@
+/** The heartbeat of a typical member, for benchmarks that simulate thousands. */
+import type { Beat } from '@muster/contracts';
+
+export const nodeIdOf = (position: number): string => `payments-worker-${position}`;
+export const INCARNATION = 1_795_218_000_123_456;
+
+export function beatOf(position: number, seq: number, intervalMs: number): Beat {
+  return {
+    v: 1,
+    nodeId: nodeIdOf(position),
+    incarnation: INCARNATION,
+    seq,
+    sentMonoMs: seq * intervalMs + ((position * 7919) % 1000) / 16,
+    sentUnixMs: 1_795_218_000_000 + seq * intervalMs,
+    intervalMs,
+    state: 'running',
+    service: 'payments-worker',
+    zone: `zone-${position % 3}`,
+    tags: { version: '4.12.1', rack: `r${position % 40}` },
+    resources: { cores: 2, memoryBytes: 2_147_483_648 },
+    httpUrl: `http://10.0.${(position >> 8) & 255}.${position & 255}:8080`,
+    probeUrl: `tcp://10.0.${(position >> 8) & 255}.${position & 255}:40123`,
+    mainLagMs: 0,
+    vitals: {
+      cpuProcess: 0.0625 + (seq % 7) / 100,
+      cpuHost: 0.21 + (seq % 5) / 100,
+      memory: 0.4375,
+      eventLoopDelayMs: 11.2 + (seq % 3),
+      errorRate: 0,
+      checks: [
+        { name: 'database', ok: true },
+        { name: 'bus', ok: true },
+      ],
+    },
+  };
+}

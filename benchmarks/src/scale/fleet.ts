@@ -1,0 +1,82 @@
+/**
+ * A program that stands for many members. Like an agent, each beats once a second over the bus, holds a direct lane to
+ * every coordinator, and checks its lanes with every sixth beat. Unlike agents, they share one connection to the bus,
+ * have no probe port, and open lost lanes again only on SIGUSR2: on one machine their retries would starve the cluster.
+ */
+import { connect, type Socket } from 'node:net';
+import {
+  type Beat,
+  encodeBeat,
+  encodeCompactBeat,
+  HEARTBEATS_TOPIC,
+  LANE_PATH,
+  LANE_PROTOCOL,
+} from '@muster/contracts';
+import { createMessageBus } from '@muster/messaging';
+import { beatOf, INCARNATION, nodeIdOf } from '../sample-beat.js';
+
+export interface FleetSetup {
+  readonly from: number;
+  readonly count: number;
+  readonly busUrl: string;
+  readonly coordinators: readonly string[];
+  /** The coordinators whose lanes are checked; the other lanes are only held open. */
+  readonly checked: readonly string[];
+  readonly compact: boolean;
+}
+
+const INTERVAL_MS = 1000;
+/** The members beat in this many groups, spread over the interval. */
+const GROUPS = 10;
+const LANE_CHECK_BEATS = 6;
+const DIALS_AT_ONCE = 50;
+const UPGRADE = `GET ${LANE_PATH} HTTP/1.1\r\nHost: fleet\r\nConnection: Upgrade\r\nUpgrade: ${LANE_PROTOCOL}\r\n\r\n`;
+
+const { from, count, busUrl, coordinators, checked, compact } = JSON.parse(process.argv[2]!) as FleetSetup;
+const bus = createMessageBus(busUrl, { clientId: `fleet-${from}` });
+const members = Array.from({ length: count }, (_, at) => ({ position: from + at, lanes: new Map<string, Socket>() }));
+const lineOf = (message: object): string => `${JSON.stringify({ v: 1, ...message })}\n`;
+
+async function openLanes(): Promise<void> {
+  for (let at = 0; at < count; at += DIALS_AT_ONCE)
+    await Promise.all(
+      members
+        .slice(at, at + DIALS_AT_ONCE)
+        .flatMap((member) => coordinators.filter((url) => !member.lanes.has(url)).map((url) => dial(member, url))),
+    );
+}
+
+function dial({ position, lanes }: (typeof members)[number], url: string): Promise<unknown> {
+  const { hostname, port } = new URL(url);
+  const socket = connect({ host: hostname, port: Number(port), noDelay: true });
+  lanes.set(url, socket);
+  socket.on('error', () => undefined).on('close', () => lanes.delete(url));
+  socket.write(UPGRADE + lineOf({ kind: 'hello', nodeId: nodeIdOf(position), incarnation: INCARNATION }));
+  return new Promise((resolve) => socket.once('data', resolve).once('close', resolve));
+}
+
+function beatGroup(turn: number): void {
+  const seq = 1 + Math.floor(turn / GROUPS);
+  const own = { sentMonoMs: performance.now(), sentUnixMs: Date.now(), httpUrl: null, probeUrl: null };
+  const records = members
+    .filter(({ position }) => position % GROUPS === turn % GROUPS)
+    .map(({ position, lanes }, at) => {
+      const beat: Beat = Object.assign(beatOf(position, seq, INTERVAL_MS), own);
+      if ((at + seq) % LANE_CHECK_BEATS === 0) {
+        const line = lineOf({ kind: 'beat', beat });
+        for (const url of checked) lanes.get(url)?.write(line);
+      }
+      return { key: beat.nodeId, value: compact ? encodeCompactBeat(beat) : encodeBeat(beat) };
+    });
+  bus.publish(HEARTBEATS_TOPIC.name, records).catch((error: unknown) => console.error(String(error)));
+}
+
+process.on('SIGUSR2', () => void openLanes());
+await openLanes();
+const startedMs = performance.now();
+let turns = 0;
+setInterval(() => {
+  // A late timer must not slow the members down.
+  const due = Math.round(((performance.now() - startedMs) * GROUPS) / INTERVAL_MS);
+  while (turns < due) beatGroup(turns++);
+}, INTERVAL_MS / GROUPS);

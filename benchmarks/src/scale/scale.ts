@@ -1,0 +1,134 @@
+/** What a cluster costs by the number of its members, and how each cost grows from one size to the next. */
+import { get } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@muster/test-cluster';
+import { machineConditions } from '../conditions.js';
+import { watched } from '../gateway/watchers.js';
+import { tell } from '../progress.js';
+import { type BenchReport, type BenchResult, spread } from '../report.js';
+import { nodeIdOf } from '../sample-beat.js';
+import { CHECKED, LargeCluster, metricsOf, SERVICES, WAIT_MS_MAX } from './large-cluster.js';
+
+export interface ScaleOptions {
+  readonly members: readonly number[];
+  readonly seconds: number;
+  readonly kills: number;
+  readonly compact: boolean;
+}
+
+type Row = Omit<BenchResult, 'case'>;
+
+const READS = 5;
+/** Time for the changes of a join or a restart to be published. */
+const SETTLE_MS = 3000;
+
+export async function scale(options: ScaleOptions): Promise<BenchReport> {
+  if (options.members.some((count) => count <= SERVICES))
+    throw new Error(`--members must be above ${SERVICES}: the coordinators and the gateway are members too`);
+  const conditions = {
+    ...machineConditions(),
+    seconds: options.seconds,
+    heartbeats: `one a second over the embedded bus, ${options.compact ? 'compact' : 'JSON'}`,
+    lanes: `from each member to all three coordinators, checked at ${CHECKED}`,
+  };
+  const sizes: { count: number; rows: Row[] }[] = [];
+  for (const count of options.members) sizes.push({ count, rows: await measure(count, options) });
+  const figures = sizes.flatMap(({ count, rows }) => rows.map((row) => ({ case: `${count} members`, ...row })));
+  const ratios = sizes.slice(1).flatMap(({ count, rows }, before) =>
+    rows.map((row, at) => ({
+      case: `${count} / ${sizes[before]!.count}`,
+      metric: row.metric,
+      unit: 'ratio',
+      n: 1,
+      value: typical(row) / typical(sizes[before]!.rows[at]!),
+    })),
+  );
+  return { bench: 'scale', conditions, results: [...figures, ...ratios.filter(({ value }) => Number.isFinite(value))] };
+}
+
+const typical = ({ value, p50 }: Row): number => value ?? p50 ?? Number.NaN;
+
+async function measure(members: number, { seconds, kills, compact }: ScaleOptions): Promise<Row[]> {
+  const cluster = await LargeCluster.start(members, compact);
+  try {
+    const lanes = await cluster.complete(await cluster.group.leader(WAIT_MS_MAX));
+    tell(`scale: ${members} members are HEALTHY`);
+    await sleep(SETTLE_MS);
+    return [
+      { metric: 'direct lanes at the leader', unit: 'count', n: 1, value: lanes },
+      ...(await steadyCosts(cluster, seconds)),
+      ...(await reads('status at the gateway', `${cluster.gatewayUrl}/cluster/status`)),
+      ...(kills === 0 ? [] : await failovers(cluster, kills)),
+    ];
+  } finally {
+    await cluster.stop();
+  }
+}
+
+/** The busiest coordinator is the first: its lanes are checked, and the gateway follows it. */
+async function steadyCosts({ group, gateway }: LargeCluster, seconds: number): Promise<Row[]> {
+  const [ofGateway, ...others] = await Promise.all([gateway, ...group.seats].map(({ pid }) => watched(pid, seconds)));
+  const [least, , most] = others.toSorted((a, b) => a.core - b.core);
+  return Object.entries({ 'busiest coordinator': most!, 'idlest coordinator': least!, gateway: ofGateway! }).flatMap(
+    ([name, { core, mebibytes }]) => [
+      { metric: `${name}, of one core`, unit: '%', n: seconds, value: core },
+      { metric: `${name}, memory`, unit: 'MiB', n: 1, value: mebibytes },
+    ],
+  );
+}
+
+/** One read a second, so that each finds new readings. */
+async function reads(name: string, url: string): Promise<Row[]> {
+  const timesMs: number[] = [];
+  let bytes = await download(url);
+  for (let read = 0; read < READS; read++) {
+    await sleep(1000);
+    const startedMs = performance.now();
+    bytes = await download(url);
+    timesMs.push(performance.now() - startedMs);
+  }
+  return [
+    { metric: `${name}, to the last byte`, unit: 'ms', ...spread(timesMs) },
+    { metric: `${name}, on the wire`, unit: 'kB', n: 1, value: bytes / 1000 },
+  ];
+}
+
+/** Returns the size of the body as it was sent. */
+function download(url: string): Promise<number> {
+  return new Promise((resolve, reject) => {
+    get(url, { headers: { 'accept-encoding': 'gzip, br' }, signal: AbortSignal.timeout(WAIT_MS_MAX) }, (answer) => {
+      if (answer.statusCode !== 200) reject(new Error(`${url} answered ${answer.statusCode}`));
+      let bytes = 0;
+      answer.on('data', (chunk: Buffer) => (bytes += chunk.length));
+      answer.on('end', () => resolve(bytes)).on('error', reject);
+    }).on('error', reject);
+  });
+}
+
+/** From kill -9 of the leader until another coordinator confirms an order. */
+async function failovers(cluster: LargeCluster, kills: number): Promise<Row[]> {
+  const { group } = cluster;
+  const timesMs: number[] = [];
+  let suspected = 0;
+  for (let kill = 1; kill <= kills; kill++) {
+    const leader = await group.leader(WAIT_MS_MAX);
+    const others = group.seats.filter((seat) => seat !== leader);
+    const url = `${others[0]!.url}/cluster/members/${nodeIdOf(0)}/${kill % 2 === 1 ? 'cordon' : 'uncordon'}`;
+    const order = async () => ((await fetch(url, { method: 'POST' })).ok ? true : undefined);
+    const killedMs = performance.now();
+    leader.kill();
+    await until('an order to be confirmed', WAIT_MS_MAX, order, 5);
+    timesMs.push(performance.now() - killedMs);
+    tell(`scale: leader killed, next order after ${timesMs.at(-1)!.toFixed(0)} ms`);
+    await sleep(SETTLE_MS);
+    suspected += Math.max(0, cluster.members - 1 - (await metricsOf(others[0]!.url))('cluster_healthy_nodes'));
+    if (kill === kills) break;
+    await group.start(leader);
+    await cluster.complete(leader);
+    await sleep(SETTLE_MS);
+  }
+  return [
+    { metric: 'leader killed, next order', unit: 'ms', ...spread(timesMs) },
+    { metric: 'other members not HEALTHY 3 s later', unit: 'count', n: kills, value: suspected },
+  ];
+}
