@@ -120,6 +120,9 @@ export class RaftLoop {
         this.order(message);
         return this.due();
       case 'status':
+        // The silence of peers is counted in ticks.
+        this.tick();
+        this.due();
         return this.tell({ kind: 'status', id: message.id, status: this.status() });
       case 'compact':
         if (this.saving.save(message)) this.saveOn();
