@@ -1,5 +1,5 @@
 /**
- * Runs the generator at the set rate: one timer, armed for the moment when the next record is due.
+ * Runs the generator at the set rate: one timer, armed for the moment when the next batch is due.
  *
  * Skips and counts records while too many wait for the bus, since sample records are not worth buffering.
  */
@@ -15,6 +15,10 @@ import { Pacer } from './pacer.js';
 const LATE_MS_MAX = 500;
 /** At high rates records go out in one batch per this time. */
 const TICK_MS_MIN = 10;
+/** At low rates so many records go out together: each batch wakes the bus, a consumer and the database. */
+const BATCH_RECORDS = 5;
+/** Longest time that a record waits for the rest of its batch. */
+const LINGER_MS_MAX = 1000;
 
 export interface GeneratorOptions {
   readonly publisher: LogPublisher;
@@ -47,7 +51,10 @@ export class GeneratorService {
 
   start(): void {
     if (this.options.ratePerSecond === 0 || this.pacer !== null) return;
-    this.pacer = new Pacer({ ratePerSecond: this.options.ratePerSecond, lateMsMax: LATE_MS_MAX }, performance.now());
+    this.pacer = new Pacer(
+      { ratePerSecond: this.options.ratePerSecond, lateMsMax: LATE_MS_MAX + this.lingerMs },
+      performance.now(),
+    );
     this.arm(this.pacer);
   }
 
@@ -57,8 +64,15 @@ export class GeneratorService {
     this.pacer = null;
   }
 
+  private get lingerMs(): number {
+    return Math.min(LINGER_MS_MAX, ((BATCH_RECORDS - 0.5) * 1000) / this.options.ratePerSecond);
+  }
+
   private arm(pacer: Pacer): void {
-    this.timer = later(() => this.tick(pacer), Math.max(TICK_MS_MIN, pacer.nextAtMs() - performance.now()));
+    this.timer = later(
+      () => this.tick(pacer),
+      Math.max(TICK_MS_MIN, pacer.nextAtMs() + this.lingerMs - performance.now()),
+    );
   }
 
   private tick(pacer: Pacer): void {
