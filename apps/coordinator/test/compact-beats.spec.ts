@@ -27,7 +27,15 @@ test.each([
   const bus = new WatchedBus();
   const { url, status } = await start(bus, env);
   const heartbeat = { intervalMs: 100 };
-  const agent = new Agent({ nodeId: 'm1', service: 'billing', bus, coordinators: [url], heartbeat, worker: false });
+  const agent = new Agent({
+    nodeId: 'm1',
+    service: 'billing',
+    bus,
+    coordinators: [url],
+    heartbeat,
+    worker: false,
+    probe: false,
+  });
   try {
     await agent.start();
     await until('it is a member', async () => 'm1' in (await status()).membership);

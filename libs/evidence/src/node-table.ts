@@ -235,7 +235,7 @@ export class NodeTable {
     const node = this.nodes.get(nodeId);
     if (node === undefined) return null;
     const reading = this.detectors.reading(nodeId, nowMs);
-    const { score, terms, gate } = node.health.shown(this.rhythm(nodeId, nowMs));
+    const { score, terms, gate } = node.health.shown(reading === null ? UNHEARD : this.rhythmOf(reading));
     return {
       nodeId,
       incarnation: node.incarnation,

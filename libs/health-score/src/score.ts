@@ -72,6 +72,7 @@ export function scoreOf(config: ScoreConfig, values: TermValues): number {
 
 /** What the sum is multiplied by, for people, to three decimals; null when that is 1. */
 export function gateOf({ heartbeat, errors, checks, moving, served = 1 }: TermValues): HealthGate | null {
+  if (Math.min(heartbeat, errors, checks, moving, served) >= 1) return null;
   // On a tie the first gate wins, so causes are listed before their symptoms.
   const gates = { moving, served, checks, errors, heartbeat };
   const [by, value] = Object.entries(gates).reduce((worst, gate) => (gate[1] < worst[1] ? gate : worst));

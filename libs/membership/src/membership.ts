@@ -217,6 +217,11 @@ export class Membership {
     return this.lastIndex;
   }
 
+  /** Number of members, whatever their status. */
+  get size(): number {
+    return this.members.size;
+  }
+
   get term(): number {
     return this.lastTerm;
   }

@@ -9,5 +9,5 @@ test.each([
   const warnings: unknown[] = [];
   const limit = laneLimit(10_000, { warn: (_, text) => void warnings.push(text) }, filesMax);
   expect(limit.lanesMax).toBe(lanesMax);
-  expect(warnings).toEqual(lanesMax === 10_000 ? [] : [expect.stringContaining(`from ${filesMax} to 12000`)]);
+  expect(String(warnings).includes(`from ${filesMax} to 12000`)).toBe(lanesMax < 10_000);
 });

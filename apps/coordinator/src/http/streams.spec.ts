@@ -109,6 +109,23 @@ test('a watcher that is behind is spared the pulses: the next one says all that 
   expect(text()).not.toContain('"count":2}');
 });
 
+test.each([
+  [1000, 'all'],
+  [1001, 'none'],
+])('with %d members the news of another leader has the readings of %s, and regular pulses go on', async (size, of) => {
+  let term = 0;
+  const views = {
+    snapshot: () => ({ kind: 'snapshot' }),
+    pulse: (pulses?: []) => ({ kind: 'pulse', of: pulses === undefined ? 'all' : 'none' }),
+  } as unknown as Views;
+  const cluster = { listen: () => () => undefined, status: () => ({ term: ++term }), membership: { index: 1, size } };
+  const streams = new Streams(cluster as unknown as Cluster, views, 10);
+  closers.push(() => streams.onModuleDestroy());
+  const text = textOf(await connect(await serve((_, response) => streams.watch(response))));
+  await eventually('both are sent', text, (heard) => heard.includes(`"${of}"`) && heard.includes('"all"'));
+  expect(text().includes('"none"')).toBe(of === 'none');
+});
+
 const about = { term: 1, atUnixMs: 1, nodeId: 'a', incarnation: 1, seq: 1, reason: 'test' };
 /** Turns damping off. */
 const UNDAMPED = { halfLifeMs: 1, suppress: 1e9, reuse: 1e8 };

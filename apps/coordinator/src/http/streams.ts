@@ -20,6 +20,11 @@ import type { Stamp } from './reads.js';
 const PULSE_MS = 1000;
 /** How soon watchers learn that quorum or leader changed. Milliseconds. */
 const NEWS_MS = 100;
+/**
+ * With more members than this, a pulse that only reports such a change has no readings. Writing them would keep a new
+ * leader from its first orders; they follow with the regular pulse.
+ */
+const NEWS_MEMBERS_MAX = 1000;
 /** Idle connections are kept open through proxies by a comment. Milliseconds. */
 const KEEP_ALIVE_MS = 15_000;
 /** Changes per replay batch, in whole entries. The next batch follows when the reader has drained this one. */
@@ -179,13 +184,15 @@ export class Streams implements OnModuleDestroy {
   private pulse(): void {
     const nowMs = performance.now();
     const standing = this.standing();
-    if (standing === this.toldStanding && nowMs - this.pulsedMs < PULSE_MS - NEWS_MS / 2) return;
-    this.pulsedMs = nowMs;
+    const isDue = nowMs - this.pulsedMs >= PULSE_MS - NEWS_MS / 2;
+    if (standing === this.toldStanding && !isDue) return;
+    const hasReadings = isDue || this.cluster.membership.size <= NEWS_MEMBERS_MAX;
+    if (hasReadings) this.pulsedMs = nowMs;
     this.toldStanding = standing;
-    const message = this.views.pulse();
+    const message = hasReadings ? this.views.pulse() : this.views.pulse([]);
     this.live.take(message);
     if (this.watchers.size === 0) return;
-    const frames = frame({ event: message.kind, id: this.cluster.membership.index, data: message });
+    const frames = Buffer.from(frame({ event: message.kind, id: this.cluster.membership.index, data: message }));
     // Slow watchers skip this pulse: the next one supersedes it.
     for (const stream of this.watchers) if (!stream.isBehind) stream.send(frames);
   }

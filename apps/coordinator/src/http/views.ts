@@ -113,15 +113,9 @@ export class Views {
     return { kind: 'snapshot', status: this.status(stamp) };
   }
 
-  /** Readings of the live members. */
-  pulse(): WatchMessage {
+  /** The state of the quorum, by default with the readings of all live members. */
+  pulse(pulses = this.readings()): WatchMessage {
     const { hasQuorum, leaderId, term } = this.cluster.status();
-    const pulses: Pulse[] = [];
-    for (const { record } of this.cluster.membership.all()) {
-      const pulse = isLive(record.status) ? this.sight.pulse(record.nodeId, this.clock.nowMs()) : null;
-      if (pulse !== null)
-        pulses.push({ ...dated(pulse), ...this.authenticity(record), next: this.next(record.nodeId) });
-    }
     return {
       kind: 'pulse',
       hasQuorum,
@@ -175,20 +169,55 @@ export class Views {
     return this.cluster.status().contactAgeMs ?? this.clock.nowMs() - this.madeMs;
   }
 
+  /** Here and in `view` the fields are written out: rest and spread took most of the time for 10,000 members. */
+  private readings(): Pulse[] {
+    const nowMs = this.clock.nowMs();
+    const pulses: Pulse[] = [];
+    for (const { record } of this.cluster.membership.all()) {
+      const pulse = isLive(record.status) ? this.sight.pulse(record.nodeId, nowMs) : null;
+      if (pulse === null) continue;
+      pulses.push({
+        nodeId: pulse.nodeId,
+        incarnation: pulse.incarnation,
+        healthScore: pulse.healthScore,
+        healthTerms: pulse.healthTerms,
+        phiScore: pulse.phiScore,
+        vitals: pulse.vitals,
+        healthGate: pulse.healthGate,
+        lastHeartbeatTime: new Date(pulse.lastBeatUnixMs).toISOString(),
+        next: this.next(record.nodeId),
+        ...this.authenticity(record),
+      });
+    }
+    return pulses;
+  }
+
   private view(record: MemberRecord): MemberStatusView {
-    const { v: _, ...facts } = record;
     const pulse = this.sight.pulse(record.nodeId, this.clock.nowMs());
     const isCurrent = pulse !== null && pulse.incarnation === record.incarnation;
     return {
-      ...facts,
+      nodeId: record.nodeId,
+      incarnation: record.incarnation,
+      status: record.status,
+      reason: record.reason,
+      service: record.service,
+      zone: record.zone,
+      tags: record.tags,
+      resources: record.resources,
+      httpUrl: record.httpUrl,
+      probeUrl: record.probeUrl,
+      marks: record.marks,
+      changedAtUnixMs: record.changedAtUnixMs,
+      index: record.index,
+      term: record.term,
       healthScore: isCurrent && isLive(record.status) ? pulse.healthScore : 0,
       healthTerms: isCurrent ? pulse.healthTerms : [],
       phiScore: isCurrent ? pulse.phiScore : 0,
       lastHeartbeatTime: new Date(pulse?.lastBeatUnixMs ?? record.changedAtUnixMs).toISOString(),
       vitals: isCurrent ? pulse.vitals : null,
-      ...this.authenticity(record),
       next: isCurrent ? this.next(record.nodeId) : null,
       healthGate: isCurrent ? (pulse.healthGate ?? null) : null,
+      ...this.authenticity(record),
     };
   }
 
@@ -201,8 +230,4 @@ export class Views {
     const isAuthenticated = this.options.vouched?.holds(record);
     return isAuthenticated === undefined ? {} : { isAuthenticated };
   }
-}
-
-function dated({ lastBeatUnixMs, ...pulse }: ObservedPulse): Pulse {
-  return { ...pulse, lastHeartbeatTime: new Date(lastBeatUnixMs).toISOString() };
 }
