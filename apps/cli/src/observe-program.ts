@@ -5,7 +5,7 @@ import { duration } from './duration-option.js';
 import type { ExitCode } from './exit-codes.js';
 import { tokenOption } from './token-option.js';
 
-interface Flags {
+export interface Flags {
   readonly url?: string[];
   readonly tokenFile?: string;
   readonly data?: string;
@@ -27,8 +27,8 @@ interface WaitFlags extends Flags {
 
 const STATES = ['JOINING', 'HEALTHY', 'DEGRADED', 'SUSPECT', 'DOWN', 'LEAVING', 'LEFT'];
 
-const asked = ({ url = [], data, json, tokenFile }: Flags) => ({ url, data, json: json === true, tokenFile });
-const asking = (command: Command): Command =>
+export const asked = ({ url = [], data, json, tokenFile }: Flags) => ({ url, data, json: json === true, tokenFile });
+export const asking = (command: Command): Command =>
   command
     .addOption(new Option('--url <url...>', 'gateways or coordinators to ask (default: as for `status`)'))
     .addOption(tokenOption())

@@ -15,6 +15,7 @@ import {
   PORT_OFFSET_MAX,
   PRODUCER_COUNT_MAX,
 } from './local-cluster/cluster-plan.js';
+import { declareLogs } from './logs-program.js';
 import { declareObserving } from './observe-program.js';
 import { declarePeers } from './peer-program.js';
 import { declareRaft } from './raft-program.js';
@@ -100,6 +101,7 @@ function declare(context: CliContext, done: (code: ExitCode) => void): Command {
   declareObserving(program, context, done);
   declareOrders(program, context, done);
   declareRollout(program, context, done);
+  declareLogs(program, context, done);
   declareDlq(program, context, done);
   declareRaft(program, context, done);
   declarePeers(program, context, done);

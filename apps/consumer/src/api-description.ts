@@ -9,7 +9,9 @@ import {
 } from '@muster/contracts';
 import type { ApiDocument } from '@muster/observability';
 import { z } from 'zod';
+import { describeBackup } from './backup/api-description.js';
 import { EVENT_STATUSES, LIMIT_DEFAULT, LIMIT_MAX } from './query/filters.js';
+import { overviewSchema } from './several/schemas.js';
 
 const parameter = (name: string, description: string): object => ({
   name,
@@ -33,6 +35,10 @@ const PAGE = [
   parameter('limit', `Items per page, 1 to ${LIMIT_MAX}, default ${LIMIT_DEFAULT}`),
   parameter('cursor', '`nextCursor` of the page before'),
 ];
+const CONSISTENCY = parameter(
+  'consistency',
+  'With several databases: `one` holder of each part answers (default), or a `quorum` of two',
+);
 const EVENT_FILTERS = [
   ...TIMES,
   parameter('nodeId', 'Member that the event is about, or several after commas'),
@@ -61,6 +67,25 @@ const get = (
   },
 });
 
+const TAIL = {
+  get: {
+    operationId: 'tailLogs',
+    summary: 'New log records as server-sent events, in order of arrival.',
+    parameters: [
+      ...LOG_FILTERS,
+      { ...parameter('Last-Event-ID', 'Id of the event after which to resume'), in: 'header' },
+    ],
+    responses: {
+      200: {
+        description: 'An event `log` for each record, and `pulse` at the start and every five seconds.',
+        content: { 'text/event-stream': { schema: { type: 'string' } } },
+      },
+      400: { description: 'A parameter is invalid; the message names it and its value.' },
+      503: { description: 'The database is unavailable, or `consumer.tailsMax` tails are open.' },
+    },
+  },
+};
+
 /** See `ConsumerStats`. */
 const statsSchema = z.object({
   stored: z.record(z.string(), z.int()),
@@ -81,10 +106,23 @@ export function describeConsumerApi({ paths }: ApiDocument): void {
   paths['/logs'] = get(
     'listLogs',
     'Stored log records, newest first, in pages.',
-    [...LOG_FILTERS, ...PAGE],
+    [...LOG_FILTERS, ...PAGE, CONSISTENCY],
     storedLogsSchema,
   );
-  paths['/logs/count'] = get('countLogs', 'How many stored log records match.', LOG_FILTERS, logCountSchema);
+  paths['/logs/count'] = get(
+    'countLogs',
+    'How many stored log records match.',
+    [...LOG_FILTERS, CONSISTENCY],
+    logCountSchema,
+  );
+  paths['/logs/databases'] = get(
+    'listDatabases',
+    'The state of each database, if there are several.',
+    [],
+    overviewSchema,
+  );
+  paths['/logs/tail'] = TAIL;
+  describeBackup(paths);
   paths['/events'] = get(
     'listEvents',
     'Stored events of members and brakes (CloudEvents), newest first, in pages.',

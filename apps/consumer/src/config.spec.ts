@@ -24,6 +24,16 @@ const faults = [
     env: { DATABASE_URL: 'postgres://u:geheim@db/muster?sslmode=on' },
     names: /database\.url.*sslmode=on, which is none of disable, /,
   },
+  {
+    name: 'a database name without the list',
+    env: { MUSTER_DATABASE_NAME: 'a' },
+    names: /database\.names.*all databases/,
+  },
+  {
+    name: 'a list without the own name',
+    env: { MUSTER_DATABASE_NAMES: 'a, b' },
+    names: /database\.name .*one of database.names: a, b/,
+  },
   { name: 'a pool of one', env: { MUSTER_DATABASE_POOL_MAX: '1' }, names: /database\.poolMax/ },
   { name: 'a misspelt variable', env: { MUSTER_CONSUMER_GRUOP: 'x' }, names: /MUSTER_CONSUMER_GRUOP/ },
 ];

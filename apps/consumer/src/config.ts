@@ -7,6 +7,10 @@ export const CONSUMER_PORT_DEFAULT = 8083;
 
 const DATABASE_URL = /^(postgres(ql)?:\/\/\S+|pglite:\/\/\S.*)$/;
 
+const databaseName = z
+  .string()
+  .regex(/^[a-z][a-z0-9_-]{0,31}$/, 'must be 1 to 32 lower-case letters, digits, - or _, beginning with a letter');
+
 const database = z.strictObject({
   url: z
     .string()
@@ -29,6 +33,14 @@ const database = z.strictObject({
       doc: 'Schema of the tables. It is created if it is missing and the user has the privilege. Can also be set as `?schema=NAME` in the URL.',
       defaultDoc: 'what `search_path` of the server says, usually `public`',
     }),
+  name: databaseName.optional().meta({
+    doc: 'Name of the database at `database.url`, if it is one of [several](databases.md). All its consumers use the same name.',
+    defaultDoc: 'there is only one database',
+  }),
+  names: z.array(databaseName).min(1).max(16).optional().meta({
+    doc: 'Names of all databases, the same at every consumer. Each log record is stored in three of them.',
+    range: '1 to 16 names',
+  }),
   poolMax: z.int().min(2).max(100).default(8).meta({
     doc: 'Maximum number of connections to the server. The embedded database has one.',
     unit: 'count',
@@ -42,6 +54,15 @@ const database = z.strictObject({
     raising: 'Wider queries succeed; a stuck one is noticed later.',
   }),
 });
+
+function checkNames({ name, names }: z.output<typeof database>, context: z.RefinementCtx): void {
+  const refuse = (key: string, message: string): void => context.addIssue({ code: 'custom', path: [key], message });
+  if (names === undefined) {
+    if (name !== undefined) refuse('names', 'must list all databases when database.name is set');
+  } else if (new Set(names).size < names.length) refuse('names', 'must name each database once');
+  else if (name === undefined || !names.includes(name))
+    refuse('name', `must be one of database.names: ${names.join(', ')}`);
+}
 
 /** A hundred years. */
 const HOURS_MAX = 876_000;
@@ -63,6 +84,12 @@ const consumer = z.strictObject({
     range: '0 to 36500',
     raising: 'Availability over longer periods; a larger database.',
     defaultDoc: '90; unlimited in a database from release 0.1',
+  }),
+  tailsMax: z.int().min(0).max(1000).default(16).meta({
+    doc: 'Live tails (`GET /logs/tail`) that this consumer serves at once.',
+    unit: 'count',
+    range: '0 to 1000',
+    raising: 'More readers; each of them reads the whole topic from the bus.',
   }),
   lagRecordsMax: z.int().min(1).default(100_000).meta({
     doc: 'Unread records above which this member reports itself as lagging.',
@@ -95,10 +122,14 @@ export const consumerSchema = z.strictObject({
   gossip: sections.gossip,
   tls: sections.tls,
   log: sections.log,
-  database,
+  database: database.superRefine(checkNames),
   consumer,
 });
 export type ConsumerConfig = z.output<typeof consumerSchema>;
 
 export const databaseUrlOf = (config: ConsumerConfig): string =>
   config.database.url ?? `pglite://${config.node.dataDir}/pglite`;
+
+/** Each of several databases reads the whole topic, so it needs a group of its own on the bus. */
+export const busGroupOf = ({ consumer, database }: ConsumerConfig): string =>
+  database.name === undefined ? consumer.group : `${consumer.group}.${database.name}`;

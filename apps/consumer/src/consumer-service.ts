@@ -2,6 +2,7 @@
 import { holdNodeId } from '@muster/agent';
 import { serviceBus } from '@muster/messaging';
 import type { ServiceDefinition } from '@muster/observability';
+import { guardBackup } from './backup/backup-access.js';
 import { type ConsumerConfig, consumerSchema } from './config.js';
 import { type ConsumerApp, consumerApp } from './consumer.module.js';
 
@@ -21,7 +22,8 @@ export function consumerService(env: Readonly<Record<string, string | undefined>
       const { describeConsumerApi } = await import('./api-description.js');
       describeConsumerApi(document);
     },
-    configure: (app) => {
+    configure: (app, config, host) => {
+      guardBackup(app, config, host.logger);
       if (consumer !== undefined) app.connectMicroservice({ strategy: consumer.strategy });
     },
   };

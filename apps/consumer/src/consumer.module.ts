@@ -9,14 +9,13 @@ import { gossipProvider } from '@muster/gossip-node';
 import { MessageBusStrategy, MessagingModule } from '@muster/messaging';
 import type { ServiceHost } from '@muster/observability';
 import { type DynamicModule, Module } from '@nestjs/common';
-import { type ConsumerConfig, databaseUrlOf } from './config.js';
+import { busGroupOf, type ConsumerConfig, databaseUrlOf } from './config.js';
 import { ConsumerLifecycle } from './consumer-lifecycle.js';
 import { ConsumerState } from './consumer-state.js';
 import { Database } from './database/database.js';
 import { modeWithoutProof } from './database/server/server-url.js';
 import { HistoryModule } from './history/history.module.js';
-import { LogReader } from './query/log-reader.js';
-import { LogsController } from './query/logs.controller.js';
+import { type LogServices, logServices } from './log-services.js';
 import { limitNew } from './retention/keeping.js';
 import { LogExpiry } from './retention/log-expiry.js';
 import { BatchWriter } from './sink/batch-writer.js';
@@ -54,9 +53,9 @@ export function consumerApp({ config, host, bus }: ConsumerAppParts): ConsumerAp
   const positions = new PositionStore(database, config.consumer.group, { onWentBack, prefix });
   let subscribe = bus.subscribe.bind(bus);
   const strategy = new MessageBusStrategy(bus, {
-    group: config.consumer.group,
+    group: busGroupOf(config),
     from: 'earliest',
-    positions: (assigned) => positions.assign(assigned),
+    positions: (assigned) => logs.assign(assigned),
     partitionsConcurrent: database.state().kind === 'pglite' ? 1 : config.consumer.partitionsConcurrent,
     ensureTopics: ALL_TOPICS.filter(({ name }) => TOPICS.includes(name)),
     subscribe: (options) => subscribe(options),
@@ -68,6 +67,8 @@ export function consumerApp({ config, host, bus }: ConsumerAppParts): ConsumerAp
   const metrics = new SinkMetrics(registry, logger);
   const { logsKeepHours = null } = config.consumer;
   const expiry = new LogExpiry({ database, logsKeepHours, metrics, registry, logger });
+  const table = logTable((timeUnixMs) => expiry.isExpired(timeUnixMs));
+  const logs: LogServices = logServices({ config, host, bus, strategy, database, positions, table });
   const state = new ConsumerState({
     database,
     metrics,
@@ -89,16 +90,12 @@ export function consumerApp({ config, host, bus }: ConsumerAppParts): ConsumerAp
   const module: DynamicModule = {
     module: ConsumerModule,
     imports: [...importsOf({ config, host, bus }), HistoryModule.forRoot(config, database, logger)],
-    controllers: [RecordsConsumer, LogsController, StatsController],
+    controllers: [RecordsConsumer, ...logs.controllers, StatsController],
     providers: [
       gossipProvider(config, host),
       { provide: ConsumerState, useValue: state },
-      { provide: LogReader, useValue: new LogReader(database) },
-      {
-        provide: LOG_WRITER,
-        useFactory: writerOf(logTable((timeUnixMs) => expiry.isExpired(timeUnixMs))),
-        inject: [Agent],
-      },
+      ...logs.providers,
+      { provide: LOG_WRITER, useFactory: writerOf(logs.table), inject: [Agent] },
       { provide: EVENT_WRITER, useFactory: writerOf(EVENT_TABLE), inject: [Agent] },
       {
         provide: ConsumerLifecycle,

@@ -4,9 +4,11 @@ export {
   logsAcceptedSchema,
   type MissingParts,
   storedEventsSchema,
+  type StoredLog,
   storedLogSchema,
   storedLogsSchema,
 } from './log-answers.js';
+export type { BackupHead, Imported, RestoreTarget } from './backup.js';
 export {
   ALL_TOPICS,
   deadLetterTopic,

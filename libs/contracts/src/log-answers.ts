@@ -11,6 +11,7 @@ export const logsAcceptedSchema = z.object({
 });
 
 export const storedLogSchema = logRecordSchema.omit({ v: true, timeUnixMs: true }).extend({ time: z.iso.datetime() });
+export type StoredLog = z.infer<typeof storedLogSchema>;
 
 /** With several databases: parts of the records for which an answer may be incomplete. */
 export const missingPartsSchema = z.object({
@@ -21,9 +22,11 @@ export const missingPartsSchema = z.object({
 });
 export type MissingParts = z.infer<typeof missingPartsSchema>;
 
+/** Absent with one database; empty if the answer is complete. */
+const missing = z.array(missingPartsSchema).optional();
 const nextCursor = z.string().nullable();
 /** `GET /logs` at a consumer, newest first. `nextCursor`: give it as `cursor` for the next page; null on the last one. */
-export const storedLogsSchema = z.object({ items: z.array(storedLogSchema), nextCursor });
+export const storedLogsSchema = z.object({ items: z.array(storedLogSchema), nextCursor, missing });
 /** `GET /events` at a consumer, in the same way. */
 export const storedEventsSchema = z.object({ items: z.array(clusterEventSchema), nextCursor });
-export const logCountSchema = z.object({ count: z.int().min(0) });
+export const logCountSchema = z.object({ count: z.int().min(0), missing });

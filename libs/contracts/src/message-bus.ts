@@ -55,6 +55,8 @@ export interface SubscribeOptions {
    * positions itself (exactly once).
    */
   readonly positions?: 'bus' | ((assigned: readonly TopicPartition[]) => Promise<ReadonlyMap<string, bigint>>);
+  /** False, with a `positions` function: commits nothing, so that a temporary reader leaves no lagging group behind. */
+  readonly commits?: boolean;
   /** Batches of different partitions handled at once. Count, 1..64. Default 1. */
   readonly partitionsConcurrent?: number;
   /**

@@ -59,7 +59,7 @@ export function sameCluster(
   return [command, words, ...where.map(quoted)].join(' ');
 }
 
-function usableUrl(text: string, source: string): string {
+export function usableUrl(text: string, source: string): string {
   const { protocol } = URL.parse(text) ?? {};
   if (protocol === 'http:' || protocol === 'https:') return text.replace(/\/+$/, '');
   const remedy = text.includes('://') ? 'it has to begin with http:// or https://' : `did you mean http://${text}?`;

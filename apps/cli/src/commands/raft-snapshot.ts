@@ -8,7 +8,7 @@ import { getJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
 import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
+import { type SecretOptions, tokenFor } from './credentials.js';
 import { type RaftOptions, send } from './raft.js';
 
 const FORMAT: SavedState['format'] = 'muster-snapshot';
@@ -23,14 +23,7 @@ export async function runSnapshotSave(
   context: CliContext,
   options: ClusterOptions & { readonly file: string; readonly stale: boolean },
 ): Promise<ExitCode> {
-  const path = `/raft/snapshot${options.stale ? '?consistency=stale' : ''}`;
-  const saved = await askFirst(
-    urlsFor(context, options).toReversed(),
-    (url, token) => getJson(`${url}${path}`, ANSWER_MS_MAX, { bytesMax: STATE_BYTES_MAX, token }),
-    { token: tokenFor(context, options) },
-  );
-  if (!looksSaved(saved))
-    throw new CliError(EXIT.failed, `the answer is not a snapshot: ${JSON.stringify(saved).slice(0, 200)}`);
+  const saved = await fetchSnapshot(context, options);
   const { file } = options;
   if (file === '-') {
     context.terminal.print(JSON.stringify(saved));
@@ -52,12 +45,41 @@ export async function runSnapshotSave(
   return EXIT.ok;
 }
 
+export async function fetchSnapshot(
+  context: CliContext,
+  options: ClusterOptions & { readonly stale: boolean },
+): Promise<SavedState> {
+  const path = `/raft/snapshot${options.stale ? '?consistency=stale' : ''}`;
+  const saved = await askFirst(
+    urlsFor(context, options).toReversed(),
+    (url, token) => getJson(`${url}${path}`, ANSWER_MS_MAX, { bytesMax: STATE_BYTES_MAX, token }),
+    { token: tokenFor(context, options) },
+  );
+  if (!looksSaved(saved))
+    throw new CliError(EXIT.failed, `the answer is not a snapshot: ${JSON.stringify(saved).slice(0, 200)}`);
+  return saved;
+}
+
 export async function runSnapshotRestore(
   context: CliContext,
   options: RaftOptions & { readonly file: string; readonly confirm: string | undefined },
 ): Promise<ExitCode> {
   const snapshot = readSaved(resolve(context.cwd, options.file), options.file);
-  const answer = (await send(
+  const answer = await restoreSnapshot(context, options, snapshot);
+  if (options.json) context.terminal.print(JSON.stringify(answer, null, 2));
+  else
+    context.terminal.print(
+      `Restored at index ${answer.index}: ${answer.members} members as they were at ${when(snapshot)}. Those that run and were not among them join again by themselves.`,
+    );
+  return EXIT.ok;
+}
+
+export async function restoreSnapshot(
+  context: CliContext,
+  options: ClusterOptions & SecretOptions & { readonly confirm: string | undefined },
+  snapshot: SavedState,
+): Promise<RaftRestoreAnswer> {
+  return (await send(
     context,
     options,
     'POST',
@@ -65,12 +87,6 @@ export async function runSnapshotRestore(
     { confirm: await confirmation(context, options.confirm, snapshot), snapshot },
     ANSWER_MS_MAX,
   )) as RaftRestoreAnswer;
-  if (options.json) context.terminal.print(JSON.stringify(answer, null, 2));
-  else
-    context.terminal.print(
-      `Restored at index ${answer.index}: ${answer.members} members as they were at ${when(snapshot)}. Those that run and were not among them join again by themselves.`,
-    );
-  return EXIT.ok;
 }
 
 /** The cluster name that confirms a restore, from `--confirm` or a prompt. */

@@ -1,12 +1,10 @@
 /** Formats dead letters as text and JSON. Their content is untrusted, so control characters are escaped. */
 import { isUtf8 } from 'node:buffer';
 import { layOutRows, layOutTable, spellBytes } from '../terminal/layout.js';
+import { printable } from '../terminal/printable.js';
 import { type Letter, whyNoRetry } from './letter.js';
 
 export type Summary = Pick<Letter, 'id' | 'failedAt' | 'reason'>;
-
-export const printable = (text: string): string =>
-  text.replaceAll(/\p{Cc}/gu, (control) => `\\x${control.charCodeAt(0).toString(16).padStart(2, '0')}`);
 
 const timeOf = ({ failedAt }: Summary): string => failedAt.slice(0, 19).replace('T', ' ');
 

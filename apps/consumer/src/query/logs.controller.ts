@@ -1,26 +1,46 @@
-/** `GET /logs`, `GET /logs/count`, `GET /events`: what was stored. */
+/** `GET /logs`, `GET /logs/count`, `GET /events`: what was stored. `GET /logs/databases`: where. */
 import type { ClusterEvent } from '@muster/contracts';
 import { Controller, Get, Inject, Query } from '@nestjs/common';
+import type { Overview } from '../several/schemas.js';
+import { Several } from '../several/several.js';
+import type { Consistency } from '../several/spread-query.js';
 import { accepted, answered } from './answers.js';
-import { parseEventPage, parseLogFilter, parseLogPage } from './filters.js';
-import { type ListOf, type LogItem, LogReader } from './log-reader.js';
+import { type Parsed, parseEventPage, parseLogFilter, parseLogPage } from './filters.js';
+import { type ListOf, LogReader } from './log-reader.js';
 
 @Controller()
 export class LogsController {
-  constructor(@Inject(LogReader) private readonly reader: LogReader) {}
+  constructor(
+    @Inject(LogReader) private readonly reader: LogReader,
+    @Inject(Several) private readonly several: Several | null,
+  ) {}
 
   @Get('logs')
-  logs(@Query() query: unknown): Promise<ListOf<LogItem>> {
-    return answered(this.reader.logs(accepted(parseLogPage(query))));
+  logs(@Query() { consistency, ...query }: Record<string, string>): Promise<ListOf<object>> {
+    const page = accepted(parseLogPage(query));
+    const wanted = accepted(parseConsistency(consistency));
+    return this.several?.query.logs(query, page.limit, wanted) ?? answered(this.reader.logs(page));
   }
 
   @Get('logs/count')
-  async count(@Query() query: unknown): Promise<{ count: number }> {
-    return { count: await answered(this.reader.count(accepted(parseLogFilter(query)))) };
+  async count(@Query() { consistency, ...query }: Record<string, string>): Promise<{ count: number }> {
+    const filter = accepted(parseLogFilter(query));
+    const wanted = accepted(parseConsistency(consistency));
+    return this.several?.query.count(query, wanted) ?? { count: await answered(this.reader.count(filter)) };
+  }
+
+  @Get('logs/databases')
+  async databases(): Promise<Overview> {
+    return this.several?.overview() ?? { databases: [] };
   }
 
   @Get('events')
   events(@Query() query: unknown): Promise<ListOf<ClusterEvent>> {
     return answered(this.reader.events(accepted(parseEventPage(query))));
   }
+}
+
+function parseConsistency(value: unknown = 'one'): Parsed<Consistency> {
+  if (value === 'one' || value === 'quorum') return { kind: 'ok', value };
+  return { kind: 'rejected', reason: `consistency: is ${JSON.stringify(value).slice(0, 80)}: must be one or quorum` };
 }

@@ -319,7 +319,7 @@ export class EmbeddedSubscription implements Subscription {
     if (last === undefined) return;
     held.position = Number(last.offset) + 1;
     this.context.metrics.handled(held.topic, this.group, done, (performance.now() - startMs) / 1000);
-    if (held.state !== 'gone') this.#commit(held);
+    if (held.state !== 'gone' && this.options.commits !== false) this.#commit(held);
   }
 
   /**

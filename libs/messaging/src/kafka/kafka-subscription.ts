@@ -256,6 +256,7 @@ export class KafkaSubscription implements Subscription {
     held.position = BigInt(last) + 1n;
     if (run.isStale(held, payload)) return false;
     payload.resolveOffset(String(last));
+    if (this.options.commits === false) return done === records.length;
     await payload.commitOffsetsIfNecessary({
       topics: [{ topic: held.topic, partitions: [{ partition: held.partition, offset: String(held.position) }] }],
     });

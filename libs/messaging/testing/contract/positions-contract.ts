@@ -33,6 +33,20 @@ export function positionsContract(world: BusWorld): void {
       await again.close();
     });
 
+    it('leaves no position behind when told not to commit', async () => {
+      const name = await topic(1);
+      const options = { topics: [name], group: randomUUID() };
+      await publish(name, ['a']);
+      const passing = await collect(connect(), { ...options, commits: false, positions: async () => new Map() });
+      await until('the record is read', () => passing.seen.length === 1);
+      await passing.close();
+      await publish(name, ['b']);
+      const next = await collect(connect(), options);
+      await until('the next record is read', () => next.seen.includes('b'));
+      expect(next.seen).toEqual(['a', 'b']);
+      await next.close();
+    });
+
     it('asks again while the positions cannot be read, and reads nothing meanwhile', async () => {
       const name = await topic(1);
       await publish(name, ['a']);

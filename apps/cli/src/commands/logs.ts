@@ -1,0 +1,85 @@
+/** `muster logs`: prints the newest stored log records, oldest first, and can follow new ones. */
+import type { StoredLog } from '@muster/contracts';
+import type { CliContext } from '../context.js';
+import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
+import { type Page, PAGE_LENGTH, spellMissing } from '../logs/consumers.js';
+import { LogApi } from '../logs/log-api.js';
+import { logLine } from '../logs/log-line.js';
+import { followTail } from '../logs/tail-stream.js';
+import { type ClusterOptions, urlsFor } from './cluster-urls.js';
+import { tokenFor } from './credentials.js';
+
+export interface LogsFlags {
+  readonly last: number;
+  readonly follow?: boolean;
+  readonly level?: string;
+  readonly service?: string;
+  /** ISO 8601. */
+  readonly since?: string;
+  readonly until?: string;
+  readonly quorum?: boolean;
+}
+type LogsOptions = ClusterOptions & LogsFlags & { readonly text: string };
+
+/** The records are held in memory, because they arrive newest first. */
+const LAST_MAX = 100_000;
+
+export async function runLogs(context: CliContext, options: LogsOptions): Promise<ExitCode> {
+  const { terminal } = context;
+  if (options.last > LAST_MAX)
+    throw new CliError(EXIT.usage, `--last is at most ${LAST_MAX}; \`muster backup FILE\` saves all records`);
+  if (options.since !== undefined && options.until !== undefined && options.since >= options.until)
+    throw new CliError(EXIT.usage, '--since must be earlier than --until');
+  const api = new LogApi(urlsFor(context, options), tokenFor(context, options));
+  if (options.follow === true) return follow(context, api, options);
+  const { ids, isComplete, hasOlder } = await showStored(context, api, options);
+  if (!options.json && ids.size === 0 && !hasOlder) terminal.complain('no stored log records match');
+  if (options.since !== undefined && hasOlder)
+    terminal.complain(`These are the newest ${ids.size}; --last shows more.`);
+  return isComplete ? EXIT.ok : EXIT.failed;
+}
+
+/** The tail is opened before the stored records are read, so that no record falls between the two. */
+async function follow(context: CliContext, api: LogApi, options: LogsOptions): Promise<ExitCode> {
+  let shown: ReadonlySet<string> | undefined;
+  let isLost = false;
+  for await (const news of followTail(api, filterOf(options).toString(), context.stopRequested)) {
+    shown ??= (await showStored(context, api, options)).ids;
+    if (news.kind === 'log') {
+      if (!shown.has(news.record.id)) show(context, options, news.record);
+    } else if (isLost !== (news.fault !== null)) {
+      isLost = !isLost;
+      context.terminal.complain(isLost ? `muster: ${news.fault}; trying again …` : 'muster: connected again');
+    }
+  }
+  return EXIT.ok;
+}
+
+async function showStored(context: CliContext, api: LogApi, options: LogsOptions) {
+  const query = filterOf(options);
+  if (options.quorum === true) query.set('consistency', 'quorum');
+  const records: StoredLog[] = [];
+  const gaps = new Set<string>();
+  let hasOlder = true;
+  while (hasOlder && records.length < options.last) {
+    query.set('limit', String(Math.min(PAGE_LENGTH, options.last - records.length)));
+    const { items, nextCursor, missing = [] } = await api.get<Page<StoredLog>>(`?${query.toString()}`);
+    records.push(...items);
+    for (const parts of missing) gaps.add(spellMissing(parts));
+    hasOlder = nextCursor !== null;
+    query.set('cursor', nextCursor ?? '');
+  }
+  for (const record of records.toReversed()) show(context, options, record);
+  for (const gap of gaps) context.terminal.complain(`muster: records may be missing: ${gap}`);
+  return { ids: new Set(records.map(({ id }) => id)), isComplete: gaps.size === 0, hasOlder };
+}
+
+const show = ({ terminal }: CliContext, { json }: LogsOptions, record: StoredLog): void =>
+  terminal.print(json ? JSON.stringify(record) : logLine(terminal.colours, record));
+
+function filterOf({ level, service, since: from, until: to, text }: LogsOptions): URLSearchParams {
+  const query = new URLSearchParams(text === '' ? {} : { q: text });
+  for (const [name, value] of Object.entries({ level, service, from, to }))
+    if (value !== undefined) query.set(name, value);
+  return query;
+}

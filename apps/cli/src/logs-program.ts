@@ -1,0 +1,73 @@
+/** Declares `muster logs`, `databases`, `backup` and `restore`. Each is loaded only when it runs. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { BackupFlags } from './commands/backup.js';
+import type { LogsFlags } from './commands/logs.js';
+import type { RestoreFlags } from './commands/restore.js';
+import type { CliContext } from './context.js';
+import { duration } from './duration-option.js';
+import type { ExitCode } from './exit-codes.js';
+import { asked, asking, atLeast, type Flags } from './observe-program.js';
+
+export function declareLogs(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
+  const time = (text: string): string => timeOf(text, context.nowUnixMs());
+  asking(
+    program
+      .command('logs')
+      .description('show the newest stored log records')
+      .argument('[text...]', 'only messages that contain this text')
+      .addOption(new Option('-f, --follow', 'keep printing new records, until Ctrl-C').conflicts('until'))
+      .option('-n, --last <count>', 'how many', atLeast(0), 20)
+      .option('--level <levels>', 'only these levels, such as warn,error', levels)
+      .option('--service <service>', 'only records of this service')
+      .option('--since <time>', 'from then on: 15m, 2d, or a time such as "2026-01-02 03:04"', time)
+      .option('--until <time>', 'before then', time)
+      .option('--quorum', 'with several databases: ask two holders of each record'),
+  ).action(async (words: string[], flags: Flags & LogsFlags) => {
+    const { runLogs } = await import('./commands/logs.js');
+    done(await runLogs(context, { ...flags, ...asked(flags), text: words.join(' ') }));
+  });
+  asking(
+    program.command('databases').description('show the state of each database; exit code 4 unless all are current'),
+  ).action(async (flags: Flags) =>
+    done(await (await import('./commands/databases.js')).runDatabases(context, asked(flags))),
+  );
+  const copying = (name: string, description: string): Command =>
+    asking(
+      program
+        .command(`${name} <file>`)
+        .description(description)
+        .addOption(new Option('--only <part>', 'leave out the other part').choices(['database', 'coordinators']))
+        .option('--consumer <url...>', 'consumers to use (default: those that the cluster lists)'),
+    );
+  copying('backup', "save log records, events, positions and the coordinators' state in one file").action(
+    async (file: string, flags: Flags & BackupFlags) => {
+      const { runBackup } = await import('./commands/backup.js');
+      done(await runBackup(context, { ...flags, ...asked(flags), file }));
+    },
+  );
+  copying('restore', "add the records of a backup to a running cluster, and replace the coordinators' state")
+    .option('--check', 'only verify the file and show what it holds')
+    .option('--confirm <cluster>', 'name of the cluster, instead of typing it when asked')
+    .option('--same-bus', 'the topics are still those of the backup: skip ahead to its positions')
+    .option('--secret-file <file>', 'file with the secret of the cluster, as for `raft`')
+    .action(async (file: string, flags: Flags & RestoreFlags) => {
+      const { runRestore } = await import('./commands/restore.js');
+      done(await runRestore(context, { ...flags, ...asked(flags), file }));
+    });
+}
+
+const levels = (text: string, before?: string): string =>
+  (before === undefined ? '' : `${before},`) + text.toLowerCase();
+
+/** A duration counts back from now. A time without a zone is local, like the times that are printed. */
+function timeOf(text: string, nowUnixMs: number): string {
+  const [, day, clock = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ](\S+))?$/i.exec(text.trim()) ?? [];
+  try {
+    if (day === undefined) return new Date(nowUnixMs - duration(text)).toISOString();
+    // `Date` would turn 30 February into a day of March.
+    if (new Date(day).toISOString().startsWith(day)) return new Date(`${day}T${clock}`).toISOString();
+  } catch {
+    // One message names both forms.
+  }
+  throw new InvalidArgumentError('Give it a duration (90s, 15m, 2h, 1d) or a time (2026-01-02, "2026-01-02 03:04").');
+}

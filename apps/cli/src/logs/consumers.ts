@@ -1,0 +1,49 @@
+/** Finds the consumers of a cluster, and interprets their answers. */
+import type { MissingParts } from '@muster/contracts';
+import { readStatus } from '../cluster-client/cluster-client.js';
+import type { JsonAnswer, Token } from '../cluster-client/http-json.js';
+
+export interface Page<T> {
+  readonly items: readonly T[];
+  readonly nextCursor: string | null;
+  readonly missing?: readonly MissingParts[];
+}
+
+export const PAGE_LENGTH = 1000;
+/** A full page of the largest records. Bytes. */
+export const PAGE_BYTES_MAX = 300 * 1024 * 1024;
+/** Longer than the default statement timeout, whose message says more. Milliseconds. */
+export const ANSWER_MS_MAX = 60_000;
+
+/** An answer other than 200. */
+export class Refusal extends Error {
+  constructor(
+    readonly status: number,
+    body: unknown,
+  ) {
+    super((body as { readonly message?: string } | null)?.message ?? `answered ${status}`);
+  }
+}
+
+export function bodyOf<T>({ status, body }: JsonAnswer): T {
+  if (status !== 200) throw new Refusal(status, body);
+  return body as T;
+}
+
+/** Addresses of the running consumers, the healthiest first. */
+export async function consumersOf(urls: readonly string[], token: Token): Promise<string[]> {
+  return Object.values((await readStatus(urls, token)).status.membership)
+    .filter(({ service, status }) => service === 'consumer' && status !== 'DOWN' && status !== 'LEFT')
+    .toSorted((a, b) => b.healthScore - a.healthScore)
+    .flatMap(({ httpUrl }) => httpUrl?.replace(/\/+$/, '') ?? []);
+}
+
+const REASONS: Readonly<Record<MissingParts['reason'], string>> = {
+  unanswered: 'no database answered',
+  filling: 'only a database that is still being filled answered',
+  behind: 'only a database that is behind answered',
+  'no-quorum': 'only one database answered',
+};
+
+export const spellMissing = ({ reason, parts, databases }: MissingParts): string =>
+  `for ${parts.length} of 64 parts (held by ${databases.join(', ')}), ${REASONS[reason]}`;

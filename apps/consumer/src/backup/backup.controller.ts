@@ -1,0 +1,86 @@
+/**
+ * The consumer's side of `muster backup` and `muster restore`.
+ *
+ * A backup takes the positions first, and then pages through `/events` and `/logs`. It thus has every record before the
+ * positions, without a long transaction. It may have later ones too, which are recognised by their ids.
+ */
+import { type BackupHead, EVENTS_TOPIC, type Imported, LOGS_TOPIC, type RestoreTarget } from '@muster/contracts';
+import { AppError } from '@muster/observability';
+import { Body, Controller, Get, HttpCode, Inject, Post } from '@nestjs/common';
+import type { z } from 'zod';
+import type { Database } from '../database/database.js';
+import { saveHistory } from '../history/history-backup.js';
+import { answered } from '../query/answers.js';
+import type { Several } from '../several/several.js';
+import type { StoredOffsets } from '../sink/stored-offsets.js';
+import type { Importer } from './importer.js';
+import { restoreBodies } from './schemas.js';
+
+export const BACKUP_PARTS = Symbol('BACKUP_PARTS');
+export interface BackupParts {
+  readonly database: Database;
+  readonly offsets: StoredOffsets;
+  readonly importer: Importer;
+  readonly several: Several | null;
+  /** Makes the subscription continue at the stored positions. */
+  readonly resubscribe: () => void;
+}
+
+@Controller()
+export class BackupController {
+  constructor(@Inject(BACKUP_PARTS) private readonly parts: BackupParts) {}
+
+  @Get('backup')
+  async head(): Promise<BackupHead> {
+    const { database, offsets, several } = this.parts;
+    const logs = await answered(several?.backupOffsets() ?? offsets.read(LOGS_TOPIC.name));
+    const events = await answered(offsets.read(EVENTS_TOPIC.name));
+    return { positions: { logs, events }, history: await answered(saveHistory(database)) };
+  }
+
+  /** Answers only if the database does, so that a restore can check all its targets before it begins. */
+  @Get('restore')
+  async target(): Promise<RestoreTarget> {
+    const { offsets, several } = this.parts;
+    await answered(offsets.read(LOGS_TOPIC.name));
+    if (several === null) return { database: null, databases: [] };
+    const { database, databases } = await answered(several.holdings.read());
+    return { database, databases };
+  }
+
+  @Post('restore/history')
+  @HttpCode(200)
+  async history(@Body() body: unknown): Promise<object> {
+    await answered(this.parts.importer.history(checked(restoreBodies.history, body)));
+    return {};
+  }
+
+  @Post('restore/logs')
+  @HttpCode(200)
+  logs(@Body() body: unknown): Promise<Imported> {
+    return answered(this.parts.importer.logs(checked(restoreBodies.logs, body).items));
+  }
+
+  @Post('restore/events')
+  @HttpCode(200)
+  events(@Body() body: unknown): Promise<Imported> {
+    return answered(this.parts.importer.events(checked(restoreBodies.events, body).items));
+  }
+
+  @Post('restore/positions')
+  @HttpCode(200)
+  async positions(@Body() body: unknown): Promise<object> {
+    const { logs, events } = checked(restoreBodies.positions, body);
+    await answered(this.parts.offsets.advance(LOGS_TOPIC.name, logs));
+    await answered(this.parts.offsets.advance(EVENTS_TOPIC.name, events));
+    this.parts.resubscribe();
+    return {};
+  }
+}
+
+function checked<T>(schema: z.ZodType<T>, body: unknown): T {
+  const parsed = schema.safeParse(body);
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  throw new AppError('BAD_REQUEST', `${issue?.path.join('.') || 'body'}: ${issue?.message}`, { statusCode: 400 });
+}

@@ -1,0 +1,87 @@
+/**
+ * Stores records from a backup or from another database. They pass through the same writer as records from the bus, so
+ * validation, retention and the detection of duplicates apply, whatever the layout of the tables.
+ *
+ * Each call poses as a topic of its own. The original offsets could collide with those of a new bus.
+ */
+import { randomBytes } from 'node:crypto';
+import { EVENTS_TOPIC, type Imported, type Logger, LOGS_TOPIC } from '@muster/contracts';
+import { Registry } from 'prom-client';
+import type { Database } from '../database/database.js';
+import { restoreHistory } from '../history/history-backup.js';
+import { BatchWriter } from '../sink/batch-writer.js';
+import { EVENT_TABLE } from '../sink/event-table.js';
+import { PositionStore } from '../sink/position-store.js';
+import { SinkMetrics } from '../sink/sink-metrics.js';
+import type { SinkTable } from '../sink/sink-table.js';
+
+export interface ImporterParts {
+  readonly database: Database;
+  readonly logTable: SinkTable;
+  readonly statementMsMax: number;
+  readonly logger: Logger;
+}
+
+const GROUP = 'muster-import';
+/** Also removes what interrupted imports left behind. */
+const FORGET = `DELETE FROM bus_position WHERE consumer_group = $1 AND (topic = $2 OR updated_at < now() - interval '1 day')`;
+
+export class Importer {
+  constructor(private readonly parts: ImporterParts) {}
+
+  /** Comes before the events, because it may lengthen their retention. */
+  history(saved: object): Promise<void> {
+    return restoreHistory(this.parts.database, saved);
+  }
+
+  /** Takes items of `GET /logs`. */
+  logs(items: readonly { readonly time: string }[]): Promise<Imported> {
+    const records = items.map(({ time, ...rest }) => ({ v: 1, ...rest, timeUnixMs: Date.parse(time) }));
+    return this.store(LOGS_TOPIC.name, this.parts.logTable, records);
+  }
+
+  /** Takes items of `GET /events`. */
+  events(items: readonly object[]): Promise<Imported> {
+    return this.store(EVENTS_TOPIC.name, EVENT_TABLE, items);
+  }
+
+  private async store(topic: string, table: SinkTable, values: readonly object[]): Promise<Imported> {
+    const { database, statementMsMax, logger } = this.parts;
+    const positions = new PositionStore(database, GROUP, { prefix: `import-${randomBytes(8).toString('hex')}.` });
+    const metrics = new SinkMetrics(new Registry(), logger);
+    const rejected: string[] = [];
+    let expired = 0;
+    const decode: SinkTable['decode'] = (record) => {
+      const decoded = table.decode(record);
+      if (decoded.kind === 'expired') expired++;
+      return decoded;
+    };
+    const writer = new BatchWriter({
+      database,
+      positions,
+      table: { ...table, decode },
+      metrics,
+      statementMsMax,
+      operation: () => undefined,
+    });
+    await positions.assign([{ topic, partition: 0 }]);
+    await writer.write({
+      topic,
+      partition: 0,
+      records: values.map((value, at) => ({
+        key: null,
+        value: Buffer.from(JSON.stringify(value)),
+        headers: {},
+        offset: BigInt(at),
+        timestampUnixMs: Date.now(),
+      })),
+      highWatermark: BigInt(values.length),
+      isStale: () => false,
+      heartbeat: () => Promise.resolve(),
+      deadLetter: async (_, reason) => void rejected.push(reason),
+    });
+    await database.use((manager) => manager.query(FORGET, [GROUP, positions.topicOf({ topic })]));
+    const { stored, duplicates } = metrics.totals();
+    return { stored: stored[topic] ?? 0, duplicates, expired, rejected };
+  }
+}

@@ -1,0 +1,43 @@
+/** Schemas of what consumers of different databases tell each other and their operators. */
+import { logCountSchema, storedLogsSchema } from '@muster/contracts';
+import { z } from 'zod';
+import { offsetsSchema } from '../backup/schemas.js';
+
+const parts = z.array(z.int());
+
+/** See `Report`. */
+export const reportSchema = z.object({
+  group: z.string(),
+  database: z.string(),
+  databases: z.array(z.string()),
+  id: z.string(),
+  revision: z.string(),
+  complete: parts,
+  filling: parts,
+  offsets: offsetsSchema,
+  isIdle: z.boolean(),
+});
+
+/** `complete`: the parts that the database had complete when it answered. */
+export const partLogsSchema = z.object({
+  // Items were validated when they were stored, and are passed on unchanged.
+  items: z.array(z.looseObject({ id: z.string(), time: z.string() })),
+  nextCursor: storedLogsSchema.shape.nextCursor,
+  complete: parts,
+});
+export const partCountSchema = z.object({ count: logCountSchema.shape.count, complete: parts });
+
+/** `GET /logs/databases`; the list is empty with one database. */
+export const overviewSchema = z.object({
+  databases: z.array(
+    z.object({
+      name: z.string(),
+      state: z.enum(['current', 'behind', 'filling', 'away', 'conflict']),
+      detail: z.string(),
+      partsComplete: z.int(),
+      partsFilling: z.int(),
+      consumers: z.array(z.string()),
+    }),
+  ),
+});
+export type Overview = z.output<typeof overviewSchema>;

@@ -1,0 +1,72 @@
+/** `GET /logs/tail`: new log records as server-sent events. */
+import { randomUUID } from 'node:crypto';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Logger, MessageBus } from '@muster/contracts';
+import type { Offsets } from '@muster/log-query';
+import { AppError } from '@muster/observability';
+import { type BeforeApplicationShutdown, Controller, Get, Inject, Query, Req, Res } from '@nestjs/common';
+import { Gauge, type Registry } from 'prom-client';
+import { reasonOf } from '../database/error-facts.js';
+import { accepted, answered } from '../query/answers.js';
+import { parseLogFilter } from '../query/filters.js';
+import { Tail } from './tail.js';
+import { parseTailId } from './tail-rules.js';
+
+export const TAIL_PARTS = Symbol('TAIL_PARTS');
+export interface TailParts {
+  /** Each tail gets its own connection, so that its faults and its lag are not reported as those of the sink. */
+  readonly connect: () => MessageBus;
+  readonly groupPrefix: string;
+  readonly tailsMax: number;
+  /** Where a new tail begins: queries return everything before these offsets. */
+  readonly start: () => Promise<Offsets>;
+  readonly registry: Registry;
+  readonly logger: Logger;
+}
+
+@Controller()
+export class TailController implements BeforeApplicationShutdown {
+  private readonly tails = new Set<Tail>();
+  private readonly open: Gauge;
+
+  constructor(@Inject(TAIL_PARTS) private readonly parts: TailParts) {
+    this.open = new Gauge({
+      name: 'consumer_tails_open',
+      help: 'Live tails that are open.',
+      registers: [parts.registry],
+    });
+  }
+
+  @Get('logs/tail')
+  async tail(
+    @Query() query: unknown,
+    @Req() { headers, method }: Pick<IncomingMessage, 'headers' | 'method'>,
+    @Res() reply: { readonly raw: ServerResponse; hijack(): void },
+  ): Promise<void> {
+    const { connect, groupPrefix, tailsMax, start, logger } = this.parts;
+    const filter = accepted(parseLogFilter(query));
+    const lastId = String(headers['last-event-id'] ?? '');
+    const offsets = lastId === '' ? await answered(start()) : accepted(parseTailId(lastId));
+    if (this.tails.size >= tailsMax)
+      throw new AppError(
+        'STREAMS_EXHAUSTED',
+        `this consumer serves at most ${tailsMax} live tails: close one, or raise consumer.tailsMax`,
+        { statusCode: 503 },
+      );
+    const bus = method === 'HEAD' ? null : connect();
+    reply.hijack();
+    const tail = new Tail(reply.raw, filter, offsets);
+    if (bus === null) return tail.end();
+    this.tails.add(tail);
+    this.open.inc();
+    await tail
+      .run(bus, `${groupPrefix}.${randomUUID()}`)
+      .catch((error: unknown) => logger.warn({ reason: reasonOf(error) }, 'a live tail failed'));
+    this.tails.delete(tail);
+    this.open.dec();
+  }
+
+  beforeApplicationShutdown(): void {
+    for (const tail of this.tails) tail.end();
+  }
+}
