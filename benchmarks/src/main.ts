@@ -270,7 +270,7 @@ program
     print(await (await import('./gateway/group.js')).group(options), options.json),
   );
 
-const GOSSIP_PARTS = ['processes', 'scale', 'fanout', 'slow', 'packets'];
+const GOSSIP_PARTS = ['processes', 'scale', 'zones', 'coordinates', 'coordinator', 'fanout', 'slow', 'packets'];
 program
   .command('gossip')
   .description(`gossip alone, simulated and on real processes with serf beside: ${GOSSIP_PARTS.join(', ')}`)
@@ -278,7 +278,7 @@ program
   .option('--members <n,n>', 'simulated sizes, with commas between', counts, [10, 100, 1000, 10_000])
   .option('--processes <n>', 'of each real cluster', count, 16)
   .option('--trials <n>', 'of each harm', count, 6)
-  .option('--packets <n>', 'spoilt ones', count, 1_000_000)
+  .option('--packets <n>', 'damaged ones', count, 1_000_000)
   .option('--json', 'machine-readable')
   .action(async (options: GossipOptions & { json?: boolean }) =>
     print(await (await import('./gossip/gossip.js')).gossip(options), options.json),

@@ -24,6 +24,7 @@ import type { CoordinatorConfig } from './config.js';
 import { GroupWatch } from './consumer-groups/group-watch.js';
 import { Coordinator, type CoordinatorParts } from './coordinator.js';
 import { Detection } from './detection/detection.js';
+import { linkGossip } from './detection/gossip-link.js';
 import { GroupCredentials, requireNamed } from './connections/group-credentials.js';
 import { roleFor } from './http/access.js';
 import { coordinatorHttp } from './http/coordinator-http.js';
@@ -150,7 +151,7 @@ export class AppModule {
       imports: [MessagingModule.forRoot({ bus })],
       controllers: [...http.controllers, GroupsController, BeatsController, HeartbeatsConsumer],
       providers: [
-        gossipProvider(config, host),
+        gossipProvider(config, host, (gossip) => linkGossip(gossip, coordinator.detection, cluster)),
         ...http.providers,
         { provide: Coordinator, useValue: coordinator },
         { provide: RaftGroup, useValue: group },

@@ -1,4 +1,4 @@
-/** What every source of the view promises: coordinators, and shared backends. */
+/** What every source of the view promises: coordinators, shared backends, and gossip. */
 import type { MemberMark, WatchMessage } from '@muster/contracts';
 import { eventually, until } from '@muster/testing';
 import type { MembershipView } from '../src/view/membership-view.js';
@@ -6,7 +6,7 @@ import type { MembershipView } from '../src/view/membership-view.js';
 /** One cluster, and one gateway that reads it. */
 export interface ViewFixture {
   readonly view: MembershipView;
-  /** Makes the member HEALTHY. */
+  /** Brings the member into service. */
   join(nodeId: string): Promise<void>;
   /** An operator orders it. */
   mark(nodeId: string, mark: Exclude<MemberMark, 'damped'>): Promise<void>;
@@ -18,7 +18,22 @@ export interface ViewFixture {
   close(): Promise<void>;
 }
 
-export function membershipViewContract(name: string, open: () => Promise<ViewFixture>): void {
+/** A source that decides admits members, declares them DOWN and takes orders. Gossip alone only reports. */
+const PROMISES = {
+  decides: { present: 'HEALTHY', lost: 'DOWN', marks: ['cordoned', 'draining'], hasQuorum: true },
+  reports: { present: 'JOINING', lost: 'SUSPECT', marks: ['draining'], hasQuorum: false },
+} as const;
+
+/** What gossip adds has no index in the log, and comes as a snapshot. */
+const tellsOf = (nodeId: string, news: WatchMessage): boolean =>
+  news.kind === 'member' ? news.member.nodeId === nodeId : news.kind === 'snapshot' && nodeId in news.status.membership;
+
+export function membershipViewContract(
+  name: string,
+  open: () => Promise<ViewFixture>,
+  source: keyof typeof PROMISES = 'decides',
+): void {
+  const { present, lost, marks, hasQuorum } = PROMISES[source];
   describe(`the view of members from ${name}`, () => {
     let fixture: ViewFixture;
     beforeEach(async () => {
@@ -28,7 +43,7 @@ export function membershipViewContract(name: string, open: () => Promise<ViewFix
     const statusOf = (nodeId: string) => () => fixture.view.member(nodeId)?.status;
     const joined = async (nodeId: string): Promise<void> => {
       await fixture.join(nodeId);
-      await eventually(`${nodeId} is there`, statusOf(nodeId), (status) => status === 'HEALTHY');
+      await eventually(`${nodeId} is there`, statusOf(nodeId), (status) => status === present);
     };
 
     test('members that join are listed with where they are, and every listener is told', async () => {
@@ -40,27 +55,28 @@ export function membershipViewContract(name: string, open: () => Promise<ViewFix
       await joined('a');
       await joined('b');
       expect(view.readiness().ok).toBe(true);
-      expect(view.status()).toMatchObject({ totalNodes: 2, healthyNodes: 2, hasQuorum: true });
+      await until('its quorum is as promised', () => view.status()?.hasQuorum === hasQuorum);
+      expect(view.status()).toMatchObject({ totalNodes: 2, healthyNodes: hasQuorum ? 2 : 0 });
       expect(view.member('a')).toMatchObject({ service: 'consumer', httpUrl: 'http://127.0.0.1:9/', marks: [] });
       expect(routed.toSorted()).toEqual(['a', 'b']);
-      await until('news of b', () => messages.some((news) => news.kind === 'member' && news.member.nodeId === 'b'));
+      await until('news of b', () => messages.some((news) => tellsOf('b', news)));
     });
 
     test('drain and cordon are marks of a member, which stays what it was', async () => {
       await joined('a');
-      await fixture.mark('a', 'draining');
-      await fixture.mark('a', 'cordoned');
-      const marks = () => fixture.view.member('a')?.marks.join();
-      await eventually('both are shown', marks, (shown) => shown === 'cordoned,draining');
-      expect(statusOf('a')()).toBe('HEALTHY');
+      for (const mark of marks.toReversed()) await fixture.mark('a', mark);
+      const shown = () => fixture.view.member('a')?.marks.join();
+      await eventually('all are shown', shown, (text) => text === marks.join());
+      expect(statusOf('a')()).toBe(present);
     });
 
-    test('a member that fell silent is DOWN, and counted no longer', async () => {
+    test(`a member that fell silent is ${lost}, and has no score`, async () => {
       await joined('a');
       await joined('b');
       await fixture.fail('a');
-      await eventually('it is DOWN', statusOf('a'), (status) => status === 'DOWN');
-      expect(fixture.view.status()).toMatchObject({ totalNodes: 1, membership: { a: { healthScore: 0 } } });
+      await eventually(`it is ${lost}`, statusOf('a'), (status) => status === lost);
+      const totalNodes = lost === 'DOWN' ? 1 : 2;
+      expect(fixture.view.status()).toMatchObject({ totalNodes, membership: { a: { healthScore: 0 } } });
     });
 
     test('while nobody vouches for it the view stays, grows older, and says that it has no quorum', async () => {
@@ -68,13 +84,14 @@ export function membershipViewContract(name: string, open: () => Promise<ViewFix
       await joined('a');
       fixture.cut();
       await until('there is no quorum', () => view.status()?.hasQuorum === false);
-      expect(view.member('a')?.status).toBe('HEALTHY');
-      expect(view.readiness()).toEqual({ ok: true, detail: expect.stringContaining('serving a view that is') });
+      expect(view.member('a')?.status).toBe(present);
+      await until('it states its age', () => view.readiness().detail.includes('serving a view that is'));
+      expect(view.readiness().ok).toBe(true);
       const ageMs = view.ageMs();
       await until('it grows older', () => view.ageMs() > ageMs);
       await fixture.mend();
-      await until('it is right again', () => view.status()?.hasQuorum === true);
-      expect(view.member('a')?.status).toBe('HEALTHY');
+      await until('it is right again', () => view.status()?.hasQuorum === hasQuorum);
+      expect(view.member('a')?.status).toBe(present);
     });
   });
 }

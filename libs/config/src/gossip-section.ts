@@ -54,6 +54,12 @@ export const gossip = z.strictObject({
     range: '1 to 16, sensible 2 to 5',
     raising: 'News spreads in fewer rounds and costs more traffic.',
   }),
+  flatMembersMax: z.int().min(32).max(20_000).default(500).meta({
+    doc: 'Largest cluster in which every member gossips with all others. Larger ones gossip [within zones](gossip.md#zones-and-relays), joined by relays. The same at all members.',
+    unit: 'count',
+    range: '32 to 20000',
+    raising: 'News spreads slightly faster, and more traffic crosses zones.',
+  }),
   packetBytesMax: z.int().min(1000).max(8900).default(1350).meta({
     doc: 'Largest UDP payload. Keep it 48 bytes below the MTU of the network.',
     unit: 'bytes',

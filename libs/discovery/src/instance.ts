@@ -14,6 +14,8 @@ export interface Standing {
   readonly tier: string | null;
   /** Share of traffic in comparison to others. 0..1. */
   readonly weight: number;
+  /** No coordinator can admit the member now, so it counts although it is JOINING. Default false. */
+  readonly skipsAdmission?: boolean;
 }
 
 export interface Address {
@@ -55,7 +57,8 @@ interface Standings extends Standing {
 }
 
 /** A gateway sends JOINING members some traffic. Other clients lack its retries, so they must wait. */
-const isRoutable = ({ member, tier }: Standings): boolean => tier === 'routable' && member.status !== 'JOINING';
+const isRoutable = ({ member, tier, skipsAdmission = false }: Standings): boolean =>
+  tier === 'routable' && (member.status !== 'JOINING' || skipsAdmission);
 
 /** If no instance is routable, a failure of detection is likelier than a failure of them all. */
 const healthOfBraked = ({ service }: MemberStatusView, served: ReadonlySet<string>): Health =>

@@ -9,6 +9,7 @@ import { ConnectionReports, describeReports, isHeldAgainst, type UnreachedBy } f
 import { DuplicateIds } from './duplicate-ids.js';
 import type { Effect } from './effect.js';
 import { ForgottenProcesses } from './forgotten-processes.js';
+import { reachAfter, type Survey } from './gossip-evidence.js';
 import type { Lane, Now, ObserverInput } from './input.js';
 import type { Investigation } from './investigation.js';
 import { Investigations } from './investigations.js';
@@ -180,6 +181,14 @@ export class Facts {
     }
     investigation?.addReport({ by, result: opinion, atMs: nowMs, mainLagMs });
     return true;
+  }
+
+  /** Takes the result of a survey, unless there has been a sign of life since the probe that caused it. */
+  takeSurvey(survey: Survey, nowMs: number): void {
+    const investigation = this.investigations.get(survey.nodeId);
+    if (investigation?.incarnation !== survey.incarnation) return;
+    if (investigation.opinion(this.options.nodeId)?.result !== 'silent') return;
+    investigation.gossipReach = reachAfter(investigation.gossipReach, survey, (by) => this.isTrusted(by), nowMs);
   }
 
   /** A change was agreed on. */

@@ -1,4 +1,5 @@
 /** Collects what counts for or against one node, and has it judged. Changes nothing. */
+import { gossipHoldMs, heldByGossip } from './gossip-evidence.js';
 import { type Evidence, judge } from './judge.js';
 import type { KnownFacts, KnownInvestigation } from './known-facts.js';
 import type { NodeFacts } from './node-facts.js';
@@ -15,6 +16,9 @@ export function findingOf(node: NodeFacts, sight: Sight, facts: KnownFacts, opti
   const investigation = facts.investigations.get(node.nodeId);
   if (investigation === undefined && mainLoopStallMs(node, nowMs) === 0 && sight.stage === 'alive') return WELL;
   const finding = judge(evidenceAbout(node, sight, facts, options.nodeId, nowMs), options.rules, nowMs);
+  const reach = investigation?.gossipReach ?? null;
+  if (finding.kind === 'silent' && reach !== null && gossipHoldMs(reach, sight.silenceMs, options.rules, nowMs) > 0)
+    return { ...finding, withheld: heldByGossip(reach) };
   return finding.kind === 'well' && investigation !== undefined && sight.isBeatLate
     ? (lossyPath(node, facts, nowMs) ?? finding)
     : finding;

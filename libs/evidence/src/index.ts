@@ -2,6 +2,7 @@ export { BrakeWatch } from './brake-watch.js';
 export { decide, type Proposal } from './decide.js';
 export { DuplicateIds } from './duplicate-ids.js';
 export { type Effect, type Note } from './effect.js';
+export { failuresToSpread, type Survey, toSurvey } from './gossip-evidence.js';
 export { type Lane, type Now, type ObserverInput } from './input.js';
 export { type Next } from './next.js';
 export { newestBeats, type NewestBeat } from './newest-beats.js';

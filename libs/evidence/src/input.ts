@@ -1,6 +1,7 @@
 /** The input of an observer. It learns everything through these messages, each with its time. */
 import type { ProbeResult } from '@muster/contracts';
 import type { Change, Outcome } from '@muster/membership';
+import type { Survey } from './gossip-evidence.js';
 import type { NewestBeat } from './newest-beats.js';
 
 /** The time on both clocks: decisions use the monotonic one, people read the other. */
@@ -44,6 +45,8 @@ export type ObserverInput =
       /** How late the event loop of the prober was meanwhile. Milliseconds. */
       readonly lateMs: number;
     }
+  /** The result of indirect probes through gossip, where it is on. */
+  | ({ readonly kind: 'surveyed' } & Survey)
   /** A direct lane to us was opened or closed, for whatever reason. */
   | { readonly kind: 'lane'; readonly nodeId: string; readonly incarnation: number; readonly is: 'open' | 'closed' }
   /** Whether the bus works, as far as its client knows. */

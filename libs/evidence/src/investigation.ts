@@ -3,6 +3,7 @@
  * heartbeat is late or a direct lane was closed, and ends with a new heartbeat.
  */
 import type { ProbeResult } from '@muster/contracts';
+import type { GossipReach } from './gossip-evidence.js';
 import { PROBES_SHOWN_MAX, WITNESS_LAST_MS, WITNESS_SILENT_MS } from './policy.js';
 
 export interface ProbeReport {
@@ -34,6 +35,8 @@ export class Investigation {
   asked: readonly string[] = [];
   /** Who got an answer last: this witness is asked again in every round. */
   reachedBy: string | null = null;
+  /** Null unless witnesses reached it by gossip. */
+  gossipReach: GossipReach | null = null;
   /** When its direct lane was closed; null if that is not what began the investigation. */
   laneClosedAtMs: number | null = null;
   /** Since when it is proved to be gone, and waits for other crashes of the same event. */
@@ -100,6 +103,7 @@ export class Investigation {
   /** A sign of life invalidates earlier probe results. */
   signOfLife(): void {
     this.opinionsBy.clear();
+    this.gossipReach = null;
     this.provenGoneAtMs = null;
     this.laneClosedAtMs = null;
   }

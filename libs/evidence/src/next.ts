@@ -1,6 +1,7 @@
 /** What a member becomes if nothing changes, for people who want to know how much time is left. */
 import type { MemberStatus } from '@muster/contracts';
 import { findingOf, mainLoopStallMs } from './findings.js';
+import { gossipHoldMs } from './gossip-evidence.js';
 import type { Now } from './input.js';
 import type { KnownFacts } from './known-facts.js';
 import type { NodeFacts } from './node-facts.js';
@@ -31,9 +32,12 @@ function afterSuspicion(node: NodeFacts, facts: KnownFacts, options: Options, no
   switch (finding.kind) {
     case 'crashed':
       return down(0);
-    case 'silent':
+    case 'silent': {
       if (finding.withheld === null) return down(0);
-      return down((facts.nodes.detectors.rhythm(node.nodeId)?.silentAfterMs ?? 0) - sight.silenceMs);
+      const reach = facts.investigations.get(node.nodeId)?.gossipReach ?? null;
+      const limitMs = facts.nodes.detectors.rhythm(node.nodeId)?.silentAfterMs ?? 0;
+      return down(Math.max(limitMs - sight.silenceMs, gossipHoldMs(reach, sight.silenceMs, rules, now.ms)));
+    }
     case 'stalled':
       if (finding.withheld === null) return down(0);
       // Without observers, the member itself reported that its main loop stands still.

@@ -144,6 +144,9 @@ export class Observer {
       case 'probed':
         this.probed(input, now);
         return true;
+      case 'surveyed':
+        this.facts.takeSurvey(input, now.ms);
+        return false;
       case 'lane':
         this.effects.push(...this.facts.laneChanged(input.nodeId, input.incarnation, input.is, now.ms));
         return true;

@@ -73,6 +73,10 @@ export const REFUSALS_OF_ONE = 2;
 export const OWN_SILENT_PROBES = 2;
 /** Older results from witnesses are ignored. Milliseconds. */
 export const OPINION_MS_MAX = 5000;
+/** Witnesses that must reach a member by gossip, so that one which lies changes nothing. Count. */
+export const GOSSIP_WITNESSES_MIN = 2;
+/** Longest silence of a member that gossip reaches, in multiples of `failure.timeoutMs`. It limits what liars gain. */
+export const GOSSIP_HOLD_TIMEOUTS = 4;
 /** How long a suspicion must last before silence is confirmed: nearly an interval, in which a heartbeat may come. */
 export const CONFIRM_INTERVALS = 0.75;
 export const CONFIRM_MS_MIN = 750;

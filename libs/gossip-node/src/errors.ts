@@ -43,6 +43,9 @@ export class ErrorCounter {
         return this.count(report.kind, spellAddress(report.address), `unless ${report.name} was restarted, rename one`);
       case 'full':
         return this.count(report.kind, report.name, 'it was not taken in');
+      case 'bad-coordinate':
+        return this.count('broken', report.name, 'its network coordinate is invalid, and was ignored');
+      case 'surveyed':
       case 'member':
       case 'event':
     }

@@ -20,6 +20,8 @@ export interface AgentGossipOptions {
   readonly port?: number | undefined;
   /** The cluster's `cluster.name`. Default `muster`. */
   readonly cluster?: string | undefined;
+  /** The cluster's `gossip.flatMembersMax`. Default 500. */
+  readonly flatMembersMax?: number | undefined;
   /** Default: warnings go to standard error. */
   readonly onWarning?: ((text: string) => void) | undefined;
 }
@@ -45,6 +47,7 @@ export function startGossip(
     keys,
     host: options.host ?? hostname,
     port: options.port ?? GOSSIP_PORT,
+    flatMembersMax: options.flatMembersMax,
     advertiseHost: hostname,
     join: () => Promise.resolve(seeds),
     logger: { info: () => {}, warn: (facts, text) => onWarning([text, ...Object.values(facts)].join('; ')) },

@@ -12,18 +12,23 @@ import {
   type MemberView,
   type Report,
 } from '@muster/gossip';
+import { Alarm } from './alarm.js';
+import { CORE_CODECS } from './core-codecs.js';
+import { ErrorCounter, type ErrorKind } from './errors.js';
 import { Replays } from './replays.js';
 import { openSockets, type Sockets } from './sockets.js';
 import { ask, STREAM_MS_MAX, StreamServer } from './streams.js';
-import { type ErrorKind, ErrorCounter } from './errors.js';
-import { bytesOf, checkLabel, decodePacket, encodePacket, type Secrecy } from './wire/envelope.js';
+import { checkLabel, decodePacket, encodePacket, type Secrecy } from './wire/envelope.js';
 import { plainIp } from './wire/ip.js';
 import { KeyRing } from './wire/key-ring.js';
 import { ForeignError, WireError } from './wire/msgpack.js';
 import { encodeExchange, encodeOnStream, type StreamMessage } from './wire/stream.js';
 import { decodeTags, encodeTags, type Tags } from './wire/tags.js';
 
-type CoreSettings = Omit<GossipOptions, 'name' | 'address' | 'meta' | 'incarnation' | 'random' | 'sizeOf'>;
+type CoreSettings = Omit<
+  GossipOptions,
+  'name' | 'address' | 'meta' | 'incarnation' | 'random' | keyof typeof CORE_CODECS
+>;
 
 export interface GossipNodeOptions extends CoreSettings {
   readonly name: string;
@@ -41,6 +46,8 @@ export interface GossipNodeOptions extends CoreSettings {
   readonly label?: string;
   /** Answers HTTP on the same port. It need not listen itself. */
   readonly http?: HttpServer | null;
+  /** Called about once a second, when the member is awake anyway. */
+  readonly onTick?: () => void;
   readonly onReport?: (report: Report) => void;
   readonly onError?: (kind: ErrorKind, from: string, reason: string) => void;
 }
@@ -64,7 +71,7 @@ export class GossipNode {
   private readonly replays = new Replays();
   private readonly core: Gossip;
   private readonly udp: UdpSocket;
-  private timer: NodeJS.Timeout | undefined;
+  private readonly alarm: Alarm;
   private isClosed = false;
   private readonly onClosed: (() => void)[] = [];
 
@@ -76,6 +83,7 @@ export class GossipNode {
     private readonly errors: ErrorCounter,
   ) {
     this.udp = sockets.udp;
+    this.alarm = new Alarm(() => this.step({ kind: 'alarm' }), options.onTick);
     this.address = { host: advertised(options), port: options.advertisePort ?? sockets.port };
     this.core = new Gossip(
       {
@@ -85,7 +93,7 @@ export class GossipNode {
         // Higher than that of any earlier process, unless it raised its own more than once a second.
         incarnation: Math.floor(Date.now() / 1000),
         random: Math.random,
-        sizeOf: (news) => bytesOf(news).length,
+        ...CORE_CODECS,
       },
       performance.now(),
     );
@@ -132,6 +140,20 @@ export class GossipNode {
     return this.core.score;
   }
 
+  get role(): Gossip['role'] {
+    return this.core.role;
+  }
+
+  /** Asks several members whether they reach this one. The result is the report `surveyed`. */
+  survey(node: string): void {
+    this.step({ kind: 'survey', node });
+  }
+
+  /** Tells all members that this one has failed. */
+  declareDead(node: string): void {
+    this.step({ kind: 'declare-dead', node });
+  }
+
   /** Addresses may be names. Goes on trying until somebody answers. */
   join(addresses: readonly Address[]): void {
     this.step({ kind: 'join', addresses });
@@ -166,7 +188,7 @@ export class GossipNode {
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;
-    clearTimeout(this.timer);
+    this.alarm.cancel();
     this.udp.close();
     this.sockets.tcp.close();
     this.streams.close();
@@ -207,7 +229,7 @@ export class GossipNode {
     if (this.isClosed) return;
     switch (effect.kind) {
       case 'arm':
-        return this.arm(effect.atMs);
+        return this.alarm.arm(effect.atMs);
       case 'send':
         return this.send(effect);
       case 'knock':
@@ -222,15 +244,6 @@ export class GossipNode {
       case 'gone':
         return this.close();
     }
-  }
-
-  private arm(atMs: number): void {
-    clearTimeout(this.timer);
-    // Read pending packets before the alarm, since one may be an awaited ack.
-    this.timer = setTimeout(
-      () => setImmediate(() => this.step({ kind: 'alarm' })),
-      Math.max(0, atMs - performance.now()),
-    );
   }
 
   private send({ to, messages, isChecked }: Extract<Effect, { kind: 'send' }>): void {

@@ -4,4 +4,4 @@
  * Every service imports this file, so it loads the protocol only for those that gossip.
  */
 export { gossipOf, gossipProvider } from './member/gossip-provider.js';
-export type { Rumour } from './member/member-gossip.js';
+export type { MemberGossip, Rumour } from './member/member-gossip.js';

@@ -18,6 +18,15 @@ withSerf('with agents of serf', () => {
     await until('the new tag', async () => (await second.members()).some(({ tags }) => tags['zone'] === 'c'));
   });
 
+  test('each side reads the network coordinate of the other, and `serf rtt` uses ours', async () => {
+    const agent = await Agent.start('serf-1');
+    const ours = await startOurs('ours', agent);
+    const printed = await until('an estimate of serf', () => agent.do('rtt', 'ours').catch(() => undefined));
+    expect(printed).toMatch(/^Estimated ours <-> serf-1 rtt: \d+\.\d+ ms/);
+    expect(await until('our estimate', () => ours.member('serf-1')?.rttMs ?? undefined)).toBeGreaterThan(0);
+    expect(ours.errorCounts.broken).toBe(0);
+  });
+
   test('events pass both ways', async () => {
     const heard: string[] = [];
     const agent = await Agent.start('serf-1');
@@ -30,7 +39,6 @@ withSerf('with agents of serf', () => {
     await sees(ours, 'serf-1', 'alive');
     await agent.do('event', 'deploy', 'v1.2.3');
     await until('the event', () => heard.includes('deploy: v1.2.3'));
-    // Another one of ours hears through the agent what the first one says.
     await startOurs('second', agent, {
       onReport: (report) => {
         if (report.kind === 'event') heard.push(`second heard ${report.event.name}`);
@@ -39,6 +47,8 @@ withSerf('with agents of serf', () => {
     await agent.sees('second', 'alive');
     ours.publish('restart', Buffer.alloc(0));
     await until('the answer', () => heard.includes('second heard restart'));
+    // The clock of events starts at 1, and counts those that the agent has taken.
+    await until('both events at the agent', async () => /event_time = 3\b/.test(await agent.do('info')));
   });
 
   test('who leaves is seen to leave', async () => {

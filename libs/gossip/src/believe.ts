@@ -42,6 +42,8 @@ export function hearAlive(state: State, news: Alive, nowMs: number): void {
   endSuspicion(member);
   member.address = news.address;
   member.meta = news.meta;
+  if (isNewMeta) state.members.moveTo(member, state.settings.zoneOf(news.meta));
+  if (hasMoved) member.path = null;
   member.versions = news.versions;
   member.incarnation = news.incarnation;
   if (before !== 'alive') state.members.become(member, 'alive', nowMs);
@@ -73,6 +75,8 @@ export function enter(state: State, news: Omit<Alive, 'kind'>, nowMs: number): v
     name,
     address,
     meta,
+    zone: state.settings.zoneOf(meta),
+    path: null,
     versions,
     incarnation,
     condition: 'alive',
@@ -169,7 +173,7 @@ function endSuspicion(member: Member): void {
 }
 
 /** With three or more peers, some packet is due every probe interval. A fixed `silenceMs` disables this check. */
-const isDeaf = ({ settings, members, heardAtMs }: State, nowMs: number): boolean =>
+export const isDeaf = ({ settings, members, heardAtMs }: State, nowMs: number): boolean =>
   settings.silenceMs === null && members.liveCount >= 3 && nowMs - heardAtMs > 1.5 * settings.probeIntervalMs;
 
 /** Handles a suspicion that timed out without a refutation. */
@@ -181,12 +185,17 @@ export function convict(state: State, name: string, nowMs: number): void {
     suspectAnew(state, member, state.name, nowMs);
     return;
   }
-  if (isDeaf(state, nowMs) && nowMs - member.suspicion.sinceMs < state.settings.deafWaitMs) {
+  if (isDeaf(state, nowMs) && nowMs - state.heardAtMs < state.settings.deafWaitMs) {
     // We receive nothing at all, so we may have missed its refutation.
     member.suspicion.end = state.agenda.add(nowMs + state.settings.gossipIntervalMs, { kind: 'suspicion', node: name });
     return;
   }
-  hearDead(state, { kind: 'dead', node: name, incarnation: member.incarnation, from: state.name }, nowMs);
+  declareDead(state, name, nowMs);
+}
+
+export function declareDead(state: State, node: string, nowMs: number): void {
+  const incarnation = state.members.get(node)?.incarnation;
+  if (incarnation !== undefined) hearDead(state, { kind: 'dead', node, incarnation, from: state.name }, nowMs);
 }
 
 export function hearDead(state: State, news: Dead, nowMs: number): void {

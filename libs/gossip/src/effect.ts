@@ -22,6 +22,10 @@ export type Input =
       readonly payload: Uint8Array;
       readonly isCoalesced: boolean;
     }
+  /** Ask several members whether they reach this one. The result is the report `surveyed`. */
+  | { readonly kind: 'survey'; readonly node: string }
+  /** The application knows that this member has failed. If it runs after all, it refutes that as usual. */
+  | { readonly kind: 'declare-dead'; readonly node: string }
   | { readonly kind: 'leave' };
 
 /** Changes and problems that are reported to the application. */
@@ -33,6 +37,15 @@ export type Report =
       readonly is: 'joined' | 'updated' | 'suspected' | 'back' | 'failed' | 'left' | 'forgotten';
     }
   | { readonly kind: 'event'; readonly event: UserEvent }
+  /** The result of a `survey`. Helpers that did not answer are in neither list. */
+  | {
+      readonly kind: 'surveyed';
+      readonly name: string;
+      readonly reachedBy: readonly string[];
+      readonly missedBy: readonly string[];
+    }
+  /** Its ack carried no usable network coordinate. The ack still counts. */
+  | { readonly kind: 'bad-coordinate'; readonly name: string }
   /** Somebody else uses this name at that address. */
   | { readonly kind: 'name-taken'; readonly name: string; readonly address: Address }
   /** There are more members than `membersMax`. */

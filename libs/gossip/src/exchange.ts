@@ -45,12 +45,13 @@ export function reconnect(state: State, nowMs: number): void {
 }
 
 export function exchangeNext(state: State, nowMs: number): void {
-  const { members, settings, agenda } = state;
+  const { members, settings, agenda, zones } = state;
   agenda.add(nowMs + exchangeEveryMs(settings, state.clusterSize), { kind: 'exchange' });
   if (!state.hasChurned && nowMs - state.exchangedAtMs < quietExchangeEveryMs(settings, state.clusterSize)) return;
   state.hasChurned = false;
   state.exchangedAtMs = nowMs;
-  const [member] = members.pick(1, ({ condition }) => condition === 'alive');
+  // Relays repair differences between zones, and the other members those within their zone.
+  const [member] = members.pick(1, (other) => other.condition === 'alive' && zones.isNear(other) !== zones.isRelay);
   if (member !== undefined) state.effects.push({ kind: 'exchange', with: member.address, isJoin: false });
 }
 

@@ -2,15 +2,17 @@
  * One gossip member: SWIM with Lifeguard in memberlist's protocol, plus serf's intents and events. A step machine: it
  * takes inputs with their time and returns effects as data.
  */
-import { aliveSelf, convict, hearAlive, hearDead, hearSuspect, speakUp } from './believe.js';
+import { aliveSelf, convict, declareDead, hearAlive, hearDead, hearSuspect, speakUp } from './believe.js';
+import { estimateRttMs } from './coordinates.js';
 import type { Effect, Input } from './effect.js';
 import { exchangeNext, hearAll, join, knowledge, recall, reconnect } from './exchange.js';
 import { hearEvent, hearIntent, hearQuery, intend, publish } from './intents.js';
 import { isLive, type Member } from './members.js';
 import type { Address, Condition, Knowledge, Message } from './message.js';
 import { type GossipOptions, settingsOf } from './options.js';
-import { askHelpers, failed, knocked, onAck, onAskPing, onNack, onPing, probeNext, relayEnds } from './probe.js';
+import { askHelpers, failed, knocked, onAck, onAskPing, onNack, onPing, probeNext, proxyPingEnds } from './probe.js';
 import { type Due, State } from './state.js';
+import { beginSurvey, endSurvey } from './surveys.js';
 import { gossipRound } from './tell.js';
 
 /** An alarm later than this means that the process was paused. */
@@ -31,6 +33,8 @@ export interface MemberView {
   /** Since when it is in this condition, and when it last answered us. */
   readonly sinceMs: number;
   readonly heardMs: number;
+  /** Round-trip time from us, estimated by network coordinates; null until we have its coordinate. */
+  readonly rttMs: number | null;
 }
 
 export class Gossip {
@@ -75,18 +79,24 @@ export class Gossip {
     const { state, startedMs: sinceMs } = this;
     const { node: name, address, meta, incarnation } = aliveSelf(state);
     const condition = state.is === 'here' ? 'alive' : state.is === 'leaving' ? 'leaving' : 'left';
-    const self = { name, address, meta, incarnation, condition, sinceMs, heardMs: nowMs } as const;
-    return [self, ...state.members.all().map(viewOf)];
+    const self = { name, address, meta, incarnation, condition, sinceMs, heardMs: nowMs, rttMs: 0 } as const;
+    return [self, ...state.members.all().map((member) => viewOf(state, member))];
   }
 
   member(name: string): MemberView | null {
     const member = this.state.members.get(name);
-    return member === undefined ? null : viewOf(member);
+    return member === undefined ? null : viewOf(this.state, member);
   }
 
   /** Lifeguard's local health score: 0 is healthy, 7 is worst. */
   get score(): number {
     return this.state.score;
+  }
+
+  /** `flat`: it gossips with all members. `zoned`: within its zone. `relay`: also with the other zones. */
+  get role(): 'flat' | 'zoned' | 'relay' {
+    const { isRelay, remote } = this.state.zones;
+    return isRelay ? 'relay' : remote.size > 0 ? 'zoned' : 'flat';
   }
 
   private alarm(nowMs: number): void {
@@ -112,8 +122,10 @@ export class Gossip {
         return askHelpers(state, due.seq, nowMs);
       case 'probe-end':
         return failed(state, due.seq, nowMs);
-      case 'relay-end':
-        return relayEnds(state, due.seq);
+      case 'proxy-end':
+        return proxyPingEnds(state, due.seq);
+      case 'survey-end':
+        return endSurvey(state, due.survey);
       case 'suspicion':
         return convict(state, due.node, nowMs);
       case 'exchange':
@@ -150,6 +162,10 @@ export class Gossip {
         const { name, payload, isCoalesced } = input;
         return publish(state, { name, payload, isCoalesced }, nowMs);
       }
+      case 'survey':
+        return beginSurvey(state, input.node, nowMs);
+      case 'declare-dead':
+        return declareDead(state, input.node, nowMs);
       case 'leave':
         if (state.is !== 'here') return;
         state.is = 'leaving';
@@ -158,10 +174,11 @@ export class Gossip {
   }
 }
 
-const viewOf = (member: Member): MemberView => {
+const viewOf = ({ coordinate }: State, member: Member): MemberView => {
   const { name, address, meta, incarnation, sinceMs, heardMs } = member;
   const condition = member.isLeaving && isLive(member) ? 'leaving' : member.condition;
-  return { name, address, meta, incarnation, condition, sinceMs, heardMs };
+  const rttMs = member.path === null ? null : estimateRttMs(coordinate, member.path.coordinate);
+  return { name, address, meta, incarnation, condition, sinceMs, heardMs, rttMs };
 };
 
 function hear(state: State, message: Message, from: Address, nowMs: number): void {
@@ -171,7 +188,7 @@ function hear(state: State, message: Message, from: Address, nowMs: number): voi
     case 'ask-ping':
       return onAskPing(state, message, from, nowMs);
     case 'ack':
-      return onAck(state, message.seq, nowMs);
+      return onAck(state, message, nowMs);
     case 'nack':
       return onNack(state, message.seq);
     case 'alive':

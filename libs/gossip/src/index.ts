@@ -1,6 +1,8 @@
 /** Membership by gossip, in the protocol of memberlist: what to send and what to believe next. */
 export { Agenda } from './agenda.js';
+export type { CoordinateCodec } from './coordinates.js';
 export type { Effect, Input, Report } from './effect.js';
 export { Gossip, type MemberView } from './gossip.js';
 export type { Address, Condition, Intent, Knowledge, Message, News, NodeState, Query, UserEvent } from './message.js';
 export type { GossipOptions } from './options.js';
+export { relaysAmong } from './zones.js';

@@ -1,5 +1,6 @@
 /** All other known members, in a probe order that is reshuffled regularly. */
 import type { Entry } from './agenda.js';
+import type { Coordinate } from './coordinates.js';
 import type { Address, Alive, Condition } from './message.js';
 import type { Due } from './state.js';
 
@@ -14,6 +15,9 @@ export interface Member {
   readonly name: string;
   address: Address;
   meta: Uint8Array;
+  zone: string | null;
+  /** Its network coordinate and our latest round-trip times to it; null until an ack brought one. */
+  path: { readonly coordinate: Coordinate; readonly samplesMs: readonly number[] } | null;
   versions: readonly number[];
   incarnation: number;
   condition: Condition;
@@ -33,6 +37,8 @@ export interface Member {
 export const isLive = ({ condition }: Member): boolean => condition === 'alive' || condition === 'suspect';
 
 export class Members {
+  /** Grows whenever the set of live members or one of their zones changes. */
+  version = 0;
   private readonly byName = new Map<string, Member>();
   private readonly order: Member[] = [];
   private next = 0;
@@ -65,6 +71,7 @@ export class Members {
     this.order[at] = member;
     if (displaced !== undefined) this.order.push(displaced);
     if (isLive(member)) this.live += 1;
+    this.version += 1;
   }
 
   remove(member: Member): void {
@@ -78,31 +85,43 @@ export class Members {
     member.condition = condition;
     member.sinceMs = nowMs;
     this.live += (isLive(member) ? 1 : 0) - before;
+    if (isLive(member) !== (before === 1)) this.version += 1;
+  }
+
+  moveTo(member: Member, zone: string | null): void {
+    if (zone !== member.zone) this.version += 1;
+    member.zone = zone;
   }
 
   /**
-   * The next member to probe; null if none is live. Reshuffles each round, unless `isEvenly` asks for evenly spaced
+   * The next member to probe; null if no live one fits. Reshuffles each round, unless `isEvenly` asks for evenly spaced
    * probes of each member.
    */
-  nextLive(isEvenly: boolean): Member | null {
+  nextLive(isEvenly: boolean, fits: (member: Member) => boolean): Member | null {
     if (this.live === 0) return null;
-    for (;;) {
+    // The rest of this round and the whole next one include every member.
+    for (let left = 2 * this.order.length; left > 0; left -= 1) {
       if (this.next >= this.order.length) {
         if (!isEvenly) this.shuffle();
         this.next = 0;
       }
       const member = this.order[this.next];
       this.next += 1;
-      if (member !== undefined && isLive(member)) return member;
+      if (member !== undefined && isLive(member) && fits(member)) return member;
     }
+    return null;
   }
 
   /** Picks up to `count` distinct members that fit, at random. */
   pick(count: number, fits: (member: Member) => boolean): Member[] {
     const { length } = this.order;
     const picked = new Set<Member>();
-    // Sample first, which is fast if most members fit. Otherwise, or in a small cluster, scan them all.
-    for (let tries = 0; tries < 3 * count && picked.size < count && length > 3 * count; tries += 1) {
+    // Sample first, which is fast unless few members fit. Otherwise, or in a small cluster, scan them all.
+    for (
+      let tries = 0;
+      tries < Math.max(3 * count, length / 4) && picked.size < count && length > 3 * count;
+      tries += 1
+    ) {
       const member = this.order[Math.floor(this.random() * length)];
       if (member !== undefined && fits(member)) picked.add(member);
     }

@@ -4,7 +4,7 @@ import type { News } from './message.js';
 /** No news is smaller than this. Bytes. */
 const NEWS_BYTES_MIN = 16;
 /** The length prefix of each message in a compound packet. */
-const HEADER_BYTES = 2;
+export const HEADER_BYTES = 2;
 
 interface Told {
   readonly news: News;

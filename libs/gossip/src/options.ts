@@ -1,4 +1,5 @@
 /** Settings of one member, and the times that follow from them and from the size of the cluster. */
+import type { CoordinateCodec } from './coordinates.js';
 import type { Address, News } from './message.js';
 
 export interface GossipOptions {
@@ -12,7 +13,13 @@ export interface GossipOptions {
   readonly random: () => number;
   /** The encoded size of a message. Bytes. */
   readonly sizeOf: (news: News) => number;
+  /** Null: this member has no network coordinate. */
+  readonly coordinates?: CoordinateCodec | null;
+  /** The zone that a member's tags name; null for a member that cannot be a relay. */
+  readonly zoneOf?: (meta: Uint8Array) => string | null;
 
+  /** Largest cluster in which zones are ignored. */
+  readonly flatMembersMax?: number;
   /** Number of recipients per gossip round. */
   readonly fanout?: number;
   /** Time between gossip rounds while there is news. */
@@ -32,7 +39,7 @@ export interface GossipOptions {
   readonly suspicionMaxMult?: number;
   /** Silence after which a suspect is dead, regardless of confirmations. Null: use the two settings above. */
   readonly silenceMs?: number | null;
-  /** Longest suspicion while we receive nothing at all and may be at fault ourselves; 0 is plain Lifeguard. */
+  /** How long we accuse nobody while we receive nothing at all, and may be at fault; 0 is plain Lifeguard. */
   readonly deafWaitMs?: number;
   /** How often a piece of news is sent on, for each power of ten of members. */
   readonly retransmitMult?: number;
@@ -54,6 +61,9 @@ export type Settings = Required<GossipOptions>;
 
 export function settingsOf(options: GossipOptions): Settings {
   return {
+    coordinates: null,
+    zoneOf: () => null,
+    flatMembersMax: 500,
     fanout: 3,
     gossipIntervalMs: 200,
     probeIntervalMs: 1000,

@@ -144,3 +144,12 @@ test('a limit on silence holds whoever confirms it', () => {
   member.run(200, answering(member, 'b'));
   expect(member.is('b')).toBe('dead');
 });
+
+test('a member that receives nothing stops suspecting others, and gives them up after two minutes', () => {
+  const member = new LoneMember(each('bcdef'));
+  member.run(5000);
+  member.hush().run(110_000);
+  expect(member.words).toEqual([]);
+  member.run(120_000);
+  expect(each('bcdef').filter((node) => member.is(node) !== 'dead')).toEqual([]);
+});

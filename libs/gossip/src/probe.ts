@@ -1,16 +1,21 @@
 /** Probes: a direct ping, then indirect pings and a TCP ping. If all fail, the member is suspected. */
 import type { Entry } from './agenda.js';
-import { hearSuspect } from './believe.js';
+import { hearSuspect, isDeaf } from './believe.js';
 import type { Input } from './effect.js';
 import { isLive, type Member } from './members.js';
 import type { Address, Message } from './message.js';
 import { probeEveryMs } from './options.js';
+import { ackPayload, measured, NO_PAYLOAD } from './round-trips.js';
 import type { Due, State } from './state.js';
+import { surveyAnswered } from './surveys.js';
 import { withNews } from './tell.js';
 
 export interface Probe {
   readonly member: Member;
   readonly incarnation: number;
+  readonly sentMs: number;
+  /** When helpers are asked. */
+  readonly late: Entry<Due>;
   readonly end: Entry<Due>;
   readonly deadlineMs: number;
   /** Numbers of nacks expected from helpers, and received. */
@@ -19,7 +24,7 @@ export interface Probe {
 }
 
 /** A ping on behalf of another member. */
-export interface Relay {
+export interface ProxyPing {
   readonly to: Address;
   readonly seq: number;
   readonly wantsNack: boolean;
@@ -28,9 +33,9 @@ export interface Relay {
 /** First memberlist protocol versions with these features. */
 const TCP_PING_VERSION = 3;
 const NACK_VERSION = 4;
-/** Limit on concurrent relayed pings. Further requests are ignored. */
-const RELAYS_MAX = 1024;
-const NO_PAYLOAD = new Uint8Array();
+/** Limit on concurrent pings for other members. Further requests are ignored. */
+const PROXY_PINGS_MAX = 1024;
+const CUT_OFF_INTERVALS = 3;
 
 const versionOf = ({ versions }: Member): number => versions[1] ?? 0;
 
@@ -39,19 +44,26 @@ export function probeNext(state: State, nowMs: number): void {
   // Poor local health slows probing, unless the round time is fixed.
   const patience = settings.probeRoundMs === null ? score + 1 : 1;
   agenda.add(nowMs + probeEveryMs(settings, members.liveCount) * patience, { kind: 'probe' });
-  const member = members.nextLive(settings.probeRoundMs !== null);
+  state.zones.update(state.meta, nowMs);
+  const member = nextTarget(state);
   if (member === null) return;
   const seq = state.nextSeq();
   const { name: node, incarnation } = member;
   const deadlineMs = nowMs + settings.probeDeadlineMs * patience;
-  agenda.add(nowMs + settings.probeTimeoutMs, { kind: 'probe-late', seq });
+  const late = agenda.add(nowMs + settings.probeTimeoutMs, { kind: 'probe-late', seq });
   const end = agenda.add(deadlineMs, { kind: 'probe-end', seq });
-  state.probes.set(seq, { member, incarnation, end, deadlineMs, nacksExpected: 0, nacks: 0 });
+  state.probes.set(seq, { member, incarnation, sentMs: nowMs, late, end, deadlineMs, nacksExpected: 0, nacks: 0 });
   const ping: Message = { kind: 'ping', seq, node };
   // Send a suspect the suspicion, so that it can refute.
   const suspicion: Message[] =
     member.condition === 'suspect' ? [{ kind: 'suspect', node, incarnation, from: state.name }] : [];
   state.send(member, withNews(state, ping, ...suspicion));
+}
+
+function nextTarget({ zones, members, settings }: State): Member | null {
+  if (!zones.isRelay) return members.nextLive(settings.probeRoundMs !== null, zones.isNear);
+  const relays = zones.remoteRelays();
+  return relays[Math.floor(settings.random() * relays.length)] ?? null;
 }
 
 /** No ack yet: starts indirect pings and a TCP ping. */
@@ -61,7 +73,7 @@ export function askHelpers(state: State, seq: number, nowMs: number): void {
   const { member } = probe;
   const helpers = state.members.pick(
     state.settings.helpers,
-    (other) => other !== member && other.condition === 'alive',
+    (other) => other !== member && other.condition === 'alive' && state.zones.isNear(other),
   );
   for (const helper of helpers) {
     const wantsNack = versionOf(helper) >= NACK_VERSION;
@@ -86,6 +98,7 @@ function answered(state: State, seq: number, nowMs: number): void {
   if (probe === undefined) return;
   state.probes.delete(seq);
   probe.end.task = null;
+  probe.late.task = null;
   probe.member.heardMs = nowMs;
   state.doubt(-1);
 }
@@ -98,14 +111,21 @@ export function failed(state: State, seq: number, nowMs: number, isRefused = fal
   probe.end.task = null;
   const { member, incarnation, nacksExpected, nacks } = probe;
   if (!isRefused) state.doubt(nacksExpected === 0 ? 1 : nacksExpected - nacks);
-  if (!isLive(member)) return;
+  if (!isLive(member) || isCutOff(state, nowMs)) return;
   hearSuspect(state, { kind: 'suspect', node: member.name, incarnation, from: state.name }, nowMs, isRefused);
+}
+
+/** Nothing at all has arrived for a while, not even a nack, so a failed probe says more about us than about its target. */
+function isCutOff(state: State, nowMs: number): boolean {
+  const { probeIntervalMs, deafWaitMs } = state.settings;
+  const unheardMs = nowMs - state.heardAtMs;
+  return isDeaf(state, nowMs) && unheardMs > CUT_OFF_INTERVALS * probeIntervalMs && unheardMs < deafWaitMs;
 }
 
 export function onPing(state: State, message: Extract<Message, { kind: 'ping' }>, from: Address): void {
   // Another process may have this address by now.
   if (message.node !== '' && message.node !== state.name) return;
-  reply(state, from, { kind: 'ack', seq: message.seq, payload: NO_PAYLOAD });
+  reply(state, from, { kind: 'ack', seq: message.seq, payload: ackPayload(state) });
 }
 
 export function onAskPing(
@@ -114,30 +134,36 @@ export function onAskPing(
   from: Address,
   nowMs: number,
 ): void {
-  if (state.relays.size >= RELAYS_MAX) return;
+  if (state.proxyPings.size >= PROXY_PINGS_MAX) return;
   const { node, target, wantsNack } = message;
   const seq = state.nextSeq();
-  state.relays.set(seq, { to: from, seq: message.seq, wantsNack });
-  state.agenda.add(nowMs + state.settings.probeTimeoutMs, { kind: 'relay-end', seq });
+  state.proxyPings.set(seq, { to: from, seq: message.seq, wantsNack });
+  state.agenda.add(nowMs + state.settings.probeTimeoutMs, { kind: 'proxy-end', seq });
   reply(state, target, { kind: 'ping', seq, node });
 }
 
-export function onAck(state: State, seq: number, nowMs: number): void {
-  const relay = state.relays.get(seq);
-  if (relay === undefined) return answered(state, seq, nowMs);
-  state.relays.delete(seq);
-  reply(state, relay.to, { kind: 'ack', seq: relay.seq, payload: NO_PAYLOAD });
+export function onAck(state: State, { seq, payload }: Extract<Message, { kind: 'ack' }>, nowMs: number): void {
+  surveyAnswered(state, seq, 'reachedBy');
+  const probe = state.probes.get(seq);
+  // A later ack may have come through a helper, or waited while this process was paused.
+  if (probe !== undefined && nowMs - probe.sentMs < state.settings.probeTimeoutMs)
+    measured(state, probe.member, payload, nowMs - probe.sentMs);
+  const proxy = state.proxyPings.get(seq);
+  if (proxy === undefined) return answered(state, seq, nowMs);
+  state.proxyPings.delete(seq);
+  reply(state, proxy.to, { kind: 'ack', seq: proxy.seq, payload: NO_PAYLOAD });
 }
 
 export function onNack(state: State, seq: number): void {
+  surveyAnswered(state, seq, 'missedBy');
   const probe = state.probes.get(seq);
   if (probe !== undefined) probe.nacks = Math.min(probe.nacksExpected, probe.nacks + 1);
 }
 
-export function relayEnds(state: State, seq: number): void {
-  const relay = state.relays.get(seq);
-  state.relays.delete(seq);
-  if (relay?.wantsNack === true) reply(state, relay.to, { kind: 'nack', seq: relay.seq });
+export function proxyPingEnds(state: State, seq: number): void {
+  const proxy = state.proxyPings.get(seq);
+  state.proxyPings.delete(seq);
+  if (proxy?.wantsNack === true) reply(state, proxy.to, { kind: 'nack', seq: proxy.seq });
 }
 
 /** Sends to an address that need not belong to a known member. */

@@ -1,17 +1,21 @@
 /** The state of one gossip member. Only this library's functions change it. */
 import { Agenda, type Entry } from './agenda.js';
+import { ORIGIN } from './coordinates.js';
 import type { Effect, Report } from './effect.js';
 import { Members } from './members.js';
 import type { Address, Intent, Message, News, Query, UserEvent } from './message.js';
 import { NewsQueue } from './news-queue.js';
 import type { Settings } from './options.js';
-import type { Probe, Relay } from './probe.js';
+import type { Probe, ProxyPing } from './probe.js';
 import { Recent } from './recent.js';
+import type { Survey } from './surveys.js';
+import { Zones } from './zones.js';
 
 export type Due =
   | { readonly kind: 'gossip' | 'probe' | 'exchange' | 'reconnect' | 'forget' }
-  | { readonly kind: 'probe-late' | 'probe-end' | 'relay-end'; readonly seq: number }
+  | { readonly kind: 'probe-late' | 'probe-end' | 'proxy-end'; readonly seq: number }
   | { readonly kind: 'suspicion'; readonly node: string }
+  | { readonly kind: 'survey-end'; readonly survey: Survey }
   | { readonly kind: 'farewell'; readonly step: number };
 
 /** Worst local health score. */
@@ -30,8 +34,13 @@ export class State {
   readonly news: NewsQueue;
   /** Events and queries. They use the space that membership news leaves. */
   readonly userNews: NewsQueue;
+  /** What a relay has yet to pass to the other zones. */
+  readonly relayedNews: NewsQueue;
+  readonly zones: Zones;
+  readonly surveys = new Map<string, Survey>();
   readonly probes = new Map<number, Probe>();
-  readonly relays = new Map<number, Relay>();
+  readonly proxyPings = new Map<number, ProxyPing>();
+  coordinate = ORIGIN;
   incarnation: number;
   meta: Uint8Array;
   is: 'here' | 'leaving' | 'gone' = 'here';
@@ -63,6 +72,8 @@ export class State {
     this.members = new Members(settings.random);
     this.news = new NewsQueue(settings.sizeOf, NEWS_MAX);
     this.userNews = new NewsQueue(settings.sizeOf, EVENTS_MAX);
+    this.relayedNews = new NewsQueue(settings.sizeOf, NEWS_MAX);
+    this.zones = new Zones(settings, this.members);
     this.incarnation = settings.incarnation;
     this.meta = settings.meta;
   }

@@ -1,6 +1,7 @@
 /** Gossip rounds: news goes to a few random members. After a quiet period, the first round starts at once. */
 import { isLive } from './members.js';
 import type { Message, News } from './message.js';
+import { HEADER_BYTES } from './news-queue.js';
 import { retransmits } from './options.js';
 import type { State } from './state.js';
 
@@ -10,15 +11,19 @@ const TOGETHER_MS = 5;
 const TELL_DEAD_MS = 30_000;
 /** Space reserved for a ping or ack, without piggybacked news. */
 const PROBE_BYTES = 200;
+/** Members of each other zone that get a piece of news from one relay. */
+const RELAY_TIMES = 2;
 
 /** News replaces older news of the same node and `topic`. */
 export function spread(state: State, news: News, nowMs: number, topic: 'node' | 'successor' = 'node'): void {
-  if (news.kind === 'event' || news.kind === 'query') {
-    state.userNews.add(String(state.nextSeq()), news);
-  } else {
-    // Intents have their own key, so the resulting state change does not replace them.
-    state.news.add(`${news.kind === 'joins' || news.kind === 'leaves' ? 'intent' : topic} ${news.node}`, news);
-  }
+  // News larger than a packet would never leave the queue, and keep the rounds going. Exchanges still carry it.
+  if (state.settings.sizeOf(news) + HEADER_BYTES > state.settings.packetBytesMax) return;
+  const isUsers = news.kind === 'event' || news.kind === 'query';
+  // Intents have their own key, so the resulting state change does not replace them.
+  const isIntent = news.kind === 'joins' || news.kind === 'leaves';
+  const about = isUsers ? String(state.nextSeq()) : `${isIntent ? 'intent' : topic} ${news.node}`;
+  (isUsers ? state.userNews : state.news).add(about, news);
+  if (state.zones.isRelay) state.relayedNews.add(about, news);
   if (state.isGossipDue) return;
   state.isGossipDue = true;
   const atMs = Math.max(nowMs + TOGETHER_MS, state.toldAtMs + state.settings.gossipIntervalMs);
@@ -32,16 +37,30 @@ export function gossipRound(state: State, nowMs: number): void {
   const timesMax = retransmits(settings, state.clusterSize);
   const targets = members.pick(
     settings.fanout,
-    (member) => isLive(member) || (member.condition === 'dead' && nowMs - member.sinceMs < TELL_DEAD_MS),
+    (member) =>
+      state.zones.isNear(member) &&
+      (isLive(member) || (member.condition === 'dead' && nowMs - member.sinceMs < TELL_DEAD_MS)),
   );
   for (const target of targets) {
     const news = state.takeNews(settings.packetBytesMax, timesMax);
     if (news.length === 0) break;
     state.send(target, news);
   }
-  if (targets.length === 0 || state.news.size + state.userNews.size === 0) return;
+  relay(state);
+  if (targets.length === 0 || state.news.size + state.userNews.size + state.relayedNews.size === 0) return;
   state.isGossipDue = true;
   state.agenda.add(nowMs + settings.gossipIntervalMs, { kind: 'gossip' });
+}
+
+/** Sends news to random members of the other zones, so that it arrives even if the relays there have failed. */
+function relay(state: State): void {
+  const { members, settings, relayedNews, zones } = state;
+  for (let packet = 0; packet < RELAY_TIMES * settings.fanout && relayedNews.size > 0; packet += 1) {
+    const news = relayedNews.take(settings.packetBytesMax, RELAY_TIMES);
+    for (const zone of zones.remote)
+      for (const target of members.pick(1, (member) => member.zone === zone && isLive(member)))
+        state.send(target, news);
+  }
 }
 
 /** Piggybacks news on messages that are sent anyway. */

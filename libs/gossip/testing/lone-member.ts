@@ -57,6 +57,7 @@ type Sent = Extract<Effect, { kind: 'send' }>;
 
 export class LoneMember {
   nowMs = 0;
+  alarms = 0;
   readonly core: Gossip;
   readonly effects: Effect[] = [];
   private alarmAtMs = Infinity;
@@ -96,6 +97,7 @@ export class LoneMember {
     while (this.alarmAtMs <= untilMs) {
       this.nowMs = Math.max(this.nowMs, this.alarmAtMs);
       this.alarmAtMs = Infinity;
+      this.alarms += 1;
       const before = this.effects.length;
       this.give({ kind: 'alarm' });
       for (const effect of this.effects.slice(before)) if (effect.kind === 'send') onSent(effect);

@@ -9,10 +9,12 @@ import {
   type Lane,
   type NewestBeat,
   type Next,
+  type Note,
   type Now,
   type ObservedPulse,
   type Observer,
   type ObserverInput,
+  type Survey,
   TICK_MS,
 } from '@muster/evidence';
 import type { Command, SingleCommand } from '@muster/membership';
@@ -45,6 +47,8 @@ type ProbeEffect = Extract<Effect, { kind: 'probe' }>;
 type ProposeEffect = Extract<Effect, { kind: 'propose' }>;
 
 export class Detection {
+  /** Called with everything that the observer reports. */
+  onNote: (note: Note) => void = () => undefined;
   private readonly waiting: ObserverInput[] = [];
   private readonly proposals = new Set<Promise<void>>();
   private readonly lateness: Lateness;
@@ -92,6 +96,10 @@ export class Detection {
 
   laneChanged(nodeId: string, incarnation: number, is: 'open' | 'closed'): void {
     this.give({ kind: 'lane', nodeId, incarnation, is });
+  }
+
+  surveyed(survey: Survey): void {
+    this.give({ kind: 'surveyed', ...survey });
   }
 
   /** Whether the beat is new to the observer. Call before `heard`. */
@@ -159,6 +167,7 @@ export class Detection {
       }
       case 'report':
         this.options.metrics.noted(effect.note);
+        this.onNote(effect.note);
         return this.log.note(effect.note, this.options.clock.nowMs());
     }
   }

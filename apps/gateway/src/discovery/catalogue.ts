@@ -65,11 +65,12 @@ export class Catalogue {
   }
 
   private made(): Listing {
-    const { index } = knownStatus(this.view);
+    const { index, source } = knownStatus(this.view);
     const braked = new Set(this.brakes.flatMap(({ nodeIds }) => nodeIds));
     const instances = instancesOf(this.members, (member) => ({
       tier: tierOf(member, braked.has(member.nodeId)),
       weight: weightOf(member),
+      skipsAdmission: source === 'gossip',
     }));
     this.changes.note(instances, index);
     return { instances, changes: this.changes };

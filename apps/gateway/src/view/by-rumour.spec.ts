@@ -33,7 +33,6 @@ test.each<[string, Facts | null, Partial<Rumour>]>([
   ['a member that is alive', { status: 'DEGRADED' }, {}],
   ['an evicted boot that still runs', { status: 'DOWN' }, {}],
   ['the end of an earlier boot', { incarnation: 2 }, { is: 'failed' }],
-  ['a dead member that was forgotten', null, { is: 'failed' }],
   ['another address for the same boot', {}, { httpUrl: 'http://elsewhere.invalid' }],
   ['a newcomer whose address is not HTTP', null, { httpUrl: 'ftp://a.invalid' }],
   ['a newcomer without a boot number', null, { incarnation: Number.NaN }],

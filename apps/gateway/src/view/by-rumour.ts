@@ -13,8 +13,6 @@ const UNKNOWN_SCORE = 50;
 /** The member to show; null if gossip adds nothing or describes an invalid member. */
 export function byRumour(agreed: MemberStatusView | null, rumour: Rumour, atUnixMs: number): MemberStatusView | null {
   const isNewBoot = agreed === null || rumour.incarnation > agreed.incarnation;
-  // Gossip remembers the dead for longer than coordinators may.
-  if (agreed === null && rumour.is !== 'alive') return null;
   const member = isNewBoot ? newcomer(agreed, rumour, atUnixMs) : agreed;
   if (member?.incarnation !== rumour.incarnation || !isLive(member.status)) return null;
   const changed = { ...member, changedAtUnixMs: atUnixMs, next: null, healthScore: 0, healthTerms: [] };

@@ -4,6 +4,7 @@ import { Registry } from 'prom-client';
 import { memberOf, pulseOf, statusOf } from '../../testing/members.js';
 import { rumourOf } from '../../testing/rumours.js';
 import { silentLogger } from '../../testing/silent-logger.js';
+import { Catalogue } from '../discovery/catalogue.js';
 import { ClusterView } from './cluster-view.js';
 import { GossipView } from './gossip-view.js';
 import type { MembershipView, ViewListener } from './membership-view.js';
@@ -134,4 +135,25 @@ test('a gateway that never heard a coordinator becomes ready by gossip alone', a
   clock.advanceTimersByTime(1000);
   expect(view.readiness().ok).toBe(true);
   expect(clusterStatusSchema.parse(view.status())).toMatchObject({ source: 'gossip', index: 0, totalNodes: 1 });
+});
+
+test('a dead member that the coordinators have forgotten is not shown, even when gossip loses everybody', async () => {
+  const rumours = [rumourOf('a'), rumourOf('old', { is: 'failed' })];
+  const { view, hear } = await gateway(rumours);
+  hear(SNAPSHOT);
+  clock.advanceTimersByTime(2 * DOUBT_MS);
+  expect(view.member('old')).toBeNull();
+  rumours[0] = rumourOf('a', { is: 'failed' });
+  clock.advanceTimersByTime(1000);
+  expect(view.member('old')).toBeNull();
+});
+
+test('discovery lists JOINING members as passing only while no coordinator can admit them', async () => {
+  const { view, hear } = await gateway([rumourOf('a'), rumourOf('new')]);
+  const catalogue = new Catalogue(view);
+  const listed = () => catalogue.instances().map(({ member, health }) => `${member.nodeId} ${health}`);
+  hear({ kind: 'snapshot', status: statusOf(memberOf('a', { status: 'JOINING' })) });
+  expect(listed()).toEqual(['a critical']);
+  clock.advanceTimersByTime(2 * DOUBT_MS);
+  expect(listed()).toEqual(['a passing', 'new passing']);
 });

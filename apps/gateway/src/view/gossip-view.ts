@@ -10,6 +10,7 @@ import { Gauge, type Registry } from 'prom-client';
 import { byRumour } from './by-rumour.js';
 import type { MembershipView, ViewListener } from './membership-view.js';
 
+/** Time between two looks at gossip while it counts. */
 const LOOK_MS = 250;
 /** Time for a live member to refute a false report of its end, before that is shown. */
 const OBJECTION_MS = 1000;
@@ -58,12 +59,12 @@ export class GossipView implements MembershipView {
 
   start(): Promise<void> {
     this.quorumAtMs = performance.now();
-    this.timer ??= setInterval(() => this.look(), LOOK_MS).unref();
+    this.planLook();
     return this.agreed.start();
   }
 
   close(): Promise<void> {
-    clearInterval(this.timer);
+    clearTimeout(this.timer);
     return this.agreed.close();
   }
 
@@ -123,9 +124,17 @@ export class GossipView implements MembershipView {
     else this.tell({ ...message, pulses: message.pulses.filter(({ nodeId }) => !changes.has(nodeId)) });
   }
 
+  /** With a quorum, nothing can change before `quorumDoubtMs` has passed without one. */
+  private planLook(): void {
+    const idleMs = this.changes === null ? this.quorumAtMs + this.options.quorumDoubtMs - performance.now() : 0;
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => this.look(), Math.max(LOOK_MS, idleMs)).unref();
+  }
+
   private look(): void {
     const changes = this.changesNow();
     if (textOf(changes) !== textOf(this.changes)) this.show(changes);
+    this.planLook();
   }
 
   private changesNow(): Changes | null {
@@ -143,7 +152,8 @@ export class GossipView implements MembershipView {
   private isUndecided(nodeId: string): boolean {
     const [shown, agreed] = [this.changes?.get(nodeId), this.agreed.member(nodeId)];
     if (shown === undefined) return false;
-    return agreed === null || (agreed.index === shown.index && agreed.lastHeartbeatTime <= shown.lastHeartbeatTime);
+    if (agreed === null) return shown.status === 'JOINING';
+    return agreed.index === shown.index && agreed.lastHeartbeatTime <= shown.lastHeartbeatTime;
   }
 
   private rumoured(nowMs: number): Changes | null {
@@ -156,6 +166,8 @@ export class GossipView implements MembershipView {
       const isDoubted = nowMs - rumour.sinceMs < OBJECTION_MS || (isAlone && rumour.is === 'failed');
       const atUnixMs = Math.round(performance.timeOrigin + rumour.sinceMs);
       const agreed = this.agreed.member(rumour.nodeId);
+      // Gossip remembers the dead for longer than coordinators may.
+      if (agreed === null && rumour.is !== 'alive' && this.changes?.has(rumour.nodeId) !== true) continue;
       const member = byRumour(agreed, isDoubted ? { ...rumour, is: 'alive' } : rumour, atUnixMs);
       if (member !== null) changes.set(member.nodeId, member);
     }

@@ -10,7 +10,11 @@ export async function gossipOf(config: GossipConfig, host: GossipHost): Promise<
 }
 
 /** The same as a provider of NestJS, which starts and ends it with the application. */
-export const gossipProvider = (config: GossipConfig, host: GossipHost) => ({
+export const gossipProvider = (config: GossipConfig, host: GossipHost, onLoaded?: (gossip: ServiceGossip) => void) => ({
   provide: 'GOSSIP',
-  useFactory: (): Promise<ServiceGossip | null> => gossipOf(config, host),
+  async useFactory(): Promise<ServiceGossip | null> {
+    const gossip = await gossipOf(config, host);
+    if (gossip !== null) onLoaded?.(gossip);
+    return gossip;
+  },
 });

@@ -30,6 +30,7 @@ export interface MemberGossipOptions {
   readonly join: () => Promise<readonly Address[]>;
   readonly joinDir?: string | undefined;
   readonly fanout?: number;
+  readonly flatMembersMax?: number | undefined;
   /** Size limit of a UDP payload. */
   readonly packetBytesMax?: number;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
@@ -45,6 +46,15 @@ export interface Rumour extends Card {
   readonly sinceMs: number;
 }
 
+/** Which members reached a process when they were asked to probe it, and which did not. */
+export interface SurveyResult {
+  readonly nodeId: string;
+  readonly incarnation: number;
+  readonly reachedBy: readonly string[];
+  readonly missedBy: readonly string[];
+}
+
+/** Until the port is open. From then on the node's own timer ticks. */
 const TICK_MS = 1000;
 /** Searches for other members come after 1, 2, 4, … ticks, up to this. */
 const SEARCH_TICKS_MAX = 16;
@@ -62,6 +72,8 @@ const isPresent = (member: NodeMember | null): boolean =>
   member !== null && member.condition !== 'dead' && member.condition !== 'left';
 
 export class MemberGossip {
+  /** Receives the result of each `survey`. */
+  onSurveyed: (result: SurveyResult) => void = () => {};
   private opened: GossipNode | null = null;
   private readonly known = new Map<string, Rumour>();
   private readonly folder: AddressFolder | null;
@@ -110,7 +122,18 @@ export class MemberGossip {
     return [...this.known.values()];
   }
 
+  /** Asks several members whether they reach that process. Does nothing unless gossip knows that very process. */
+  survey(nodeId: string, incarnation: number): void {
+    if (this.known.get(nodeId)?.incarnation === incarnation) this.opened?.survey(nodeId);
+  }
+
+  /** Tells all members that this process has failed. Another process of the same node is not affected. */
+  declareDead(nodeId: string, incarnation: number): void {
+    if (this.known.get(nodeId)?.incarnation === incarnation) this.opened?.declareDead(nodeId);
+  }
+
   private tick(): void {
+    if (this.isEnded) return;
     try {
       const card = this.options.card();
       if (card === null) return;
@@ -141,6 +164,7 @@ export class MemberGossip {
     this.nextSearchTick = this.ticks + Math.min(this.ticks, SEARCH_TICKS_MAX);
     try {
       const node = (this.opened ??= await this.open(card));
+      clearInterval(this.timer);
       if (this.isEnded) return node.close();
       const seeds = await this.seeds(node);
       const present = new Set(
@@ -170,7 +194,8 @@ export class MemberGossip {
   }
 
   private async open(card: Card): Promise<GossipNode> {
-    const { nodeId, host, port, advertiseHost, advertisePort, fanout, packetBytesMax, keys, logger } = this.options;
+    const { nodeId, host, port, advertiseHost, advertisePort, keys, logger } = this.options;
+    const { fanout, flatMembersMax, packetBytesMax } = this.options;
     const ipOf = async (name: string): Promise<string> =>
       (await lookup(withoutBrackets(name), { order: 'ipv4first' })).address;
     const node = await GossipNode.start({
@@ -183,7 +208,9 @@ export class MemberGossip {
       keys: keys(),
       ...(fanout === undefined ? {} : { fanout }),
       ...(packetBytesMax === undefined ? {} : { packetBytesMax: packetBytesMax - ENVELOPE_BYTES }),
+      ...(flatMembersMax === undefined ? {} : { flatMembersMax }),
       farewellStepMs: FAREWELL_STEP_MS,
+      onTick: () => this.tick(),
       onReport: (report) => this.take(report),
       onError: (kind, from, reason) =>
         // Members that have not started yet, or have failed, are part of normal operation.
@@ -193,7 +220,13 @@ export class MemberGossip {
     return node;
   }
 
+  private surveyed({ name: nodeId, reachedBy, missedBy }: Extract<Report, { kind: 'surveyed' }>): void {
+    const incarnation = this.known.get(nodeId)?.incarnation;
+    if (incarnation !== undefined) this.onSurveyed({ nodeId, incarnation, reachedBy, missedBy });
+  }
+
   private take(report: Report): void {
+    if (report.kind === 'surveyed') return this.surveyed(report);
     if (report.kind !== 'member' || report.is === 'suspected' || report.is === 'back') return;
     const member = this.opened?.member(report.name) ?? null;
     const card = member === null ? null : cardOf(member.tags);

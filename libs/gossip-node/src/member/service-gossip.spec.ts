@@ -60,9 +60,29 @@ test('A9: members find each other by a folder or by one name, and tell what they
   b.state.status = 'draining';
   await until('the drain', () => a.of('b')?.isDraining);
   expect(await a.metrics.metrics()).toMatch(/^cluster_gossip_propagation_seconds_count [1-9]/m);
+  await until('a round-trip time', async () =>
+    /^cluster_gossip_rtt_seconds\{to_zone="north"\} \d/m.test(await a.metrics.metrics()),
+  );
+  expect(await a.metrics.metrics()).toContain('cluster_gossip_role{role="flat"} 1');
   await b.gossip.leave();
   await until('it has left', () => a.of('b')?.is === 'left');
   expect(readdirSync(joinDir)).toEqual(['a.address']);
+});
+
+test('a survey names who reached a member, and a decision applies to one process only', async () => {
+  const [a] = [start('a'), start('b'), start('c')];
+  await until('all', () => a.of('b')?.is === 'alive' && a.of('c')?.is === 'alive');
+  let reachedBy: readonly string[] = [];
+  a.gossip.onSurveyed = (result) => (reachedBy = result.reachedBy);
+  await until('c reaches b', () => {
+    a.gossip.survey('b', 7);
+    return reachedBy.join() === 'c';
+  });
+  a.gossip.declareDead('b', 6);
+  expect(a.of('b')?.is).toBe('alive');
+  a.gossip.declareDead('b', 7);
+  expect(a.of('b')?.is).toBe('failed');
+  await until('b refutes it', () => a.of('b')?.is === 'alive');
 });
 
 test('neither a member with another key nor one of another cluster is known', async () => {

@@ -29,7 +29,7 @@ export class ServiceGossip extends MemberGossip {
   /** Throws a `ConfigError` without a key. */
   constructor(config: GossipConfig, host: GossipHost) {
     const { nodeId, logger, metrics } = host;
-    const { port, advertisePort, joinDir, fanout, packetBytesMax } = config.gossip;
+    const { port, advertisePort, joinDir, fanout, flatMembersMax, packetBytesMax } = config.gossip;
     let onPropagated: ((ms: number) => void) | undefined;
     super({
       nodeId,
@@ -44,6 +44,7 @@ export class ServiceGossip extends MemberGossip {
       join: () => seedsOf(config),
       joinDir,
       fanout,
+      flatMembersMax,
       packetBytesMax,
       logger,
       onPropagated: (ms) => onPropagated?.(ms),

@@ -14,6 +14,8 @@ export interface PeerRow {
   readonly pid: number | null;
   /** When it last answered the reporting peer. */
   readonly lastHeartbeatTime: string;
+  /** Estimated round-trip time from the reporting peer; null while it is unknown. */
+  readonly rttMs: number | null;
   readonly tags: Readonly<Record<string, string>>;
 }
 
@@ -62,7 +64,7 @@ export function statusOf(members: readonly NodeMember[], pid: number, now: Clock
   };
 }
 
-function rowOf({ name, condition, address, tags, heardMs }: NodeMember, now: Clock): PeerRow {
+function rowOf({ name, condition, address, tags, heardMs, rttMs }: NodeMember, now: Clock): PeerRow {
   const where = spellAddress(address);
   const pid = Number(tags[PID_TAG]);
   const isPeer = Number.isInteger(pid) && pid > 0;
@@ -73,6 +75,7 @@ function rowOf({ name, condition, address, tags, heardMs }: NodeMember, now: Clo
     url: isPeer ? `http://${where}` : null,
     pid: isPeer ? pid : null,
     lastHeartbeatTime: new Date(now.unixMs - (now.ms - heardMs)).toISOString(),
+    rttMs: rttMs === null ? null : Number(rttMs.toFixed(3)),
     tags,
   };
 }
@@ -84,6 +87,9 @@ export function sentenceOf(report: Report, addressOf: (name: string) => string):
       return memberSentence(report.name, report.is, addressOf);
     case 'event':
       return `event ${report.event.name}${report.event.payload.length === 0 ? '' : `: ${new TextDecoder().decode(report.event.payload)}`}`;
+    case 'surveyed':
+      return null;
+    case 'bad-coordinate':
     case 'name-taken':
     case 'full':
     case 'udp-blocked':

@@ -19,6 +19,12 @@ export class Fields {
     throw this.wrong(name, `a whole number up to ${max}`);
   }
 
+  real(name: string): number {
+    const value = this.values.get(name) ?? 0;
+    if (typeof value === 'number') return value;
+    throw this.wrong(name, 'a number');
+  }
+
   flag(name: string): boolean {
     const value = this.values.get(name) ?? false;
     if (typeof value === 'boolean') return value;

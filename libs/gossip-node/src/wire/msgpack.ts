@@ -4,7 +4,7 @@
  */
 
 export type Value = null | boolean | number | Uint8Array | readonly Value[] | ReadonlyMap<string, Value>;
-/** `Real` is written as a float whatever its value. */
+/** `Real` is written as a 32-bit float whatever its value. */
 export type Packable = null | boolean | number | string | Uint8Array | Real | readonly Packable[] | PackableMap;
 export type PackableMap = { readonly [key: string]: Packable };
 export class Real {
@@ -44,7 +44,7 @@ export class Packer {
     else if (typeof value === 'number') this.integer(value);
     else if (typeof value === 'string') this.raw(Buffer.from(value));
     else if (value instanceof Uint8Array) this.raw(value);
-    else if (value instanceof Real) this.at(9, (at) => this.buffer.writeDoubleBE(value.value, this.mark(at, 0xcb)));
+    else if (value instanceof Real) this.at(5, (at) => this.buffer.writeFloatBE(value.value, this.mark(at, 0xca)));
     else if (isList(value)) this.list(value);
     else this.map(Object.entries(value));
   }

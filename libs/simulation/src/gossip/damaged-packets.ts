@@ -1,7 +1,14 @@
 /** Fuzzes a member with randomly corrupted packets of real serf agents. */
 import { readFileSync } from 'node:fs';
 import { Gossip, type GossipOptions } from '@muster/gossip';
-import { decodePacket, type Secrecy, KeyRing, WireError, newsBytes, StreamReader } from '@muster/gossip-node/protocol';
+import {
+  decodePacket,
+  type Secrecy,
+  KeyRing,
+  WireError,
+  CORE_CODECS,
+  StreamReader,
+} from '@muster/gossip-node/protocol';
 import { SeededRandom } from '../seeded-random.js';
 
 export const MEMBERS_MAX = 500;
@@ -54,7 +61,7 @@ export function feedDamagedPackets(packets: number, seed: number): FuzzResult {
     meta: new Uint8Array(),
     incarnation: 1,
     random: () => random.next(),
-    sizeOf: newsBytes,
+    ...CORE_CODECS,
     membersMax: MEMBERS_MAX,
   };
   const member = new Gossip(options, 0);
@@ -79,6 +86,8 @@ export function feedDamagedPackets(packets: number, seed: number): FuzzResult {
       const packet = damaged(PACKETS_OF_SERF[draw(PACKETS_OF_SERF.length)] ?? EXCHANGE, draw);
       const { messages, problem } = decodePacket(packet, secret);
       counts.read += messages.length;
+      // The member itself reads the payload only of an ack that it waits for.
+      for (const message of messages) if (message.kind === 'ack') CORE_CODECS.coordinates.decode(message.payload);
       for (const effect of member.step({ kind: 'packet', from, messages }, at)) {
         if (effect.kind === 'arm') alarmAtMs = effect.atMs;
       }

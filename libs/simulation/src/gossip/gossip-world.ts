@@ -11,7 +11,7 @@ import {
   type MemberView,
   type Report,
 } from '@muster/gossip';
-import { SEAL_BYTES, exchangeBytes, newsBytes, packetBytes } from '@muster/gossip-node/protocol';
+import { SEAL_BYTES, exchangeBytes, CORE_CODECS, packetBytes } from '@muster/gossip-node/protocol';
 import { SeededRandom } from '../seeded-random.js';
 import { VirtualTime } from './virtual-time.js';
 
@@ -19,6 +19,8 @@ export interface GossipWorldOptions {
   readonly seed: number;
   /** Share of UDP packets that never arrive. 0..1; TCP sends them again. */
   readonly lossRate?: number;
+  /** One-way delay between two members, on top of that of a local network. Default 0. */
+  readonly distanceMs?: (from: string, to: string) => number;
   readonly settings?: Partial<GossipOptions>;
 }
 
@@ -30,11 +32,20 @@ export interface Witnessed {
 
 /** One way on a local network. Milliseconds. */
 const [DELAY_MS_MIN, DELAY_MS_MAX] = [0.2, 2];
+/** Mean round trip on it. */
+export const LOCAL_RTT_MS = DELAY_MS_MIN + DELAY_MS_MAX;
 /** TCP retransmission delay. Milliseconds. */
 const RESEND_MS = 200;
 /** Size of the IP and UDP headers; also used for TCP. */
 const HEADER_BYTES = 28;
 const PORT = 7946;
+
+/** Simulated members share the bytes of their tags, so each is decoded once. */
+const zones = new WeakMap<Uint8Array, string | null>();
+function zoneOf(meta: Uint8Array): string | null {
+  if (!zones.has(meta)) zones.set(meta, CORE_CODECS.zoneOf(meta));
+  return zones.get(meta) ?? null;
+}
 
 export class GossipWorld {
   readonly clock = new VirtualTime();
@@ -68,6 +79,10 @@ export class GossipWorld {
     const member = this.members.get(name);
     if (member === undefined) throw new RangeError(`nobody is called ${name}`);
     return member;
+  }
+
+  at({ host }: Address): SimulatedMember | undefined {
+    return this.byHost.get(host);
   }
 
   run(ms: number): void {
@@ -105,6 +120,7 @@ export class GossipWorld {
     const member = this.byHost.get(to.host);
     if (member === undefined || this.islands.get(from.host) !== this.islands.get(to.host)) return null;
     let delayMs = DELAY_MS_MIN + this.random() * (DELAY_MS_MAX - DELAY_MS_MIN);
+    delayMs += this.options.distanceMs?.(this.at(from)?.name ?? '', member.name) ?? 0;
     for (let waitMs = RESEND_MS; this.random() < (this.options.lossRate ?? 0); waitMs *= 2) {
       if (!isResent) return null;
       delayMs += waitMs;
@@ -117,7 +133,9 @@ type Process = 'runs' | 'frozen' | 'ended' | 'unplugged';
 
 export class SimulatedMember {
   bytesOut = 0;
+  bytesToOtherZones = 0;
   packetsOut = 0;
+  readonly zone: string | null;
   process: Process = 'runs';
   readonly core: Gossip;
   private readonly waiting: Input[] = [];
@@ -133,6 +151,7 @@ export class SimulatedMember {
     settings: Partial<GossipOptions>,
   ) {
     const nowMs = world.clock.nowMs;
+    this.zone = zoneOf(settings.meta ?? new Uint8Array());
     this.core = new Gossip(
       {
         name,
@@ -140,7 +159,8 @@ export class SimulatedMember {
         meta: new Uint8Array(),
         incarnation: 1000 + Math.floor(nowMs / 1000),
         random: world.random,
-        sizeOf: newsBytes,
+        ...CORE_CODECS,
+        zoneOf,
         ...settings,
       },
       nowMs,
@@ -207,7 +227,7 @@ export class SimulatedMember {
       }
       case 'send': {
         const { to, messages } = effect;
-        this.count(packetBytes(messages, false));
+        this.count(packetBytes(messages, false), to);
         const way = this.world.passed(this.address, to);
         if (way !== null)
           clock.after(way.delayMs, () => way.member.give({ kind: 'packet', from: this.address, messages }));
@@ -225,9 +245,11 @@ export class SimulatedMember {
     }
   }
 
-  private count(bytes: number): void {
+  private count(payloadBytes: number, to: Address): void {
     this.packetsOut += 1;
-    this.bytesOut += bytes + SEAL_BYTES + HEADER_BYTES;
+    const bytes = payloadBytes + SEAL_BYTES + HEADER_BYTES;
+    this.bytesOut += bytes;
+    if (this.world.at(to)?.zone !== this.zone) this.bytesToOtherZones += bytes;
   }
 
   private knock({ to, seq, timeLimitMs }: Extract<Effect, { kind: 'knock' }>): void {
@@ -247,12 +269,12 @@ export class SimulatedMember {
     const way = this.world.passed(this.address, to, true);
     if (way === null) return;
     const knowledge = this.core.knowledge(isJoin, clock.nowMs);
-    this.count(exchangeBytes(knowledge));
+    this.count(exchangeBytes(knowledge), to);
     const { member, delayMs } = way;
     clock.after(delayMs, () => {
       if (member.process !== 'runs' || member.held !== null) return;
       const answer = member.core.knowledge(isJoin, clock.nowMs);
-      member.count(exchangeBytes(answer));
+      member.count(exchangeBytes(answer), this.address);
       member.give({ kind: 'told-all', knowledge });
       clock.after(delayMs, () => this.give({ kind: 'told-all', knowledge: answer }));
     });

@@ -1,5 +1,5 @@
 /** The promised figures, in virtual time; `npm run bench -- gossip` has larger clusters. */
-import { propagation, quietBytesPerSecond } from './scenarios.js';
+import { coordinateErrors, propagation, quietBytesPerSecond } from './scenarios.js';
 
 test.each([
   { members: 10, limitMs: 500 },
@@ -18,4 +18,9 @@ test('A7: a fanout of 5 is faster than one of 2, and takes more bandwidth meanwh
   const sum = (times: readonly number[]): number => times.reduce((all, ms) => all + ms, 0);
   expect(sum(five.timesMs)).toBeLessThan(sum(two.timesMs));
   expect(five.burstBytesPerSecond).toBeGreaterThan(two.burstBytesPerSecond);
+});
+
+test('network coordinates estimate most round-trip times within 10 %', () => {
+  const errors = coordinateErrors({ members: 12, seed: 1 }, 120);
+  expect(errors.filter((error) => error < 0.1).length).toBeGreaterThan(0.7 * errors.length);
 });

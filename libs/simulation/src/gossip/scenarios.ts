@@ -1,60 +1,26 @@
-/** What is measured on simulated clusters: members with the cards of real services, on a network that loses 1 %. */
-import type { GossipOptions } from '@muster/gossip';
-import { tagsOf, encodeTags } from '@muster/gossip-node/protocol';
-import { GossipWorld } from './gossip-world.js';
+/** What is measured on simulated clusters. */
+import { SeededRandom } from '../seeded-random.js';
+import { established, isSampled, metaOf, nameOf, type Scale } from './established.js';
+import { type GossipWorld, LOCAL_RTT_MS } from './gossip-world.js';
 
-export interface Scale {
-  readonly members: number;
-  readonly seed: number;
-  readonly settings?: Partial<GossipOptions>;
-}
-
-/** Complete member lists take quadratic memory, so in larger clusters each member knows a random sample. */
-const COMPLETE_UP_TO = 2000;
-const SAMPLE = 200;
 /** By then nobody passes a change on any more. */
 const CHANGE_MS = 3000;
-const GIVE_UP_MS = 60_000;
-const START_UNIX_MS = 1_800_000_000_000;
+const GIVE_UP_MS = 120_000;
 
-const nameOf = (at: number): string => `billing-${at}`;
-const bytesSent = (world: GossipWorld): number =>
-  [...world.members.values()].reduce((sum, one) => sum + one.bytesOut, 0);
+const bytesSent = (world: GossipWorld, kind: 'bytesOut' | 'bytesToOtherZones' = 'bytesOut'): number =>
+  [...world.members.values()].reduce((sum, one) => sum + one[kind], 0);
 
-function metaOf({ random }: GossipWorld): Uint8Array {
-  const atUnixMs = START_UNIX_MS + Math.floor(random() * 1e9);
-  const card = {
-    cluster: 'muster',
-    incarnation: atUnixMs * 1024,
-    service: 'billing',
-    zone: 'zone-a',
-    httpUrl: `http://${Math.floor(random() * 2 ** 32).toString(16)}:8080`,
-    resources: { cores: 2, memoryBytes: 2 ** 30 },
-    isDraining: false,
-    tags: {},
-  };
-  return encodeTags(tagsOf(card, atUnixMs).tags);
-}
-
-/** A cluster that has long been running. Everybody knows the first member. */
-function established({ members, seed, settings = {} }: Scale): GossipWorld {
-  const isSampled = members > COMPLETE_UP_TO;
-  // News is sent as often as with a complete list; exchanges would complete the samples.
-  const retransmitMult = (4 * Math.ceil(Math.log10(members + 1))) / Math.ceil(Math.log10(SAMPLE));
-  const forSamples = isSampled ? { retransmitMult, exchangeIntervalMs: Number.MAX_SAFE_INTEGER } : {};
-  const world = new GossipWorld({ seed, lossRate: 0.01, settings: { ...forSamples, ...settings } });
-  const all = Array.from({ length: members }, (_, at) => world.start(nameOf(at), null, { meta: metaOf(world) }));
-  const nodes = all.flatMap(({ core }) => core.knowledge(false, 0).nodes);
-  const sample = () => nodes.filter((_, at) => at === 0 || world.random() < SAMPLE / members);
-  for (const member of all) member.give({ kind: 'recall', nodes: isSampled ? sample() : nodes });
-  return world;
-}
+/** The names in all reports of this kind, once for each member that made the report. */
+export const reported = (world: GossipWorld, is: 'updated' | 'suspected' | 'failed'): string[] =>
+  world.seen.flatMap(({ report }) => (report.kind === 'member' && report.is === is ? [report.name] : []));
 
 export interface Propagation {
   /** For each change, the time until the last member had it; infinite if one never did. */
   readonly timesMs: readonly number[];
   /** Mean of what a member sends in the half second after a change. */
   readonly burstBytesPerSecond: number;
+  /** Share of all bytes that went to another zone. 0..1. */
+  readonly crossZoneShare: number;
   readonly isSampled: boolean;
 }
 
@@ -74,7 +40,8 @@ export function propagation(scale: Scale, changes: number): Propagation {
     world.run(CHANGE_MS + world.random() * 1000);
   }
   const burstBytesPerSecond = (2 * burstBytes) / changes / scale.members;
-  return { timesMs, burstBytesPerSecond, isSampled: scale.members > COMPLETE_UP_TO };
+  const crossZoneShare = bytesSent(world, 'bytesToOtherZones') / bytesSent(world);
+  return { timesMs, burstBytesPerSecond, crossZoneShare, isSampled: isSampled(scale) };
 }
 
 /** What one member sends while nobody comes or goes: probes, exchanges, and a card every 20 s, as services do. */
@@ -91,15 +58,55 @@ export function quietBytesPerSecond(scale: Scale, seconds: number): number {
 
 /**
  * The fault that Lifeguard was made for: a quarter of the members handle no message for 16 s at a time, for two minutes,
- * while their timers run. Counts how often anybody took one of the healthy members for failed.
+ * while their timers run. Counts how often anybody suspected a healthy member, or took one for failed.
  */
-export function falseFailures(scale: Scale): number {
+export function falseAlarms(scale: Scale): { readonly suspicions: number; readonly failures: number } {
   const world = established(scale);
   const slow = new Set(Array.from({ length: scale.members / 4 }, (_, at) => nameOf(at)));
   while (world.clock.nowMs < 120_000) {
     for (const name of slow) world.get(name).clog(16_000);
     world.run(16_000 + 64);
   }
-  return world.seen.filter(({ report }) => report.kind === 'member' && report.is === 'failed' && !slow.has(report.name))
-    .length;
+  const count = (is: 'suspected' | 'failed'): number => reported(world, is).filter((name) => !slow.has(name)).length;
+  return { suspicions: count('suspected'), failures: count('failed') };
+}
+
+/** Unplugs these members. Returns the time until all others take all of them for failed; infinite if they never do. */
+export function lose(world: GossipWorld, names: readonly string[]): number {
+  for (const name of names) world.get(name).unplug();
+  const others = [...world.members.values()].filter(({ process }) => process === 'runs');
+  const isKnown = () => others.every(({ core }) => names.every((name) => core.member(name)?.condition === 'dead'));
+  return world.runUntil(isKnown, GIVE_UP_MS, 100);
+}
+
+/** The same for one host and then for the rest of its zone. */
+export function losses(scale: Scale): { readonly hostMs: number; readonly zoneMs: number } {
+  const world = established(scale);
+  const zone = [...world.members.values()].filter((one) => one.zone === 'zone-0').map(({ name }) => name);
+  return { hostMs: lose(world, zone.slice(0, 1)), zoneMs: lose(world, zone) };
+}
+
+/**
+ * The relative errors of all round-trip estimates after this time. Members lie on a plane 50 ms wide, behind access
+ * links of up to 5 ms, and each path takes a detour of up to 20 %.
+ */
+export function coordinateErrors(scale: Scale, seconds: number): number[] {
+  const random = new SeededRandom(scale.seed);
+  const placeOf = (name: string) => {
+    const own = random.fork(name);
+    return { x: own.between(0, 50), y: own.between(0, 50), accessMs: own.between(0, 5) };
+  };
+  const distanceMs = (from: string, to: string): number => {
+    const [a, b] = [placeOf(from), placeOf(to)];
+    const detour = random.fork([from, to].toSorted().join()).between(1, 1.2);
+    return detour * Math.hypot(a.x - b.x, a.y - b.y) + a.accessMs + b.accessMs;
+  };
+  const world = established({ ...scale, distanceMs });
+  world.run(1000 * seconds);
+  return [...world.members.values()].flatMap(({ core, name }) =>
+    core
+      .members(0)
+      .slice(1)
+      .map((other) => Math.abs((other.rttMs ?? Infinity) / (2 * distanceMs(name, other.name) + LOCAL_RTT_MS) - 1)),
+  );
 }
