@@ -1,5 +1,6 @@
-/** Declares `muster events`, `doctor`, `groups` and `wait`. Each is loaded only when it runs. */
+/** Declares `muster events`, `history`, `doctor`, `groups` and `wait`. Each is loaded only when it runs. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { HistoryFlags } from './commands/history.js';
 import type { CliContext } from './context.js';
 import { duration } from './duration-option.js';
 import type { ExitCode } from './exit-codes.js';
@@ -51,6 +52,7 @@ export function declareObserving(program: Command, context: CliContext, done: (c
     const filter = { nodes: node, services: service, zones: zone, states };
     done(await runEvents(context, { ...asked(flags), filter, last, follow: follow === true }));
   });
+  declareHistory(program, context, done);
   asking(
     program
       .command('doctor')
@@ -75,6 +77,24 @@ export function declareObserving(program: Command, context: CliContext, done: (c
   ).action(async ({ service = [], count, within, ...flags }: WaitFlags) => {
     const { runWait } = await import('./commands/wait.js');
     done(await runWait(context, { ...asked(flags), services: service, count, withinMs: within }));
+  });
+}
+
+function declareHistory(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
+  asking(
+    program
+      .command('history')
+      .description('show availability and outages, or who was up at a time')
+      .argument('[name]', 'a service or a member (default: all services)')
+      .option('--from <time>', 'such as 30d, 03:12 or "2026-11-03 03:12" (default: 24 hours before --to)')
+      .option('--to <time>', 'the end of the period (default: now)')
+      .addOption(new Option('--month <month>', 'a calendar month: 2026-11, or last').conflicts(['from', 'to']))
+      .addOption(new Option('--at <time>', 'list the members at this moment').conflicts(['from', 'to', 'month']))
+      .option('--member', 'the name is that of a member, even if a service has it too')
+      .option('--last <count>', 'rows in each list', atLeast(1), 20),
+  ).action(async (name: string | undefined, flags: Flags & HistoryFlags) => {
+    const { runHistory } = await import('./commands/history.js');
+    done(await runHistory(context, { ...flags, ...asked(flags), name }));
   });
 }
 

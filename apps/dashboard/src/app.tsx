@@ -7,6 +7,7 @@ import { ConsumersPage } from './pages/consumers/page.js';
 import { CoordinatorsPage } from './pages/coordinators/page.js';
 import { EventsPage } from './pages/events/page.js';
 import { HealthPage } from './pages/health/page.js';
+import { HistoryPage } from './pages/history/page.js';
 import { MemberPage } from './pages/member/page.js';
 import { MembersPage } from './pages/members/page.js';
 import { OverviewPage } from './pages/overview/page.js';
@@ -20,6 +21,7 @@ export const App = (): ReactNode => (
         <Route path="/members/:nodeId">{({ nodeId }) => <MemberPage key={nodeId} nodeId={nodeId} />}</Route>
         <Route path="/consumers" component={ConsumersPage} />
         <Route path="/events" component={EventsPage} />
+        <Route path="/history" component={HistoryPage} />
         <Route path="/coordinators" component={CoordinatorsPage} />
         <Route path="/health" component={HealthPage} />
         <Route component={LostPage} />

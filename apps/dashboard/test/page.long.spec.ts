@@ -309,7 +309,19 @@ test.each(SIGHTS)('each state has a shape that tells it from all others, with %s
   expect(alike).toEqual([]);
 });
 
-const PATHS = ['', 'members', 'members/billing-2', 'consumers', 'events', 'coordinators', 'health', 'nowhere'];
+const PATHS = [
+  '',
+  'members',
+  'members/billing-2',
+  'consumers',
+  'events',
+  'history',
+  'history?service=billing',
+  'history?at=1h',
+  'coordinators',
+  'health',
+  'nowhere',
+];
 test.each(SCENES)('no page has a serious finding of axe, nor scrolls sideways: %s', async (scene) => {
   const { gateway } = await cluster(40, scene);
   for (const colorScheme of ['light', 'dark'] as const)

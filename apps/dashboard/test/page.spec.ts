@@ -55,6 +55,22 @@ else
       }
     });
 
+    test('the history leads from all services to one outage, and to who was up then', async () => {
+      const { page, complaints } = await open(browser, `${gateway.url}/ui/history`);
+      await page.getByRole('heading', { name: 'billing had downtime.' }).waitFor();
+      await page.getByRole('link', { name: '30 days' }).click();
+      await page.getByText('40 h of this period is unknown').waitFor();
+      await page.getByRole('link', { name: 'billing', exact: true }).click();
+      await page.getByRole('heading', { name: 'billing was up 99.94% of the known time.' }).waitFor();
+      await page.getByRole('listitem').filter({ hasText: '12 min' }).locator('time').first().click();
+      await page.getByText(/^0 of \d+ up$/).waitFor();
+      await page.getByRole('button', { name: 'Who was up at' }).click();
+      await page.getByLabel('Date and time').fill('2001-02-03T03:12');
+      await page.getByRole('button', { name: 'Show' }).click();
+      await page.getByRole('heading', { name: 'Nothing is known about that moment.' }).waitFor();
+      expect(complaints).toEqual([]);
+    });
+
     test('an order is given with a reason, and taken back in place', async () => {
       const { page } = await open(browser, `${gateway.url}/ui/members?q=catalog-2`);
       await page.getByRole('checkbox', { name: 'Pick catalog-2', exact: true }).check();

@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import type { MemberStatusView, WatchMessage } from '@muster/contracts';
 import { CONSUMER_GROUPS } from './consumer-groups.ts';
 import { type Fleet, statusOf, termsOf } from './fleet.ts';
+import { historyAnswer } from './history.ts';
 import { groupOf, historyOf, pastOf } from './past.ts';
 import { whyOf } from './why.ts';
 
@@ -35,9 +36,10 @@ export class StandIn {
     const standIn = new StandIn(server, fleet);
     server.on('request', (request, response) => void standIn.answer(request, response));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    // A gateway queries the other gateways, so point them all at this server.
+    // A gateway queries consumers and the other gateways, so point them all at this server.
     for (const [nodeId, member] of fleet.members)
-      if (member.service === 'gateway') fleet.members.set(nodeId, { ...member, httpUrl: standIn.url });
+      if (['gateway', 'consumer'].includes(member.service))
+        fleet.members.set(nodeId, { ...member, httpUrl: standIn.url });
     return standIn;
   }
 
@@ -118,6 +120,7 @@ export class StandIn {
     if (path === '/health/live') return { status: 'ok', service: 'coordinator', nodeId: 'coordinator-2' };
     if (path.startsWith('/api/cluster/sync/')) return { node_id: 'gateway-2', found: true, index: this.index };
     if (path === '/cluster/history') return historyOf(members, Date.now());
+    if (path.startsWith('/history/')) return historyAnswer(members, path, query);
     if (path === '/cluster/groups') return CONSUMER_GROUPS;
     if (path === '/raft/status') return groupOf(this.fleet.hasQuorum);
     if (path === '/cluster/events') return pastOf(members, query);

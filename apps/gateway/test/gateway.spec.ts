@@ -356,6 +356,7 @@ test('the API document has the data path beside the paths of the gateway itself,
     '/cluster/groups',
     '/cluster/watch',
     '/cluster/routes',
+    ...['services', 'services/{name}', 'members/{name}', 'at'].map((rest) => `/cluster/history/${rest}`),
     ...OPERATOR_ORDERS.map((order) => `/cluster/members/{nodeId}/${order}`),
   ];
   expect(Object.keys(paths).filter((path) => path.startsWith('/cluster/'))).toEqual(questions);

@@ -35,3 +35,14 @@ export {
   spellUnreached,
 } from './details.js';
 export { howWeKnow, type Step } from './known.js';
+export {
+  availabilityFacts,
+  availabilitySentence,
+  membersAtSentence,
+  servicesSentence,
+  shownCondition,
+  spellAvailability,
+  spellOutage,
+  spellTotal,
+  unknownSentence,
+} from './history.js';

@@ -15,6 +15,7 @@ const PAGES = [
   ['/members', 'Members'],
   ['/consumers', 'Consumers'],
   ['/events', 'Events'],
+  ['/history', 'History'],
   ['/coordinators', 'Coordinators'],
   ['/health', 'Health'],
 ] as const;

@@ -10,12 +10,13 @@ const PAGES: Readonly<Record<string, string>> = {
   m: '/members',
   n: '/consumers',
   e: '/events',
+  y: '/history',
   c: '/coordinators',
   h: '/health',
 };
 const LIST: readonly (readonly [string, string])[] = [
   ['/', 'find a member'],
-  ['g, then o m n e c h', 'overview, members, consumers, events, coordinators, health check'],
+  ['g, then o m n e y c h', 'overview, members, consumers, events, history, coordinators, health check'],
   ['j and k', 'next and previous row'],
   ['arrows', 'walk the map; Enter opens'],
   ['Esc', 'clear the filter'],

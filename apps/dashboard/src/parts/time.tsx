@@ -6,11 +6,15 @@ import { useEachSecond } from '../data/hooks.js';
 const CLOCK = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' });
 const MINUTES = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit' });
 const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
+const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
 const FULL = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
 
 /** `03:21:44`, in the user's time zone. */
 export const spellClock = (unixMs: number): string => CLOCK.format(unixMs);
 export const spellMinute = (unixMs: number): string => MINUTES.format(unixMs);
+export const spellDayAndMinute = (unixMs: number): string => `${DAY.format(unixMs)}, ${spellMinute(unixMs)}`;
+export const spellDate = (unixMs: number): string => DATE.format(unixMs);
+export const spellFull = (unixMs: number): string => FULL.format(unixMs);
 
 /** `12 s`, `4 min`: whole seconds, which grow in place. */
 export const spellAge = (ms: number): string =>
@@ -43,7 +47,7 @@ export function Moment({
   const isToday = useEachSecond((nowUnixMs) => new Date(nowUnixMs).toDateString() === new Date(unixMs).toDateString());
   return (
     <time className={className} dateTime={new Date(unixMs).toISOString()} title={FULL.format(unixMs)}>
-      {isToday ? spellClock(unixMs) : `${DAY.format(unixMs)}, ${spellMinute(unixMs)}`}
+      {isToday ? spellClock(unixMs) : spellDayAndMinute(unixMs)}
     </time>
   );
 }

@@ -21,7 +21,12 @@ export function History({ member }: { readonly member: Member }): ReactNode {
   return (
     <Section
       title="What happened to it"
-      more={<Link href={`/events?nodeId=${encodeURIComponent(nodeId)}`}>All its events</Link>}
+      more={
+        <span>
+          <Link href={`/history?member=${encodeURIComponent(nodeId)}`}>Its history</Link> ·{' '}
+          <Link href={`/events?nodeId=${encodeURIComponent(nodeId)}`}>All its events</Link>
+        </span>
+      }
     >
       <ol className={styles.rows}>
         {rows.map(({ key, atUnixMs, state, text }) => (

@@ -33,7 +33,8 @@ export function MemberPage({ nodeId }: { readonly nodeId: string }): ReactNode {
       lead="It may have been forgotten after it went away, or its name is spelled otherwise."
     >
       <p className={styles.back}>
-        <Link href="/members">All members</Link>
+        <Link href="/members">All members</Link> ·{' '}
+        <Link href={`/history?member=${encodeURIComponent(nodeId)}`}>Look it up in the history</Link>
       </p>
     </Page>
   );
