@@ -252,6 +252,7 @@ program
   .option('--rounds <n>', 'turns of each', count, 7)
   .option('--requests <n>', 'of a turn', count, 10_000)
   .option('--connections <n>', 'requests under way at once', count, 32)
+  .option('--threads <n>', 'above 1: one more gateway beside, with so many threads', count, 1)
   .option('--node-args <args>', 'arguments of Node for one more gateway beside; may be repeated', wordsToo, [])
   .option('--json', 'machine-readable')
   .action(async (options: CostOptions & { json?: boolean }) =>

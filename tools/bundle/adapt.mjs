@@ -10,6 +10,7 @@ import { join, relative, sep } from 'node:path';
 const MOVED = {
   'libs/agent/dist/engine/worker-program.js': ["'./worker-entry.js'", "'./agent-worker.js'"],
   'libs/raft-node/dist/driver/raft-thread.js': ["'./worker-entry.js'", "'./raft-worker.js'"],
+  'apps/gateway/dist/threads/proxy-threads.js': ["'./worker-entry.js'", "'./proxy-worker.js'"],
   'apps/gateway/dist/page/serve-page.js': ["'../../../dashboard/dist/web/'", "'./web/'"],
 };
 const REPLACED = {

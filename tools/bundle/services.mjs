@@ -24,6 +24,7 @@ const PROGRAMS = {
   'parent-guard': 'apps/cli/dist/parent-guard.js',
   'agent-worker': 'libs/agent/dist/engine/worker-entry.js',
   'raft-worker': 'libs/raft-node/dist/driver/worker-entry.js',
+  'proxy-worker': 'apps/gateway/dist/threads/worker-entry.js',
   'peer-worker': 'libs/gossip-node/dist/peer/worker-entry.js',
 };
 /** Packages that bring files or machine code of their own: they are installed beside the bundle. */

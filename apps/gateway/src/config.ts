@@ -40,6 +40,12 @@ const gateway = z.strictObject({
   routesFile: z.string().min(1).optional().meta({
     doc: 'YAML file with routes to your services, reloaded when it changes. See [gateway](gateway.md).',
   }),
+  threads: z.int().min(0).max(64).default(1).meta({
+    doc: 'Threads that proxy requests; 0 means one for each core. See [gateway](gateway.md#several-cores).',
+    unit: 'count',
+    range: '0 to 64',
+    raising: 'More requests a second while cores are free; more memory.',
+  }),
   connectTimeoutMs: z.int().min(50).max(60_000).default(1000).meta({
     doc: 'Longest wait for a connection to a member, after which another one is tried.',
     unit: 'ms',

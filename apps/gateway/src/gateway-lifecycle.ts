@@ -6,12 +6,14 @@ import type { Discovery } from './discovery/discovery.js';
 import type { HealthChecks } from './fleet/health-checks.js';
 import type { Proxy } from './proxy/proxy.js';
 import type { SurerReads } from './status/surer-reads.js';
+import type { ProxyThreads } from './threads/proxy-threads.js';
 import type { MembershipView } from './view/membership-view.js';
 import type { WayWatch } from './ways/way-watch.js';
 
 export interface GatewayLifecycleParts {
   readonly view: MembershipView;
   readonly proxy: Proxy;
+  readonly threads: ProxyThreads;
   readonly reads: SurerReads;
   readonly checks: HealthChecks;
   readonly ways: WayWatch;
@@ -34,12 +36,13 @@ export class GatewayLifecycle implements OnApplicationBootstrap, BeforeApplicati
   /** The HTTP server does not wait for upgraded connections, so they are closed here. */
   async beforeApplicationShutdown(): Promise<void> {
     this.parts.discovery.close();
-    await this.parts.proxy.closeUpgrades();
+    await Promise.all([this.parts.proxy.closeUpgrades(), this.parts.threads.closeUpgrades()]);
   }
 
   /** Runs after the proxied requests in flight have ended or were cut. */
   async onApplicationShutdown(): Promise<void> {
     await this.parts.proxy.close();
+    await this.parts.threads.terminate();
     this.parts.ways.close();
     await this.parts.checks.close();
     await this.parts.reads.close();

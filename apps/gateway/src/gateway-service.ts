@@ -20,6 +20,7 @@ import { createSignIn, type GatewaySignIn } from './sign-in/create-sign-in.js';
 import { serveOrders } from './sign-in/orders.js';
 import { serveSignIn } from './sign-in/routes.js';
 import { coordinatorSource } from './status/coordinator-source.js';
+import { ProxyThreads } from './threads/proxy-threads.js';
 import { WayWatch } from './ways/way-watch.js';
 
 /** What `configure` needs of what was built. */
@@ -28,6 +29,7 @@ interface Built {
   readonly source: MembershipSource;
   readonly signIn: GatewaySignIn;
   readonly discovery: Discovery;
+  readonly threads: ProxyThreads;
 }
 
 export function gatewayService(env: Readonly<Record<string, string | undefined>>): ServiceDefinition<GatewayConfig> {
@@ -53,10 +55,12 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
         : backendSource({ config, host, access, place }));
       const checks = await createChecks({ config, host, source, sessions: signIn.sessions });
       const discovery = new Discovery(config, host, source.view);
-      built = { access, source, signIn, discovery };
       const ways = new WayWatch(config.gateway);
-      proxy = createProxy({ config, host, ways }, source.view, { callers: signIn.callers, routes });
-      return GatewayModule.forRoot({ config, host, source, checks, proxy, ways, signIn, discovery });
+      const { people } = signIn.signIn.options;
+      const threads = new ProxyThreads({ config, env, host, view: source.view, routes, people, onWay: ways.onWay });
+      built = { access, source, signIn, discovery, threads };
+      proxy = createProxy({ config, host, ways, threads }, source.view, { callers: signIn.callers, routes });
+      return GatewayModule.forRoot({ config, host, source, checks, proxy, threads, ways, signIn, discovery });
     },
     configure: async (app, config) => {
       if (built === null) return;
@@ -72,8 +76,9 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
       await discovery.listen();
     },
     describeApi,
+    threads: () => built?.threads,
     // Requests that arrive before the view get 503 and a hint. They are not queued.
-    takesUpgrade: (request) => built?.source.lanes?.takes(request) === true || proxy?.takesUpgrade(request) === true,
+    takesUpgrade: (request) => built?.source.lanes?.takes(request) === true || proxy?.takes(request) === true,
     upgradeHandler: () => (request, stream, head) => {
       const lanes = built?.source.lanes;
       if (lanes?.takes(request) === true) lanes.upgrade(request, stream, head);

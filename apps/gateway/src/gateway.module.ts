@@ -1,11 +1,10 @@
 /** Composition root of the gateway: the only place where view, fleet, proxy and agent meet. */
-import { Agent, AgentModule, ClientTls } from '@muster/agent';
-import { isLoopback, type ServiceHost } from '@muster/observability';
+import { Agent, AgentModule } from '@muster/agent';
+import type { ServiceHost } from '@muster/observability';
 import { Sessions } from '@muster/sessions';
 import { type DynamicModule, Module } from '@nestjs/common';
 import type { Callers } from './access/caller.js';
 import type { GatewayConfig } from './config.js';
-import { connectorFor } from './connector.js';
 import type { Discovery } from './discovery/discovery.js';
 import { FLEET } from './fleet/fleet.js';
 import { FleetController } from './fleet/fleet.controller.js';
@@ -14,6 +13,7 @@ import { GatewayLifecycle } from './gateway-lifecycle.js';
 import { HistoryController } from './history/history.controller.js';
 import type { MembershipSource } from './membership-source.js';
 import { Proxy } from './proxy/proxy.js';
+import { proxySettings } from './proxy/proxy-settings.js';
 import { RouteSource } from './proxy/route-source.js';
 import type { GatewaySignIn } from './sign-in/create-sign-in.js';
 import { Credentials } from './sign-in/credentials.js';
@@ -21,6 +21,7 @@ import { ClusterController } from './status/cluster.controller.js';
 import { RoutesController } from './status/routes.controller.js';
 import { SURER_READS } from './status/surer-reads.js';
 import { WatchRelay } from './status/watch-relay.js';
+import { ProxyThreads } from './threads/proxy-threads.js';
 import { MEMBERSHIP_VIEW, type MembershipView } from './view/membership-view.js';
 import { paced } from './view/paced.js';
 import type { WayWatch } from './ways/way-watch.js';
@@ -31,6 +32,7 @@ export interface GatewayParts {
   readonly source: MembershipSource;
   readonly checks: HealthChecks;
   readonly proxy: Proxy;
+  readonly threads: ProxyThreads;
   readonly ways: WayWatch;
   readonly discovery: Discovery;
   readonly signIn: Pick<GatewaySignIn, 'credentials' | 'sessions'>;
@@ -38,7 +40,17 @@ export interface GatewayParts {
 
 @Module({})
 export class GatewayModule {
-  static forRoot({ config, host, source, checks, proxy, ways, signIn, discovery }: GatewayParts): DynamicModule {
+  static forRoot({
+    config,
+    host,
+    source,
+    checks,
+    proxy,
+    threads,
+    ways,
+    signIn,
+    discovery,
+  }: GatewayParts): DynamicModule {
     const { metrics, health } = host;
     const { view, reads } = source;
     const { credentials, sessions } = signIn;
@@ -59,10 +71,11 @@ export class GatewayModule {
         { provide: Credentials, useValue: credentials },
         { provide: Sessions, useValue: sessions },
         { provide: Proxy, useValue: proxy },
+        { provide: ProxyThreads, useValue: threads },
         {
           provide: GatewayLifecycle,
           useFactory: (agent: Agent) =>
-            new GatewayLifecycle({ view, proxy, reads, checks, ways, discovery, health, agent }),
+            new GatewayLifecycle({ view, proxy, threads, reads, checks, ways, discovery, health, agent }),
           inject: [Agent],
         },
       ],
@@ -76,17 +89,15 @@ export const createRoutes = (
 ): RouteSource => new RouteSource({ path: gateway.routesFile, metrics, logger });
 
 export function createProxy(
-  { config, host, ways }: Pick<GatewayParts, 'config' | 'host' | 'ways'>,
+  { config, host, ways, threads }: Pick<GatewayParts, 'config' | 'host' | 'ways' | 'threads'>,
   view: MembershipView,
   { callers, routes }: { readonly callers: Callers; readonly routes: RouteSource },
 ): Proxy {
   const proxy = new Proxy({
     routes,
     callers,
-    isLocal: isLoopback(config.http.host),
-    limits: config.gateway,
-    connect: connectorFor(new ClientTls(config.tls), config.gateway.connectTimeoutMs),
-    zone: config.node.zone,
+    ...proxySettings(config),
+    shared: threads.shared,
     viewAgeMs: () => view.ageMs(),
     onWay: ways.onWay,
     metrics: host.metrics,

@@ -17,6 +17,8 @@ export interface CostOptions {
   /** Per turn. */
   readonly requests: number;
   readonly connections: number;
+  /** Above 1, an additional gateway runs with so many threads. */
+  readonly threads: number;
   /** Node arguments of each additional gateway. */
   readonly nodeArgs: readonly (readonly string[])[];
 }
@@ -46,13 +48,15 @@ export async function cost(options: CostOptions): Promise<BenchReport> {
       nodeIds.map((nodeId) => cluster.join({ nodeId, service: 'consumer', intervalMs: 1000, linkSlot: null })),
     );
     const hosts = await Promise.all(nodeIds.map((nodeId) => hostOf(cluster, nodeId)));
-    const gateway = async (name: string, nodeId: string, nodeArgs: readonly string[]): Promise<void> => {
-      const { url, service } = await cluster.startGateway({ nodeId, nodeArgs, env: { MUSTER_LOG_LEVEL: 'info' } });
+    const gateway = async (name: string, nodeArgs: readonly string[], threads = 1): Promise<void> => {
+      const nodeId = `gateway-${runners.length + 2}`;
+      const env = { MUSTER_LOG_LEVEL: 'info', MUSTER_GATEWAY_THREADS: String(threads) };
+      const { url, service } = await cluster.startGateway({ nodeId, nodeArgs, env });
       enter(name, `${url}/api/logs`, service.pid);
     };
-    await gateway('our gateway', 'gateway-2', []);
-    for (const [at, nodeArgs] of options.nodeArgs.entries())
-      await gateway(`our gateway, node ${nodeArgs.join(' ')}`, `gateway-${at + 3}`, nodeArgs);
+    await gateway('our gateway', []);
+    if (options.threads > 1) await gateway(`our gateway, ${options.threads} threads`, [], options.threads);
+    for (const nodeArgs of options.nodeArgs) await gateway(`our gateway, node ${nodeArgs.join(' ')}`, nodeArgs);
     for (const peer of [...NODE_PEERS, ...PEERS]) {
       const version = peer.version();
       if (version === null) continue;

@@ -1,6 +1,6 @@
 export { Accounts, type Attempt, type Judged } from './accounts.js';
 export { clientAddress, proxyList } from './address.js';
 export { editUsers, textOf } from './edit-users.js';
-export { digestOfKey, drawApiKey, drawPassword, hashPassword, whyNoPassword } from './passwords.js';
+export { digestOfKey, drawApiKey, drawPassword, hashPassword, ownerOfKey, whyNoPassword } from './passwords.js';
 export { Tries } from './tries.js';
 export { isApiKeyUser, readUsers, type User, userName, type UserRole, withoutUser, withUser } from './users-file.js';

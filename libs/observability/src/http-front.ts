@@ -17,7 +17,8 @@ import { errorResponse } from './error-response.js';
 import { whyForeign } from './foreign-page.js';
 import { toOriginForm } from './request-target.js';
 import { answerSelf, json, pathOf, type SelfIdentity } from './self-answers.js';
-import { isLoopback } from './service-host.js';
+import { type HostedConfig, isLoopback } from './service-host.js';
+import { type Relayed, relayRequest, relayUpgrade, socketOf, type ToMain } from './threads/relay.js';
 import { type ClientCerts, whyUncertified } from './tls/callers.js';
 import { httpsServer } from './tls/https-server.js';
 import { traceRequest } from './tracing/trace-request.js';
@@ -41,6 +42,28 @@ export interface FrontTls {
   readonly clientCerts: ClientCerts;
   /** Plain HTTP is taken, too. */
   readonly allowPlain: boolean;
+}
+
+/** Null for a service without a certificate of its own. */
+export const frontTls = ({ tls }: HostedConfig, files: TlsFiles | null): FrontTls | null =>
+  files === null || tls?.certFile === undefined
+    ? null
+    : { files, clientCerts: tls.clientCerts ?? 'off', allowPlain: tls.allowPlain ?? false };
+
+/** Worker threads with fronts of their own, as the main thread sees them. */
+export interface FrontThreads {
+  /** `relay` takes the requests that a thread does not serve itself. */
+  start(relay: ToMain): Promise<void>;
+  /** True if a thread took the new connection. */
+  take(socket: Socket): boolean;
+  drain(): void;
+  close(): Promise<void>;
+}
+
+/** Which requests a front in a worker thread serves, and where the others go. */
+interface InThread {
+  readonly takes: (request: IncomingMessage) => boolean;
+  readonly toMain: ToMain;
 }
 
 /** Longer than the usual proxy idle timeout (60 s), so that the proxy closes first. Milliseconds. */
@@ -70,6 +93,10 @@ export class HttpFront {
   private readonly connections = new Map<Duplex, ServerResponse | null>();
   /** The raw sockets of the HTTPS server. `closeAllConnections` misses those still in the handshake. */
   private readonly beneathTls = new Set<Socket>();
+  private threads: FrontThreads | null = null;
+  private inThread: InThread | null = null;
+  /** Connections that another thread accepted. Closing the server does not wait for them. */
+  private readonly adopted = new Set<Socket>();
 
   /** `drainMs` is how long requests under way may go on after `drain`. Milliseconds. */
   constructor(
@@ -79,6 +106,7 @@ export class HttpFront {
     const listener: RequestListener = (request, response) => {
       this.track(request.socket, response);
       toOriginForm(request);
+      if (this.inThread?.takes(request) === false) return this.relay(this.inThread, request, response);
       const tracer = this.identity?.tracer;
       if (tracer === undefined) this.route(request, response);
       else traceRequest(tracer, request, response, () => this.route(request, response));
@@ -106,6 +134,34 @@ export class HttpFront {
     });
   }
 
+  /** Starts the threads, and offers them each new connection before a byte of it is read. */
+  async shareWith(threads: FrontThreads): Promise<void> {
+    const own = this.server.listeners('connection') as ((socket: Duplex) => void)[];
+    const serve = (socket: Duplex): void => own.forEach((listener) => listener.call(this.server, socket));
+    await threads.start((relayed: Relayed) => {
+      const socket = socketOf(relayed);
+      // Wait for the request, or a shutdown would close the connection as idle. Its bytes are already decrypted.
+      socket.once('readable', () => (this.tls === null ? serve(socket) : this.server.emit('secureConnection', socket)));
+    });
+    this.threads = threads;
+    this.server
+      .removeAllListeners('connection')
+      .on('connection', (socket: Socket) => threads.take(socket) || serve(socket));
+  }
+
+  /** Takes the place of `listen` in a worker thread. Connections then come by `adopt`. */
+  openInThread(inThread: InThread): void {
+    this.inThread = inThread;
+    // Node begins to enforce its time limits for requests on this event.
+    this.server.emit('listening');
+  }
+
+  adopt(socket: Socket): void {
+    this.adopted.add(socket);
+    socket.once('close', () => this.adopted.delete(socket));
+    this.server.emit('connection', socket);
+  }
+
   identify(identity: FrontIdentity): void {
     this.identity = identity;
     this.durations = new Histogram({
@@ -126,6 +182,7 @@ export class HttpFront {
     this.takesUpgrade = takes;
     this.server.on('upgrade', (request: IncomingMessage, stream: Duplex, head: Buffer) => {
       toOriginForm(request);
+      if (this.inThread?.takes(request) === false) return relayUpgrade(request, stream, head, this.inThread.toMain);
       const refuse = this.refusalOf(request, true);
       if (refuse === null) return handler(request, stream, head);
       stream.on('error', () => stream.destroy());
@@ -149,13 +206,18 @@ export class HttpFront {
   /** Adds `Connection: close` to all further responses, so that clients reconnect, ideally to another node. */
   drain(): void {
     this.drainsSinceMs ??= performance.now();
+    this.threads?.drain();
   }
 
   /** Stops accepting, lets requests finish within the drain time, then closes the remaining connections. */
-  close(): Promise<void> {
-    if (this.isClosing || !this.server.listening) return Promise.resolve();
+  async close(): Promise<void> {
+    if (this.isClosing || (!this.server.listening && this.inThread === null)) return;
     this.isClosing = true;
     this.drain();
+    await Promise.all([this.closeOwn(), this.threads?.close()]);
+  }
+
+  private closeOwn(): Promise<void> {
     return new Promise((resolve) => {
       // Deferred, because a late timer runs before requests that arrived meanwhile are read.
       const cutIdle = setTimeout(
@@ -167,6 +229,8 @@ export class HttpFront {
         for (const socket of this.beneathTls) socket.destroy();
       }, this.leftMs());
       const closed = (): void => {
+        const [open] = this.adopted;
+        if (open !== undefined) return void open.once('close', closed);
         clearTimeout(cutIdle);
         clearTimeout(cutAll);
         resolve();
@@ -204,6 +268,14 @@ export class HttpFront {
     response.on('close', () => {
       if (this.connections.get(socket) === response) this.connections.set(socket, null);
     });
+  }
+
+  private relay({ toMain }: InThread, request: IncomingMessage, response: ServerResponse): void {
+    const handler: RawHandler = () => {
+      relayRequest(request, response, toMain);
+      return true;
+    };
+    this.answerRaw(handler, request, response);
   }
 
   private route(request: IncomingMessage, response: ServerResponse): void {

@@ -19,7 +19,7 @@ import type { ApiDocument } from './api-document.js';
 import { errorResponse } from './error-response.js';
 import { HealthRegistry } from './health-registry.js';
 import { HostModule } from './host.module.js';
-import { type FrontTls, HttpFront, type RawHandler, type UpgradeHandler } from './http-front.js';
+import { type FrontThreads, frontTls, HttpFront, type RawHandler, type UpgradeHandler } from './http-front.js';
 import { readJsonBodies } from './json-bodies.js';
 import { createLogging } from './logging.js';
 import { createMetrics, exposeReadiness } from './metrics.js';
@@ -46,6 +46,8 @@ export interface ServiceDefinition<C extends HostedConfig> {
   readonly configure?: (app: NestFastifyApplication, config: C, host: ServiceHost) => void | Promise<void>;
   /** A data path in front of Nest. */
   readonly rawHandler?: (config: C, host: ServiceHost) => RawHandler;
+  /** Worker threads that share the data path. Called after `build`. */
+  readonly threads?: () => FrontThreads | undefined;
   /** Whether an upgrade request goes to `upgradeHandler`; otherwise it is a normal request. Default: always. */
   readonly takesUpgrade?: (request: IncomingMessage) => boolean;
   /** Handles HTTP upgrades, bypassing Nest. */
@@ -106,12 +108,6 @@ interface Opened {
   readonly tls: TlsFiles | null;
 }
 
-/** Null for a service without a certificate of its own. */
-const frontTls = ({ tls }: HostedConfig, files: TlsFiles | null): FrontTls | null =>
-  files === null || tls?.certFile === undefined
-    ? null
-    : { files, clientCerts: tls.clientCerts ?? 'off', allowPlain: tls.allowPlain ?? false };
-
 async function startBehind<C extends HostedConfig>(
   { front, port, tls }: Opened,
   definition: ServiceDefinition<C>,
@@ -142,6 +138,8 @@ async function startBehind<C extends HostedConfig>(
     front.offerUpgrades(definition.upgradeHandler(app, config), definition.takesUpgrade);
   await app.init();
   await app.getHttpAdapter().getInstance().ready();
+  const threads = definition.threads?.();
+  if (threads !== undefined) await front.shareWith(threads);
   front.openApplication();
   health.enter('running');
   const subscribed = startMessageHandlers(app, health);

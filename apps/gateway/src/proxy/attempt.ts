@@ -8,6 +8,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
+import { whileAllowed } from '@muster/observability';
 import type { Dispatcher } from 'undici';
 import { requestHeaders, responseHeaders } from './headers.js';
 import type { Passage } from './passage.js';
@@ -161,8 +162,10 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     onHead();
     passage.response.writeHead(statusCode, phraseOf(statusMessage), responseHeaders(rawHeadersOf(controller), member));
     this.bodyBytes = Number(headers['content-length']);
+    if (!EVENT_STREAM.test(headers['content-type'] ?? '')) return;
     // Node holds the head back until the body begins, and the first event may be far off.
-    if (EVENT_STREAM.test(headers['content-type'] ?? '')) passage.response.flushHeaders();
+    passage.response.flushHeaders();
+    if (passage.isStillAllowed !== null) whileAllowed(passage.response, passage.isStillAllowed);
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {

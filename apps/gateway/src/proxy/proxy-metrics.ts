@@ -73,6 +73,7 @@ export class ProxyMetrics {
     new Gauge({
       name: 'gateway_ejected_members',
       help: 'Members ejected for now because connections to them failed',
+      aggregator: 'max',
       labelNames: ['service'],
       registers,
       collect() {

@@ -10,9 +10,19 @@ import type { Registry } from 'prom-client';
 import type { Caller, Callers } from '../access/caller.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import { upgradeHead } from './headers.js';
+import { Occupancy, type SharedCounts } from './occupancy.js';
 import type { Passage } from './passage.js';
 import { ProxyMetrics } from './proxy-metrics.js';
-import { bodyTooLarge, closedService, noUpgrade, nobody, refuse, refuseRest, unanswered } from './refusals.js';
+import {
+  bodyTooLarge,
+  closedService,
+  noUpgrade,
+  nobody,
+  overloaded,
+  refuse,
+  refuseRest,
+  unanswered,
+} from './refusals.js';
 import type { Route } from './route.js';
 import type { RouteSource } from './route-source.js';
 import { type RoutesView, routesView } from './routes-view.js';
@@ -23,6 +33,8 @@ export interface ProxyOptions extends SenderOptions {
   readonly routes: Pick<RouteSource, 'table' | 'close'>;
   readonly callers: Callers;
   readonly limits: SenderLimits & TunnelLimits & { readonly inflightMax: number };
+  /** Makes the limits count the proxies of other threads too. */
+  readonly shared?: SharedCounts;
   readonly metrics: Registry;
 }
 
@@ -37,7 +49,9 @@ interface Upgrade {
 const ignore = (): void => {};
 
 export class Proxy {
+  /** Requests under way in this thread, and in all threads. */
   private inflight = 0;
+  private readonly occupancy: Occupancy;
   private readonly sender: Sender;
   private readonly metrics: ProxyMetrics;
   private readonly tunnels: Tunnels;
@@ -48,7 +62,8 @@ export class Proxy {
       inflight: () => this.inflight,
       ejected: () => this.sender.ejected(performance.now()),
     });
-    this.tunnels = new Tunnels(options.limits, options.metrics);
+    this.tunnels = new Tunnels(options.limits, options.metrics, new Occupancy(options.shared?.upgrades));
+    this.occupancy = new Occupancy(options.shared?.requests);
   }
 
   update(members: readonly MemberStatusView[], brakes: readonly Brake[]): void {
@@ -69,7 +84,7 @@ export class Proxy {
   }
 
   /** Whether a route matches the request. Only then may it be upgraded. */
-  takesUpgrade({ method = '', url = '/' }: Pick<IncomingMessage, 'method' | 'url'>): boolean {
+  takes({ method = '', url = '/' }: Pick<IncomingMessage, 'method' | 'url'>): boolean {
     return this.options.routes.table.match(method, url).kind !== 'not-ours';
   }
 
@@ -134,9 +149,10 @@ export class Proxy {
       const asked = route.allow === 'anyone' ? undefined : this.options.callers.caller(request);
       const caller = asked instanceof Promise ? await asked : asked;
       const refusal = this.whyRefused(route, request, caller) ?? (upgrade === null ? null : this.whyNoUpgrade());
-      if (refusal !== null) {
-        if (refusal.code === 'GATEWAY_OVERLOADED') this.metrics.count(service, 'refused');
-        return refuse(response, refusal);
+      if (refusal !== null) return refuse(response, refusal);
+      if (!this.occupancy.enter(this.options.limits.inflightMax)) {
+        this.metrics.count(service, 'refused');
+        return refuse(response, overloaded(this.options.limits.inflightMax));
       }
       this.inflight += 1;
       isCounted = true;
@@ -148,6 +164,7 @@ export class Proxy {
         response,
         bodyUse: { isUsed: false, isTooLarge: false, bytesMax: route.bodyBytesMax ?? Number.POSITIVE_INFINITY },
         caller,
+        isStillAllowed: caller === undefined ? null : () => this.isStillAllowed(route, request),
         upgrade: upgrade?.protocol ?? null,
         tried: new Set(),
       };
@@ -162,6 +179,7 @@ export class Proxy {
     } finally {
       if (isCounted) {
         this.inflight -= 1;
+        this.occupancy.leave();
         this.metrics.seconds.add(service, (performance.now() - startedMs) / 1000);
       }
     }
@@ -174,14 +192,11 @@ export class Proxy {
     if (route.byTag === true && !this.sender.isOpen(route.service))
       return closedService(route.service, this.sender.whyClosed(route.service));
     const { bodyBytesMax = Number.POSITIVE_INFINITY } = route;
-    if (Number(request.headers['content-length'] ?? 0) > bodyBytesMax) return bodyTooLarge(bodyBytesMax);
-    const { inflightMax } = this.options.limits;
-    if (this.inflight < inflightMax) return null;
-    return {
-      statusCode: 503,
-      code: 'GATEWAY_OVERLOADED',
-      message: `${this.inflight} requests are under way, at most ${inflightMax} are taken: try again in a second`,
-    };
+    return Number(request.headers['content-length'] ?? 0) > bodyBytesMax ? bodyTooLarge(bodyBytesMax) : null;
+  }
+
+  private async isStillAllowed({ allow }: Route, request: IncomingMessage): Promise<boolean> {
+    return whyNotAllowed(allow, await this.options.callers.caller(request, { isUse: false })) === null;
   }
 
   private whyNoUpgrade(): ErrorBody | null {
@@ -210,7 +225,10 @@ export class Proxy {
         client.write(upgradeHead(sent.rawHeaders, { nodeId, tier: sent.tier }, protocol), 'latin1');
         const member = sent.stream as Socket;
         if (head.length > 0) member.write(head);
-        this.tunnels.join({ client, member, nodeId, incarnation, isWebSocket: /^websocket$/i.test(protocol) });
+        this.tunnels.join(
+          { client, member, nodeId, incarnation, isWebSocket: /^websocket$/i.test(protocol) },
+          passage.isStillAllowed,
+        );
         return '1xx';
       }
       case 'unanswered':

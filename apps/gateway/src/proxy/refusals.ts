@@ -53,6 +53,12 @@ export const bodyTooLarge = (bytesMax: number): ErrorBody => ({
   message: `the body is larger than the ${bytesMax} bytes that this route takes: send it in parts, or raise bodyBytesMax of the route`,
 });
 
+export const overloaded = (inflightMax: number): ErrorBody => ({
+  statusCode: 503,
+  code: 'GATEWAY_OVERLOADED',
+  message: `${inflightMax} requests are under way, at most ${inflightMax} are taken: try again in a second`,
+});
+
 export const noUpgrade = (why: 'ending' | 'full', upgradesMax: number): ErrorBody =>
   why === 'ending'
     ? { statusCode: 503, code: 'GATEWAY_ENDING', message: 'this gateway is shutting down: use another one' }

@@ -10,17 +10,16 @@ export interface RouteSourceOptions {
   readonly path: string | undefined;
   readonly metrics: Registry;
   readonly logger: Logger;
-  /** Called after the routes were reloaded. */
-  readonly onChange?: (table: RouteTable) => void;
   readonly intervalMs?: number;
 }
 
 export class RouteSource {
   private readonly file: WatchedText<RouteTable> | null;
   private readonly builtIn = new RouteTable();
+  private readonly listeners = new Set<(table: RouteTable) => void>();
 
   /** Throws a `ConfigError` if the configured file is unusable. */
-  constructor({ path, metrics, logger, onChange, ...rest }: RouteSourceOptions) {
+  constructor({ path, metrics, logger, ...rest }: RouteSourceOptions) {
     const readings = new Counter({
       name: 'gateway_routes_readings_total',
       help: 'Reloads of the routes file: taken, or refused as invalid.',
@@ -38,7 +37,7 @@ export class RouteSource {
         onChange: (table) => {
           readings.inc({ outcome: 'taken' });
           logger.info({ path, routes: table.routes.length }, 'the routes were reloaded');
-          onChange?.(table);
+          for (const listener of this.listeners) listener(table);
         },
         onFault: (reason) => {
           readings.inc({ outcome: 'refused' });
@@ -55,6 +54,12 @@ export class RouteSource {
 
   get table(): RouteTable {
     return this.file?.value ?? this.builtIn;
+  }
+
+  /** Called after each reload, and once now. */
+  subscribe(listener: (table: RouteTable) => void): void {
+    this.listeners.add(listener);
+    listener(this.table);
   }
 
   close(): void {

@@ -7,7 +7,9 @@ import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { withinMs } from '@muster/base';
 import type { MemberStatusView } from '@muster/contracts';
+import { whileAllowed } from '@muster/observability';
 import { Counter, Gauge, type Registry } from 'prom-client';
+import type { Occupancy } from './occupancy.js';
 import { closeFrame } from './web-socket-close.js';
 
 export interface TunnelLimits {
@@ -27,7 +29,7 @@ export interface Tunnel {
   readonly isWebSocket: boolean;
 }
 
-type Why = 'closed' | 'broken' | 'idle' | 'member-down' | 'member-left' | 'ending';
+type Why = 'closed' | 'broken' | 'idle' | 'member-down' | 'member-left' | 'signed-out' | 'ending';
 
 /** Idle time before TCP keep-alive probes start. Milliseconds. */
 const KEEP_ALIVE_MS = 30_000;
@@ -37,6 +39,9 @@ const STILL_MS = 20;
 const STILL_TRIES = 25;
 /** Time that both peers get to close before their sockets are destroyed. Milliseconds. */
 const GOODBYE_MS = 1000;
+/** Time between checks of a caller's credential. It grows with the number of tunnels, to spare the session store. */
+const RECHECK_MS = 2000;
+const RECHECK_MS_PER_TUNNEL = 1;
 
 export class Tunnels {
   private readonly open = new Map<Tunnel, (why: Why) => void>();
@@ -49,6 +54,7 @@ export class Tunnels {
   constructor(
     private readonly limits: TunnelLimits,
     metrics: Registry,
+    private readonly occupancy: Occupancy,
   ) {
     const { open } = this;
     new Gauge({
@@ -61,7 +67,7 @@ export class Tunnels {
     });
     this.ended = new Counter({
       name: 'gateway_upgrades_ended_total',
-      help: 'Upgraded connections that ended, by cause: closed by a side, broken, idle, member-down, member-left, or ending with this gateway',
+      help: 'Upgraded connections that ended, by cause: closed by a side, broken, idle, member-down, member-left, signed-out, or ending with this gateway',
       labelNames: ['why'],
       registers: [metrics],
     });
@@ -70,14 +76,15 @@ export class Tunnels {
   /** Why a new tunnel would be refused, or null. */
   whyNone(): 'ending' | 'full' | null {
     if (this.isEnding) return 'ending';
-    return this.open.size >= this.limits.upgradesMax ? 'full' : null;
+    return this.occupancy.count >= this.limits.upgradesMax ? 'full' : null;
   }
 
   /** Pipes two sockets together until both close. The caller has forwarded any bytes read earlier. */
-  join(tunnel: Tunnel): void {
+  join(tunnel: Tunnel, isStillAllowed: (() => Promise<boolean>) | null): void {
     const { client, member } = tunnel;
     let why: Why = 'closed';
     let left = 2;
+    this.occupancy.enter();
     this.open.set(tunnel, (reason) => {
       if (why !== 'closed') return;
       why = reason;
@@ -101,6 +108,7 @@ export class Tunnels {
         if (!socket.readableEnded || !socket.writableFinished) other.destroy();
         if (--left > 0) return;
         this.open.delete(tunnel);
+        this.occupancy.leave();
         this.ended.inc({ why });
         if (this.open.size === 0) this.onEmpty();
       });
@@ -108,6 +116,9 @@ export class Tunnels {
     }
     // Every byte passes both sockets: one timer is enough.
     client.setTimeout(this.limits.upgradeIdleMs, () => this.open.get(tunnel)?.('idle'));
+    const recheckMs = RECHECK_MS + RECHECK_MS_PER_TUNNEL * this.occupancy.count;
+    if (isStillAllowed !== null)
+      whileAllowed(client, isStillAllowed, recheckMs, () => this.open.get(tunnel)?.('signed-out'));
     if (client.destroyed) member.destroy();
   }
 

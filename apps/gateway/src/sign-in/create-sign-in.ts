@@ -9,10 +9,11 @@ import { anyOf, type Callers } from '../access/caller.js';
 import type { GatewayConfig } from '../config.js';
 import { Credentials } from './credentials.js';
 import { People } from './people.js';
+import { sessionCookieOf } from './proofs.js';
 import type { Provider } from './provider.js';
 import { SignIn } from './sign-in.js';
 import { sessionStoreUrl } from './stores.js';
-import { UsersSource } from './users-source.js';
+import { usersFileOf, UsersSource } from './users-source.js';
 
 export interface GatewaySignIn {
   readonly signIn: SignIn;
@@ -28,7 +29,7 @@ export async function createSignIn(config: GatewayConfig, host: ServiceHost, tok
   const { logger, metrics } = host;
   const { node, cluster } = config;
   const proxies = proxiesOf(config.accounts.proxies);
-  const users = new UsersSource(config.accounts.usersFile ?? join(node.dataDir, 'users'), logger);
+  const users = new UsersSource(usersFileOf(config), logger);
   const store = await openStore({ url: sessionStoreUrl(config), namespace: `${cluster.name}-sessions` });
   const journal = await journalFor(store, node.dataDir);
   const sessions = new Sessions({
@@ -41,7 +42,7 @@ export async function createSignIn(config: GatewayConfig, host: ServiceHost, tok
   // An unavailable store must not stop the gateway: proxying does not depend on it.
   void sessions.start().catch((error: unknown) => logger.error({ err: error }, 'earlier sign-outs cannot be read'));
   const accounts = new Accounts({ users: () => users.users, tries: new Tries(store) });
-  const people = new People({ sessions, accounts, cookie: `${cluster.name}-session` });
+  const people = new People({ sessions, accounts, cookie: sessionCookieOf(config) });
   const callers = anyOf([tokens, people]);
   const provider = await providerOf(config.oidc);
   const signIn = new SignIn({

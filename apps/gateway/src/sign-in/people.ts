@@ -3,24 +3,19 @@
  * password therefore signs them out.
  */
 import { createHash } from 'node:crypto';
-import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { type Accounts, isApiKeyUser, type User, type UserRole } from '@muster/accounts';
 import { AppError } from '@muster/observability';
 import {
+  type CookieRequest,
   type CookieResponse,
   type ReadOptions,
   RequestSession,
   type Session,
   type Sessions,
-  withoutCookie,
 } from '@muster/sessions';
 import { StoreError } from '@muster/shared-store';
 import type { Caller, Callers } from '../access/caller.js';
-
-export interface Person {
-  readonly name: string;
-  readonly role: UserRole;
-}
+import { type Person, Proofs } from './proofs.js';
 
 export interface PeopleOptions {
   readonly sessions: Sessions;
@@ -29,15 +24,15 @@ export interface PeopleOptions {
   readonly cookie: string;
 }
 
-/** Headers that may carry credentials. */
-const PROVING = /^(?:cookie|authorization)$/i;
 /** A stand-in response for lookups that must not set cookies. */
 const NO_ANSWER: CookieResponse = { headersSent: true, appendHeader: () => NO_ANSWER as never };
 
-export class People implements Callers {
-  constructor(private readonly options: PeopleOptions) {}
+export class People extends Proofs implements Callers {
+  constructor(private readonly options: PeopleOptions) {
+    super(options.cookie, (key) => options.accounts.byKey(key));
+  }
 
-  session(request: IncomingMessage, response: CookieResponse = NO_ANSWER): RequestSession {
+  session(request: CookieRequest, response: CookieResponse = NO_ANSWER): RequestSession {
     return new RequestSession(this.options.sessions, this.options.cookie, request, response);
   }
 
@@ -60,37 +55,10 @@ export class People implements Callers {
     return person === null ? null : { ...person, session: found };
   }
 
-  async caller(request: IncomingMessage, options?: ReadOptions): Promise<Caller | undefined> {
+  async caller(request: CookieRequest, options?: ReadOptions): Promise<Caller | undefined> {
     const program = this.program(request.headers);
     const person = program ?? (await this.signedIn(this.session(request), options));
     return person === null ? undefined : { name: person.name, roles: [person.role] };
-  }
-
-  /** The owner of the request's API key, or null. */
-  program({ authorization }: IncomingHttpHeaders): Person | null {
-    const key = keyIn(authorization);
-    const owner = key === undefined ? undefined : this.options.accounts.byKey(key);
-    return owner === undefined ? null : { name: owner.name, role: owner.role };
-  }
-
-  withoutProof(rawHeaders: readonly string[]): readonly string[] {
-    // Few requests have these headers, so avoid the copy.
-    if (!rawHeaders.some((name, at) => at % 2 === 0 && PROVING.test(name))) return rawHeaders;
-    const { cookie } = this.options;
-    const kept: string[] = [];
-    let isChanged = false;
-    for (let at = 0; at < rawHeaders.length; at += 2) {
-      const [name = '', value = ''] = [rawHeaders[at], rawHeaders[at + 1]];
-      const passed = this.passedOn(name.toLowerCase(), value, cookie);
-      isChanged ||= passed !== value;
-      if (passed !== undefined) kept.push(name, passed);
-    }
-    return isChanged ? kept : rawHeaders;
-  }
-
-  private passedOn(name: string, value: string, cookie: string): string | undefined {
-    if (name === 'cookie' && value.includes(cookie)) return withoutCookie(value, cookie);
-    return name === 'authorization' && this.program({ authorization: value }) !== null ? undefined : value;
   }
 
   private personOf({ user, claims }: Session): Person | null {
@@ -104,9 +72,6 @@ export class People implements Callers {
 
 /** A digest that changes with the password but does not reveal it. */
 const stampOf = ({ proof }: User): string => createHash('sha256').update(proof).digest('base64url').slice(0, 16);
-
-const keyIn = (authorization: string | undefined): string | undefined =>
-  /^Bearer (muster_\S+)$/i.exec(authorization ?? '')?.[1];
 
 /** Converts a `StoreError` to a 503. Returns other errors unchanged. */
 export function storeIsAway(error: unknown): unknown {

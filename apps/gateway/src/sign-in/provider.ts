@@ -5,7 +5,7 @@
 import { AppError } from '@muster/observability';
 import * as client from 'openid-client';
 import type { z } from 'zod';
-import type { Person } from './people.js';
+import type { Person } from './proofs.js';
 import type { oidc } from './settings.js';
 
 export type ProviderSettings = z.output<typeof oidc>;

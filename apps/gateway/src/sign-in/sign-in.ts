@@ -6,7 +6,8 @@ import { AppError } from '@muster/observability';
 import { cameOverHttps, type RequestSession } from '@muster/sessions';
 import { Counter, type Registry } from 'prom-client';
 import type { Callers } from '../access/caller.js';
-import { type People, type Person, storeIsAway } from './people.js';
+import { type People, storeIsAway } from './people.js';
+import type { Person } from './proofs.js';
 import type { Journey, Provider } from './provider.js';
 
 export interface SignInOptions {

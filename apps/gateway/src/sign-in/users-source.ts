@@ -3,12 +3,17 @@
  * but does not stop the gateway.
  */
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { readUsers, type User } from '@muster/accounts';
 import { WatchedText } from '@muster/config';
 import type { Logger } from '@muster/contracts';
+import type { GatewayConfig } from '../config.js';
 
 /** Minimum time between attempts to load a missing or invalid file. Milliseconds. */
 const LOOK_MS = 1000;
+
+export const usersFileOf = ({ accounts, node }: Pick<GatewayConfig, 'accounts' | 'node'>): string =>
+  accounts.usersFile ?? join(node.dataDir, 'users');
 
 export class UsersSource {
   private file: WatchedText<readonly User[]> | null = null;

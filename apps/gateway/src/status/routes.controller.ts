@@ -2,13 +2,17 @@
 import { Controller, Get, Inject } from '@nestjs/common';
 import { Proxy } from '../proxy/proxy.js';
 import type { RoutesView } from '../proxy/routes-view.js';
+import { ProxyThreads } from '../threads/proxy-threads.js';
 
 @Controller('cluster')
 export class RoutesController {
-  constructor(@Inject(Proxy) private readonly proxy: Proxy) {}
+  constructor(
+    @Inject(Proxy) private readonly proxy: Proxy,
+    @Inject(ProxyThreads) private readonly threads: ProxyThreads,
+  ) {}
 
   @Get('routes')
-  routes(): RoutesView {
-    return this.proxy.look();
+  routes(): Promise<RoutesView> {
+    return this.threads.addTo(this.proxy.look());
   }
 }

@@ -1,0 +1,21 @@
+/** The options of a proxy that follow from the configuration. They are the same in every thread. */
+import { availableParallelism } from 'node:os';
+import { ClientTls } from '@muster/agent';
+import { isLoopback } from '@muster/observability';
+import type { GatewayConfig } from '../config.js';
+import { connectorFor } from '../connector.js';
+import type { ProxyOptions } from './proxy.js';
+
+/** Includes the main thread. Each needs at least one connection to a member. */
+export const threadCountOf = ({ threads, connectionsPerMember }: GatewayConfig['gateway']): number =>
+  Math.min(threads === 0 ? availableParallelism() : threads, connectionsPerMember);
+
+export function proxySettings(config: GatewayConfig): Pick<ProxyOptions, 'isLocal' | 'limits' | 'connect' | 'zone'> {
+  const { gateway } = config;
+  return {
+    isLocal: isLoopback(config.http.host),
+    limits: { ...gateway, connectionsPerMember: Math.floor(gateway.connectionsPerMember / threadCountOf(gateway)) },
+    connect: connectorFor(new ClientTls(config.tls), gateway.connectTimeoutMs),
+    zone: config.node.zone,
+  };
+}

@@ -1,0 +1,42 @@
+/** What the main thread and a proxy thread ask of each other. */
+import type { Socket } from 'node:net';
+import type { Brake, Logger, MemberStatusView } from '@muster/contracts';
+import type { Relayed, ServiceHost } from '@muster/observability';
+import type { CookieRequest, ReadOptions } from '@muster/sessions';
+import type { Caller } from '../access/caller.js';
+import type { GatewayConfig } from '../config.js';
+import type { SharedCounts } from '../proxy/occupancy.js';
+import type { Route } from '../proxy/route.js';
+import type { MemberView } from '../proxy/routes-view.js';
+import type { Way, WayTo } from '../proxy/way.js';
+
+export interface ThreadSetup {
+  readonly config: GatewayConfig;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly identity: Pick<ServiceHost, 'service' | 'version' | 'nodeId'>;
+  readonly shared: SharedCounts;
+}
+
+export interface ProxyThread {
+  adopt(socket: Socket): void;
+  setRoutes(routes: readonly Route[]): void;
+  setView(view: { readonly members: readonly MemberStatusView[]; readonly brakes: readonly Brake[] }): void;
+  setViewAge(ageMs: number): void;
+  metricNames(): readonly string[];
+  metric(name: string): Promise<object> | undefined;
+  members(): readonly MemberView[];
+  drain(): void;
+  closeUpgrades(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface MainThread {
+  relay(relayed: Relayed): void;
+  /** The person whose session the request's cookie names. */
+  signedIn(lookup: {
+    readonly request: CookieRequest;
+    readonly options: ReadOptions | undefined;
+  }): Promise<Caller | undefined>;
+  reportWay(report: { readonly member: WayTo; readonly way: Way }): void;
+  log(entry: { readonly level: keyof Logger; readonly facts: object; readonly message: string }): void;
+}

@@ -1,0 +1,38 @@
+/**
+ * Identifies callers in a proxy thread. Tokens and API keys are read from their files. Sessions are looked up by the
+ * main thread, so that a sign-out counts in all threads at once, also while the store is away.
+ */
+import { ownerOfKey } from '@muster/accounts';
+import type { Logger } from '@muster/contracts';
+import { isLoopback } from '@muster/observability';
+import { anyOf, type Callers } from '../access/caller.js';
+import { gatewayAccess } from '../access/gateway-access.js';
+import { TokenCallers } from '../access/token-callers.js';
+import type { GatewayConfig } from '../config.js';
+import { Proofs, sessionCookieOf } from '../sign-in/proofs.js';
+import { usersFileOf, UsersSource } from '../sign-in/users-source.js';
+import type { MainThread } from './protocol.js';
+
+/** The main thread reads the same files, and logs their changes and faults. */
+const UNLOGGED: Logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
+
+export function threadCallers(config: GatewayConfig, signedIn: MainThread['signedIn']): Callers {
+  const tokens = new TokenCallers({ access: gatewayAccess(config, UNLOGGED), isLocal: isLoopback(config.http.host) });
+  const users = new UsersSource(usersFileOf(config), UNLOGGED);
+  const proofs = new Proofs(sessionCookieOf(config), (key) => ownerOfKey(users.users, key));
+  const people: Callers = {
+    caller: ({ headers, socket }, options) => {
+      const program = proofs.program(headers);
+      if (program !== null) return { name: program.name, roles: [program.role] };
+      if (headers.cookie === undefined) return undefined;
+      // A new key that only the main thread knows must not count yet: this thread would forward it to the member.
+      const request = {
+        headers: { ...headers, authorization: undefined },
+        socket: { encrypted: 'encrypted' in socket },
+      };
+      return signedIn({ request, options });
+    },
+    withoutProof: (rawHeaders) => proofs.withoutProof(rawHeaders),
+  };
+  return anyOf([tokens, people]);
+}

@@ -1,0 +1,73 @@
+/** The program of a proxy thread. See `proxy-threads.ts`. */
+import 'reflect-metadata';
+import type { Socket } from 'node:net';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import type { Logger } from '@muster/contracts';
+import { startThreadFront } from '@muster/observability';
+import { Registry } from 'prom-client';
+import { Proxy } from '../proxy/proxy.js';
+import { proxySettings } from '../proxy/proxy-settings.js';
+import { RouteTable } from '../proxy/route-table.js';
+import type { OnWay } from '../proxy/way.js';
+import { Calls } from './calls.js';
+import type { MainThread, ProxyThread, ThreadSetup } from './protocol.js';
+import { threadCallers } from './thread-callers.js';
+
+type Main = Calls<MainThread, ProxyThread>;
+
+/** Members whose failures are remembered. The main thread notices the recovery of others by its probes. */
+const FAILING_MAX = 1000;
+
+async function serve(main: Main, { config, env, identity, shared }: ThreadSetup): Promise<void> {
+  const metrics = new Registry();
+  const logger = loggerVia(main);
+  const routes = { table: new RouteTable(), close: () => {} };
+  let viewAsOfMs = Number.NEGATIVE_INFINITY;
+  const proxy = new Proxy({
+    ...proxySettings(config),
+    routes,
+    shared,
+    callers: threadCallers(config, (lookup) => main.ask('signedIn', lookup)),
+    viewAgeMs: () => performance.now() - viewAsOfMs,
+    onWay: waysVia(main),
+    metrics,
+    logger,
+  });
+  const front = await startThreadFront({
+    config,
+    env,
+    host: { ...identity, metrics, logger },
+    takes: (request) => proxy.takes(request),
+    handle: (request, response) => proxy.handle(request, response),
+    upgrade: (request, stream, head) => proxy.upgrade(request, stream as Socket, head),
+    toMain: (relayed) => main.tell('relay', relayed, relayed.port),
+  });
+  main.serve({
+    ...front,
+    setRoutes: (all) => void (routes.table = new RouteTable(all)),
+    setView: ({ members, brakes }) => proxy.update(members, brakes),
+    setViewAge: (ageMs) => void (viewAsOfMs = performance.now() - ageMs),
+    metricNames: () => metrics.getMetricsAsArray().map(({ name }) => name),
+    metric: (name) => metrics.getSingleMetric(name)?.get(),
+    members: () => proxy.look().members,
+    closeUpgrades: () => proxy.closeUpgrades(),
+  });
+}
+
+function loggerVia(main: Main): Logger {
+  const at = (level: keyof Logger) => (facts: object, message: string) => main.tell('log', { level, facts, message });
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
+}
+
+/** Reports failures and the first success after one, so that an ordinary request costs no message. */
+function waysVia(main: Main): OnWay {
+  const failing = new Set<string>();
+  return (member, way) => {
+    if (way === 'open' && !failing.delete(member.nodeId)) return;
+    if (failing.size >= FAILING_MAX) failing.clear();
+    if (way !== 'open') failing.add(member.nodeId);
+    main.tell('reportWay', { member, way });
+  };
+}
+
+void serve(new Calls(parentPort as MessagePort), workerData as ThreadSetup);
