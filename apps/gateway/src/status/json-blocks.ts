@@ -32,7 +32,8 @@ export interface JsonList<T> {
 export class JsonBlocks<T> {
   private readonly kept: Block<T>[] = [];
 
-  constructor(private readonly textOf: (item: T) => string) {}
+  /** `collect` puts items into an array or an object, like the one that `opening` begins. */
+  constructor(private readonly collect: (items: readonly T[]) => object) {}
 
   /** The parts of the body, in order. */
   async encode({ opening, items, closing }: JsonList<T>, isGzip: boolean): Promise<readonly Buffer[]> {
@@ -55,8 +56,10 @@ export class JsonBlocks<T> {
   private blockOf(index: number, items: readonly T[]): Block<T> {
     const kept = this.kept[index];
     if (kept?.items.length === items.length && kept.items.every((item, at) => item === items[at])) return kept;
-    const text = (index === 0 ? '' : ',') + items.map((item) => this.textOf(item)).join(',');
-    return (this.kept[index] = { items, plain: Buffer.from(text) });
+    const bytes = Buffer.from(JSON.stringify(this.collect(items)));
+    // The block's own brackets are dropped. A comma joins it to the previous block.
+    bytes.write(',');
+    return (this.kept[index] = { items, plain: bytes.subarray(index === 0 ? 1 : 0, -1) });
   }
 }
 

@@ -15,20 +15,20 @@ export interface Body {
 /** With fewer members, caching and compression cost more than they save. */
 const LONG_FROM = 50;
 
-const asItem = (member: MemberPart): string => JSON.stringify(member);
-const asProperty = (member: MemberPart): string => `${JSON.stringify(member.nodeId)}:${JSON.stringify(member)}`;
+const asArray = (members: readonly MemberPart[]): object => members;
+const byName = (members: readonly MemberPart[]): object => Object.fromEntries(members.map((one) => [one.nodeId, one]));
 
 /** Only complete lists are kept, so a filtered request does not evict them. `accepted` is `Accept-Encoding`. */
 export class MemberBodies {
-  private readonly wholeStatus = new JsonBlocks(asProperty);
-  private readonly wholeList = new JsonBlocks(asItem);
+  private readonly wholeStatus = new JsonBlocks(byName);
+  private readonly wholeList = new JsonBlocks(asArray);
 
   async status(status: ClusterStatus, part: StatusPart, accepted: string | undefined): Promise<Body> {
     const { membership, ...head } = part;
     const items = Object.values(membership);
     if (items.length < LONG_FROM) return { body: part };
     const list = { opening: `${JSON.stringify(head).slice(0, -1)},"membership":{`, items, closing: '}}' };
-    return bodyOf(part === status ? this.wholeStatus : new JsonBlocks(asProperty), list, accepted);
+    return bodyOf(part === status ? this.wholeStatus : new JsonBlocks(byName), list, accepted);
   }
 
   async members(status: ClusterStatus, isAsked: MemberTest, accepted: string | undefined): Promise<Body> {
@@ -36,7 +36,7 @@ export class MemberBodies {
     if (members.length < LONG_FROM) return { body: { members } };
     const isWhole = members.length === Object.keys(status.membership).length;
     const list = { opening: '{"members":[', items: members, closing: ']}' };
-    return bodyOf(isWhole ? this.wholeList : new JsonBlocks(asItem), list, accepted);
+    return bodyOf(isWhole ? this.wholeList : new JsonBlocks(asArray), list, accepted);
   }
 }
 
