@@ -293,14 +293,15 @@ export class Facts {
       if (!isOpen || !this.isWatched(nodeId) || this.nodes.get(nodeId)?.incarnation !== incarnation)
         this.investigations.close(nodeId);
     }
+    let passedOver = 0;
     for (const nodeId of late) {
-      const node = this.nodes.get(nodeId);
-      if (this.investigations.has(nodeId) || node === undefined || !this.isWatched(nodeId)) continue;
+      const node = this.investigations.has(nodeId) ? undefined : this.nodes.get(nodeId);
+      if (node === undefined) continue;
       // If we are behind with reading, only a node past its deadline is worth an investigation.
-      if (!this.reception.isBehind(node, nowMs) || detectors.stage(nodeId, nowMs) !== 'late')
-        this.investigations.begin(nodeId, node.incarnation, nowMs);
+      if (this.reception.isBehind(node, nowMs) && detectors.stage(nodeId, nowMs) === 'late') passedOver += 1;
+      else if (this.isWatched(nodeId)) this.investigations.begin(nodeId, node.incarnation, nowMs);
     }
-    return this.investigations.startReview(nowMs).flatMap((nodeId) => this.nodes.get(nodeId) ?? []);
+    return this.investigations.startReview(nowMs, passedOver).flatMap((nodeId) => this.nodes.get(nodeId) ?? []);
   }
 
   /** Probes that are due. */

@@ -50,3 +50,11 @@ test('a question about a new life closes that about the old one', () => {
   expect(questions.begin('n0', 2, 10)).not.toBe(before);
   expect(before?.isClosed).toBe(true);
 });
+
+test('thousands that are late because we are behind slow reviews down, so that we can catch up', () => {
+  const investigations = new Investigations();
+  investigations.startReview(1000, 5000);
+  expect(investigations.nextMs(1010, 1001)).toBe(1250);
+  investigations.startReview(1250);
+  expect(investigations.nextMs(1260, 1251)).toBe(1260);
+});

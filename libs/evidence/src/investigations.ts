@@ -16,6 +16,7 @@ import {
 export class Investigations {
   private readonly open = new Map<string, Investigation>();
   private reviewedAtMs = -Infinity;
+  private passedOver = 0;
   /** The earliest time at which time alone changes a result, or an earlier one. */
   private nextAtMs = Infinity;
 
@@ -68,8 +69,10 @@ export class Investigations {
 
   /**
    * Starts a review and returns the nodes due. Crashed nodes are always included, because their verdicts are batched.
+   * `passedOver` late nodes were visited and got no investigation; they make a review as dear as open ones do.
    */
-  startReview(nowMs: number): string[] {
+  startReview(nowMs: number, passedOver = 0): string[] {
+    this.passedOver = passedOver;
     this.reviewedAtMs = nowMs;
     this.nextAtMs = Infinity;
     const due: string[] = [];
@@ -83,7 +86,8 @@ export class Investigations {
 
   /** When to review next, if anything else changes at `elseMs`. */
   nextMs(elseMs: number, nowMs: number): number {
-    const apartMs = Math.min(REVIEWS_APART_MS_MAX, REVIEWS_APART_MS_MIN + REVIEWS_APART_MS_EACH * this.open.size);
+    const visited = this.open.size + this.passedOver;
+    const apartMs = Math.min(REVIEWS_APART_MS_MAX, REVIEWS_APART_MS_MIN + REVIEWS_APART_MS_EACH * visited);
     return Math.max(Math.min(this.nextAtMs, elseMs), this.reviewedAtMs + apartMs, nowMs);
   }
 }
