@@ -48,6 +48,9 @@ const LOG_APPEND_TIME_FLAG = 0x08;
 const TRANSACTIONAL_FLAG = 0x10;
 const CONTROL_FLAG = 0x20;
 
+/** Shared by all records without headers: an object without a prototype is dear to make and to list. */
+const NO_HEADERS = Object.freeze({});
+
 export function fetchReader(original: FetchReader): FetchReader {
   return (cursor) => {
     const { buffer, offset } = cursor;
@@ -174,9 +177,11 @@ class RecordReader {
   }
 
   private headers(): Record<string, Buffer | null | (Buffer | null)[]> {
+    const count = this.varint();
+    if (count <= 0) return NO_HEADERS;
     // No prototype: header names are untrusted.
     const headers = Object.create(null) as Record<string, Buffer | null | (Buffer | null)[]>;
-    for (let left = this.varint(); left > 0; left--) {
+    for (let left = count; left > 0; left--) {
       const name = this.bytes()?.toString('utf8') ?? '';
       const value = this.bytes();
       const before = headers[name];
