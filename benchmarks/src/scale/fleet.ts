@@ -27,7 +27,7 @@ export interface FleetSetup {
 
 const INTERVAL_MS = 1000;
 /** The members beat in this many groups, spread over the interval. */
-const GROUPS = 10;
+const GROUPS = 5;
 const LANE_CHECK_BEATS = 6;
 const DIALS_AT_ONCE = 50;
 const UPGRADE = `GET ${LANE_PATH} HTTP/1.1\r\nHost: fleet\r\nConnection: Upgrade\r\nUpgrade: ${LANE_PROTOCOL}\r\n\r\n`;

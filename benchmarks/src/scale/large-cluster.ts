@@ -50,15 +50,25 @@ export class LargeCluster {
     return new LargeCluster(group, `http://127.0.0.1:${await freePort()}`, members, compact);
   }
 
-  /** Waits until a coordinator has all simulated members HEALTHY, each with a lane. Returns the number of its lanes. */
+  /** As the gateway sees it. */
+  async healthy(): Promise<number> {
+    const answer = await fetch(`${this.gatewayUrl}/cluster/status?limit=0`, {
+      signal: AbortSignal.timeout(WAIT_MS_MAX),
+    });
+    return ((await answer.json()) as { healthyNodes: number }).healthyNodes;
+  }
+
+  /** Waits until the simulated members are HEALTHY and have a lane to `seat`. Returns the number of its lanes. */
   async complete(seat: Seat): Promise<number> {
+    const wanted = this.members - SERVICES;
     let [healthy, lanes] = [0, 0];
     const look = async (): Promise<number | undefined> => {
-      const metric = await metricsOf(seat.url);
-      [healthy, lanes] = [metric('cluster_healthy_nodes'), metric('coordinator_lanes_open')];
-      if (lanes < this.members - SERVICES && healthy >= this.members - SERVICES)
-        for (const fleet of this.fleets) fleet.child.kill('SIGUSR2');
-      return Math.min(healthy, lanes) >= this.members - SERVICES ? lanes : undefined;
+      healthy = await this.healthy();
+      if (!(healthy >= wanted)) return undefined;
+      lanes = await lanesOf(seat);
+      if (lanes >= wanted) return lanes;
+      for (const fleet of this.fleets) fleet.child.kill('SIGUSR2');
+      return undefined;
     };
     return until(`${this.members} members`, WAIT_MS_MAX, look, 2000).catch((error: unknown) => {
       const said = [seat, ...this.fleets].map(({ output }) => output.slice(-1000)).join('\n');
@@ -73,9 +83,7 @@ export class LargeCluster {
   }
 }
 
-/** Scrapes a service. The result sums the series that begin with a pattern. */
-export async function metricsOf(url: string): Promise<(pattern: string) => number> {
+async function lanesOf({ url }: Seat): Promise<number> {
   const text = await (await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(WAIT_MS_MAX) })).text();
-  return (pattern) =>
-    [...text.matchAll(new RegExp(`^${pattern}.* (\\S+)$`, 'gm'))].reduce((sum, [, value]) => sum + Number(value), 0);
+  return Number(/^coordinator_lanes_open.* (\d+)$/m.exec(text)?.[1]);
 }

@@ -7,7 +7,7 @@ import { watched } from '../gateway/watchers.js';
 import { tell } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { nodeIdOf } from '../sample-beat.js';
-import { CHECKED, LargeCluster, metricsOf, SERVICES, WAIT_MS_MAX } from './large-cluster.js';
+import { CHECKED, LargeCluster, SERVICES, WAIT_MS_MAX } from './large-cluster.js';
 
 export interface ScaleOptions {
   readonly members: readonly number[];
@@ -77,20 +77,28 @@ async function steadyCosts({ group, gateway }: LargeCluster, seconds: number): P
   );
 }
 
-/** One read a second, so that each finds new readings. */
+/** Each second one read that finds new readings and one right after it; a bare `JSON.stringify` beside. */
 async function reads(name: string, url: string): Promise<Row[]> {
-  const timesMs: number[] = [];
-  let bytes = await download(url);
+  const [first, second, bare]: [number[], number[], number[]] = [[], [], []];
+  const status: unknown = await (await fetch(url)).json();
   for (let read = 0; read < READS; read++) {
     await sleep(1000);
-    const startedMs = performance.now();
-    bytes = await download(url);
-    timesMs.push(performance.now() - startedMs);
+    first.push(await timed(() => download(url)));
+    second.push(await timed(() => download(url)));
+    bare.push(await timed(() => JSON.stringify(status)));
   }
   return [
-    { metric: `${name}, to the last byte`, unit: 'ms', ...spread(timesMs) },
-    { metric: `${name}, on the wire`, unit: 'kB', n: 1, value: bytes / 1000 },
+    { metric: `${name}, first read`, unit: 'ms', ...spread(first) },
+    { metric: `${name}, next read`, unit: 'ms', ...spread(second) },
+    { metric: 'JSON.stringify of the status alone', unit: 'ms', ...spread(bare) },
+    { metric: `${name}, on the wire`, unit: 'kB', n: 1, value: (await download(url)) / 1000 },
   ];
+}
+
+async function timed(work: () => unknown): Promise<number> {
+  const startedMs = performance.now();
+  await work();
+  return performance.now() - startedMs;
 }
 
 /** Returns the size of the body as it was sent. */
@@ -121,7 +129,7 @@ async function failovers(cluster: LargeCluster, kills: number): Promise<Row[]> {
     timesMs.push(performance.now() - killedMs);
     tell(`scale: leader killed, next order after ${timesMs.at(-1)!.toFixed(0)} ms`);
     await sleep(SETTLE_MS);
-    suspected += Math.max(0, cluster.members - 1 - (await metricsOf(others[0]!.url))('cluster_healthy_nodes'));
+    suspected += Math.max(0, cluster.members - SERVICES - (await cluster.healthy()));
     if (kill === kills) break;
     await group.start(leader);
     await cluster.complete(leader);
@@ -129,6 +137,6 @@ async function failovers(cluster: LargeCluster, kills: number): Promise<Row[]> {
   }
   return [
     { metric: 'leader killed, next order', unit: 'ms', ...spread(timesMs) },
-    { metric: 'other members not HEALTHY 3 s later', unit: 'count', n: kills, value: suspected },
+    { metric: 'members not HEALTHY 3 s later', unit: 'count', n: kills, value: suspected },
   ];
 }
