@@ -176,7 +176,7 @@ export class AppModule {
    */
   static listenTo(
     app: NestFastifyApplication,
-    { coordinator: { stateBytesMax }, access: { openReads } }: CoordinatorConfig,
+    { coordinator: { stateBytesMax, beatPartitions }, access: { openReads } }: CoordinatorConfig,
     bus: MessageBus,
     host: ServiceHost,
   ): void {
@@ -188,7 +188,7 @@ export class AppModule {
         group: `coordinator-${host.nodeId}`,
         from: 'latest',
         positions: () => Promise.resolve(new Map()),
-        ensureTopics: TOPICS,
+        ensureTopics: TOPICS.map((it) => (it === HEARTBEATS_TOPIC ? { ...it, partitionCount: beatPartitions } : it)),
         // Its handler waits for nothing but dead letters, which have a time limit.
         subscribe: app.get(Coordinator).agent.watchBus(bus, { patienceMs: 60_000 }),
         logger: host.logger,

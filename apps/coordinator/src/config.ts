@@ -1,5 +1,6 @@
 /** Settings of the coordinator: sections that it shares with others, and its own. */
 import { httpSection, sections } from '@muster/config';
+import { HEARTBEATS_TOPIC } from '@muster/contracts';
 import { z } from 'zod';
 import { groups } from './consumer-groups/settings.js';
 
@@ -33,6 +34,12 @@ const coordinator = z.strictObject({
   }),
   beatFormat: z.enum(['json', 'compact']).default('json').meta({
     doc: 'Format in which agents are asked to send heartbeats over the bus; both are always read. `compact` saves bytes and CPU time, but other readers of the topic must understand it. It applies once all coordinators have it, and after an upgrade only once `muster raft upgrade` has run.',
+  }),
+  beatPartitions: z.int().min(1).max(256).default(HEARTBEATS_TOPIC.partitionCount).meta({
+    doc: 'Partitions with which the heartbeats topic is created; an existing topic keeps its own. `muster up` takes 1.',
+    unit: 'count',
+    range: '1 to 256',
+    raising: 'A failed broker affects fewer members. Every coordinator sends its own heartbeat through each partition.',
   }),
   stateBytesMax: z
     .int()

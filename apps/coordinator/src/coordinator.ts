@@ -12,7 +12,6 @@ import { spellSymptom, worstSymptom } from '@muster/explain';
 import { detectorConfig } from '@muster/failure-detector';
 import { SCORE_DEFAULTS } from '@muster/health-score';
 import { type Member, type MembershipRules, membershipRules, type Outcome } from '@muster/membership';
-import { partitionOf } from '@muster/messaging';
 import { type Access, coordinatorToken, isLoopback } from '@muster/observability';
 import { RaftGroup } from '@muster/raft-node';
 import { canAgree, isNeeded, RaftLog } from '@muster/replicated-log';
@@ -140,7 +139,7 @@ export class Coordinator {
     const metrics = new CoordinatorMetrics(parts.metrics);
     this.metrics = metrics;
     this.clock = clock;
-    this.partitions = new HeartbeatPartitions(bus);
+    this.partitions = new HeartbeatPartitions(bus, config.coordinator.beatPartitions);
     const canary = new Canary(clock, this.partitions);
     const observer = new Observer(observerOptions(parts, state.view, this.partitions), {
       ms: clock.nowMs(),
@@ -380,7 +379,7 @@ function observerOptions(
     }),
     score: SCORE_DEFAULTS,
     intervalMs: heartbeat.intervalMs,
-    partitionOf: (id) => partitionOf(id, partitions.count),
+    partitionOf: (id) => partitions.of(id),
     describeSymptom: (reading) => {
       const symptom = worstSymptom(reading);
       return symptom === null ? '' : spellSymptom(symptom);

@@ -83,6 +83,8 @@ function coordinatorSeed(options: ClusterPlanOptions, at: number): MemberSeed {
   const env = {
     MUSTER_CLUSTER_SECRET: options.secret,
     MUSTER_RAFT_EXPECT: String(options.coordinatorCount),
+    // Partitions of the embedded bus cannot fail separately, and checking each is most of its work at rest.
+    MUSTER_COORDINATOR_BEAT_PARTITIONS: '1',
     MUSTER_RAFT_HOST: LOOPBACK,
     MUSTER_RAFT_PORT: String(raftPort + options.portOffset),
   };

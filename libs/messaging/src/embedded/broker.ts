@@ -97,9 +97,11 @@ export class Broker {
         return this.#hello(connection, frame, facts);
       case REQUEST.ping:
         return connection.answer(frame.id, {});
-      case REQUEST.ensure:
-        for (const spec of facts.topics('topics')) this.#ensure(spec);
-        return connection.answer(frame.id, {});
+      case REQUEST.ensure: {
+        const specs = facts.topics('topics');
+        for (const spec of specs) this.#ensure(spec);
+        return connection.answer(frame.id, { counts: specs.map(({ name }) => this.#topic(name).partitions.length) });
+      }
       case REQUEST.publish:
         return this.#publish(connection, frame, facts);
       case REQUEST.join:

@@ -33,6 +33,7 @@ export class EmbeddedBus implements MessageBus {
   readonly #metrics: BusMetrics;
   readonly #link: BrokerLink;
   readonly #subscriptions = new Map<number, EmbeddedSubscription>();
+  readonly #partitionCounts = new Map<string, number>();
   readonly #queued = { records: 0, bytes: 0 };
   readonly #idle = new Signal();
   #subscriptionIds = 0;
@@ -65,7 +66,17 @@ export class EmbeddedBus implements MessageBus {
 
   async ensureTopics(topics: readonly TopicSpec[]): Promise<void> {
     await this.#link.untilUp();
-    await this.#link.request(REQUEST.ensure, { topics });
+    const { facts } = await this.#link.request(REQUEST.ensure, { topics });
+    // Brokers of the first release send no counts; their topics are as specified.
+    const counts = facts['counts'] as readonly number[] | undefined;
+    topics.forEach(({ name, partitionCount }, at) => this.#partitionCounts.set(name, counts?.[at] ?? partitionCount));
+  }
+
+  /** Known for the topics that this bus has ensured. Partitions are never added. */
+  async partitionCount(topic: string): Promise<number> {
+    const count = this.#partitionCounts.get(topic);
+    if (count === undefined) throw new BusError('BUS_FAILED', true, `topic '${topic}' has not been ensured yet`);
+    return count;
   }
 
   async publish(topic: string, records: readonly OutgoingRecord[]): Promise<void> {

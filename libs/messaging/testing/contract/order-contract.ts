@@ -24,6 +24,13 @@ export function orderContract(world: BusWorld): void {
       }
     });
 
+    it('tells the partitions that a topic has, not those that were asked for', async () => {
+      const name = await topic(4);
+      const other = connect();
+      await other.ensureTopics([{ name, partitionCount: 1, cleanup: 'delete', retentionMs: 3_600_000 }]);
+      expect(await other.partitionCount?.(name)).toBe(4);
+    });
+
     it("puts a key where Kafka's clients put it, and spreads records without a key", async () => {
       const name = await topic(4);
       const places = new Map<string, number>();
