@@ -62,10 +62,11 @@ program
 
 program
   .command('rest')
-  .description('CPU time and wake-ups of a local cluster that nobody uses; Node with an empty timer beside')
+  .description('CPU time and wake-ups of a local cluster that nobody uses; its timers and messages alone beside')
   .option('--seconds <n>', 'how long to measure', count, 30)
   .option('--settle <n>', 'seconds to wait first', countOrNone, 60)
   .option('--threads', 'also show the threads of each process', false)
+  .option('--no-logs', 'without the sample logs that producers generate')
   .option('--json', 'machine-readable')
   .action(async (options: RestOptions & { json?: boolean }) =>
     print(await (await import('./rest.js')).rest(options), options.json),

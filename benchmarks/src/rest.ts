@@ -1,4 +1,5 @@
 /** CPU time and wake-ups of a local cluster that nobody uses, by process and thread. */
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Service } from '@muster/test-cluster';
 import { machineConditions } from './conditions.js';
@@ -12,39 +13,53 @@ export interface RestOptions {
   /** Seconds between "all HEALTHY" and the measurement, in which V8 still compiles and collects. */
   readonly settle: number;
   readonly threads: boolean;
+  /** Whether the producers generate sample logs, as they do by default. */
+  readonly logs: boolean;
 }
 
 const MEMBERS_MIN = 7;
-/** What a wake-up costs Node on this machine when there is nothing to do. */
-const BARE = { name: 'Node with an empty 50 ms timer', program: 'setInterval(() => {}, 50)' };
+const SKELETON = { program: join(import.meta.dirname, 'rest-skeleton.js'), processes: 8 };
 
-export async function rest({ seconds, settle, threads }: RestOptions): Promise<BenchReport> {
-  const conditions = { ...machineConditions(), seconds, 'seconds to settle': settle };
-  const cluster = LocalCluster.start({ portOffset: 22_000 });
-  const bare = Service.start(BARE.name, ['-e', BARE.program], {});
+export async function rest({ seconds, settle, threads, logs }: RestOptions): Promise<BenchReport> {
+  const conditions = {
+    ...machineConditions(),
+    seconds,
+    'seconds to settle': settle,
+    'sample logs': logs ? 'on' : 'off',
+  };
+  const cluster = LocalCluster.start({ portOffset: 22_000, arguments: logs ? [] : ['--rate', '0'] });
+  const bare = Array.from({ length: SKELETON.processes }, (_, place) =>
+    Service.start('skeleton', [SKELETON.program, String(place)], {}),
+  );
   try {
     await cluster.allHealthy(MEMBERS_MIN);
     const names = new Map((await cluster.processes()).map(({ pid, name }) => [pid, name]));
     tell(`rest: all HEALTHY; measuring for ${seconds} s after ${settle} s`);
     await sleep(settle * 1000);
     const pids = processTree(cluster.pid);
-    const [beside = [], ...used] = await Promise.all([bare.pid, ...pids].map((pid) => useDuring(pid, seconds)));
+    const ended = bare.find(({ isRunning }) => !isRunning);
+    if (ended !== undefined) throw new Error(`the skeleton has ended: ${ended.output}`);
+    const useOf = (some: readonly number[]) => Promise.all(some.map((pid) => useDuring(pid, seconds)));
+    const [used, beside] = await Promise.all([useOf(pids), useOf(bare.map(({ pid }) => pid))]);
     const parts = used.flatMap((use, at) => {
       const name = names.get(pids[at]!) ?? 'muster up';
       const kinds = threads ? [...Map.groupBy(use, (thread) => thread.name)] : [];
       return [rowsOf(name, use, seconds), ...kinds.map(([kind, some]) => rowsOf(`  ${kind}`, some, seconds))];
     });
-    const [whole, peer] = [rowsOf('whole cluster', used.flat(), seconds), rowsOf(BARE.name, beside, seconds)];
+    const [whole, peer] = [
+      rowsOf('whole cluster', used.flat(), seconds),
+      rowsOf('skeleton: timers and messages alone', beside.flat(), seconds),
+    ];
     const ratios = whole.map((row, at) => ({
       ...row,
-      case: 'whole cluster / empty timer',
+      case: 'whole cluster / skeleton',
       unit: 'ratio',
       value: row.value! / peer[at]!.value!,
     }));
     const all = [...parts, whole, peer, ratios];
     return { bench: 'rest', conditions, results: [0, 1].flatMap((metric) => all.map((rows) => rows[metric]!)) };
   } finally {
-    await Promise.all([cluster.stop(), bare.stop('SIGKILL')]);
+    await Promise.all([cluster.stop(), ...bare.map((one) => one.stop('SIGKILL'))]);
   }
 }
 

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
 import { watched } from '../gateway/watchers.js';
-import { tell } from '../progress.js';
+import { tell, tellProgress } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { nodeIdOf } from '../sample-beat.js';
 import { CHECKED, LargeCluster, SERVICES, WAIT_MS_MAX } from './large-cluster.js';
@@ -56,8 +56,8 @@ async function measure(members: number, { seconds, kills, compact }: ScaleOption
     await sleep(SETTLE_MS);
     return [
       { metric: 'direct lanes at the leader', unit: 'count', n: 1, value: lanes },
-      ...(await steadyCosts(cluster, seconds)),
-      ...(await reads('status at the gateway', `${cluster.gatewayUrl}/cluster/status`)),
+      ...told(await steadyCosts(cluster, seconds)),
+      ...told(await reads('status at the gateway', `${cluster.gatewayUrl}/cluster/status`)),
       ...(kills === 0 ? [] : await failovers(cluster, kills)),
     ];
   } finally {
@@ -65,7 +65,12 @@ async function measure(members: number, { seconds, kills, compact }: ScaleOption
   }
 }
 
-/** The busiest coordinator is the first: its lanes are checked, and the gateway follows it. */
+function told(rows: Row[]): Row[] {
+  for (const row of rows) tell(`scale: ${row.metric}: ${typical(row).toFixed(0)} ${row.unit}`);
+  return rows;
+}
+
+/** Coordinators differ by whether their lanes are checked, and by whether the gateway follows them. */
 async function steadyCosts({ group, gateway }: LargeCluster, seconds: number): Promise<Row[]> {
   const [ofGateway, ...others] = await Promise.all([gateway, ...group.seats].map(({ pid }) => watched(pid, seconds)));
   const [least, , most] = others.toSorted((a, b) => a.core - b.core);
@@ -122,7 +127,11 @@ async function failovers(cluster: LargeCluster, kills: number): Promise<Row[]> {
     const leader = await group.leader(WAIT_MS_MAX);
     const others = group.seats.filter((seat) => seat !== leader);
     const url = `${others[0]!.url}/cluster/members/${nodeIdOf(0)}/${kill % 2 === 1 ? 'cordon' : 'uncordon'}`;
-    const order = async () => ((await fetch(url, { method: 'POST' })).ok ? true : undefined);
+    const order = async (): Promise<true | undefined> => {
+      const answer = await fetch(url, { method: 'POST' });
+      if (!answer.ok) tellProgress(`scale: the order was answered ${answer.status}: ${await answer.text()}`);
+      return answer.ok ? true : undefined;
+    };
     const killedMs = performance.now();
     leader.kill();
     await until('an order to be confirmed', WAIT_MS_MAX, order, 5);
