@@ -25,7 +25,7 @@ export function nextOf(node: NodeFacts, facts: KnownFacts, options: Options, now
 
 function afterSuspicion(node: NodeFacts, facts: KnownFacts, options: Options, now: Now): Next | null {
   const { membership, rules } = options;
-  if (membership.brakes().some(({ nodeIds }) => nodeIds.includes(node.nodeId))) return null;
+  if (membership.isUnderBrake(node.nodeId)) return null;
   const sight = facts.nodes.sight(node, now.ms);
   const finding = findingOf(node, sight, facts, options, now.ms);
   const down = (inMs: number): Next => ({ status: 'DOWN', inMs: Math.max(0, inMs) });

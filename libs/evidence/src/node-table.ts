@@ -58,6 +58,7 @@ export class NodeTable {
   private readonly nodes = new Map<string, WritableFacts>();
   readonly detectors: DetectorSet;
   private lossyCount = 0;
+  private readonly zones = new Map<string, { all: number; lossy: number }>();
 
   constructor(private readonly options: NodeTableOptions) {
     this.detectors = new DetectorSet(options.detector);
@@ -100,7 +101,9 @@ export class NodeTable {
     node.seq = beat.seq;
     node.state = beat.state;
     if (!isSameProfile(node.profile, beat)) {
+      this.count(node, -1);
       node.profile = profileOf(beat);
+      this.count(node, 1);
       node.isProfileAgreed = false;
     }
     node.vitals = beat.vitals;
@@ -248,19 +251,11 @@ export class NodeTable {
     };
   }
 
-  /**
-   * Whether so many nodes lose heartbeats, of all or of that zone, that the fault is ours or the network's. Visits all
-   * nodes if some do.
-   */
+  /** Whether so many nodes lose heartbeats, of all or of that zone, that the fault is ours or the network's. */
   isLossWidespread(fraction: number, zone: string): boolean {
     if (this.lossyCount < WIDESPREAD_NODES_MIN) return false;
     if (this.lossyCount > fraction * this.nodes.size) return true;
-    let [all, lossy] = [0, 0];
-    for (const { profile, isLossy } of this.nodes.values()) {
-      if (profile.zone !== zone) continue;
-      all += 1;
-      if (isLossy) lossy += 1;
-    }
+    const { all, lossy } = this.zones.get(zone) ?? { all: 0, lossy: 0 };
     return lossy >= WIDESPREAD_NODES_MIN && lossy > WIDESPREAD_ZONE_SHARE * all;
   }
 
@@ -299,8 +294,17 @@ export class NodeTable {
   }
 
   private drop(nodeId: string): void {
-    if (this.nodes.get(nodeId)?.isLossy === true) this.lossyCount -= 1;
+    const node = this.nodes.get(nodeId);
+    if (node !== undefined) this.count(node, -1);
     this.nodes.delete(nodeId);
+  }
+
+  /** Adds a node to the counts, or takes it out before its zone or its losses change. */
+  private count({ profile: { zone }, isLossy }: NodeFacts, by: 1 | -1): void {
+    const { all, lossy } = this.zones.get(zone) ?? { all: 0, lossy: 0 };
+    if (isLossy) this.lossyCount += by;
+    if (all + by === 0) this.zones.delete(zone);
+    else this.zones.set(zone, { all: all + by, lossy: isLossy ? lossy + by : lossy });
   }
 
   private begin(
@@ -346,6 +350,7 @@ export class NodeTable {
     };
     this.drop(about.nodeId);
     this.nodes.set(about.nodeId, node);
+    this.count(node, 1);
     return node;
   }
 
@@ -361,8 +366,11 @@ export class NodeTable {
     }
     node.isUnsteady = isUnsteadyNow(node.received, node.isUnsteady);
     const isLossy = node.isUnsteady || countMissing(node.received) >= LOSSY_LOSSES;
-    if (isLossy !== node.isLossy) this.lossyCount += isLossy ? 1 : -1;
-    node.isLossy = isLossy;
+    if (isLossy !== node.isLossy) {
+      this.count(node, -1);
+      node.isLossy = isLossy;
+      this.count(node, 1);
+    }
     const stage = this.detectors.stage(node.nodeId, nowMs);
     // This also counts while it is DOWN: a node that is away again and again is not steady.
     const wasSilent = stage === 'overdue' || stage === 'silent';

@@ -20,7 +20,7 @@ export interface ObserverRules {
 /** The agreed state, read only. It is current before the input `changes` reports a change. */
 export type AgreedView = Pick<
   Membership,
-  'member' | 'all' | 'reapable' | 'forgetting' | 'braked' | 'brakes' | 'damping' | 'rules'
+  'member' | 'all' | 'reapable' | 'forgetting' | 'braked' | 'brakes' | 'isUnderBrake' | 'damping' | 'rules'
 >;
 
 export interface ObserverOptions {

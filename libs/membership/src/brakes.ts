@@ -45,6 +45,8 @@ export interface Barrier {
 
 export class Brakes {
   private readonly held = new Map<string | null, Held>();
+  /** Sorted members and the first hold of each brake, kept until one changes: a brake may protect thousands. */
+  private readonly summaries = new Map<string | null, { readonly nodeIds: string[]; readonly firstMs: number }>();
 
   constructor(states: readonly BrakeState[] = []) {
     for (const { covered, removals, stillRemovals = [], ...state } of states) {
@@ -62,6 +64,7 @@ export class Brakes {
     const before = this.held.get(zone);
     const added = nodeIds.filter((nodeId) => before?.covered.has(nodeId) !== true);
     if (added.length === 0) return null;
+    this.summaries.delete(zone);
     const covered = before?.covered ?? new Map<string, number>();
     // Each member has its own hold: a late one neither delays the others nor is removed with them.
     for (const nodeId of added) covered.set(nodeId, agreedMs);
@@ -80,7 +83,12 @@ export class Brakes {
     return this.held.has(zone);
   }
 
+  covers(nodeId: string): boolean {
+    return [...this.held.values()].some(({ covered }) => covered.has(nodeId));
+  }
+
   release(zone: string | null): void {
+    this.summaries.delete(zone);
     this.held.delete(zone);
   }
 
@@ -93,7 +101,7 @@ export class Brakes {
 
   /** Ends the protection of a member that recovered, left or was declared dead. */
   leave(nodeId: string): void {
-    for (const { covered } of this.held.values()) covered.delete(nodeId);
+    for (const { zone, covered } of this.held.values()) if (covered.delete(nodeId)) this.summaries.delete(zone);
   }
 
   /** What keeps a member from being declared dead for silence at that time; null when nothing does. */
@@ -122,14 +130,17 @@ export class Brakes {
     const held = this.held.get(zone);
     invariant(held !== undefined, 'only a brake that holds is shown', { zone });
     const { reason, sinceUnixMs, holdMs, covered } = held;
-    let firstMs = Infinity;
-    for (const sinceMs of covered.values()) firstMs = Math.min(firstMs, sinceMs);
+    const summary = this.summaries.get(zone) ?? {
+      nodeIds: [...covered.keys()].sort(),
+      firstMs: [...covered.values()].reduce((firstMs, sinceMs) => Math.min(firstMs, sinceMs), Infinity),
+    };
+    this.summaries.set(zone, summary);
     return {
       zone,
       reason,
       sinceUnixMs,
-      holdsUntilUnixMs: unixMs(firstMs + holdMs),
-      nodeIds: [...covered.keys()].sort(),
+      holdsUntilUnixMs: unixMs(summary.firstMs + holdMs),
+      nodeIds: summary.nodeIds,
     };
   }
 

@@ -52,6 +52,8 @@ const LEAVES_BRAKE: ReadonlySet<SingleCommand['kind']> = new Set(['join', 'clear
 
 export class Membership {
   private readonly members = new Map<string, Member>();
+  /** HEALTHY members by service; null after a change. Removals keep it, because only members that are gone are removed. */
+  private healthyCounts: ReadonlyMap<string, number> | null = null;
   private readonly brakesHeld: Brakes;
   private readonly clock: AgreedClock;
   private readonly history: History;
@@ -134,6 +136,11 @@ export class Membership {
     return this.brakesHeld.zones().map((zone) => this.brakeOf(zone));
   }
 
+  /** Whether a brake protects the member, also after its hold. */
+  isUnderBrake(nodeId: string): boolean {
+    return this.brakesHeld.covers(nodeId);
+  }
+
   /** The brake that would block a DOWN verdict on the member, and until when; null if none would. */
   braked(
     nodeId: string,
@@ -164,7 +171,7 @@ export class Membership {
   /** Members that have been DOWN or LEFT for so long that they may be forgotten, or were replaced. */
   reapable(nowUnixMs: number): Member[] {
     const { reapAfterMs } = this.agreedRules;
-    const healthy = healthyByService(this.members.values());
+    const healthy = this.healthy();
     const agreedMs = this.clock.at(nowUnixMs);
     return [...this.members.values()].filter(
       (member) =>
@@ -179,7 +186,7 @@ export class Membership {
     const member = this.members.get(nodeId);
     if (member === undefined || !isGone(member.record.status)) return null;
     const atUnixMs = member.record.changedAtUnixMs + this.agreedRules.reapAfterMs;
-    const replacement = replacementOf(member, healthyByService(this.members.values()), this.agreedRules);
+    const replacement = replacementOf(member, this.healthy(), this.agreedRules);
     if (replacement === null) return { atUnixMs, others: null };
     const { needed, healthy, fromMs } = replacement;
     const isFull = healthy >= needed;
@@ -318,6 +325,7 @@ export class Membership {
       this.brakesHeld.removed(nodeId, zone, turn, at.agreedMs);
     }
     this.members.set(nodeId, this.noted(before, next.member, at));
+    this.healthyCounts = null;
     const { record: member } = next.member;
     if (command.kind === 'describe') return this.changed({ kind: 'updated', member, reason: command.reason }, command);
     const silenceMs = command.kind === 'suspect' || command.kind === 'down' ? command.silenceMs : null;
@@ -341,15 +349,20 @@ export class Membership {
     if (next.kind === 'rejected') return next;
     if (next.kind === 'forgotten') return this.forgotten(command, at);
     this.members.set(nodeId, this.noted(before, next.member, at));
+    this.healthyCounts = null;
     const { record: member } = next.member;
     const from = before?.record.status ?? null;
     if (from === member.status) return this.changed({ kind: 'updated', member, reason }, command);
     return this.changed({ kind: 'transition', from, member, silenceMs: null, failure: 'evicted' }, command);
   }
 
+  private healthy(): ReadonlyMap<string, number> {
+    return (this.healthyCounts ??= healthyByService(this.members.values()));
+  }
+
   private isReplaced(member: Member | undefined, { agreedMs }: At): boolean {
     if (member === undefined) return false;
-    return isReplaced(replacementOf(member, healthyByService(this.members.values()), this.agreedRules), agreedMs);
+    return isReplaced(replacementOf(member, this.healthy(), this.agreedRules), agreedMs);
   }
 
   /** Adds `gone` if the member has just become DOWN or LEFT. Call before storing `next`. */

@@ -137,6 +137,7 @@ function viewOf(current: () => Membership): AgreedView {
     forgetting: (nodeId) => current().forgetting(nodeId),
     braked: (nodeId, nowUnixMs, failure) => current().braked(nodeId, nowUnixMs, failure),
     brakes: () => current().brakes(),
+    isUnderBrake: (nodeId) => current().isUnderBrake(nodeId),
     damping: (nodeId, nowUnixMs) => current().damping(nodeId, nowUnixMs),
     get rules() {
       return current().rules;

@@ -116,12 +116,7 @@ export class MemberViews {
   ): NextStatus | null {
     const inMs = (ms: number): number => Math.round(Date.now() + Math.max(0, ms));
     if (status === 'SUSPECT') {
-      if (
-        this.membership()
-          .brakes()
-          .some(({ nodeIds }) => nodeIds.includes(nodeId))
-      )
-        return null;
+      if (this.membership().isUnderBrake(nodeId)) return null;
       const { silentMs } = this.sight.of(nodeId, incarnation, nowMs);
       const { suspectAfterMs, downAfterMs } = this.sight.limits;
       return silentMs < suspectAfterMs ? null : { status: 'DOWN', atUnixMs: inMs(downAfterMs - silentMs) };

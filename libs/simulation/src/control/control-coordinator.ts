@@ -241,6 +241,7 @@ export class ControlCoordinator implements LaneServer {
           forgetting: (nodeId) => agreed().forgetting(nodeId),
           braked: (nodeId, nowUnixMs, failure) => agreed().braked(nodeId, nowUnixMs, failure),
           brakes: () => agreed().brakes(),
+          isUnderBrake: (nodeId) => agreed().isUnderBrake(nodeId),
           damping: (nodeId, nowUnixMs) => agreed().damping(nodeId, nowUnixMs),
           get rules() {
             return agreed().rules;
