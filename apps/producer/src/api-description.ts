@@ -3,7 +3,7 @@ import { answerOf, JSON_NESTING_MAX, logInputSchema, logsAcceptedSchema } from '
 import type { ApiDocument } from '@muster/observability';
 import { z } from 'zod';
 import { ITEMS_MAX, LINES_MAX } from './intake/items.js';
-import { LINE_TYPES, UNPACKERS } from './intake/received-body.js';
+import { LINE_TYPES, PROTOBUF_TYPE, UNPACKERS } from './intake/received-body.js';
 
 const RULES = `
 All records of a request are taken, or none. 202 means that the bus has them.
@@ -63,6 +63,28 @@ export function describeProducerApi(document: ApiDocument): void {
           description:
             'The bus did not answer in time: it may or may not have stored the records; send them again with ids of their own.',
         },
+      },
+    },
+  };
+  document.paths['/v1/logs'] = {
+    post: {
+      operationId: 'sendOtlpLogs',
+      summary: 'Accepts log records by OTLP/HTTP.',
+      description: 'The body is an `ExportLogsServiceRequest`. All of its records are taken, or none.',
+      requestBody: {
+        required: true,
+        content: {
+          [PROTOBUF_TYPE]: { schema: { type: 'string', format: 'binary' } },
+          'application/json': { schema: { type: 'object', additionalProperties: true } },
+        },
+      },
+      responses: {
+        200: answerOf('The bus has every record. A request in protobuf gets an empty body.', z.object({})),
+        400: { description: 'The body cannot be read as OTLP logs.' },
+        413: { description: 'The request is too large: send smaller batches.' },
+        415: { description: 'The content type or the encoding is unknown.' },
+        503: { description: 'The bus is away or full: try again after Retry-After.' },
+        504: { description: 'The bus did not answer in time: it may or may not have stored the records.' },
       },
     },
   };

@@ -3,6 +3,7 @@ import { httpSection, sections } from '@muster/config';
 import { z } from 'zod';
 import { RECORD_MODES } from './follow/line-joiner.js';
 import { decoderOf } from './reader/encoding.js';
+import { syslog } from './syslog/settings.js';
 
 export const PRODUCER_PORT_DEFAULT = 8082;
 
@@ -22,7 +23,7 @@ const producer = z.strictObject({
     raising: 'Longer stalls of the bus are bridged; more memory.',
   }),
   bodyBytesMax: z.int().min(1024).max(16_777_216).default(8_388_608).meta({
-    doc: 'Largest body of `POST /logs`.',
+    doc: 'Largest body of `POST /logs` and `POST /v1/logs`.',
     unit: 'bytes',
     range: '1024 to 16777216',
     raising: 'More memory per request.',
@@ -78,5 +79,6 @@ export const producerSchema = z.strictObject({
   tls: sections.tls,
   log: sections.log,
   producer,
+  syslog,
 });
 export type ProducerConfig = z.output<typeof producerSchema>;

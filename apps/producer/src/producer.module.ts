@@ -5,12 +5,13 @@ import type { MessageBus } from '@muster/contracts';
 import { gossipProvider } from '@muster/gossip-node';
 import { MessagingModule } from '@muster/messaging';
 import type { ServiceHost } from '@muster/observability';
-import { type DynamicModule, Module } from '@nestjs/common';
+import { type DynamicModule, Module, type Provider } from '@nestjs/common';
 import type { ProducerConfig } from './config.js';
 import { FollowService } from './follow/follow.service.js';
 import { GeneratorService } from './generate/generator.service.js';
 import { decoderOf } from './reader/encoding.js';
 import { LogsController } from './intake/logs.controller.js';
+import { OtlpController } from './otlp/otlp.controller.js';
 import { LogPublisher } from './publish/log-publisher.js';
 import { ProducerLifecycle } from './producer-lifecycle.js';
 import { StatsController } from './stats.controller.js';
@@ -20,6 +21,17 @@ export interface ProducerParts {
   readonly host: ServiceHost;
   readonly bus: MessageBus;
 }
+
+/** The server is loaded only if it has a port. */
+const syslogProvider = (config: ProducerConfig, host: ServiceHost): Provider => ({
+  provide: Symbol('SYSLOG'),
+  useFactory: async (publisher: LogPublisher) => {
+    if (config.syslog.port === 0) return null;
+    const { SyslogServer } = await import('./syslog/syslog-server.js');
+    return new SyslogServer(config, host, publisher);
+  },
+  inject: [LogPublisher],
+});
 
 @Module({})
 export class ProducerModule {
@@ -33,9 +45,10 @@ export class ProducerModule {
         MessagingModule.forRoot({ bus }),
         AgentModule.forRoot(memberOptions({ config, host, bus, coordinators, token: tokenSource(config.access) })),
       ],
-      controllers: [LogsController, StatsController],
+      controllers: [LogsController, OtlpController, StatsController],
       providers: [
         gossipProvider(config, host),
+        syslogProvider(config, host),
         {
           provide: LogPublisher,
           useFactory: (agent: Agent) =>
@@ -43,6 +56,7 @@ export class ProducerModule {
               bus,
               inFlightMax: producer.inFlightMax,
               operation: (ok) => agent.operation(ok),
+              tracer: host.tracer,
               metrics,
             }),
           inject: [Agent],

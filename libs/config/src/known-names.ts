@@ -28,6 +28,7 @@ export const KNOWN_SECTIONS: readonly string[] = [
   'coordinator',
   'groups',
   'producer',
+  'syslog',
   'consumer',
   'database',
   'gateway',

@@ -34,6 +34,8 @@ export class LogsController {
   }
 
   private recordsOf(body: unknown, service: unknown): readonly LogRecord[] {
+    if (Buffer.isBuffer(body))
+      throw new AppError('UNSUPPORTED_MEDIA_TYPE', 'this path takes JSON: send OTLP to /v1/logs', { statusCode: 415 });
     // Any other body came from a default parser, for forms or plain text.
     if (!(body instanceof ReceivedBody) && body !== undefined && body !== null)
       throw new AppError('UNSUPPORTED_MEDIA_TYPE', 'records are JSON: send Content-Type: application/json', {

@@ -29,6 +29,9 @@ export const LINE_TYPES = [
   'application/vnd.serilog.clef',
 ];
 
+/** A body of this type stays a `Buffer`. */
+export const PROTOBUF_TYPE = 'application/x-protobuf';
+
 interface Asked {
   readonly headers: IncomingHttpHeaders;
 }
@@ -53,14 +56,16 @@ export const UNPACKERS: Readonly<Record<string, Unpack>> = {
 export function receiveBodies(app: NestFastifyApplication, bodyBytesMax: number): void {
   const server = app.getHttpAdapter().getInstance();
   server.removeContentTypeParser('application/json');
+  const bytesOf = ({ headers }: Asked, body: Buffer): Promise<Buffer> =>
+    unpacked(body, (headers['content-encoding'] ?? 'identity').trim().toLowerCase(), bodyBytesMax);
+  app.useBodyParser(PROTOBUF_TYPE, { bodyLimit: bodyBytesMax }, bytesOf);
   for (const [types, isLines] of [
     [['application/json'], false],
     [LINE_TYPES, true],
   ] as const)
     app.useBodyParser([...types], { bodyLimit: bodyBytesMax }, async (request: Asked, body: Buffer) => {
-      const { 'content-encoding': packing = 'identity', 'content-type': type = '' } = request.headers;
-      const bytes = await unpacked(body, packing.trim().toLowerCase(), bodyBytesMax);
-      return new ReceivedBody(textOf(bytes, type), isLines);
+      const bytes = await bytesOf(request, body);
+      return new ReceivedBody(textOf(bytes, request.headers['content-type'] ?? ''), isLines);
     });
   server.addHook('onRequest', (request, _reply, done) => {
     const bytes = Number(request.headers['content-length'] ?? 0);

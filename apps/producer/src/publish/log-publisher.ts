@@ -4,11 +4,19 @@
  * Enforces the single limit on records in flight. Above it a call fails at once, which bounds memory and gives the
  * caller backpressure. It does not retry, because each origin handles failures differently.
  */
-import { BusError, encodeLog, LOGS_TOPIC, type LogRecord, type MessageBus } from '@muster/contracts';
+import { activeSpan, endAfter, type Span, type Tracer } from '@muster/base';
+import {
+  BusError,
+  encodeLog,
+  LOGS_TOPIC,
+  type LogRecord,
+  type MessageBus,
+  type OutgoingRecord,
+} from '@muster/contracts';
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
 /** Where records come from, as a metric label. */
-export type Origin = 'generated' | 'http' | 'file';
+export type Origin = 'generated' | 'http' | 'file' | 'otlp' | 'syslog';
 
 export interface LogPublisherOptions {
   readonly bus: Pick<MessageBus, 'publish'>;
@@ -17,6 +25,7 @@ export interface LogPublisherOptions {
   /** Called for each publish, so that failures lower the health score. */
   readonly operation: (ok: boolean) => void;
   readonly metrics: Registry;
+  readonly tracer?: Tracer | undefined;
 }
 
 export interface PublishCounts {
@@ -42,10 +51,7 @@ export class LogPublisher {
     this.inFlight += records.length;
     try {
       this.refuseAboveLimit(records.length);
-      await this.options.bus.publish(
-        LOGS_TOPIC.name,
-        records.map((record) => ({ key: record.source, value: encodeLog(record) })),
-      );
+      await this.send(records, origin);
     } catch (error) {
       this.counts.failed += records.length;
       this.metrics.failed.inc(
@@ -77,6 +83,15 @@ export class LogPublisher {
     return { ...this.counts };
   }
 
+  /** Posted records continue the trace of their request. Others begin one per batch. */
+  private send(records: readonly LogRecord[], origin: Origin): Promise<void> {
+    const { bus, tracer } = this.options;
+    const publish = (span?: Span): Promise<void> => bus.publish(LOGS_TOPIC.name, outgoing(records, span));
+    if (origin === 'http' || origin === 'otlp') return publish(activeSpan());
+    const span = tracer?.start(`${origin} records`, 'internal') ?? null;
+    return span === null ? publish() : endAfter([span], () => publish(span));
+  }
+
   private refuseAboveLimit(count: number): void {
     if (this.inFlight <= this.options.inFlightMax) return;
     throw new BusError(
@@ -85,6 +100,17 @@ export class LogPublisher {
       `${this.inFlight - count} records wait for the bus, ${count} more would exceed producer.inFlightMax (${this.options.inFlightMax}): send slower, or try again in a second`,
     );
   }
+}
+
+/** The first record of each source carries the trace, so that it reaches every partition that gets records. */
+function outgoing(records: readonly LogRecord[], span: Span | undefined): OutgoingRecord[] {
+  const traced = new Set<string>();
+  return records.map((record) => {
+    const plain = { key: record.source, value: encodeLog(record) };
+    if (span === undefined || traced.has(plain.key)) return plain;
+    traced.add(plain.key);
+    return { ...plain, headers: span.headers() };
+  });
 }
 
 function publisherMetrics(registry: Registry, inFlight: () => number) {
@@ -100,7 +126,7 @@ function publisherMetrics(registry: Registry, inFlight: () => number) {
   return {
     produced: new Counter({
       name: 'producer_records_produced_total',
-      help: 'Records made, taken in over HTTP or read from a file.',
+      help: 'Records made, taken in over HTTP, OTLP or syslog, or read from a file.',
       labelNames: ['origin'],
       registers,
     }),

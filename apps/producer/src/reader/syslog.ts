@@ -12,7 +12,9 @@ const PRIORITY_MAX = 191;
 /** Time, host, program, process, kind of message, structured data, message. */
 const RFC5424 =
   /^(\S{1,64}) (\S{1,255}) (\S{1,48}) (\S{1,128}) (\S{1,32}) (-|(?:\[[^"\]]*(?:"[^"\\]*(?:\\.[^"\\]*)*"[^"\]]*)*\])+)(?: \uFEFF?|$)/s;
-const RFC3164 = /^([A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d) (\S{1,255}) ([^\s:[]{1,64})(?:\[([^\]]{1,32})\])?: ?/;
+/** Time, host, program, process. Go and rsyslog write the time in ISO 8601, and C libraries leave out the host. */
+const RFC3164 =
+  /^([A-Z][a-z]{2} [ \d]?\d \d\d:\d\d:\d\d|\d{4}-\d\d-\d\dT\S{8,30}) (?:(\S{0,254}[^\s:]) )?([^\s:[]{1,64})(?:\[([^\]]{1,32})\])?: ?/;
 
 /** Null for a text that begins with no priority. */
 export function readSyslog(text: string, context: TimeContext, readInner: ReadInner): Reading | null {
@@ -24,11 +26,12 @@ export function readSyslog(text: string, context: TimeContext, readInner: ReadIn
   if (match === null) return unwrapped({ level, attributes: {} }, readInner(rest));
   const [whole, time = '', host, program, process, kind, data] = match;
   const reading = timeOfText(time, context);
+  const service = serviceOf(program);
   const outer: Reading = {
     timeUnixMs: typeof reading === 'number' ? reading : undefined,
     level,
-    service: program === '-' ? undefined : serviceOf(program),
-    attributes: withoutNil({ host, process, kind, data }),
+    service,
+    attributes: withoutNil({ host, program: service === undefined ? program : undefined, process, kind, data }),
   };
   return unwrapped(outer, readInner(rest.slice(whole.length)));
 }

@@ -1,0 +1,35 @@
+/** `POST /v1/logs`: logs by OTLP/HTTP, answered only when the bus has them all. */
+import { AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/observability';
+import { Body, Controller, HttpCode, Inject, Post, Res } from '@nestjs/common';
+import type { ProducerConfig } from '../config.js';
+import { PROTOBUF_TYPE, ReceivedBody } from '../intake/received-body.js';
+import { LogPublisher } from '../publish/log-publisher.js';
+
+@Controller('v1/logs')
+export class OtlpController {
+  constructor(
+    @Inject(LogPublisher) private readonly publisher: LogPublisher,
+    @Inject(SERVICE_HOST) private readonly host: ServiceHost,
+    @Inject(SERVICE_CONFIG) private readonly config: ProducerConfig,
+  ) {}
+
+  /** Success is an empty `ExportLogsServiceResponse`, in the encoding of the request. */
+  @Post()
+  @HttpCode(200)
+  async take(
+    @Body() body: unknown,
+    @Res({ passthrough: true }) reply: { type(type: string): unknown },
+  ): Promise<Buffer> {
+    if (!(body instanceof ReceivedBody) && !Buffer.isBuffer(body))
+      throw new AppError('UNSUPPORTED_MEDIA_TYPE', `send Content-Type: ${PROTOBUF_TYPE} or application/json`, {
+        statusCode: 415,
+      });
+    const { otlpRecords } = await import('./otlp-records.js');
+    const recordsMax = this.config.producer.inFlightMax;
+    const records = otlpRecords(body, { nowUnixMs: Date.now(), producerId: this.host.nodeId, recordsMax });
+    if (records.length > 0) await this.publisher.publish(records, 'otlp');
+    const isJson = body instanceof ReceivedBody;
+    reply.type(isJson ? 'application/json' : PROTOBUF_TYPE);
+    return Buffer.from(isJson ? '{}' : '');
+  }
+}
