@@ -7,6 +7,11 @@ global:
 
 rule_files: [alerts.yml]
 
+# Only docker-compose.full.yml mounts this list.
+alerting:
+  alertmanagers:
+    - file_sd_configs: [{ files: [/etc/muster-alertmanagers.yml] }]
+
 scrape_configs:
   - job_name: muster
     dns_sd_configs:

@@ -15,6 +15,8 @@ export interface LoggingOptions {
   readonly format: 'json' | 'pretty';
   /** Called for every entry that is dropped because the buffer is full. */
   readonly onDrop?: () => void;
+  /** Called with every entry as JSON, whatever the format. */
+  readonly onLine?: (line: string) => void;
   /** Where to write. Default: standard output. */
   readonly fd?: number;
   /** How long `close` waits for a slow reader or disk. Milliseconds, > 0. Default 500. */
@@ -43,6 +45,7 @@ export function createLogging({
   level,
   format,
   onDrop,
+  onLine,
   fd = 1,
   closeMsMax = CLOSE_MS_MAX,
 }: LoggingOptions): Logging {
@@ -50,6 +53,7 @@ export function createLogging({
   if (onDrop !== undefined) out.on('drop', onDrop);
   let closing: Promise<void> | null = null;
   const write = (line: string): void => {
+    onLine?.(line);
     if (closing === null) out.write(format === 'json' ? line : prettyLine(line));
   };
   const logger = pino(

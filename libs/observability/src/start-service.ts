@@ -21,14 +21,13 @@ import { HealthRegistry } from './health-registry.js';
 import { HostModule } from './host.module.js';
 import { type FrontThreads, frontTls, HttpFront, type RawHandler, type UpgradeHandler } from './http-front.js';
 import { readJsonBodies } from './json-bodies.js';
-import { createLogging } from './logging.js';
 import { createMetrics, exposeReadiness } from './metrics.js';
 import { NestLogger } from './nest-logger.js';
 import { nameOtherMethods } from './other-methods.js';
 import { type HostedConfig, httpUrlOf, nodeIdOf, ownNamesOf, type ServiceHost } from './service-host.js';
 import { listenFailure } from './start-failure.js';
 import { watchCertificates } from './tls/watch-certificates.js';
-import { startTracing } from './tracing/start-tracing.js';
+import { startLogging, startTracing } from './tracing/start-tracing.js';
 import { traceRoutes } from './tracing/trace-request.js';
 
 export interface ServiceDefinition<C extends HostedConfig> {
@@ -122,7 +121,13 @@ async function startBehind<C extends HostedConfig>(
     help: 'Log entries given up because nobody read standard output.',
     registers: [metrics],
   });
-  const { logger, close: closeLog } = createLogging({ service, nodeId, ...config.log, onDrop: () => dropped.inc() });
+  const { logger, close: closeLog } = await startLogging(definition.env, {
+    service,
+    version,
+    nodeId,
+    ...config.log,
+    onDrop: () => dropped.inc(),
+  });
   const identity = { service, version, nodeId, logger, metrics };
   const tracing = await startTracing(definition.env, identity);
   const host: ServiceHost = { ...identity, httpUrl: httpUrlOf(config, port), health, tracer: tracing?.tracer };

@@ -12,7 +12,7 @@ import type { AgreedCommand } from './agreed-state.js';
 
 const NAME = 'raft commit';
 const AFTER_BEAT = new Set<SingleCommand['kind']>(['join', 'admit', 'describe', 'grade', 'clear', 'leave', 'left']);
-const AFTER_REQUEST = new Set<SingleCommand['kind']>(['cordon', 'uncordon', 'drain', 'evict']);
+const AFTER_REQUEST = new Set<SingleCommand['kind']>(['cordon', 'uncordon', 'drain', 'evict', 'forget']);
 /** A heartbeat counts as the cause of a command for this long. Milliseconds. */
 const CAUSE_MS_MAX = 500;
 /** Limit of remembered heartbeats, and of remembered changes. The oldest are forgotten first. */

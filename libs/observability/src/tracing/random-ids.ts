@@ -1,7 +1,7 @@
 /** Ids of traces and spans. Random bytes are fetched in blocks, because every request needs an id. */
 import { randomBytes } from 'node:crypto';
 
-const BLOCK_BYTES = 4096;
+const BLOCK_BYTES = 16_384;
 
 export class RandomIds {
   private digits = '';

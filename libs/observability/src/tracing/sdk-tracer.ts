@@ -10,6 +10,7 @@ import {
   type TracerProviderOptions,
 } from '@opentelemetry/sdk-trace';
 import { RandomIds } from './random-ids.js';
+import { reasonOf } from './sdk-parts.js';
 import type { Sampling } from './trace-settings.js';
 
 const KINDS: Readonly<Record<SpanKind, otel.SpanOptions>> = {
@@ -22,6 +23,8 @@ const KINDS: Readonly<Record<SpanKind, otel.SpanOptions>> = {
 
 export class SdkTracer implements Tracer {
   private readonly ids = new RandomIds();
+  /** No span has this id, so one serves all declined traces. */
+  private readonly declinedEnd = `-${this.ids.spanId()}-00`;
   private readonly byRatio: TraceIdRatioBasedSampler;
   private readonly sdk: otel.Tracer;
   /** The id that the sampler was asked about last. The SDK takes it for a new trace. */
@@ -45,6 +48,10 @@ export class SdkTracer implements Tracer {
     parent.isRemote = true;
     if (typeof tracestate === 'string') parent.traceState = new TraceState(tracestate);
     return new SdkSpan(this.sdk, name, kind, otel.trace.setSpanContext(otel.ROOT_CONTEXT, parent));
+  }
+
+  declined(): string {
+    return `00-${this.traceId}${this.declinedEnd}`;
   }
 
   private isSampled(parent: otel.SpanContext | null): boolean {
@@ -103,10 +110,4 @@ class SdkSpan implements Span {
     if (failure !== undefined) this.span.setStatus({ code: otel.SpanStatusCode.ERROR, message: reasonOf(failure) });
     this.span.end();
   }
-}
-
-/** A failed connection to a name with several addresses has a code, but no message. */
-export function reasonOf(failure: unknown): string {
-  const { message, code } = (failure ?? {}) as { readonly message?: string; readonly code?: string };
-  return message || code || String(failure);
 }

@@ -17,19 +17,26 @@ export function traceRequest(
   answer: () => void,
 ): void {
   const { method = '', url = '/' } = request;
-  const span = POLLED.test(url) ? null : tracer.start(method, 'server', request.headers);
-  if (span === null) return answer();
+  if (POLLED.test(url)) return answer();
+  const span = tracer.start(method, 'server', request.headers);
+  if (span === null) {
+    // The proxy forwards raw headers. Without this one, the member would begin a trace that lacks the gateway.
+    if (request.headers['traceparent'] === undefined) request.rawHeaders.push('traceparent', tracer.declined());
+    return answer();
+  }
   spans.set(request, span);
   span.set({ 'http.request.method': method, 'url.path': pathOf(url) });
   response.on('close', () => {
+    spans.delete(request);
     if (!response.headersSent) return span.end('the client went away before the answer');
     const { statusCode } = response;
     span.set({ 'http.response.status_code': statusCode }).end(statusCode >= 500 ? `status ${statusCode}` : undefined);
   });
-  withSpans([span], answer);
+  // The span is not made active here: that would slow every callback of the proxy, which asks `spanOf`.
+  answer();
 }
 
-/** Names spans after their routes, and makes them active again after the body was read from the socket. */
+/** Names spans after their routes, and makes them active for their handlers. */
 export function traceRoutes(app: NestFastifyApplication): void {
   app
     .getHttpAdapter()

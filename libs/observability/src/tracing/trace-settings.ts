@@ -3,7 +3,7 @@
  *
  * A bad value never stops a service, because platforms set these variables for all their programs at once.
  */
-import { type Environment, exporterVariable, variable } from './start-tracing.js';
+import { type Environment, exporterVariable, type Signal, variable } from './start-tracing.js';
 
 export interface Sampling {
   /** The share of traces to record. 0..1. */
@@ -16,17 +16,17 @@ type Warn = (message: string) => void;
 
 const SAMPLER = /^(parentbased_)?(always_on|always_off|traceidratio)$/;
 
-export const protocolOf = (env: Environment): string =>
-  exporterVariable(env, 'PROTOCOL')?.toLowerCase() ?? 'http/protobuf';
+export const protocolOf = (env: Environment, signal: Signal): string =>
+  exporterVariable(env, signal, 'PROTOCOL')?.toLowerCase() ?? 'http/protobuf';
 
-/** Null if spans can be exported as the variables ask. */
-export function whyNoExport(env: Environment): string | null {
-  const exporters = variable(env, 'OTEL_TRACES_EXPORTER')?.toLowerCase() ?? 'otlp';
+/** Null if the signal can be exported as the variables ask. */
+export function whyNoExport(env: Environment, signal: Signal): string | null {
+  const exporters = variable(env, `OTEL_${signal}_EXPORTER`)?.toLowerCase() ?? 'otlp';
   if (!exporters.split(/\s*,\s*/).includes('otlp'))
-    return `OTEL_TRACES_EXPORTER is '${exporters}', but only otlp is supported`;
-  if (!['http/protobuf', 'http/json'].includes(protocolOf(env)))
-    return `the OTLP protocol is '${protocolOf(env)}'; set OTEL_EXPORTER_OTLP_TRACES_PROTOCOL to http/protobuf or http/json, and use the collector's HTTP port (usually 4318)`;
-  const endpoint = exporterVariable(env, 'ENDPOINT');
+    return `OTEL_${signal}_EXPORTER is '${exporters}', but only otlp is supported`;
+  if (!['http/protobuf', 'http/json'].includes(protocolOf(env, signal)))
+    return `the OTLP protocol is '${protocolOf(env, signal)}'; set OTEL_EXPORTER_OTLP_${signal}_PROTOCOL to http/protobuf or http/json, and use the collector's HTTP port (usually 4318)`;
+  const endpoint = exporterVariable(env, signal, 'ENDPOINT');
   if (endpoint !== undefined && !/^https?:$/.test(URL.parse(endpoint)?.protocol ?? ''))
     return 'the OTLP endpoint must be a URL that begins with http:// or https://, such as http://jaeger:4318';
   return null;

@@ -1,0 +1,2 @@
+# Where Prometheus sends its alerts.
+- targets: ['alertmanager:9093']
