@@ -139,6 +139,16 @@ program
   );
 
 program
+  .command('tracing')
+  .description('CPU time with tracing at 10 % sampling; the same services without tracing beside')
+  .option('--rounds <n>', 'of each load', count, 16)
+  .option('--only <parts>', 'cluster or proxy', someOf(['cluster', 'proxy']), [])
+  .option('--json', 'machine-readable')
+  .action(async (options: { rounds: number; only: readonly string[]; json?: boolean }) =>
+    print(await (await import('./tracing.js')).tracing(options), options.json),
+  );
+
+program
   .command('detection')
   .description(
     `harm of every kind until the gateway shows it, and serf beside: ${CASE_KEYS.join(', ')}; --trials 4 takes a minute or two`,

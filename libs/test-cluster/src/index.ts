@@ -1,3 +1,5 @@
+export { Collector } from './collector.js';
+export { WholeCluster } from './whole-cluster.js';
 export { type Gateway, Member, type MemberOptions, TestCluster } from './test-cluster.js';
 export { furnish, INSIDE, runInside } from './own-network.js';
 export { type App, programOf, ROOT, scratchFolder, Service, until } from './service.js';

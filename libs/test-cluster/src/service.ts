@@ -16,7 +16,7 @@ const TAIL_BYTES_MAX = 8192;
 
 /** Shared test servers and the developer's settings are not inherited: a service would find another one's data. */
 const isForeign = (name: string): boolean =>
-  name.startsWith('MUSTER_') || ['KAFKA_BROKERS', 'DATABASE_URL', 'REDIS_URL'].includes(name);
+  /^(MUSTER|OTEL)_/.test(name) || ['KAFKA_BROKERS', 'DATABASE_URL', 'REDIS_URL'].includes(name);
 const inherited = () => Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));
 
 export class Service {
