@@ -170,7 +170,7 @@ export async function intake({ records, release }: IntakeOptions): Promise<Bench
 }
 
 /** The folder of a past release, built when it is needed for the first time. */
-function built(commit: string): string {
+export function built(commit: string): string {
   const tool = spawnSync(process.execPath, [join(ROOT, 'tools', 'past-release.mjs'), commit], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],

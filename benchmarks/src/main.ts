@@ -105,6 +105,39 @@ program
   );
 
 program
+  .command('sink')
+  .description('a backlog of log records from Kafka into PostgreSQL: records a second, CPU and bytes for each')
+  .option('--records <n>', 'size of the backlog', count, 1_000_000)
+  .option('--random-ids', 'ids of version 4, as clients may choose them, instead of time-ordered ones')
+  .option('--release <commit>', 'a past release to measure on the same records')
+  .option('--json', 'machine-readable')
+  .action(async (options: { records: number; json?: boolean }) =>
+    print(await (await import('./storage/sink.js')).sink(options), options.json),
+  );
+
+program
+  .command('search')
+  .description('GET /logs with each kind of filter on a large database, with a cold cache and during writes')
+  .option('--records <n>', 'size of the database', count, 10_000_000)
+  .option('--samples <n>', 'of each filter (0 only fills the database)', countOrNone, 20)
+  .option('--rate <n>', 'records a second that are written meanwhile', count, 2000)
+  .option('--folder <path>', 'keep the database there, and use it again')
+  .option('--json', 'machine-readable')
+  .action(async (options: { records: number; samples: number; rate: number; json?: boolean }) =>
+    print(await (await import('./storage/search.js')).search(options), options.json),
+  );
+
+program
+  .command('kills')
+  .description('kill -9 of consumer, broker and PostgreSQL in turns, under load; counts must match')
+  .option('--rounds <n>', 'how many', count, 100)
+  .option('--rate <n>', 'records a second', count, 2000)
+  .option('--json', 'machine-readable')
+  .action(async (options: { rounds: number; rate: number; json?: boolean }) =>
+    print(await (await import('./storage/kills.js')).kills(options), options.json),
+  );
+
+program
   .command('cli')
   .description('commands of muster from start to exit, as packaged; Node with an empty program beside')
   .option('--runs <n>', 'of each command', count, 20)

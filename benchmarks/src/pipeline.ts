@@ -9,7 +9,7 @@ import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { findServers, type FoundServers } from '@muster/test-servers';
+import { findServers } from '@muster/test-servers';
 import { machineConditions } from './conditions.js';
 import { ROOT, scratchFolder, Service, until } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
@@ -31,7 +31,7 @@ interface Options {
 }
 
 /** Starts producer and consumer against the servers, and starts the consumer again after each kill. */
-class Pipeline {
+export class Pipeline {
   private constructor(
     private readonly env: Readonly<Record<string, string>>,
     private readonly consumerPort: number,
@@ -40,7 +40,7 @@ class Pipeline {
     private consumer: Service,
   ) {}
 
-  static async start(servers: FoundServers, data: string): Promise<Pipeline> {
+  static async start(servers: Record<'kafka' | 'postgres', { readonly url: string }>, data: string): Promise<Pipeline> {
     const [producerPort, consumerPort] = [await freePort(), await freePort()];
     const env = {
       MUSTER_BUS_URL: `kafka://${servers.kafka.url}`,
@@ -115,13 +115,18 @@ interface Load {
 }
 
 /** Posts batches on a fixed schedule; falls behind rather than skipping when the producer is slow. */
-async function load(url: string, service: string, options: Options): Promise<Load> {
+export async function load(
+  url: string,
+  service: string,
+  options: Omit<Options, 'kills'>,
+  done?: AbortSignal,
+): Promise<Load> {
   const acknowledged = new Set<string>();
   const postMs: number[] = [];
   let retries = 0;
   const batches = Math.ceil((options.seconds * options.rate) / BATCH);
   const startedMs = performance.now();
-  for (let batch = 0; batch < batches; batch++) {
+  for (let batch = 0; batch < batches && done?.aborted !== true; batch++) {
     const dueMs = startedMs + (batch * BATCH * 1000) / options.rate;
     const waitMs = dueMs - performance.now();
     if (waitMs > 0) await pause(waitMs);
@@ -142,7 +147,7 @@ async function load(url: string, service: string, options: Options): Promise<Loa
     postMs.push(performance.now() - postedMs);
     for (const record of records) acknowledged.add(record.id);
     tellProgress(
-      `pipeline: ${Math.round((performance.now() - startedMs) / 1000)} s of ${options.seconds}, ${acknowledged.size} records acknowledged`,
+      `pipeline: ${Math.round((performance.now() - startedMs) / 1000)} s, ${acknowledged.size} records acknowledged`,
     );
   }
   return { acknowledged, postMs, retries, elapsedMs: performance.now() - startedMs };
@@ -166,7 +171,7 @@ async function post(url: string, body: string): Promise<boolean> {
   }
 }
 
-async function stored(url: string, service: string): Promise<number> {
+export async function stored(url: string, service: string): Promise<number> {
   const response = await fetch(`${url}/logs/count?service=${service}`);
   return ((await response.json()) as { count: number }).count;
 }
@@ -213,6 +218,10 @@ async function measure(running: Pipeline, service: string, options: Options): Pr
     load(running.producerUrl, service, options),
     crashes(running, options),
   ]);
+  return { ...(await readBack(running, service, loaded)), restartMs };
+}
+
+export async function readBack(running: Pipeline, service: string, loaded: Load): Promise<Omit<Measured, 'restartMs'>> {
   const settleFromMs = performance.now();
   await until(
     'every record in PostgreSQL',
@@ -225,10 +234,10 @@ async function measure(running: Pipeline, service: string, options: Options): Pr
   const ids = await storedIds(running.consumerUrl, service);
   const producerRssBytes = memoryOf(running.producer.pid).rssBytes;
   const consumerRssBytes = memoryOf(running.consumerPid).rssBytes;
-  return { loaded, restartMs, settleMs, ids, producerRssBytes, consumerRssBytes };
+  return { loaded, settleMs, ids, producerRssBytes, consumerRssBytes };
 }
 
-function resultsOf(measured: Measured): readonly BenchResult[] {
+export function resultsOf(measured: Measured): readonly BenchResult[] {
   const { loaded, restartMs, settleMs, ids, producerRssBytes, consumerRssBytes } = measured;
   const { acknowledged, postMs, retries, elapsedMs } = loaded;
   const unique = new Set(ids);

@@ -35,11 +35,12 @@ export function memoryOf(pid: number): { rssBytes: number; pssBytes: number; ano
 const TICKS_PER_SECOND = 100;
 
 /** CPU time that processes took since they began, user and system, all threads. Seconds. */
-export function cpuSecondsOf(pids: readonly number[]): number {
+export function cpuSecondsOf(pids: readonly number[], { withEndedChildren = false } = {}): number {
   return pids.reduce((sum, pid) => {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return sum + (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+    const ticks = fields.slice(11, withEndedChildren ? 15 : 13).reduce((total, field) => total + Number(field), 0);
+    return sum + ticks / TICKS_PER_SECOND;
   }, 0);
 }
 

@@ -98,12 +98,23 @@ const consumer = z.strictObject({
     raising: 'Longer backlogs count as normal.',
   }),
   logsKeepHours: z.int().min(0).max(HOURS_MAX).optional().meta({
-    doc: 'Retention of log records, measured by their timestamps; older ones are deleted. 0 keeps all.',
+    doc: 'How long a log record is kept after it was stored. 0 keeps all.',
     unit: 'h',
     range: '0 to 876000',
     raising: 'More history; a larger database.',
     defaultDoc: 'the retention that the database was created with, else unlimited',
   }),
+  logsKeepMegabytes: z
+    .int()
+    .max(1e9)
+    .refine((size) => size === 0 || size >= 100, 'must be 0 (no limit) or at least 100: the unit is MB')
+    .default(0)
+    .meta({
+      doc: 'Size limit of the log records with their indexes. Above it, those that were stored first are deleted. 0 means unlimited.',
+      unit: 'MB',
+      range: '0, or 100 to 1000000000',
+      raising: 'More history; a larger database.',
+    }),
   newLogsKeepHours: z.int().min(0).max(HOURS_MAX).default(0).meta({
     doc: 'Retention to store in a database that this consumer creates. An existing database is not affected. 0 means unlimited.',
     unit: 'h',

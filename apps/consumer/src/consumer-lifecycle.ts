@@ -4,7 +4,7 @@ import type { ServiceHost } from '@muster/observability';
 import type { BeforeApplicationShutdown, OnApplicationBootstrap, OnApplicationShutdown } from '@nestjs/common';
 import type { ConsumerState } from './consumer-state.js';
 import type { Database } from './database/database.js';
-import type { LogExpiry } from './retention/log-expiry.js';
+import type { LogUpkeep } from './retention/log-upkeep.js';
 
 /** How long the last batch may take. Milliseconds. */
 const LAST_BATCH_MS_MAX = 3000;
@@ -17,7 +17,7 @@ export class ConsumerLifecycle implements OnApplicationBootstrap, BeforeApplicat
     private readonly agent: Agent,
     private readonly state: ConsumerState,
     private readonly database: Database,
-    private readonly expiry: LogExpiry,
+    private readonly upkeep: LogUpkeep,
   ) {}
 
   onApplicationBootstrap(): void {
@@ -27,12 +27,12 @@ export class ConsumerLifecycle implements OnApplicationBootstrap, BeforeApplicat
     agent.registerCheck('database', () => state.memberDatabaseCheck());
     agent.registerCheck('lag', () => state.lagCheck());
     this.database.start();
-    this.expiry.start();
+    this.upkeep.start();
   }
 
   /** The subscription closes next, and waits for the batch that is being stored. */
   beforeApplicationShutdown(): void {
-    this.expiry.stop();
+    this.upkeep.stop();
     this.limit = setTimeout(() => this.database.giveUp(), LAST_BATCH_MS_MAX);
   }
 

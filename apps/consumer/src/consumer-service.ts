@@ -3,8 +3,12 @@ import { holdNodeId } from '@muster/agent';
 import { serviceBus } from '@muster/messaging';
 import type { ServiceDefinition } from '@muster/observability';
 import { guardBackup } from './backup/backup-access.js';
-import { type ConsumerConfig, consumerSchema } from './config.js';
+import { type ConsumerConfig, consumerSchema, databaseUrlOf } from './config.js';
 import { type ConsumerApp, consumerApp } from './consumer.module.js';
+import { databaseKind } from './database/open.js';
+
+/** Large batches fill whole blocks. The embedded database blocks the process while it stores one. */
+const BATCH_RECORDS_MAX = { postgres: 5000, pglite: 1000 };
 
 export function consumerService(env: Readonly<Record<string, string | undefined>>): ServiceDefinition<ConsumerConfig> {
   let consumer: ConsumerApp | undefined;
@@ -14,7 +18,7 @@ export function consumerService(env: Readonly<Record<string, string | undefined>
     schema: consumerSchema,
     holdNodeId,
     build: (config, host) => {
-      const bus = serviceBus({ config, host });
+      const bus = serviceBus({ config, host, batchRecordsMax: BATCH_RECORDS_MAX[databaseKind(databaseUrlOf(config))] });
       consumer = consumerApp({ config, host, bus });
       return consumer.module;
     },

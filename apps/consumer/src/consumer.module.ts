@@ -17,7 +17,7 @@ import { modeWithoutProof } from './database/server/server-url.js';
 import { HistoryModule } from './history/history.module.js';
 import { type LogServices, logServices } from './log-services.js';
 import { limitNew } from './retention/keeping.js';
-import { LogExpiry } from './retention/log-expiry.js';
+import { LogUpkeep } from './retention/log-upkeep.js';
 import { BatchWriter } from './sink/batch-writer.js';
 import { EVENT_TABLE } from './sink/event-table.js';
 import { logTable } from './sink/log-table.js';
@@ -65,9 +65,8 @@ export function consumerApp({ config, host, bus }: ConsumerAppParts): ConsumerAp
   // Batches that wait for the database are tried again at once.
   database.onOpened = () => strategy.subscription()?.resume();
   const metrics = new SinkMetrics(registry, logger);
-  const { logsKeepHours = null } = config.consumer;
-  const expiry = new LogExpiry({ database, logsKeepHours, metrics, registry, logger });
-  const table = logTable((timeUnixMs) => expiry.isExpired(timeUnixMs));
+  const upkeep = new LogUpkeep({ database, limits: config.consumer, registry, logger });
+  const table = logTable(upkeep);
   const logs: LogServices = logServices({ config, host, bus, strategy, database, positions, table });
   const state = new ConsumerState({
     database,
@@ -101,7 +100,7 @@ export function consumerApp({ config, host, bus }: ConsumerAppParts): ConsumerAp
         provide: ConsumerLifecycle,
         useFactory: (agent: Agent) => {
           subscribe = agent.watchBus(bus, { patienceMs: patienceMsOf(config) });
-          return new ConsumerLifecycle(host, agent, state, database, expiry);
+          return new ConsumerLifecycle(host, agent, state, database, upkeep);
         },
         inject: [Agent],
       },

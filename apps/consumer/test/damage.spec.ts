@@ -35,7 +35,7 @@ describe('the embedded database', () => {
     const { positions, writer } = replica(database, LOG_TABLE);
     await positions.assign([{ topic: LOGS_TOPIC.name, partition: 0 }]);
     await writer.write(batchOf({ values: logs(RECORDS) }));
-    const [row] = await rowsOf<{ path: string }>(database, `SELECT pg_relation_filepath('log_record') AS path`);
+    const [row] = await rowsOf<{ path: string }>(database, `SELECT pg_relation_filepath('log_recent') AS path`);
     table = join(folder, row?.path ?? '');
     await database.stop();
   }, 150_000);

@@ -21,10 +21,11 @@ test('each migration belongs to a format', async () => {
   const database = await openDatabase(target.url);
   // One more? Raise `OWN` in format.ts, add the format to docs/stored-data.md, and keep what it writes as test data.
   expect([OWN, await rowsOf(database, 'SELECT name FROM consumer_migration ORDER BY id')]).toEqual([
-    { format: 1, readableFrom: 1 },
+    { format: 2, readableFrom: 1 },
     [
       { name: 'LogStore1763500000000' },
       { name: 'SeveralChangesPerEntry1763700000000' },
+      { name: 'LogBlocks1764000000000' },
       { name: 'MemberHistory1766700000000' },
     ],
   ]);
@@ -56,7 +57,7 @@ describe.each(DATABASE_KINDS)('a database on %s that a later release changed', (
     await before.stop();
     const { detail } = await unopened(target.url);
     expect(detail).toMatch(
-      /^the database has format 3, which takes a release of format 2 or later, and this one has format 1: start the newer release again, or go back to a copy from before it, see docs\/stored-data\.md/,
+      /^the database has format 4, which takes a release of format 3 or later, and this one has format 2: start the newer release again, or go back to a copy from before it, see docs\/stored-data\.md/,
     );
     expect(detail).not.toContain('\n');
   });
@@ -66,7 +67,7 @@ test.each([
   {
     name: 'tables of a later release',
     change: (folder: string) => noteFormat(folder, LATER),
-    says: /^the database in \S+ has format 3, which takes a release of format 2 or later, and this one has format 1: start/,
+    says: /^the database in \S+ has format 4, which takes a release of format 3 or later, and this one has format 2: start/,
   },
   {
     name: 'another PostgreSQL',
@@ -92,9 +93,9 @@ onServer('a PostgreSQL server', () => {
     const target = await newDatabase('postgres');
     const folder = mkdtempSync(join(tmpdir(), 'muster-half-'));
     const database = await openDatabase(target.url);
-    // As before the last migration.
+    // As before the second migration.
     await rowsOf(database, 'ALTER TABLE member_state DROP COLUMN log_ordinal');
-    await rowsOf(database, 'DELETE FROM consumer_migration WHERE id > 1');
+    await rowsOf(database, 'DELETE FROM consumer_migration WHERE id = 2');
     const consumer = new ConsumerProcess({
       busUrl: 'embedded:/nowhere/bus.sock',
       databaseUrl: target.url,
@@ -121,7 +122,7 @@ onServer('a PostgreSQL server', () => {
       const others = `SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'muster-consumer' AND state <> 'idle' AND pid <> pg_backend_pid()`;
       return (await rowsOf(database, others)).length === 0;
     });
-    expect(await rowsOf(database, 'SELECT id FROM consumer_migration')).toEqual([{ id: 1 }]);
+    expect(await rowsOf(database, 'SELECT id FROM consumer_migration WHERE timestamp = 1763700000000')).toEqual([]);
     await database.stop();
     const next = await openDatabase(target.url);
     expect(await rowsOf(next, 'SELECT log_ordinal FROM member_state')).toEqual([]);

@@ -2,10 +2,13 @@
 import { LOGS_TOPIC } from '@muster/contracts';
 import { PgBouncer, whyNoPgBouncer } from '@muster/test-servers';
 import { openDatabase as openUrl } from '../src/database/open.js';
+import { RECORD_BYTES_MIN } from '../src/blocks/slices.js';
+import { Packer } from '../src/blocks/packer.js';
 import { LogReader } from '../src/query/log-reader.js';
 import { LOG_TABLE } from '../src/sink/log-table.js';
 import { batchOf, logs } from '../testing/batches.js';
 import { DATABASE_KINDS, newDatabase, type TestDatabase } from '../testing/databases.js';
+import { recordsOf, store } from '../testing/log-fixture.js';
 import { countOf, openDatabase, replica, rowsOf, SETTINGS } from '../testing/sink-fixture.js';
 
 const P0 = { topic: LOGS_TOPIC.name, partition: 0 };
@@ -56,6 +59,16 @@ else
         await direct.dataSource.query(`SELECT count(*)::int FROM pg_stat_activity WHERE state LIKE 'idle in trans%'`),
       ).toEqual([{ count: 0 }]);
       await direct.close();
+    });
+
+    test('records are packed and found in a schema of their own', async () => {
+      const database = await openDatabase(`${url}?schema=Tenant`);
+      await store(database, recordsOf(50));
+      const failures: unknown[] = [];
+      await new Packer(database, (error) => void failures.push(error), 50 * RECORD_BYTES_MIN).packWhatIsDue();
+      expect([failures, await countOf(database, '"Tenant".log_block')]).toEqual([[], 1]);
+      expect(await new LogReader(database).count({ q: 'hello' })).toBe(50);
+      await database.stop();
     });
 
     test('a statement that takes too long is ended by the server', async () => {

@@ -1,13 +1,13 @@
-import { encodeLog, EVENTS_TOPIC, LOG_LEVELS, type LogRecord, LOGS_TOPIC } from '@muster/contracts';
+import { EVENTS_TOPIC, LOG_LEVELS, type LogRecord } from '@muster/contracts';
 import fc from 'fast-check';
 import type { Database } from '../src/database/database.js';
 import type { EventFilter, LogFilter } from '../src/query/filters.js';
 import { decodeCursor } from '../src/query/cursor.js';
 import { LogReader } from '../src/query/log-reader.js';
 import { EVENT_TABLE } from '../src/sink/event-table.js';
-import { LOG_TABLE } from '../src/sink/log-table.js';
-import { batchOf, brakeEvent, clusterEvent, eventBatch, logRecord } from '../testing/batches.js';
+import { brakeEvent, clusterEvent, eventBatch, logRecord } from '../testing/batches.js';
 import { DATABASE_KINDS, newDatabase, type TestDatabase } from '../testing/databases.js';
+import { makeUnconverted, packRecent, pagedIds, store } from '../testing/log-fixture.js';
 import { openDatabase, replica } from '../testing/sink-fixture.js';
 
 const BASE_MS = 1_760_000_000_000;
@@ -48,9 +48,14 @@ describe.each(DATABASE_KINDS)('queries on %s', (kind) => {
     target = await newDatabase(kind);
     database = await openDatabase(target.url);
     reader = new LogReader(database);
-    const logSink = replica(database, LOG_TABLE);
-    await logSink.positions.assign([{ topic: LOGS_TOPIC.name, partition: 0 }]);
-    await logSink.writer.write(batchOf({ values: records.map(encodeLog) }));
+    // Each table holds records of all times, and blocks overlap in time.
+    for (const [part, move] of [makeUnconverted, packRecent, packRecent, null].entries()) {
+      await store(
+        database,
+        records.filter((_, index) => (index % 7) % 4 === part),
+      );
+      await move?.(database);
+    }
     const eventSink = replica(database, EVENT_TABLE);
     await eventSink.positions.assign([{ topic: EVENTS_TOPIC.name, partition: 0 }]);
     await eventSink.writer.write(
@@ -71,18 +76,6 @@ describe.each(DATABASE_KINDS)('queries on %s', (kind) => {
     await target.drop();
   });
 
-  async function pages(filter: LogFilter, limit: number): Promise<string[]> {
-    const found: string[] = [];
-    let text: string | null = null;
-    do {
-      const cursor = text === null ? undefined : (decodeCursor(text) ?? undefined);
-      const page = await reader.logs({ ...filter, limit, cursor });
-      found.push(...page.items.map(({ id }) => id));
-      text = page.nextCursor;
-    } while (text !== null);
-    return found;
-  }
-
   const second = fc.integer({ min: -1, max: 8 }).map((at) => new Date(BASE_MS + at * 1000));
   const filter = fc.record(
     {
@@ -99,7 +92,7 @@ describe.each(DATABASE_KINDS)('queries on %s', (kind) => {
     await fc.assert(
       fc.asyncProperty(filter, fc.integer({ min: 1, max: 300 }), async (asked, limit) => {
         const expected = expectedIds(asked);
-        expect(await pages(asked, Math.max(limit, 20))).toEqual(expected);
+        expect(await pagedIds(database, asked, Math.max(limit, 20))).toEqual(expected);
         expect(await reader.count(asked)).toBe(expected.length);
       }),
       { numRuns: 40 },

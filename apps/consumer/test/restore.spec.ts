@@ -44,7 +44,7 @@ test('restored records join those of a new bus with the same offsets, once and u
   const logs = await old.get<Items>('one', '/logs');
 
   const [answer] = await Promise.all([post('logs', logs), post('events', events), fresh.publish(50)]);
-  expect(answer).toEqual({ stored: 100, duplicates: 0, expired: 0, rejected: [] });
+  expect(answer).toEqual({ stored: 100, duplicates: 0, rejected: [] });
   expect(await post('logs', { items: [{ ...logs.items[0], level: 'loud' }, ...logs.items] })).toMatchObject({
     stored: 0,
     duplicates: 100,

@@ -44,7 +44,7 @@ described('a PostgreSQL server', () => {
       target.url,
       `CREATE FUNCTION full_disk() RETURNS trigger LANGUAGE plpgsql AS
         $$ BEGIN RAISE EXCEPTION 'could not extend file: No space left on device' USING ERRCODE = 'disk_full'; END $$;
-       CREATE TRIGGER full_disk BEFORE INSERT ON log_record FOR EACH ROW WHEN (NEW.message = 'large') EXECUTE FUNCTION full_disk()`,
+       CREATE TRIGGER full_disk BEFORE INSERT ON log_recent FOR EACH ROW WHEN (NEW.message = 'large') EXECUTE FUNCTION full_disk()`,
     );
     const large = batchOf({ values: logs(3, { message: 'large' }) });
     await expect(writer.write(large)).rejects.toThrow(RetryLater);
@@ -54,7 +54,7 @@ described('a PostgreSQL server', () => {
       await writer.write(batchOf({ partition: 1, first: batch, values: logs(1) }));
     await until('it was looked at', () => looks() >= before + 2);
     expect(database.state().state).toBe('down');
-    await onServer(target.url, 'DROP TRIGGER full_disk ON log_record');
+    await onServer(target.url, 'DROP TRIGGER full_disk ON log_recent');
     await writer.write(large);
     expect(database.state().state).toBe('up');
     expect(told).toEqual([THERE, AWAY, THERE]);
@@ -66,7 +66,7 @@ described('a PostgreSQL server', () => {
     await until('it is up', () => database.state().state === 'up');
     const { positions, writer } = replica(database, LOG_TABLE);
     await positions.assign([P0, P1]);
-    await onServer(target.url, 'ALTER TABLE log_record RENAME COLUMN message TO words');
+    await onServer(target.url, 'ALTER TABLE log_recent RENAME COLUMN message TO words');
     await expect(writer.write(batchOf({ values: logs(1) }))).rejects.toThrow(RetryLater);
     expect(database.state().state).toBe('down');
     await positions.assign([P1]);

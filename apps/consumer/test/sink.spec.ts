@@ -22,7 +22,9 @@ describe.each(DATABASE_KINDS)('the sink on %s', (kind) => {
     await target.drop();
   });
   beforeEach(() =>
-    database.use((dataSource) => dataSource.query('TRUNCATE log_record, cluster_event, member_state, bus_position')),
+    database.use((dataSource) =>
+      dataSource.query('TRUNCATE log_id, log_recent, cluster_event, member_state, bus_position'),
+    ),
   );
 
   test('a batch and its position are stored together, and a repeat stores nothing', async () => {
@@ -250,7 +252,7 @@ describe.each(DATABASE_KINDS)('the sink on %s', (kind) => {
     });
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
-        await database.use((dataSource) => dataSource.query('TRUNCATE log_record, bus_position'));
+        await database.use((dataSource) => dataSource.query('TRUNCATE log_id, log_recent, bus_position'));
         const values = logs(40);
         const replicas = [replica(database, LOG_TABLE), replica(database, LOG_TABLE)] as const;
         let next = 0;

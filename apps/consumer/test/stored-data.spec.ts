@@ -3,13 +3,15 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encodeLog, EVENTS_TOPIC, type LogRecord, LOGS_TOPIC } from '@muster/contracts';
-import { expectedOf, storedFile, unpackStored } from '@muster/testing';
+import { expectedOf, storedFile, unpackStored, until } from '@muster/testing';
+import { Conversion } from '../src/blocks/conversion.js';
 import type { Database } from '../src/database/database.js';
 import { LogReader } from '../src/query/log-reader.js';
 import { LOG_TABLE } from '../src/sink/log-table.js';
 import { batchOf, logRecord } from '../testing/batches.js';
-import { DATABASE_KINDS, newOnServer } from '../testing/databases.js';
-import { openDatabase, replica, rowsOf } from '../testing/sink-fixture.js';
+import { DATABASE_KINDS, newOnServer, onServer } from '../testing/databases.js';
+import { store } from '../testing/log-fixture.js';
+import { countOf, openDatabase, replica, rowsOf } from '../testing/sink-fixture.js';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -83,4 +85,38 @@ describe.each(DATABASE_KINDS)('the database of the first release on %s', (kind) 
     expect(items).toHaveLength(1);
     expect(await new LogReader(database).count({})).toBe((expected['log_record']?.length ?? 0) + 1);
   });
+
+  test('its log records are converted once the old release is quiet, with each value, across restarts', async () => {
+    const all = (): Promise<Row[]> => rowsOf(database, 'SELECT * FROM log_record ORDER BY id');
+    const step = (): Promise<boolean> => new Conversion(database, 1000).step();
+    const longQuiet = `SELECT setval('log_view_written_unix_seconds', 1)`;
+    const before = await all();
+    expect(await step()).toBe(false);
+    await rowsOf(database, `${longQuiet}; INSERT INTO log_record SELECT * FROM log_record ON CONFLICT DO NOTHING`);
+    expect(await step()).toBe(false);
+    await rowsOf(database, longQuiet);
+    while (await step()) expect(await all()).toEqual(before);
+    await until('its space is free', async () => {
+      await step();
+      return (await countOf(database, `pg_relation_size('log_unconverted') AS bytes WHERE bytes = 0`)) === 1;
+    });
+    expect([await all(), await countOf(database, 'log_id')]).toEqual([before, before.length]);
+  });
 });
+
+if (DATABASE_KINDS.includes('postgres'))
+  test('views, grants and the comment on the log table of the first release apply to the records stored later', async () => {
+    const target = await stored('postgres');
+    await onServer(
+      target.url,
+      `CREATE VIEW greeting AS SELECT * FROM log_record WHERE service = 'greeter';
+       GRANT SELECT ON log_record TO pg_monitor; COMMENT ON TABLE log_record IS 'ours'`,
+    );
+    const database = await openDatabase(target.url);
+    await store(database, [logRecord({ service: 'greeter' })]);
+    const facts = `SELECT count(*)::int, has_table_privilege('pg_monitor', 'log_record', 'SELECT') AS may_read,
+      obj_description('log_record'::regclass) AS comment FROM greeting`;
+    expect(await rowsOf(database, facts)).toEqual([{ count: 1, may_read: true, comment: 'ours' }]);
+    await database.stop();
+    await target.drop();
+  });

@@ -18,8 +18,6 @@ export interface RestoreTarget {
 export interface Imported {
   readonly stored: number;
   readonly duplicates: number;
-  /** Not stored, because they are older than the retention. */
-  readonly expired: number;
   /** One reason for each invalid item. */
   readonly rejected: readonly string[];
 }

@@ -41,14 +41,16 @@ export interface ServiceBusParts {
     readonly metrics?: Registry;
     readonly tracer?: Tracer | undefined;
   };
+  readonly batchRecordsMax?: number;
 }
 
 /** Throws when a file that the settings name cannot be used. */
-export function serviceBus({ config: { bus, kafka }, host }: ServiceBusParts): MessageBus {
+export function serviceBus({ config: { bus, kafka }, host, batchRecordsMax }: ServiceBusParts): MessageBus {
   const plain = createMessageBus(bus.url, {
     clientId: host.nodeId,
     logger: host.logger,
     ...(host.metrics === undefined ? {} : { metrics: host.metrics }),
+    ...(batchRecordsMax === undefined ? {} : { batchRecordsMax }),
     requestTimeoutMs: bus.requestTimeoutMs,
     kafka: parseBusUrl(bus.url).kind === 'kafka' ? kafkaOptions(kafka) : {},
   });

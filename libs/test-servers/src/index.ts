@@ -18,3 +18,4 @@ export { PgBouncer, whyNoPgBouncer } from './pgbouncer.js';
 export { PostgresPair } from './postgres-pair.js';
 export { RedisGroup, whyNoRedisGroup } from './redis-group.js';
 export { type OwnDatabase, ownDatabase } from './own-database.js';
+export { OwnPostgres } from './own-postgres.js';

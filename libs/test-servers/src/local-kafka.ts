@@ -63,8 +63,11 @@ export interface OwnKafka {
 }
 
 /** A broker that nobody else uses, so it may be restarted. */
-export async function startOwnKafka(env: SearchOptions['env']): Promise<OwnKafka> {
-  const answer = await startLocalBroker({ env }, NO_EXTRAS);
+export async function startOwnKafka(
+  env: SearchOptions['env'],
+  settings: BrokerExtras['settings'] = {},
+): Promise<OwnKafka> {
+  const answer = await startLocalBroker({ env }, { ...NO_EXTRAS, settings });
   if ('reason' in answer) throw new Error(`Kafka cannot be started: ${answer.reason}`);
   return answer;
 }

@@ -82,12 +82,13 @@ export async function initialise({ programs, folder, options }: PostgresPlace): 
   return (await initdb.succeeds(INITDB_WITHIN_MS)) ? null : `${programs}/initdb failed: ${initdb.report()}`;
 }
 
-/** Serves the cluster in the folder `data` on a free port. */
+/** Serves the cluster in the folder `data`, by default on a free port. */
 export async function servePostgres(
   { programs, folder, options }: PostgresPlace,
   data: string,
+  wanted: { readonly port?: number; readonly settings?: readonly string[] } = {},
 ): Promise<ServedPostgres | { readonly reason: string }> {
-  const port = await freePort();
+  const { port = await freePort(), settings = SETTINGS } = wanted;
   const url = `postgres://postgres@127.0.0.1:${port}/postgres`;
   const server = new OwnedProcess(
     join(programs, 'postgres'),
@@ -98,7 +99,7 @@ export async function servePostgres(
       '127.0.0.1',
       '-p',
       String(port),
-      ...SETTINGS.flatMap((setting) => ['-c', setting]),
+      ...settings.flatMap((setting) => ['-c', setting]),
     ],
     options,
   );

@@ -79,12 +79,12 @@ export class PostgresPair {
   }
 }
 
-function there<T extends object>(answer: T | { readonly reason: string }): T {
+export function there<T extends object>(answer: T | { readonly reason: string }): T {
   if ('reason' in answer) throw new Error(String(answer.reason));
   return answer as T;
 }
 
-async function ask<Row>(url: string, sql: string): Promise<Row[]> {
+export async function ask<Row>(url: string, sql: string): Promise<Row[]> {
   const client = new pg.Client({ connectionString: url });
   client.on('error', () => undefined);
   await client.connect();

@@ -100,7 +100,7 @@ describe('muster backup and restore', () => {
       '/events': page(),
       '/logs': page('b', 'a'),
       '/restore': { database: null, databases: [] },
-      '/restore/logs': { stored: 1, duplicates: 0, expired: 1, rejected: [] },
+      '/restore/logs': { stored: 1, duplicates: 1, rejected: [] },
     };
     answer = ({ pathname }) => answers[pathname] ?? {};
     await run('backup');
@@ -113,7 +113,7 @@ describe('muster backup and restore', () => {
   });
 
   test('positions are restored last, and only for the same bus', async () => {
-    expect((await run('restore')).out).toContain('1 added, 1 older than the retention');
+    expect((await run('restore')).out).toContain('1 added, 1 already there');
     expect(posts()).not.toContain('POST /restore/positions');
     await run('restore', '--same-bus');
     expect(posts().slice(-2)).toEqual(['POST /restore/logs', 'POST /restore/positions']);

@@ -62,10 +62,6 @@ export async function runRestore(context: CliContext, options: RestoreOptions): 
       ? JSON.stringify({ coordinators, databases }, null, 2)
       : ['Restored', ...indentedRows([...rows, ...targets.flatMap(rowsOf)])].join('\n'),
   );
-  if (targets.some(({ logs }) => logs.expired > 0))
-    terminal.complain(
-      'To restore the older records too, raise consumer.logsKeepHours and repeat with --only database.',
-    );
   return targets.some(({ logs, events }) => logs.rejected + events.rejected > 0) ? EXIT.failed : EXIT.ok;
 }
 
@@ -73,7 +69,7 @@ export async function runRestore(context: CliContext, options: RestoreOptions): 
 async function targetsOf(context: CliContext, options: RestoreOptions): Promise<Target[]> {
   const { greeted, faults } = await greetConsumers<RestoreTarget>(context, options, '/restore');
   const names = new Set(greeted.flatMap(({ answer }) => [...answer.databases, answer.database]));
-  const tally = (): Tally => ({ stored: 0, duplicates: 0, expired: 0, rejected: 0 });
+  const tally = (): Tally => ({ stored: 0, duplicates: 0, rejected: 0 });
   return [...names].map((name) => {
     const link = greeted.find(({ answer }) => answer.database === name)?.link;
     if (link !== undefined) return { name, link, logs: tally(), events: tally() };
@@ -95,12 +91,11 @@ async function restoreDatabase(
   await readBackup(pathOf(context, options), async ({ kind, items }) => {
     await Promise.all(
       targets.map(async ({ link, [kind]: tally }) => {
-        const { stored, duplicates, expired, rejected } = await link.post<Imported>(`/restore/${kind}`, { items });
+        const { stored, duplicates, rejected } = await link.post<Imported>(`/restore/${kind}`, { items });
         if (tally.rejected === 0 && rejected[0] !== undefined)
           terminal.complain(`muster: rejected: ${printable(rejected[0])}`);
         tally.stored += stored;
         tally.duplicates += duplicates;
-        tally.expired += expired;
         tally.rejected += rejected.length;
       }),
     );
@@ -120,8 +115,8 @@ function explainPartial(error: unknown): never {
 
 function rowsOf(target: Target): string[][] {
   return KINDS.map((kind) => {
-    const { stored, duplicates, expired, rejected } = target[kind];
-    const others = Object.entries({ 'already there': duplicates, 'older than the retention': expired, rejected })
+    const { stored, duplicates, rejected } = target[kind];
+    const others = Object.entries({ 'already there': duplicates, rejected })
       .filter(([, count]) => count > 0)
       .map(([what, count]) => `${spellCount(count)} ${what}`);
     return [

@@ -1,10 +1,10 @@
 /**
  * Stores records from a backup or from another database. They pass through the same writer as records from the bus, so
- * validation, retention and the detection of duplicates apply, whatever the layout of the tables.
+ * validation and the detection of duplicates apply, whatever the layout of the tables.
  *
- * Each call poses as a topic of its own. The original offsets could collide with those of a new bus.
+ * Each call poses as a partition of its own. The original offsets could collide with those of a new bus.
  */
-import { randomBytes } from 'node:crypto';
+import { randomInt } from 'node:crypto';
 import { EVENTS_TOPIC, type Imported, type Logger, LOGS_TOPIC } from '@muster/contracts';
 import { Registry } from 'prom-client';
 import type { Database } from '../database/database.js';
@@ -24,7 +24,7 @@ export interface ImporterParts {
 
 const GROUP = 'muster-import';
 /** Also removes what interrupted imports left behind. */
-const FORGET = `DELETE FROM bus_position WHERE consumer_group = $1 AND (topic = $2 OR updated_at < now() - interval '1 day')`;
+const FORGET = `DELETE FROM bus_position WHERE consumer_group = $1 AND (topic_partition = $2 OR updated_at < now() - interval '1 day')`;
 
 export class Importer {
   constructor(private readonly parts: ImporterParts) {}
@@ -47,27 +47,22 @@ export class Importer {
 
   private async store(topic: string, table: SinkTable, values: readonly object[]): Promise<Imported> {
     const { database, statementMsMax, logger } = this.parts;
-    const positions = new PositionStore(database, GROUP, { prefix: `import-${randomBytes(8).toString('hex')}.` });
+    const positions = new PositionStore(database, GROUP, { prefix: 'import.' });
+    const partition = randomInt(2 ** 31);
     const metrics = new SinkMetrics(new Registry(), logger);
     const rejected: string[] = [];
-    let expired = 0;
-    const decode: SinkTable['decode'] = (record) => {
-      const decoded = table.decode(record);
-      if (decoded.kind === 'expired') expired++;
-      return decoded;
-    };
     const writer = new BatchWriter({
       database,
       positions,
-      table: { ...table, decode },
+      table,
       metrics,
       statementMsMax,
       operation: () => undefined,
     });
-    await positions.assign([{ topic, partition: 0 }]);
+    await positions.assign([{ topic, partition }]);
     await writer.write({
       topic,
-      partition: 0,
+      partition,
       records: values.map((value, at) => ({
         key: null,
         value: Buffer.from(JSON.stringify(value)),
@@ -80,8 +75,8 @@ export class Importer {
       heartbeat: () => Promise.resolve(),
       deadLetter: async (_, reason) => void rejected.push(reason),
     });
-    await database.use((manager) => manager.query(FORGET, [GROUP, positions.topicOf({ topic })]));
+    await database.use((manager) => manager.query(FORGET, [GROUP, partition]));
     const { stored, duplicates } = metrics.totals();
-    return { stored: stored[topic] ?? 0, duplicates, expired, rejected };
+    return { stored: stored[topic] ?? 0, duplicates, rejected };
   }
 }

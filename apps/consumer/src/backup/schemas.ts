@@ -24,6 +24,5 @@ export const restoreBodies = {
 export const importedSchema = z.object({
   stored: z.int(),
   duplicates: z.int(),
-  expired: z.int(),
   rejected: z.array(z.string()),
 });

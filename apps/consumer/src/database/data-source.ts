@@ -4,11 +4,11 @@ import { DataSource, MigrationExecutor } from 'typeorm';
 import type { PostgresDataSourceOptions } from 'typeorm/driver/postgres/PostgresDataSourceOptions.js';
 import { BusPositionEntity } from './entities/bus-position.entity.js';
 import { ClusterEventEntity } from './entities/cluster-event.entity.js';
-import { LogRecordEntity } from './entities/log-record.entity.js';
 import { MemberStateEntity } from './entities/member-state.entity.js';
 import { claimFormat } from './format.js';
 import { LogStore1763500000000 } from './migrations/1763500000000-log-store.js';
 import { SeveralChangesPerEntry1763700000000 } from './migrations/1763700000000-several-changes-per-entry.js';
+import { LogBlocks1764000000000 } from './migrations/1764000000000-log-blocks.js';
 import { MemberHistory1766700000000 } from './migrations/1766700000000-member-history.js';
 
 /** Any number, the same in all replicas. */
@@ -18,8 +18,13 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
   type: 'postgres',
   // Otherwise TypeORM searches the disk for the driver, which an installed package has only inside its bundle.
   driver: pg,
-  entities: [LogRecordEntity, ClusterEventEntity, MemberStateEntity, BusPositionEntity],
-  migrations: [LogStore1763500000000, SeveralChangesPerEntry1763700000000, MemberHistory1766700000000],
+  entities: [ClusterEventEntity, MemberStateEntity, BusPositionEntity],
+  migrations: [
+    LogStore1763500000000,
+    SeveralChangesPerEntry1763700000000,
+    LogBlocks1764000000000,
+    MemberHistory1766700000000,
+  ],
   migrationsTableName: 'consumer_migration',
   installExtensions: false,
   applicationName: 'muster-consumer',

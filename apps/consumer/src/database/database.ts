@@ -12,7 +12,7 @@ import { AppError } from '@muster/observability';
 import { FailedWrites } from './failed-writes.js';
 import { faultOf, isDamage, reasonOf } from './error-facts.js';
 import { type DatabaseKind, databaseKind, type DatabaseSettings, openDatabase } from './open.js';
-import { isOfDatabase, MAY_WRITE, type OpenDatabase, type Work } from './open-database.js';
+import { isOfDatabase, MAY_WRITE, type OpenDatabase, type Transaction, type Work } from './open-database.js';
 
 export interface DatabaseState {
   readonly kind: DatabaseKind;
@@ -27,6 +27,7 @@ export interface UseOptions {
   readonly withinMs?: number;
   /** Name of the writer. After its write fails, the database counts as down until it calls `stored`. */
   readonly writer?: string;
+  readonly transaction?: Transaction;
 }
 
 const OPEN_RETRY: BackOff = { pauseMsMin: 200, pauseMsMax: 2000 };
@@ -94,12 +95,16 @@ export class Database {
     this.givenUp.abort();
   }
 
+  get statementTimeoutMs(): number {
+    return this.settings.statementTimeoutMs;
+  }
+
   state(): DatabaseState {
     return this.current;
   }
 
   /** Runs `work` on its own connection and records failures. Fails at once while the database is not open. */
-  async use<T>(work: Work<T>, { withinMs, writer }: UseOptions = {}): Promise<T> {
+  async use<T>(work: Work<T>, { withinMs, writer, transaction }: UseOptions = {}): Promise<T> {
     const { opened } = this;
     if (opened === null)
       throw new AppError(
@@ -108,7 +113,10 @@ export class Database {
         { statusCode: 503 },
       );
     try {
-      return await this.unlessGivenUp(opened.run(work, withinMs ?? this.settings.statementTimeoutMs + SERVER_FIRST_MS));
+      if (writer !== undefined && writer !== LOOKER) opened.checkRoom();
+      return await this.unlessGivenUp(
+        opened.run(work, withinMs ?? this.settings.statementTimeoutMs + SERVER_FIRST_MS, transaction),
+      );
     } catch (error) {
       if (isOfDatabase(error)) this.note(opened, error, writer);
       throw error;

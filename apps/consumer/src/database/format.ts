@@ -18,7 +18,7 @@ export const FIRST: Format = { format: 1, readableFrom: 1 };
  * The format that this release writes. A new migration raises `format`. It also raises `readableFrom` to the same
  * number if the previous release would fail on the new tables or write wrong data to them.
  */
-export const OWN: Format = FIRST;
+export const OWN: Format = { format: 2, readableFrom: 1 };
 
 export type Query = (sql: string, parameters?: unknown[]) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 

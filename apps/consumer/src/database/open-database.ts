@@ -7,6 +7,14 @@ import { reasonOf, sqlState } from './error-facts.js';
 
 export type Work<T> = (manager: EntityManager) => Promise<T>;
 
+/**
+ * - `write`: all statements commit together.
+ * - `snapshot`: all statements read the same state.
+ * - `none`: no transaction even behind a pooler, where the session then lacks our settings.
+ */
+export type Transaction = 'write' | 'snapshot' | 'none';
+const BEGIN = { write: 'BEGIN', snapshot: 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY' };
+
 /** Changes nothing, but fails on a read-only server. */
 export const MAY_WRITE = 'UPDATE bus_position SET updated_at = updated_at WHERE false';
 
@@ -22,11 +30,12 @@ interface Connection {
 }
 
 export interface OpenFacts {
-  /**
-   * Begins a transaction with the settings that a session would have; null where sessions keep them. Behind a pooler
-   * each transaction may be on another session.
-   */
-  readonly begin: string | null;
+  /** Behind a pooler each transaction may be on another session, so all work runs in a transaction. */
+  readonly isPooled: boolean;
+  /** SQL that applies our settings to a transaction. */
+  readonly localSettings: string;
+  /** Throws if new records would endanger the database. */
+  readonly checkRoom?: () => void;
   /** The engine runs in this process and blocks it while working, so timeouts do not apply. */
   readonly isEmbedded: boolean;
 }
@@ -38,15 +47,20 @@ export class OpenDatabase {
   ) {}
 
   get isPooled(): boolean {
-    return this.facts.begin !== null;
+    return this.facts.isPooled;
   }
 
-  async run<T>(work: Work<T>, withinMs: number): Promise<T> {
+  checkRoom(): void {
+    this.facts.checkRoom?.();
+  }
+
+  async run<T>(work: Work<T>, withinMs: number, transaction?: Transaction): Promise<T> {
     const runner = this.dataSource.createQueryRunner();
     const connection = await connectionOf(runner);
     const limit = this.facts.isEmbedded ? null : new Limit(withinMs, () => end(connection));
     try {
-      return await this.inTransaction(runner, connection, work);
+      const kind = transaction ?? (this.isPooled ? 'write' : 'none');
+      return await (kind === 'none' ? work(runner.manager) : this.inTransaction(runner, connection, BEGIN[kind], work));
     } catch (error) {
       throw limit?.isOver === true ? new Unreachable(`no answer within ${withinMs} ms`, { cause: error }) : error;
     } finally {
@@ -59,11 +73,14 @@ export class OpenDatabase {
     return this.dataSource.destroy();
   }
 
-  private async inTransaction<T>(runner: QueryRunner, connection: Connection, work: Work<T>): Promise<T> {
-    const { begin } = this.facts;
-    if (begin === null) return work(runner.manager);
+  private async inTransaction<T>(
+    runner: QueryRunner,
+    connection: Connection,
+    begin: string,
+    work: Work<T>,
+  ): Promise<T> {
     try {
-      await runner.query(begin);
+      await runner.query(`${begin}; ${this.facts.localSettings}`);
       const result = await work(runner.manager);
       await runner.query('COMMIT');
       return result;

@@ -8,17 +8,18 @@ export function accepted<T>(parsed: Parsed<T>): T {
   return parsed.value;
 }
 
+export const queryTimeout = (cause?: unknown): AppError =>
+  new AppError('QUERY_TIMEOUT', 'the query took longer than database.statementTimeoutMs: narrow it by from and to', {
+    statusCode: 503,
+    cause,
+  });
+
 export async function answered<T>(reading: Promise<T>): Promise<T> {
   try {
     return await reading;
   } catch (cause) {
     if (cause instanceof AppError) throw cause;
-    if (faultOf(cause) === 'timeout')
-      throw new AppError(
-        'QUERY_TIMEOUT',
-        'the query took longer than database.statementTimeoutMs: narrow it by from and to',
-        { statusCode: 503, cause },
-      );
+    if (faultOf(cause) === 'timeout') throw queryTimeout(cause);
     throw new AppError('DATABASE_DOWN', `the database does not answer: ${reasonOf(cause)}; try again shortly`, {
       statusCode: 503,
       cause,

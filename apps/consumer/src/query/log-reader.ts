@@ -2,13 +2,16 @@
  * Reads stored records and events, newest first, page by page: a page begins where the last one ended, however many
  * rows came since.
  */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ClusterEvent, LogLevel, LogRecord } from '@muster/contracts';
 import type { SelectQueryBuilder } from 'typeorm';
-import type { Database } from '../database/database.js';
+import { BY_INDEX } from '../blocks/planner.js';
+import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { ClusterEventEntity } from '../database/entities/cluster-event.entity.js';
-import { LogRecordEntity } from '../database/entities/log-record.entity.js';
+import { queryTimeout } from './answers.js';
 import { encodeCursor } from './cursor.js';
 import type { EventFilter, LogFilter, Page } from './filters.js';
+import { countMatches, type LogRow, newestMatches, type Run } from './log-search.js';
 
 export interface LogItem {
   readonly id: string;
@@ -31,20 +34,8 @@ export interface ListOf<T> {
 export class LogReader {
   constructor(private readonly database: Database) {}
 
-  async logs({ limit, cursor, ...filter }: LogFilter & Page): Promise<ListOf<LogItem>> {
-    const rows = await this.database.use((manager) => {
-      const query = filtered(manager.getRepository(LogRecordEntity).createQueryBuilder('log'), filter);
-      if (cursor !== undefined)
-        query.andWhere('(log.time, log.id) < (:cursorTime, :cursorId)', {
-          cursorTime: new Date(cursor.timeUnixMs),
-          cursorId: cursor.id,
-        });
-      return query
-        .orderBy('log.time', 'DESC')
-        .addOrderBy('log.id', 'DESC')
-        .limit(limit + 1)
-        .getMany();
-    });
+  async logs({ limit, ...search }: LogFilter & Page): Promise<ListOf<LogItem>> {
+    const rows = await this.search((run) => newestMatches(run, search, limit + 1));
     const last = rows.length > limit ? rows[limit - 1] : undefined;
     return {
       items: rows.slice(0, limit).map((row) => itemOf(row)),
@@ -53,9 +44,7 @@ export class LogReader {
   }
 
   count(filter: LogFilter): Promise<number> {
-    return this.database.use((manager) =>
-      filtered(manager.getRepository(LogRecordEntity).createQueryBuilder('log'), filter).getCount(),
-    );
+    return this.search((run) => countMatches(run, filter));
   }
 
   async events({ limit, cursor, ...filter }: EventFilter & Page): Promise<ListOf<ClusterEvent>> {
@@ -77,6 +66,24 @@ export class LogReader {
       items: rows.slice(0, limit).map(({ event }) => event),
       nextCursor: last === undefined ? null : encodeCursor({ timeUnixMs: last.time.getTime(), id: last.eventId }),
     };
+  }
+
+  /** The statement timeout applies to a search as a whole. This also holds in the embedded database, which has none. */
+  private search<T>(work: (run: Run) => Promise<T>): Promise<T> {
+    const { statementTimeoutMs } = this.database;
+    const endMs = performance.now() + statementTimeoutMs;
+    return this.database.use(
+      async (manager) => {
+        await manager.query(BY_INDEX);
+        return work(async ([sql, parameters]) => {
+          // The embedded database answers without a turn of the event loop.
+          await nextTurn();
+          if (performance.now() > endMs) throw queryTimeout();
+          return manager.query(sql, parameters);
+        });
+      },
+      { transaction: 'snapshot', withinMs: 2 * statementTimeoutMs + SHORT_MS_MAX },
+    );
   }
 }
 
@@ -100,32 +107,13 @@ function eventsAsked(
   return query;
 }
 
-function filtered(
-  query: SelectQueryBuilder<LogRecordEntity>,
-  { from, to, level, service, q, parts }: LogFilter,
-): SelectQueryBuilder<LogRecordEntity> {
-  if (from !== undefined) query.andWhere('log.time >= :from', { from });
-  if (to !== undefined) query.andWhere('log.time < :to', { to });
-  if (level !== undefined) query.andWhere('log.level IN (:...level)', { level });
-  if (service !== undefined) query.andWhere('log.service = :service', { service });
-  if (parts !== undefined) query.andWhere('(get_byte(uuid_send(log.id), 15) & 63) = ANY(:parts)', { parts });
-  if (q !== undefined)
-    query.andWhere('log.message ILIKE :q', {
-      q: `%${q
-        .toWellFormed()
-        .replaceAll('\u0000', '\uFFFD')
-        .replaceAll(/[\\%_]/g, String.raw`\$&`)}%`,
-    });
-  return query;
-}
-
-const itemOf = ({ id, time, level, service, source, producerId, message, attributes }: LogRecordEntity): LogItem => ({
+const itemOf = ({ id, time, level, service, source, producer_id, message, attributes }: LogRow): LogItem => ({
   id,
   time: time.toISOString(),
   level,
   service,
   source,
-  producerId,
+  producerId: producer_id,
   message,
   attributes,
 });

@@ -1,7 +1,7 @@
 /**
  * Retention of log records: as configured, else as the database was created with, else unlimited. Pure.
  *
- * A database stores its retention in the table comment, where administrators can see it. An upgrade never adds a limit
+ * A database stores its retention in the comment on `log_record`, where administrators can see it. An upgrade never adds a limit
  * to a database that was created without one.
  */
 
@@ -13,7 +13,7 @@ const HOUR_MS = 3_600_000;
 
 /** SQL that gives a new database its limit; 0 gives none. */
 export const limitNew = (hours: number): string =>
-  hours === 0 ? '' : `COMMENT ON TABLE log_record IS 'Muster keeps these records for ${hours} hours.'`;
+  hours === 0 ? '' : `COMMENT ON VIEW log_record IS 'Muster keeps these records for ${hours} hours.'`;
 
 /** Retention in hours; null keeps all records. `wanted` is the setting, in which 0 keeps all. */
 export function hoursKept(wanted: number | null, comment: string | null): number | null {
@@ -21,6 +21,13 @@ export function hoursKept(wanted: number | null, comment: string | null): number
   return hours === 0 ? null : hours;
 }
 
-/** The retention cutoff: older records are neither stored nor kept. */
+/** The retention cutoff: records stored before it are deleted. */
 export const keptFromUnixMs = (hours: number | null, nowUnixMs: number): number =>
   hours === null ? -Infinity : nowUnixMs - hours * HOUR_MS;
+
+export function describeLimits(hours: number | null, megabytes: number): string {
+  const limits = [hours === null ? [] : `for ${hours} hours`, megabytes === 0 ? [] : `up to ${megabytes} MB`].flat();
+  return limits.length === 0
+    ? 'all log records are kept, and the database grows: consumer.logsKeepHours or consumer.logsKeepMegabytes sets a limit'
+    : `log records are kept ${limits.join(' and ')}, older ones are deleted`;
+}

@@ -61,6 +61,7 @@ export class BatchWriter {
     if (batch.isStale()) return;
     const rows = batch.records.map((record) => this.table.decode(record));
     try {
+      await this.table.admit?.(batch.records);
       await this.setPoisonAside(batch, rows);
       await inSpan('INSERT', { 'db.system.name': 'postgresql', 'db.operation.batch.size': rows.length }, () =>
         this.store(batch, { records: batch.records, rows }),
@@ -123,7 +124,6 @@ export class BatchWriter {
       const attempt = await this.attempt(batch, known, span);
       if (attempt.moved) {
         const rowCount = span.rows.filter(({ kind }) => kind === 'row').length;
-        this.metrics.expired(span.rows.filter(({ kind }) => kind === 'expired').length);
         this.metrics.stored(batch.topic, {
           stored: attempt.stored,
           duplicates: rowCount - attempt.stored,
@@ -149,7 +149,7 @@ export class BatchWriter {
       known.nextOffset === null ? null : String(known.nextOffset),
       String(first),
       String(next),
-      storableJson(values),
+      ...(this.table.parametersOf?.(values) ?? [storableJson(values)]),
     ];
     const [answer] = await this.patiently(key, (withinMs) =>
       this.database.use(

@@ -1,45 +1,78 @@
-/** How log records become rows of `log_record`, and the one statement that stores a batch of them. */
-import { type BusRecord, decodeLog } from '@muster/contracts';
+/** How log records are decoded, and the one statement that stores a batch of them. */
+import { type BusRecord, decodeLog, type LogRecord } from '@muster/contracts';
+import { selectSlices, sliceParameters, writeBlocks } from '../blocks/block-writing.js';
+import { HAS_THIS_WEEK, THIS_WEEK } from '../blocks/partitions.js';
+import { type LogEntry, RECORD_BYTES_MIN, slicesOf } from '../blocks/slices.js';
+import { storableJson } from './postgres-text.js';
 import type { DecodedRow, SinkTable } from './sink-table.js';
 
-const TIME_UNIX_MS_MAX = Date.UTC(9999, 11, 31, 23, 59, 59, 999);
+export interface LogIntake {
+  /** Resolves when a batch of this size may be written. */
+  admit(bytes: number): Promise<void>;
+  /** Called for a record that is dated more than a day ahead. It is stored like any other. */
+  onFuture(record: LogRecord): void;
+}
 
-/** `isExpired` judges the time of a record. */
-export const logTable = (isExpired: (timeUnixMs: number) => boolean): SinkTable => ({
-  decode: (record) => decodeLogRow(record, isExpired),
-  insert: `stored AS (
-    INSERT INTO log_record (id, time, level, service, source, producer_id, message, attributes, topic, topic_generation, topic_partition, topic_offset)
-    SELECT r.id, r.time, r.level, r.service, r.source, r.producer_id, r.message, r.attributes, $2, moved.topic_generation, $3, r.topic_offset
-    FROM moved, jsonb_to_recordset($8::jsonb)
-      AS r(id uuid, time timestamptz, level text, service text, source text, producer_id text, message text, attributes jsonb, topic_offset bigint)
-    ON CONFLICT DO NOTHING
-    RETURNING 1
-  )`,
+const TIME_UNIX_MS_MAX = Date.UTC(9999, 11, 31, 23, 59, 59, 999);
+const DAY_MS = 86_400_000;
+/** A smaller slice waits in `log_recent` for others of its kind. */
+const BLOCK_BYTES_MIN = 48 * RECORD_BYTES_MIN;
+
+/**
+ * Large slices become blocks at once, and the other records become rows of `log_recent`. All new records go there if
+ * the batch has a duplicate, or if the week has no partition yet; the next round of packing creates it.
+ */
+const INSERT = `fresh AS MATERIALIZED (SELECT topic_generation, log_id_add($8::uuid[]) AS ids FROM moved),
+  stored AS (SELECT unnest(ids) AS id FROM fresh),
+  facts AS MATERIALIZED (
+    SELECT topic_generation, cardinality(ids) = cardinality($8::uuid[]) AS are_all_new, ${HAS_THIS_WEEK} AS has_week FROM fresh
+  ),
+  slices AS (SELECT *, are_all_new AND has_week AND cardinality(terms) > 0 AS is_block FROM facts, (${selectSlices(8)}) AS cut),
+  ${writeBlocks(`
+    SELECT *, ${THIS_WEEK} AS week, now() AS stored_at, $2::text AS topic,
+      array_fill($3::int, ARRAY[cardinality(ids)]) AS topic_partitions
+    FROM slices WHERE is_block`)},
+  recent AS (
+    INSERT INTO log_recent (id, time, topic_offset, source, producer_id, message, attributes, level, service, topic_generation, topic, topic_partition)
+    SELECT DISTINCT ON (id) *, $2::text, $3::int FROM (
+      SELECT unnest(ids) AS id, unnest(times), unnest(topic_offsets) AS topic_offset, unnest(sources), unnest(producer_ids),
+        unnest(messages), unnest(attributes), level, service, topic_generation
+      FROM slices WHERE NOT is_block
+    ) AS records
+    WHERE (SELECT are_all_new FROM facts) OR id IN (SELECT id FROM stored) ORDER BY id, topic_offset
+  )`;
+
+export const logTable = (intake: LogIntake): SinkTable => ({
+  decode: (record) => decodeLogRow(record, intake),
+  admit: (records) =>
+    intake.admit(records.reduce((sum, { value }) => sum + Math.max(RECORD_BYTES_MIN, value?.length ?? 0), 0)),
+  insert: INSERT,
+  parametersOf: (rows: readonly LogEntry[]) => sliceParameters(slicesOf(rows), BLOCK_BYTES_MIN),
 });
 
-export const LOG_TABLE = logTable(() => false);
+/** Stores records, and leaves packing to others. */
+export const LOG_TABLE = logTable({ admit: () => Promise.resolve(), onFuture: () => undefined });
 
-function decodeLogRow(record: BusRecord, isExpired: (timeUnixMs: number) => boolean): DecodedRow {
+function decodeLogRow(record: BusRecord, intake: LogIntake): DecodedRow {
   if (record.value === null)
     return { kind: 'poison', reason: 'log record has no value: a tombstone means nothing in this topic' };
   const decoded = decodeLog(record.value);
   if (decoded.kind !== 'ok') return { kind: 'poison', reason: decoded.reason };
-  const { id, timeUnixMs, level, service, source, producerId, message, attributes } = decoded.value;
+  const { id, timeUnixMs, level, service, source, producerId, message } = decoded.value;
   if (timeUnixMs > TIME_UNIX_MS_MAX)
     return { kind: 'poison', reason: `log record: timeUnixMs: is ${timeUnixMs}: must lie before the year 10000` };
-  if (isExpired(timeUnixMs)) return { kind: 'expired' };
-  return {
-    kind: 'row',
-    row: {
-      id,
-      time: new Date(timeUnixMs).toISOString(),
-      level,
-      service,
-      source,
-      producer_id: producerId,
-      message,
-      attributes,
-      topic_offset: String(record.offset),
-    },
+  if (timeUnixMs > Date.now() + DAY_MS) intake.onFuture(decoded.value);
+  const attributes = storableJson(decoded.value.attributes);
+  const row: LogEntry = {
+    id,
+    timeUnixMs,
+    level,
+    service,
+    source,
+    producerId,
+    message,
+    attributes,
+    offset: record.offset,
   };
+  return { kind: 'row', row };
 }

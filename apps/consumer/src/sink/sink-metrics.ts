@@ -46,11 +46,6 @@ export class SinkMetrics {
     this.metrics.deadLettered.inc({ topic }, count);
   }
 
-  /** Records too old to be kept, deleted or not stored. */
-  expired(count: number): void {
-    this.metrics.expired.inc(count);
-  }
-
   fenced(topic: string): void {
     this.metrics.fenced.inc({ topic });
   }
@@ -119,11 +114,6 @@ function metricsIn(registry: Registry) {
       name: 'consumer_topics_recreated_total',
       help: 'Partitions whose offsets started over because the topic was recreated.',
       labelNames,
-      registers,
-    }),
-    expired: new Counter({
-      name: 'consumer_records_expired_total',
-      help: 'Log records deleted or skipped because they were older than the retention period.',
       registers,
     }),
     wentBack: new Counter({

@@ -4,18 +4,20 @@ import type { BusRecord } from '@muster/contracts';
 export type DecodedRow =
   | { readonly kind: 'row'; readonly row: Readonly<Record<string, unknown>> }
   | { readonly kind: 'poison'; readonly reason: string }
-  /** Older than the retention period, so it would be deleted at once. */
-  | { readonly kind: 'expired' }
   /** Other databases hold its part. */
   | { readonly kind: 'skipped' };
 
 export interface SinkTable {
   /** The row that a record becomes, or why it never can. */
   readonly decode: (record: BusRecord) => DecodedRow;
+  /** Resolves when the table is ready for these records. */
+  readonly admit?: (records: readonly BusRecord[]) => Promise<void>;
   /**
    * Common table expressions that store the rows, one of them named `stored` with one row per row that was new. They
    * read `moved` (empty when the position could not be moved, so that nothing is stored then), $2 topic, $3 partition
    * and $8 rows as JSON.
    */
   readonly insert: string;
+  /** The parameters from $8 on, for a table that takes its rows in another form than JSON. */
+  parametersOf?(rows: readonly Readonly<Record<string, unknown>>[]): readonly unknown[];
 }

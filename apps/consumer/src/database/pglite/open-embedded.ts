@@ -4,6 +4,7 @@ import { DataSource } from 'typeorm';
 import type { PostgresDataSourceOptions } from 'typeorm/driver/postgres/PostgresDataSourceOptions.js';
 import { migrate, SHARED_OPTIONS } from '../data-source.js';
 import { OpenDatabase } from '../open-database.js';
+import { refuseWithoutReserve } from './disk-reserve.js';
 import { EngineSocket } from './engine-socket.js';
 import { type Engine, type EngineOptions, openEngine } from './open-engine.js';
 
@@ -20,12 +21,14 @@ export async function openEmbedded({
   whenMade,
   ...options
 }: EmbeddedSettings): Promise<OpenDatabase> {
-  const engine = await openEngine(resolve(url.slice('pglite://'.length)), options);
-  // One connection: a query that waits for the one in use fails in bounded time instead of waiting for ever.
+  const folder = resolve(url.slice('pglite://'.length));
+  const engine = await openEngine(folder, options);
+  // One connection: a query that waits for the one in use fails in bounded time instead of waiting for ever. The
+  // wait outlasts a search that runs into its timeout.
   const extra = {
     max: 1,
     idleTimeoutMillis: 0,
-    connectionTimeoutMillis: statementTimeoutMs,
+    connectionTimeoutMillis: 2 * statementTimeoutMs,
     stream: () => new EngineSocket(engine.pglite),
   };
   let dataSource: EmbeddedDataSource;
@@ -41,7 +44,12 @@ export async function openEmbedded({
   }
   try {
     await migrate(dataSource, { whenMade });
-    return new OpenDatabase(dataSource, { begin: null, isEmbedded: true });
+    return new OpenDatabase(dataSource, {
+      isPooled: false,
+      localSettings: '',
+      checkRoom: () => refuseWithoutReserve(folder),
+      isEmbedded: true,
+    });
   } catch (error) {
     await dataSource.destroy();
     throw error;

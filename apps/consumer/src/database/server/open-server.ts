@@ -80,11 +80,14 @@ async function openWith(
     new DataSource({ ...options, extra: { ...extra, options: startOptions } }).initialize(),
   );
   try {
-    const pooled = { ...session, idle_in_transaction_session_timeout: String(IDLE_IN_TRANSACTION_MS_MAX) };
-    const begin = (await keeps(dataSource, session)) ? null : `BEGIN; ${setLocal(pooled)}`;
+    const isPooled = !(await keeps(dataSource, session));
+    const localSettings = setLocal({
+      ...session,
+      idle_in_transaction_session_timeout: String(IDLE_IN_TRANSACTION_MS_MAX),
+    });
     if (schema !== null) await makeSchema(dataSource, schema);
     await migrate(dataSource, { begin: setLocal(session), whenMade: settings.whenMade });
-    const database = new OpenDatabase(dataSource, { begin, isEmbedded: false });
+    const database = new OpenDatabase(dataSource, { isPooled, localSettings, isEmbedded: false });
     await database.run((manager) => manager.query(MAY_WRITE), CONNECT_MS_MAX);
     return database;
   } catch (error) {

@@ -1,0 +1,42 @@
+/** Moves the records of format 1 into blocks, one transaction at a time, so that it can be interrupted anywhere. */
+import type { Database } from '../database/database.js';
+import { queryRows } from '../sink/position-store.js';
+import { pack, UNCONVERTED } from './pack.js';
+import { roundBytesOf } from './packer.js';
+import { ifEmpty } from './partitions.js';
+
+/** Consumers of format 1 have no index for blocks. Their table is left alone until they have been quiet this long. */
+export const QUIET_MINUTES = 10;
+
+const IS_DUE = `
+  SELECT FROM log_view_written_unix_seconds
+  WHERE pg_relation_size('log_unconverted') > 0 AND last_value < extract(epoch FROM now()) - ${QUIET_MINUTES * 60}`;
+
+/** A search that began before the last round still expects its rows here, and TRUNCATE would hide them from it. */
+const FREE_SPACE = `
+  IF NOT EXISTS (
+    SELECT FROM pg_stat_activity WHERE datname = current_database() AND backend_type = 'client backend'
+      AND pid <> pg_backend_pid() AND xact_start < statement_timestamp()
+  ) THEN TRUNCATE log_unconverted; END IF`;
+
+export class Conversion {
+  private from: Date | undefined;
+
+  constructor(
+    private readonly database: Database,
+    private readonly roundBytes = roundBytesOf(database),
+  ) {}
+
+  /** Converts one round. Returns false when there is nothing to do for now. */
+  async step(): Promise<boolean> {
+    const { database, from } = this;
+    if ((await database.use((manager) => queryRows(manager, IS_DUE, []))).length === 0) return false;
+    const round = { table: UNCONVERTED, bytesMin: 1, bytesMax: this.roundBytes, from };
+    const packed = await database.use((manager) => pack(manager, round), { transaction: 'write' });
+    this.from = packed?.until;
+    if (packed !== null) return true;
+    const { name } = UNCONVERTED;
+    await ifEmpty(database, { table: name, lock: name, run: FREE_SPACE });
+    return false;
+  }
+}

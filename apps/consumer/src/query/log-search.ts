@@ -1,0 +1,94 @@
+/**
+ * Searches log records: first the rows that are not packed, then the blocks that may match, newest first. A page is
+ * complete as soon as the next block is older than its last record.
+ *
+ * All statements of a search must share one snapshot, because packing moves records between the tables.
+ */
+import type { LogLevel, LogRecord } from '@muster/contracts';
+import { RECENT, UNCONVERTED } from '../blocks/pack.js';
+import {
+  blockCount,
+  type BlockPlace,
+  blocksByTerms,
+  blocksByTime,
+  type FoundBlock,
+  newestRecords,
+  recordCount,
+  type Search,
+  type Source,
+  type Statement,
+} from './log-statements.js';
+
+export type Run = <Row>(statement: Statement) => Promise<Row[]>;
+
+export interface LogRow {
+  readonly id: string;
+  readonly time: Date;
+  readonly level: LogLevel;
+  readonly service: string;
+  readonly source: string;
+  readonly producer_id: string;
+  readonly message: string;
+  readonly attributes: LogRecord['attributes'];
+}
+
+/** Blocks that one statement reads. The number doubles from the first to the most. */
+const READ = { first: 8, most: 64 };
+/** Blocks that one statement looks through or lists. The number grows fourfold up to the most. */
+const LISTED = { first: 256, most: 16_384 };
+/** A search counts as rare if a smaller share of the blocks may match. */
+const RARE_SHARE = 1 / 256;
+
+export async function newestMatches(run: Run, search: Search, limit: number): Promise<LogRow[]> {
+  let page: LogRow[] = [];
+  const narrowed = (): Search => ({ ...search, from: page[limit - 1]?.time ?? search.from });
+  for await (const source of sourcesOf(run, narrowed)) {
+    const rows = await run<LogRow>(newestRecords(source, narrowed(), limit));
+    page = [...page, ...rows].toSorted(newestFirst).slice(0, limit);
+  }
+  return page;
+}
+
+export async function countMatches(run: Run, search: Search): Promise<number> {
+  let total = 0;
+  let sources: AsyncIterable<Source> | Source[] = sourcesOf(run, () => search);
+  if (search.q === undefined && search.parts === undefined) {
+    const [whole] = await run<{ count: string; edges: BlockPlace[] }>(blockCount(search));
+    total = Number(whole?.count);
+    sources = [RECENT.name, UNCONVERTED.name, whole?.edges ?? []];
+  }
+  for await (const source of sources) {
+    const [row] = await run<{ count: string }>(recordCount(source, search));
+    total += Number(row?.count);
+  }
+  return total;
+}
+
+/** `search` is asked before each step, because its time range shrinks while a page fills. */
+async function* sourcesOf(run: Run, search: () => Search): AsyncGenerator<Source> {
+  yield RECENT.name;
+  yield* blocksOf(run, search);
+  yield UNCONVERTED.name;
+}
+
+/**
+ * Blocks are looked through by time for as long as that finds some. Only then are all blocks with the terms listed,
+ * which would be most blocks for a common word.
+ */
+async function* blocksOf(run: Run, search: () => Search): AsyncGenerator<Source> {
+  const isInRange = ({ newest }: FoundBlock): boolean => newest.getTime() >= (search().from?.getTime() ?? -Infinity);
+  let [list, limit, readCount] = [blocksByTime, LISTED.first, READ.first];
+  for (let last: FoundBlock | undefined; ; limit = Math.min(4 * limit, LISTED.most)) {
+    const listed = await run<FoundBlock>(list(search(), last, limit));
+    const wanted = listed.filter(({ is_wanted }) => is_wanted);
+    if (wanted.length < limit * RARE_SHARE) list = blocksByTerms;
+    while (wanted[0] !== undefined && isInRange(wanted[0])) {
+      yield wanted.splice(0, readCount).filter(isInRange);
+      readCount = Math.min(2 * readCount, READ.most);
+    }
+    last = listed.find(({ is_last }) => is_last);
+    if (last === undefined || !isInRange(last)) return;
+  }
+}
+
+const newestFirst = (a: LogRow, b: LogRow): number => b.time.getTime() - a.time.getTime() || (a.id < b.id ? 1 : -1);

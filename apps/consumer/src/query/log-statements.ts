@@ -1,0 +1,136 @@
+/** The SQL that finds log records in rows and in blocks. Pure. */
+import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsSought } from '../blocks/terms.js';
+import { storableText } from '../sink/postgres-text.js';
+import type { Cursor } from './cursor.js';
+import type { LogFilter } from './filters.js';
+
+export type Statement = readonly [sql: string, parameters: unknown[]];
+export type Search = LogFilter & { readonly cursor?: Cursor | undefined };
+
+export interface BlockPlace {
+  readonly block: string;
+  readonly week: string;
+}
+
+export interface FoundBlock extends BlockPlace {
+  readonly newest: Date;
+  readonly is_wanted: boolean;
+  /** The list ends here because of its limit, and the next one begins after this block. */
+  readonly is_last: boolean;
+}
+
+/** Adds a parameter, and returns its placeholder. */
+type Bind = (value: unknown) => string;
+
+const ITEM = 'id, time, level, service, source, producer_id, message';
+const PLACE = `block, to_char(week, 'YYYY-MM-DD') AS week, newest`;
+const NEWEST_BLOCKS = 'ORDER BY newest DESC, block DESC';
+
+/** The name of a table of rows, or blocks. */
+export type Source = string | readonly BlockPlace[];
+
+export const newestRecords = (source: Source, search: Search, limit: number): Statement =>
+  statement(
+    (bind) => `SELECT ${ITEM}, attributes::jsonb FROM (
+      SELECT ${ITEM}, attributes FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}
+      ORDER BY time DESC, id DESC LIMIT ${limit}) AS page`,
+  );
+
+export const recordCount = (source: Source, search: Search): Statement =>
+  statement((bind) => `SELECT count(*) FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}`);
+
+/**
+ * Those of the next `limit` blocks in the time range that may match, and the last one in any case. For a limit that it
+ * cannot see, the planner follows the index even if it expects few blocks.
+ */
+export const blocksByTime = (search: Search, after: FoundBlock | undefined, limit: number): Statement =>
+  statement((bind) => {
+    const mayHaveText =
+      search.q &&
+      `block IN (SELECT block FROM log_block WHERE ${hasTerms(search, bind)}
+        AND terms OPERATOR(pg_catalog.&&) ARRAY(SELECT DISTINCT ${NEIGHBOURS_TERM} FROM next) OFFSET 0)`;
+    return `WITH next AS (
+        SELECT block, week, newest, service, level FROM log_block
+        WHERE ${blockInRange(search, after, bind)} ${NEWEST_BLOCKS} LIMIT (SELECT ${limit})
+      ), judged AS (
+        SELECT *, ${all(kindMatches(search, bind), mayHaveText)} AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM next
+      )
+      SELECT ${PLACE}, is_wanted, is_last FROM judged WHERE is_wanted OR is_last ${NEWEST_BLOCKS}`;
+  });
+
+/** The next blocks that have the terms of the search. `OFFSET 0` leaves the planner no index but that of the terms. */
+export const blocksByTerms = (search: Search, after: FoundBlock | undefined, limit: number): Statement =>
+  statement(
+    (bind) => `SELECT ${PLACE}, true AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM (
+      SELECT * FROM (SELECT block, week, newest, oldest, service, level FROM log_block WHERE ${hasTerms(search, bind)} OFFSET 0) AS found
+      WHERE ${kindMatches(search, bind)} AND ${blockInRange(search, after, bind)} ${NEWEST_BLOCKS} LIMIT ${limit}) AS next`,
+  );
+
+/** Sums up the blocks that lie wholly in the time range, and lists those that cross one of its ends. */
+export const blockCount = (search: Search): Statement =>
+  statement((bind) => {
+    const isInside = `oldest >= ${bind(search.from ?? '-infinity')} AND newest < ${bind(search.to ?? 'infinity')}`;
+    return `SELECT coalesce(sum(records) FILTER (WHERE ${isInside}), 0) AS count,
+        coalesce(json_agg(json_build_object('block', block::text, 'week', week)) FILTER (WHERE NOT (${isInside})), '[]') AS edges
+      FROM log_block WHERE ${kindMatches(search, bind)} AND ${blockInRange(search, undefined, bind)}`;
+  });
+
+function statement(write: (bind: Bind) => string): Statement {
+  const parameters: unknown[] = [];
+  return [write((value) => `$${parameters.push(value)}`), parameters];
+}
+
+function recordsOf(source: Source, bind: Bind): string {
+  if (typeof source === 'string') return source;
+  const weeks = [...new Set(source.map(({ week }) => week))];
+  return `(
+    SELECT unnest(ids) AS id, unnest(times) AS time, level, service, unnest(sources) AS source,
+      unnest(producer_ids) AS producer_id, unnest(messages) AS message, unnest(attributes) AS attributes
+    FROM log_block_data WHERE block = ANY (${bind(source.map(({ block }) => block))}) AND week = ANY (${bind(weeks)})
+  ) AS unpacked`;
+}
+
+function recordMatches(search: Search, bind: Bind): string {
+  const { from, to, cursor, parts, q } = search;
+  return all(
+    kindMatches(search, bind),
+    from && `time >= ${bind(from)}`,
+    to && `time < ${bind(to)}`,
+    cursor && `(time, id) < (${bind(new Date(cursor.timeUnixMs))}, ${bind(cursor.id)})`,
+    parts && `(get_byte(uuid_send(id), 15) & 63) = ANY (${bind(parts)})`,
+    q && contains(storableText(q), bind),
+  );
+}
+
+/** `ILIKE` is several times as fast in the collation "C", which is enough where both texts are ASCII. */
+function contains(text: string, bind: Bind): string {
+  const pattern = bind(`%${text.replaceAll(/[\\%_]/g, String.raw`\$&`)}%`);
+  if (Buffer.byteLength(text) > text.length) return `message ILIKE ${pattern}`;
+  return `CASE WHEN octet_length(message) = length(message) THEN message COLLATE "C" ILIKE ${pattern} ELSE message ILIKE ${pattern} END`;
+}
+
+const kindMatches = ({ level, service }: Search, bind: Bind): string =>
+  all(level && `level = ANY (${bind(level)})`, service && `service = ${bind(service)}`);
+
+function blockInRange({ from, to, cursor }: Search, after: FoundBlock | undefined, bind: Bind): string {
+  const untilUnixMs = Math.min(to?.getTime() ?? Infinity, cursor?.timeUnixMs ?? Infinity);
+  const until = untilUnixMs === Infinity ? undefined : `${bind(new Date(untilUnixMs))}::timestamptz`;
+  return all(
+    from && `newest >= ${bind(from)}`,
+    // A block does not cross midnight, which bounds the scan of the index.
+    until && `oldest <= ${until} AND newest < date_trunc('day', ${until}, 'UTC') + interval '24 hours'`,
+    after && `(newest, block) < (${bind(after.newest)}, ${bind(after.block)})`,
+  );
+}
+
+/** The operators are qualified because the extension intarray defines others, which cannot use the index. */
+function hasTerms({ level, service, q = '' }: Search, bind: Bind): string {
+  const terms = termsSought(storableText(q)).concat(service === undefined ? [] : serviceTerm(service));
+  return all(
+    terms.length > 0 ? `terms OPERATOR(pg_catalog.@>) ${bind(terms)}::int[]` : undefined,
+    level && `terms OPERATOR(pg_catalog.&&) ${bind(level.map(levelTerm))}::int[]`,
+  );
+}
+
+const all = (...conditions: readonly (string | undefined)[]): string =>
+  conditions.filter(Boolean).join(' AND ') || 'true';

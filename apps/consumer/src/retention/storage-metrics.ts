@@ -1,0 +1,88 @@
+/** The size of the tables, their limits, and what the limits have removed. */
+import { Counter, Gauge, type Registry } from 'prom-client';
+import type { Database } from '../database/database.js';
+import { queryRows } from '../sink/position-store.js';
+
+const LOG_TABLES = ['log_id', 'log_recent', 'log_block', 'log_unconverted'];
+const OTHER_TABLES = ['cluster_event', 'member_state', 'member_change'];
+
+const SIZES = `
+  SELECT name, sum(pg_total_relation_size(relation))::float8 AS bytes FROM (
+    SELECT 'log_record' AS name, unnest($1::regclass[]) AS relation
+    UNION ALL SELECT 'log_record', inhrelid::regclass FROM pg_inherits WHERE inhparent = 'log_block_data'::regclass
+    UNION ALL SELECT name, to_regclass(name) FROM unnest($2::text[]) AS name
+  ) AS relations WHERE relation IS NOT NULL GROUP BY name`;
+
+const BACKLOG = `
+  SELECT (SELECT count(*) FROM log_recent)::float8 AS unpacked,
+    CASE pg_relation_size('log_unconverted') WHEN 0 THEN 0 ELSE pg_total_relation_size('log_unconverted') END::float8 AS unconverted`;
+
+export class StorageMetrics {
+  readonly keptSeconds: Gauge;
+  readonly keptBytes: Gauge;
+  readonly expired: Counter;
+  readonly evicted: Counter;
+  readonly future: Counter;
+  private readonly tableBytes: Gauge;
+  private readonly unpacked: Gauge;
+  private readonly unconverted: Gauge;
+
+  constructor(registry: Registry) {
+    const registers = [registry];
+    this.keptSeconds = new Gauge({
+      name: 'consumer_logs_kept_seconds',
+      help: 'How long log records are kept; 0 without a limit.',
+      registers,
+    });
+    this.keptBytes = new Gauge({
+      name: 'consumer_logs_kept_bytes',
+      help: 'Size limit of the log records; 0 without a limit.',
+      registers,
+    });
+    this.expired = new Counter({
+      name: 'consumer_records_expired_total',
+      help: 'Log records deleted because their retention period had ended.',
+      registers,
+    });
+    this.evicted = new Counter({
+      name: 'consumer_records_evicted_total',
+      help: 'Log records deleted to meet the size limit.',
+      registers,
+    });
+    this.future = new Counter({
+      name: 'consumer_records_future_total',
+      help: 'Log records read whose time lies more than a day ahead.',
+      registers,
+    });
+    this.tableBytes = new Gauge({
+      name: 'consumer_table_bytes',
+      help: 'Space that a table takes with its indexes.',
+      labelNames: ['table'],
+      registers,
+    });
+    this.unpacked = new Gauge({
+      name: 'consumer_logs_unpacked_records',
+      help: 'Log records that are not packed into blocks yet.',
+      registers,
+    });
+    this.unconverted = new Gauge({
+      name: 'consumer_logs_unconverted_bytes',
+      help: 'Space of the log table of format 1; 0 once it is converted.',
+      registers,
+    });
+  }
+
+  async measure(database: Database): Promise<{ readonly isConverted: boolean }> {
+    const sizes = await database.use((manager) =>
+      queryRows<{ name: string; bytes: number }>(manager, SIZES, [LOG_TABLES, OTHER_TABLES]),
+    );
+    for (const { name, bytes } of sizes) this.tableBytes.set({ table: name }, bytes);
+    const [backlog] = await database.use((manager) =>
+      queryRows<{ unpacked: number; unconverted: number }>(manager, BACKLOG, []),
+    );
+    const { unpacked, unconverted } = backlog ?? { unpacked: 0, unconverted: 0 };
+    this.unpacked.set(unpacked);
+    this.unconverted.set(unconverted);
+    return { isConverted: unconverted === 0 };
+  }
+}

@@ -1,0 +1,260 @@
+/** Packing changes where records are, and nothing that a reader or a writer sees. */
+import { Conversion } from '../src/blocks/conversion.js';
+import { pack, RECENT, UNCONVERTED } from '../src/blocks/pack.js';
+import { Packer } from '../src/blocks/packer.js';
+import { ensurePartition, weekOf } from '../src/blocks/partitions.js';
+import { BY_INDEX } from '../src/blocks/planner.js';
+import { RECORD_BYTES_MIN } from '../src/blocks/slices.js';
+import type { Database } from '../src/database/database.js';
+import { LogReader } from '../src/query/log-reader.js';
+import { newestMatches } from '../src/query/log-search.js';
+import type { Search } from '../src/query/log-statements.js';
+import { logTable } from '../src/sink/log-table.js';
+import { DATABASE_KINDS, newDatabase, type TestDatabase } from '../testing/databases.js';
+import { emptyLogs, makeUnconverted, packRecent, pagedIds, recordsOf, store } from '../testing/log-fixture.js';
+import { countOf, openDatabase, rowsOf } from '../testing/sink-fixture.js';
+
+const DAY_MS = 86_400_000;
+const ROUND_BYTES = 100 * RECORD_BYTES_MIN;
+
+interface Plan {
+  readonly 'Node Type': string;
+  readonly 'Relation Name'?: string;
+  readonly 'Actual Rows': number;
+  readonly 'Rows Removed by Filter'?: number;
+  readonly Plans?: readonly Plan[];
+}
+const nodesOf = (plan: Plan): Plan[] => [plan, ...(plan.Plans ?? []).flatMap(nodesOf)];
+const rowsRead = (nodes: readonly Plan[], table: RegExp): number =>
+  nodes
+    .filter((node) => table.test(node['Relation Name'] ?? ''))
+    .reduce((sum, node) => sum + node['Actual Rows'] + (node['Rows Removed by Filter'] ?? 0), 0);
+
+/** Reads a page of five records, and explains each statement of the search. */
+function explained(database: Database, search: Search): Promise<{ found: number; nodes: Plan[] }> {
+  return database.use(
+    async (manager) => {
+      const nodes: Plan[] = [];
+      await manager.query(BY_INDEX);
+      const page = await newestMatches(
+        async ([sql, parameters]) => {
+          const [row]: [{ 'QUERY PLAN': [{ Plan: Plan }] }] = await manager.query(
+            `EXPLAIN (ANALYZE, FORMAT JSON) ${sql}`,
+            parameters,
+          );
+          nodes.push(...nodesOf(row['QUERY PLAN'][0].Plan));
+          return manager.query(sql, parameters);
+        },
+        search,
+        5,
+      );
+      return { found: page.length, nodes };
+    },
+    { transaction: 'snapshot' },
+  );
+}
+
+describe.each(DATABASE_KINDS)('on %s', (kind) => {
+  let target: TestDatabase;
+  let database: Database;
+  const all = (): Promise<unknown[]> => rowsOf(database, 'SELECT * FROM log_record ORDER BY id');
+  /** Also for the next week, which may begin during the test. */
+  const makePartitions = async (): Promise<void> => {
+    for (const days of [0, 7])
+      await database.use((manager) => ensurePartition(manager, weekOf(new Date(Date.now() + days * DAY_MS))), {
+        transaction: 'write',
+      });
+  };
+  beforeAll(async () => {
+    target = await newDatabase(kind);
+    database = await openDatabase(target.url);
+  });
+  afterAll(async () => {
+    await database.stop();
+    await target.drop();
+  });
+
+  describe('packing', () => {
+    beforeEach(() => emptyLogs(database));
+
+    test('keeps each value, and finds text as the database compares it', async () => {
+      const messages = ['NULL', '{"a",\\}\n', 'İstanbul', 'ÄRGER', 'ΟΔΟΣ', '磁盘已满 🙂', 'x'.repeat(32_768)];
+      const times = [0, 1_760_000_000_123, Date.UTC(9999, 11, 31, 23, 59, 59, 999)];
+      const attributes = { text: '"\\u0000', tiny: 1e-30, none: null };
+      await store(
+        database,
+        recordsOf(42, (n) => ({ service: `s${n}`, message: messages[n % 7]!, timeUnixMs: times[n % 3]!, attributes })),
+      );
+      const before = await all();
+      await packRecent(database);
+      expect([await countOf(database, 'log_recent'), await all()]).toEqual([0, before]);
+      const reader = new LogReader(database);
+      expect((await reader.logs({ limit: 1 })).items).toMatchObject([{ time: '9999-12-31T23:59:59.999Z', attributes }]);
+      for (const q of ['null', 'ist', 'är', 'οσ', 'ος', '盘', '🙂', 'XXXX', '\u0307'])
+        expect([q, await reader.count({ q })]).toEqual([
+          q,
+          await countOf(database, `log_record WHERE message ILIKE '%${q}%'`),
+        ]);
+    });
+
+    test.each([
+      ['recent', () => Promise.resolve()],
+      ['packed', packRecent],
+      ['of format 1', makeUnconverted],
+    ])('an id that is %s is not stored again with another time, and can be deleted by SQL', async (_, move) => {
+      const records = recordsOf(3);
+      await store(database, records);
+      await move(database);
+      const later = records.map((record) => ({ ...record, id: record.id.toUpperCase(), timeUnixMs: 400 * DAY_MS }));
+      expect(await store(database, [...later, ...recordsOf(1)])).toBe(1);
+      await rowsOf(database, 'INSERT INTO log_record SELECT * FROM log_record ON CONFLICT DO NOTHING');
+      expect(await all()).toHaveLength(4);
+      await rowsOf(database, `DELETE FROM log_record WHERE id IN ('${records[0]?.id}', '${records[1]?.id}')`);
+      expect([(await all()).length, await new LogReader(database).count({})]).toEqual([2, 2]);
+      expect(await store(database, later)).toBe(2);
+    });
+
+    test('a large batch becomes blocks at once, unless it has a duplicate', async () => {
+      await makePartitions();
+      const records = recordsOf(310, (n) => ({
+        level: n % 31 === 0 ? 'warn' : 'info',
+        timeUnixMs: 1000 - n,
+        message: `no.\0${n}`,
+      }));
+      const counts = (): Promise<number[]> =>
+        Promise.all(['log_block', 'log_recent'].map((table) => countOf(database, table)));
+      expect([await store(database, records), await counts()]).toEqual([310, [3, 10]]);
+      expect(await rowsOf(database, 'SELECT id, time, topic_offset::int FROM log_record ORDER BY time DESC')).toEqual(
+        records.map(({ id, timeUnixMs }, n) => ({ id, time: new Date(timeUnixMs), topic_offset: n })),
+      );
+      expect(await pagedIds(database, { q: '\u0000299' }, 10)).toEqual([records[299]?.id]);
+      const more = recordsOf(100);
+      expect([await store(database, [...more, more[0]!]), await counts()]).toEqual([100, [3, 110]]);
+    });
+
+    test.each([RECENT, UNCONVERTED])('a round on $name that ends before its commit changes nothing', async (table) => {
+      await store(database, recordsOf(10));
+      if (table === UNCONVERTED) await makeUnconverted(database);
+      const broken = database.use(
+        async (manager) => {
+          if ((await pack(manager, { table, bytesMin: 1, bytesMax: ROUND_BYTES })) !== null) throw new Error('ended');
+        },
+        { transaction: 'write' },
+      );
+      await expect(broken).rejects.toThrow('ended');
+      expect([await countOf(database, table.name), await countOf(database, 'log_record')]).toEqual([10, 10]);
+    });
+
+    if (kind === 'postgres') {
+      test('a search that began before the end of the conversion misses nothing', async () => {
+        await store(database, recordsOf(10));
+        await makeUnconverted(database);
+        await rowsOf(database, `SELECT setval('log_view_written_unix_seconds', 1)`);
+        const conversion = new Conversion(database);
+        const seen = await database.use(
+          async (manager) => {
+            await manager.query('SET LOCAL idle_in_transaction_session_timeout = 0');
+            expect([await conversion.step(), await conversion.step()]).toEqual([true, false]);
+            return manager.query('SELECT id FROM log_record');
+          },
+          { transaction: 'snapshot', withinMs: 150_000 },
+        );
+        expect(seen).toHaveLength(10);
+      });
+
+      test('no block is written while a partition is being added', async () => {
+        await database.use(
+          async (manager) => {
+            await ensurePartition(manager, '2001-01-01');
+            const writing = rowsOf(database, 'SELECT; LOCK TABLE log_block_data IN ROW EXCLUSIVE MODE NOWAIT');
+            await expect(writing).rejects.toMatchObject({ code: '55P03' });
+          },
+          { transaction: 'write' },
+        );
+      });
+    }
+
+    test('counts stay exact while two consumers convert, pack and store the same records', async () => {
+      const old = recordsOf(400, (n) => ({ service: 'old', timeUnixMs: Date.now() + (n >> 3) }));
+      await store(database, old);
+      await makeUnconverted(database);
+      await rowsOf(database, `SELECT setval('log_view_written_unix_seconds', 1)`);
+      await makePartitions();
+      const batches = Array.from({ length: 8 }, (_, n) => [...recordsOf(50), ...old.slice(50 * n, 50 * (n + (n % 2)))]);
+      const failures: unknown[] = [];
+      const counts = new Set<number>();
+      const consume = async (): Promise<void> => {
+        const packer = new Packer(database, (error) => void failures.push(error), ROUND_BYTES);
+        const conversion = new Conversion(database, ROUND_BYTES);
+        const table = logTable({ admit: (bytes) => packer.admit(bytes), onFuture: () => undefined });
+        for (const batch of batches) {
+          const [count] = await Promise.all([
+            new LogReader(database).count({ service: 'old' }),
+            store(database, batch, table),
+            conversion.step(),
+          ]);
+          counts.add(count);
+        }
+        await packer.packWhatIsDue();
+      };
+      await Promise.all([consume(), consume()]);
+      expect([failures, [...counts], await countOf(database, 'log_record')]).toEqual([[], [400], 800]);
+      expect(await countOf(database, 'log_recent')).toBeLessThan(400);
+    });
+  });
+
+  describe('among 800 blocks', () => {
+    const rare = { service: 'archive', level: 'fatal', message: 'zone QX of order 4711' } as const;
+    const records = recordsOf(800, (n) => ({
+      timeUnixMs: n * DAY_MS,
+      message: 'order 4710 of 1711',
+      ...(n < 3 ? rare : {}),
+    }));
+    beforeAll(async () => {
+      await emptyLogs(database);
+      await store(database, records);
+      await packRecent(database);
+    });
+
+    test.each<[Search, number]>([
+      [{}, 5],
+      [{ to: new Date(300 * DAY_MS) }, 5],
+      [{ cursor: { timeUnixMs: 300 * DAY_MS, id: '00000000-0000-0000-0000-000000000000' } }, 5],
+      [{ service: 'orders', q: 'order' }, 5],
+      [{ service: 'archive' }, 3],
+      [{ level: ['error', 'fatal'] }, 3],
+      [{ q: 'x' }, 3],
+      [{ q: 'qx' }, 3],
+      [{ q: '4711' }, 3],
+      [{ q: 'zq' }, 0],
+      [{ q: '1711', level: ['fatal'] }, 0],
+    ])('EXPLAIN shows that %j reads few of them', async (search, expected) => {
+      const { found, nodes } = await explained(database, search);
+      expect(found).toBe(expected);
+      expect(nodes.map((node) => node['Node Type'])).not.toContain('Seq Scan');
+      expect(rowsRead(nodes, /^log_block_data/)).toBeLessThanOrEqual(8);
+      expect(Math.max(...nodes.map((node) => rowsRead([node], /^log_block$/)))).toBeLessThanOrEqual(512);
+    });
+
+    test.each([{}, { q: 'order' }])('pages of %j reach each block once', async (filter) => {
+      expect(await pagedIds(database, filter, 700)).toEqual(records.map(({ id }) => id).toReversed());
+    });
+
+    test('the terms are stored apart, so that a page lists many blocks', async () => {
+      const [row] = await rowsOf<{ pages: number }>(
+        database,
+        `SELECT count(DISTINCT (ctid::text::point)[0])::int AS pages FROM log_block`,
+      );
+      expect(row?.pages).toBeLessThan(800 / 50);
+    });
+
+    test('a search that outlasts the statement timeout ends with advice, and the database stays up', async () => {
+      const impatient = { statementTimeoutMs: 0, use: database.use.bind(database) } as Database;
+      await expect(new LogReader(impatient).count({ q: 'order' })).rejects.toMatchObject({
+        code: 'QUERY_TIMEOUT',
+        message: expect.stringContaining('narrow it by from and to'),
+      });
+      expect(database.state().state).toBe('up');
+    });
+  });
+});
