@@ -242,6 +242,15 @@ program
   );
 
 program
+  .command('kafka-clients')
+  .description('CPU cost of publishing and reading: our bus on kafkajs, and @platformatic/kafka, installed for the run')
+  .option('--runs <n>', 'of each client', count, 3)
+  .option('--json', 'machine-readable')
+  .action(async (options: { runs: number; json?: boolean }) =>
+    print(await (await import('./kafka-clients/kafka-clients.js')).kafkaClients(options), options.json),
+  );
+
+program
   .command('commit')
   .description(
     'writes a second and the time of one, committed by three processes with a sync each; etcd and the disk alone beside',

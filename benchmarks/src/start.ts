@@ -2,18 +2,18 @@
 import { machineConditions } from './conditions.js';
 import { LocalCluster } from './local-cluster.js';
 import { memoryOf, processTree } from './processes.js';
-import { programOf } from '@muster/test-cluster';
+import { programOf, Service, until } from '@muster/test-cluster';
 import { tell } from './progress.js';
 import { type BenchReport, spread } from './report.js';
 
 /** Three coordinators, two producers or more, consumer, gateway: fewer would be a cluster still forming. */
 const MEMBERS_MIN = 7;
 
+type Memory = ReturnType<typeof memoryOf>;
+
 interface Sample {
   readonly seconds: number;
-  readonly rssBytes: number;
-  readonly pssBytes: number;
-  readonly processes: number;
+  readonly memory: readonly Memory[];
   readonly members: number;
 }
 
@@ -27,13 +27,7 @@ async function onceThrough(program: string | null): Promise<Sample> {
     const members = await cluster.allHealthy(MEMBERS_MIN);
     const seconds = (performance.now() - startedMs) / 1000;
     const memory = processTree(cluster.pid).map(memoryOf);
-    return {
-      seconds,
-      members,
-      processes: memory.length,
-      rssBytes: memory.reduce((sum, one) => sum + one.rssBytes, 0),
-      pssBytes: memory.reduce((sum, one) => sum + one.pssBytes, 0),
-    };
+    return { seconds, members, memory };
   } finally {
     await cluster.stop();
   }
@@ -57,22 +51,40 @@ export async function start(options: { runs: number }): Promise<BenchReport> {
       ...conditions,
       state: 'installed and built, empty data directory',
       members: first!.members,
-      processes: first!.processes,
+      processes: first!.memory.length,
     },
-    results: ways.flatMap(({ name, samples }) => resultsOf(name, samples)),
+    results: [
+      ...ways.flatMap(({ name, samples }) => [
+        { case: name, metric: 'until all HEALTHY', unit: 's', ...spread(samples.map(({ seconds }) => seconds)) },
+        ...memoryRows(name, samples.map(({ memory }) => memory)),
+      ]),
+      ...memoryRows('as many empty Node servers', [await emptyServers(first!)]),
+    ],
   };
 }
 
-function resultsOf(name: string, samples: readonly Sample[]): BenchReport['results'] {
-  const row = (metric: string, unit: string, pick: (sample: Sample) => number) => ({
+/** What Node itself takes: an HTTP server for each process, and an idle worker thread for each member. */
+async function emptyServers({ memory, members }: Sample): Promise<Memory[]> {
+  const ready = "console.log('ready'); setInterval(() => {}, 1e9)";
+  const servers = memory.map((_, at) => {
+    const then = at < members ? `new (require('node:worker_threads').Worker)("${ready}", { eval: true })` : ready;
+    const code = `require('node:http').createServer().listen(0, '127.0.0.1', () => { ${then} })`;
+    return Service.start('empty server', ['--eval', code], {});
+  });
+  try {
+    await until('the empty servers', 30_000, async () => servers.every(({ output }) => output.includes('ready')) || undefined);
+    return servers.map(({ pid }) => memoryOf(pid));
+  } finally {
+    await Promise.all(servers.map((server) => server.stop()));
+  }
+}
+
+function memoryRows(name: string, runs: readonly (readonly Memory[])[]): BenchReport['results'] {
+  const row = (metric: string, kind: keyof Memory) => ({
     case: name,
     metric,
-    unit,
-    ...spread(samples.map(pick)),
+    unit: 'MiB',
+    ...spread(runs.map((run) => run.reduce((sum, one) => sum + one[kind], 0) / 2 ** 20)),
   });
-  return [
-    row('until all HEALTHY', 's', (sample) => sample.seconds),
-    row('memory, resident (shared pages counted in each)', 'MiB', (sample) => sample.rssBytes / 2 ** 20),
-    row('memory, proportional', 'MiB', (sample) => sample.pssBytes / 2 ** 20),
-  ];
+  return [row('memory, resident (shared pages counted in each)', 'rssBytes'), row('memory, proportional', 'pssBytes')];
 }

@@ -1,6 +1,7 @@
 /**
  * What the agent of the package `muster-agent` costs an idle HTTP server, with lanes to three coordinators. Beside it,
- * at the same time: the bare server, and the server with a worker thread that does nothing.
+ * at the same time: the bare server, and the least that can answer probes while the main loop is frozen, which is a
+ * worker thread with an open port.
  */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,13 +15,17 @@ import type { BenchReport, BenchResult } from '../report.js';
 /** V8 releases start-up memory within this time. */
 const SETTLE_SECONDS = 30;
 
+/** With a young generation as small as the agent's. */
+const thread = (code: string): string =>
+  `new (require('node:worker_threads').Worker)(${JSON.stringify(code)}, { eval: true, resourceLimits: { maxYoungGenerationSizeMb: 2 } })`;
+
 function casesFor(coordinators: readonly string[]): Readonly<Record<string, string>> {
   const agent = (worker: boolean): string =>
     `new (require('./index.cjs').Agent)({ httpUrl, ...${JSON.stringify({ service: 'idle', coordinators, worker })} }).start()`;
   return {
     'bare server': '',
-    'with an empty worker thread':
-      "new (require('node:worker_threads').Worker)('setInterval(() => {}, 1e9)', { eval: true })",
+    'with an empty worker thread': thread('setInterval(() => {}, 1e9)'),
+    'with a worker thread that only listens': thread("require('node:net').createServer().listen(0, '127.0.0.1')"),
     'with the agent': agent(true),
     'with the agent, worker: false': agent(false),
   };
@@ -45,8 +50,11 @@ export async function agentIdle({ seconds }: { readonly seconds: number }): Prom
     await pause(SETTLE_SECONDS * 1000);
     const troubled = servers.find((server) => !server.isRunning || server.output.includes('no lane'));
     if (troubled !== undefined) throw new Error(`${troubled.name}: ${troubled.output}`);
-    const results = await Promise.all(servers.map((server) => measure(server, seconds)));
-    return { bench: 'agent-idle', conditions, results: results.flat() };
+    const [bare = [], ...others] = await Promise.all(servers.map((server) => measure(server, seconds)));
+    const added = others.flatMap((rows) =>
+      rows.map((row, at) => ({ ...row, metric: `added ${row.metric}`, value: row.value! - bare[at]!.value! })),
+    );
+    return { bench: 'agent-idle', conditions, results: [...bare, ...added] };
   } finally {
     await Promise.all(servers.map((server) => server.stop()));
     await group.stop();

@@ -1,0 +1,53 @@
+/** `@platformatic/kafka` as a peer. It is installed for the run, because nothing else in the project needs it. */
+import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import type { OutgoingRecord } from '@muster/contracts';
+
+export const PEER = '@platformatic/kafka@2.15.0';
+
+export interface Client {
+  publish(topic: string, records: readonly OutgoingRecord[]): Promise<unknown>;
+  /** Reads a topic from its start in a new group, and resolves after `count` records. */
+  read(topic: string, count: number): Promise<void>;
+  close(): Promise<void>;
+}
+
+interface Library {
+  readonly Producer: new (options: object) => { send(options: object): Promise<unknown>; close(): Promise<void> };
+  readonly Consumer: new (options: object) => {
+    consume(options: object): Promise<Readable>;
+    close(force: boolean): Promise<void>;
+  };
+  readonly stringSerializer: unknown;
+  readonly stringDeserializer: unknown;
+}
+
+/** Has the guarantees and fetch sizes of our adapter. */
+export function platformatic(folder: string, brokers: string): Client {
+  execFileSync('npm', ['install', '--prefix', folder, '--ignore-scripts', '--no-audit', '--no-fund', PEER]);
+  const library = createRequire(join(folder, 'package.json'))('@platformatic/kafka') as Library;
+  const common = { clientId: 'bench-peer', bootstrapBrokers: brokers.split(',') };
+  const producer = new library.Producer({ ...common, idempotent: true, acks: -1, serializers: { key: library.stringSerializer } });
+  return {
+    publish: (topic, records) => producer.send({ messages: records.map(({ key, value }) => ({ topic, key, value })) }),
+    async read(topic, count) {
+      const consumer = new library.Consumer({
+        ...common,
+        groupId: randomUUID(),
+        deserializers: { key: library.stringDeserializer },
+        maxWaitTime: 100,
+        maxBytesPerPartition: 2 ** 20,
+        maxBytes: 8 * 2 ** 20,
+      });
+      const stream = await consumer.consume({ topics: [topic], mode: 'earliest' });
+      let left = count;
+      await new Promise<void>((resolve, reject) => {
+        stream.on('error', reject).on('data', () => --left === 0 && resolve());
+      }).finally(() => consumer.close(true));
+    },
+    close: () => producer.close(),
+  };
+}
