@@ -56,7 +56,10 @@ export async function start(options: { runs: number }): Promise<BenchReport> {
     results: [
       ...ways.flatMap(({ name, samples }) => [
         { case: name, metric: 'until all HEALTHY', unit: 's', ...spread(samples.map(({ seconds }) => seconds)) },
-        ...memoryRows(name, samples.map(({ memory }) => memory)),
+        ...memoryRows(
+          name,
+          samples.map(({ memory }) => memory),
+        ),
       ]),
       ...memoryRows('as many empty Node servers', [await emptyServers(first!)]),
     ],
@@ -72,7 +75,11 @@ async function emptyServers({ memory, members }: Sample): Promise<Memory[]> {
     return Service.start('empty server', ['--eval', code], {});
   });
   try {
-    await until('the empty servers', 30_000, async () => servers.every(({ output }) => output.includes('ready')) || undefined);
+    await until(
+      'the empty servers',
+      30_000,
+      async () => servers.every(({ output }) => output.includes('ready')) || undefined,
+    );
     return servers.map(({ pid }) => memoryOf(pid));
   } finally {
     await Promise.all(servers.map((server) => server.stop()));

@@ -4,6 +4,7 @@
  * Each adaptation names its file. The build fails if one no longer applies.
  */
 import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join, relative, sep } from 'node:path';
 
 /** Relative paths that change in the bundle. */
@@ -16,10 +17,9 @@ const MOVED = {
 const REPLACED = {
   'libs/observability/dist/api-docs-assets.js':
     "import { join } from 'node:path'; export const assetsFolder = () => join(import.meta.dirname, 'swagger-ui');",
-  'libs/messaging/dist/kafka/records/quicken-fetches.js': 'export const quickenFetches = () => undefined;',
+  'libs/messaging/dist/kafka/records/quicken-kafkajs.js': 'export const quickenKafkajs = () => undefined;',
 };
-const KAFKA_READER = 'node_modules/kafkajs/src/protocol/requests/fetch/v4/decodeMessages.js';
-const OUR_READER = 'libs/messaging/dist/kafka/records/record-batches.js';
+const KAFKA_PARTS = 'libs/messaging/dist/kafka/records/replacements.js';
 
 /** Bundlers follow `require`, but not `createRequire`. */
 const REQUIRED = /createRequire\(import\.meta\.url\)\((['"][^'"]+['"])\)/g;
@@ -31,7 +31,8 @@ const inAsyncFunction = (code) => `${code.replace(/^(?:[^]*\nimport .*;|)/, '$& 
 /** A rolldown plugin. Third-party code gets no source map, which is not worth its cost in every process. */
 export function adaptations(root, entries) {
   const nameOf = (id) => relative(root, id).split(sep).join('/');
-  const pending = new Set([...Object.keys(MOVED), ...Object.keys(REPLACED), KAFKA_READER]);
+  const { REPLACEMENTS } = createRequire(import.meta.url)(join(root, KAFKA_PARTS));
+  const pending = new Set(Object.keys({ ...MOVED, ...REPLACED, ...REPLACEMENTS }));
   return {
     name: 'muster',
     load: {
@@ -54,9 +55,10 @@ export function adaptations(root, entries) {
         pending.delete(name);
         text = text.replace(...MOVED[name]);
       }
-      if (name === KAFKA_READER) {
-        pending.delete(name);
-        text += `\nmodule.exports = require(${JSON.stringify(join(root, OUR_READER))}).fetchReader(module.exports);\n`;
+      const part = name.replace('node_modules/', '');
+      if (part in REPLACEMENTS) {
+        pending.delete(part);
+        text += `\nmodule.exports = require(${JSON.stringify(join(root, KAFKA_PARTS))}).REPLACEMENTS['${part}'](module.exports);\n`;
       }
       if (name.includes('node_modules/')) return { code: text, map: { mappings: '' } };
       // Only words within lines change: lines stay where they are.

@@ -16,7 +16,10 @@ const SINGLES = 300;
 const METRICS = ['published, 1,000 at a time', 'read', 'published, one at a time'];
 
 export async function kafkaClients({ runs }: { readonly runs: number }): Promise<BenchReport> {
-  const conditions = { ...machineConditions(), records: `${BATCHES * BATCH.length} of ${VALUE.length} bytes, 3 partitions` };
+  const conditions = {
+    ...machineConditions(),
+    records: `${BATCHES * BATCH.length} of ${VALUE.length} bytes, 3 partitions`,
+  };
   const servers = await findServers({ needed: ['kafka'] });
   const folder = scratchFolder('peer');
   const bus = createMessageBus(`kafka://${servers.kafka.url}`, { clientId: 'bench-clients' });
@@ -24,7 +27,8 @@ export async function kafkaClients({ runs }: { readonly runs: number }): Promise
   try {
     cases.push({ name: PEER, client: platformatic(folder, servers.kafka.url), samples: [] });
     // The first round warms up.
-    for (let run = 0; run <= runs; run++) for (const { client, samples } of cases) samples.push(await round(bus, client));
+    for (let run = 0; run <= runs; run++)
+      for (const { client, samples } of cases) samples.push(await round(bus, client));
     const results = METRICS.flatMap((metric, at) =>
       cases.map(({ name, samples }) => ({
         case: name,

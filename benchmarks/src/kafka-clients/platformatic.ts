@@ -30,7 +30,12 @@ export function platformatic(folder: string, brokers: string): Client {
   execFileSync('npm', ['install', '--prefix', folder, '--ignore-scripts', '--no-audit', '--no-fund', PEER]);
   const library = createRequire(join(folder, 'package.json'))('@platformatic/kafka') as Library;
   const common = { clientId: 'bench-peer', bootstrapBrokers: brokers.split(',') };
-  const producer = new library.Producer({ ...common, idempotent: true, acks: -1, serializers: { key: library.stringSerializer } });
+  const producer = new library.Producer({
+    ...common,
+    idempotent: true,
+    acks: -1,
+    serializers: { key: library.stringSerializer },
+  });
   return {
     publish: (topic, records) => producer.send({ messages: records.map(({ key, value }) => ({ topic, key, value })) }),
     async read(topic, count) {

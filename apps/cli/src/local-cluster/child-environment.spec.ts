@@ -14,5 +14,10 @@ test('a database and a bus that were meant for other programs, and what proves u
     MUSTER_CLUSTER_SECRET_FILE: 'secrets-of-production',
     MUSTER_LOG_LEVEL: 'debug',
   });
-  expect(Object.keys(env).toSorted()).toEqual(['MALLOC_ARENA_MAX', 'MALLOC_MMAP_THRESHOLD_', 'MUSTER_LOG_LEVEL', 'NODE_DISABLE_COMPILE_CACHE']);
+  expect(Object.keys(env).toSorted()).toEqual([
+    'MALLOC_ARENA_MAX',
+    'MALLOC_MMAP_THRESHOLD_',
+    'MUSTER_LOG_LEVEL',
+    'NODE_DISABLE_COMPILE_CACHE',
+  ]);
 });

@@ -14,10 +14,11 @@ export const NODE_ARGS = [
 /** The gateway serves outside requests, which a small young generation makes dearer. */
 export const GATEWAY_NODE_ARGS = ['--max-semi-space-size=8'];
 const SETTINGS = {
- MALLOC_ARENA_MAX: '2',
+  MALLOC_ARENA_MAX: '2',
   // This is glibc's initial value. Unless it is set, it grows, and large buffers are then not returned to the system.
   MALLOC_MMAP_THRESHOLD_: '131072',
-NODE_DISABLE_COMPILE_CACHE: '1' };
+  NODE_DISABLE_COMPILE_CACHE: '1',
+};
 /** Generic aliases of Muster's settings. Dropped, so that a local cluster never uses another program's database. */
 const FOREIGN_SETTINGS = [
   'KAFKA_BROKERS',

@@ -13,7 +13,7 @@ import { type FencedClient, fencedClient, type KafkaLibrary } from './fenced-cli
 import { restIdleQueues } from './idle-queues.js';
 import { busErrorOf, withRemedy } from './kafka-errors.js';
 import { teachCodecs } from './records/codecs.js';
-import { quickenFetches } from './records/quicken-fetches.js';
+import { quickenKafkajs } from './records/quicken-kafkajs.js';
 import { logInOf } from './security/log-in.js';
 import { type OpenSocket, seedOf, socketOpener } from './security/sockets.js';
 import type { BrokerFacts } from './topics/wanted-topic.js';
@@ -49,7 +49,7 @@ export class KafkaLink {
     const { tls, sasl } = settings.kafka;
     this.#openSocket = socketOpener(tls, settings.logger);
     this.#logIn = sasl === undefined ? {} : { sasl: logInOf(sasl) };
-    quickenFetches();
+    quickenKafkajs();
     this.#library = Promise.all([import('kafkajs'), restIdleQueues()]).then(([module]) => {
       const library = module.default as unknown as KafkaLibrary;
       teachCodecs(library.CompressionCodecs);
