@@ -280,6 +280,7 @@ function prepareDatabase(done) {
       unlock();
       done();
     }
+    if (fs.existsSync(path.join(cacheFolder, 'database-' + engine.version))) return go();
     step(
       'preparing the embedded database',
       projectNode(),
@@ -362,6 +363,8 @@ function prepareBundle(done) {
       unlock();
       done();
     }
+    // Another process may have made it meanwhile, and run from it.
+    if (fs.existsSync(path.join(root, bundleFolder()))) return go();
     step(
       'bundling the services',
       projectNode(),
