@@ -49,9 +49,13 @@ export function platformatic(folder: string, brokers: string): Client {
       });
       const stream = await consumer.consume({ topics: [topic], mode: 'earliest' });
       let left = count;
-      await new Promise<void>((resolve, reject) => {
-        stream.on('error', reject).on('data', () => --left === 0 && resolve());
-      }).finally(() => consumer.close(true));
+      try {
+        await new Promise<void>((resolve, reject) => {
+          stream.on('error', reject).on('data', () => --left === 0 && resolve());
+        });
+      } finally {
+        await consumer.close(true);
+      }
     },
     close: () => producer.close(),
   };
