@@ -17,7 +17,7 @@ const NEST_ON_FASTIFY = `import { FastifyAdapter } from '@nestjs/platform-fastif
 import { Logger } from '@nestjs/common';
 ${NEST.replace('create(Billing', '$&, new FastifyAdapter()').replace('forRoot({', "$& logger: new Logger('muster'),")}`;
 const PLAIN = example('tools/release/muster-agent.md', 'billing.mjs');
-const served = () => ({ caller: "{ id: '7' }\n", service: expect.not.stringContaining('the thread that beats') });
+const served = () => ({ caller: "{ id: '7' }\n", service: expect.not.stringContaining('the heartbeat thread') });
 const TSC = ['--strict', '--experimentalDecorators', '--target', 'es2022', '--types', 'node'];
 const NODE_TYPES = '@types/node@24.10.1';
 /** What NestJS itself loads only if it is installed. */

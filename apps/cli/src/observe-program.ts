@@ -61,7 +61,7 @@ export function declareObserving(program: Command, context: CliContext, done: (c
   asking(
     program
       .command('groups')
-      .description('how consumer groups get on, and which are stuck')
+      .description('the progress of consumer groups, and which are stuck')
       .argument('[group]', 'show the partitions of this one'),
   ).action(async (group: string | undefined, flags: Flags) =>
     done(await (await import('./commands/groups.js')).runGroups(context, { ...asked(flags), group })),

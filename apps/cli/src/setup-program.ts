@@ -28,7 +28,7 @@ export function declareSetup(program: Command, context: CliContext, done: (code:
     .action(async (shell: Shell) => context.terminal.print((await import('./completion/scripts.js')).SCRIPTS[shell]));
   program
     .command('__complete <line>', { hidden: true })
-    .description('what can stand at the end of a command line; the completion scripts call it')
+    .description('list completions for a command line; the completion scripts call it')
     .action(async (line: string) =>
       done(await (await import('./commands/complete.js')).runComplete(context, program, line)),
     );

@@ -91,7 +91,7 @@ function endProcess(reason: string): void {
   setImmediate(() => {
     throw new AppError(
       'RAFT_MEMBER_FAILED',
-      `${reason}: this coordinator ends, and reads everything anew when it is started again`,
+      `${reason}: this coordinator stops, and reloads its state at the next start`,
       { statusCode: 500 },
     );
   });

@@ -107,7 +107,7 @@ export class Coordinator {
         state.caughtUp();
         logger.info(
           { members: [...state.membership.all()].length, index: state.membership.index },
-          'this coordinator knows what the others know',
+          'this coordinator has caught up with the log',
         );
       },
     });

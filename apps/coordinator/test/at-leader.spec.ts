@@ -284,7 +284,7 @@ describe('an answer about the cluster', () => {
   test('that no majority vouches for is not given', async () => {
     const { at } = await fleet();
     at('c2').group.read = () =>
-      Promise.reject(raftUnavailable('unknown', 'no leader vouched for a read within 2500 ms'));
+      Promise.reject(raftUnavailable('unknown', 'no leader confirmed the read within 2500 ms'));
     expect(await at('c2').get('/cluster/status?consistency=linearizable')).toMatchObject({
       code: 503,
       body: { code: 'NO_QUORUM' },

@@ -91,7 +91,7 @@ export class FakeGroup implements RaftControl {
 
   read(): Promise<number> {
     this.reads += 1;
-    if (this.cutOffMs !== null) return Promise.reject(raftUnavailable('unknown', 'no leader vouched for a read'));
+    if (this.cutOffMs !== null) return Promise.reject(raftUnavailable('unknown', 'no leader confirmed the read'));
     return Promise.resolve(this.world.index + 5);
   }
 

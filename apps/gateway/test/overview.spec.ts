@@ -118,14 +118,14 @@ test('where no consumer answers the list says where it ends, and why', async () 
   await until('ready', isReady(running));
   expect(await get(running, '/cluster/events?format=json&before=11')).toMatchObject({
     events: [{ id: 'muster/1/8' }],
-    missing: expect.stringMatching(/before index 8 is stored by consumers, and none of them tells it \(.*127.0.0.1:1/),
+    missing: expect.stringMatching(/before index 8 is stored by consumers, and none of them answers \(.*127.0.0.1:1/),
   });
   expect(await get(running, '/cluster/history/services')).toMatchObject({ statusCode: 503, code: 'NO_MEMBER' });
   await fake.close();
   expect(await get(running, '/cluster/events?format=json&nodeId=a')).toMatchObject({
     events: [],
     nextBefore: null,
-    missing: expect.stringContaining('none of them tells it'),
+    missing: expect.stringContaining('none of them answers'),
   });
 });
 

@@ -67,7 +67,7 @@ export const dashboard = {
           unit: 'short',
           targets: [{ expr: 'min(cluster_member_health_score)', legend: 'score' }],
         }),
-        stat('Threads replaced', 'Times in the time shown that the thread that beats died and was replaced.', {
+        stat('Threads replaced', 'Times in the time shown that the heartbeat thread died and was replaced.', {
           unit: 'short',
           thresholds: RED_ABOVE_ZERO,
           targets: [

@@ -27,7 +27,7 @@ const NAME_CHARACTERS_MAX = 64;
 const NAME = /^[\p{L}\p{N}][\p{L}\p{N}\p{M}._@+-]*$/u;
 const PROOF =
   /^(\$argon2id\$v=19\$m=\d{1,6},t=\d{1,2},p=\d{1,2}\$[A-Za-z0-9+/]{11,86}\$[A-Za-z0-9+/]{20,86}|sha256:[0-9a-f]{64})$/;
-const HEAD = '# Users of Muster. Written by `muster user`; gateways read it anew within a second.';
+const HEAD = '# Users of Muster. Written by `muster user`; gateways reload it within a second.';
 
 export const isApiKeyUser = ({ proof }: User): boolean => proof.startsWith('sha256:');
 

@@ -138,7 +138,7 @@ test('a second process under the same id is reported once and not fought', async
   const before = fake.beats.length;
   await until('more beats', () => fake.beats.length > before + 3);
   expect(agent.incarnation).toBe(own);
-  expect(logger.lines.filter((line) => line.includes('another process beats under this node id'))).toHaveLength(1);
+  expect(logger.lines.filter((line) => line.includes('another process uses this node id'))).toHaveLength(1);
 });
 
 test('a coordinator that says on the lane that a newer process has the name is heard, once', async () => {
@@ -150,7 +150,7 @@ test('a coordinator that says on the lane that a newer process has the name is h
     fake.say({ v: 1, kind: 'welcome', coordinatorId: 'c1', knownIncarnation: agent.incarnation + 1000 });
   fake.say({ v: 1, kind: 'drain', isDraining: true, reason: 'afterwards' });
   await until('all of it was heard', () => agent.isDraining);
-  expect(logger.lines.filter((line) => line.includes('another process beats under this node id'))).toHaveLength(1);
+  expect(logger.lines.filter((line) => line.includes('another process uses this node id'))).toHaveLength(1);
 });
 
 test('a process takes its place again when the newer one under its id has ended, and says so', async () => {
@@ -165,7 +165,7 @@ test('a process takes its place again when the newer one under its id has ended,
   await until('it goes on beyond it', () => agent.incarnation > newer);
   await until('beats of it', () => bus.beats.at(-1)?.incarnation === agent.incarnation);
   expect(bus.beats.find(({ incarnation }) => incarnation === agent.incarnation)?.seq).toBe(1);
-  expect(logger.lines.filter((line) => line.includes('takes the place again'))).toHaveLength(1);
+  expect(logger.lines.filter((line) => line.includes('is the member again'))).toHaveLength(1);
   // Said by the other coordinators as well, a moment later.
   const own = agent.incarnation;
   fake.say({ ...welcome, isGone: true });

@@ -46,9 +46,9 @@ test('A4/A12: when the bus fails, beats go to a coordinator, and back when it re
   const ofBus = (): string[] => logger.lines.filter((line) => line.includes('the bus'));
   await until('it is told', () => ofBus().length >= 3);
   expect(ofBus()).toEqual([
-    'beating through the bus',
-    'beats do not get onto the bus (BUS_DOWN: away): beating straight to the coordinators',
-    'beating through the bus again',
+    'sending heartbeats through the bus',
+    'the bus does not accept heartbeats (BUS_DOWN: away): sending heartbeats directly to the coordinators',
+    'sending heartbeats through the bus again',
   ]);
   const counted = [
     /cluster_heartbeats_sent_total\{lane="bus"\} [1-9]/,
@@ -90,8 +90,8 @@ test('with no lane at all the agent stays quiet in one log line and beats again 
     (text) => text.includes('cluster_heartbeat_lane{lane="direct"} 1'),
   );
   expect(logger.lines).toEqual([
-    'no lane takes beats: the cluster will not hear of this node until one does',
-    'beating straight to the coordinators',
+    'heartbeats cannot be delivered: the cluster does not hear from this node',
+    'sending heartbeats directly to the coordinators',
   ]);
 });
 

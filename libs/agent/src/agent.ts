@@ -300,7 +300,7 @@ export class Agent {
     else
       this.logger.warn(
         { incarnation: this.currentIncarnation },
-        'left without being heard: the cluster will take this node for failed',
+        'could not announce its departure: the cluster will report this node as failed',
       );
     this.stop();
   }
@@ -337,7 +337,7 @@ export class Agent {
       { reason },
       isDraining
         ? 'an operator drains this node: it takes no new work'
-        : 'an operator took the drain back: this node takes work again',
+        : 'an operator ended the drain: this node takes work again',
     );
     for (const listener of this.drainListeners) this.tell('onDrain', () => listener(isDraining, reason));
   }
@@ -353,7 +353,7 @@ export class Agent {
     } catch (error) {
       this.logger.error(
         { err: error, incarnation: this.currentIncarnation },
-        `${name} threw: the host does not know what the agent told it`,
+        `${name} threw: the application missed a notification from the agent`,
       );
     }
   }

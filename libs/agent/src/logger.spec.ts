@@ -20,7 +20,7 @@ test('an agent without a logger writes its warnings to standard error, one line 
     }),
   );
   expect(said?.trimEnd().split('\n')).toContainEqual(
-    'muster agent billing-1: warning: left without being heard: the cluster will take this node for failed',
+    'muster agent billing-1: warning: could not announce its departure: the cluster will report this node as failed',
   );
   expect(silenced).toBe('');
 });
@@ -52,11 +52,11 @@ test("NestJS' own logger fits as it is", () => {
       probe: false,
       logger: new NestLogger('muster'),
     });
-    agent['logger'].info({ lane: 'bus' }, 'beating through the bus');
+    agent['logger'].info({ lane: 'bus' }, 'sending heartbeats through the bus');
     agent['logger'].warn({ reason: 'EACCES' }, 'no lane takes beats');
     agent.stop();
   } finally {
     NestLogger.overrideLogger(false);
   }
-  expect(lines).toEqual(['log beating through the bus', 'warn no lane takes beats (EACCES)']);
+  expect(lines).toEqual(['log sending heartbeats through the bus', 'warn no lane takes beats (EACCES)']);
 });

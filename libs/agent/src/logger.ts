@@ -47,7 +47,7 @@ function stderrLogger(nodeId: () => string, writeLine: (line: string) => void): 
       const text = message.replaceAll(/\d+/g, '0');
       const untold = throttle.admit(text, monoMs())?.suppressed;
       if (untold === undefined) return;
-      const often = untold === 0 ? '' : ` (and ${untold} times since this was last told)`;
+      const often = untold === 0 ? '' : ` (and ${untold} times since the last such message)`;
       writeLine(`muster agent ${nodeId()}: ${level}: ${inWords(facts, message)}${often}`);
     };
   return { debug: () => {}, info: () => {}, warn: say('warning'), error: say('error') };

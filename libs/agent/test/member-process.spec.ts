@@ -124,7 +124,7 @@ test('a worker that dies is replaced: same incarnation, same probe port, later b
     member.tell('kill-worker');
     await until(
       'its death is told',
-      () => member.lines.filter((line) => line.startsWith('the thread that beats')).length === death,
+      () => member.lines.filter((line) => line.startsWith('the heartbeat thread')).length === death,
     );
     const before = member.busBeats.length;
     await until('beats after its death', () => member.busBeats.length > before + 1);
@@ -132,8 +132,8 @@ test('a worker that dies is replaced: same incarnation, same probe port, later b
   expect(new Set(member.busBeats.map(({ incarnation }) => incarnation)).size).toBe(1);
   expect(seqs(member.busBeats)).toEqual([...new Set(seqs(member.busBeats))].toSorted((a, b) => a - b));
   expect(target().probeUrl).toBe(at.probeUrl);
-  expect(member.lines.filter((line) => line.startsWith('the thread that beats')).at(-1)).toContain(
-    'beating in the main thread',
+  expect(member.lines.filter((line) => line.startsWith('the heartbeat thread')).at(-1)).toContain(
+    'from the main thread',
   );
   await until('it answers', async () => (await probe(at, 1000, here)).result === 'answered');
 });

@@ -25,7 +25,7 @@ export const gossip = z.strictObject({
     range: '16, 24 or 32 bytes in base64',
   }),
   keyFile: z.string().min(1).optional().meta({
-    doc: 'File with keys instead, one per line or as a JSON list. The first one encrypts, all are accepted. Read anew when it changes.',
+    doc: 'File with keys instead, one per line or as a JSON list. The first one encrypts, all are accepted. Reloaded when it changes.',
   }),
   port: z.int().min(0).max(65_535).default(7946).meta({
     doc: 'Port for gossip on `http.host`, UDP and TCP; 0 takes any free one.',
@@ -49,7 +49,7 @@ export const gossip = z.strictObject({
     doc: 'Folder in which members on one machine leave their addresses for each other, so that none needs a fixed port.',
   }),
   fanout: z.int().min(1).max(16).default(3).meta({
-    doc: 'Members that are told a piece of news at once.',
+    doc: 'Number of members to which an update is sent in each round.',
     unit: 'count',
     range: '1 to 16, sensible 2 to 5',
     raising: 'News spreads in fewer rounds and costs more traffic.',

@@ -123,10 +123,7 @@ const processOf = ({ incarnation, httpUrl, probeUrl }: Process): Process => ({ i
 function addressesOf(older: Process, newer: Process): string {
   const isShared = older.httpUrl === newer.httpUrl;
   const addressOf = ({ httpUrl, probeUrl, incarnation }: Process): string =>
-    ((isShared ? probeUrl : httpUrl) ?? `an address that it does not tell (incarnation ${incarnation})`).slice(
-      0,
-      ADDRESS_LENGTH_MAX,
-    );
+    ((isShared ? probeUrl : httpUrl) ?? `an unknown address (incarnation ${incarnation})`).slice(0, ADDRESS_LENGTH_MAX);
   const shared = isShared && older.httpUrl !== null ? ` (both ${older.httpUrl.slice(0, ADDRESS_LENGTH_MAX)})` : '';
   return `${addressOf(older)} and ${addressOf(newer)}${shared}`;
 }

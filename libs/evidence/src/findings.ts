@@ -80,6 +80,6 @@ function lossyPath(node: NodeFacts, facts: KnownFacts, nowMs: number): Finding |
     kind: 'lossy',
     observers: [],
     reason: `its beats are lost again and again, and ${answeredOf(node.probeHistory)} probes were answered`,
-    withheld: { cause: 'unconfirmed', detail: 'it is there', isRoutine: true },
+    withheld: { cause: 'unconfirmed', detail: 'it is still running', isRoutine: true },
   };
 }

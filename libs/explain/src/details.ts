@@ -6,7 +6,7 @@ import { spellDuration } from './spelling.js';
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
 
 export const spellDeadlines = ({ suspectAfterMs, givenUpAfterMs }: Evidence): string =>
-  `SUSPECT after ${spellDuration(suspectAfterMs)} of silence; DOWN after ${spellDuration(givenUpAfterMs)} even if nobody else can look`;
+  `SUSPECT after ${spellDuration(suspectAfterMs)} of silence; DOWN after ${spellDuration(givenUpAfterMs)} even if no other member can probe it`;
 
 /** Empty while too few heartbeats came. */
 export const spellRhythm = ({ gapMeanMs, gapDeviationMs }: Evidence): string =>

@@ -75,7 +75,7 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
   [
     'unreachable',
     seen('SUSPECT', { class: 'unreachable', silenceMs: 3000 }),
-    `Nothing was heard from it for 3.0 s, and nobody who looked found it.${NO_NEW}`,
+    `Nothing was heard from it for 3.0 s, and no probe reached it.${NO_NEW}`,
   ],
   [
     'lossy',

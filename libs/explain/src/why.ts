@@ -59,7 +59,7 @@ function suspicion(now: Evidence | null, cause: Cause): string {
     case 'unreachable':
       return cause.kind === 'lossy'
         ? 'It responds, but most of its heartbeats are lost on the way.'
-        : `Nothing was heard from it for ${spellDuration(now.silenceMs)}, and nobody who looked found it.`;
+        : `Nothing was heard from it for ${spellDuration(now.silenceMs)}, and no probe reached it.`;
     case 'late':
       return `Nothing was heard from it for ${spellDuration(now.silenceMs)}; others are looking for it.`;
     case 'alive':

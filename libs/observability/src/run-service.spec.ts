@@ -84,7 +84,7 @@ test('a start that does not come to an end is waited for no longer than the grac
   const { at, running } = await run({}, () => gate.promise, 1);
   at.raise('SIGTERM');
   await expect(at.exited).resolves.toBe(1);
-  expect(at.lines).toEqual(['SIGTERM during the start, which has not come to an end: ending at once']);
+  expect(at.lines).toEqual(['SIGTERM before the start has finished: exiting at once']);
   gate.resolve();
   await running;
 });

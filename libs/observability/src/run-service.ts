@@ -91,7 +91,7 @@ async function close(
   startGraceMs: number,
 ): Promise<void> {
   const startIsLate = setTimeout(() => {
-    at.say(`${signal} during the start, which has not come to an end: ending at once`);
+    at.say(`${signal} before the start has finished: exiting at once`);
     at.exit(1);
   }, startGraceMs);
   const running = await starting.catch(() => null);

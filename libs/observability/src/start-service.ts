@@ -118,7 +118,7 @@ async function startBehind<C extends HostedConfig>(
   const metrics = createMetrics({ service, nodeId, version });
   const dropped = new Counter({
     name: 'log_entries_dropped_total',
-    help: 'Log entries given up because nobody read standard output.',
+    help: 'Log entries dropped because nobody read standard output.',
     registers: [metrics],
   });
   const { logger, close: closeLog } = await startLogging(definition.env, {

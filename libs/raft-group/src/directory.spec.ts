@@ -102,7 +102,7 @@ test('the state gets its next version when all members were asked, and only then
   const raise = (to: number, stores = readBy): DirectoryCommand => ({ kind: 'raise', to, readBy: stores });
   expect(applyDirectory(three, raise(2, readBy.slice(1)))).toEqual({
     directory: three,
-    refused: "'a' came to belong while the others were asked what they read: ask again",
+    refused: "'a' joined while the supported versions were being checked: ask again",
   });
   expect(applyDirectory(three, raise(3)).refused).toBe('the state has version 1, and the next one is not 3');
   const raised = after(three, raise(2));

@@ -134,7 +134,7 @@ function raise(
   if (to !== version + 1) return refuse(`the state has version ${version}, and the next one is not ${to}`);
   const unasked = directory.peers.filter(({ storeId }) => !readBy.includes(storeId)).map(({ nodeId }) => `'${nodeId}'`);
   if (unasked.length > 0)
-    return refuse(`${unasked.join(', ')} came to belong while the others were asked what they read: ask again`);
+    return refuse(`${unasked.join(', ')} joined while the supported versions were being checked: ask again`);
   return done({ ...directory, version: to });
 }
 

@@ -34,6 +34,6 @@ export function connectionRefusal(
     return `'${nodeId}' was removed from the group with the store ${storeId}: move its raft store away, and let it join as a new member`;
   const known = peers.find((peer) => peer.nodeId === nodeId)?.storeId ?? null;
   if (known !== null && known !== storeId)
-    return `'${nodeId}' is known with the store ${known} and comes with ${storeId}: it lost its memory, and has to be removed and to join as a new member`;
+    return `'${nodeId}' is known with the store ${known} and comes with ${storeId}: it lost its data, and must be removed and join as a new member`;
   return null;
 }

@@ -18,7 +18,7 @@ const status = (silent: Record<string, number>) => ({
 test('a dead one can go, and a living one only while a majority of the rest is in touch', () => {
   expect(removalRefusal(status({ b: 1, c: 999 }), 'c', 30)).toBeNull();
   expect(removalRefusal(status({ b: 1, c: 30 }), 'b', 30)).toBe(
-    "without 'b' only 1 of 2 voters would be in touch, which is no majority: start c first, or remove those that are gone for good before",
+    "without 'b' only 1 of 2 voters would be in touch, which is no majority: start c first, or first remove the members that are permanently lost",
   );
   expect(removalRefusal(status({ b: 1, c: 1, d: 1, e: 999 }), 'b', 30)).toBeNull();
   expect(removalRefusal(status({ b: 1, c: 999 }), 'a', 30)).toContain('which is no majority');

@@ -15,5 +15,5 @@ export function removalRefusal(
   );
   if (2 * heard.length > rest.length) return null;
   const silent = rest.filter((voter) => !heard.includes(voter)).join(', ');
-  return `without '${nodeId}' only ${heard.length} of ${rest.length} voters would be in touch, which is no majority: start ${silent} first, or remove those that are gone for good before`;
+  return `without '${nodeId}' only ${heard.length} of ${rest.length} voters would be in touch, which is no majority: start ${silent} first, or first remove the members that are permanently lost`;
 }

@@ -15,7 +15,7 @@ test.each<{ readers: readonly Reader[]; says: string | null }>([
   },
   {
     readers: [reads('a', 1), reads('b', null)],
-    says: "version 2 of the agreed state has to wait: 'a' reads up to version 1: start it with a later release; 'b' does not say what it reads (http://h:1: connection refused): start it, or remove it from the group",
+    says: "version 2 of the agreed state has to wait: 'a' reads up to version 1: start it with a later release; 'b' does not report which versions it supports (http://h:1: connection refused): start it, or remove it from the group",
   },
 ])('$says', ({ readers, says }) => {
   expect(upgradeRefusal(2, readers)).toBe(says);

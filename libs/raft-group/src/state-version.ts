@@ -44,7 +44,9 @@ export interface Reader {
 export function upgradeRefusal(to: number, readers: readonly Reader[]): string | null {
   const reasons = readers.flatMap(({ nodeId, versionMax, problem }) => {
     if (versionMax === null)
-      return [`'${nodeId}' does not say what it reads (${problem}): start it, or remove it from the group`];
+      return [
+        `'${nodeId}' does not report which versions it supports (${problem}): start it, or remove it from the group`,
+      ];
     return versionMax < to ? [`'${nodeId}' reads up to version ${versionMax}: start it with a later release`] : [];
   });
   return reasons.length === 0 ? null : `version ${to} of the agreed state has to wait: ${reasons.join('; ')}`;

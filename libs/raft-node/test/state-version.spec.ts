@@ -55,7 +55,7 @@ test('one that was founded with an older build is raised by order, once each mem
   });
   await all.stop('c');
   expect(await hindrance()).toMatch(
-    /'c' does not say what it reads \(http.*\): start it, or remove it from the group$/,
+    /'c' does not report which versions it supports \(http.*\): start it, or remove it from the group$/,
   );
   await allHave(1);
   const { door } = await all.start('c');
@@ -90,7 +90,7 @@ test('an older build is not taken into a group with a newer state, and both side
   const d = await all.start('d', OLD);
   await until('it says so', () => d.group.status().detail.includes(reason));
   const leader = await all.leader();
-  expect(leader.said).toContain('A coordinator was not taken into the Raft group');
+  expect(leader.said).toContain('A coordinator was not admitted to the Raft group');
   expect(leader.group.status().peers.map(({ nodeId }) => nodeId)).toEqual(['a', 'b', 'c']);
   await restart('d');
   await all.settled(4);

@@ -57,7 +57,7 @@ export function planChange(config: Configuration, change: ConfigChange): ChangeP
   const gone = new Set([...remove, ...addVoters]);
   const learners = sorted([...config.learners, ...addLearners].filter((peer) => !gone.has(peer)));
   const next: Configuration = { voters, outgoing: [], learners };
-  if (isSame(next, config)) return illegal('the change changes nothing: they are what they would become');
+  if (isSame(next, config)) return illegal('the change changes nothing: the members already have these roles');
   const changedVoters = difference(voters, config.voters).length + difference(config.voters, voters).length;
   return { kind: 'next', config: changedVoters <= 1 ? next : { ...next, outgoing: config.voters } };
 }

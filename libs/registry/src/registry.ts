@@ -119,7 +119,7 @@ export class Registry<F> {
       this.fault = null;
     } catch (error) {
       const fault = error instanceof Error ? error.message : String(error);
-      if (this.fault === null) logger.warn({ fault }, 'the backend is away: this node goes on with what it knows');
+      if (this.fault === null) logger.warn({ fault }, 'the backend is unavailable: this node keeps its last view');
       this.fault = fault;
     }
     onRead?.();

@@ -105,7 +105,7 @@ describe('status', () => {
     [
       'whose leader is cut off says so',
       ['c1', { hasQuorum: false }],
-      /'c1' takes itself for the leader and is out of touch/,
+      /'c1' claims to lead but cannot reach a majority/,
     ],
   ])('of a group %s', async (_, [nodeId, says], expected) => {
     raft.says.set(nodeId, says);

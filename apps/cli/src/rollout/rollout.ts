@@ -150,7 +150,7 @@ export class Rollout {
     const notes: string[] = [];
     this.isRestarted = false;
     this.missedSinceMs = null;
-    listener.doing(process, 'looks whether the others can do without it');
+    listener.doing(process, 'checks that the others can take over');
     const before = await this.untilDispensable(step);
     const nodeId = place.nodeIdOf(process, before);
     const member = nodeId === null ? undefined : before.membership[nodeId];

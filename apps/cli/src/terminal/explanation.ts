@@ -112,7 +112,7 @@ function evidenceFacts(now: Evidence): Fact[] {
     ['event loop', spellLoop(now)],
     ['lane', spellLane(now)],
     ...(unreached.length === 0 ? [] : [['requests', ...unreached] as const]),
-    ['probes', ...(now.probes.length === 0 ? ['none: there was no reason to look'] : probeLines(now.probes))],
+    ['probes', ...(now.probes.length === 0 ? ['none: there was no reason to probe it'] : probeLines(now.probes))],
   ];
 }
 

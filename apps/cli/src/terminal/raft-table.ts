@@ -25,9 +25,7 @@ export function problems({ answers, leader, best, members }: RaftView): string[]
         ]
       : []),
     ...(leader === null ? [`nobody leads: ${answering} of ${voters.length} voters answer, ${needed} are needed`] : []),
-    ...(leader !== null && !leader.hasQuorum
-      ? [`'${leader.nodeId}' takes itself for the leader and is out of touch with a majority`]
-      : []),
+    ...(leader !== null && !leader.hasQuorum ? [`'${leader.nodeId}' claims to lead but cannot reach a majority`] : []),
     ...members.flatMap(({ peer, status }) => {
       const why = whyAway(status);
       if (why === null) return [];

@@ -106,7 +106,7 @@ test('the rules of a start are agreed on once, and again only when they differ',
   expect([other.membership.index, other.membership.rules.joiningBeats]).toEqual([2, 7]);
 });
 
-test('rules that could not be agreed on are said; those of before hold', async () => {
+test('rules that could not be agreed on are said; the previous ones stay in use', async () => {
   const faults: object[] = [];
   const cluster = open({}, (facts) => faults.push(facts));
   cluster.propose = () => Promise.resolve({ kind: 'unavailable', code: 'busy', reason: 'disk full' });

@@ -96,7 +96,10 @@ export class Cluster {
       rules: rulesIn(this.stateVersion, rules),
     });
     if (proposed.kind === 'unavailable')
-      logger.error({ reason: proposed.reason }, 'the rules of membership could not be agreed on; those of before hold');
+      logger.error(
+        { reason: proposed.reason },
+        'the rules of membership could not be agreed on; the previous ones stay in use',
+      );
   }
 
   /** Calls the listener for each applied entry that changed something. Returns a function that unsubscribes. */

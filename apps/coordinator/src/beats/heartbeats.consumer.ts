@@ -26,7 +26,7 @@ export class HeartbeatsConsumer {
       } catch (error) {
         // The batch is redelivered; its valid beats are harmless duplicates by then.
         throw new RetryLater(
-          `an unreadable beat could not be set aside: ${error instanceof Error ? error.message : String(error)}`,
+          `an unreadable heartbeat could not be sent to the dead-letter topic: ${error instanceof Error ? error.message : String(error)}`,
           { cause: error },
         );
       }

@@ -26,7 +26,7 @@ export function ownBeats({ bus, intake, partitions, logger, hasOthers, limitMs }
     try {
       await bus.publish(topic, records);
     } catch (error) {
-      logger.debug({ error: String(error) }, 'our own beat did not get onto the bus');
+      logger.debug({ error: String(error) }, 'our own heartbeat could not be published');
       throw error;
     }
   };

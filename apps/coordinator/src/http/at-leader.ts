@@ -203,7 +203,7 @@ function notLeader(raft: RaftControl): AppError {
   const leader = raft.leader();
   return new AppError(
     'NOT_LEADER',
-    `'${raft.nodeId}' does not lead any more${leader === null ? '' : `, '${leader.nodeId}' does`}: nothing was done. Whoever passed the request on tries again`,
+    `'${raft.nodeId}' does not lead any more${leader === null ? '' : `, '${leader.nodeId}' does`}: nothing was done. The coordinator that forwarded the request will retry`,
     { statusCode: 503 },
   );
 }

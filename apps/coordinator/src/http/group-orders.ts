@@ -40,7 +40,7 @@ export class GroupOrders {
     if (!NONCE.test(nonce))
       throw new AppError(
         'QUERY_INVALID',
-        `nonce is '${nonce.slice(0, 40)}': give 8 to 128 letters, digits, "_" or "-", others each time`,
+        `nonce is '${nonce.slice(0, 40)}': give 8 to 128 letters, digits, "_" or "-", different each time`,
         { statusCode: 400 },
       );
     return this.raft.introduce(nonce);
@@ -171,7 +171,7 @@ export class GroupOrders {
 }
 
 const joinLater = (reason: string): AppError =>
-  new AppError('JOIN_LATER', `the coordinator is not taken in just now: ${reason}. It asks again by itself`, {
+  new AppError('JOIN_LATER', `the coordinator cannot be admitted now: ${reason}. It retries automatically`, {
     statusCode: 503,
   });
 

@@ -17,7 +17,7 @@ export class Operators {
     if (secrets.length === 0)
       throw new AppError(
         'SECRET_UNSET',
-        'this coordinator was started without cluster.secret, so nobody can prove to be allowed to do that: set MUSTER_CLUSTER_SECRET, the same at all coordinators, and start it again',
+        'this coordinator was started without cluster.secret, so it cannot authorise this request: set MUSTER_CLUSTER_SECRET, the same at all coordinators, and start it again',
         { statusCode: 403 },
       );
     const given = asked.headers.authorization ?? '';

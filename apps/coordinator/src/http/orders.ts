@@ -29,7 +29,7 @@ export class Orders {
     const before = this.views.member(nodeId);
     if (before === null) throw unknownMember(nodeId);
     const { isLeader, term } = this.cluster.mandate();
-    if (!isLeader) throw new NotNow('what was agreed before is not all known here yet');
+    if (!isLeader) throw new NotNow('this coordinator has not caught up with the log yet');
     if (order === 'forget') this.refuseBeating(before);
     // Evict and forget target this incarnation, not one that replaces it meanwhile. Marks apply to the node.
     const incarnation = order === 'evict' || order === 'forget' ? { incarnation: before.incarnation } : {};

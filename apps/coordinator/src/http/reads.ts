@@ -47,7 +47,7 @@ export class Reads {
     if (consistency !== 'stale')
       throw new AppError(
         'QUERY_INVALID',
-        `consistency is '${consistency}': a stream tells what this coordinator learns, when it does; leave it out, or ask for a single answer`,
+        `consistency is '${consistency}': a stream always shows the state of this coordinator; leave it out, or ask for a single answer`,
         { statusCode: 400 },
       );
   }

@@ -74,7 +74,7 @@ export class Snapshots {
       const snapshot = await checked;
       const proposed = await this.source.restoreAll(snapshot, this.clock.nowUnixMs());
       if (proposed.kind === 'applied' && proposed.outcome.kind === 'rejected')
-        throw new NotNow('the term in which it was proposed was over before its turn came');
+        throw new NotNow('the term ended before the proposal was appended');
       if (proposed.kind === 'applied')
         return { index: proposed.index, term: proposed.term, members: snapshot.members.length };
       if (proposed.kind === 'unavailable' && proposed.code === 'refused')
@@ -133,7 +133,7 @@ export class Snapshots {
     if (fault !== null)
       throw new AppError(
         'SNAPSHOT_INVALID',
-        `the state in the snapshot is none that a coordinator can go on from (${fault.slice(0, 400)}): nothing was restored. Take it as GET /raft/snapshot gave it`,
+        `the state in the snapshot is invalid (${fault.slice(0, 400)}): nothing was restored. Take it as GET /raft/snapshot gave it`,
         { statusCode: 400 },
       );
     return state as unknown as MembershipSnapshot;

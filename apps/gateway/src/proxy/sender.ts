@@ -213,7 +213,7 @@ export class Sender {
     this.lookedMs = nowMs;
     if (this.waiting.isEmpty) return this.stopLooking();
     if (nowMs < this.doubtsItselfUntilMs) return;
-    const fault = 'it takes requests and answers none any more';
+    const fault = 'it accepts requests but no longer answers them';
     for (const nodeId of this.routers.stalled(nowMs)) this.waiting.callOff(nodeId, { isFault: true, fault });
   }
 

@@ -364,7 +364,7 @@ export class BackendView implements MembershipView {
     } catch (error) {
       const fault = error instanceof Error ? error.message : String(error);
       if (this.fault === '')
-        logger.warn({ fault }, 'the backend is away: members stay as they are, and nothing is decided');
+        logger.warn({ fault }, 'the backend is unavailable: members stay as they are, and nothing is decided');
       this.fault = fault;
     }
   }

@@ -43,7 +43,7 @@ export class StoredEvents {
       }
     }
     const where = before === NEWEST ? 'What happened' : `What happened before index ${before}`;
-    return { ...kept, missing: `${where} is stored by consumers, and none of them tells it (${fault})` };
+    return { ...kept, missing: `${where} is stored by consumers, and none of them answers (${fault})` };
   }
 
   /** The answer of the healthiest consumer that can give one. `path` has no leading slash. */

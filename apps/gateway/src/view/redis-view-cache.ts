@@ -39,7 +39,7 @@ export class RedisViewCache implements ViewCache {
     this.besideKey = `${this.key}:format-${VIEW_FORMAT}`;
     let isReported = false;
     connection.redis.on('error', (error: Error) => {
-      if (!isReported) logger.warn({ err: error }, 'Redis is away: the view is not kept for the next start');
+      if (!isReported) logger.warn({ err: error }, 'Redis is unavailable: the view is not kept for the next start');
       isReported = true;
     });
     connection.redis.on('ready', () => {

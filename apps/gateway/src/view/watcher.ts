@@ -91,7 +91,7 @@ export class Watcher {
     }
     this.lookAgainIn(LOOK_MS);
     if (this.tried !== null && this.isHopeless(this.tried, nowMs))
-      this.failed(this.tried, 'it says nothing that is of use', nowMs);
+      this.failed(this.tried, 'it sends no usable message', nowMs);
     if (this.tried === null && nowMs >= this.nextTryMs) this.tryNext();
   }
 

@@ -93,7 +93,7 @@ export class FollowService {
         if (error instanceof BusError && !error.retriable && error.code === 'BUS_RECORD_TOO_LARGE') {
           this.options.logger.error(
             { err: error, id: records[0]?.id },
-            'the bus refuses this record for good: it is left out',
+            'the bus permanently rejects this record: it is skipped',
           );
           return;
         }

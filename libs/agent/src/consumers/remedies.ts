@@ -40,7 +40,7 @@ export class Remedies {
       const { reason } = verdict;
       logger.error(
         { group, reason },
-        remedy === 'exit' ? 'this process ends: a consumer is stuck' : 'a stuck consumer gets its remedy',
+        remedy === 'exit' ? 'this process ends: a consumer is stuck' : 'applying the remedy to a stuck consumer',
       );
       if (remedy === 'exit') await this.host.leave().finally(() => process.exit(1));
       else await remedy(reason);
@@ -75,7 +75,7 @@ export class Remedies {
     });
     const text = (await response.setEncoding('utf8').toArray()).join('');
     if (response.statusCode === 200) return JSON.parse(text) as RemedyTurn;
-    const why = response.statusCode === 404 ? 'it is too old to give turns' : text.slice(0, 200);
+    const why = response.statusCode === 404 ? 'its release is too old to schedule remedies' : text.slice(0, 200);
     throw new Error(`${target.origin} answered ${response.statusCode}: ${why}`);
   }
 }

@@ -91,12 +91,12 @@ export class EngineHost {
     onDeath();
     switch (this.deaths.next(monoMs())) {
       case 'worker':
-        logger.warn({ err: fault }, 'the thread that beats died: starting it again');
+        logger.warn({ err: fault }, 'the heartbeat thread died: starting it again');
         return this.startWorker();
       case 'in-thread':
         logger.error(
           { err: fault },
-          'the thread that beats keeps dying: beating in the main thread, where a frozen main loop looks like a dead node',
+          'the heartbeat thread keeps dying: sending heartbeats from the main thread, where a frozen main loop looks like a dead node',
         );
         return this.startInThread();
     }

@@ -326,7 +326,7 @@ export class Engine {
       this.log(
         'error',
         { incarnation: this.incarnation, known },
-        'another process beats under this node id: give each its own node.id',
+        'another process uses this node id: give each its own node.id',
       );
     }
   }
@@ -340,7 +340,7 @@ export class Engine {
     this.log(
       'warn',
       { own, ended, incarnation: this.incarnation },
-      'another process that beat under this node id has ended: this one takes the place again. Give each its own node.id',
+      'another process that used this node id has ended: this one is the member again. Give each its own node.id',
     );
   }
 
@@ -358,7 +358,7 @@ export class Engine {
     this.log(
       'warn',
       { own, known },
-      'the cluster knows a later incarnation of this node (was a clock set back?): going on beyond it',
+      'the cluster knows a later incarnation of this node (was a clock set back?): continuing with a higher one',
     );
   }
 
@@ -393,7 +393,7 @@ export class Engine {
       this.log(
         'warn',
         { ...facts, untold },
-        untold === 0 ? message : `${message} (and ${untold} times before, since this was told last)`,
+        untold === 0 ? message : `${message} (and ${untold} times since the last such message)`,
       );
   }
 

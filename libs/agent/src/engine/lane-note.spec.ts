@@ -15,10 +15,10 @@ test('a node whose first beats went straight to the coordinators does not beat t
   note.note('direct', 'BUS_DOWN', { sentMonoMs: 3 });
   note.note('bus', '', { sentMonoMs: 4 });
   expect(lines).toEqual([
-    'info beating straight to the coordinators',
-    'info beating through the bus',
-    'warn beats do not get onto the bus (BUS_DOWN): beating straight to the coordinators',
-    'info beating through the bus again',
+    'info sending heartbeats directly to the coordinators',
+    'info sending heartbeats through the bus',
+    'warn the bus does not accept heartbeats (BUS_DOWN): sending heartbeats directly to the coordinators',
+    'info sending heartbeats through the bus again',
   ]);
 });
 
@@ -29,14 +29,14 @@ test('a bus that comes and goes is told once a minute; that the lane changed is 
     log: (level, _facts, message) => void lines.push(`${level} ${message}`),
     onChange: (lane) => void lanes.push(lane),
   });
-  const again = 'info beating through the bus again';
-  const lost = 'warn beats do not get onto the bus (slow): beating straight to the coordinators';
+  const again = 'info sending heartbeats through the bus again';
+  const lost = 'warn the bus does not accept heartbeats (slow): sending heartbeats directly to the coordinators';
   note.note('bus', '', { sentMonoMs: 0 });
   for (let at = 1000; at <= 62_000; at += 2000) {
     note.note('direct', 'slow', { sentMonoMs: at });
     note.note('bus', '', { sentMonoMs: at + 1000 });
   }
-  expect(lines.splice(0)).toEqual(['info beating through the bus', lost, again, lost, again]);
+  expect(lines.splice(0)).toEqual(['info sending heartbeats through the bus', lost, again, lost, again]);
   expect(lanes).toHaveLength(63);
   for (let at = 64_000; at <= 130_000; at += 1000) note.note('direct', 'slow', { sentMonoMs: at });
   expect(lines).toEqual([lost]);
@@ -47,5 +47,5 @@ test('that no lane at all takes beats is told at once, also right after the bus 
   note.note('bus', '', { sentMonoMs: 0 });
   note.note('direct', 'slow', { sentMonoMs: 1 });
   note.note('none', 'gone', { sentMonoMs: 2 });
-  expect(lines.at(-1)).toBe('warn no lane takes beats: the cluster will not hear of this node until one does');
+  expect(lines.at(-1)).toBe('warn heartbeats cannot be delivered: the cluster does not hear from this node');
 });

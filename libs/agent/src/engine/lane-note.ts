@@ -41,16 +41,24 @@ export class LaneNote {
     this.told = lane;
     switch (lane) {
       case 'bus':
-        log('info', facts, this.hasBus ? 'beating through the bus again' : 'beating through the bus');
+        log(
+          'info',
+          facts,
+          this.hasBus ? 'sending heartbeats through the bus again' : 'sending heartbeats through the bus',
+        );
         this.hasBus = true;
         return;
       case 'direct':
         if (this.hasBus)
-          log('warn', facts, `beats do not get onto the bus (${reason}): beating straight to the coordinators`);
-        else log('info', facts, 'beating straight to the coordinators');
+          log(
+            'warn',
+            facts,
+            `the bus does not accept heartbeats (${reason}): sending heartbeats directly to the coordinators`,
+          );
+        else log('info', facts, 'sending heartbeats directly to the coordinators');
         return;
       case 'none':
-        log('warn', facts, 'no lane takes beats: the cluster will not hear of this node until one does');
+        log('warn', facts, 'heartbeats cannot be delivered: the cluster does not hear from this node');
     }
   }
 }

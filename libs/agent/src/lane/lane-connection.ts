@@ -139,7 +139,7 @@ function whyRefused({ statusCode, statusMessage }: IncomingMessage, token: strin
     case 403:
       return statusMessage === CERTIFICATE_REQUIRED
         ? 'it wants to see a certificate of an authority that it trusts: set tls.certFile and tls.keyFile, or the option tls of the agent'
-        : 'our token is not good for that (403)';
+        : 'our token does not permit that (403)';
     default:
       return null;
   }

@@ -181,7 +181,7 @@ export class Caller {
       return;
     }
     if (nowMs < this.doubtsItselfUntilMs) return;
-    const fault = 'it takes requests and answers none any more';
+    const fault = 'it accepts requests but no longer answers them';
     for (const nodeId of this.services.stalled(nowMs)) this.waiting.callOff(nodeId, { isFault: true, fault });
   }
 }

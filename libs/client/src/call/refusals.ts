@@ -32,7 +32,7 @@ export function noMember(service: string, view: ClusterView, fault: string): Cli
   if (own.length > 0 && own.every(({ url }) => url === null))
     return new ClientError(
       'NO_MEMBER',
-      `the members of ${service} tell no address: give their agents the option httpUrl`,
+      `the members of ${service} announce no address: give their agents the option httpUrl`,
     );
   if (own.length > 0) {
     const states = own.map(({ nodeId, status }) => `${nodeId} is ${status}`).slice(0, NAMED_MAX);

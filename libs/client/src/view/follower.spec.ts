@@ -91,7 +91,7 @@ describe('an address that does not tell who is there is named, with what to chan
   };
 
   test.each([
-    [404, undefined, 'it answers 404, so it is no coordinator or gateway of Muster: look at the address'],
+    [404, undefined, 'it answers 404, so it is no coordinator or gateway of Muster: check the address'],
     [200, undefined, 'it answers 200 with something else, so it is no coordinator or gateway'],
     [401, undefined, 'it wants a token with the role viewer (401): set the option token, or MUSTER_TOKEN'],
     [401, 'old', 'it does not know our token (401): bring one with the role viewer'],
@@ -111,6 +111,6 @@ describe('an address that does not tell who is there is named, with what to chan
     const port = await freePort();
     await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
     later(() => server.close());
-    expect(await faultAt(`http://127.0.0.1:${port}`)).toContain('it does not speak HTTP: look at the address');
+    expect(await faultAt(`http://127.0.0.1:${port}`)).toContain('it does not speak HTTP: check the address');
   });
 });

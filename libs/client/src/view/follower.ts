@@ -93,7 +93,7 @@ export class Follower {
       this.options.addresses().catch((error: unknown) => {
         this.options.logger.warn(
           { err: error },
-          'the addresses of the cluster cannot be had: going on with those known',
+          'the addresses of the cluster cannot be refreshed: the known ones stay in use',
         );
         return [];
       }),

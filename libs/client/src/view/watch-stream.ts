@@ -99,7 +99,7 @@ async function whyRefused(answer: IncomingMessage, hasToken: boolean): Promise<s
       ? 'it does not know our token (401): bring one with the role viewer'
       : 'it wants a token with the role viewer (401): set the option token, or MUSTER_TOKEN';
   if (said !== null && statusCode !== 200 && statusCode !== 404) return `${said} (${statusCode})`;
-  return `it answers ${statusCode}${statusCode === 200 ? ' with something else' : ''}, so it is no coordinator or gateway of Muster: look at the address`;
+  return `it answers ${statusCode}${statusCode === 200 ? ' with something else' : ''}, so it is no coordinator or gateway of Muster: check the address`;
 }
 
 function messageIn(text: string): string | null {
@@ -115,6 +115,6 @@ function messageIn(text: string): string | null {
 function wordsFor(error: Error & { readonly code?: string; readonly errors?: readonly Error[] }): string {
   const { message, code, errors } = error;
   if (code === 'ECONNREFUSED') return 'nobody listens there (ECONNREFUSED)';
-  if (code?.startsWith('HPE_')) return 'it does not speak HTTP: look at the address';
+  if (code?.startsWith('HPE_')) return 'it does not speak HTTP: check the address';
   return message === '' ? (errors?.[0]?.message ?? code ?? 'no connection') : message;
 }

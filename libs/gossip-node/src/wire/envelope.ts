@@ -106,11 +106,11 @@ export function withoutLabel(bytes: Buffer, label: string): Buffer {
 function parts(bytes: Buffer): Buffer[] {
   const count = bytes[1] ?? 0;
   let at = 2 + 2 * count;
-  if (bytes.length < at) throw new WireError('several messages in one break off');
+  if (bytes.length < at) throw new WireError('a compound message is truncated');
   return Array.from({ length: count }, (_, index) => {
     const length = bytes.readUInt16BE(2 + 2 * index);
     at += length;
-    if (at > bytes.length) throw new WireError('several messages in one break off');
+    if (at > bytes.length) throw new WireError('a compound message is truncated');
     return bytes.subarray(at - length, at);
   });
 }

@@ -53,7 +53,7 @@ export class KeyRing {
         // Wrong key: try the next.
       }
     }
-    throw new ForeignError('none of our keys opens it');
+    throw new ForeignError('none of our keys decrypts it');
   }
 }
 

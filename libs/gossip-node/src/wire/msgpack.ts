@@ -206,6 +206,6 @@ export class Unpacker {
 
 function whole(value: bigint): number {
   if (value > BigInt(Number.MAX_SAFE_INTEGER) || value < BigInt(Number.MIN_SAFE_INTEGER))
-    throw new WireError(`${value} is no count or time that anybody reaches`);
+    throw new WireError(`${value} is too large for a count or time`);
   return Number(value);
 }

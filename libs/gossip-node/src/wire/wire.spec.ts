@@ -235,7 +235,7 @@ test.each([
   {
     name: 'half of several messages',
     packet: Buffer.from([7, 2, 0, 9, 0]),
-    reason: 'several messages in one break off',
+    reason: 'a compound message is truncated',
   },
   {
     name: 'a label',

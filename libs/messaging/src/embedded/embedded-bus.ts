@@ -52,7 +52,10 @@ export class EmbeddedBus implements MessageBus {
         for (const subscription of this.#subscriptions.values()) subscription.onUp();
       },
       onDown: () => {
-        this.#settings.logger.warn({ socketPath, detail: this.#link.status().detail }, 'the embedded bus is away');
+        this.#settings.logger.warn(
+          { socketPath, detail: this.#link.status().detail },
+          'the embedded bus is unavailable',
+        );
         for (const subscription of this.#subscriptions.values()) subscription.onDown();
       },
       onNotice: (frame) => this.#onNotice(frame),

@@ -146,7 +146,7 @@ export class EmbeddedSubscription implements Subscription {
         if (failures === 0)
           this.context.settings.logger.warn(
             { group, topics, error: String(error) },
-            'a subscription could not begin, it is tried again',
+            'a subscription could not begin; retrying',
           );
         await this.#changed.wait(jitteredBackOffMs({ pauseMsMin: 100, pauseMsMax: 2000 }, failures));
       }
@@ -208,7 +208,7 @@ export class EmbeddedSubscription implements Subscription {
         if (failures === 0)
           this.context.settings.logger.warn(
             { group: this.group, error: String(error) },
-            'stored positions cannot be read, they are asked for again',
+            'stored positions cannot be read; retrying',
           );
       }
       await this.#changed.wait(jitteredBackOffMs(this.#pauses(), failures));
@@ -264,7 +264,7 @@ export class EmbeddedSubscription implements Subscription {
       if (!this.#mayGoOn(held)) throw error;
       this.context.settings.logger.warn(
         { ...this.#at(held), error: String(error) },
-        'the embedded bus refused a reader, it is tried again',
+        'the embedded bus refused a reader; retrying',
       );
       await this.#changed.wait(jitteredBackOffMs(this.#pauses(), failures));
       return false;

@@ -26,7 +26,7 @@ export async function startEmbeddedBroker(options: EmbeddedBrokerOptions): Promi
     if (connections.size >= settings.connectionsMax) {
       settings.logger.warn(
         { connectionsMax: settings.connectionsMax },
-        'the bus has as many clients as it takes, one more was turned away',
+        'the bus has reached its limit of clients, and refused another one',
       );
       socket.destroy();
       return;

@@ -209,7 +209,7 @@ export class ConsumerRun {
         if (failures === 0)
           link.settings.logger.warn(
             { group: options.group, error: String(error) },
-            'start positions cannot be read, they are asked for again',
+            'start positions cannot be read; retrying',
           );
       }
       await changed.wait(jitteredBackOffMs({ pauseMsMin: link.settings.retryPauseMsMin, pauseMsMax: 5000 }, failures));
@@ -269,7 +269,7 @@ export class ConsumerRun {
     } catch (error) {
       this.context.link.settings.logger.debug(
         { error: String(error) },
-        'the Kafka consumer was not in a state to be told',
+        'the Kafka consumer could not take the call in its current state',
       );
     }
   }

@@ -128,7 +128,7 @@ export class MessageBusStrategy implements CustomTransportStrategy {
         if (failures === 0 || failures % 20 === 0)
           this.options.logger?.error(
             { group: this.options.group, error: error instanceof Error ? error.message : String(error) },
-            'the subscription cannot begin yet, it is tried again',
+            'the subscription cannot begin yet; retrying',
           );
       }
       await this.#changed.wait(jitteredBackOffMs(ENSURE_PAUSES, failures));

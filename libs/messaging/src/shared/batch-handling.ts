@@ -102,7 +102,7 @@ export async function putAside(
     } catch (error) {
       rules.logger.error(
         { topic: batch.topic, partition: batch.partition, offset: String(record.offset), error: reasonOf(error) },
-        'a dead letter could not be sent, it is tried again',
+        'a dead letter could not be sent; retrying',
       );
     }
     await rules.pause(jitteredBackOffMs(rules, tries));

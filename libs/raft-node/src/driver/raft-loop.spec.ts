@@ -187,7 +187,7 @@ test.each([
       peers: [{ nodeId: 'b', address: '127.0.0.1:1', storeId: 'the one before' }],
       removedStoreIds: [],
     }),
-    says: 'it lost its memory',
+    says: 'it lost its data',
   },
   {
     name: 'one that does not read the agreed state',

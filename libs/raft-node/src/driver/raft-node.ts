@@ -195,7 +195,7 @@ export class RaftNode {
       if (this.timers.nowMs() + READ_AGAIN_MS > endMs)
         throw new RaftUnavailable(
           'unknown',
-          `no leader vouched for a read within ${timeoutMs} ms: is a majority of the members running?`,
+          `no leader confirmed the read within ${timeoutMs} ms: is a majority of the members running?`,
           this.latestRole.leaderId,
         );
       await this.timers.sleep(READ_AGAIN_MS);

@@ -59,7 +59,7 @@ test('a part comes back as it was, and so does what is there of a command in a s
 
 test('a snapshot that was cut is refused', () => {
   const whole = sealSnapshot({ directory: EMPTY_DIRECTORY, assembly: null, application: null });
-  expect(() => openSnapshot(whole.subarray(0, 3))).toThrow('a snapshot of 3 bytes is none of a coordinator');
+  expect(() => openSnapshot(whole.subarray(0, 3))).toThrow('a snapshot of 3 bytes was not written by a coordinator');
   expect(() => openSnapshot(whole.subarray(0, 10))).toThrow('ends before its directory does');
 });
 

@@ -80,7 +80,7 @@ export function sealSnapshot({ directory, assembly, application }: GroupState): 
 export function openSnapshot(data: Uint8Array): GroupState {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
   if (bytes.byteLength < HEAD_BYTES)
-    throw new Error(`a snapshot of ${bytes.byteLength} bytes is none of a coordinator`);
+    throw new Error(`a snapshot of ${bytes.byteLength} bytes was not written by a coordinator`);
   const end = HEAD_BYTES + bytes.readUInt32BE(0);
   if (end > bytes.byteLength)
     throw new Error(`a snapshot of ${bytes.byteLength} bytes ends before its directory does, at ${end}`);

@@ -117,7 +117,7 @@ export class Forming {
       break;
     }
     this.refusals = refusals;
-    this.tell(`the group ${clusterId} has not taken this coordinator in yet: ${reasons.at(-1) ?? 'nobody answered'}`);
+    this.tell(`the group ${clusterId} has not admitted this coordinator yet: ${reasons.at(-1) ?? 'nobody answered'}`);
     return null;
   }
 

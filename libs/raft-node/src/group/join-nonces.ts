@@ -70,7 +70,7 @@ export function nonceRefusal(redemption: Exclude<Redemption, 'accepted'>): strin
     case 'expired':
       return `its nonce was given more than ${JOIN_NONCE_MS / 1000} s ago: ask for another one (GET /raft/join-nonce)`;
     case 'used':
-      return 'its nonce was used before: each wish takes a nonce of its own (GET /raft/join-nonce)';
+      return 'its nonce was used before: each request needs a new nonce (GET /raft/join-nonce)';
     case 'exhausted':
       return `${JOIN_NONCES_USED_MAX} coordinators have asked to join within ${JOIN_NONCE_MS / 1000} s: ask again later`;
   }

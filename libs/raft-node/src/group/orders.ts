@@ -35,7 +35,7 @@ export class Orders {
     private readonly introductions: PeerClient,
     logger: Logger,
   ) {
-    this.refusals = new ProblemLog(logger, 'A coordinator was not taken into the Raft group');
+    this.refusals = new ProblemLog(logger, 'A coordinator was not admitted to the Raft group');
   }
 
   async join(request: RaftJoin): Promise<RaftJoinAnswer> {
@@ -169,7 +169,7 @@ export class Orders {
       if (timers.nowMs() > endMs)
         throw new RaftUnavailable(
           'unknown',
-          `it was not seen within ${limitMs} ms that ${what}; it is gone on with`,
+          `could not confirm within ${limitMs} ms that ${what}; the change continues in the background`,
           this.member.node.role.leaderId,
         );
       await timers.sleep(LOOK_MS);

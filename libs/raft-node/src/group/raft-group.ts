@@ -261,7 +261,7 @@ export class RaftGroup {
     if (redemption !== 'accepted')
       throw new RaftUnavailable(
         'busy',
-        `the wish of '${request.nodeId}' to join is not taken: ${nonceRefusal(redemption)}`,
+        `the join request of '${request.nodeId}' is refused: ${nonceRefusal(redemption)}`,
       );
     return orders.join(request);
   }

@@ -163,6 +163,6 @@ export class Steward {
     const text = error instanceof Error ? error.message : String(error);
     if (text === this.lastProblem) return;
     this.lastProblem = text;
-    this.options.logger.warn({ problem: text }, 'Raft membership: tried again soon');
+    this.options.logger.warn({ problem: text }, 'A change of the Raft group failed; retrying');
   }
 }

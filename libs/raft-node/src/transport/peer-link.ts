@@ -106,7 +106,7 @@ export class PeerLink {
    */
   renew(): void {
     if (this.isOpen && performance.now() - this.openedAtMs >= RENEWED_MS_MIN)
-      this.socket?.destroy(new Error('it connected anew: so do we'));
+      this.socket?.destroy(new Error('the peer reconnected: reconnecting too'));
   }
 
   /** Checks the peer again after the directory or the secrets have changed. */
@@ -115,7 +115,7 @@ export class PeerLink {
     const reason = this.own.admits(this.callee);
     if (reason !== null) this.socket?.destroy(new Error(reason));
     else if (!this.own.secrets.includes(this.secret))
-      this.socket?.destroy(new Error('the secret was replaced: connecting anew'));
+      this.socket?.destroy(new Error('the secret was replaced: reconnecting'));
   }
 
   stop(): void {
@@ -188,7 +188,7 @@ export class PeerLink {
   private giveUpSilent(): void {
     if (!this.isOpen || !this.patience.isOver(performance.now())) return;
     this.patience.closed(true);
-    this.socket?.destroy(new Error('it takes messages and answers none: connecting anew'));
+    this.socket?.destroy(new Error('it accepts messages but does not answer: reconnecting'));
   }
 
   private guard(limitMs: number, problem: string): void {

@@ -309,7 +309,7 @@ test.each(['questions', 'answers'])('a connection that went silent is replaced w
   // Discard messages that were in flight.
   a.heard.length = 0;
   await isAnswered();
-  expect(a.problems.join()).toContain('answers none');
+  expect(a.problems.join()).toContain('but does not answer');
 });
 
 test('a heartbeat overtakes large appends that have not left yet', async () => {

@@ -67,7 +67,7 @@ function refused(rejection: Rejection, order: OperatorOrder, nodeId: string): Ap
   if (rejection.kind === 'wrong-status')
     return new AppError(
       'MEMBER_GONE',
-      `${what}. Only a member that is there can be drained; cordon it to keep its next boot from serving`,
+      `${what}. Only a running member can be drained; cordon it to keep its next boot from serving`,
       { statusCode: 409 },
     );
   return new AppError('CONFLICT', `${what}. Look at GET /cluster/members/${nodeId}, then decide`, { statusCode: 409 });

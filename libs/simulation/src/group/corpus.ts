@@ -10,13 +10,13 @@ const FOUND_WITH_ONE_BUILD: readonly (GroupRun & { readonly why: string })[] = [
   {
     seed: 13,
     minutes: 2,
-    why: 'one that had read of its own removal kept the leader that it had, and never learnt that it had been put out',
+    why: 'a member that had applied its own removal kept its old leader, and never reported that it was removed',
   },
-  { seed: 35, minutes: 2, why: 'a newcomer that knew old addresses answered its leader where another one was by then' },
+  { seed: 35, minutes: 2, why: 'a new member answered its leader at an outdated address' },
   {
     seed: 202,
     minutes: 2,
-    why: 'one that was behind refused the leader, whose disk had been replaced since, and nobody else could help it up',
+    why: 'a lagging member refused a leader whose disk had been replaced, and could not catch up',
   },
   {
     seed: 145,
@@ -27,27 +27,27 @@ const FOUND_WITH_ONE_BUILD: readonly (GroupRun & { readonly why: string })[] = [
   {
     seed: 111,
     minutes: 2,
-    why: 'a learner that was put out before it had a vote never gave up the leader that had called it',
+    why: 'a removed learner kept its last leader for ever',
   },
   {
     seed: 156,
     minutes: 2,
-    why: 'whoever was put out asked others that had been put out long ago, who remembered another leader',
+    why: 'a removed member asked other removed members, which named an old leader',
   },
   {
     seed: 2679,
     minutes: 2,
-    why: 'one that stood still founded a group by answers of before, with a disk that was lost meanwhile',
+    why: 'a paused member founded a group from outdated answers, including a disk that was lost meanwhile',
   },
   {
     seed: 11141,
     minutes: 2,
-    why: 'two were to go, one of them ended before, and the other was let go: one of two was left, and the group could not go on',
+    why: 'of two leaving members one crashed and the other was removed, which cost the majority',
   },
   {
     seed: 12401,
     minutes: 2,
-    why: 'one that was to replace a member that was gone by then put out the one that came under its name later',
+    why: 'a late replacement removed a newer member of the same name',
   },
 ];
 

@@ -8,11 +8,11 @@ export const isAboutEncryption = (error: unknown): boolean =>
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [
     /ALTNAME_INVALID/,
-    'its certificate is for another name: write that name in database.url, or sslmode=verify-ca&uselibpqcompat=true to go without this proof',
+    'its certificate is for another name: write that name in database.url, or sslmode=verify-ca&uselibpqcompat=true to skip this check',
   ],
   [
     /SELF_SIGNED|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|self-signed/,
-    'nobody known here signed its certificate: add sslrootcert=FILE with the authority to database.url, or write sslmode=no-verify to go without this proof',
+    'no trusted authority signed its certificate: add sslrootcert=FILE with the authority to database.url, or write sslmode=no-verify to skip this check',
   ],
   [/no encryption|SSL (connection )?(is )?required/i, 'it wants TLS: add sslmode=verify-full to database.url'],
   [/does not support SSL/, 'it has no TLS: write sslmode=disable in database.url, or turn TLS on there'],

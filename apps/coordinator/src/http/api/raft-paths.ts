@@ -125,7 +125,7 @@ function joiningPaths(): Paths {
     '/raft/introduction': {
       get: {
         summary: `Who this coordinator is, for others; signed in the header ${SIGNATURE_HEADER}.`,
-        parameters: [query('nonce', '8 to 128 letters, digits, "_" or "-", others each time.', 'string')],
+        parameters: [query('nonce', '8 to 128 letters, digits, "_" or "-", different each time.', 'string')],
         responses: { 200: json('who it is', raftIntroductionSchema), 400: ERROR },
       },
     },
@@ -139,7 +139,7 @@ function joiningPaths(): Paths {
     '/raft/join': {
       post: {
         summary:
-          'A coordinator asks to be taken in; signed with the secret of the cluster over a nonce of the leader, ' +
+          'A coordinator asks to join; signed with the secret of the cluster over a nonce of the leader, ' +
           `in the headers ${SIGNATURE_HEADER} and ${NONCE_HEADER}.`,
         requestBody: body(raftJoinSchema),
         responses: {

@@ -68,7 +68,7 @@ describe('a topic that exists', () => {
       one,
       ['it has fewer partitions than usual (3 instead of 12)'],
     ],
-    ['one copy on three brokers', logs(asWanted), three, ['it is held by one broker alone']],
+    ['one copy on three brokers', logs(asWanted), three, ['it has one replica']],
     ['settings that nobody may read', logs(null), one, []],
   ])('with %s is used, and people are told what they may want to change', (_, existing, brokers, remarks) => {
     expect(remarksOn(LOGS_TOPIC, existing, brokers)).toEqual(

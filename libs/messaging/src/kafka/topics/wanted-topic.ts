@@ -71,7 +71,7 @@ export function remarksOn(spec: TopicSpec, existing: ExistingTopic, brokers: Bro
       `it has fewer partitions than usual (${partitionCount} instead of ${spec.partitionCount}): no more consumers than that share its records`,
     );
   if (replicaCount === 1 && brokers.count >= COPIES.wanted)
-    remarks.push('it is held by one broker alone, and stands still without that one');
+    remarks.push('it has one replica, and is unavailable while that broker is down');
   const wanted = settingsFor(spec, -1);
   for (const [setting, value] of Object.entries(wanted)) {
     const has = settings?.get(setting)?.value;
