@@ -4,6 +4,11 @@ const panel = (type, width) => (title, description, options) => ({ type, width, 
 export const stat = panel('stat', 3);
 export const wideStat = panel('stat', 6);
 export const half = panel('timeseries', 12);
+export const table = panel('table', 12);
+
+/** A single number; six of them fill a row. */
+export const figure = (unit, thresholds) => (title, description, expr) =>
+  panel('stat', 4)(title, description, { unit, thresholds, targets: [{ expr }] });
 
 /** A third of a row of lines that begin at zero, each target as [expression, legend]. */
 export const third =
@@ -32,9 +37,10 @@ export const byNode = (expr, label = 'job=~"$job", node_id=~"$node"') =>
   `(${expr}) * on (instance) group_left (node_id) muster_service_info{${label}}`;
 /** What a counter grows by each second, one line per value of the labels. */
 export const rateBy = (labels, metric) => `sum by (${labels}) (rate(${metric}[$__rate_interval]))`;
+export const totalRate = (metric) => `sum(rate(${metric}[$__rate_interval]))`;
 /** Two lines of a histogram: its median and a high quantile. */
-export const quantiles = (high, metric, label) =>
+export const quantiles = (high, metric, label, selector = '') =>
   [0.5, high].map((q) => [
-    `histogram_quantile(${q}, sum by (le, ${label}) (rate(${metric}_bucket[$__rate_interval])))`,
+    `histogram_quantile(${q}, sum by (le, ${label}) (rate(${metric}_bucket${selector}[$__rate_interval])))`,
     `{{${label}}} ${q === 0.5 ? 'median' : `${q * 100} %`}`,
   ]);

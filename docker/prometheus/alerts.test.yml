@@ -7,6 +7,7 @@ tests:
   - name: a quiet cluster raises nothing
     interval: 5s
     input_series:
+      - &leader { series: 'coordinator_is_leader{instance="c1"}', values: '1x240' }
       - { series: 'cluster_brake_active{job="coordinator",instance="c1",scope="cluster"}', values: '0x240' }
       - { series: 'coordinator_judging{job="coordinator",instance="c1"}', values: '1x240' }
       - {
@@ -42,10 +43,12 @@ tests:
             exp_annotations:
               summary: 'Many members fell silent at once (zone:zone-a)'
               description: 'That looks like a fault between them and the coordinators, so none of them is declared down for silence alone. GET /cluster/status names them. Look for what they share: a network, a rack, power, or a Kafka broker.'
+              runbook: docs/runbooks.md#musterbrakeactive
 
   - name: a coordinator that doubts itself for a while, or alone, is no alarm; all of them for a minute are
     interval: 5s
     input_series:
+      - *leader
       - { series: 'coordinator_judging{job="coordinator",instance="c1"}', values: '1x6 0x8 1x10 0x60' }
       - { series: 'coordinator_judging{job="coordinator",instance="c2"}', values: '0x40 0x60' }
     alert_rule_test:
@@ -58,10 +61,12 @@ tests:
             exp_annotations:
               summary: 'No coordinator can tell whether members are well'
               description: 'For a minute each of them has been overloaded, cut off from Kafka, or away. Members that fail now stay listed as they were. /health/ready and the log of a coordinator say what is wrong with it.'
+              runbook: docs/runbooks.md#musternobodyjudges
 
   - name: Kafka that is away for two minutes is one alert, which names it; a coordinator that loses it alone is counted
     interval: 5s
     input_series:
+      - *leader
       # Both lose it at 1:00 for two minutes, and c2 alone at 5:00.
       - { series: 'coordinator_judging{instance="c1"}', values: '1x12 0x24 1x120' }
       - { series: 'coordinator_judging{instance="c2"}', values: '1x12 0x24 1x22 0x98' }
@@ -78,6 +83,7 @@ tests:
             exp_annotations:
               summary: 'Coordinators without Kafka: 2'
               description: &bus-away 'For 40 seconds nothing that they sent has come back through any partition of the heartbeats topic. Members are watched over their direct connections meanwhile; changes, log records and events wait. If all coordinators are counted, look at the brokers, else at the network and the load of those whose coordinator_canary_age_seconds grows.'
+              runbook: docs/runbooks.md#musterbusaway
       - { eval_time: 170s, alertname: MusterCanaryLate, exp_alerts: [] }
       - { eval_time: 170s, alertname: MusterNobodyJudges, exp_alerts: [] }
       - { eval_time: 200s, alertname: MusterBusAway, exp_alerts: [] }
@@ -85,39 +91,13 @@ tests:
         alertname: MusterBusAway
         exp_alerts:
           - exp_labels: { severity: critical }
-            exp_annotations: { summary: 'Coordinators without Kafka: 1', description: *bus-away }
+            exp_annotations:
+              {
+                summary: 'Coordinators without Kafka: 1',
+                description: *bus-away,
+                runbook: 'docs/runbooks.md#musterbusaway',
+              }
       - { eval_time: 380s, alertname: MusterCanaryLate, exp_alerts: [] }
-
-  - name: a member that stays DOWN is told for an hour, one that is back within a minute is not
-    interval: 15s
-    input_series:
-      # One was DOWN before; another is for 45 s at 2:00, and a third from 10:00 on.
-      - { series: 'cluster_members{instance="c1",status="DOWN"}', values: '1x7 2x2 1x28 2x400' }
-      - { series: 'cluster_members{instance="c2",status="DOWN"}', values: '1x7 2x2 1x28 2x400' }
-      - { series: 'cluster_members{instance="c1",status="HEALTHY"}', values: '7x440' }
-    alert_rule_test:
-      - { eval_time: 150s, alertname: MusterMemberDown, exp_alerts: [] }
-      - { eval_time: 5m, alertname: MusterMemberDown, exp_alerts: [] }
-      - eval_time: 12m
-        alertname: MusterMemberDown
-        exp_alerts:
-          - exp_labels: { severity: warning }
-            exp_annotations:
-              summary: 'Members that went DOWN and are not back: 1'
-              description: 'They were lost within the last hour and get no requests. `docker compose exec gateway muster status` names them, `docker compose exec gateway muster why NODE` says what was seen. Start them again, unless others have taken their place.'
-      - { eval_time: 75m, alertname: MusterMemberDown, exp_alerts: [] }
-
-  - name: no coordinator at all is nobody who judges
-    interval: 5s
-    input_series: []
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: MusterNobodyJudges
-        exp_alerts:
-          - exp_labels: { severity: critical }
-            exp_annotations:
-              summary: 'No coordinator can tell whether members are well'
-              description: 'For a minute each of them has been overloaded, cut off from Kafka, or away. Members that fail now stay listed as they were. /health/ready and the log of a coordinator say what is wrong with it.'
 
   - name: one partition that brings nothing back is named, one that was late for a moment is not
     interval: 5s
@@ -136,10 +116,12 @@ tests:
             exp_annotations:
               summary: 'Heartbeats through partition 3 do not arrive'
               description: "A coordinator's own heartbeat has not come back through this partition of the heartbeats topic for 1m 1s. That members which use it are silent proves nothing; their heartbeats come over the direct connection. Look at the leader of that partition and at the coordinator's lag."
+              runbook: docs/runbooks.md#mustercanarylate
 
   - name: verdicts withheld on and on are told with their reason; a short spell, and what a follower withholds, are not
     interval: 5s
     input_series:
+      - { series: 'coordinator_judging{job="coordinator",instance="c1"}', values: '1x240' }
       - { series: 'coordinator_is_leader{job="coordinator",instance="c1"}', values: '1x240' }
       - { series: 'coordinator_is_leader{job="coordinator",instance="c2"}', values: '0x240' }
       - { series: 'cluster_verdicts_withheld_total{job="coordinator",instance="c2",reason="brake"}', values: '0+1x240' }
@@ -161,6 +143,7 @@ tests:
             exp_annotations:
               summary: 'Members look failed, and nothing is decided about them (blind)'
               description: 'That has lasted for five minutes. `docker compose exec gateway muster why NODE` says for each member what is seen, and why there is no decision yet.'
+              runbook: docs/runbooks.md#musterverdictswithheld
 
   - name: damped members are told after a minute
     interval: 5s
@@ -175,25 +158,12 @@ tests:
             exp_annotations:
               summary: '2 members fail again and again and get no requests'
               description: 'They get requests again when they have been steady for a while. `docker compose exec gateway muster why NODE` says when that will be; their own logs say what makes them fail.'
-
-  - name: two processes with one node id are told at once, and until it is over for a while
-    interval: 15s
-    input_series:
-      - { series: 'cluster_node_ids_doubled_total{job="coordinator",instance="c1"}', values: '0x8 1x120' }
-    alert_rule_test:
-      - { eval_time: 90s, alertname: MusterNodeIdDoubled, exp_alerts: [] }
-      - eval_time: 150s
-        alertname: MusterNodeIdDoubled
-        exp_alerts:
-          - exp_labels: { severity: warning }
-            exp_annotations:
-              summary: 'Two processes use one node id'
-              description: 'Only the newer one gets traffic. The log of a coordinator names the node and both addresses, and so does `docker compose exec gateway muster why NODE`. Give each process its own node.id.'
-      - { eval_time: 20m, alertname: MusterNodeIdDoubled, exp_alerts: [] }
+              runbook: docs/runbooks.md#musternodesdamped
 
   - name: lanes are counted at each coordinator; members that just joined are given time
     interval: 5s
     input_series:
+      - *leader
       - { series: 'coordinator_judging{instance="c1"}', values: '1x240' }
       - { series: 'coordinator_judging{instance="c2"}', values: '1x240' }
       - { series: 'cluster_total_nodes{instance="c1"}', values: '8x240' }
@@ -210,6 +180,7 @@ tests:
             exp_annotations:
               summary: '2 members have no direct lane to c1'
               description: 'If it led, it would notice crashes of these members only by their silence, and not hear them while Kafka is away. cluster_agent_lanes_open is less than cluster_agent_lanes_wanted at each of them; look for a firewall or proxy between them and the HTTP port of that coordinator.'
+              runbook: docs/runbooks.md#musterlanesmissing
 
   - name: three coordinators, of which one leads, raise nothing
     interval: 5s
@@ -253,6 +224,7 @@ tests:
             exp_annotations: &no-leader
               summary: 'No coordinator leads the cluster'
               description: 'For 15 seconds nothing could be decided: members that fail stay in the view, orders are refused with NO_QUORUM. Bring back as many coordinators as it takes for a majority; GET /raft/status at each says whom it sees and what it waits for. If most of their disks are lost for good: docs/coordinators.md, "Without a majority".'
+              runbook: docs/runbooks.md#musternoleader
 
   - name: coordinators that are all away do not lead either
     interval: 5s
@@ -280,6 +252,7 @@ tests:
             exp_annotations:
               summary: '2 coordinators say that they lead'
               description: 'For 20 seconds, in different terms or in different groups. One of two groups was formed by itself when GET /raft/status shows more than one clusterId: compare cluster.coordinators and raft.expect of all of them, and which started on an empty data folder. With one clusterId, one of them does not notice that it was replaced: restart the one in the lower term.'
+              runbook: docs/runbooks.md#mustersplitbrainsuspected
       - { eval_time: 170s, alertname: MusterTwoLeadersInTerm, exp_alerts: [] }
       - { eval_time: 170s, alertname: MusterSplitBrainSuspected, exp_alerts: [] }
       # For one scrape c2 leads in term 4 as well.
@@ -290,11 +263,13 @@ tests:
             exp_annotations:
               summary: '2 coordinators lead in term 4'
               description: 'The promise of the protocol is broken: two histories may grow. A data folder that was copied, or two processes on one, is the likely cause. Stop all coordinators but one of them, keep every data folder, compare GET /raft/status and the logs of both, and report it.'
+              runbook: docs/runbooks.md#mustertwoleadersinterm
       - { eval_time: 185s, alertname: MusterSplitBrainSuspected, exp_alerts: [] }
 
   - name: a restart is no risk, a coordinator that stays away is; learners do not count, and neither does a cluster of one
     interval: 5s
     input_series:
+      - *leader
       - { series: 'raft_voters{instance="c1"}', values: '3x120' }
       - { series: 'raft_is_voter{instance="c1"}', values: '1x120' }
       - { series: 'raft_has_quorum{instance="c1"}', values: '1x120' }
@@ -315,10 +290,12 @@ tests:
             exp_annotations:
               summary: 'Only 2 coordinators are left to decide'
               description: 'If one more is lost there is no majority, and nothing is decided any more. Start the missing one; if it is gone for good, `docker compose exec gateway muster raft peers replace` puts another in its place.'
+              runbook: docs/runbooks.md#musterquorumatrisk
 
   - name: a coordinator alone by intention is at no more risk than it was
     interval: 5s
     input_series:
+      - *leader
       - { series: 'raft_voters{instance="c1"}', values: '1x60' }
       - { series: 'raft_is_voter{instance="c1"}', values: '1x60' }
       - { series: 'raft_has_quorum{instance="c1"}', values: '1x60' }
@@ -339,6 +316,7 @@ tests:
             exp_annotations:
               summary: 'c3 is 1500 entries behind the leader'
               description: 'It could not take over soon, and what it answers to stale reads is old. Its disk, its processor or the network to it is too slow: raft_peer_rtt_seconds and raft_peer_silent_seconds of the leader, and the log of that coordinator, say which.'
+              runbook: docs/runbooks.md#musterfollowerlags
 
   - name: a database that is away is told after a minute, once for all consumers, and not what follows from it
     interval: 5s
@@ -358,6 +336,7 @@ tests:
             exp_annotations:
               summary: 'Consumers without a database: 2'
               description: 'For a minute nothing could be stored there. Records wait on the bus, for as long as it keeps them (three days for logs, as shipped). GET /stats of a consumer says why in database.detail: a server that is away, a full disk, one that only reads.'
+              runbook: docs/runbooks.md#musterdatabaseaway
       - { eval_time: 11m, alertname: MusterConsumerBehind, exp_alerts: [] }
       - { eval_time: 13m, alertname: MusterDatabaseAway, exp_alerts: [] }
 
@@ -376,63 +355,4 @@ tests:
             exp_annotations:
               summary: 'Consumers are 130k records behind'
               description: 'For five minutes more than 100,000 records have waited to be stored. What is not stored before the bus deletes it is lost. Start more consumers, or look for what slows the database: consumer_batch_seconds.'
-
-  - name: records that were deleted unread are told at once and for an hour, also when that was found at the start of a process
-    interval: 1m
-    input_series:
-      - {
-          series: 'messaging_records_lost_total{topic="logs.records",group="muster-consumer",instance="c1"}',
-          values: '_x10 700x120',
-        }
-    alert_rule_test:
-      - { eval_time: 9m, alertname: MusterRecordsLost, exp_alerts: [] }
-      - eval_time: 12m
-        alertname: MusterRecordsLost
-        exp_alerts:
-          - exp_labels: { severity: critical, topic: logs.records, group: muster-consumer }
-            exp_annotations:
-              summary: '700 records of logs.records were deleted before muster-consumer read them'
-              description: 'The group, or the database that it writes to, was away for longer than the bus keeps records, or they were too many for it. They are gone unless their source still has them. Raise the retention of the topic if outages may last that long.'
-      - { eval_time: 90m, alertname: MusterRecordsLost, exp_alerts: [] }
-
-  - name: a stuck group is told until it moves, and so is a Kafka that cannot be asked
-    interval: 1m
-    input_series:
-      - { series: 'kafka_consumer_stuck_partitions{kafka="main",group="billing"}', values: '0x4 2x4 0x20' }
-      - { series: 'kafka_groups_watch_up{kafka="main"}', values: '1x10 0x19' }
-    alert_rule_test:
-      - { eval_time: 5m, alertname: MusterConsumerStuck, exp_alerts: [] }
-      - eval_time: 7m
-        alertname: MusterConsumerStuck
-        exp_alerts:
-          - exp_labels: { severity: critical, kafka: main, group: billing }
-            exp_annotations:
-              summary: 'The consumer group billing is stuck'
-              description: 'A consumer holds a partition and does not get on with it, although records wait. `muster groups` names the member and the cause. Runbook: docs/consumers.md, "When a consumer is stuck".'
-      - { eval_time: 11m, alertname: MusterConsumerStuck, exp_alerts: [] }
-      - { eval_time: 13m, alertname: MusterGroupsUnwatched, exp_alerts: [] }
-      - eval_time: 20m
-        alertname: MusterGroupsUnwatched
-        exp_alerts:
-          - exp_labels: { severity: warning, kafka: main }
-            exp_annotations:
-              summary: 'The Kafka main does not tell of its consumer groups'
-              description: 'Consumers without an agent can be stuck unnoticed. `muster groups` says what the brokers answer: check the addresses and the log-in in groups.kafka.'
-
-  - name: a certificate is told when it ends soon for how long it was made, until it is replaced; a short one that is renewed in time is not
-    interval: 1m
-    input_series:
-      - { series: 'tls_certificate_days_left{instance="c1",file="/tls/c1.pem"}', values: '21.5x20 20.75x40 364x60' }
-      - { series: 'tls_certificate_renewal_due{instance="c1",file="/tls/c1.pem"}', values: '0x20 1x40 0x60' }
-      - { series: 'tls_certificate_days_left{instance="c2",file="/tls/c2.pem"}', values: '0.4x120' }
-      - { series: 'tls_certificate_renewal_due{instance="c2",file="/tls/c2.pem"}', values: '0x120' }
-    alert_rule_test:
-      - { eval_time: 20m, alertname: MusterCertificateEndsSoon, exp_alerts: [] }
-      - eval_time: 40m
-        alertname: MusterCertificateEndsSoon
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: c1, file: /tls/c1.pem }
-            exp_annotations:
-              summary: 'The certificate /tls/c1.pem of c1 ends in 20.75 days'
-              description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/security.md, "Replace certificates".'
-      - { eval_time: 70m, alertname: MusterCertificateEndsSoon, exp_alerts: [] }
+              runbook: docs/runbooks.md#musterconsumerbehind

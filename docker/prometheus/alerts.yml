@@ -1,4 +1,5 @@
 # What an operator should know without looking. Tested by `promtool test rules docker/prometheus/alerts.test.yml`, which `npm test` runs.
+# `unless on () ALERTS{…}` keeps an alert silent while its likely cause fires: see docs/monitoring.md.
 groups:
   - name: muster
     rules:
@@ -9,6 +10,7 @@ groups:
         annotations:
           summary: 'Many members fell silent at once ({{ $labels.scope }})'
           description: 'That looks like a fault between them and the coordinators, so none of them is declared down for silence alone. GET /cluster/status names them. Look for what they share: a network, a rack, power, or a Kafka broker.'
+          runbook: docs/runbooks.md#musterbrakeactive
 
       - alert: MusterBusAway
         # A coordinator whose own beat comes back through no partition at all.
@@ -18,24 +20,34 @@ groups:
         annotations:
           summary: 'Coordinators without Kafka: {{ $value }}'
           description: 'For 40 seconds nothing that they sent has come back through any partition of the heartbeats topic. Members are watched over their direct connections meanwhile; changes, log records and events wait. If all coordinators are counted, look at the brokers, else at the network and the load of those whose coordinator_canary_age_seconds grows.'
+          runbook: docs/runbooks.md#musterbusaway
 
       - alert: MusterMemberDown
         # Told for an hour: one that was replaced under another name stays DOWN until it is forgotten.
-        expr: max(cluster_members{status="DOWN"}) - min_over_time(max(cluster_members{status="DOWN"})[1h:15s]) > 0
+        # Coordinators that were lost in that hour are subtracted while MusterQuorumAtRisk reports them.
+        expr: >-
+          max(cluster_members{status="DOWN"}) - min_over_time(max(cluster_members{status="DOWN"})[1h:15s])
+          - (max_over_time(sum(raft_has_quorum * raft_is_voter)[1h:15s]) - sum(raft_has_quorum * raft_is_voter)
+          and on () ALERTS{alertstate="firing", alertname="MusterQuorumAtRisk"} or vector(0)) > 0
+          unless on () ALERTS{alertstate="firing", alertname="MusterBrakeActive"}
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: 'Members that went DOWN and are not back: {{ $value }}'
           description: 'They were lost within the last hour and get no requests. `docker compose exec gateway muster status` names them, `docker compose exec gateway muster why NODE` says what was seen. Start them again, unless others have taken their place.'
+          runbook: docs/runbooks.md#mustermemberdown
 
       - alert: MusterNobodyJudges
         # While no coordinator has the bus that is told, and not what follows from it.
-        expr: (max(coordinator_judging) or vector(0)) == 0 unless on () (min(coordinator_canary_age_seconds) > 10)
+        expr: >-
+          (max(coordinator_judging) or vector(0)) == 0 unless on () (min(coordinator_canary_age_seconds) > 10)
+          unless on () ALERTS{alertstate="firing", alertname="MusterNoLeader"}
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'No coordinator can tell whether members are well'
           description: 'For a minute each of them has been overloaded, cut off from Kafka, or away. Members that fail now stay listed as they were. /health/ready and the log of a coordinator say what is wrong with it.'
+          runbook: docs/runbooks.md#musternobodyjudges
 
       - alert: MusterCanaryLate
         # Where no partition brings anything the bus is away: MusterBusAway.
@@ -47,15 +59,19 @@ groups:
         annotations:
           summary: 'Heartbeats through partition {{ $labels.partition }} do not arrive'
           description: "A coordinator's own heartbeat has not come back through this partition of the heartbeats topic for {{ $value | humanizeDuration }}. That members which use it are silent proves nothing; their heartbeats come over the direct connection. Look at the leader of that partition and at the coordinator's lag."
+          runbook: docs/runbooks.md#mustercanarylate
 
       - alert: MusterVerdictsWithheld
-        # Only the leader's verdicts would have counted.
-        expr: sum by (reason) (increase(cluster_verdicts_withheld_total{reason!="follower"}[2m]) and on (instance) (coordinator_is_leader == 1)) > 0
+        # Only the leader's verdicts would have counted. Damping has an alert of its own.
+        expr: >-
+          sum by (reason) (increase(cluster_verdicts_withheld_total{reason!~"follower|damped"}[2m]) and on (instance) (coordinator_is_leader == 1)) > 0
+          unless on () ALERTS{alertstate="firing", alertname=~"MusterBrakeActive|MusterBusAway|MusterCanaryLate|MusterNobodyJudges"}
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'Members look failed, and nothing is decided about them ({{ $labels.reason }})'
           description: 'That has lasted for five minutes. `docker compose exec gateway muster why NODE` says for each member what is seen, and why there is no decision yet.'
+          runbook: docs/runbooks.md#musterverdictswithheld
 
       - alert: MusterNodesDamped
         expr: max(cluster_damped_nodes) > 0
@@ -64,6 +80,7 @@ groups:
         annotations:
           summary: '{{ $value }} members fail again and again and get no requests'
           description: 'They get requests again when they have been steady for a while. `docker compose exec gateway muster why NODE` says when that will be; their own logs say what makes them fail.'
+          runbook: docs/runbooks.md#musternodesdamped
 
       - alert: MusterNodeIdDoubled
         # Counted once in 10 minutes while it lasts.
@@ -73,16 +90,20 @@ groups:
         annotations:
           summary: 'Two processes use one node id'
           description: 'Only the newer one gets traffic. The log of a coordinator names the node and both addresses, and so does `docker compose exec gateway muster why NODE`. Give each process its own node.id.'
+          runbook: docs/runbooks.md#musternodeiddoubled
 
       - alert: MusterLanesMissing
         # Every member has a lane to every coordinator, save that a coordinator needs none to itself. Those that went since the last scrape
         # of one of them are given the time of "for".
-        expr: scalar(max(cluster_total_nodes)) - 1 - coordinator_lanes_open > 0
+        expr: >-
+          scalar(max(cluster_total_nodes)) - 1 - coordinator_lanes_open > 0
+          unless on () ALERTS{alertstate="firing", alertname=~"MusterNoLeader|MusterBrakeActive"}
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} members have no direct lane to {{ $labels.instance }}'
           description: 'If it led, it would notice crashes of these members only by their silence, and not hear them while Kafka is away. cluster_agent_lanes_open is less than cluster_agent_lanes_wanted at each of them; look for a firewall or proxy between them and the HTTP port of that coordinator.'
+          runbook: docs/runbooks.md#musterlanesmissing
 
       - alert: MusterCertificateEndsSoon
         # Those that are renewed by themselves, when a third of their time is left, never get so far.
@@ -92,6 +113,7 @@ groups:
         annotations:
           summary: 'The certificate {{ $labels.file }} of {{ $labels.instance }} ends in {{ $value }} days'
           description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/security.md, "Replace certificates".'
+          runbook: docs/runbooks.md#mustercertificateendssoon
 
   - name: muster-storage
     rules:
@@ -102,15 +124,20 @@ groups:
         annotations:
           summary: 'Consumers without a database: {{ $value }}'
           description: 'For a minute nothing could be stored there. Records wait on the bus, for as long as it keeps them (three days for logs, as shipped). GET /stats of a consumer says why in database.detail: a server that is away, a full disk, one that only reads.'
+          runbook: docs/runbooks.md#musterdatabaseaway
 
       - alert: MusterConsumerBehind
         # While the database is away that is told, and not what follows from it.
-        expr: sum(clamp_min(consumer_lag_records, 0)) > 100000 unless on () (count(consumer_database_up == 0) > 0)
+        expr: >-
+          sum(clamp_min(consumer_lag_records, 0)) > 100000 unless on () (count(consumer_database_up == 0) > 0)
+          unless on () ALERTS{alertstate="firing", alertname="MusterBusAway"}
+          unless on () ALERTS{alertstate="firing", alertname="MusterConsumerStuck", group=~".*muster-consumer.*"}
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'Consumers are {{ $value | humanize }} records behind'
           description: 'For five minutes more than 100,000 records have waited to be stored. What is not stored before the bus deletes it is lost. Start more consumers, or look for what slows the database: consumer_batch_seconds.'
+          runbook: docs/runbooks.md#musterconsumerbehind
 
       - alert: MusterRecordsLost
         # What was counted before the first look at a process counts as well, which increase() would leave out.
@@ -122,24 +149,44 @@ groups:
         annotations:
           summary: '{{ $value }} records of {{ $labels.topic }} were deleted before {{ $labels.group }} read them'
           description: 'The group, or the database that it writes to, was away for longer than the bus keeps records, or they were too many for it. They are gone unless their source still has them. Raise the retention of the topic if outages may last that long.'
+          runbook: docs/runbooks.md#musterrecordslost
+
+      - alert: MusterStorageGrowing
+        # Old samples are read without their instance, because a restarted consumer may have another address.
+        expr: >-
+          max(consumer_table_bytes{table="log_record"}) - min_over_time(max(consumer_table_bytes{table="log_record"})[1d:10m]) > 1e9
+          and on () (consumer_logs_kept_seconds + consumer_logs_kept_bytes == 0)
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Log records grew by {{ $value | humanize }}B within a day, without a limit'
+          description: 'No retention is set, so the database grows until its disk is full. Then nothing more is stored. Set consumer.logsKeepHours or consumer.logsKeepMegabytes.'
+          runbook: docs/runbooks.md#musterstoragegrowing
 
   - name: muster-consumers
     rules:
       - alert: MusterConsumerStuck
-        expr: max by (kafka, group) (kafka_consumer_stuck_partitions) > 0
+        expr: >-
+          max by (kafka, group) (kafka_consumer_stuck_partitions) > 0
+          unless on (group) (kafka_consumer_stuck_partitions{group=~".*muster-consumer.*"}
+          and on () (consumer_database_up == 0 or ALERTS{alertstate="firing", alertname="MusterBusAway"}))
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'The consumer group {{ $labels.group }} is stuck'
-          description: 'A consumer holds a partition and does not get on with it, although records wait. `muster groups` names the member and the cause. Runbook: docs/consumers.md, "When a consumer is stuck".'
+          description: 'A consumer holds a partition and does not get on with it, although records wait. `muster groups` names the member and the cause.'
+          runbook: docs/runbooks.md#musterconsumerstuck
 
       - alert: MusterGroupsUnwatched
-        expr: max by (kafka) (kafka_groups_watch_up) == 0
+        expr: >-
+          max by (kafka) (kafka_groups_watch_up) == 0
+          unless on () ALERTS{alertstate="firing", alertname="MusterBusAway"}
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'The Kafka {{ $labels.kafka }} does not tell of its consumer groups'
           description: 'Consumers without an agent can be stuck unnoticed. `muster groups` says what the brokers answer: check the addresses and the log-in in groups.kafka.'
+          runbook: docs/runbooks.md#mustergroupsunwatched
 
   - name: muster-raft
     rules:
@@ -151,6 +198,7 @@ groups:
         annotations:
           summary: 'No coordinator leads the cluster'
           description: 'For 15 seconds nothing could be decided: members that fail stay in the view, orders are refused with NO_QUORUM. Bring back as many coordinators as it takes for a majority; GET /raft/status at each says whom it sees and what it waits for. If most of their disks are lost for good: docs/coordinators.md, "Without a majority".'
+          runbook: docs/runbooks.md#musternoleader
 
       - alert: MusterTwoLeadersInTerm
         # Cannot happen while the protocol is kept, so there is nothing to wait for. Numbers of one scrape are of one moment.
@@ -160,28 +208,38 @@ groups:
         annotations:
           summary: '{{ $value }} coordinators lead in term {{ $labels.term }}'
           description: 'The promise of the protocol is broken: two histories may grow. A data folder that was copied, or two processes on one, is the likely cause. Stop all coordinators but one of them, keep every data folder, compare GET /raft/status and the logs of both, and report it.'
+          runbook: docs/runbooks.md#mustertwoleadersinterm
 
       - alert: MusterSplitBrainSuspected
         # One that is cut off gives up within an election timeout; two scrapes apart both may still be seen.
-        expr: sum(coordinator_is_leader) > 1
+        expr: >-
+          sum(coordinator_is_leader) > 1
+          unless on () ALERTS{alertstate="firing", alertname="MusterTwoLeadersInTerm"}
         for: 20s
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} coordinators say that they lead'
           description: 'For 20 seconds, in different terms or in different groups. One of two groups was formed by itself when GET /raft/status shows more than one clusterId: compare cluster.coordinators and raft.expect of all of them, and which started on an empty data folder. With one clusterId, one of them does not notice that it was replaced: restart the one in the lower term.'
+          runbook: docs/runbooks.md#mustersplitbrainsuspected
 
       - alert: MusterQuorumAtRisk
-        expr: (sum(raft_has_quorum * raft_is_voter) or vector(0)) <= floor(max(raft_voters) / 2) + 1 and max(raft_voters) > 1
+        expr: >-
+          (sum(raft_has_quorum * raft_is_voter) or vector(0)) <= floor(max(raft_voters) / 2) + 1 and max(raft_voters) > 1
+          unless on () ALERTS{alertstate="firing", alertname="MusterNoLeader"}
         for: 30s
         labels: { severity: warning }
         annotations:
           summary: 'Only {{ $value }} coordinators are left to decide'
           description: 'If one more is lost there is no majority, and nothing is decided any more. Start the missing one; if it is gone for good, `docker compose exec gateway muster raft peers replace` puts another in its place.'
+          runbook: docs/runbooks.md#musterquorumatrisk
 
       - alert: MusterFollowerLags
-        expr: max by (peer) (raft_peer_lag_entries) > 1000
+        expr: >-
+          max by (peer) (raft_peer_lag_entries) > 1000
+          unless on () ALERTS{alertstate="firing", alertname="MusterQuorumAtRisk"}
         for: 30s
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.peer }} is {{ $value }} entries behind the leader'
           description: 'It could not take over soon, and what it answers to stale reads is old. Its disk, its processor or the network to it is too slow: raft_peer_rtt_seconds and raft_peer_silent_seconds of the leader, and the log of that coordinator, say which.'
+          runbook: docs/runbooks.md#musterfollowerlags

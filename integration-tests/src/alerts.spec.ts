@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { withPrometheus } from '../testing/prometheus.js';
 import { unknownMetrics } from './metrics-in-code.js';
 import { repositoryFile } from './repository.js';
 
@@ -13,7 +14,7 @@ interface Alert {
   readonly expr: string;
   readonly for: string;
   readonly labels: { readonly severity: string };
-  readonly annotations: { readonly summary: string; readonly description: string };
+  readonly annotations: { readonly summary: string; readonly description: string; readonly runbook: string };
 }
 interface Shown {
   readonly alertname: string;
@@ -24,10 +25,10 @@ const folder = repositoryFile('docker/prometheus');
 const read = (name: string): unknown => parse(readFileSync(`${folder}/${name}`, 'utf8'));
 const { groups } = read('alerts.yml') as { groups: readonly { name: string; rules: readonly Alert[] }[] };
 const alerts = groups.flatMap(({ rules }) => rules);
-const shown = (read('alerts.test.yml') as { tests: readonly { alert_rule_test: readonly Shown[] }[] }).tests.flatMap(
-  (one) => one.alert_rule_test,
-);
-const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
+const shown = ['alerts.test.yml', 'slow-alerts.test.yml']
+  .flatMap((name) => (read(name) as { tests: readonly { alert_rule_test: readonly Shown[] }[] }).tests)
+  .flatMap((one) => one.alert_rule_test);
+const runbooks = readFileSync(repositoryFile('docs/runbooks.md'), 'utf8');
 
 test('E6: there is an alert for each way in which the group of coordinators can be in trouble', () => {
   expect(groups.find(({ name }) => name === 'muster-raft')?.rules.map(({ alert }) => alert)).toEqual([
@@ -47,6 +48,11 @@ describe.each(alerts)('$alert', ({ alert, expr, labels, annotations, for: lastin
     expect(lasting).toMatch(/^\d+[sm]$/);
   });
 
+  test('names its runbook, which states the same severity', () => {
+    expect(annotations.runbook).toBe(`docs/runbooks.md#${alert.toLowerCase()}`);
+    expect(runbooks).toMatch(new RegExp(`^### ${alert}\\n\\n${labels.severity}\\.`, 'im'));
+  });
+
   test('asks for metrics that the code has', () => {
     expect(unknownMetrics(expr)).toEqual([]);
   });
@@ -63,14 +69,13 @@ test('Prometheus loads the alerts', () => {
   expect(read('prometheus.yml')).toMatchObject({ rule_files: ['alerts.yml'] });
 });
 
-if (hasPromtool) {
+withPrometheus('with Prometheus', () => {
   test.each([
     ['test', 'rules', 'alerts.test.yml'],
+    ['test', 'rules', 'slow-alerts.test.yml'],
     ['check', 'config', 'prometheus.yml'],
   ])('promtool %s %s %s succeeds', (...args) => {
     const { status, stdout, stderr } = spawnSync('promtool', args, { cwd: folder, encoding: 'utf8' });
     expect({ status, out: `${stdout}${stderr}` }).toEqual({ status: 0, out: expect.stringContaining('SUCCESS') });
   });
-} else {
-  test.todo('promtool agrees with the alerts (install Prometheus to run it)');
-}
+});

@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { dashboardQueries, withPrometheus, promtool } from '../testing/prometheus.js';
 import { metricsOf, unknownMetrics } from './metrics-in-code.js';
 import { repositoryFile } from './repository.js';
 
@@ -43,6 +44,18 @@ test('the reader of expressions finds metrics and nothing else', () => {
       'histogram_quantile(0.95, sum by (le) (rate(a_seconds_bucket{x="b_c"}[$__rate_interval]))) / on (instance) group_left (node_id) up',
     ),
   ).toEqual(['a_seconds_bucket', 'up']);
+});
+
+test('dashboards keep their uids, on which links depend', () => {
+  const names = ['agents', 'coordinators', 'gateway', 'gossip', 'members', 'overview', 'pipeline', 'raft'];
+  expect(dashboards.map(([, { uid }]) => uid)).toEqual(expect.arrayContaining(names.map((name) => `muster-${name}`)));
+});
+
+withPrometheus('with Prometheus', () => {
+  test('Prometheus parses every query', () => {
+    const rules = dashboardQueries().map(({ expr }, at) => ({ record: `query_${at}`, expr }));
+    expect(promtool('check', { groups: [{ name: 'dashboards', rules }] })).toContain(`SUCCESS: ${rules.length} rules`);
+  });
 });
 
 describe.each(dashboards)('%s', (name, dashboard) => {

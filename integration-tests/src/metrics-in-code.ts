@@ -32,7 +32,7 @@ function namesInCode(path: string): Set<string> {
 }
 const inCode = new Set([...namesInCode(repositoryFile('apps')), ...namesInCode(repositoryFile('libs'))]);
 /** Prometheus makes these itself. */
-const OF_PROMETHEUS = new Set(['up', 'scrape_duration_seconds']);
+const OF_PROMETHEUS = new Set(['ALERTS', 'up', 'scrape_duration_seconds']);
 
 /** Metric names of an expression: what is left without strings, label lists, functions and grouping. */
 export function metricsOf(expression: string): string[] {
@@ -42,7 +42,7 @@ export function metricsOf(expression: string): string[] {
     .replaceAll(/\[[^\]]*\]/g, '')
     .replaceAll(/\boffset\s+\w+/g, '')
     .replaceAll(/\b(by|without|on|ignoring|group_left|group_right)\s*\([^)]*\)/g, '');
-  const words = [...bare.matchAll(/[a-zA-Z_:][a-zA-Z0-9_:]*(?!\s*\(|[a-zA-Z0-9_:])/g)].map(([word]) => word);
+  const words = [...bare.matchAll(/\b[a-zA-Z_:][a-zA-Z0-9_:]*(?!\s*\(|[a-zA-Z0-9_:])/g)].map(([word]) => word);
   return words.filter((word) => !['and', 'or', 'unless', 'bool', 'offset', 'inf', 'Inf', 'NaN'].includes(word));
 }
 

@@ -2,18 +2,7 @@
  * Members as their agents see themselves: do their beats get out, do coordinators hear them directly, are they asked to
  * look at others.
  */
-import {
-  byNode,
-  counted,
-  half,
-  lasting,
-  perSecond,
-  quantiles,
-  rateBy,
-  RED_ABOVE_ZERO,
-  stat,
-  third,
-} from '../panels.mjs';
+import { byNode, counted, half, lasting, perSecond, RED_ABOVE_ZERO, stat, third } from '../panels.mjs';
 
 const each = (expr) => [byNode(expr), '{{node_id}}'];
 const eachBy = (label, metric) => [
@@ -129,26 +118,6 @@ export const dashboard = {
           'Looks that were asked for while too many were under way, or at addresses that are not looked at.',
           each('rate(cluster_agent_probes_declined_total[$__rate_interval])'),
         ),
-      ],
-    },
-    {
-      title: 'Gossip',
-      panels: [
-        lasting(
-          'Gossip propagation time',
-          'From a change at one member until another has it, by the service that receives it. Includes the difference of their clocks.',
-          ...quantiles(0.99, 'cluster_gossip_propagation_seconds', 'job'),
-        ),
-        counted(
-          'Alive by gossip',
-          'Members that each one knows to be alive. Lines that stay apart show a partition or a wrong key.',
-          each('cluster_gossip_members{condition="alive"}'),
-          ['sum(gateway_view_by_gossip)', 'gateways that rely on it'],
-        ),
-        perSecond('Gossip errors', 'Refused packets and other errors, by kind; the logs name the senders.', [
-          rateBy('kind', 'cluster_gossip_errors_total'),
-          '{{kind}}',
-        ]),
       ],
     },
     {
