@@ -120,6 +120,16 @@ describe.each(DATABASE_KINDS)('history on %s', (kind) => {
     expect(await conditionsAt(1)).toEqual(['billing-2 up', 'mail-1 up', 'shop-1 unknown']);
   });
 
+  test('an event that arrives after its snapshot replaces it', async () => {
+    const late = event(50, 'shop-1', 'HEALTHY', 'DOWN');
+    await keeperOf(statusOf(BACK, late)).round();
+    expect(await conditionsAt(60)).toContain('shop-1 unknown');
+    const { positions, writer } = replica(database, EVENT_TABLE);
+    await positions.assign([{ topic: EVENTS_TOPIC.name, partition: 0 }]);
+    await writer.write(eventBatch([late], 100));
+    expect(await conditionsAt(60)).toContain('shop-1 up');
+  });
+
   test('a new database keeps 90 days, and the state of members that last changed before', async () => {
     const keeper = keeperOf(statusOf(STEADY, BACK));
     await keeper.round();

@@ -4,7 +4,10 @@
  */
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
+/** An event that arrives late replaces the snapshot that stood in for it. */
 const deriveFrom = (events: string): string => `
+  DELETE FROM member_change c USING ${events} e
+  WHERE c.is_snapshot AND c.node_id = e.node_id AND c.log_index = e.log_index AND c.source = e.event ->> 'source';
   INSERT INTO member_change
   SELECT node_id, event ->> 'source', m.incarnation, log_index,
     COALESCE(NULLIF(split_part(event_id, '/', 4), ''), '0')::int, time, m.service, m.zone,
@@ -36,6 +39,7 @@ const STATEMENTS = [
     is_snapshot boolean NOT NULL,
     PRIMARY KEY (node_id, source, incarnation, log_index, log_ordinal)
   )`,
+  'CREATE INDEX IF NOT EXISTS member_change_snapshot ON member_change (node_id) WHERE is_snapshot',
   'CREATE INDEX IF NOT EXISTS member_change_service ON member_change (service, node_id)',
   `CREATE TABLE IF NOT EXISTS history_term (
     source text NOT NULL,
