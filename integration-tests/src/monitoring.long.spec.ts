@@ -21,7 +21,7 @@ test(
     const crash = await until('the crash is stored', () =>
       history<MemberHistory>('producer-2')?.changes.find(({ to }) => to === 'DOWN'),
     );
-    expect(history<MembersAt>('producer', '--at', String(crash.atUnixMs))?.members).toMatchObject([
+    expect(history<MembersAt>('producer', '--at', new Date(crash.atUnixMs).toISOString())?.members).toMatchObject([
       { nodeId: 'producer-1' },
       { nodeId: 'producer-2', condition: 'down' },
     ]);

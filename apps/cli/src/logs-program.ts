@@ -1,12 +1,12 @@
 /** Declares `muster logs`, `databases`, `backup` and `restore`. Each is loaded only when it runs. */
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, Option } from 'commander';
 import type { BackupFlags } from './commands/backup.js';
 import type { LogsFlags } from './commands/logs.js';
 import type { RestoreFlags } from './commands/restore.js';
 import type { CliContext } from './context.js';
-import { duration } from './duration-option.js';
 import type { ExitCode } from './exit-codes.js';
 import { asked, asking, atLeast, type Flags } from './observe-program.js';
+import { timeOf } from './time-option.js';
 
 export function declareLogs(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
   const time = (text: string): string => timeOf(text, context.nowUnixMs());
@@ -58,16 +58,3 @@ export function declareLogs(program: Command, context: CliContext, done: (code: 
 
 const levels = (text: string, before?: string): string =>
   (before === undefined ? '' : `${before},`) + text.toLowerCase();
-
-/** A duration counts back from now. A time without a zone is local, like the times that are printed. */
-function timeOf(text: string, nowUnixMs: number): string {
-  const [, day, clock = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ](\S+))?$/i.exec(text.trim()) ?? [];
-  try {
-    if (day === undefined) return new Date(nowUnixMs - duration(text)).toISOString();
-    // `Date` would turn 30 February into a day of March.
-    if (new Date(day).toISOString().startsWith(day)) return new Date(`${day}T${clock}`).toISOString();
-  } catch {
-    // One message names both forms.
-  }
-  throw new InvalidArgumentError('Give it a duration (90s, 15m, 2h, 1d) or a time (2026-01-02, "2026-01-02 03:04").');
-}

@@ -4,6 +4,7 @@ import type { HistoryFlags } from './commands/history.js';
 import type { CliContext } from './context.js';
 import { duration } from './duration-option.js';
 import type { ExitCode } from './exit-codes.js';
+import { monthOf, timeOf } from './time-option.js';
 import { tokenOption } from './token-option.js';
 
 export interface Flags {
@@ -81,15 +82,25 @@ export function declareObserving(program: Command, context: CliContext, done: (c
 }
 
 function declareHistory(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
+  const time = (text: string) => timeOf(text, context.nowUnixMs());
+  const month = (text: string) => monthOf(text, context.nowUnixMs());
   asking(
     program
       .command('history')
       .description('show availability and outages, or who was up at a time')
       .argument('[name]', 'a service or a member (default: all services)')
-      .option('--from <time>', 'such as 30d, 03:12 or "2026-11-03 03:12" (default: 24 hours before --to)')
-      .option('--to <time>', 'the end of the period (default: now)')
-      .addOption(new Option('--month <month>', 'a calendar month: 2026-11, or last').conflicts(['from', 'to']))
-      .addOption(new Option('--at <time>', 'list the members at this moment').conflicts(['from', 'to', 'month']))
+      .option('--since <time>', 'such as 30d, 03:12 or "2026-11-03 03:12" (default: 24 hours before --until)', time)
+      .option('--until <time>', 'the end of the period (default: now)', time)
+      .addOption(
+        new Option('--month <month>', 'a calendar month: 2026-11, or last')
+          .argParser(month)
+          .conflicts(['since', 'until']),
+      )
+      .addOption(
+        new Option('--at <time>', 'list the members at this moment')
+          .argParser(time)
+          .conflicts(['since', 'until', 'month']),
+      )
       .option('--member', 'the name is that of a member, even if a service has it too')
       .option('--last <count>', 'rows in each list', atLeast(1), 20),
   ).action(async (name: string | undefined, flags: Flags & HistoryFlags) => {

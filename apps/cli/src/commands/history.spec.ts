@@ -1,7 +1,7 @@
 import type { MemberChange, MemberHistory, MembersAt } from '@muster/contracts';
 import { Visit } from '../../testing/visit.js';
 import { EXIT } from '../exit-codes.js';
-import { monthParameters, timeParameter } from '../history/local-time.js';
+import { monthOf, timeOf } from '../time-option.js';
 
 const visit = new Visit();
 const local = (text: string): number => new Date(text).getTime();
@@ -45,7 +45,8 @@ const moment: MembersAt = {
 
 async function muster(...args: string[]): ReturnType<Visit['muster']> {
   const url = await visit.serve(({ path }) => {
-    if (path.includes('soon')) return [400, { code: 'QUERY_INVALID', message: 'time: is "soon": must be a time' }];
+    if (path.includes('2999'))
+      return [400, { code: 'QUERY_INVALID', message: 'time: is "2999": must not be in the future' }];
     if (path.includes('/at?')) return [200, moment];
     if (path.includes('/services?')) return [200, { ...period, services: [{ ...history, name: 'shop' }] }];
     return path.includes('/members/shop-1?') ? [200, history] : [404, { code: 'HISTORY_UNKNOWN' }];
@@ -72,21 +73,21 @@ test('--at lists the members of that moment, or those of one name', async () => 
 
 test.each([
   [['shpo'], EXIT.failed, "service or member named 'shpo'"],
-  [['--at', 'soon'], EXIT.usage, '--at is "soon"'],
-  [['--from', '2026-02-30'], EXIT.usage, 'no such date'],
+  [['--at', '2999-06-06'], EXIT.usage, '--at is "2999"'],
+  [['--since', '2026-02-30'], EXIT.usage, 'Give it a duration'],
   [['--month', '13'], EXIT.usage, 'such as 2026-11'],
-  [['--at', '1h', '--from', '2h'], EXIT.usage, 'cannot be used with'],
+  [['--at', '1h', '--since', '2h'], EXIT.usage, 'cannot be used with'],
 ])('%j is refused with the cause', async (args, code, text) => {
   expect(await muster(...args)).toMatchObject({ code, err: expect.stringContaining(text) });
 });
 
 test('times without a zone are local, and a time of day is never in the future', () => {
   const now = local('2026-01-03T10:00');
-  expect(['3:12', '23:00:05', '2026-01-01', '30d'].map((text) => timeParameter(text, now))).toEqual([
+  expect(['3:12', '23:00:05', '2026-01-01', '2h'].map((text) => timeOf(text, now))).toEqual([
     iso('2026-01-03T03:12'),
     iso('2026-01-02T23:00:05'),
     iso('2026-01-01T00:00'),
-    '30d',
+    iso('2026-01-03T08:00'),
   ]);
-  expect(monthParameters('last', now)).toEqual({ from: iso('2025-12-01T00:00'), to: iso('2026-01-01T00:00') });
+  expect(monthOf('last', now)).toEqual({ from: iso('2025-12-01T00:00'), to: iso('2026-01-01T00:00') });
 });

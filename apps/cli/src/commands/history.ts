@@ -4,8 +4,7 @@ import { plain } from '@muster/explain';
 import { getJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
-import { historyLines, membersAtLines, servicesLines, STRIP_STEPS } from '../history/history-view.js';
-import { monthParameters, timeParameter } from '../history/local-time.js';
+import { historyLines, membersAtLines, servicesLines, STRIP_STEPS } from '../terminal/history-view.js';
 import { type ClusterOptions, sameCluster, urlsFor } from './cluster-urls.js';
 import { tokenFor } from './credentials.js';
 
@@ -14,9 +13,9 @@ const ANSWER_MS_MAX = 20_000;
 
 export interface HistoryFlags {
   readonly member?: boolean;
-  readonly from?: string;
-  readonly to?: string;
-  readonly month?: string;
+  readonly since?: string;
+  readonly until?: string;
+  readonly month?: { readonly from: string; readonly to: string };
   readonly at?: string;
   readonly last: number;
 }
@@ -33,11 +32,11 @@ export async function runHistory(context: CliContext, options: HistoryOptions): 
   };
   if (at !== undefined) return show(await readMoment(context, options, at), membersAtLines);
   if (name !== undefined) return show(await readNamed(context, options, name), historyLines);
-  return show(await ask<ServicesHistory>(context, options, 'services', periodOf(context, options)), servicesLines);
+  return show(await ask<ServicesHistory>(context, options, 'services', periodOf(options)), servicesLines);
 }
 
 async function readMoment(context: CliContext, options: HistoryOptions, at: string): Promise<MembersAt> {
-  const answer = await ask<MembersAt>(context, options, 'at', { time: timeParameter(at, context.nowUnixMs()) });
+  const answer = await ask<MembersAt>(context, options, 'at', { time: at });
   const { name, member = false } = options;
   if (name === undefined || !answer.isKnown) return answer;
   const members = answer.members.filter(({ nodeId, service }) => nodeId === name || (!member && service === name));
@@ -50,7 +49,7 @@ async function readNamed(context: CliContext, options: HistoryOptions, name: str
   const kinds = options.member === true ? ['member'] : ['service', 'member'];
   for (const kind of kinds) {
     try {
-      return await ask(context, options, `${kind}s/${encodeURIComponent(name)}`, periodOf(context, options));
+      return await ask(context, options, `${kind}s/${encodeURIComponent(name)}`, periodOf(options));
     } catch (error) {
       if (!(error instanceof NoHistory)) throw error;
     }
@@ -59,12 +58,11 @@ async function readNamed(context: CliContext, options: HistoryOptions, name: str
   throw new CliError(EXIT.failed, `no history is stored for a ${kinds.join(' or ')} named '${name}': ${hint}`);
 }
 
-function periodOf(context: CliContext, { from, to, month, last, json }: HistoryOptions): Record<string, string> {
-  const nowUnixMs = context.nowUnixMs();
+function periodOf({ since, until, month, last, json }: HistoryOptions): Record<string, string> {
   return {
-    ...(from === undefined ? {} : { from: timeParameter(from, nowUnixMs) }),
-    ...(to === undefined ? {} : { to: timeParameter(to, nowUnixMs) }),
-    ...(month === undefined ? {} : monthParameters(month, nowUnixMs)),
+    ...(since === undefined ? {} : { from: since }),
+    ...(until === undefined ? {} : { to: until }),
+    ...month,
     steps: String(json ? 0 : STRIP_STEPS),
     limit: String(last),
   };
@@ -93,6 +91,6 @@ async function ask<T>(
   throw new CliError(EXIT.noCluster, ['the history cannot be read.', ...faults].join('\n'));
 }
 
-const OPTIONS: Readonly<Record<string, string>> = { from: '--from', to: '--to', time: '--at', limit: '--last' };
+const OPTIONS: Readonly<Record<string, string>> = { from: 'the start', to: 'the end', time: '--at', limit: '--last' };
 const withOptionNames = (message: string): string =>
   message.replaceAll(/\b(from|to|time|limit): is /g, (_, name: string) => `${OPTIONS[name]} is `);

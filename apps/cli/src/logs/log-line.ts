@@ -1,6 +1,6 @@
 /** Formats a log record for a terminal. Its content is untrusted, so control characters are escaped. */
 import type { StoredLog } from '@muster/contracts';
-import { spellClock } from '../terminal/layout.js';
+import { spellMoment } from '../terminal/layout.js';
 import { printable } from '../terminal/printable.js';
 import type { Colours } from '../terminal/terminal.js';
 
@@ -24,6 +24,5 @@ export function logLine(colours: Colours, { time, level, service, message, attri
 }
 
 function localTime(time: Date): string {
-  const day = [time.getFullYear(), time.getMonth() + 1, time.getDate()].map((part) => String(part).padStart(2, '0'));
-  return `${day.join('-')} ${spellClock(time.getTime())}.${String(time.getMilliseconds()).padStart(3, '0')}`;
+  return `${spellMoment(time.getTime())}.${String(time.getMilliseconds()).padStart(3, '0')}`;
 }

@@ -23,9 +23,8 @@ import {
   stateOf,
   unknownSentence,
 } from '@muster/explain';
-import { layOutRows, layOutTable, layOutWithin } from '../terminal/layout.js';
-import type { Colours, Terminal } from '../terminal/terminal.js';
-import { spellMoment } from './local-time.js';
+import { layOutRows, layOutTable, layOutWithin, spellMoment } from './layout.js';
+import type { Colours, Terminal } from './terminal.js';
 
 type Screen = Pick<Terminal, 'colours' | 'columns'>;
 

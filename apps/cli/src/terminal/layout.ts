@@ -78,3 +78,10 @@ export function spellClock(unixMs: number): string {
   const at = new Date(unixMs);
   return [at.getHours(), at.getMinutes(), at.getSeconds()].map((part) => String(part).padStart(2, '0')).join(':');
 }
+
+/** Local date and time as `2026-11-03 23:59:59`. */
+export function spellMoment(unixMs: number): string {
+  const at = new Date(unixMs);
+  const day = [at.getFullYear(), at.getMonth() + 1, at.getDate()].map((part) => String(part).padStart(2, '0'));
+  return `${day.join('-')} ${spellClock(unixMs)}`;
+}
