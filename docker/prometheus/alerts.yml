@@ -29,7 +29,7 @@ groups:
           max(cluster_members{status="DOWN"}) - min_over_time(max(cluster_members{status="DOWN"})[1h:15s])
           - (max_over_time(sum(raft_has_quorum * raft_is_voter)[1h:15s]) - sum(raft_has_quorum * raft_is_voter)
           and on () ALERTS{alertstate="firing", alertname="MusterQuorumAtRisk"} or vector(0)) > 0
-          unless on () ALERTS{alertstate="firing", alertname="MusterBrakeActive"}
+          unless on () ALERTS{alertstate="firing", alertname=~"MusterBrakeActive|MusterNoLeader"}
         for: 1m
         labels: { severity: warning }
         annotations:

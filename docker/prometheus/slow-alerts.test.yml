@@ -6,6 +6,7 @@ tests:
   - name: a member that stays DOWN is told for an hour, one that is back within a minute is not
     interval: 15s
     input_series:
+      - { series: 'coordinator_is_leader{instance="c1"}', values: '1x440' }
       # One was DOWN before; another is for 45 s at 2:00, and a third from 10:00 on.
       - { series: 'cluster_members{instance="c1",status="DOWN"}', values: '1x7 2x2 1x28 2x400' }
       - { series: 'cluster_members{instance="c2",status="DOWN"}', values: '1x7 2x2 1x28 2x400' }

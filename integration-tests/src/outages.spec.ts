@@ -60,7 +60,7 @@ withPrometheus('with Prometheus', () => {
     [
       'two coordinators',
       ['NoLeader'],
-      { ...killed('c1 c2'), ...on('c3', { raft_has_quorum: 0, coordinator_lanes_open: 6 }) },
+      { ...killed('c1 c2'), ...on('c3', { raft_has_quorum: 0, [DOWN]: 1, coordinator_lanes_open: 6 }) },
     ],
     ['all coordinators', ['NoLeader'], killed(ALL)],
     ['the election rules', ['TwoLeadersInTerm'], { 'c2 coordinator_is_leader': 1 }],
