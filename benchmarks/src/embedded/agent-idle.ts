@@ -48,7 +48,7 @@ export async function agentIdle({ seconds }: { readonly seconds: number }): Prom
   });
   try {
     await pause(SETTLE_SECONDS * 1000);
-    const troubled = servers.find((server) => !server.isRunning || server.output.includes('no lane'));
+    const troubled = servers.find((server) => !server.isRunning || server.output.includes('cannot be delivered'));
     if (troubled !== undefined) throw new Error(`${troubled.name}: ${troubled.output}`);
     const [bare = [], ...others] = await Promise.all(servers.map((server) => measure(server, seconds)));
     const added = others.flatMap((rows) =>
