@@ -74,7 +74,7 @@ export async function writeBackup(
     if (signal.aborted) throw new CliError(EXIT.interrupted, 'interrupted: no backup was written');
     throw error instanceof CliError
       ? error
-      : new CliError(EXIT.failed, `${path} cannot be written: ${messageOf(error)}`);
+      : new CliError(EXIT.failed, `${path} cannot be written: ${messageOf(error).replace(`, open '${partial}'`, '')}`);
   }
 }
 

@@ -25,7 +25,8 @@ export async function runDatabases(context: CliContext, options: ClusterOptions)
   if (options.json) terminal.print(JSON.stringify({ databases }, null, 2));
   else if (databases.length === 0) terminal.print('One database holds all log records: database.names is not set.');
   else {
-    const details = databases.flatMap(({ name, detail }) => (detail === '' ? [] : ['', `${name}: ${detail}`]));
+    const details = databases.flatMap(({ name, detail }) => (detail === '' ? [] : [`${name}: ${detail}`]));
+    if (details.length > 0) details.unshift('');
     for (const line of [...layOutTable(COLUMNS, databases.map(rowOf)), ...details]) terminal.print(printable(line));
   }
   return databases.every(({ state }) => state === 'current') ? EXIT.ok : EXIT.unhealthy;

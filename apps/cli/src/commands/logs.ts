@@ -34,8 +34,7 @@ export async function runLogs(context: CliContext, options: LogsOptions): Promis
   if (options.follow === true) return follow(context, api, options);
   const { ids, isComplete, hasOlder } = await showStored(context, api, options);
   if (!options.json && ids.size === 0 && !hasOlder) terminal.complain('no stored log records match');
-  if (options.since !== undefined && hasOlder)
-    terminal.complain(`These are the newest ${ids.size}; --last shows more.`);
+  if (options.since !== undefined && hasOlder) terminal.complain('Older records match too; --last COUNT shows more.');
   return isComplete ? EXIT.ok : EXIT.failed;
 }
 
