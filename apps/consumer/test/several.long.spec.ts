@@ -58,7 +58,7 @@ onServer('a changing list of databases', () => {
     const left = [...partsOf('d', five), ...partsOf('e', five)];
     const partial = await fleet.list('e');
     expect(partial.ids).toEqual(idsOf(left));
-    expect(partial.missing[0]).toEqual({
+    expect(partial.missing[0]).toMatchObject({
       reason: 'unanswered',
       databases: ['a', 'b', 'c'],
       parts: ALL_PARTS.filter((part) => !left.includes(part)),

@@ -19,6 +19,8 @@ export const missingPartsSchema = z.object({
   /** The databases that should hold these parts. */
   databases: z.array(z.string()),
   parts: z.array(z.int()),
+  /** The errors of the databases that this query asked in vain. */
+  detail: z.string().optional(),
 });
 export type MissingParts = z.infer<typeof missingPartsSchema>;
 

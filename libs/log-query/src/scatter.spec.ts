@@ -78,3 +78,21 @@ test('parts with the same holders are always asked for together', () => {
     }),
   );
 });
+
+test('an answer is complete whenever enough complete holders live and one of them is up to date', () => {
+  const facts = fc.constantFrom<Partial<Holder>>({}, BEHIND, FILLING);
+  const fleets = fc.array(fc.tuple(facts, fc.integer({ min: 1, max: 2 })), { maxLength: 5 });
+  fc.assert(
+    fc.property(faults, fleets, (given, fleet) => {
+      const holders = fleet.flatMap(([state, length], at) =>
+        Array.from({ length }, () => holder(SIX[at] ?? '', state)),
+      );
+      const usable = holders.filter(({ database, complete }) => !given.dead.includes(database) && complete.length > 0);
+      const isPossible =
+        new Set(usable.map(({ database }) => database)).size >= given.needed &&
+        usable.some(({ isCurrent }) => isCurrent);
+      expect(run(holders, { ...given, parts: [0] }).missing.length === 0).toBe(isPossible);
+    }),
+    { numRuns: 300 },
+  );
+});

@@ -88,11 +88,16 @@ export class SpreadQuery {
   /** Throws if nobody answered at all, because an empty list would look like a result. */
   private missingOf(all: readonly Gathered<unknown>[]): MissingParts[] {
     const missing = all.flatMap((one) => one.missing);
-    if (missing.length > 0) this.incomplete.inc();
-    if (all.some(({ answers }) => answers.length > 0)) return missing;
-    const faults =
-      [...new Set(all.flatMap((one) => one.faults))].join('; ') || 'none has reported yet; try again shortly';
-    throw new AppError('DATABASE_DOWN', `no database answered: ${faults}`, { statusCode: 503 });
+    if (missing.length === 0) return missing;
+    this.incomplete.inc();
+    const faults = [...new Set(all.flatMap((one) => one.faults))].join('; ');
+    if (all.every(({ answers }) => answers.length === 0))
+      throw new AppError(
+        'DATABASE_DOWN',
+        `no database answered: ${faults || 'none has reported yet; try again shortly'}`,
+        { statusCode: 503 },
+      );
+    return faults === '' ? missing : missing.map((parts) => ({ ...parts, detail: faults }));
   }
 
   private async gather<T>(scatter: Scatter<Peer>, lateAfterMs: number, read: Read<T>): Promise<Gathered<T>> {
