@@ -4,7 +4,16 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { Offsets } from '@muster/log-query';
 import { AppError } from '@muster/observability';
-import { type BeforeApplicationShutdown, Controller, Get, Inject, Query, Req, Res } from '@nestjs/common';
+import {
+  type BeforeApplicationShutdown,
+  Controller,
+  Get,
+  Inject,
+  type OnApplicationShutdown,
+  Query,
+  Req,
+  Res,
+} from '@nestjs/common';
 import { Gauge, type Registry } from 'prom-client';
 import { reasonOf } from '../database/error-facts.js';
 import { accepted, answered } from '../query/answers.js';
@@ -25,8 +34,9 @@ export interface TailParts {
 }
 
 @Controller()
-export class TailController implements BeforeApplicationShutdown {
-  private readonly tails = new Set<Tail>();
+export class TailController implements BeforeApplicationShutdown, OnApplicationShutdown {
+  /** Each tail, with the end of its run. */
+  private readonly tails = new Map<Tail, Promise<void>>();
   private readonly open: Gauge;
 
   constructor(@Inject(TAIL_PARTS) private readonly parts: TailParts) {
@@ -57,16 +67,22 @@ export class TailController implements BeforeApplicationShutdown {
     reply.hijack();
     const tail = new Tail(reply.raw, filter, offsets);
     if (bus === null) return tail.end();
-    this.tails.add(tail);
     this.open.inc();
-    await tail
+    const run = tail
       .run(bus, `${groupPrefix}.${randomUUID()}`)
       .catch((error: unknown) => logger.warn({ reason: reasonOf(error) }, 'a live tail failed'));
+    this.tails.set(tail, run);
+    await run;
     this.tails.delete(tail);
     this.open.dec();
   }
 
   beforeApplicationShutdown(): void {
-    for (const tail of this.tails) tail.end();
+    for (const tail of this.tails.keys()) tail.end();
+  }
+
+  /** Waits until the tails have left their groups. */
+  async onApplicationShutdown(): Promise<void> {
+    await Promise.all(this.tails.values());
   }
 }
