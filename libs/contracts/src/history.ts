@@ -6,15 +6,15 @@ import { memberMarkSchema, memberStatusSchema } from './member.js';
  * `up`: takes requests. `down`: has failed; for a service, no member takes requests. `off`: not in service by intent,
  * or not there yet. `unknown`: nothing reliable is stored about that time.
  */
-const conditionSchema = z.enum(['up', 'down', 'off', 'unknown']);
+export const conditionSchema = z.enum(['up', 'down', 'off', 'unknown']);
 export type Condition = z.infer<typeof conditionSchema>;
 
 /** Time spent in each condition. The four add up to the length of the period. */
-const durationsSchema = z.object({ upMs: z.int(), downMs: z.int(), offMs: z.int(), unknownMs: z.int() });
+export const durationsSchema = z.object({ upMs: z.int(), downMs: z.int(), offMs: z.int(), unknownMs: z.int() });
 export type Durations = z.infer<typeof durationsSchema>;
 
 /** The period that a response covers, without its end. It never reaches into the future. */
-const periodSchema = z.object({ fromUnixMs: z.int(), toUnixMs: z.int() });
+export const periodSchema = z.object({ fromUnixMs: z.int(), toUnixMs: z.int() });
 export type Period = z.infer<typeof periodSchema>;
 
 export const memberChangeSchema = z.object({
@@ -48,7 +48,7 @@ export const availabilitySchema = durationsSchema.extend({
 export type Availability = z.infer<typeof availabilitySchema>;
 
 /** The part of an outage that is known and lies in the period. */
-const outageSchema = periodSchema.extend({
+export const outageSchema = periodSchema.extend({
   cause: memberChangeSchema,
   /** The condition that followed; null if the outage lasted to the end of the period. */
   next: conditionSchema.nullable(),
