@@ -26,7 +26,6 @@ const RECORDS_PER_POST = 50;
 const REQUESTS = 10_000;
 /** The default delay between exports. */
 const REST_MS = 5000;
-const REST_ROUNDS = 4;
 
 export async function tracing({ rounds, only }: TracingOptions): Promise<BenchReport> {
   const conditions = machineConditions();
@@ -78,7 +77,7 @@ async function cluster(traced: Environment, rounds: number): Promise<BenchResult
         'cluster at rest',
         'second',
         sides(() => pause(REST_MS, REST_MS / 1000)),
-        REST_ROUNDS,
+        Math.ceil(rounds / 3),
       )),
     ];
   } finally {

@@ -131,6 +131,11 @@ describe('the plan of a local cluster', () => {
     ]);
   });
 
+  test('only the first producer opens a configured syslog port', () => {
+    const producers = plan({ producerCount: 3 }).filter(({ role }) => role === 'producer');
+    expect(producers.map(({ env }) => env['MUSTER_SYSLOG_PORT'])).toEqual([undefined, '0', '0']);
+  });
+
   test('a rate reaches every producer and nobody else', () => {
     const told = plan({ producerCount: 2, ratePerSecond: 50 })
       .filter(({ env }) => env['MUSTER_PRODUCER_RATE_PER_SECOND'] === '50')

@@ -121,7 +121,8 @@ function memberSeeds(options: ClusterPlanOptions): MemberSeed[] {
     role: 'producer',
     name: `producer-${at + 1}`,
     port: PRODUCER_PORT + at * PRODUCER_PORT_STEP,
-    env: producerEnv,
+    // All producers get the same settings, and only one can have this port.
+    env: at === 0 ? producerEnv : { ...producerEnv, MUSTER_SYSLOG_PORT: '0' },
   }));
   const data = (name: string): string => join(options.home, 'data', name);
   return [
