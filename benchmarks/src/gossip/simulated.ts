@@ -44,8 +44,8 @@ export function atScale(members: number): BenchResult[] {
 
 export function lostZone(): BenchResult[] {
   return [{}, FLAT].flatMap((settings) => {
-    const { hostMs, zoneMs } = losses({ members: 1000, zones: ZONES, seed: SEED, settings });
-    const row = { case: `1000 simulated, ${settings === FLAT ? 'flat' : 'relays'}`, unit: 'ms', n: 1 };
+    const { hostMs, zoneMs } = losses({ members: 650, zones: ZONES, seed: SEED, settings });
+    const row = { case: `650 simulated, ${settings === FLAT ? 'flat' : 'relays'}`, unit: 'ms', n: 1 };
     return [
       { ...row, metric: 'host lost, until all know', value: hostMs },
       { ...row, metric: 'zone lost, until all know', value: zoneMs },

@@ -175,3 +175,14 @@ test('while alone, seeds are tried again and again', () => {
   expect(new Set(tried)).toEqual(new Set([addressOf('b').host]));
   expect(tried.length).toBeGreaterThanOrEqual(5);
 });
+
+test('members that have just failed use up no transmissions of news', () => {
+  const member = new LoneMember(each('bcdefg'));
+  member.hear(...each('bcg').map((node) => dead(node, 1, 'd')));
+  member.give({ kind: 'publish', name: 'deploy', payload: new Uint8Array(), isCoalesced: false });
+  member.run(900);
+  const hosts = member.sentOf('event').map(({ to }) => to.host);
+  const toLive = hosts.filter((host) => each('def').some((node) => addressOf(node).host === host));
+  expect(toLive).toHaveLength(4);
+  expect(hosts.length).toBeGreaterThan(4);
+});

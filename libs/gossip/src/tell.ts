@@ -1,5 +1,5 @@
 /** Gossip rounds: news goes to a few random members. After a quiet period, the first round starts at once. */
-import { isLive } from './members.js';
+import { isLive, type Member } from './members.js';
 import type { Message, News } from './message.js';
 import { HEADER_BYTES } from './news-queue.js';
 import { retransmits } from './options.js';
@@ -31,25 +31,33 @@ export function spread(state: State, news: News, nowMs: number, topic: 'node' | 
 }
 
 export function gossipRound(state: State, nowMs: number): void {
-  const { members, settings } = state;
+  const { settings } = state;
   state.isGossipDue = false;
   state.toldAtMs = nowMs;
   const timesMax = retransmits(settings, state.clusterSize);
-  const targets = members.pick(
-    settings.fanout,
-    (member) =>
-      state.zones.isNear(member) &&
-      (isLive(member) || (member.condition === 'dead' && nowMs - member.sinceMs < TELL_DEAD_MS)),
-  );
+  const { targets, alsoTold } = recipients(state, nowMs);
   for (const target of targets) {
     const news = state.takeNews(settings.packetBytesMax, timesMax);
     if (news.length === 0) break;
-    state.send(target, news);
+    for (const to of [target, ...alsoTold.splice(0)]) state.send(to, news);
   }
   relay(state);
   if (targets.length === 0 || state.news.size + state.userNews.size + state.relayedNews.size === 0) return;
   state.isGossipDue = true;
   state.agenda.add(nowMs + settings.gossipIntervalMs, { kind: 'gossip' });
+}
+
+/**
+ * Dead members that are drawn get a copy of a packet, and live ones take their place. Otherwise they would use up the
+ * transmissions of news just after failures, and some live member would miss it until the next exchange.
+ */
+function recipients({ members, settings, zones }: State, nowMs: number): { targets: Member[]; alsoTold: Member[] } {
+  const isNewlyDead = ({ condition, sinceMs }: Member): boolean =>
+    condition === 'dead' && nowMs - sinceMs < TELL_DEAD_MS;
+  const drawn = members.pick(settings.fanout, (one) => zones.isNear(one) && (isLive(one) || isNewlyDead(one)));
+  const dead = drawn.filter(isNewlyDead);
+  const live = dead.length === 0 ? drawn : members.pick(settings.fanout, (one) => zones.isNear(one) && isLive(one));
+  return live.length === 0 ? { targets: dead, alsoTold: [] } : { targets: live, alsoTold: dead };
 }
 
 /** Sends news to random members of the other zones, so that it arrives even if the relays there have failed. */

@@ -21,6 +21,8 @@ export interface GossipWorldOptions {
   readonly lossRate?: number;
   /** One-way delay between two members, on top of that of a local network. Default 0. */
   readonly distanceMs?: (from: string, to: string) => number;
+  /** Whether members count what they send. Encoding it takes much of the time of a run. Default false. */
+  readonly countsBytes?: boolean;
   readonly settings?: Partial<GossipOptions>;
 }
 
@@ -227,7 +229,7 @@ export class SimulatedMember {
       }
       case 'send': {
         const { to, messages } = effect;
-        this.count(packetBytes(messages, false), to);
+        this.count(() => packetBytes(messages, false), to);
         const way = this.world.passed(this.address, to);
         if (way !== null)
           clock.after(way.delayMs, () => way.member.give({ kind: 'packet', from: this.address, messages }));
@@ -245,9 +247,10 @@ export class SimulatedMember {
     }
   }
 
-  private count(payloadBytes: number, to: Address): void {
+  private count(payloadBytes: () => number, to: Address): void {
     this.packetsOut += 1;
-    const bytes = payloadBytes + SEAL_BYTES + HEADER_BYTES;
+    if (this.world.options.countsBytes !== true) return;
+    const bytes = payloadBytes() + SEAL_BYTES + HEADER_BYTES;
     this.bytesOut += bytes;
     if (this.world.at(to)?.zone !== this.zone) this.bytesToOtherZones += bytes;
   }
@@ -269,12 +272,12 @@ export class SimulatedMember {
     const way = this.world.passed(this.address, to, true);
     if (way === null) return;
     const knowledge = this.core.knowledge(isJoin, clock.nowMs);
-    this.count(exchangeBytes(knowledge), to);
+    this.count(() => exchangeBytes(knowledge), to);
     const { member, delayMs } = way;
     clock.after(delayMs, () => {
       if (member.process !== 'runs' || member.held !== null) return;
       const answer = member.core.knowledge(isJoin, clock.nowMs);
-      member.count(exchangeBytes(answer), this.address);
+      member.count(() => exchangeBytes(answer), this.address);
       member.give({ kind: 'told-all', knowledge });
       clock.after(delayMs, () => this.give({ kind: 'told-all', knowledge: answer }));
     });

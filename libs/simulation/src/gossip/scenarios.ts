@@ -25,7 +25,7 @@ export interface Propagation {
 }
 
 export function propagation(scale: Scale, changes: number): Propagation {
-  const world = established(scale);
+  const world = established({ ...scale, countsBytes: true });
   const arrivals = () => world.seen.filter(({ report }) => report.kind === 'member' && report.is === 'updated');
   const timesMs: number[] = [];
   let burstBytes = 0;
@@ -46,7 +46,7 @@ export function propagation(scale: Scale, changes: number): Propagation {
 
 /** What one member sends while nobody comes or goes: probes, exchanges, and a card every 20 s, as services do. */
 export function quietBytesPerSecond(scale: Scale, seconds: number): number {
-  const world = established(scale);
+  const world = established({ ...scale, countsBytes: true });
   world.run(30_000);
   const [startMs, before] = [world.clock.nowMs, bytesSent(world)];
   while (world.clock.nowMs - startMs < seconds * 1000) {
