@@ -30,6 +30,9 @@ export function ask(to: Address, question: Buffer, secrecy: Secrecy, timeLimitMs
       () => end(() => reject(new Error(`no answer within ${Math.round(timeLimitMs)} ms`))),
       timeLimitMs,
     );
+    // A request under way must not keep the process alive after its member has closed.
+    socket.unref();
+    timer.unref();
     socket.on('error', (error) => end(() => reject(error)));
     socket.on('end', () => end(() => reject(new Error('it closed the connection without an answer'))));
     socket.on('data', (piece) => {
