@@ -309,19 +309,9 @@ test.each(SIGHTS)('each state has a shape that tells it from all others, with %s
   expect(alike).toEqual([]);
 });
 
-const PATHS = [
-  '',
-  'members',
-  'members/billing-2',
-  'consumers',
-  'events',
-  'history',
-  'history?service=billing',
-  'history?at=1h',
-  'coordinators',
-  'health',
-  'nowhere',
-];
+const PATHS = ['', 'members', 'members/billing-2', 'consumers', 'events', 'coordinators', 'health', 'nowhere'];
+/** The made-up past does not depend on the scene, so one with difficult names is enough. */
+const HISTORY_PATHS = ['history', 'history?service=billing', 'history?at=1h'];
 test.each(SCENES)('no page has a serious finding of axe, nor scrolls sideways: %s', async (scene) => {
   const { gateway } = await cluster(40, scene);
   for (const colorScheme of ['light', 'dark'] as const)
@@ -332,7 +322,7 @@ test.each(SCENES)('no page has a serious finding of axe, nor scrolls sideways: %
         .filter({ hasText: /Live|old/ })
         .first()
         .waitFor();
-      for (const path of PATHS) {
+      for (const path of scene === 'odd' ? [...PATHS, ...HISTORY_PATHS] : PATHS) {
         await page.goto(`${gateway.url}/ui/${path}`);
         await page
           .getByRole('status')
