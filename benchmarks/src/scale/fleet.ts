@@ -42,17 +42,21 @@ async function openLanes(): Promise<void> {
     await Promise.all(
       members
         .slice(at, at + DIALS_AT_ONCE)
-        .flatMap((member) => coordinators.filter((url) => !member.lanes.has(url)).map((url) => dial(member, url))),
+        .flatMap((member) =>
+          coordinators.filter((url) => member.lanes.get(url)?.readable !== true).map((url) => dial(member, url)),
+        ),
     );
 }
 
 function dial({ position, lanes }: (typeof members)[number], url: string): Promise<unknown> {
   const { hostname, port } = new URL(url);
-  const socket = connect({ host: hostname, port: Number(port), noDelay: true });
+  const socket = connect({ host: hostname, port: Number(port), noDelay: true, allowHalfOpen: true });
+  // Only now: closing thousands at the moment of a kill would take the CPU from the election.
+  lanes.get(url)?.destroy();
   lanes.set(url, socket);
-  socket.on('error', () => undefined).on('close', () => lanes.delete(url));
+  socket.on('error', () => undefined);
   socket.write(UPGRADE + lineOf({ kind: 'hello', nodeId: nodeIdOf(position), incarnation: INCARNATION }));
-  return new Promise((resolve) => socket.once('data', resolve).once('close', resolve));
+  return new Promise((resolve) => socket.once('data', resolve).once('end', resolve).once('close', resolve));
 }
 
 function beatGroup(turn: number): void {
@@ -64,7 +68,7 @@ function beatGroup(turn: number): void {
       const beat: Beat = Object.assign(beatOf(position, seq, INTERVAL_MS), own);
       if ((at + seq) % LANE_CHECK_BEATS === 0) {
         const line = lineOf({ kind: 'beat', beat });
-        for (const url of checked) lanes.get(url)?.write(line);
+        for (const lane of checked.map((url) => lanes.get(url))) if (lane?.readable === true) lane.write(line);
       }
       return { key: beat.nodeId, value: compact ? encodeCompactBeat(beat) : encodeBeat(beat) };
     });

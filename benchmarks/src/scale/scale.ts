@@ -122,21 +122,24 @@ function download(url: string): Promise<number> {
 async function failovers(cluster: LargeCluster, kills: number): Promise<Row[]> {
   const { group } = cluster;
   const timesMs: number[] = [];
+  const endsMs: number[] = [];
   let suspected = 0;
   for (let kill = 1; kill <= kills; kill++) {
     const leader = await group.leader(WAIT_MS_MAX);
     const others = group.seats.filter((seat) => seat !== leader);
     const url = `${others[0]!.url}/cluster/members/${nodeIdOf(0)}/${kill % 2 === 1 ? 'cordon' : 'uncordon'}`;
     const order = async (): Promise<true | undefined> => {
-      const answer = await fetch(url, { method: 'POST' });
-      if (!answer.ok) tellProgress(`scale: the order was answered ${answer.status}: ${await answer.text()}`);
+      const answer = await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' });
+      if (!answer.ok && answer.status !== 503)
+        tellProgress(`scale: the order was answered ${answer.status}: ${await answer.text()}`);
       return answer.ok ? true : undefined;
     };
     const killedMs = performance.now();
-    leader.kill();
+    const ended = timed(() => leader.stop('SIGKILL'));
     await until('an order to be confirmed', WAIT_MS_MAX, order, 5);
     timesMs.push(performance.now() - killedMs);
-    tell(`scale: leader killed, next order after ${timesMs.at(-1)!.toFixed(0)} ms`);
+    endsMs.push(await ended);
+    tell(`scale: leader gone after ${endsMs.at(-1)!.toFixed(0)} ms, next order after ${timesMs.at(-1)!.toFixed(0)} ms`);
     await sleep(SETTLE_MS);
     suspected += Math.max(0, cluster.members - SERVICES - (await cluster.healthy()));
     if (kill === kills) break;
@@ -146,6 +149,7 @@ async function failovers(cluster: LargeCluster, kills: number): Promise<Row[]> {
   }
   return [
     { metric: 'leader killed, next order', unit: 'ms', ...spread(timesMs) },
+    { metric: 'leader killed, until the kernel has closed its sockets', unit: 'ms', ...spread(endsMs) },
     { metric: 'members not HEALTHY 3 s later', unit: 'count', n: kills, value: suspected },
   ];
 }
