@@ -97,7 +97,7 @@ test('a suspect with a lossy path must deliver twelve beats in a row', () => {
 test('losses are counted by zone while nodes come, move and go', () => {
   const { sightings } = seen('1', 0);
   const beat = (nodeId: string, zone: string, seq: number) =>
-    sightings.takeBeat({ beat: beatOf({ nodeId, zone, seq }), count: 1 }, 0, { ms: 1000, unixMs: T0 });
+    sightings.takeBeat({ beat: beatOf({ nodeId, zone, seq, sentMonoMs: seq }), count: 1 }, 0, { ms: 1000, unixMs: T0 });
   const widespread = () => ['east', 'west'].filter((zone) => sightings.isLossWidespread(1, zone));
   for (const nodeId of ['a', 'b', 'c', 'd']) beat(nodeId, 'east', 1);
   for (const nodeId of ['a', 'b']) beat(nodeId, 'east', 4);
