@@ -10,7 +10,7 @@ import { LogReader } from '../src/query/log-reader.js';
 import { LOG_TABLE } from '../src/sink/log-table.js';
 import { batchOf, logRecord } from '../testing/batches.js';
 import { DATABASE_KINDS, newOnServer, onServer } from '../testing/databases.js';
-import { store } from '../testing/log-fixture.js';
+import { pagedIds, store } from '../testing/log-fixture.js';
 import { countOf, openDatabase, replica, rowsOf } from '../testing/sink-fixture.js';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -104,7 +104,22 @@ describe.each(DATABASE_KINDS)('the database of the first release on %s', (kind) 
   });
 });
 
-if (DATABASE_KINDS.includes('postgres'))
+if (DATABASE_KINDS.includes('postgres')) {
+  test('a dump of format 2 has each log record with each value, finds it by its text, and takes new ones', async () => {
+    const target = await newOnServer(
+      process.env['DATABASE_URL'] ?? '',
+      readFileSync(storedFile(2, 'consumer.sql'), 'utf8'),
+    );
+    const database = await openDatabase(target.url);
+    const rows = await rowsOf<LogRecord>(database, 'SELECT * FROM log_record ORDER BY id');
+    expect(JSON.parse(JSON.stringify(rows))).toEqual(expected['log_record']);
+    for (const { id, service, level, message } of rows)
+      expect(await pagedIds(database, { service, level: [level], q: message.slice(0, 200) }, 100)).toContain(id);
+    expect(await store(database, [logRecord(), ...rows.map(({ id }) => logRecord({ id }))])).toBe(1);
+    await database.stop();
+    await target.drop();
+  });
+
   test('views, grants and the comment on the log table of the first release apply to the records stored later', async () => {
     const target = await stored('postgres');
     await onServer(
@@ -120,3 +135,4 @@ if (DATABASE_KINDS.includes('postgres'))
     await database.stop();
     await target.drop();
   });
+}
