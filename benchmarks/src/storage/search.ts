@@ -7,6 +7,7 @@
 import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { until } from '@muster/test-cluster';
 import { OwnPostgres } from '@muster/test-servers';
 import { machineConditions } from '../conditions.js';
 import { tellProgress } from '../progress.js';
@@ -82,6 +83,9 @@ async function write(feed: Feed, { records, rate }: SearchOptions, signal: Abort
 
 /** Resolves when the consumer writes again. */
 async function coolDown({ postgres, consumer }: Stage): Promise<void> {
+  // Restarts in quick succession would abort every round of packing.
+  const packing = `SELECT FROM pg_locks WHERE locktype = 'advisory' OR mode = 'ShareUpdateExclusiveLock' AND relation = 'log_recent'::regclass`;
+  await until('the end of packing', 60_000, async () => (await postgres.ask(packing)).length === 0 || undefined);
   // Objects of users have numbers from 16384. Beyond a gigabyte, a table continues in NAME.1 and so on.
   const files = await postgres.ask<{ path: string }>(`
     SELECT current_setting('data_directory') || '/' || pg_relation_filepath(oid) || coalesce('.' || nullif(part, 0), '') AS path

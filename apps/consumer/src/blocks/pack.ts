@@ -5,7 +5,7 @@ import { intArray, timeArray } from './binary-arrays.js';
 import { selectSlices, sliceParameters, writeBlocks } from './block-writing.js';
 import { ensurePartition, weekOf } from './partitions.js';
 import { BY_INDEX } from './planner.js';
-import { groupsOf, type LogEntry, RECORD_BYTES_MIN, slicesOf } from './slices.js';
+import { groupsOf, type LogEntry, RECORD_BYTES_MIN, type Slice, slicesOf } from './slices.js';
 
 /** A table with one row for each record. */
 export interface RowTable {
@@ -33,6 +33,9 @@ type TakenRow = LogEntry & {
   readonly generation: number;
   readonly partition: number;
 };
+
+/** Slices that one statement writes. Encoding a whole round at once would hold up the answers to queries. */
+const WRITE_SLICES = 24;
 
 /** One consumer packs a table at a time. The first number is arbitrary. */
 const TURN = 'SELECT WHERE pg_try_advisory_xact_lock(731650831, $1::regclass::int)';
@@ -73,17 +76,19 @@ export async function pack(manager: EntityManager, round: Round): Promise<{ read
   const week = weekOf(latest('storedUnixMs'));
   await ensurePartition(manager, week);
   for (const ofTopic of groupsOf(rows, ({ topic }) => topic))
-    for (const group of groupsOf(ofTopic, ({ generation }) => generation)) await write(manager, week, group);
+    for (const group of groupsOf(ofTopic, ({ generation }) => generation)) {
+      const slices = slicesOf(group);
+      while (slices.length > 0) await write(manager, week, slices.splice(0, WRITE_SLICES));
+    }
   return { until: latest('timeUnixMs') };
 }
 
-async function write(manager: EntityManager, week: string, rows: readonly TakenRow[]): Promise<void> {
-  const slices = slicesOf(rows);
+async function write(manager: EntityManager, week: string, slices: readonly Slice<TakenRow>[]): Promise<void> {
   const inOrder = slices.flatMap(({ entries }) => entries);
   await manager.query(WRITE, [
     week,
-    rows[0]?.topic,
-    rows[0]?.generation,
+    inOrder[0]?.topic,
+    inOrder[0]?.generation,
     intArray([new Int32Array(inOrder.map(({ partition }) => partition))]),
     timeArray(inOrder.map(({ storedUnixMs }) => storedUnixMs)),
     ...sliceParameters(slices),

@@ -32,9 +32,15 @@ export type Source = string | readonly BlockPlace[];
 export const newestRecords = (source: Source, search: Search, limit: number): Statement =>
   statement(
     (bind) => `SELECT ${ITEM}, attributes::jsonb FROM (
-      SELECT ${ITEM}, attributes FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}
+      SELECT * FROM (
+        SELECT ${ITEM}, attributes FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}
+        ${isReadForward(source, search) ? 'ORDER BY time OFFSET 0' : ''}) AS matches
       ORDER BY time DESC, id DESC LIMIT ${limit}) AS page`,
   );
+
+/** A filter may need all recent rows. The system reads ahead only if they are read in the order of their writing. */
+const isReadForward = (source: Source, { q, service, level }: Search): boolean =>
+  source === 'log_recent' && (q ?? service ?? level) !== undefined;
 
 export const recordCount = (source: Source, search: Search): Statement =>
   statement((bind) => `SELECT count(*) FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}`);
@@ -80,13 +86,15 @@ function statement(write: (bind: Bind) => string): Statement {
   return [write((value) => `$${parameters.push(value)}`), parameters];
 }
 
+/** There is no block 0. The `OR` leads to a bitmap scan, the only kind of index scan that fetches pages ahead. */
 function recordsOf(source: Source, bind: Bind): string {
   if (typeof source === 'string') return source;
   const weeks = [...new Set(source.map(({ week }) => week))];
   return `(
     SELECT unnest(ids) AS id, unnest(times) AS time, level, service, unnest(sources) AS source,
       unnest(producer_ids) AS producer_id, unnest(messages) AS message, unnest(attributes) AS attributes
-    FROM log_block_data WHERE block = ANY (${bind(source.map(({ block }) => block))}) AND week = ANY (${bind(weeks)})
+    FROM log_block_data WHERE (block = ANY (${bind(source.map(({ block }) => block))}) OR block = 0)
+      AND week = ANY (${bind(weeks)})
   ) AS unpacked`;
 }
 
