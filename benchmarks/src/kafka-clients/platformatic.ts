@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { OutgoingRecord } from '@muster/contracts';
+import type { FetchLibrary } from './peer-fetches.js';
 
 export const PEER = '@platformatic/kafka@2.15.0';
 
@@ -15,7 +16,7 @@ export interface Client {
   close(): Promise<void>;
 }
 
-interface Library {
+interface Library extends FetchLibrary {
   readonly Producer: new (options: object) => { send(options: object): Promise<unknown>; close(): Promise<void> };
   readonly Consumer: new (options: object) => {
     consume(options: object): Promise<Readable>;
@@ -25,10 +26,13 @@ interface Library {
   readonly stringDeserializer: unknown;
 }
 
-/** Has the guarantees and fetch sizes of our adapter. */
-export function platformatic(folder: string, brokers: string): Client {
+export function installPeer(folder: string): Library {
   execFileSync('npm', ['install', '--prefix', folder, '--ignore-scripts', '--no-audit', '--no-fund', PEER]);
-  const library = createRequire(join(folder, 'package.json'))('@platformatic/kafka') as Library;
+  return createRequire(join(folder, 'package.json'))('@platformatic/kafka') as Library;
+}
+
+/** Has the guarantees and fetch sizes of our adapter. */
+export function platformatic(library: Library, brokers: string): Client {
   const common = { clientId: 'bench-peer', bootstrapBrokers: brokers.split(',') };
   const producer = new library.Producer({
     ...common,
