@@ -1,5 +1,5 @@
 /** Declares `muster logs`, `databases`, `backup` and `restore`. Each is loaded only when it runs. */
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { BackupFlags } from './commands/backup.js';
 import type { LogsFlags } from './commands/logs.js';
 import type { RestoreFlags } from './commands/restore.js';
@@ -18,7 +18,7 @@ export function declareLogs(program: Command, context: CliContext, done: (code: 
       .addOption(new Option('-f, --follow', 'keep printing new records, until Ctrl-C').conflicts('until'))
       .option('-n, --last <count>', 'how many', atLeast(0), 20)
       .option('--level <levels>', 'only these levels, such as warn,error', levels)
-      .option('--service <service>', 'only records of this service')
+      .option('--service <service>', 'only records of this service', service)
       .option('--since <time>', 'from then on: 15m, 2d, or a time such as "2026-01-02 03:04"', time)
       .option('--until <time>', 'before then', time)
       .option('--quorum', 'with several databases: ask two holders of each record'),
@@ -57,4 +57,13 @@ export function declareLogs(program: Command, context: CliContext, done: (code: 
 }
 
 const levels = (text: string, before?: string): string =>
-  (before === undefined ? '' : `${before},`) + text.toLowerCase();
+  (before === undefined ? '' : `${before},`) + text.toLowerCase().replaceAll(/\bwarning\b/g, 'warn');
+
+/** Logs that arrive from `My_App` are stored under `my-app`. */
+function service(text: string, before?: string): string {
+  if (before !== undefined || text.includes(',')) throw new InvalidArgumentError('Give only one service.');
+  return text
+    .trim()
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9-]/g, '-');
+}

@@ -93,8 +93,7 @@ function declare(context: CliContext, done: (code: ExitCode) => void): Command {
     .option('--cert-file <file>', 'client certificate for HTTPS (default: MUSTER_TLS_CERT_FILE)')
     .option('--key-file <file>', 'key of that certificate (default: MUSTER_TLS_KEY_FILE)')
     .hook('preAction', (root) => readTlsFiles(context, root.opts<TlsFlags>()))
-    .showSuggestionAfterError()
-    .showHelpAfterError(`(\`${context.terminal.command} --help\` shows all commands)`);
+    .showSuggestionAfterError();
   declareUp(program, context, done);
   declareLocal(program, context, done);
   declareReading(program, context, done);
@@ -108,7 +107,14 @@ function declare(context: CliContext, done: (code: ExitCode) => void): Command {
   declareUser(program, context, done);
   declareSetup(program, context, done);
   declareRoles(program, context, done);
+  pointToHelp(program, context.terminal.command);
   return program;
+}
+
+/** A usage error names the help of the command that was typed. */
+function pointToHelp(command: Command, typed: string): void {
+  command.showHelpAfterError(`(\`${typed} --help\` shows all ${command.commands.length > 0 ? 'commands' : 'options'})`);
+  for (const child of command.commands) pointToHelp(child, `${typed} ${child.name()}`);
 }
 
 /** Loads TLS only if it is configured, because that takes longer than most commands take to run. */

@@ -48,7 +48,8 @@ async function muster(...args: string[]): ReturnType<Visit['muster']> {
     if (path.includes('2999'))
       return [400, { code: 'QUERY_INVALID', message: 'time: is "2999": must not be in the future' }];
     if (path.includes('/at?')) return [200, moment];
-    if (path.includes('/services?')) return [200, { ...period, services: [{ ...history, name: 'shop' }] }];
+    if (path.includes('/services?'))
+      return [200, { ...period, services: [{ ...history, name: 'shop', memberFailureCount: 2 }] }];
     return path.includes('/members/shop-1?') ? [200, history] : [404, { code: 'HISTORY_UNKNOWN' }];
   });
   return visit.muster(['history', ...args, '--url', url]);
@@ -56,6 +57,10 @@ async function muster(...args: string[]): ReturnType<Visit['muster']> {
 
 test('without a name every service is listed', async () => {
   expect((await muster()).out).toMatch(/^shop +99\.90% +1\.0 s +60 s +1 +17 min +█$/m);
+});
+
+test('the list of services names the failures of their members', async () => {
+  expect((await muster()).out).toContain('Member failures: 2 in shop.');
 });
 
 test('a name that is no service is looked up as a member', async () => {

@@ -60,6 +60,27 @@ describe('muster logs', () => {
     expect(asked[0]).toBe('GET /api/logs?q=disk+full&level=warn,error&from=2026-01-02T00:00:00.000Z&limit=20');
   });
 
+  test('takes a service and a level as their logger spells them', async () => {
+    answer = () => page();
+    await muster('logs', '--service', 'My_App', '--level', 'WARNING,error');
+    expect(asked).toEqual(['GET /api/logs?level=warn,error&service=my-app&limit=20']);
+  });
+
+  test.each([
+    ['--service a --service b', 'only one service'],
+    ['--service a,b', 'only one service'],
+    ['--tail 5', 'logs --help` shows all options'],
+  ])('refuses %s with a hint', async (args, hint) => {
+    expect(await muster('logs', ...args.split(' '))).toMatchObject({ code: 2, err: expect.stringContaining(hint) });
+  });
+
+  test('says how to leave out records from the future, which displace the newest', async () => {
+    answer = () => ({ ...page(), items: [{ ...record('ahead'), time: '2999-01-01T00:00:00Z' }] });
+    expect((await muster('logs')).err).toContain('--until now');
+    answer = () => page('past');
+    expect((await muster('logs')).err).toBe('');
+  });
+
   test('fails if parts are missing, and names them', async () => {
     answer = () => ({ ...page('one'), missing });
     expect(await muster('logs')).toEqual({

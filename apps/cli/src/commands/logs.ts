@@ -23,6 +23,8 @@ type LogsOptions = ClusterOptions & LogsFlags & { readonly text: string };
 
 /** The records are held in memory, because they arrive newest first. */
 const LAST_MAX = 100_000;
+/** Clocks that differ by less are not worth a hint. */
+const AHEAD_MS_MAX = 60_000;
 
 export async function runLogs(context: CliContext, options: LogsOptions): Promise<ExitCode> {
   const { terminal } = context;
@@ -69,6 +71,9 @@ async function showStored(context: CliContext, api: LogApi, options: LogsOptions
     query.set('cursor', nextCursor ?? '');
   }
   for (const record of records.toReversed()) show(context, options, record);
+  const latestUnixMs = context.nowUnixMs() + AHEAD_MS_MAX;
+  if (options.follow !== true && records.some(({ time }) => Date.parse(time) > latestUnixMs))
+    context.terminal.complain('Some records are dated in the future; --until now leaves them out.');
   for (const gap of gaps) context.terminal.complain(`muster: records may be missing: ${gap}`);
   return { ids: new Set(records.map(({ id }) => id)), isComplete: gaps.size === 0, hasOlder };
 }

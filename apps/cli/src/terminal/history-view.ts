@@ -34,6 +34,11 @@ const LEGEND = '▄ up  █ some downtime  _ not in service  · unknown';
 export function servicesLines(screen: Screen, history: ServicesHistory): string[] {
   const { services } = history;
   const head = heading(screen.colours, servicesSentence(history), history, services);
+  // A service stays up when one of its members fails, so the table alone would not show it.
+  const failed = services
+    .filter(({ memberFailureCount }) => memberFailureCount > 0)
+    .map(({ name, memberFailureCount }) => `${spellNumber(memberFailureCount)} in ${name}`);
+  if (failed.length > 0) head.push(`Member failures: ${failed.join(', ')}. Add the name of a service to see them.`);
   return services.length === 0
     ? head
     : [...head, ...figuresTable(screen, 'SERVICE', services), '', screen.colours.dim(LEGEND)];

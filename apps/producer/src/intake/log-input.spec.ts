@@ -83,7 +83,7 @@ const faults: ReadonlyArray<{ name: string; body: unknown; names: RegExp }> = [
   {
     name: 'a missing message',
     body: [good, good, { level: 'info', service: 'a' }],
-    names: /\[2\]\.message: is missing/,
+    names: /\[2\]\.message: is missing$/,
   },
   {
     name: 'a long attribute',
@@ -91,6 +91,7 @@ const faults: ReadonlyArray<{ name: string; body: unknown; names: RegExp }> = [
     names: /attributes\.a: is "x+… \(40002 characters\): Too big: expected string to have <=32768 characters/,
   },
   { name: 'an id that is none', body: { ...good, id: 7 }, names: /^nothing was accepted: id: is 7: must be a UUID$/ },
+  { name: 'a record without a service', body: { message: 'm' }, names: /service: is missing: .*\?service=/ },
   { name: "another logger's record without a service", body: { msg: 'm' }, names: /service: is missing: .*\?service=/ },
   {
     name: 'a time before 1970',

@@ -74,7 +74,10 @@ function takeOwn(item: Fields, context: IntakeContext): LogRecord | readonly Pro
   if (!parsed.success)
     return parsed.error.issues.map((issue) => {
       const path = issue.path.map(String);
-      return { path, text: `is ${show(valueAt(item, path))}: ${RULES[path[0] ?? ''] ?? issue.message}` };
+      const value = valueAt(item, path);
+      if (value === undefined && path.length === 1 && issue.code === 'invalid_type')
+        return path[0] === 'service' ? NO_SERVICE : { path, text: 'is missing' };
+      return { path, text: `is ${show(value)}: ${RULES[path[0] ?? ''] ?? issue.message}` };
     });
   const { id, time, level, service, source = service, message, attributes = {} } = parsed.data;
   const timeUnixMs = time === undefined ? context.nowUnixMs : Date.parse(time);
@@ -116,6 +119,10 @@ function canonical(item: Fields, { nowUnixMs, service }: IntakeContext): Fields 
   };
 }
 
+const NO_SERVICE: Problem = {
+  path: ['service'],
+  text: 'is missing: name it in the record, or set a default with ?service=NAME',
+};
 const ISO = /^\d{4}-\d\d-\d\dT/;
 
 function flat(nested: Fields): Attributes {
@@ -128,8 +135,7 @@ function takeLine(item: Fields, context: IntakeContext): LogRecord | readonly Pr
   const { nowUnixMs, producerId, newId } = context;
   const reading = readParsed(item, { nowUnixMs, isLocal: false });
   const service = reading.service ?? context.service;
-  if (service === undefined)
-    return [{ path: ['service'], text: 'is missing: name it in the record, or set a default with ?service=NAME' }];
+  if (service === undefined) return [NO_SERVICE];
   const { source, ...attributes } = reading.attributes;
   const isSource = typeof source === 'string' && source !== '' && source.length <= SOURCE_CHARS_MAX;
   return {
