@@ -32,26 +32,36 @@ export interface LogRow {
   readonly attributes: LogRecord['attributes'];
 }
 
-/** Blocks that one statement reads. The number doubles from the first to the most. */
-const READ = { first: 8, most: 64 };
+/** Blocks that one statement reads. On a busy machine, a round trip costs as much as dozens of blocks. */
+const READ = { least: 8, first: 32, most: 192 };
 /** Blocks that one statement looks through or lists. The number grows fourfold up to the most. */
 const LISTED = { first: 256, most: 16_384 };
 /** A search counts as rare if a smaller share of the blocks may match. */
-const RARE_SHARE = 1 / 256;
+const RARE_SHARE = 1 / 64;
 
 export async function newestMatches(run: Run, search: Search, limit: number): Promise<LogRow[]> {
   let page: LogRow[] = [];
   const narrowed = (): Search => ({ ...search, from: page[limit - 1]?.time ?? search.from });
-  for await (const source of sourcesOf(run, narrowed)) {
+  for await (const source of sourcesOf(run, narrowed, (read) => blocksToRead(read, page.length, limit))) {
     const rows = await run<LogRow>(newestRecords(source, narrowed(), limit));
     page = [...page, ...rows].toSorted(newestFirst).slice(0, limit);
   }
   return page;
 }
 
+/** As many blocks as should fill the page, judging by the records found in those read so far. */
+function blocksToRead(read: number, found: number, limit: number): number {
+  const needed = found < limit ? Math.ceil((1.2 * read * (limit - found)) / Math.max(1, found)) : 4 * read;
+  return Math.max(READ.least, read === 0 ? Math.min(limit, READ.first) : Math.min(needed, READ.most));
+}
+
 export async function countMatches(run: Run, search: Search): Promise<number> {
   let total = 0;
-  let sources: AsyncIterable<Source> | Source[] = sourcesOf(run, () => search);
+  let sources: AsyncIterable<Source> | Source[] = sourcesOf(
+    run,
+    () => search,
+    () => READ.most,
+  );
   if (search.q === undefined && search.parts === undefined) {
     const [whole] = await run<{ count: string; edges: BlockPlace[] }>(blockCount(search));
     total = Number(whole?.count);
@@ -64,10 +74,13 @@ export async function countMatches(run: Run, search: Search): Promise<number> {
   return total;
 }
 
+/** How many blocks to read next, after `read` of them. */
+type Pace = (read: number) => number;
+
 /** `search` is asked before each step, because its time range shrinks while a page fills. */
-async function* sourcesOf(run: Run, search: () => Search): AsyncGenerator<Source> {
+async function* sourcesOf(run: Run, search: () => Search, pace: Pace): AsyncGenerator<Source> {
   yield RECENT.name;
-  yield* blocksOf(run, search);
+  yield* blocksOf(run, search, pace);
   yield UNCONVERTED.name;
 }
 
@@ -75,16 +88,17 @@ async function* sourcesOf(run: Run, search: () => Search): AsyncGenerator<Source
  * Blocks are looked through by time for as long as that finds some. Only then are all blocks with the terms listed,
  * which would be most blocks for a common word.
  */
-async function* blocksOf(run: Run, search: () => Search): AsyncGenerator<Source> {
+async function* blocksOf(run: Run, search: () => Search, pace: Pace): AsyncGenerator<Source> {
   const isInRange = ({ newest }: FoundBlock): boolean => newest.getTime() >= (search().from?.getTime() ?? -Infinity);
-  let [list, limit, readCount] = [blocksByTime, LISTED.first, READ.first];
+  let [list, limit, read] = [blocksByTime, LISTED.first, 0];
   for (let last: FoundBlock | undefined; ; limit = Math.min(4 * limit, LISTED.most)) {
     const listed = await run<FoundBlock>(list(search(), last, limit));
     const wanted = listed.filter(({ is_wanted }) => is_wanted);
     if (wanted.length < limit * RARE_SHARE) list = blocksByTerms;
     while (wanted[0] !== undefined && isInRange(wanted[0])) {
-      yield wanted.splice(0, readCount).filter(isInRange);
-      readCount = Math.min(2 * readCount, READ.most);
+      const blocks = wanted.splice(0, pace(read)).filter(isInRange);
+      read += blocks.length;
+      yield blocks;
     }
     last = listed.find(({ is_last }) => is_last);
     if (last === undefined || !isInRange(last)) return;

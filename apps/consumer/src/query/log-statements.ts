@@ -86,15 +86,18 @@ function statement(write: (bind: Bind) => string): Statement {
   return [write((value) => `$${parameters.push(value)}`), parameters];
 }
 
-/** There is no block 0. The `OR` leads to a bitmap scan, the only kind of index scan that fetches pages ahead. */
+/**
+ * There is no block 0. The `OR` leads to a bitmap scan, the only kind of index scan that fetches pages ahead. The weeks
+ * stand inside it: alone, they look selective to the planner, which would then read the whole partition.
+ */
 function recordsOf(source: Source, bind: Bind): string {
   if (typeof source === 'string') return source;
   const weeks = [...new Set(source.map(({ week }) => week))];
   return `(
     SELECT unnest(ids) AS id, unnest(times) AS time, level, service, unnest(sources) AS source,
       unnest(producer_ids) AS producer_id, unnest(messages) AS message, unnest(attributes) AS attributes
-    FROM log_block_data WHERE (block = ANY (${bind(source.map(({ block }) => block))}) OR block = 0)
-      AND week = ANY (${bind(weeks)})
+    FROM log_block_data WHERE (block = ANY (${bind(source.map(({ block }) => block))}) AND week = ANY (${bind(weeks)}))
+      OR (block = 0 AND week = '-infinity')
   ) AS unpacked`;
 }
 
@@ -110,12 +113,26 @@ function recordMatches(search: Search, bind: Bind): string {
   );
 }
 
-/** `ILIKE` is several times as fast in the collation "C", which is enough where both texts are ASCII. */
+/**
+ * `ILIKE` is slow, so most messages are ruled out by a part of the text first. It is also several times as fast in the
+ * collation "C", which is enough where both texts are ASCII.
+ */
 function contains(text: string, bind: Bind): string {
-  const pattern = bind(`%${text.replaceAll(/[\\%_]/g, String.raw`\$&`)}%`);
-  if (Buffer.byteLength(text) > text.length) return `message ILIKE ${pattern}`;
-  return `CASE WHEN octet_length(message) = length(message) THEN message COLLATE "C" ILIKE ${pattern} ELSE message ILIKE ${pattern} END`;
+  const [pattern, part] = [bind(patternOf(text)), plainPartOf(text)];
+  const isAscii = Buffer.byteLength(text) === text.length;
+  return `CASE WHEN lower(message COLLATE "C") NOT LIKE ${bind(patternOf(part))} THEN false
+    WHEN ${isAscii} AND octet_length(message) = length(message) THEN message COLLATE "C" ILIKE ${pattern}
+    ELSE message ILIKE ${pattern} END`;
 }
+
+const patternOf = (text: string): string => `%${text.replaceAll(/[\\%_]/g, String.raw`\$&`)}%`;
+
+/** The longest run that only ASCII can match, in lower case. "i" also matches "İ", and "k" the Kelvin sign. */
+const plainPartOf = (text: string): string =>
+  text
+    .split(/[^ -~]|[IKik]/)
+    .reduce((longest, run) => (run.length > longest.length ? run : longest))
+    .toLowerCase();
 
 const kindMatches = ({ level, service }: Search, bind: Bind): string =>
   all(level && `level = ANY (${bind(level)})`, service && `service = ${bind(service)}`);
