@@ -1,4 +1,5 @@
 /** Packing changes where records are, and nothing that a reader or a writer sees. */
+import { until } from '@muster/testing';
 import { Conversion } from '../src/blocks/conversion.js';
 import { pack, RECENT, UNCONVERTED } from '../src/blocks/pack.js';
 import { Packer } from '../src/blocks/packer.js';
@@ -10,7 +11,7 @@ import { LogReader } from '../src/query/log-reader.js';
 import { newestMatches } from '../src/query/log-search.js';
 import type { Search } from '../src/query/log-statements.js';
 import { logTable } from '../src/sink/log-table.js';
-import { DATABASE_KINDS, newDatabase, type TestDatabase } from '../testing/databases.js';
+import { DATABASE_KINDS, newDatabase, onServer, type TestDatabase } from '../testing/databases.js';
 import { emptyLogs, makeUnconverted, packRecent, pagedIds, recordsOf, store } from '../testing/log-fixture.js';
 import { countOf, openDatabase, rowsOf } from '../testing/sink-fixture.js';
 
@@ -30,8 +31,8 @@ const rowsRead = (nodes: readonly Plan[], table: RegExp): number =>
     .filter((node) => table.test(node['Relation Name'] ?? ''))
     .reduce((sum, node) => sum + node['Actual Rows'] + (node['Rows Removed by Filter'] ?? 0), 0);
 
-/** Reads a page of five records, and explains each statement of the search. */
-function explained(database: Database, search: Search): Promise<{ found: number; nodes: Plan[] }> {
+/** Reads a page, and explains each statement of the search. */
+function explained(database: Database, search: Search, limit = 5): Promise<{ found: number; nodes: Plan[] }> {
   return database.use(
     async (manager) => {
       const nodes: Plan[] = [];
@@ -46,7 +47,7 @@ function explained(database: Database, search: Search): Promise<{ found: number;
           return manager.query(sql, parameters);
         },
         search,
-        5,
+        limit,
       );
       return { found: page.length, nodes };
     },
@@ -57,7 +58,7 @@ function explained(database: Database, search: Search): Promise<{ found: number;
 describe.each(DATABASE_KINDS)('on %s', (kind) => {
   let target: TestDatabase;
   let database: Database;
-  const all = (): Promise<unknown[]> => rowsOf(database, 'SELECT * FROM log_record ORDER BY id');
+  const all = (): Promise<{ message: string }[]> => rowsOf(database, 'SELECT * FROM log_record ORDER BY id');
   /** Also for the next week, which may begin during the test. */
   const makePartitions = async (): Promise<void> => {
     for (const days of [0, 7])
@@ -78,7 +79,15 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
     beforeEach(() => emptyLogs(database));
 
     test('keeps each value, and finds text as the database compares it', async () => {
-      const messages = ['NULL', '{"a",\\}\n', 'İstanbul', 'ÄRGER', 'ΟΔΟΣ', '磁盘已满 🙂', 'x'.repeat(32_768)];
+      const messages = [
+        'NULL',
+        '{"a",\\}\n',
+        'İstanbul 300 \u212Aelvin',
+        'ÄRGER',
+        'ΟΔΟΣ',
+        '磁盘已满 🙂',
+        'x'.repeat(32_768),
+      ];
       const times = [0, 1_760_000_000_123, Date.UTC(9999, 11, 31, 23, 59, 59, 999)];
       const attributes = { text: '"\\u0000', tiny: 1e-30, none: null };
       await store(
@@ -90,7 +99,7 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
       expect([await countOf(database, 'log_recent'), await all()]).toEqual([0, before]);
       const reader = new LogReader(database);
       expect((await reader.logs({ limit: 1 })).items).toMatchObject([{ time: '9999-12-31T23:59:59.999Z', attributes }]);
-      for (const q of ['null', 'ist', 'är', 'οσ', 'ος', '盘', '🙂', 'XXXX', '\u0307'])
+      for (const q of ['null', 'ist', 'i', '0 KEL', 'RGE', 'ärger', 'är', 'οσ', 'ος', '盘', '🙂', 'XXXX', '\u0307'])
         expect([q, await reader.count({ q })]).toEqual([
           q,
           await countOf(database, `log_record WHERE message ILIKE '%${q}%'`),
@@ -112,6 +121,28 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
       await rowsOf(database, `DELETE FROM log_record WHERE id IN ('${records[0]?.id}', '${records[1]?.id}')`);
       expect([(await all()).length, await new LogReader(database).count({})]).toEqual([2, 2]);
       expect(await store(database, later)).toBe(2);
+    });
+
+    test.each([
+      ['recent', () => Promise.resolve()],
+      ['packed', packRecent],
+      ['of format 1', makeUnconverted],
+    ])('a record that is %s can be changed by SQL, except for its id', async (_, move) => {
+      const records = recordsOf(4, (n) => ({ message: n < 2 ? 'secret' : 'plain' }));
+      await store(database, records);
+      await move(database);
+      const change = { message: 'redacted', attributes: { by: 'sql' }, time: new Date(1) };
+      const expected = (await all()).map((row) => (row.message === 'secret' ? { ...row, ...change } : row));
+      await rowsOf(
+        database,
+        `UPDATE log_record SET message = 'redacted', attributes = '{"by":"sql"}', time = to_timestamp(0.0014) WHERE message = 'secret'`,
+      );
+      await expect(rowsOf(database, 'UPDATE log_record SET id = gen_random_uuid()')).rejects.toThrow(
+        'cannot be changed',
+      );
+      await packRecent(database);
+      expect([await store(database, records), await all()]).toEqual([0, expected]);
+      expect(await pagedIds(database, { q: 'redacted' }, 1)).toHaveLength(2);
     });
 
     test('a large batch becomes blocks at once, unless it has a duplicate', async () => {
@@ -146,21 +177,65 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
     });
 
     if (kind === 'postgres') {
-      test('a search that began before the end of the conversion misses nothing', async () => {
-        await store(database, recordsOf(10));
-        await makeUnconverted(database);
-        await rowsOf(database, `SELECT setval('log_view_written_unix_seconds', 1)`);
-        const conversion = new Conversion(database);
-        const seen = await database.use(
-          async (manager) => {
-            await manager.query('SET LOCAL idle_in_transaction_session_timeout = 0');
-            expect([await conversion.step(), await conversion.step()]).toEqual([true, false]);
-            return manager.query('SELECT id FROM log_record');
-          },
-          { transaction: 'snapshot', withinMs: 150_000 },
+      test('a role needs rights on the view alone to write through it', async () => {
+        await store(
+          database,
+          recordsOf(2, (n) => ({ message: `no. ${n}` })),
         );
-        expect(seen).toHaveLength(10);
+        await packRecent(database);
+        await rowsOf(
+          database,
+          `GRANT ALL ON log_record TO pg_monitor; SET LOCAL ROLE pg_monitor;
+           INSERT INTO log_record SELECT * FROM log_record;
+           DELETE FROM log_record WHERE message = 'no. 0'; UPDATE log_record SET message = 'redacted'`,
+        );
+        expect(await all()).toMatchObject([{ message: 'redacted' }]);
       });
+
+      test.each([
+        [`UPDATE log_record SET source = 'other'`, `UPDATE log_record SET message = 'redacted'`, false],
+        [`DELETE FROM log_record WHERE message = 'no. 1'`, `DELETE FROM log_record WHERE message = 'no. 0'`, true],
+      ])('%s fails aloud if it loses a race', async (second, first, isPackedAgain) => {
+        await store(
+          database,
+          recordsOf(2, (n) => ({ message: `no. ${n}`, timeUnixMs: n })),
+        );
+        await packRecent(database);
+        const waiting = `pg_stat_activity WHERE datname = current_database() AND wait_event = 'transactionid'`;
+        let outcome: Promise<unknown> | undefined;
+        await database.use(
+          async (manager) => {
+            await manager.query(`SET LOCAL idle_in_transaction_session_timeout = 0; ${first}`);
+            if (isPackedAgain) await pack(manager, { table: RECENT, bytesMin: 1, bytesMax: ROUND_BYTES });
+            outcome = onServer(target.url, second).catch((error: unknown) => error);
+            await until('the second statement waits', async () => (await countOf(database, waiting)) > 0);
+          },
+          { transaction: 'write', withinMs: 150_000 },
+        );
+        expect(await outcome).toMatchObject({ code: '40001' });
+      });
+
+      // Without tracking, a session looks like that of another role.
+      test.each(['on', 'off'])(
+        'a search across the end of the conversion misses nothing, tracking %s',
+        async (tracking) => {
+          await store(database, recordsOf(10));
+          await makeUnconverted(database);
+          await rowsOf(database, `SELECT setval('log_view_written_unix_seconds', 1)`);
+          const conversion = new Conversion(database);
+          const seen = await database.use(
+            async (manager) => {
+              await manager.query(
+                `SET LOCAL idle_in_transaction_session_timeout = 0; SET LOCAL track_activities = ${tracking}`,
+              );
+              expect([await conversion.step(), await conversion.step()]).toEqual([true, false]);
+              return manager.query('SELECT id FROM log_record');
+            },
+            { transaction: 'snapshot', withinMs: 150_000 },
+          );
+          expect(seen).toHaveLength(10);
+        },
+      );
 
       test('no block is written while a partition is being added', async () => {
         await database.use(
@@ -234,6 +309,13 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
       expect(nodes.map((node) => node['Node Type'])).not.toContain('Seq Scan');
       expect(rowsRead(nodes, /^log_block_data/)).toBeLessThanOrEqual(8);
       expect(Math.max(...nodes.map((node) => rowsRead([node], /^log_block$/)))).toBeLessThanOrEqual(512);
+    });
+
+    test('a page that needs 100 blocks takes two reads, and few blocks more', async () => {
+      const { found, nodes } = await explained(database, { q: 'order' }, 100);
+      const reads = nodes.filter((node) => node['Relation Name']?.startsWith('log_block_data'));
+      expect([found, reads.length]).toEqual([100, 2]);
+      expect(rowsRead(reads, /^log_block_data/)).toBeLessThan(120);
     });
 
     test.each([{}, { q: 'order' }])('pages of %j reach each block once', async (filter) => {

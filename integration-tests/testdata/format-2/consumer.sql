@@ -40,6 +40,8 @@ CREATE FUNCTION public.derive_history() RETURNS trigger
     LANGUAGE plpgsql
     AS $$
     BEGIN 
+  DELETE FROM member_change c USING added e
+  WHERE c.is_snapshot AND c.node_id = e.node_id AND c.log_index = e.log_index AND c.source = e.event ->> 'source';
   INSERT INTO member_change
   SELECT node_id, event ->> 'source', m.incarnation, log_index,
     COALESCE(NULLIF(split_part(event_id, '/', 4), ''), '0')::int, time, m.service, m.zone,
@@ -95,10 +97,11 @@ CREATE FUNCTION public.log_id_add(ids uuid[]) RETURNS uuid[]
 --
 
 CREATE FUNCTION public.log_record_delete() RETURNS trigger
-    LANGUAGE plpgsql
-    SET search_path TO '$user', 'public'
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'public', 'pg_temp'
     AS $$
   BEGIN
+    IF TG_RELID <> 'log_record'::regclass THEN RAISE insufficient_privilege; END IF;
     DELETE FROM log_unconverted WHERE id = OLD.id;
     IF FOUND THEN RETURN OLD; END IF;
     DELETE FROM log_recent WHERE time = OLD.time AND id = OLD.id;
@@ -117,7 +120,12 @@ CREATE FUNCTION public.log_record_delete() RETURNS trigger
   unnest(producer_ids) AS producer_id, unnest(messages) AS message, unnest(attributes) AS attributes, topic,
   topic_generation, unnest(topic_partitions) AS topic_partition, unnest(topic_offsets) AS topic_offset, stored_at FROM dissolved;
       DELETE FROM log_recent WHERE time = OLD.time AND id = OLD.id;
+    END IF;
+    IF NOT FOUND THEN
+      PERFORM FROM log_id WHERE id = OLD.id UNION ALL SELECT FROM log_unconverted WHERE id = OLD.id;
       IF NOT FOUND THEN RETURN NULL; END IF;
+      RAISE serialization_failure USING MESSAGE = format('log record %s was changed or moved meanwhile', OLD.id),
+        HINT = 'Run the statement again. A join must match each record only once.';
     END IF;
     DELETE FROM log_id WHERE id = OLD.id;
     RETURN OLD;
@@ -129,16 +137,64 @@ CREATE FUNCTION public.log_record_delete() RETURNS trigger
 --
 
 CREATE FUNCTION public.log_record_insert() RETURNS trigger
-    LANGUAGE plpgsql
-    SET search_path TO '$user', 'public'
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'public', 'pg_temp'
     AS $$
   BEGIN
+    IF TG_RELID <> 'log_record'::regclass THEN RAISE insufficient_privilege; END IF;
     PERFORM setval('log_view_written_unix_seconds', extract(epoch FROM now())::bigint);
     INSERT INTO log_id SELECT NEW.id WHERE NOT EXISTS (SELECT FROM log_unconverted WHERE id = NEW.id)
       ON CONFLICT DO NOTHING;
     IF NOT FOUND THEN RETURN NULL; END IF;
     NEW.time := date_trunc('milliseconds', NEW.time);
     INSERT INTO log_recent (id, time, level, service, source, producer_id, message, attributes, topic, topic_generation, topic_partition, topic_offset) SELECT NEW.*;
+    RETURN NEW;
+  END $$;
+
+
+--
+-- Name: log_record_update(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.log_record_update() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'public', 'pg_temp'
+    AS $$
+  BEGIN
+    IF TG_RELID <> 'log_record'::regclass THEN RAISE insufficient_privilege; END IF;
+    IF NEW.id <> OLD.id THEN
+      RAISE feature_not_supported USING MESSAGE = 'the id of a log record cannot be changed: insert a copy, and delete the record';
+    END IF;
+    IF NEW *= OLD THEN RETURN NEW; END IF;
+    NEW.time := date_trunc('milliseconds', NEW.time);
+    UPDATE log_unconverted SET (id, time, level, service, source, producer_id, message, attributes, topic, topic_generation, topic_partition, topic_offset) = (SELECT NEW.*)
+      WHERE time = OLD.time AND id = OLD.id AND ROW(id, time, level, service, source, producer_id, message, attributes::jsonb, topic, topic_generation, topic_partition, topic_offset)::log_record = OLD;
+    IF FOUND THEN RETURN NEW; END IF;
+    UPDATE log_recent SET (id, time, level, service, source, producer_id, message, attributes, topic, topic_generation, topic_partition, topic_offset) = (SELECT NEW.*)
+      WHERE time = OLD.time AND id = OLD.id AND ROW(id, time, level, service, source, producer_id, message, attributes::jsonb, topic, topic_generation, topic_partition, topic_offset)::log_record = OLD;
+    IF NOT FOUND THEN
+      WITH holder AS (
+        DELETE FROM log_block b
+        WHERE newest >= OLD.time AND newest < OLD.time + interval '24 hours' AND oldest <= OLD.time
+          AND service = OLD.service AND level = OLD.level
+          AND (SELECT OLD.id = ANY (ids) FROM log_block_data d WHERE (d.block, d.week) = (b.block, b.week))
+        RETURNING block, week, stored_at
+      ), dissolved AS (
+        DELETE FROM log_block_data d USING holder h WHERE (d.block, d.week) = (h.block, h.week)
+        RETURNING d.*, h.stored_at
+      )
+      INSERT INTO log_recent (id, time, level, service, source, producer_id, message, attributes, topic, topic_generation, topic_partition, topic_offset, stored_at) SELECT unnest(ids) AS id, unnest(times) AS time, level, service, unnest(sources) AS source,
+  unnest(producer_ids) AS producer_id, unnest(messages) AS message, unnest(attributes) AS attributes, topic,
+  topic_generation, unnest(topic_partitions) AS topic_partition, unnest(topic_offsets) AS topic_offset, stored_at FROM dissolved;
+      UPDATE log_recent SET (id, time, level, service, source, producer_id, message, attributes, topic, topic_generation, topic_partition, topic_offset) = (SELECT NEW.*)
+      WHERE time = OLD.time AND id = OLD.id AND ROW(id, time, level, service, source, producer_id, message, attributes::jsonb, topic, topic_generation, topic_partition, topic_offset)::log_record = OLD;
+    END IF;
+    IF NOT FOUND THEN
+      PERFORM FROM log_id WHERE id = OLD.id UNION ALL SELECT FROM log_unconverted WHERE id = OLD.id;
+      IF NOT FOUND THEN RETURN NULL; END IF;
+      RAISE serialization_failure USING MESSAGE = format('log record %s was changed or moved meanwhile', OLD.id),
+        HINT = 'Run the statement again. A join must match each record only once.';
+    END IF;
     RETURN NEW;
   END $$;
 
@@ -1058,6 +1114,13 @@ CREATE INDEX member_change_service ON public.member_change USING btree (service,
 
 
 --
+-- Name: member_change_snapshot; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX member_change_snapshot ON public.member_change USING btree (node_id) WHERE is_snapshot;
+
+
+--
 -- Name: log_block_data_2026_11_16_pkey; Type: INDEX ATTACH; Schema: public; Owner: -
 --
 
@@ -1083,6 +1146,13 @@ CREATE TRIGGER log_record_delete INSTEAD OF DELETE ON public.log_record FOR EACH
 --
 
 CREATE TRIGGER log_record_insert INSTEAD OF INSERT ON public.log_record FOR EACH ROW EXECUTE FUNCTION public.log_record_insert();
+
+
+--
+-- Name: log_record log_record_update; Type: TRIGGER; Schema: public; Owner: -
+--
+
+CREATE TRIGGER log_record_update INSTEAD OF UPDATE ON public.log_record FOR EACH ROW EXECUTE FUNCTION public.log_record_update();
 
 
 --

@@ -138,27 +138,38 @@ const FUNCTIONS = `
 /** A sequence holds the time of the last write, because setting it blocks no other writer. */
 const NOTE_WRITE = `setval('log_view_written_unix_seconds', extract(epoch FROM now())::bigint)`;
 
-const INSERTS = `
-  CREATE FUNCTION log_record_insert() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+/**
+ * The function runs with its owner's rights, so that a grant on the view is enough, as it was on the table. It therefore
+ * serves no other relation, and temporary tables come last in its search path.
+ */
+const insteadOf = (verb: string, body: string): string => `
+  CREATE FUNCTION log_record_${verb}() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS $$
   BEGIN
-    PERFORM ${NOTE_WRITE};
+    IF TG_RELID <> 'log_record'::regclass THEN RAISE insufficient_privilege; END IF;
+    ${body};
+  END $$;
+  DO $$ BEGIN
+    EXECUTE format('ALTER FUNCTION log_record_${verb} SET search_path = %s, pg_temp',
+      (SELECT string_agg(quote_ident(name), ', ') FROM unnest(current_schemas(false)) AS name));
+  END $$;
+  CREATE TRIGGER log_record_${verb} INSTEAD OF ${verb} ON log_record FOR EACH ROW EXECUTE FUNCTION log_record_${verb}()`;
+
+const INSERTS = insteadOf(
+  'insert',
+  `PERFORM ${NOTE_WRITE};
     INSERT INTO log_id SELECT NEW.id WHERE NOT EXISTS (SELECT FROM log_unconverted WHERE id = NEW.id)
       ON CONFLICT DO NOTHING;
     IF NOT FOUND THEN RETURN NULL; END IF;
     NEW.time := date_trunc('milliseconds', NEW.time);
     INSERT INTO log_recent (${columns('attributes')}) SELECT NEW.*;
-    RETURN NEW;
-  END $$;
-  CREATE TRIGGER log_record_insert INSTEAD OF INSERT ON log_record FOR EACH ROW EXECUTE FUNCTION log_record_insert();
-  SELECT ${NOTE_WRITE}`;
+    RETURN NEW`,
+);
 
-/** Deleting a packed record dissolves its block. The other records of that block are packed again later. */
-const DELETES = `
-  CREATE FUNCTION log_record_delete() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
-  BEGIN
-    DELETE FROM log_unconverted WHERE id = OLD.id;
-    IF FOUND THEN RETURN OLD; END IF;
-    DELETE FROM log_recent WHERE time = OLD.time AND id = OLD.id;
+/**
+ * Runs a statement on the row of `OLD` in `log_recent`. If the record is packed, its block is dissolved first, and packed
+ * again later. A record that still exists is never skipped silently.
+ */
+const onRecentRow = (statement: string): string => `${statement};
     IF NOT FOUND THEN
       WITH holder AS (
         DELETE FROM log_block b
@@ -171,13 +182,40 @@ const DELETES = `
         RETURNING d.*, h.stored_at
       )
       INSERT INTO log_recent (${columns('attributes')}, stored_at) SELECT ${UNPACKED}, stored_at FROM dissolved;
-      DELETE FROM log_recent WHERE time = OLD.time AND id = OLD.id;
-      IF NOT FOUND THEN RETURN NULL; END IF;
+      ${statement};
     END IF;
+    IF NOT FOUND THEN
+      PERFORM FROM log_id WHERE id = OLD.id UNION ALL SELECT FROM log_unconverted WHERE id = OLD.id;
+      IF NOT FOUND THEN RETURN NULL; END IF;
+      RAISE serialization_failure USING MESSAGE = format('log record %s was changed or moved meanwhile', OLD.id),
+        HINT = 'Run the statement again. A join must match each record only once.';
+    END IF`;
+
+const DELETES = insteadOf(
+  'delete',
+  `DELETE FROM log_unconverted WHERE id = OLD.id;
+    IF FOUND THEN RETURN OLD; END IF;
+    ${onRecentRow('DELETE FROM log_recent WHERE time = OLD.time AND id = OLD.id')};
     DELETE FROM log_id WHERE id = OLD.id;
-    RETURN OLD;
-  END $$;
-  CREATE TRIGGER log_record_delete INSTEAD OF DELETE ON log_record FOR EACH ROW EXECUTE FUNCTION log_record_delete()`;
+    RETURN OLD`,
+);
+
+/** A view locks no rows. Without the comparison, an update could undo one that ran at the same time. */
+const updateIn = (table: string): string => `UPDATE ${table} SET (${columns('attributes')}) = (SELECT NEW.*)
+      WHERE time = OLD.time AND id = OLD.id AND ROW(${columns('attributes::jsonb')})::log_record = OLD`;
+
+const UPDATES = insteadOf(
+  'update',
+  `IF NEW.id <> OLD.id THEN
+      RAISE feature_not_supported USING MESSAGE = 'the id of a log record cannot be changed: insert a copy, and delete the record';
+    END IF;
+    IF NEW *= OLD THEN RETURN NEW; END IF;
+    NEW.time := date_trunc('milliseconds', NEW.time);
+    ${updateIn('log_unconverted')};
+    IF FOUND THEN RETURN NEW; END IF;
+    ${onRecentRow(updateIn('log_recent'))};
+    RETURN NEW`,
+);
 
 /** Running consumers queue behind this lock. Behind a long reader the migration gives up, and is tried again. */
 const LOCK = `DO $$ BEGIN
@@ -192,7 +230,17 @@ export class LogBlocks1764000000000 implements MigrationInterface {
   readonly name = 'LogBlocks1764000000000';
 
   async up(runner: QueryRunner): Promise<void> {
-    for (const statements of [TABLES, COMPRESSION, LOCK, VIEW, FUNCTIONS, INSERTS, DELETES])
+    for (const statements of [
+      TABLES,
+      COMPRESSION,
+      LOCK,
+      VIEW,
+      FUNCTIONS,
+      INSERTS,
+      DELETES,
+      UPDATES,
+      `SELECT ${NOTE_WRITE}`,
+    ])
       await runner.query(statements);
   }
 
