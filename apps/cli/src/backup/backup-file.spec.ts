@@ -21,6 +21,7 @@ beforeEach(() =>
     signal,
   ),
 );
+afterEach(() => rmSync(path));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 test('what was written is read back in pieces that fit a request', async () => {
@@ -52,6 +53,14 @@ test.each<[string, (bytes: Buffer) => Uint8Array | string, RegExp]>([
 ])('a file that %s is refused', async (_, change, message) => {
   writeFileSync(path, change(readFileSync(path)));
   await expect(readBackup(path)).rejects.toThrow(message);
+});
+
+test('a backup replaces an earlier one, but no other file', async () => {
+  await writeBackup(path, head, [], signal);
+  expect(await readBackup(path)).toMatchObject({ logs: 0 });
+  writeFileSync(path, 'my notes');
+  await expect(writeBackup(path, head, [], signal)).rejects.toThrow('exists and is not a readable backup');
+  expect(readFileSync(path, 'utf8')).toBe('my notes');
 });
 
 test('a backup that fails leaves the previous one, and nothing else', async () => {

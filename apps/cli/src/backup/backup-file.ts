@@ -57,9 +57,7 @@ export async function writeBackup(
     }
     yield `${JSON.stringify({ sha256: hash.digest('hex') })}\n`;
   }
-  // Renaming would replace a device or a pipe.
-  if ((await stat(path).catch(() => null))?.isFile() === false)
-    throw new CliError(EXIT.usage, `${path} is not a regular file: name a file to write`);
+  await requireReplaceable(path);
   const partial = `${path}.${process.pid}.partial`;
   const file = createWriteStream(partial, { mode: 0o600, flush: true });
   const closed = new Promise<void>((resolve) => file.once('close', resolve));
@@ -76,6 +74,19 @@ export async function writeBackup(
       ? error
       : new CliError(EXIT.failed, `${path} cannot be written: ${messageOf(error).replace(`, open '${partial}'`, '')}`);
   }
+}
+
+/** Only an empty file or an earlier backup is replaced, so that a mistyped name destroys nothing. */
+async function requireReplaceable(path: string): Promise<void> {
+  const existing = await stat(path).catch(() => null);
+  if (existing === null) return;
+  if (!existing.isFile()) throw new CliError(EXIT.usage, `${path} is not a regular file: name a file to write`);
+  if (existing.size === 0) return;
+  const lines = linesOf(path);
+  const first = await lines.next().catch(() => null);
+  await lines.return(undefined);
+  if (first?.done !== false)
+    throw new CliError(EXIT.usage, `${path} exists and is not a readable backup: name another file, or delete it`);
 }
 
 /** Damage shows only at the end of the file, so read it once without `take` before acting on it. */
