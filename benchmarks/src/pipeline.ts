@@ -92,6 +92,14 @@ export class Pipeline {
     return performance.now() - startedMs;
   }
 
+  /** What the consumer reports and has logged, for the message of a failed run. */
+  async consumerReport(): Promise<string> {
+    const ask = (path: string): Promise<string> =>
+      fetch(this.consumerUrl + path, { signal: AbortSignal.timeout(5000) }).then((answer) => answer.text(), String);
+    const answers = await Promise.all(['/health/ready', '/stats', '/logs/count'].map(ask));
+    return [...answers, this.consumer.output].join('\n');
+  }
+
   async stop(): Promise<void> {
     await Promise.all([this.producer.stop(), this.consumer.stop()]);
   }

@@ -26,7 +26,7 @@ interface Stage {
 }
 
 const SERVICE = 'bench-kills';
-const ROUND_MS_MAX = 180_000;
+const ROUND_MS_MAX = 120_000;
 const PAUSE_MS_MAX = 600;
 /** A killed broker cannot register again until its old session has ended, which takes 9 s by default. */
 const BROKER_SETTINGS = { 'broker.session.timeout.ms': 2000, 'broker.heartbeat.interval.ms': 300 };
@@ -63,7 +63,9 @@ async function storesAgain({ pipeline }: Stage): Promise<void> {
     first ??= count;
     return count > first || undefined;
   };
-  await until('more stored records', ROUND_MS_MAX, hasGrown, 100);
+  await until('more stored records', ROUND_MS_MAX, hasGrown, 250).catch(async (error: unknown) => {
+    throw new Error(`${String(error)}\n${await pipeline.consumerReport()}`);
+  });
 }
 
 async function killInTurns(stage: Stage, rounds: number): Promise<BenchResult[]> {
