@@ -3,6 +3,7 @@
  * KAFKA_BROKERS.
  */
 import { randomUUID } from 'node:crypto';
+import { createRequire } from 'node:module';
 import { type AddressInfo, connect as connectSocket, createServer, type Server, type Socket } from 'node:net';
 import type { MessageBus, TopicSpec } from '@muster/contracts';
 import { eventually, failureOf, freePort, until } from '@muster/testing';
@@ -114,6 +115,38 @@ describe('a bus on Kafka', () => {
   });
 
   const withBroker = realBroker === undefined || realBroker === '' ? it.skip : it;
+
+  withBroker('reads on after a group heartbeat failed during a batch, although no rebalance follows', async () => {
+    const load = createRequire(import.meta.url);
+    const { prototype } = load('kafkajs/src/broker');
+    const { heartbeat } = prototype;
+    let hasFailed = false;
+    const failOnce = () => {
+      prototype.heartbeat = heartbeat;
+      hasFailed = true;
+      return Promise.reject(new (load('kafkajs').KafkaJSConnectionError)('the broker restarts'));
+    };
+    const bus = createMessageBus(`kafka://${realBroker}`, { clientId: 'test' });
+    opened.push(bus);
+    const name = `beat-${randomUUID()}`;
+    await bus.ensureTopics([{ name, partitionCount: 1, cleanup: 'delete', retentionMs: 600_000 }]);
+    const seen = new Set<string | null>();
+    await bus.subscribe({
+      topics: [name],
+      group: name,
+      from: 'earliest',
+      onBatch: async ({ records }) => {
+        if (!hasFailed) prototype.heartbeat = failOnce;
+        await until('a heartbeat fails', () => hasFailed);
+        for (const { key } of records) seen.add(key);
+      },
+    });
+    for (const key of ['during', 'after']) {
+      await bus.publish(name, [{ key, value: text('x') }]);
+      await until(`the record ${key} the failure is read`, () => seen.has(key));
+    }
+    expect([...seen]).toEqual(['during', 'after']);
+  });
 
   withBroker('recovers by itself when Kafka comes after it', async () => {
     const port = await freePort();

@@ -54,7 +54,7 @@ export class ConsumerRun {
   #isOver = false;
   #joins = 0;
   #handling = 0;
-  /** The heartbeat error that requires a rejoin, or null. */
+  /** The error of the last group heartbeat, or null if it succeeded. */
   #unrest: unknown = null;
   #watchdog: NodeJS.Timeout | undefined;
 
@@ -107,7 +107,7 @@ export class ConsumerRun {
     return !this.context.isClosing() && !payload.isRunning();
   }
 
-  /** True while a rebalance is pending: start no new work. */
+  /** True while a rebalance may be pending: start no new work. */
   isUnrest(): boolean {
     return this.#unrest !== null;
   }
@@ -165,6 +165,8 @@ export class ConsumerRun {
     const { events } = consumer;
     const beat = (): void => {
       this.#lastBeatMs = this.#lastSignMs = performance.now();
+      // Not every failure leads to a rejoin: a restarted broker still knows its members.
+      this.#unrest = null;
     };
     consumer.on(events.HEARTBEAT, beat);
     consumer.on(events.REQUEST, () => {
@@ -179,7 +181,6 @@ export class ConsumerRun {
 
   /** Called by the library before it fetches: nothing is read until positions are known. */
   #joined(assignment: Readonly<Record<string, readonly number[]>>): void {
-    this.#unrest = null;
     const before = this.context.held.all();
     const assigned = this.context.held.assign(assignment);
     this.context.changed.ring();
