@@ -83,7 +83,7 @@ async function saidWithoutData(seat: Seat): Promise<string> {
   await fleet.group.start(seat);
   const { detail } = await until(`${seat.nodeId} to ask for its place`, LIMIT_MS, async () => {
     const status = await seat.raft();
-    return status.detail.includes('has not admitted this coordinator yet') ? status : undefined;
+    return status.detail.includes('has not taken this coordinator in yet') ? status : undefined;
   });
   await seat.stop();
   rmSync(seat.dataDir, { recursive: true });
