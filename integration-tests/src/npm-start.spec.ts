@@ -76,6 +76,11 @@ test('test-cluster-health.sh finds it healthy', () => {
   expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('started by npm start') });
 }, 300_000);
 
+test.each(['routes', 'history'])('muster %s finds a gateway when it is given only a coordinator', (command) => {
+  const { httpUrl } = cluster.processes().find(({ role }) => role === 'coordinator')!;
+  expect(cluster.muster(command, '--url', httpUrl!)).toMatchObject({ code: 0 });
+});
+
 test('A9: every member knows every other one by gossip', async () => {
   const urls = cluster.processes().flatMap(({ httpUrl }) => httpUrl ?? []);
   expect(urls).toHaveLength(7);

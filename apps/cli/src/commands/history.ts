@@ -2,6 +2,7 @@
 import type { ErrorBody, MemberHistory, MembersAt, ServicesHistory } from '@muster/contracts';
 import { plain } from '@muster/explain';
 import { getJson } from '../cluster-client/http-json.js';
+import { withGateways } from '../cluster-client/service-urls.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
 import { historyLines, membersAtLines, servicesLines, STRIP_STEPS } from '../terminal/history-view.js';
@@ -75,10 +76,9 @@ async function ask<T>(
   path: string,
   query: Record<string, string>,
 ): Promise<T> {
-  const token = tokenFor(context, options);
   const search = new URLSearchParams(query).toString();
   const faults: string[] = [];
-  for (const url of urlsFor(context, options)) {
+  for await (const { url, token } of withGateways(urlsFor(context, options), tokenFor(context, options))) {
     const { status, body } = await getJson(`${url}/cluster/history/${path}?${search}`, ANSWER_MS_MAX, { token }).catch(
       (error: unknown) => ({ status: 0, body: { message: messageOf(error) } }),
     );

@@ -1,6 +1,7 @@
 /** `muster routes`: shows a gateway's routes and its request statistics per member. */
 import { spellDuration } from '@muster/explain';
 import { getJson } from '../cluster-client/http-json.js';
+import { withGateways } from '../cluster-client/service-urls.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
 import { layOutTable } from '../terminal/layout.js';
@@ -96,8 +97,7 @@ export async function runRoutes(context: CliContext, options: ClusterOptions): P
 /** Reads the routes from the first address that is a gateway. */
 async function readRoutes(context: CliContext, options: ClusterOptions): Promise<Routes> {
   const refusals: string[] = [];
-  const token = tokenFor(context, options);
-  for (const url of urlsFor(context, options)) {
+  for await (const { url, token } of withGateways(urlsFor(context, options), tokenFor(context, options))) {
     try {
       const { status, body } = await getJson(`${url}/cluster/routes`, ANSWER_MS_MAX, { token });
       if (status === 200 && isRoutes(body)) return body;

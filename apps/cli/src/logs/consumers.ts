@@ -1,7 +1,7 @@
 /** Finds the consumers of a cluster, and interprets their answers. */
 import type { MissingParts } from '@muster/contracts';
-import { readStatus } from '../cluster-client/cluster-client.js';
 import type { JsonAnswer, Token } from '../cluster-client/http-json.js';
+import { urlsOfService } from '../cluster-client/service-urls.js';
 
 export interface Page<T> {
   readonly items: readonly T[];
@@ -30,13 +30,8 @@ export function bodyOf<T>({ status, body }: JsonAnswer): T {
   return body as T;
 }
 
-/** Addresses of the running consumers, the healthiest first. */
-export async function consumersOf(urls: readonly string[], token: Token): Promise<string[]> {
-  return Object.values((await readStatus(urls, token)).status.membership)
-    .filter(({ service, status }) => service === 'consumer' && status !== 'DOWN' && status !== 'LEFT')
-    .toSorted((a, b) => b.healthScore - a.healthScore)
-    .flatMap(({ httpUrl }) => httpUrl?.replace(/\/+$/, '') ?? []);
-}
+export const consumersOf = (urls: readonly string[], token: Token): Promise<string[]> =>
+  urlsOfService('consumer', urls, token);
 
 const REASONS: Readonly<Record<MissingParts['reason'], string>> = {
   unanswered: 'no database answered',
