@@ -31,8 +31,9 @@ test('one that expects nobody else founds a group of its own, leads it, commits 
     detail: '',
     hasQuorum: true,
     leaderId: 'alone',
-    appliedIndex: index,
   });
+  // A new group raises its state version in the background, which may add an entry.
+  expect(status.appliedIndex).toBeGreaterThanOrEqual(index);
   expect(status.peers).toEqual([
     expect.objectContaining({ nodeId: 'alone', storeId: group.storeId, voter: true, silentMs: 0 }),
   ]);
@@ -53,10 +54,10 @@ test('what it committed is there after a restart, from a snapshot and from the l
     detail: 'it was stopped',
     clusterId,
     term: 2,
-    appliedIndex: last.index,
     hasQuorum: false,
     leaderId: null,
   });
+  expect(first.group.status().appliedIndex).toBeGreaterThanOrEqual(last.index);
   const second = await all.start('again', { expect: 3 });
   await until('it leads', () => second.group.isLeader());
   await second.group.read();
