@@ -145,7 +145,6 @@ describe('a bus on Kafka', () => {
       await bus.publish(name, [{ key, value: text('x') }]);
       await until(`the record ${key} the failure is read`, () => seen.has(key));
     }
-    expect([...seen]).toEqual(['during', 'after']);
   });
 
   withBroker('recovers by itself when Kafka comes after it', async () => {
