@@ -1,6 +1,6 @@
 /** Explains to people why a member is in its state: what is agreed, what this coordinator sees, and what it waits for. */
 import type { Evidence as ShownEvidence, EvidenceClass, Why } from '@muster/contracts';
-import type { Member } from '@muster/membership';
+import { type Member, recordFactsOf } from '@muster/membership';
 import { findingOf, mainLoopStallMs } from './findings.js';
 import type { Now } from './input.js';
 import type { KnownFacts } from './known-facts.js';
@@ -29,21 +29,13 @@ export function whyOf(
   const { membership } = options;
   const member = membership.member(nodeId);
   if (member === undefined) return null;
-  const { incarnation, status, reason, changedAtUnixMs, index, term, marks } = member.record;
   const { reception, nodes } = facts;
   const node = nodes.get(nodeId);
   const canaryAgeMs =
     node === undefined || node.partition < 0 ? null : reception.selfCheck.canaryAgeMs(node.partition, now.ms);
   const damping = membership.damping(nodeId, now.unixMs);
   return {
-    nodeId,
-    incarnation,
-    status,
-    reason,
-    changedAtUnixMs,
-    index,
-    term,
-    marks,
+    ...recordFactsOf(member.record),
     now: node === undefined ? null : shownOf(node, facts, options, now).evidence,
     withheld: own.withheld === undefined ? '' : `${own.withheld.cause}: ${own.withheld.detail}`,
     doubt: node === undefined ? reception.selfCheck.reason(now.ms) : reception.doubtAbout(node, now.ms),

@@ -12,6 +12,12 @@ type Agreed = Pick<
 /** Longest text about brakes. Characters. */
 const BRAKE_LENGTH_MAX = 1024;
 
+/** The fields of a member's record that every explanation begins with. */
+export function recordFactsOf(record: MemberRecord): Pick<Why, keyof Why & keyof MemberRecord> {
+  const { nodeId, incarnation, status, reason, changedAtUnixMs, index, term, marks } = record;
+  return { nodeId, incarnation, status, reason, changedAtUnixMs, index, term, marks };
+}
+
 export function accountOf(membership: Agreed, record: MemberRecord, nowUnixMs: number): Account {
   const { nodeId } = record;
   const { penalty, untilUnixMs } = membership.damping(nodeId, nowUnixMs);

@@ -1,4 +1,4 @@
-export { accountOf } from './account.js';
+export { accountOf, recordFactsOf } from './account.js';
 export { type Change } from './change.js';
 export {
   type Command,

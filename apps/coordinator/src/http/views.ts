@@ -10,7 +10,7 @@ import {
   type Why,
 } from '@muster/contracts';
 import type { Next, ObservedPulse } from '@muster/evidence';
-import { accountOf, type Change } from '@muster/membership';
+import { accountOf, type Change, recordFactsOf } from '@muster/membership';
 import type { LiveChange } from '@muster/observability';
 import type { Vouched } from '../beats/vouched.js';
 import type { Clock } from '../time/clock.js';
@@ -81,7 +81,6 @@ export class Views {
     const { membership } = this.cluster;
     const record = membership.member(nodeId)?.record;
     if (record === undefined) return null;
-    const { status, incarnation, reason, changedAtUnixMs, index, term, marks } = record;
     const {
       now = null,
       withheld = '',
@@ -91,14 +90,7 @@ export class Views {
       lastVerdict = null,
     } = this.sight.why(nodeId) ?? {};
     return {
-      nodeId,
-      incarnation,
-      status,
-      reason,
-      changedAtUnixMs,
-      index,
-      term,
-      marks,
+      ...recordFactsOf(record),
       now,
       withheld,
       doubt,

@@ -3,7 +3,7 @@
  * answer will do.
  */
 import { type Consistency, CONSISTENCIES, READ_HEADERS, type Why } from '@muster/contracts';
-import { accountOf } from '@muster/membership';
+import { accountOf, recordFactsOf } from '@muster/membership';
 import { AppError, memberQuery, statusQuery } from '@muster/observability';
 import { unknownMember } from '@muster/registry';
 import type { GivenOrder, SurerAnswer, SurerReads } from '../status/surer-reads.js';
@@ -78,16 +78,8 @@ export class BackendReads implements SurerReads {
     const { view } = this.options;
     const record = view.members.member(nodeId)?.record;
     if (record === undefined) throw unknownMember(nodeId);
-    const { incarnation, status, reason, changedAtUnixMs, index, term, marks } = record;
     return {
-      nodeId,
-      incarnation,
-      status,
-      reason,
-      changedAtUnixMs,
-      index,
-      term,
-      marks,
+      ...recordFactsOf(record),
       now: null,
       withheld: view.withheld(nodeId),
       doubt: view.backend().fault,
