@@ -2,7 +2,7 @@ import { type ClusterStatus, clusterStatusSchema } from '@muster/contracts';
 import type { RunningService } from '@muster/observability';
 import { until } from '@muster/testing';
 import type { FakeCoordinator } from '../testing/fake-coordinator.js';
-import { memberOf } from '../testing/members.js';
+import { memberOf, pulseOf } from '../testing/members.js';
 import { ask, gateways, isReady } from '../testing/running-gateway.js';
 
 const NAMES = Array.from({ length: 600 }, (_, at) => `member-${at}`);
@@ -44,7 +44,8 @@ test('pages list each member once, with the requested fields and the counts of t
     after = page.nextAfter;
   }
   expect(seen).toEqual(NAMES.toSorted().map((nodeId) => ({ nodeId, status: 'HEALTHY', healthScore: 100 })));
-  expect((await status('?limit=0&_=123')).membership).toEqual({});
+  const { membership, nextAfter } = await status('?limit=0&_=123');
+  expect([membership, nextAfter]).toEqual([{}, null]);
 });
 
 test.each([
@@ -64,4 +65,14 @@ test('after a burst of changes, the status and the routes show the last one', as
     (await (await ask(gateway, '/cluster/routes')).text()).includes('member-309'),
   );
   expect(await status()).toMatchObject({ healthyNodes: 590, membership: { 'member-309': { status: 'DEGRADED' } } });
+});
+
+test('a change that follows a long pulse is applied after it', async () => {
+  const healthTerms = [{ name: 'x'.repeat(1000), value: 1, weight: 1 }];
+  const pulses = NAMES.map((name) => memberOf(name, { healthScore: 80, healthTerms }));
+  const member = memberOf('member-599', { status: 'DOWN', healthScore: 0 });
+  coordinator.tell(Object.assign(pulseOf(member, { index: 11 }), { pulses }));
+  coordinator.tell({ kind: 'member', index: 12, term: 1, from: 'HEALTHY', member });
+  await until('the change is applied', async () => (await status('?limit=0')).index === 12);
+  expect((await status()).membership).toMatchObject({ 'member-0': { healthScore: 80 }, 'member-599': member });
 });

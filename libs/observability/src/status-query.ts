@@ -25,12 +25,13 @@ export function statusQuery(url: string): (status: ClusterStatus) => StatusPart 
   const after = query.get('after') ?? '';
   const isPaged = Number.isFinite(limit) || after !== '';
   if (!isPaged && fields.length === 0) return (status) => status;
+  if (limit === 0) return (status) => ({ ...status, nextAfter: null, membership: {} });
   return ({ membership, ...head }) => {
     const rest = Object.values(membership).filter(({ nodeId }) => nodeId > after);
     const page = isPaged ? rest.toSorted((one, other) => (one.nodeId < other.nodeId ? -1 : 1)).slice(0, limit) : rest;
     return {
       ...head,
-      ...(isPaged && { nextAfter: page.length < rest.length ? (page.at(-1)?.nodeId ?? after) : null }),
+      ...(isPaged && { nextAfter: page.length < rest.length ? (page.at(-1)?.nodeId ?? null) : null }),
       membership: Object.fromEntries(page.map((member) => [member.nodeId, partOf(member, fields)])),
     };
   };

@@ -36,7 +36,7 @@ interface Reply {
 
 @Controller('cluster')
 export class ClusterController {
-  private readonly bodies = new MemberBodies();
+  private readonly bodies: MemberBodies;
 
   constructor(
     @Inject(MEMBERSHIP_VIEW) private readonly view: MembershipView,
@@ -44,7 +44,9 @@ export class ClusterController {
     @Inject(SURER_READS) private readonly surer: SurerReads,
     @Inject(Credentials) private readonly credentials: Credentials,
     @Inject(SERVICE_HOST) private readonly host: Pick<ServiceHost, 'nodeId'>,
-  ) {}
+  ) {
+    this.bodies = new MemberBodies(view);
+  }
 
   @Get('status')
   status(

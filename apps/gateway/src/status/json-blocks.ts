@@ -30,6 +30,9 @@ export interface JsonList<T> {
 }
 
 export class JsonBlocks<T> {
+  /** When `encode` was last called. */
+  encodedAtMs = Number.NEGATIVE_INFINITY;
+  private wasGzip = false;
   private readonly kept: Block<T>[] = [];
 
   /** `collect` puts items into an array or an object, like the one that `opening` begins. */
@@ -37,6 +40,21 @@ export class JsonBlocks<T> {
 
   /** The parts of the body, in order. */
   async encode({ opening, items, closing }: JsonList<T>, isGzip: boolean): Promise<readonly Buffer[]> {
+    this.encodedAtMs = performance.now();
+    this.wasGzip = isGzip;
+    const blocks = await this.blocksOf(items, isGzip);
+    const plain = [Buffer.from(opening), ...blocks.map((block) => block.plain), Buffer.from(closing)];
+    if (!isGzip) return plain;
+    const middle = await Promise.all(blocks.map(deflated));
+    return [GZIP_HEADER, deflateRawSync(opening, UNFINISHED), ...middle, deflateRawSync(closing), gzipTrailer(plain)];
+  }
+
+  /** Does the work of the next `encode` in advance, if that gets the same items. */
+  async prepare(items: readonly T[]): Promise<void> {
+    await this.blocksOf(items, this.wasGzip);
+  }
+
+  private async blocksOf(items: readonly T[], isGzip: boolean): Promise<readonly Block<T>[]> {
     const blocks: Block<T>[] = [];
     for (let index = 0; index * BLOCK_ITEMS < items.length; index++) {
       const before = this.kept[index];
@@ -47,10 +65,7 @@ export class JsonBlocks<T> {
       if (block !== before) await nextTurn();
     }
     this.kept.splice(blocks.length);
-    const plain = [Buffer.from(opening), ...blocks.map((block) => block.plain), Buffer.from(closing)];
-    if (!isGzip) return plain;
-    const middle = await Promise.all(blocks.map(deflated));
-    return [GZIP_HEADER, deflateRawSync(opening, UNFINISHED), ...middle, deflateRawSync(closing), gzipTrailer(plain)];
+    return blocks;
   }
 
   private blockOf(index: number, items: readonly T[]): Block<T> {

@@ -1,20 +1,29 @@
-/** The responses of `/cluster/status` and `/cluster/members`. Long ones are kept as bytes and offered as gzip. */
+/**
+ * The responses of `/cluster/status` and `/cluster/members`. Long ones are kept as bytes and offered as gzip.
+ *
+ * A pulse changes every member. A complete list that is being polled is therefore encoded after each pulse, ahead of
+ * the next request. Every request still compares the kept bytes with the current view.
+ */
 import { Readable } from 'node:stream';
 import type { ClusterStatus } from '@muster/contracts';
 import type { MemberPart, MemberTest, StatusPart } from '@muster/observability';
 import { chooseEncoding } from '../page/choose-encoding.js';
+import type { MembershipView } from '../view/membership-view.js';
 import { JsonBlocks, type JsonList, lengthOf } from './json-blocks.js';
 import { membersAnswer } from './members-answer.js';
 
 export interface Body {
   readonly headers?: Readonly<Record<string, string>>;
-  /** A stream, or a value to serialise. */
+  /** Bytes, a stream, or a value to serialise. */
   readonly body: object;
 }
 
 /** With fewer members, caching and compression cost more than they save. */
 const LONG_FROM = 50;
+/** How long after a request its list counts as being polled. */
+const POLLED_MS = 20_000;
 
+const isPolled = ({ encodedAtMs }: JsonBlocks<MemberPart>): boolean => performance.now() - encodedAtMs < POLLED_MS;
 const asArray = (members: readonly MemberPart[]): object => members;
 const byName = (members: readonly MemberPart[]): object => Object.fromEntries(members.map((one) => [one.nodeId, one]));
 
@@ -22,6 +31,12 @@ const byName = (members: readonly MemberPart[]): object => Object.fromEntries(me
 export class MemberBodies {
   private readonly wholeStatus = new JsonBlocks(byName);
   private readonly wholeList = new JsonBlocks(asArray);
+  private isPreparing = false;
+
+  constructor(private readonly view: Pick<MembershipView, 'listen' | 'status'>) {
+    // A failure shows in the next request, which needs the same blocks.
+    view.listen(({ kind }) => kind === 'pulse' && void this.prepare().catch(() => undefined));
+  }
 
   async status(status: ClusterStatus, part: StatusPart, accepted: string | undefined): Promise<Body> {
     const { membership, ...head } = part;
@@ -38,6 +53,18 @@ export class MemberBodies {
     const list = { opening: '{"members":[', items: members, closing: ']}' };
     return bodyOf(isWhole ? this.wholeList : new JsonBlocks(asArray), list, accepted);
   }
+
+  private async prepare(): Promise<void> {
+    if (this.isPreparing) return;
+    this.isPreparing = true;
+    const current = () => this.view.status() ?? { membership: {} };
+    try {
+      if (isPolled(this.wholeStatus)) await this.wholeStatus.prepare(Object.values(current().membership));
+      if (isPolled(this.wholeList)) await this.wholeList.prepare(membersAnswer(current(), () => true).members);
+    } finally {
+      this.isPreparing = false;
+    }
+  }
 }
 
 async function bodyOf<T>(blocks: JsonBlocks<T>, list: JsonList<T>, accepted: string | undefined): Promise<Body> {
@@ -50,6 +77,6 @@ async function bodyOf<T>(blocks: JsonBlocks<T>, list: JsonList<T>, accepted: str
       vary: 'Accept-Encoding',
       ...(isGzip && { 'content-encoding': 'gzip' }),
     },
-    body: Readable.from(parts),
+    body: isGzip ? Buffer.concat(parts) : Readable.from(parts),
   };
 }

@@ -6,12 +6,10 @@
 import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { type ClientTls, tlsFault } from '@muster/agent';
-import { describeIssues, type WatchMessage, watchMessageSchema } from '@muster/contracts';
+import type { WatchMessage } from '@muster/contracts';
 import { createParser } from 'eventsource-parser';
-import { z } from 'zod';
+import { isLongPulse, readLongPulse, readMessage } from './read-message.js';
 
-/** Every second brings the readings of many members. */
-const compiledSchema = z.compile(watchMessageSchema);
 /** A snapshot of ten thousand members fits. Characters. */
 const MESSAGE_CHARACTERS_MAX = 32 * 1024 * 1024;
 
@@ -46,18 +44,35 @@ export function readWatchStream({
   });
   // Only incoming bytes prove that the stream is alive; an open socket does not.
   const silence = setTimeout(() => end(`no word for ${silenceMs} ms`), silenceMs);
+  let isEnded = false;
   const end = (reason: string): void => {
+    isEnded = true;
     clearTimeout(silence);
     outgoing.destroy();
     resolve(reason);
   };
+  const texts: string[] = [];
   const parser = createParser({
     maxBufferSize: MESSAGE_CHARACTERS_MAX,
-    onEvent: ({ data }) => read(data, onMessage, onUnreadable),
+    onEvent: ({ data }) => void texts.push(data),
     onError: ({ type, message }) => {
       if (type === 'max-buffer-size-exceeded') end(message);
     },
   });
+  const take = async (answer: IncomingMessage, chunk: string): Promise<void> => {
+    silence.refresh();
+    parser.feed(chunk);
+    for (const text of texts.splice(0)) {
+      const isLong = isLongPulse(text);
+      // Later messages must not overtake it.
+      if (isLong) answer.pause();
+      const message = isLong ? await readLongPulse(text) : readMessage(text);
+      if (isEnded) return;
+      if (message.kind === 'unreadable') onUnreadable(message.reason);
+      else onMessage(message);
+    }
+    answer.resume();
+  };
   outgoing.on('error', (error) => end(tlsFault(error) ?? error.message));
   outgoing.on('response', (answer: IncomingMessage) => {
     if (answer.statusCode !== 200) {
@@ -65,35 +80,10 @@ export function readWatchStream({
       return;
     }
     answer.setEncoding('utf8');
-    answer.on('data', (text: string) => {
-      silence.refresh();
-      feed(parser, text, end);
-    });
+    answer.on('data', (chunk: string) => void take(answer, chunk).catch((error: Error) => end(error.message)));
     answer.on('error', (error) => end(error.message));
     answer.on('close', () => end('the coordinator closed the stream'));
   });
   outgoing.end();
   return promise;
-}
-
-/** A parser that gave up throws from then on. */
-function feed(parser: { feed(text: string): void }, text: string, end: (reason: string) => void): void {
-  try {
-    parser.feed(text);
-  } catch (error) {
-    end(error instanceof Error ? error.message : String(error));
-  }
-}
-
-function read(data: string, onMessage: (message: WatchMessage) => void, onUnreadable: (reason: string) => void): void {
-  let json: unknown;
-  try {
-    json = JSON.parse(data);
-  } catch {
-    onUnreadable(`not JSON: ${data.slice(0, 80)}`);
-    return;
-  }
-  const parsed = compiledSchema.safeParse(json);
-  if (parsed.success) onMessage(parsed.data);
-  else onUnreadable(describeIssues(parsed.error).slice(0, 300));
 }

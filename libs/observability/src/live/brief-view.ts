@@ -11,6 +11,7 @@ import {
   isLive,
   type MemberStatusView,
   type NextStatus,
+  type Pulse,
   type WatchMessage,
 } from '@muster/contracts';
 import { WELL_FROM, worstTerm } from '@muster/explain';
@@ -112,7 +113,7 @@ export class BriefView {
       const before = this.members.get(pulse.nodeId);
       // The reading is for another incarnation.
       if (before?.incarnation !== pulse.incarnation) continue;
-      const now = { ...before, ...shownOf(pulse), lastHeartbeatTime: pulse.lastHeartbeatTime };
+      const now = withReading(before, pulse);
       if (isSameNext(before.next, now.next)) now.next = before.next;
       this.members.set(pulse.nodeId, now);
       if (now.healthScore !== before.healthScore) scores.push([pulse.nodeId, now.healthScore]);
@@ -137,23 +138,21 @@ export class BriefView {
 }
 
 function briefMember(view: MemberStatusView): BriefMember {
-  const { vitals, healthTerms, phiScore: _, ...member } = view;
-  return { ...member, ...shownOf({ ...member, vitals, healthTerms }) };
+  const { vitals: _, healthTerms: __, phiScore: ___, ...member } = view;
+  return withReading({ ...member, worst: null }, view);
 }
 
-type Reading = Pick<MemberStatusView, 'healthScore' | 'healthTerms' | 'vitals' | 'next' | 'healthGate'>;
-type Shown = Pick<BriefMember, 'healthScore' | 'worst' | 'next' | 'healthGate'>;
-
-function shownOf(reading: Reading): Shown {
+/** Runs for every member each second, and assignments are much cheaper than further spreads. */
+function withReading(before: BriefMember, reading: Pulse): BriefMember {
   const { healthScore, healthGate, next } = reading;
-  const isWell = healthScore >= WELL_FROM;
-  return {
-    healthScore: Math.round(healthScore),
-    worst: worstTerm(reading),
-    // Absent fields stay absent.
-    ...(next === undefined ? {} : { next }),
-    ...(healthGate === undefined ? {} : { healthGate: isWell ? null : healthGate }),
-  };
+  const member = { ...before };
+  member.healthScore = Math.round(healthScore);
+  member.worst = worstTerm(reading);
+  member.lastHeartbeatTime = reading.lastHeartbeatTime;
+  // Absent fields stay absent.
+  if (next !== undefined) member.next = next;
+  if (healthGate !== undefined) member.healthGate = healthScore >= WELL_FROM ? null : healthGate;
+  return member;
 }
 
 const factsOf = ({ nodeId, next, healthGate, worst }: BriefMember): BriefFacts => ({
