@@ -1,17 +1,14 @@
 /**
  * The time of `GET /logs` for each kind of filter, on a large database that is being written to.
  *
- * Before each cold sample PostgreSQL is restarted, and the files of the log tables are evicted from the page cache
- * (Linux, GNU dd). The warm sample repeats the request. Caches below the operating system stay as they are.
+ * The log tables are evicted from all caches before each cold sample. The warm sample repeats the request.
  */
-import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
-import { promisify } from 'node:util';
-import { until } from '@muster/test-cluster';
 import { OwnPostgres } from '@muster/test-servers';
 import { machineConditions } from '../conditions.js';
 import { tellProgress } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
+import { evictLogs, prepareEviction } from './cold-cache.js';
 import { recordOf } from './records.js';
 import { Consumer, Feed, logBytes, running } from './stage.js';
 
@@ -28,20 +25,24 @@ interface Stage {
   readonly consumer: Consumer;
 }
 
-/** Ten million records span 29 days. Every other million arrives nine times as fast. */
+/** Ten million records span 50 weeks. Every other million arrives nine times as fast. */
 function timeOf(n: number): number {
   const within = n % 2e6;
-  return Date.UTC(2026, 0, 1) + (n - within) * 250 + within * 50 + Math.min(within, 1e6) * 400;
+  return Date.UTC(2025, 0, 1) + (n - within) * 3000 + within * 600 + Math.min(within, 1e6) * 4800;
 }
 
+/** While the database is filled, its `now()` follows the records, so that the consumer makes a partition for each week. */
+const clockAt = (time: string): string => `
+  CREATE OR REPLACE FUNCTION public.now() RETURNS timestamptz LANGUAGE sql STABLE AS $$ SELECT ${time} $$;
+  ALTER ROLE CURRENT_USER SET search_path = public, pg_catalog`;
+const REAL_CLOCK = clockAt('pg_catalog.now()');
+
 const FILL_RECORDS = 50_000;
-/** Time for the records that piled up during a restart, so that a sample meets the stated rate of writes. */
-const CATCH_UP_MS = 500;
 const WRITE_EVERY_MS = 100;
 
 const CASES = {
   'no filter': '',
-  'an hour long ago': 'from=2026-01-02T10:00:00Z&to=2026-01-02T11:00:00Z',
+  'an hour long ago': 'from=2025-01-02T10:00:00Z&to=2025-01-02T11:00:00Z',
   'common service': 'service=gateway',
   'rare service': 'service=archive',
   'rare level': 'level=fatal',
@@ -63,13 +64,14 @@ async function fill({ feed, postgres, consumer }: Stage, records: number): Promi
   const [filled] = await postgres.ask<{ records: number }>('TABLE bench_filled');
   const first = filled?.records ?? 0;
   for (let from = first; from < records; from += FILL_RECORDS) {
+    await postgres.ask(clockAt(`to_timestamp(${timeOf(from) / 1000})`));
     await feed.publish(from, Math.min(records, from + FILL_RECORDS), (n) => recordOf(n, timeOf(n), 'ordered'));
     await consumer.handled(from - first);
     await postgres.ask(`UPDATE bench_filled SET records = ${from}`);
     tellProgress(`search: ${from} of ${records} records are stored`);
   }
   await consumer.handled(records - first);
-  await postgres.ask(`UPDATE bench_filled SET records = greatest(records, ${records})`);
+  await postgres.ask(`UPDATE bench_filled SET records = greatest(records, ${records}); ${REAL_CLOCK}`);
 }
 
 async function write(feed: Feed, { records, rate }: SearchOptions, signal: AbortSignal): Promise<void> {
@@ -79,21 +81,6 @@ async function write(feed: Feed, { records, rate }: SearchOptions, signal: Abort
       feed.publish(from, from + count, (n) => recordOf(n, Date.now(), 'ordered')),
       pause(WRITE_EVERY_MS),
     ]);
-}
-
-/** Resolves when the consumer writes again. */
-async function coolDown({ postgres, consumer }: Stage): Promise<void> {
-  // Restarts in quick succession would abort every round of packing.
-  const packing = `SELECT FROM pg_locks WHERE locktype = 'advisory' OR mode = 'ShareUpdateExclusiveLock' AND relation = 'log_recent'::regclass`;
-  await until('the end of packing', 60_000, async () => (await postgres.ask(packing)).length === 0 || undefined);
-  // Objects of users have numbers from 16384. Beyond a gigabyte, a table continues in NAME.1 and so on.
-  const files = await postgres.ask<{ path: string }>(`
-    SELECT current_setting('data_directory') || '/' || pg_relation_filepath(oid) || coalesce('.' || nullif(part, 0), '') AS path
-    FROM pg_class, generate_series(0, (pg_relation_size(oid) - 1) >> 30) AS part WHERE oid >= 16384`);
-  const evict = 'for file; do dd if="$file" iflag=nocache count=0 status=none || exit; done';
-  await postgres.restart(() => promisify(execFile)('sh', ['-c', evict, 'sh', ...files.map(({ path }) => path)]));
-  await consumer.handled((await consumer.handled(0)) + 1);
-  await pause(CATCH_UP_MS);
 }
 
 async function sample(stage: Stage, samples: number): Promise<BenchResult[]> {
@@ -106,7 +93,7 @@ async function sample(stage: Stage, samples: number): Promise<BenchResult[]> {
   }));
   for (let round = 0; round < samples; round++)
     for (const one of cases) {
-      await coolDown(stage);
+      await evictLogs(stage.postgres);
       for (const samplesMs of [one.cold, one.warm]) {
         const startMs = performance.now();
         one.found = (await stage.consumer.get<{ items: unknown[] }>(`/logs?${one.query}`)).items.length;
@@ -123,24 +110,33 @@ async function measure(stage: Stage, options: SearchOptions): Promise<BenchRepor
   await stage.consumer.ready();
   await fill(stage, options.records);
   const { count } = await stage.consumer.get<{ count: number }>('/logs/count');
+  const partitions = await stage.postgres.ask(`SELECT FROM pg_inherits WHERE inhparent = 'log_block_data'::regclass`);
   const conditions = {
     ...machineConditions(),
     records: count,
+    partitions: partitions.length,
     'bytes per record': Math.round((await logBytes(stage.postgres)) / count),
-    writes: `${options.rate} records/s`,
   };
   if (options.samples === 0) return { bench: 'search', conditions, results: [] };
+  await prepareEviction(stage.postgres);
+  const [before, startMs] = [await stage.consumer.handled(0), performance.now()];
   const done = new AbortController();
   const [results] = await Promise.all([
     sample(stage, options.samples).finally(() => done.abort()),
     write(stage.feed, { ...options, records: count }, done.signal),
   ]);
-  return { bench: 'search', conditions, results };
+  const rate = (((await stage.consumer.handled(0)) - before) * 1000) / (performance.now() - startMs);
+  return {
+    bench: 'search',
+    conditions: { ...conditions, 'stored meanwhile': `${Math.round(rate)} records/s` },
+    results,
+  };
 }
 
 export const search = (options: SearchOptions): Promise<BenchReport> =>
   running(Feed.start(), (feed) =>
-    running(OwnPostgres.start(options.folder), (postgres) =>
-      running(Consumer.start(feed, postgres), (consumer) => measure({ feed, postgres, consumer }, options)),
-    ),
+    running(OwnPostgres.start(options.folder), async (postgres) => {
+      await postgres.ask(REAL_CLOCK);
+      return running(Consumer.start(feed, postgres), (consumer) => measure({ feed, postgres, consumer }, options));
+    }),
   );
