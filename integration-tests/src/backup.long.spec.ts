@@ -44,4 +44,5 @@ test('the new cluster has the saved records, events and marks, and every record 
   const ids = new Set(saved.logs.map(({ id }) => id));
   expect(after.logs.filter(({ id }) => ids.has(id))).toEqual(saved.logs);
   expect(after.events).toEqual(expect.arrayContaining(saved.events));
+  expect(JSON.stringify(after.events)).not.toContain('restarted');
 }, 300_000);

@@ -45,7 +45,7 @@ export function declareLogs(program: Command, context: CliContext, done: (code: 
       done(await runBackup(context, { ...flags, ...asked(flags), file }));
     },
   );
-  copying('restore', "add the records of a backup to a running cluster, and replace the coordinators' state")
+  copying('restore', 'add the records, members and cordons of a backup to a running cluster')
     .option('--check', 'only verify the file and show what it holds')
     .option('--confirm <cluster>', 'name of the cluster, instead of typing it when asked')
     .option('--same-bus', 'the topics are still those of the backup: skip ahead to its positions')

@@ -45,6 +45,7 @@ describe('a member', () => {
     ['is off before it joins', [[40, 'JOINING'], [50, 'DEGRADED']], 'up 60, off 40'],
     ['fails once from suspicion to recovery', [UP, [10, 'SUSPECT'], [11, 'DOWN'], [20, 'JOINING']], 'up 90, down 10, failures 1'],
     ['does not fail by shutting down', [UP, [10, 'LEAVING'], [20, 'JOINING', { incarnation: 2 }]], 'up 90, off 10'],
+    ['does not fail again by being restored as DOWN', [[40, 'DOWN']], 'down 60, off 40'],
     ['is off while drained', [UP, [70, 'HEALTHY', { marks: ['draining'] }]], 'up 70, off 30'],
     ['is down while damped', [UP, [70, 'JOINING', { marks: ['damped'] }]], 'up 70, down 30, failures 1'],
     ['fails by a sudden restart', [UP, [10, 'JOINING', { incarnation: 2 }]], 'up 100, failures 1'],

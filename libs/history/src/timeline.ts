@@ -30,7 +30,7 @@ export function timelineOf(spans: readonly Span[], coverage: readonly SeenTerm[]
       if (span.change.source !== known.source) continue;
       if (isIn(known, span)) {
         const { fromUnixMs, toUnixMs } = overlapOf(span, known);
-        const isContinued = span.fromUnixMs < fromUnixMs || span.condition === before;
+        const isContinued = span.fromUnixMs < fromUnixMs || span.condition === before || isRestoredDown(span);
         fill('off', fromUnixMs);
         add({ fromUnixMs, toUnixMs, condition: span.condition, cause: span.change, isContinued });
       }
@@ -41,6 +41,10 @@ export function timelineOf(spans: readonly Span[], coverage: readonly SeenTerm[]
   fill('unknown', period.toUnixMs);
   return timeline;
 }
+
+/** Only a restore adds a member that is down already. Its failure was counted when it happened. */
+const isRestoredDown = ({ change: { from, to, isSnapshot } }: Span): boolean =>
+  from === null && !isSnapshot && (to === 'DOWN' || to === 'SUSPECT');
 
 /** Whether a span, which may have no length, lies partly in the period. */
 export const isIn = (period: Period, span: Period): boolean =>

@@ -48,12 +48,13 @@ export async function runSnapshotSave(
 export async function fetchSnapshot(
   context: CliContext,
   options: ClusterOptions & { readonly stale: boolean },
+  proof = tokenFor(context, options),
 ): Promise<SavedState> {
   const path = `/raft/snapshot${options.stale ? '?consistency=stale' : ''}`;
   const saved = await askFirst(
     urlsFor(context, options).toReversed(),
     (url, token) => getJson(`${url}${path}`, ANSWER_MS_MAX, { bytesMax: STATE_BYTES_MAX, token }),
-    { token: tokenFor(context, options) },
+    { token: tokenFor(context, options), proof },
   );
   if (!looksSaved(saved))
     throw new CliError(EXIT.failed, `the answer is not a snapshot: ${JSON.stringify(saved).slice(0, 200)}`);

@@ -2,7 +2,7 @@
  * `muster restore`: brings a backup into a running cluster. The file and the consumers are checked before anything
  * changes. Records are only added, so a restore can be repeated; the positions move last.
  */
-import type { BackupHead, Imported, RestoreTarget } from '@muster/contracts';
+import type { BackupHead, Imported, RaftRestoreAnswer, RestoreTarget, SavedState } from '@muster/contracts';
 import { type Contents, type Kind, readBackup } from '../backup/backup-file.js';
 import { type ConsumerLink, greetConsumers } from '../backup/consumer-link.js';
 import {
@@ -13,11 +13,13 @@ import {
   spellCount,
   spellSavedAt,
 } from '../backup/contents-view.js';
+import { mergedState } from '../backup/merged-state.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
 import { printable } from '../terminal/printable.js';
 import { type BackupFlags, type BackupOptions, pathOf } from './backup.js';
-import { restoreSnapshot } from './raft-snapshot.js';
+import { secretFor } from './credentials.js';
+import { fetchSnapshot, restoreSnapshot } from './raft-snapshot.js';
 
 export interface RestoreFlags extends BackupFlags {
   readonly check?: boolean;
@@ -52,7 +54,7 @@ export async function runRestore(context: CliContext, options: RestoreOptions): 
   const state = only === 'database' ? null : contents.head.coordinators;
   const head = only === 'coordinators' ? null : contents.head.database;
   const targets = head === null ? [] : await targetsOf(context, options);
-  const coordinators = state === null ? null : await restoreSnapshot(context, options, state);
+  const coordinators = state === null ? null : await restoreState(context, options, state);
   if (head !== null) await restoreDatabase(context, options, { contents, head, targets }).catch(explainPartial);
   const databases = targets.map(({ name, logs, events }) => ({ name, logs, events }));
   const rows =
@@ -63,6 +65,23 @@ export async function runRestore(context: CliContext, options: RestoreOptions): 
       : ['Restored', ...indentedRows([...rows, ...targets.flatMap(rowsOf)])].join('\n'),
   );
   return targets.some(({ logs, events }) => logs.rejected + events.rejected > 0) ? EXIT.failed : EXIT.ok;
+}
+
+/** The question comes first, so that the current state is fresh when it is merged. */
+async function restoreState(
+  context: CliContext,
+  options: RestoreOptions,
+  saved: SavedState,
+): Promise<RaftRestoreAnswer> {
+  const confirm =
+    options.confirm ??
+    (await context.ask?.(
+      'This brings back the saved members, cordons and rules. Type the name of the cluster to confirm: ',
+    ));
+  if (confirm === undefined)
+    throw new CliError(EXIT.usage, 'there is no terminal to ask in: pass --confirm with the name of the cluster');
+  const current = await fetchSnapshot(context, { ...options, stale: false }, secretFor(context, options));
+  return restoreSnapshot(context, { ...options, confirm: confirm.trim() }, mergedState(saved, current));
 }
 
 /** One consumer of each database. A database that is left out would claim to be complete without the records. */
