@@ -23,7 +23,7 @@ export function timeOf(given: string, nowUnixMs: number): string {
     // One message names all forms.
   }
   throw new InvalidArgumentError(
-    'Give it a duration (90s, 15m, 2h, 1d) or a time (03:04, 2026-01-02, "2026-01-02 03:04").',
+    'Give it a duration (90s, 15m, 2h, 1d, 1w) or a time (03:04, 2026-01-02, "2026-01-02 03:04").',
   );
 }
 

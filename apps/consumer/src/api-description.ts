@@ -22,8 +22,8 @@ const parameter = (name: string, description: string): object => ({
 });
 
 const TIMES = [
-  parameter('from', 'ISO 8601 with zone; from this moment on'),
-  parameter('to', 'ISO 8601 with zone; before this moment'),
+  parameter('from', 'From this moment on: ISO 8601 with zone, a date, Unix time, `now`, or an age such as `1h`'),
+  parameter('to', 'Before this moment, in the same forms'),
 ];
 const LOG_FILTERS = [
   ...TIMES,

@@ -14,8 +14,11 @@ export function spellAvailability({
   return `${thousandths >= 99_990 ? (thousandths / 1000).toFixed(3) : (Math.floor(thousandths / 10) / 100).toFixed(2)}%`;
 }
 
+/** Tenths of a second would show a short outage as none. */
+const spellLength = (ms: number): string => (ms < 100 ? `${ms} ms` : spellDuration(ms));
+
 /** A duration in a table, or a dash if there is none. */
-export const spellTotal = (ms: number | null): string => (ms === null || ms === 0 ? '–' : spellDuration(ms));
+export const spellTotal = (ms: number | null): string => (ms === null || ms === 0 ? '–' : spellLength(ms));
 
 export function availabilitySentence(figures: Availability): string {
   const { name, availability, offMs, unknownMs } = figures;
@@ -42,8 +45,8 @@ export function unknownSentence(all: readonly Availability[]): string {
   const periodMs = all[0].upMs + all[0].downMs + all[0].offMs + all[0].unknownMs;
   if (unknownMs === periodMs) return '';
   return unknownMs > periodMs / 2
-    ? `Only ${spellDuration(periodMs - unknownMs)} of this period is known; the rest is not counted.`
-    : `${spellDuration(unknownMs)} of this period is unknown and not counted.`;
+    ? `Only ${spellLength(periodMs - unknownMs)} of this period is known; the rest is not counted.`
+    : `${spellLength(unknownMs)} of this period is unknown and not counted.`;
 }
 
 /** The figures with their labels. */
@@ -61,7 +64,7 @@ export const availabilityFacts = (figures: Availability): [label: string, value:
 export function spellOutage({ fromUnixMs, toUnixMs, cause, next }: Outage): string {
   if (fromUnixMs === toUnixMs) return 'a moment';
   const isCut = next === null || next === 'unknown' || cause.atUnixMs < fromUnixMs;
-  return `${isCut ? 'at least ' : ''}${spellDuration(toUnixMs - fromUnixMs)}`;
+  return `${isCut ? 'at least ' : ''}${spellLength(toUnixMs - fromUnixMs)}`;
 }
 
 export function membersAtSentence({ isKnown, members }: MembersAt): string {

@@ -36,6 +36,11 @@ test('what was written is read back in pieces that fit a request', async () => {
   expect(pieces.slice(1).flatMap(({ items }) => items)).toEqual(logs);
 });
 
+test('a file that was unpacked is read too', async () => {
+  writeFileSync(path, gunzipSync(readFileSync(path)));
+  expect(await readBackup(path)).toEqual({ head, events: 1, logs: 2100 });
+});
+
 const edited = (from: RegExp, to: string) => (bytes: Buffer) =>
   gzipSync(gunzipSync(bytes).toString().replace(from, to));
 

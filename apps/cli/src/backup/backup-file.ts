@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { rename, rm, stat } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import type { BackupHead, SavedState } from '@muster/contracts';
@@ -30,6 +31,7 @@ export interface Contents extends Record<Kind, number> {
 const FORMAT = 'muster-backup';
 const VERSION = 1;
 const BEGINNING = `{"format":"${FORMAT}",`;
+const GZIP_MAGIC = Buffer.of(0x1f, 0x8b);
 const KEY_OF = { events: 'event', logs: 'log' } as const;
 /** A piece has to fit into one request. */
 const PIECE_LENGTH_MAX = 1000;
@@ -121,12 +123,9 @@ export async function readBackup(path: string, take?: (piece: Piece) => Promise<
 }
 
 async function* linesOf(path: string): AsyncGenerator<string> {
-  const text = createGunzip().setEncoding('utf8');
-  // A failure reaches the loop below.
-  pipeline(createReadStream(path), text).catch(() => undefined);
   let rest: string | null = null;
   try {
-    for await (const chunk of text as AsyncIterable<string>) {
+    for await (const chunk of await textOf(path)) {
       if (rest === null && !BEGINNING.startsWith(chunk.slice(0, BEGINNING.length))) throw foreign(path);
       const lines = chunk.split('\n');
       lines[0] = (rest ?? '') + lines[0];
@@ -137,9 +136,18 @@ async function* linesOf(path: string): AsyncGenerator<string> {
     if (error instanceof CliError) throw error;
     const { code = '', message } = error as NodeJS.ErrnoException;
     if (!code.startsWith('Z_')) throw new CliError(EXIT.usage, `${path} cannot be read: ${message}`);
-    if (message === 'incorrect header check' && text.bytesWritten <= 2) throw foreign(path);
     throw damaged(path, code === 'Z_BUF_ERROR' ? 'its end is missing' : `gzip reports "${message}"`);
   }
+}
+
+/** Browsers and people unpack such files, so the gzip is optional. */
+async function textOf(path: string): Promise<AsyncIterable<string>> {
+  const beginning = await buffer(createReadStream(path, { start: 0, end: GZIP_MAGIC.length - 1 }));
+  if (!beginning.equals(GZIP_MAGIC)) return createReadStream(path, 'utf8');
+  const text = createGunzip().setEncoding('utf8');
+  // A failure reaches the reader of the text.
+  pipeline(createReadStream(path), text).catch(() => undefined);
+  return text;
 }
 
 function parsed(path: string, text: string): Record<string, unknown> {
@@ -161,4 +169,4 @@ function headOf(path: string, { v, savedAt, coordinators, database }: Record<str
 const damaged = (path: string, why: string): CliError =>
   new CliError(EXIT.failed, `${path} is damaged: ${why}. Use another copy`);
 const foreign = (path: string): CliError =>
-  new CliError(EXIT.usage, `${path} is not a backup: it is not the gzip file that \`muster backup\` writes`);
+  new CliError(EXIT.usage, `${path} is not a backup: it is not a file that \`muster backup\` writes`);

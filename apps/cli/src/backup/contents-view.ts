@@ -1,11 +1,11 @@
 /** Describes what a backup holds, as text and as JSON. */
-import { layOutRows } from '../terminal/layout.js';
+import { layOutRows, spellMoment } from '../terminal/layout.js';
 import type { Contents } from './backup-file.js';
 
 export const NAME_OF = { logs: 'log records', events: 'events' } as const;
 
 export const spellCount = (count: number): string => count.toLocaleString('en-US');
-export const spellSavedAt = ({ head }: Contents): string => `${head.savedAt.slice(0, 19).replace('T', ' ')} UTC`;
+export const spellSavedAt = ({ head }: Contents): string => spellMoment(Date.parse(head.savedAt));
 export const indentedRows = (rows: readonly (readonly string[])[]): string[] =>
   layOutRows(rows).map((line) => `  ${line}`);
 

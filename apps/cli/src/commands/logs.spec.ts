@@ -60,6 +60,12 @@ describe('muster logs', () => {
     expect(asked[0]).toBe('GET /api/logs?q=disk+full&level=warn,error&from=2026-01-02T00:00:00.000Z&limit=20');
   });
 
+  test('takes an age in weeks', async () => {
+    answer = () => page();
+    await muster('logs', '--since', '1w');
+    expect(asked).toEqual([expect.stringContaining('?from=')]);
+  });
+
   test('takes a service and a level as their logger spells them', async () => {
     answer = () => page();
     await muster('logs', '--service', 'My_App', '--level', 'WARNING,error');
@@ -134,7 +140,7 @@ describe('muster backup and restore', () => {
   });
 
   test('positions are restored last, and only for the same bus', async () => {
-    expect((await run('restore')).out).toContain('1 added, 1 already there');
+    expect((await run('restore')).out).toMatch(/saved [\d-]+ [\d:]+\n[^]*1 added, 1 already there/);
     expect(posts()).not.toContain('POST /restore/positions');
     await run('restore', '--same-bus');
     expect(posts().slice(-2)).toEqual(['POST /restore/logs', 'POST /restore/positions']);

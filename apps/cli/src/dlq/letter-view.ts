@@ -1,16 +1,17 @@
 /** Formats dead letters as text and JSON. Their content is untrusted, so control characters are escaped. */
 import { isUtf8 } from 'node:buffer';
-import { layOutRows, layOutTable, spellBytes } from '../terminal/layout.js';
+import { layOutRows, layOutTable, spellBytes, spellMoment } from '../terminal/layout.js';
 import { printable } from '../terminal/printable.js';
 import { type Letter, whyNoRetry } from './letter.js';
 
 export type Summary = Pick<Letter, 'id' | 'failedAt' | 'reason'>;
 
-const timeOf = ({ failedAt }: Summary): string => failedAt.slice(0, 19).replace('T', ' ');
+const timeOf = ({ failedAt }: Summary): string =>
+  Number.isNaN(Date.parse(failedAt)) ? failedAt.slice(0, 19) : spellMoment(Date.parse(failedAt));
 
 export const listLines = (letters: readonly Summary[]): string[] =>
   layOutTable(
-    [{ title: 'ID' }, { title: 'FAILED (UTC)' }, { title: 'REASON' }],
+    [{ title: 'ID' }, { title: 'FAILED' }, { title: 'REASON' }],
     letters.map((letter) => [letter.id, timeOf(letter), letter.reason].map(printable)),
   );
 
@@ -22,7 +23,7 @@ export function letterJson({ record: { key, headers, value }, ...facts }: Letter
 export function letterLines(letter: Letter): string[] {
   const { id, reason, origin, key, headers, encoding, value } = letterJson(letter);
   const rows = [
-    ['failed', `${timeOf(letter)} UTC`],
+    ['failed', timeOf(letter)],
     ['reason', reason],
     ['from', `${origin.topic}, partition ${origin.partition ?? '?'}, offset ${origin.offset ?? '?'}`],
     ['key', key ?? 'none'],

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { decodeCursor, encodeCursor } from './cursor.js';
 import { parseEventPage, parseLogFilter, parseLogPage } from './filters.js';
+import { withFixedTimes } from './times.js';
 
 test('nothing asked for means the newest hundred', () => {
   expect(parseLogPage({})).toEqual({ kind: 'ok', value: { limit: 100 } });
@@ -35,6 +36,18 @@ test('every filter is understood', () => {
   expect(parseEventPage({ nodeId: 'node-1', status: 'DOWN,SUSPECT' })).toEqual({
     kind: 'ok',
     value: { nodeId: ['node-1'], status: ['DOWN', 'SUSPECT'], limit: 100 },
+  });
+});
+
+test('a time may be an age, a date or Unix time', () => {
+  expect(parseLogFilter({ from: '1h', to: 'now' }).kind).toBe('ok');
+  expect(parseEventPage({ from: '1767225600', to: '2026-01-02' })).toMatchObject({
+    value: { from: new Date('2026-01-01'), to: new Date('2026-01-02') },
+  });
+  expect(withFixedTimes({ from: '1h', to: '2027-01-01', q: '1h' }, Date.UTC(2026, 0, 1, 1))).toEqual({
+    from: '2026-01-01T00:00:00.000Z',
+    to: '2027-01-01',
+    q: '1h',
   });
 });
 

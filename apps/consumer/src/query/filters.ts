@@ -1,4 +1,4 @@
-/** Parses the query parameters of record lists. A rejection names every invalid value. Pure. */
+/** Parses the query parameters of record lists. A rejection names every invalid value. Ages count back from now. */
 import {
   BRAKE_STEPS,
   LOG_LEVELS,
@@ -10,6 +10,7 @@ import {
 } from '@muster/contracts';
 import { z } from 'zod';
 import { type Cursor, decodeCursor } from './cursor.js';
+import { TIME_FORMS, unixMsOf } from './times.js';
 
 export const LIMIT_DEFAULT = 100;
 export const LIMIT_MAX = 1000;
@@ -26,12 +27,10 @@ export type Parsed<T> =
   | { readonly kind: 'ok'; readonly value: T }
   | { readonly kind: 'rejected'; readonly reason: string };
 
-const instant = z.iso
-  .datetime({
-    offset: true,
-    error: 'must be a time with zone such as 2026-01-02T03:04:05Z ("+" is written %2B in a URL)',
-  })
-  .transform((text) => new Date(text));
+const instant = z
+  .string(TIME_FORMS)
+  .transform((text) => new Date(unixMsOf(text, Date.now())))
+  .pipe(z.date(TIME_FORMS));
 const oneOf = <T extends string>(words: readonly T[]) =>
   z
     .string()

@@ -7,6 +7,7 @@ import type { Consistency } from '../several/spread-query.js';
 import { accepted, answered } from './answers.js';
 import { type Parsed, parseEventPage, parseLogFilter, parseLogPage } from './filters.js';
 import { type ListOf, LogReader } from './log-reader.js';
+import { withFixedTimes } from './times.js';
 
 @Controller()
 export class LogsController {
@@ -19,14 +20,21 @@ export class LogsController {
   logs(@Query() { consistency, ...query }: Record<string, string>): Promise<ListOf<object>> {
     const page = accepted(parseLogPage(query));
     const wanted = accepted(parseConsistency(consistency));
-    return this.several?.query.logs(query, page.limit, wanted) ?? answered(this.reader.logs(page));
+    return (
+      this.several?.query.logs(withFixedTimes(query, Date.now()), page.limit, wanted) ??
+      answered(this.reader.logs(page))
+    );
   }
 
   @Get('logs/count')
   async count(@Query() { consistency, ...query }: Record<string, string>): Promise<{ count: number }> {
     const filter = accepted(parseLogFilter(query));
     const wanted = accepted(parseConsistency(consistency));
-    return this.several?.query.count(query, wanted) ?? { count: await answered(this.reader.count(filter)) };
+    return (
+      this.several?.query.count(withFixedTimes(query, Date.now()), wanted) ?? {
+        count: await answered(this.reader.count(filter)),
+      }
+    );
   }
 
   @Get('logs/databases')

@@ -1,4 +1,4 @@
-import { hoursKept, keptFromUnixMs, limitNew } from './keeping.js';
+import { describeLimits, hoursKept, keptFromUnixMs, limitNew } from './keeping.js';
 
 const commentOf = (sql: string): string | null => /'(.*)'/.exec(sql)?.[1] ?? null;
 
@@ -10,6 +10,11 @@ test.each([
   { name: 'the setting can lift the limit', wanted: 0, comment: commentOf(limitNew(72)), expected: null },
 ])('$name', ({ wanted, comment, expected }) => {
   expect(hoursKept(wanted, comment)).toBe(expected);
+});
+
+test('one hour is written in the singular, and read back', () => {
+  expect(describeLimits(1, 0)).toContain('for 1 hour,');
+  expect(hoursKept(null, commentOf(limitNew(1)))).toBe(1);
 });
 
 test('without a limit nothing is too old', () => {

@@ -8,12 +8,14 @@
 export const LIMIT_OF_DATABASE = `
   SELECT obj_description('log_record'::regclass, 'pg_class') AS comment, extract(epoch FROM now())::float8 * 1000 AS now_unix_ms`;
 
-const COMMENT = /keeps these records for (\d+) hours/;
+const COMMENT = /keeps these records for (\d+) hour/;
 const HOUR_MS = 3_600_000;
+
+const spellHours = (hours: number): string => (hours === 1 ? '1 hour' : `${hours} hours`);
 
 /** SQL that gives a new database its limit; 0 gives none. */
 export const limitNew = (hours: number): string =>
-  hours === 0 ? '' : `COMMENT ON VIEW log_record IS 'Muster keeps these records for ${hours} hours.'`;
+  hours === 0 ? '' : `COMMENT ON VIEW log_record IS 'Muster keeps these records for ${spellHours(hours)}.'`;
 
 /** Retention in hours; null keeps all records. `wanted` is the setting, in which 0 keeps all. */
 export function hoursKept(wanted: number | null, comment: string | null): number | null {
@@ -26,7 +28,10 @@ export const keptFromUnixMs = (hours: number | null, nowUnixMs: number): number 
   hours === null ? -Infinity : nowUnixMs - hours * HOUR_MS;
 
 export function describeLimits(hours: number | null, megabytes: number): string {
-  const limits = [hours === null ? [] : `for ${hours} hours`, megabytes === 0 ? [] : `up to ${megabytes} MB`].flat();
+  const limits = [
+    hours === null ? [] : `for ${spellHours(hours)}`,
+    megabytes === 0 ? [] : `up to ${megabytes} MB`,
+  ].flat();
   return limits.length === 0
     ? 'all log records are kept, and the database grows: consumer.logsKeepHours or consumer.logsKeepMegabytes sets a limit'
     : `log records are kept ${limits.join(' and ')}, older ones are deleted`;
