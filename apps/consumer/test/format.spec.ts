@@ -27,6 +27,7 @@ test('each migration belongs to a format', async () => {
       { name: 'SeveralChangesPerEntry1763700000000' },
       { name: 'LogBlocks1764000000000' },
       { name: 'MemberHistory1766700000000' },
+      { name: 'MemberLives1766800000000' },
     ],
   ]);
   await database.stop();

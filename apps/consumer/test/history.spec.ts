@@ -2,18 +2,23 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { loadConfig } from '@muster/config';
 import { type ClusterStatus, EVENTS_TOPIC, type MemberEvent, type MemberStatus } from '@muster/contracts';
+import { membersAt, servicesHistory } from '@muster/history';
+import { BY_INDEX } from '../src/blocks/planner.js';
 import { consumerSchema } from '../src/config.js';
 import type { Database } from '../src/database/database.js';
 import { MemberHistory1766700000000 } from '../src/database/migrations/1766700000000-member-history.js';
+import { MemberLives1766800000000 } from '../src/database/migrations/1766800000000-member-lives.js';
 import { coordinatorStatus } from '../src/history/coordinator-status.js';
 import { expireHistory } from '../src/history/expire-history.js';
 import { restoreHistory, saveHistory } from '../src/history/history-backup.js';
 import { HistoryKeeper } from '../src/history/history-keeper.js';
 import { HistoryReader } from '../src/history/history-reader.js';
+import { changesOf } from '../src/history/history-sql.js';
 import { HistoryController } from '../src/history/history.controller.js';
 import { EVENT_TABLE } from '../src/sink/event-table.js';
 import { brakeEvent, clusterEvent, eventBatch } from '../testing/batches.js';
 import { DATABASE_KINDS, newDatabase, type TestDatabase } from '../testing/databases.js';
+import { planOf, rowsRead } from '../testing/plans.js';
 import { openDatabase, quiet, replica, rowsOf } from '../testing/sink-fixture.js';
 
 const DAY = 86_400_000;
@@ -64,8 +69,9 @@ describe.each(DATABASE_KINDS)('history on %s', (kind) => {
   const migrateAgain = (): Promise<void> =>
     database.use(async ({ queryRunner }) => {
       if (queryRunner === undefined) throw new Error('work has no connection of its own');
-      await new MemberHistory1766700000000().down(queryRunner);
-      await new MemberHistory1766700000000().up(queryRunner);
+      const migrations = [new MemberHistory1766700000000(), new MemberLives1766800000000()];
+      for (const migration of migrations.toReversed()) await migration.down(queryRunner);
+      for (const migration of migrations) await migration.up(queryRunner);
     });
   /** Stores the events in a database that is as new, newest first as a restore does. */
   async function install(): Promise<void> {
@@ -103,6 +109,46 @@ describe.each(DATABASE_KINDS)('history on %s', (kind) => {
     expect(await api.service('billing', days(136, 135))).toMatchObject({ availability: 0, failureCount: 0 });
     expect(await api.member('shop-1', days(201, 100))).toMatchObject({ upMs: 100 * DAY, unknownMs: DAY });
     expect(await conditionsAt(19.5)).toEqual(['billing-2 down', 'shop-1 up']);
+  });
+
+  test('the rows of a period give the same answers as all rows, in whichever order they came', async () => {
+    const { positions, writer } = replica(database, EVENT_TABLE);
+    await positions.assign([{ topic: EVENTS_TOPIC.name, partition: 0 }]);
+    const late = [
+      event(60, 'mail-1', 'LEFT', 'JOINING'),
+      event(110, 'mail-1', 'JOINING', 'LEFT'),
+      event(120, 'mail-1', null, 'JOINING'),
+      event(70, 'tax-1', 'HEALTHY', 'LEFT'),
+      event(40, 'tax-2', null, 'JOINING'),
+      event(90, 'shop-1', 'HEALTHY', 'SUSPECT'),
+      { ...event(89, 'shop-1', 'SUSPECT', 'HEALTHY'), time: ago(105) },
+    ];
+    for (const [at, one] of late.entries()) await writer.write(eventBatch([one], 100 + at));
+    const reader = new HistoryReader(database);
+    const all = await reader.read({ fromUnixMs: 0, toUnixMs: NOW }, NOW);
+    expect(all.changes).toHaveLength(EVENTS.length + late.length);
+    for (let fromUnixMs = NOW - 210 * DAY; fromUnixMs < NOW; fromUnixMs += 15 * DAY) {
+      const query = { fromUnixMs, toUnixMs: fromUnixMs + 15 * DAY, stepCount: 0, limit: 100 };
+      const some = await reader.read(query, NOW);
+      expect(servicesHistory(some, query)).toEqual(servicesHistory(all, query));
+      expect(membersAt(some, fromUnixMs)).toEqual(membersAt(all, fromUnixMs));
+    }
+  });
+
+  test('EXPLAIN shows that a period reads neither earlier changes nor members that had left', async () => {
+    await rowsOf(
+      database,
+      `INSERT INTO member_change SELECT node_id, '/muster/test', 1, n, 0, to_timestamp(n), 'job', 'a', NULL, status, '{}', '', false
+       FROM generate_series(1, 500) AS n, LATERAL (VALUES ('job-0', 'HEALTHY'), ('job-' || n, 'LEFT')) AS v(node_id, status)`,
+    );
+    const plan = await database.use(
+      async (manager) => {
+        await manager.query(BY_INDEX);
+        return planOf(manager, changesOf('all'), [ago(1), ago(0)]);
+      },
+      { transaction: 'snapshot' },
+    );
+    expect(rowsRead(plan, /^member_/)).toBeLessThan(100);
   });
 
   test('time after the last event is known only with a quorum and with every event stored', async () => {

@@ -10,6 +10,7 @@ import { LogStore1763500000000 } from './migrations/1763500000000-log-store.js';
 import { SeveralChangesPerEntry1763700000000 } from './migrations/1763700000000-several-changes-per-entry.js';
 import { LogBlocks1764000000000 } from './migrations/1764000000000-log-blocks.js';
 import { MemberHistory1766700000000 } from './migrations/1766700000000-member-history.js';
+import { MemberLives1766800000000 } from './migrations/1766800000000-member-lives.js';
 
 /** Any number, the same in all replicas. */
 const MIGRATION_LOCK = 7_316_508_312;
@@ -24,6 +25,7 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
     SeveralChangesPerEntry1763700000000,
     LogBlocks1764000000000,
     MemberHistory1766700000000,
+    MemberLives1766800000000,
   ],
   migrationsTableName: 'consumer_migration',
   installExtensions: false,

@@ -15,8 +15,9 @@ export interface Format {
 export const FIRST: Format = { format: 1, readableFrom: 1 };
 
 /**
- * The format that this release writes. A new migration raises `format`. It also raises `readableFrom` to the same
- * number if the previous release would fail on the new tables or write wrong data to them.
+ * The format that this release writes. The first migration after a release raises `format`. It also raises
+ * `readableFrom` to the same number if the previous release would fail on the new tables or write wrong data to
+ * them.
  */
 export const OWN: Format = { format: 2, readableFrom: 1 };
 

@@ -14,13 +14,14 @@ const RESTORE = `WITH terms AS (
     ORDER BY 1, 2
     ON CONFLICT (source, term) DO UPDATE
     SET first_seen = LEAST(seen.first_seen, excluded.first_seen), last_seen = GREATEST(seen.last_seen, excluded.last_seen)
-  ), snapshots AS (
-    INSERT INTO member_change SELECT * FROM jsonb_populate_recordset(NULL::member_change, $1::jsonb -> 'snapshots')
-    ON CONFLICT DO NOTHING
   )
   UPDATE history_retention own SET kept_from = GREATEST(own.kept_from, saved.kept_from),
     keep_days = CASE WHEN 0 IN (own.keep_days, saved.keep_days) THEN 0 ELSE GREATEST(own.keep_days, saved.keep_days) END
   FROM jsonb_populate_record(NULL::history_retention, $1::jsonb -> 'retention') AS saved`;
+
+/** A statement of its own, because a batch of events locks members before terms. */
+const RESTORE_SNAPSHOTS = `INSERT INTO member_change
+  SELECT * FROM jsonb_populate_recordset(NULL::member_change, $1::jsonb -> 'snapshots') ON CONFLICT DO NOTHING`;
 
 /** The result is plain JSON. */
 export async function saveHistory(database: Database): Promise<object> {
@@ -30,5 +31,6 @@ export async function saveHistory(database: Database): Promise<object> {
 
 /** Merges what `saveHistory` returned into a database. Repeating it changes nothing. */
 export async function restoreHistory(database: Database, saved: object): Promise<void> {
-  await database.use((manager) => manager.query(RESTORE, [JSON.stringify(saved)]));
+  for (const sql of [RESTORE_SNAPSHOTS, RESTORE])
+    await database.use((manager) => manager.query(sql, [JSON.stringify(saved)]));
 }

@@ -1,18 +1,50 @@
-/** SQL that reading and expiry share, so that expiry deletes only rows that no query would read. */
+/** The SQL that reads the changes of a period by index: $1 is its start, $2 its end, and $3 a name. Pure. */
 
 export const unixMsOf = (column: string): string => `round(date_part('epoch', ${column}) * 1000)`;
 
 /**
- * The changes that match `filter`, with the time of each member's previous change, and `is_obsolete`: the change says
- * nothing about the time from $1 on. That holds if a newer one replaced it before $1, or if the member had left by
- * then. The latest change of a service stays, because it shows that the service existed.
+ * The members of the period, and for each service the last one that left before, because it shows that the service
+ * existed. The recursion steps through the index from one service to the next.
  */
-export const changesSince = (filter: string): string => `
-  SELECT c.*, c.ctid AS row_id, lag(time) OVER life AS previous_time,
-    time < $1 AND (
-      COALESCE(lead(time) OVER life < $1, false)
-      OR to_status = 'LEFT' AND (source, log_index) NOT IN (
-        SELECT source, max(log_index) FROM member_change WHERE ${filter} AND time < $1 GROUP BY source, service)
-    ) AS is_obsolete
-  FROM member_change c WHERE ${filter}
-  WINDOW life AS (PARTITION BY node_id, source ORDER BY incarnation, log_index, log_ordinal)`;
+const PRESENT = `
+  WITH RECURSIVE services AS (
+    (SELECT service, source FROM member_life ORDER BY 1, 2 LIMIT 1)
+    UNION ALL SELECT next.* FROM services s, LATERAL (
+      SELECT service, source FROM member_life WHERE (service, source) > (s.service, s.source) ORDER BY 1, 2 LIMIT 1) AS next
+  )
+  SELECT node_id, source FROM member_life WHERE left_at >= $1 AND (first_time < $2 OR NOT has_arrived)
+  UNION ALL SELECT node_id, source FROM services s, LATERAL (
+    SELECT node_id FROM member_life WHERE service = s.service AND source = s.source AND left_at < $1
+    ORDER BY left_at DESC LIMIT 1) AS departed`;
+
+const LIVES = {
+  all: PRESENT,
+  member: 'SELECT node_id, source FROM member_life WHERE node_id = $3',
+  // Also reads a member's changes in other services, which end its time in this one.
+  service: `SELECT * FROM (${PRESENT}) AS present
+    WHERE EXISTS (SELECT FROM member_change WHERE service = $3 AND node_id = present.node_id OFFSET 0)`,
+};
+
+const PLACE = 'incarnation, log_index, log_ordinal';
+const OF_LIFE = 'FROM member_change WHERE node_id = life.node_id AND source = life.source';
+
+/** The log gives the order, because the clocks of two leaders may differ. */
+const lastBefore = (time: string, name: string): string => `LEFT JOIN LATERAL (
+    SELECT ${PLACE} ${OF_LIFE} AND time < ${time} ORDER BY incarnation DESC, log_index DESC, log_ordinal DESC LIMIT 1
+  ) AS ${name} ON true`;
+
+/** Without such a change, a place before all others. */
+const placeOf = (name: string): string => `(${PLACE.replaceAll(/\w+/g, `COALESCE(${name}.$&, -1)`)})`;
+
+/**
+ * For each member: its last change before the period, those within, and the first one after it, which shows whether
+ * changes are missing.
+ */
+export const changesOf = (kind: keyof typeof LIVES): string => `
+  SELECT ${unixMsOf('time')} AS "atUnixMs", c.node_id AS "nodeId", service, zone, from_status AS "from", to_status AS "to",
+    marks, reason, c.source, c.incarnation::float8, c.log_index::float8 AS index, c.log_ordinal AS ordinal,
+    is_snapshot AS "isSnapshot"
+  FROM (${LIVES[kind]}) AS life ${lastBefore('$1', 'at_start')} ${lastBefore('$2', 'at_end')}, LATERAL (
+    SELECT * ${OF_LIFE} AND (${PLACE}) BETWEEN ${placeOf('at_start')} AND ${placeOf('at_end')}
+    UNION ALL (SELECT * ${OF_LIFE} AND (${PLACE}) > ${placeOf('at_end')} ORDER BY ${PLACE} LIMIT 1)
+  ) AS c`;

@@ -1,0 +1,29 @@
+/** Runs statements under EXPLAIN, and counts the rows that they read. */
+import type { EntityManager } from 'typeorm';
+
+export interface Plan {
+  readonly 'Node Type': string;
+  readonly 'Relation Name'?: string;
+  readonly 'Actual Rows': number;
+  readonly 'Actual Loops': number;
+  readonly 'Rows Removed by Filter'?: number;
+  readonly Plans?: readonly Plan[];
+}
+const nodesOf = (plan: Plan): Plan[] => [plan, ...(plan.Plans ?? []).flatMap(nodesOf)];
+
+export const rowsRead = (nodes: readonly Plan[], table: RegExp): number =>
+  nodes
+    .filter((node) => table.test(node['Relation Name'] ?? ''))
+    .reduce(
+      (sum, node) => sum + node['Actual Loops'] * (node['Actual Rows'] + (node['Rows Removed by Filter'] ?? 0)),
+      0,
+    );
+
+/** All nodes of the plan. */
+export async function planOf(manager: EntityManager, sql: string, parameters: unknown[]): Promise<Plan[]> {
+  const [row]: [{ 'QUERY PLAN': [{ Plan: Plan }] }] = await manager.query(
+    `EXPLAIN (ANALYZE, FORMAT JSON) ${sql}`,
+    parameters,
+  );
+  return nodesOf(row['QUERY PLAN'][0].Plan);
+}
