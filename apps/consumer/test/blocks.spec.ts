@@ -3,7 +3,7 @@ import { until } from '@muster/testing';
 import { Conversion } from '../src/blocks/conversion.js';
 import { pack, RECENT, UNCONVERTED } from '../src/blocks/pack.js';
 import { Packer } from '../src/blocks/packer.js';
-import { ensurePartition, weekOf } from '../src/blocks/partitions.js';
+import { dropEmptyPartitions, ensurePartition, weekOf } from '../src/blocks/partitions.js';
 import { BY_INDEX } from '../src/blocks/planner.js';
 import { RECORD_BYTES_MIN } from '../src/blocks/slices.js';
 import type { Database } from '../src/database/database.js';
@@ -11,25 +11,14 @@ import { LogReader } from '../src/query/log-reader.js';
 import { newestMatches } from '../src/query/log-search.js';
 import type { Search } from '../src/query/log-statements.js';
 import { logTable } from '../src/sink/log-table.js';
+import { matches } from '../src/tail/tail-rules.js';
 import { DATABASE_KINDS, newDatabase, onServer, type TestDatabase } from '../testing/databases.js';
 import { emptyLogs, makeUnconverted, packRecent, pagedIds, recordsOf, store } from '../testing/log-fixture.js';
+import { type Plan, planOf, rowsRead } from '../testing/plans.js';
 import { countOf, openDatabase, rowsOf } from '../testing/sink-fixture.js';
 
 const DAY_MS = 86_400_000;
 const ROUND_BYTES = 100 * RECORD_BYTES_MIN;
-
-interface Plan {
-  readonly 'Node Type': string;
-  readonly 'Relation Name'?: string;
-  readonly 'Actual Rows': number;
-  readonly 'Rows Removed by Filter'?: number;
-  readonly Plans?: readonly Plan[];
-}
-const nodesOf = (plan: Plan): Plan[] => [plan, ...(plan.Plans ?? []).flatMap(nodesOf)];
-const rowsRead = (nodes: readonly Plan[], table: RegExp): number =>
-  nodes
-    .filter((node) => table.test(node['Relation Name'] ?? ''))
-    .reduce((sum, node) => sum + node['Actual Rows'] + (node['Rows Removed by Filter'] ?? 0), 0);
 
 /** Reads a page, and explains each statement of the search. */
 function explained(database: Database, search: Search, limit = 5): Promise<{ found: number; nodes: Plan[] }> {
@@ -39,11 +28,7 @@ function explained(database: Database, search: Search, limit = 5): Promise<{ fou
       await manager.query(BY_INDEX);
       const page = await newestMatches(
         async ([sql, parameters]) => {
-          const [row]: [{ 'QUERY PLAN': [{ Plan: Plan }] }] = await manager.query(
-            `EXPLAIN (ANALYZE, FORMAT JSON) ${sql}`,
-            parameters,
-          );
-          nodes.push(...nodesOf(row['QUERY PLAN'][0].Plan));
+          nodes.push(...(await planOf(manager, sql, parameters)));
           return manager.query(sql, parameters);
         },
         search,
@@ -99,11 +84,33 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
       expect([await countOf(database, 'log_recent'), await all()]).toEqual([0, before]);
       const reader = new LogReader(database);
       expect((await reader.logs({ limit: 1 })).items).toMatchObject([{ time: '9999-12-31T23:59:59.999Z', attributes }]);
-      for (const q of ['null', 'ist', 'i', '0 KEL', 'RGE', 'ärger', 'är', 'οσ', 'ος', '盘', '🙂', 'XXXX', '\u0307'])
+      for (const q of ['null', 'ist', 'i', '0 KEL', 'RGE', 'ärger', 'är', 'οδ', '盘', '🙂', 'XXXX', '\u0307'])
         expect([q, await reader.count({ q })]).toEqual([
           q,
           await countOf(database, `log_record WHERE message ILIKE '%${q}%'`),
         ]);
+    });
+
+    test('accents match composed or not, and each sigma the others: in rows, in blocks and in a tail', async () => {
+      const groups = [
+        ['caf\u00E9 au', 'CAFE\u0301 au'],
+        ['한글', '한글'.normalize('NFD')],
+        ['οδοΣ', 'οδος', 'οδοσ'],
+        ['cafe au'],
+      ];
+      const records = groups
+        .flat()
+        .flatMap((message, n) => recordsOf(1, () => ({ message, service: `s${n}`, timeUnixMs: 100 - n })));
+      await store(database, records);
+      for (const isPacked of [false, true]) {
+        if (isPacked) await packRecent(database);
+        for (const group of groups)
+          for (const q of group) {
+            const { items } = await new LogReader(database).logs({ q, limit: 10 });
+            for (const found of [items, records.filter((record) => matches({ q }, record))])
+              expect(found.map(({ message }) => message)).toEqual(group);
+          }
+      }
     });
 
     test.each([
@@ -236,6 +243,21 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
           expect(seen).toHaveLength(10);
         },
       );
+
+      test('a partition that SQL has emptied stays until earlier searches have ended', async () => {
+        await store(database, recordsOf(3));
+        await packRecent(database);
+        const seen = await database.use(
+          async (manager) => {
+            await manager.query('SET LOCAL idle_in_transaction_session_timeout = 0');
+            await rowsOf(database, `UPDATE log_record SET message = 'redacted'`);
+            await dropEmptyPartitions(database);
+            return newestMatches(([sql, parameters]) => manager.query(sql, parameters), {}, 10);
+          },
+          { transaction: 'snapshot', withinMs: 150_000 },
+        );
+        expect(seen).toHaveLength(3);
+      });
 
       test('no block is written while a partition is being added', async () => {
         await database.use(

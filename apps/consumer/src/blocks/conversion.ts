@@ -3,7 +3,7 @@ import type { Database } from '../database/database.js';
 import { queryRows } from '../sink/position-store.js';
 import { pack, UNCONVERTED } from './pack.js';
 import { roundBytesOf } from './packer.js';
-import { ifEmpty } from './partitions.js';
+import { EARLIER_TRANSACTIONS, ifEmpty } from './partitions.js';
 
 /** Consumers of format 1 have no index for blocks. Their table is left alone until they have been quiet this long. */
 export const QUIET_MINUTES = 10;
@@ -12,15 +12,8 @@ const IS_DUE = `
   SELECT FROM log_view_written_unix_seconds
   WHERE pg_relation_size('log_unconverted') > 0 AND last_value < extract(epoch FROM now()) - ${QUIET_MINUTES * 60}`;
 
-/**
- * A search that began before the last round still expects its rows here, and TRUNCATE would hide them from it. The
- * server does not show when another role's transaction began, so any snapshot of such a session counts.
- */
-const FREE_SPACE = `
-  IF NOT EXISTS (
-    SELECT FROM pg_stat_activity WHERE datname = current_database() AND usesysid IS NOT NULL
-      AND pid <> pg_backend_pid() AND coalesce(xact_start < statement_timestamp(), backend_xmin IS NOT NULL)
-  ) THEN TRUNCATE log_unconverted; END IF`;
+/** A search that began before the last round still expects its rows here, and TRUNCATE would hide them from it. */
+const FREE_SPACE = `IF NOT EXISTS (${EARLIER_TRANSACTIONS}) THEN TRUNCATE log_unconverted; END IF`;
 
 export class Conversion {
   private from: Date | undefined;

@@ -9,6 +9,11 @@ const PARTITIONS = `
 /** One consumer removes tables at a time. Two would deadlock when both ask for the exclusive lock. */
 const TURN = 'SELECT WHERE pg_try_advisory_xact_lock(731650832, $1::regclass::int)';
 
+/** The server does not show when another role's transaction began, so any snapshot of such a session counts. */
+export const EARLIER_TRANSACTIONS = `
+  SELECT FROM pg_stat_activity WHERE datname = current_database() AND usesysid IS NOT NULL
+    AND pid <> pg_backend_pid() AND coalesce(xact_start < statement_timestamp(), backend_xmin IS NOT NULL)`;
+
 /** SQL for the current week, and for whether it has a partition yet. */
 export const THIS_WEEK = `date_trunc('week', now() AT TIME ZONE 'UTC')::date`;
 export const HAS_THIS_WEEK = `EXISTS (SELECT FROM pg_inherits WHERE inhparent = 'log_block_data'::regclass
@@ -32,11 +37,17 @@ export async function ensurePartition(manager: EntityManager, week: string): Pro
     ALTER TABLE log_block_data ATTACH PARTITION ${name} FOR VALUES FROM ('${week}') TO (date '${week}' + 7)`);
 }
 
+/**
+ * A search that began before the partition was emptied still expects its blocks there, and may hold no lock on it yet.
+ * Only consumers count, so that other users of a busy database cannot keep the space from being freed.
+ */
+const EARLIER_SEARCHES = `${EARLIER_TRANSACTIONS} AND application_name = current_setting('application_name')`;
+
 /** Drops partitions, oldest first, up to the first that still holds a block. */
 export async function dropEmptyPartitions(database: Database): Promise<void> {
   for (const name of await database.use(partitionsIn)) {
     // A block may arrive before the lock is granted.
-    const run = `IF NOT EXISTS (SELECT FROM ${name}) THEN DROP TABLE ${name}; END IF`;
+    const run = `IF NOT EXISTS (SELECT FROM ${name}) AND NOT EXISTS (${EARLIER_SEARCHES}) THEN DROP TABLE ${name}; END IF`;
     if (!(await ifEmpty(database, { table: name, lock: 'log_block_data', run }))) return;
   }
 }

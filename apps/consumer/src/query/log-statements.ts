@@ -3,6 +3,7 @@ import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsSought } from '../blocks/
 import { storableText } from '../sink/postgres-text.js';
 import type { Cursor } from './cursor.js';
 import type { LogFilter } from './filters.js';
+import { spellingsOf, withOneSigma } from './spellings.js';
 
 export type Statement = readonly [sql: string, parameters: unknown[]];
 export type Search = LogFilter & { readonly cursor?: Cursor | undefined };
@@ -109,7 +110,7 @@ function recordMatches(search: Search, bind: Bind): string {
     to && `time < ${bind(to)}`,
     cursor && `(time, id) < (${bind(new Date(cursor.timeUnixMs))}, ${bind(cursor.id)})`,
     parts && `(get_byte(uuid_send(id), 15) & 63) = ANY (${bind(parts)})`,
-    q && contains(storableText(q), bind),
+    q && inAnySpelling(q, (text) => contains(withOneSigma(text), bind)),
   );
 }
 
@@ -120,9 +121,10 @@ function recordMatches(search: Search, bind: Bind): string {
 function contains(text: string, bind: Bind): string {
   const [pattern, part] = [bind(patternOf(text)), plainPartOf(text)];
   const isAscii = Buffer.byteLength(text) === text.length;
+  const message = text.includes('σ') ? `replace(replace(message, 'Σ', 'σ'), 'ς', 'σ')` : 'message';
   return `CASE WHEN lower(message COLLATE "C") NOT LIKE ${bind(patternOf(part))} THEN false
     WHEN ${isAscii} AND octet_length(message) = length(message) THEN message COLLATE "C" ILIKE ${pattern}
-    ELSE message ILIKE ${pattern} END`;
+    ELSE ${message} ILIKE ${pattern} END`;
 }
 
 const patternOf = (text: string): string => `%${text.replaceAll(/[\\%_]/g, String.raw`\$&`)}%`;
@@ -150,12 +152,15 @@ function blockInRange({ from, to, cursor }: Search, after: FoundBlock | undefine
 
 /** The operators are qualified because the extension intarray defines others, which cannot use the index. */
 function hasTerms({ level, service, q = '' }: Search, bind: Bind): string {
-  const terms = termsSought(storableText(q)).concat(service === undefined ? [] : serviceTerm(service));
-  return all(
-    terms.length > 0 ? `terms OPERATOR(pg_catalog.@>) ${bind(terms)}::int[]` : undefined,
-    level && `terms OPERATOR(pg_catalog.&&) ${bind(level.map(levelTerm))}::int[]`,
-  );
+  const hasAll = (text: string): string => {
+    const terms = termsSought(text).concat(service === undefined ? [] : serviceTerm(service));
+    return terms.length > 0 ? `terms OPERATOR(pg_catalog.@>) ${bind(terms)}::int[]` : 'true';
+  };
+  return all(inAnySpelling(q, hasAll), level && `terms OPERATOR(pg_catalog.&&) ${bind(level.map(levelTerm))}::int[]`);
 }
+
+const inAnySpelling = (q: string, condition: (text: string) => string): string =>
+  `(${spellingsOf(storableText(q)).map(condition).join(' OR ')})`;
 
 const all = (...conditions: readonly (string | undefined)[]): string =>
   conditions.filter(Boolean).join(' AND ') || 'true';

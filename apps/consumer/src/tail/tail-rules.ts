@@ -2,6 +2,7 @@
 import type { LogRecord } from '@muster/contracts';
 import type { Offsets } from '@muster/log-query';
 import type { LogFilter, Parsed } from '../query/filters.js';
+import { spellingsOf, withOneSigma } from '../query/spellings.js';
 
 /** The offsets of all partitions in their order, such as `17.0.230`. */
 export function tailId(offsets: Offsets): string {
@@ -23,4 +24,6 @@ export const matches = ({ from, to, level, service, q }: LogFilter, record: LogR
   (to === undefined || record.timeUnixMs < to.getTime()) &&
   (level === undefined || level.includes(record.level)) &&
   (service === undefined || record.service === service) &&
-  (q === undefined || record.message.toLowerCase().includes(q.toLowerCase()));
+  (q === undefined || spellingsOf(q).some((text) => folded(record.message).includes(folded(text))));
+
+const folded = (text: string): string => withOneSigma(text).toLowerCase();
