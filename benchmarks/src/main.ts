@@ -121,6 +121,7 @@ program
   .option('--records <n>', 'size of the database', count, 10_000_000)
   .option('--samples <n>', 'of each filter (0 only fills the database)', countOrNone, 20)
   .option('--rate <n>', 'records a second that are written meanwhile', count, 2000)
+  .option('--only <text...>', 'only the filters whose name begins with one of these')
   .option('--folder <path>', 'keep the database there, and use it again')
   .option('--json', 'machine-readable')
   .action(async (options: { records: number; samples: number; rate: number; json?: boolean }) =>

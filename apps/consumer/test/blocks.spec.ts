@@ -152,6 +152,18 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
       expect(await pagedIds(database, { q: 'redacted' }, 1)).toHaveLength(2);
     });
 
+    test('EXPLAIN shows that each of many partitions looks up only its own blocks', async () => {
+      for (let week = 0; week < 8; week++) {
+        await store(database, recordsOf(1));
+        await rowsOf(database, `UPDATE log_recent SET stored_at = to_timestamp(${(week * 7 * DAY_MS) / 1000})`);
+        await packRecent(database);
+      }
+      const { found, nodes } = await explained(database, {}, 10);
+      const reads = nodes.filter((node) => node['Relation Name']?.startsWith('log_block_data'));
+      expect([found, reads.length]).toEqual([8, 8]);
+      expect(Math.min(...reads.map((node) => node['Shared Hit Blocks']))).toBeLessThan(8);
+    });
+
     test('a large batch becomes blocks at once, unless it has a duplicate', async () => {
       await makePartitions();
       const records = recordsOf(310, (n) => ({

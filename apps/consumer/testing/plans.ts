@@ -7,6 +7,7 @@ export interface Plan {
   readonly 'Actual Rows': number;
   readonly 'Actual Loops': number;
   readonly 'Rows Removed by Filter'?: number;
+  readonly 'Shared Hit Blocks': number;
   readonly Plans?: readonly Plan[];
 }
 const nodesOf = (plan: Plan): Plan[] => [plan, ...(plan.Plans ?? []).flatMap(nodesOf)];
@@ -22,7 +23,7 @@ export const rowsRead = (nodes: readonly Plan[], table: RegExp): number =>
 /** All nodes of the plan. */
 export async function planOf(manager: EntityManager, sql: string, parameters: unknown[]): Promise<Plan[]> {
   const [row]: [{ 'QUERY PLAN': [{ Plan: Plan }] }] = await manager.query(
-    `EXPLAIN (ANALYZE, FORMAT JSON) ${sql}`,
+    `EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ${sql}`,
     parameters,
   );
   return nodesOf(row['QUERY PLAN'][0].Plan);

@@ -16,6 +16,7 @@ export interface SearchOptions {
   readonly records: number;
   readonly samples: number;
   readonly rate: number;
+  readonly only?: readonly string[];
   readonly folder?: string;
 }
 
@@ -38,6 +39,9 @@ const clockAt = (time: string): string => `
 const REAL_CLOCK = clockAt('pg_catalog.now()');
 
 const FILL_RECORDS = 50_000;
+const RESUMABLE_RECORDS = 500_000;
+/** Time for consumer and broker to open their connections and compile their code. */
+const WARM_UP_MS = 8000;
 const WRITE_EVERY_MS = 100;
 
 const CASES = {
@@ -64,10 +68,14 @@ async function fill({ feed, postgres, consumer }: Stage, records: number): Promi
   const [filled] = await postgres.ask<{ records: number }>('TABLE bench_filled');
   const first = filled?.records ?? 0;
   for (let from = first; from < records; from += FILL_RECORDS) {
+    // Partitions advance unevenly, so a position is certain only when nothing is outstanding.
+    if (from % RESUMABLE_RECORDS === 0) {
+      await consumer.handled(from - first);
+      await postgres.ask(`UPDATE bench_filled SET records = ${from}`);
+    }
     await postgres.ask(clockAt(`to_timestamp(${timeOf(from) / 1000})`));
     await feed.publish(from, Math.min(records, from + FILL_RECORDS), (n) => recordOf(n, timeOf(n), 'ordered'));
     await consumer.handled(from - first);
-    await postgres.ask(`UPDATE bench_filled SET records = ${from}`);
     tellProgress(`search: ${from} of ${records} records are stored`);
   }
   await consumer.handled(records - first);
@@ -83,14 +91,19 @@ async function write(feed: Feed, { records, rate }: SearchOptions, signal: Abort
     ]);
 }
 
-async function sample(stage: Stage, samples: number): Promise<BenchResult[]> {
-  const cases = Object.entries(CASES).map(([name, query]) => ({
-    name,
-    query,
-    found: 0,
-    cold: [] as number[],
-    warm: [] as number[],
-  }));
+async function sample(stage: Stage, { samples, only = [''] }: SearchOptions): Promise<BenchResult[]> {
+  const cases = Object.entries(CASES)
+    .filter(([name]) => only.some((text) => name.startsWith(text)))
+    .map(([name, query]) => ({
+      name,
+      query,
+      found: 0,
+      cold: [] as number[],
+      warm: [] as number[],
+    }));
+  if (cases.length === 0) throw new Error(`--only matches none of: ${Object.keys(CASES).join('; ')}`);
+  for (const endMs = performance.now() + WARM_UP_MS; performance.now() < endMs;)
+    for (const { query } of cases) await stage.consumer.get(`/logs?${query}`);
   for (let round = 0; round < samples; round++)
     for (const one of cases) {
       await evictLogs(stage.postgres);
@@ -122,7 +135,7 @@ async function measure(stage: Stage, options: SearchOptions): Promise<BenchRepor
   const [before, startMs] = [await stage.consumer.handled(0), performance.now()];
   const done = new AbortController();
   const [results] = await Promise.all([
-    sample(stage, options.samples).finally(() => done.abort()),
+    sample(stage, options).finally(() => done.abort()),
     write(stage.feed, { ...options, records: count }, done.signal),
   ]);
   const rate = (((await stage.consumer.handled(0)) - before) * 1000) / (performance.now() - startMs);

@@ -25,6 +25,8 @@ export interface Round {
   readonly bytesMax: number;
   /** `until` of the round before. It skips the index entries of rows that are gone. */
   readonly from?: Date | undefined;
+  /** Awaited before each costly step. */
+  readonly giveWay?: () => Promise<void>;
 }
 
 type TakenRow = LogEntry & {
@@ -68,8 +70,10 @@ export async function pack(manager: EntityManager, round: Round): Promise<{ read
   if ((await queryRows(manager, TURN, [table.name])).length === 0) return null;
   // A round that a crash undoes is simply done again, so its commit need not wait for the disk.
   await manager.query(`${BY_INDEX}; SET LOCAL synchronous_commit = off`);
+  await round.giveWay?.();
   const rows = await queryRows<TakenRow>(manager, take(table), [from, bytesMax, bytesMin]);
   if (rows.length === 0) return null;
+  await round.giveWay?.();
   const latest = (time: 'timeUnixMs' | 'storedUnixMs'): Date =>
     new Date(rows.reduce((max, row) => Math.max(max, row[time]), 0));
   // One week for the whole round: old records with wrong clocks would otherwise make a partition each.
@@ -78,7 +82,10 @@ export async function pack(manager: EntityManager, round: Round): Promise<{ read
   for (const ofTopic of groupsOf(rows, ({ topic }) => topic))
     for (const group of groupsOf(ofTopic, ({ generation }) => generation)) {
       const slices = slicesOf(group);
-      while (slices.length > 0) await write(manager, week, slices.splice(0, WRITE_SLICES));
+      while (slices.length > 0) {
+        await round.giveWay?.();
+        await write(manager, week, slices.splice(0, WRITE_SLICES));
+      }
     }
   return { until: latest('timeUnixMs') };
 }

@@ -14,6 +14,8 @@ const WRITER_WAIT_MS_MAX = 2000;
 /** Other consumers fill the table too. So after this time, a small share of a round is reason enough to check. */
 const CHECK_AFTER_MS = 1000;
 const CHECK_SHARE = 1 / 16;
+/** A smaller batch shows that the consumer keeps up, so it can wait for a search. */
+const SMALL_BATCH_BYTES = 64 * 1024;
 
 export class Packer {
   /** Admitted since the last round began. */
@@ -32,6 +34,7 @@ export class Packer {
 
   /** Resolves when a batch of this size may be written. */
   async admit(bytes: number): Promise<void> {
+    if (bytes < SMALL_BATCH_BYTES) await this.giveWay();
     const share = this.admittedBytes / this.roundBytes;
     const isCheckDue = share >= CHECK_SHARE && performance.now() - this.roundAtMs > CHECK_AFTER_MS;
     if (this.isBehind && share >= 0.8) await withinMs(this.round, WRITER_WAIT_MS_MAX);
@@ -45,6 +48,10 @@ export class Packer {
     return this.packing;
   }
 
+  private async giveWay(): Promise<void> {
+    if (!this.isBehind) await this.database.precedence.giveWay();
+  }
+
   private async rounds(): Promise<void> {
     do {
       this.round = this.packOnce().catch(this.onFailed);
@@ -55,7 +62,12 @@ export class Packer {
   private async packOnce(): Promise<boolean> {
     this.admittedBytes = 0;
     this.roundAtMs = performance.now();
-    const round = { table: RECENT, bytesMin: this.roundBytes * 0.75, bytesMax: this.roundBytes };
+    const round = {
+      table: RECENT,
+      bytesMin: this.roundBytes * 0.75,
+      bytesMax: this.roundBytes,
+      giveWay: () => this.giveWay(),
+    };
     if ((await this.database.use((manager) => pack(manager, round), { transaction: 'write' })) === null) return false;
     await vacuum(this.database, RECENT.name);
     return true;

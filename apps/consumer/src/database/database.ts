@@ -13,6 +13,7 @@ import { FailedWrites } from './failed-writes.js';
 import { faultOf, isDamage, reasonOf } from './error-facts.js';
 import { type DatabaseKind, databaseKind, type DatabaseSettings, openDatabase } from './open.js';
 import { isOfDatabase, MAY_WRITE, type OpenDatabase, type Transaction, type Work } from './open-database.js';
+import { Precedence } from './precedence.js';
 
 export interface DatabaseState {
   readonly kind: DatabaseKind;
@@ -66,6 +67,7 @@ export class Database {
   private running: Promise<void> | null = null;
   private closed: Promise<void> | null = null;
 
+  readonly precedence = new Precedence();
   /** The probe. It runs after each opening, and every two seconds while the database is open. */
   look: Work<unknown> = (manager) => manager.query(MAY_WRITE);
   /** Called after each opening, so that waiting batches can resume. */

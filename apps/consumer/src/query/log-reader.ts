@@ -35,7 +35,9 @@ export class LogReader {
   constructor(private readonly database: Database) {}
 
   async logs({ limit, ...search }: LogFilter & Page): Promise<ListOf<LogItem>> {
-    const rows = await this.search((run) => newestMatches(run, search, limit + 1));
+    const searching = this.search((run) => newestMatches(run, search, limit + 1));
+    this.database.precedence.grant(searching);
+    const rows = await searching;
     const last = rows.length > limit ? rows[limit - 1] : undefined;
     return {
       items: rows.slice(0, limit).map((row) => itemOf(row)),

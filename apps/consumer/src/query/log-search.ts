@@ -65,7 +65,11 @@ export async function countMatches(run: Run, search: Search): Promise<number> {
   if (search.q === undefined && search.parts === undefined) {
     const [whole] = await run<{ count: string; edges: BlockPlace[] }>(blockCount(search));
     total = Number(whole?.count);
-    sources = [RECENT.name, UNCONVERTED.name, whole?.edges ?? []];
+    sources = [
+      RECENT.name,
+      UNCONVERTED.name,
+      ...(whole === undefined || whole.edges.length === 0 ? [] : [whole.edges]),
+    ];
   }
   for await (const source of sources) {
     const [row] = await run<{ count: string }>(recordCount(source, search));

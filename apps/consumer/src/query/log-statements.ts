@@ -27,7 +27,7 @@ const ITEM = 'id, time, level, service, source, producer_id, message';
 const PLACE = `block, to_char(week, 'YYYY-MM-DD') AS week, newest`;
 const NEWEST_BLOCKS = 'ORDER BY newest DESC, block DESC';
 
-/** The name of a table of rows, or blocks. */
+/** The name of a table of rows, or at least one block. */
 export type Source = string | readonly BlockPlace[];
 
 export const newestRecords = (source: Source, search: Search, limit: number): Statement =>
@@ -88,17 +88,25 @@ function statement(write: (bind: Bind) => string): Statement {
 }
 
 /**
- * There is no block 0. The `OR` leads to a bitmap scan, the only kind of index scan that fetches pages ahead. The weeks
- * stand inside it: alone, they look selective to the planner, which would then read the whole partition.
+ * Each week is asked only for its own blocks. With one list for all, every partition would look up every block.
+ *
+ * The second condition is never true. Its `OR` leads to a bitmap scan, the only kind of index scan that fetches pages
+ * ahead. The week stands inside it: alone, it looks selective to the planner, which would read the whole partition.
  */
 function recordsOf(source: Source, bind: Bind): string {
   if (typeof source === 'string') return source;
-  const weeks = [...new Set(source.map(({ week }) => week))];
+  const ofWeeks = [...Map.groupBy(source, ({ week }) => week)].map(
+    ([
+      week,
+      places,
+    ]) => `SELECT level, service, ids, times, sources, producer_ids, messages, attributes FROM log_block_data
+      WHERE (block = ANY (${bind(places.map(({ block }) => block))}) AND week = ${bind(week)})
+        OR (block = ${bind(places[0]?.block)} AND week = '-infinity')`,
+  );
   return `(
     SELECT unnest(ids) AS id, unnest(times) AS time, level, service, unnest(sources) AS source,
       unnest(producer_ids) AS producer_id, unnest(messages) AS message, unnest(attributes) AS attributes
-    FROM log_block_data WHERE (block = ANY (${bind(source.map(({ block }) => block))}) AND week = ANY (${bind(weeks)}))
-      OR (block = 0 AND week = '-infinity')
+    FROM (${ofWeeks.join(' UNION ALL ')}) AS blocks
   ) AS unpacked`;
 }
 
