@@ -29,6 +29,11 @@ export function sliceParameters(slices: readonly Slice[], bytesMin = 0): unknown
     last_term: (lastTerm += terms[index]!.length),
   }));
   const all = ([] as LogEntry[]).concat(...slices.map(({ entries }) => entries));
+  return [...columnsOf(all), intArray(terms), JSON.stringify(bounds)];
+}
+
+/** One array for each field that differs within a slice. */
+export function columnsOf(all: readonly LogEntry[]): unknown[] {
   return [
     uuidArray(all.map(({ id }) => id)),
     timeArray(all.map(({ timeUnixMs }) => timeUnixMs)),
@@ -37,8 +42,6 @@ export function sliceParameters(slices: readonly Slice[], bytesMin = 0): unknown
     textArray(all.map(({ producerId }) => producerId)),
     textArray(all.map(({ message }) => message)),
     textArray(all.map(({ attributes }) => attributes)),
-    intArray(terms),
-    JSON.stringify(bounds),
   ];
 }
 

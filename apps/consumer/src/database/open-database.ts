@@ -15,6 +15,9 @@ export type Work<T> = (manager: EntityManager) => Promise<T>;
 export type Transaction = 'write' | 'snapshot' | 'none';
 const BEGIN = { write: 'BEGIN', snapshot: 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY' };
 
+/** Begins a constant statement that runs all the time, and whose best plan does not depend on its parameters. */
+export const FREQUENT = '/* frequent */';
+
 /** Changes nothing, but fails on a read-only server. */
 export const MAY_WRITE = 'UPDATE bus_position SET updated_at = updated_at WHERE false';
 

@@ -9,11 +9,11 @@ import { inSpan } from '@muster/base';
 import { type BusRecord, partitionKey, type RecordBatch, RetryLater } from '@muster/contracts';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { faultOf, reasonOf } from '../database/error-facts.js';
+import { FREQUENT } from '../database/open-database.js';
 import { Patience } from '../database/patience.js';
 import { isOlder, type PositionStore, queryRows, type StoredPosition } from './position-store.js';
-import { storableJson } from './postgres-text.js';
 import type { SinkMetrics } from './sink-metrics.js';
-import type { DecodedRow, SinkTable } from './sink-table.js';
+import type { DecodedRow, Insert, SinkTable } from './sink-table.js';
 
 export interface BatchWriterParts {
   readonly database: Database;
@@ -41,7 +41,6 @@ interface Attempt {
 const SURPRISES_MAX = 5;
 
 export class BatchWriter {
-  private readonly statement: string;
   /** Dead-lettered offsets of unfinished batches, by partition, so that a retry does not send them again. */
   private readonly setAside = new Map<string, Set<bigint>>();
   private readonly patience = new Map<string, Patience>();
@@ -53,7 +52,6 @@ export class BatchWriter {
 
   constructor(private readonly parts: BatchWriterParts) {
     ({ database: this.database, positions: this.positions, table: this.table, metrics: this.metrics } = parts);
-    this.statement = statementFor(parts.table);
   }
 
   /** Resolves when every record is stored or set aside; rejects with `RetryLater` while that is not possible. */
@@ -141,6 +139,7 @@ export class BatchWriter {
     const first = records[0]?.offset ?? 0n;
     const next = (records.at(-1)?.offset ?? -1n) + 1n;
     const values = rows.flatMap((decoded) => (decoded.kind === 'row' ? [decoded.row] : []));
+    const insert = this.table.insertOf(values);
     const parameters = [
       this.positions.group,
       this.positions.topicOf(batch),
@@ -149,11 +148,11 @@ export class BatchWriter {
       known.nextOffset === null ? null : String(known.nextOffset),
       String(first),
       String(next),
-      ...(this.table.parametersOf?.(values) ?? [storableJson(values)]),
+      ...insert.parameters,
     ];
     const [answer] = await this.patiently(key, (withinMs) =>
       this.database.use(
-        (manager) => queryRows<{ moved: number; stored: number }>(manager, this.statement, parameters),
+        (manager) => queryRows<{ moved: number; stored: number }>(manager, statementFor(insert), parameters),
         { withinMs, writer: key },
       ),
     );
@@ -212,11 +211,11 @@ function sliceOf({ records, rows }: Span, from: number, to?: number): Span {
 }
 
 /** $1 group, $2 topic, $3 partition, $4 epoch, $5 known position, $6 first offset, $7 next offset, $8 rows. */
-const statementFor = (table: SinkTable): string => `
+const statementFor = ({ sql, isFrequent = false }: Insert): string => `${isFrequent ? FREQUENT : ''}
   WITH moved AS (
     UPDATE bus_position SET next_offset = $7, updated_at = now()
     WHERE consumer_group = $1 AND topic = $2 AND topic_partition = $3 AND epoch = $4
       AND next_offset IS NOT DISTINCT FROM $5 AND (next_offset IS NULL OR next_offset <= $6)
     RETURNING topic_generation
-  ), ${table.insert}
+  ), ${sql}
   SELECT (SELECT count(*) FROM moved)::int AS moved, (SELECT count(*) FROM stored)::int AS stored`;

@@ -5,12 +5,11 @@
  * change `member_state`.
  */
 import { type BusRecord, type ClusterEvent, decodeClusterEvent, isMemberEvent } from '@muster/contracts';
+import { storableJson } from './postgres-text.js';
 import type { DecodedRow, SinkTable } from './sink-table.js';
 
-export const EVENT_TABLE: SinkTable = {
-  decode: decodeEventRow,
-  // Only the latest event of a member counts. A late event never overwrites a newer state.
-  insert: `incoming AS (
+/** Only the latest event of a member counts. A late event never overwrites a newer state. */
+const INSERT = `incoming AS (
     SELECT r.*, moved.topic_generation
     FROM moved, jsonb_to_recordset($8::jsonb)
       AS r(event_id text, time timestamptz, term bigint, log_index bigint, log_ordinal int, node_id text, to_status text, incarnation bigint, status text, member jsonb, event jsonb, topic_offset bigint)
@@ -27,7 +26,11 @@ export const EVENT_TABLE: SinkTable = {
     ON CONFLICT (node_id) DO UPDATE
     SET incarnation = excluded.incarnation, term = excluded.term, log_index = excluded.log_index, log_ordinal = excluded.log_ordinal, status = excluded.status, member = excluded.member, updated_at = now()
     WHERE (excluded.incarnation, excluded.term, excluded.log_index, excluded.log_ordinal) > (member_state.incarnation, member_state.term, member_state.log_index, member_state.log_ordinal)
-  )`,
+  )`;
+
+export const EVENT_TABLE: SinkTable = {
+  decode: decodeEventRow,
+  insertOf: (rows) => ({ sql: INSERT, parameters: [storableJson(rows)] }),
 };
 
 function decodeEventRow(record: BusRecord): DecodedRow {

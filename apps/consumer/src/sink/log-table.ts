@@ -1,10 +1,11 @@
 /** How log records are decoded, and the one statement that stores a batch of them. */
 import { type BusRecord, decodeLog, type LogRecord } from '@muster/contracts';
-import { selectSlices, sliceParameters, writeBlocks } from '../blocks/block-writing.js';
+import { textArray } from '../blocks/binary-arrays.js';
+import { columnsOf, selectSlices, sliceParameters, writeBlocks } from '../blocks/block-writing.js';
 import { HAS_THIS_WEEK, THIS_WEEK } from '../blocks/partitions.js';
 import { type LogEntry, RECORD_BYTES_MIN, slicesOf } from '../blocks/slices.js';
 import { storableJson } from './postgres-text.js';
-import type { DecodedRow, SinkTable } from './sink-table.js';
+import type { DecodedRow, Insert, SinkTable } from './sink-table.js';
 
 export interface LogIntake {
   /** Resolves when a batch of this size may be written. */
@@ -42,12 +43,31 @@ const INSERT = `fresh AS MATERIALIZED (SELECT topic_generation, log_id_add($8::u
     WHERE (SELECT are_all_new FROM facts) OR id IN (SELECT id FROM stored) ORDER BY id, topic_offset
   )`;
 
+/** For a batch that makes no block. It is much quicker to plan, which is most of the cost of a small batch. */
+const INSERT_RECENT = `fresh AS MATERIALIZED (SELECT topic_generation, log_id_add($8::uuid[]) AS ids FROM moved),
+  stored AS (
+    INSERT INTO log_recent (id, time, topic_offset, source, producer_id, message, attributes, level, service, topic_generation, topic, topic_partition)
+    SELECT DISTINCT ON (id) records.*, topic_generation, $2::text, $3::int FROM fresh,
+      unnest($8::uuid[], $9::timestamptz[], $10::bigint[], $11::text[], $12::text[], $13::text[], $14::text[], $15::text[], $16::text[])
+        AS records(id, time, topic_offset)
+    WHERE id = ANY (ids) ORDER BY id, topic_offset RETURNING 1
+  )`;
+/** `INSERT_RECENT` compares each id with all others. */
+const RECENT_ROWS_MAX = 100;
+
+function insertOf(rows: readonly LogEntry[]): Insert {
+  const slices = slicesOf(rows);
+  if (rows.length > RECENT_ROWS_MAX || slices.some(({ bytes }) => bytes >= BLOCK_BYTES_MIN))
+    return { sql: INSERT, parameters: sliceParameters(slices, BLOCK_BYTES_MIN) };
+  const kinds = [textArray(rows.map(({ level }) => level)), textArray(rows.map(({ service }) => service))];
+  return { sql: INSERT_RECENT, parameters: [...columnsOf(rows), ...kinds], isFrequent: true };
+}
+
 export const logTable = (intake: LogIntake): SinkTable => ({
   decode: (record) => decodeLogRow(record, intake),
   admit: (records) =>
     intake.admit(records.reduce((sum, { value }) => sum + Math.max(RECORD_BYTES_MIN, value?.length ?? 0), 0)),
-  insert: INSERT,
-  parametersOf: (rows: readonly LogEntry[]) => sliceParameters(slicesOf(rows), BLOCK_BYTES_MIN),
+  insertOf,
 });
 
 /** Stores records, and leaves packing to others. */

@@ -8,6 +8,7 @@
 import { partitionKey, type TopicPartition } from '@muster/contracts';
 import type { EntityManager } from 'typeorm';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
+import { FREQUENT } from '../database/open-database.js';
 
 export interface StoredPosition {
   readonly epoch: bigint;
@@ -29,7 +30,7 @@ const ASSIGN = `
   RETURNING topic, topic_partition, next_offset, epoch`;
 
 /** Reads the positions of the group, and fails on a read-only server. */
-const LOOK = `
+const LOOK = `${FREQUENT}
   WITH may_write AS (UPDATE bus_position SET updated_at = updated_at WHERE false)
   SELECT topic, topic_partition, next_offset, epoch FROM bus_position WHERE consumer_group = $1`;
 

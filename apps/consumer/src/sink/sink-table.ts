@@ -12,12 +12,17 @@ export interface SinkTable {
   readonly decode: (record: BusRecord) => DecodedRow;
   /** Resolves when the table is ready for these records. */
   readonly admit?: (records: readonly BusRecord[]) => Promise<void>;
+  insertOf(rows: readonly Readonly<Record<string, unknown>>[]): Insert;
+}
+
+export interface Insert {
   /**
    * Common table expressions that store the rows, one of them named `stored` with one row per row that was new. They
-   * read `moved` (empty when the position could not be moved, so that nothing is stored then), $2 topic, $3 partition
-   * and $8 rows as JSON.
+   * read `moved` (empty when the position could not be moved, so that nothing is stored then), $2 topic and $3 partition.
    */
-  readonly insert: string;
-  /** The parameters from $8 on, for a table that takes its rows in another form than JSON. */
-  parametersOf?(rows: readonly Readonly<Record<string, unknown>>[]): readonly unknown[];
+  readonly sql: string;
+  /** From $8 on. */
+  readonly parameters: readonly unknown[];
+  /** See `FREQUENT`. */
+  readonly isFrequent?: boolean;
 }

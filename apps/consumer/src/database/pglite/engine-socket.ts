@@ -58,6 +58,11 @@ export class EngineSocket extends Duplex {
     void settle(this.hand(this.takeWhole()), done);
   }
 
+  /** The messages of one statement reach the engine in one call. */
+  override _writev(chunks: { chunk: Buffer }[], done: (error?: Error | null) => void): void {
+    this._write(Buffer.concat(chunks.map(({ chunk }) => chunk)), 'binary', done);
+  }
+
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
     void settle(this.rollBack(), () => done(error));
   }

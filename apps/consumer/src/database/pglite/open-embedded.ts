@@ -7,6 +7,7 @@ import { OpenDatabase } from '../open-database.js';
 import { refuseWithoutReserve } from './disk-reserve.js';
 import { EngineSocket } from './engine-socket.js';
 import { type Engine, type EngineOptions, openEngine } from './open-engine.js';
+import { PreparingClient } from './preparing-client.js';
 
 export interface EmbeddedSettings extends EngineOptions {
   /** `pglite://<folder>` */
@@ -26,6 +27,7 @@ export async function openEmbedded({
   // One connection: a query that waits for the one in use fails in bounded time instead of waiting for ever. The
   // wait outlasts a search that runs into its timeout.
   const extra = {
+    Client: PreparingClient,
     max: 1,
     idleTimeoutMillis: 0,
     connectionTimeoutMillis: 2 * statementTimeoutMs,
