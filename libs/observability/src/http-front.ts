@@ -108,8 +108,8 @@ export class HttpFront {
       toOriginForm(request);
       if (this.inThread?.takes(request) === false) return this.relay(this.inThread, request, response);
       const tracer = this.identity?.tracer;
-      if (tracer === undefined) this.route(request, response);
-      else traceRequest(tracer, request, response, () => this.route(request, response));
+      if (tracer !== undefined) traceRequest(tracer, request, response);
+      this.route(request, response);
     };
     const shouldUpgradeCallback = (request: IncomingMessage): boolean => {
       toOriginForm(request);

@@ -13,8 +13,12 @@ export function traceAttempt({ passage, member }: AttemptInput, attempt: Attempt
   parent.rename(`${request.method} ${route.prefix}`);
   const span = parent.child(`${request.method} ${route.service}`, 'client').set({ 'muster.member': member.nodeId });
   void attempt.result.then((result) => end(span, result));
-  const headers = rawHeaders.filter((_, index) => !TRACE_HEADER.test(rawHeaders[index - (index % 2)] as string));
-  for (const [name, value] of Object.entries(span.headers())) headers.push(name, value);
+  const hasTrace = request.headers['traceparent'] !== undefined || request.headers['tracestate'] !== undefined;
+  const headers = hasTrace
+    ? rawHeaders.filter((_, index) => !TRACE_HEADER.test(rawHeaders[index - (index % 2)] as string))
+    : rawHeaders.slice();
+  const ours = span.headers();
+  for (const name in ours) headers.push(name, ours[name] as string);
   return headers;
 }
 

@@ -37,7 +37,7 @@ export function startSdk(env: Environment, host: TracedService): Tracing | undef
   });
   host.logger.info({ protocol, ...sampling }, 'tracing is on');
   return {
-    tracer: new SdkTracer(sampling, { resource: resourceOf(host), spanLimits, spanProcessors: [processor] }),
+    tracer: new SdkTracer(sampling, { resource: resourceOf(host), spanLimits, processor }),
     close: () => shutDown(processor),
   };
 }

@@ -10,19 +10,15 @@ const spans = new WeakMap<IncomingMessage, Span>();
 /** Undefined unless the request is sampled. */
 export const spanOf = (request: IncomingMessage): Span | undefined => spans.get(request);
 
-export function traceRequest(
-  tracer: Tracer,
-  request: IncomingMessage,
-  response: ServerResponse,
-  answer: () => void,
-): void {
+/** The span is not made active here: that would slow every callback of the proxy, which asks `spanOf`. */
+export function traceRequest(tracer: Tracer, request: IncomingMessage, response: ServerResponse): void {
   const { method = '', url = '/' } = request;
-  if (POLLED.test(url)) return answer();
+  if (POLLED.test(url)) return;
   const span = tracer.start(method, 'server', request.headers);
   if (span === null) {
     // The proxy forwards raw headers. Without this one, the member would begin a trace that lacks the gateway.
     if (request.headers['traceparent'] === undefined) request.rawHeaders.push('traceparent', tracer.declined());
-    return answer();
+    return;
   }
   spans.set(request, span);
   span.set({ 'http.request.method': method, 'url.path': pathOf(url) });
@@ -32,8 +28,6 @@ export function traceRequest(
     const { statusCode } = response;
     span.set({ 'http.response.status_code': statusCode }).end(statusCode >= 500 ? `status ${statusCode}` : undefined);
   });
-  // The span is not made active here: that would slow every callback of the proxy, which asks `spanOf`.
-  answer();
 }
 
 /** Names spans after their routes, and makes them active for their handlers. */

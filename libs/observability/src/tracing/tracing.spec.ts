@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { devNull } from 'node:os';
 import { activeSpan, endAfter, inSpan, withSpans } from '@muster/base';
+import { emptyResource } from '@opentelemetry/resources';
 import { InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace';
 import { createLogging } from '../logging.js';
 import { SdkTracer } from './sdk-tracer.js';
@@ -18,7 +19,14 @@ const parent = (flags: string) => ({ traceparent: `00-${TRACE_ID}-${'cd'.repeat(
 
 function tracing(ratio: number, followsParent = true) {
   const exporter = new InMemorySpanExporter();
-  const tracer = new SdkTracer({ ratio, followsParent }, { spanProcessors: [new SimpleSpanProcessor({ exporter })] });
+  const tracer = new SdkTracer(
+    { ratio, followsParent },
+    {
+      processor: new SimpleSpanProcessor({ exporter }),
+      resource: emptyResource(),
+      spanLimits: { attributeCountLimit: 3, attributeValueLengthLimit: 8 },
+    },
+  );
   return { tracer, spans: () => exporter.getFinishedSpans() };
 }
 
@@ -26,7 +34,8 @@ async function served(ratio: number, path: string) {
   const { tracer, spans } = tracing(ratio);
   const answered = Promise.withResolvers<IncomingMessage>();
   const server = createServer((request, response) => {
-    traceRequest(tracer, request, response, () => response.writeHead(503).end());
+    traceRequest(tracer, request, response);
+    response.writeHead(503).end();
     response.on('close', () => answered.resolve(request));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -95,6 +104,26 @@ test('the span of a request has its path and status, but not its query', async (
     'http.response.status_code': 503,
   });
   expect(span?.status.message).toBe('status 503');
+});
+
+test('a span keeps to the limits of attributes, and does not change after its end', () => {
+  const { tracer, spans } = tracing(1);
+  const span = tracer.start('a', 'internal')!;
+  span.set({ a: '0123456789', absent: undefined, b: 0, c: false, d: 1 }).set({ b: 2 }).end();
+  span.set({ b: 3 }).rename('late').end('late');
+  expect(spans()).toMatchObject([{ name: 'a', droppedAttributesCount: 1, status: { code: 0 } }]);
+  expect(spans()[0]?.attributes).toStrictEqual({ a: '01234567', b: 2, c: false });
+});
+
+test('a child lies within its parent, in wall time', () => {
+  const { tracer, spans } = tracing(1);
+  const span = tracer.start('a', 'server')!;
+  span.child('b', 'client').end();
+  span.end();
+  const [inner, outer] = spans();
+  const times = [outer!.startTime, inner!.startTime, inner!.endTime, outer!.endTime];
+  expect(times).toEqual(times.toSorted((one, other) => one[0] - other[0] || one[1] - other[1]));
+  expect(Math.abs(outer!.startTime[0] - Date.now() / 1000)).toBeLessThan(600);
 });
 
 test('health checks are not traced', async () => {
