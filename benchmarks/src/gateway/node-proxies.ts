@@ -2,9 +2,9 @@
 import { Agent, createServer } from 'node:http';
 import { connect, createServer as createTcpServer, type Server } from 'node:net';
 import { createProxyServer } from 'http-proxy-3';
-import { Pool } from 'undici';
+import { type Dispatcher, Pool } from 'undici';
 
-const PROXIES = { library, undici, bytes };
+const PROXIES = { library, undici, batched, bytes };
 export type NodeProxy = keyof typeof PROXIES;
 
 function library(backends: readonly URL[]): Server {
@@ -27,6 +27,22 @@ function undici(backends: readonly URL[]): Server {
         onResponseError: () => void response.destroy(),
       },
     );
+  });
+}
+
+/** The same, but it writes short responses like the gateway: each in one piece, at the end of the event loop's turn. */
+function batched(backends: readonly URL[]): Server {
+  const next = inTurn(backends.map((backend) => new Pool(backend)));
+  return createServer(({ url: path = '/', method = 'GET', rawHeaders }, response) => {
+    let body = '';
+    const handler: Dispatcher.DispatchHandler = {
+      onRequestStart: () => {},
+      onResponseStart: (_, statusCode, headers) => void response.writeHead(statusCode, headers),
+      onResponseData: (_, chunk) => void (body += chunk.toString('latin1')),
+      onResponseEnd: () => void setImmediate(() => response.end(body, 'latin1')),
+      onResponseError: () => void response.destroy(),
+    };
+    next().dispatch({ path, method, headers: rawHeaders }, handler);
   });
 }
 

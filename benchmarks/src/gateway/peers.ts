@@ -143,5 +143,6 @@ const inNode = (name: string, kind: NodeProxy): Peer => ({
 export const NODE_PEERS: readonly Peer[] = [
   inNode('http-proxy-3', 'library'),
   inNode('node:http and undici alone', 'undici'),
+  inNode('node:http and undici alone, writing in batches', 'batched'),
   inNode('Node copying bytes, no HTTP', 'bytes'),
 ];

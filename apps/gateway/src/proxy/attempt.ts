@@ -10,6 +10,7 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { whileAllowed } from '@muster/observability';
 import type { Dispatcher } from 'undici';
+import { atEndOfTurn } from './end-of-turn.js';
 import { requestHeaders, responseHeaders } from './headers.js';
 import type { Passage } from './passage.js';
 import { hasBody, RequestBody } from './request-body.js';
@@ -97,6 +98,8 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   private controller: Dispatcher.DispatchController | null = null;
   private statusCode: number | null = null;
   private isClientGone: boolean;
+  /** The whole response has arrived, so a later failure of the connection does not matter. */
+  private isComplete = false;
   private isDrainAwaited = false;
   /** The announced length of the response's body; NaN without one. Bytes. */
   private bodyBytes = Number.NaN;
@@ -182,11 +185,15 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   }
 
   onResponseEnd(): void {
-    this.input.passage.response.end(this.wholeBody, 'latin1');
-    this.finish({ kind: 'answered', statusCode: this.statusCode ?? 0, isWhole: true });
+    this.isComplete = true;
+    atEndOfTurn(() => {
+      this.input.passage.response.end(this.wholeBody, 'latin1');
+      this.finish({ kind: 'answered', statusCode: this.statusCode ?? 0, isWhole: true });
+    });
   }
 
   onResponseError(_controller: Dispatcher.DispatchController | null, error: Error): void {
+    if (this.isComplete) return;
     if (this.isClientGone) return this.finish({ kind: 'client-gone' });
     const { response, bodyUse } = this.input.passage;
     if (this.statusCode !== null) response.destroy();

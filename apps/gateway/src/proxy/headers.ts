@@ -25,7 +25,6 @@ const ROLES_HEADER = 'X-Muster-Roles';
 /** Only the gateway may set these headers. */
 const OURS = [NODE_HEADER, TIER_HEADER, USER_HEADER, ROLES_HEADER].map((name) => name.toLowerCase());
 const ENDING = new Set([...HOP_BY_HOP, ...OURS]);
-const CONNECTION = /^connection$/i;
 const NONE: ReadonlySet<string> = new Set();
 
 export interface Client {
@@ -121,7 +120,8 @@ export function upgradeHead(
 function namedByConnection(raw: readonly string[]): ReadonlySet<string> {
   let named: Set<string> | null = null;
   for (let index = 0; index + 1 < raw.length; index += 2) {
-    if (!CONNECTION.test(raw[index] as string)) continue;
+    const header = raw[index] as string;
+    if (header.length !== 'connection'.length || header.toLowerCase() !== 'connection') continue;
     const value = (raw[index + 1] as string).toLowerCase();
     // Fast path for the usual values.
     if (value === 'keep-alive' || value === 'close') continue;

@@ -9,6 +9,7 @@ import { AppError, errorResponse } from '@muster/observability';
 import type { Registry } from 'prom-client';
 import type { Caller, Callers } from '../access/caller.js';
 import { whyNotAllowed } from '../access/may-call.js';
+import { atEndOfTurn } from './end-of-turn.js';
 import { upgradeHead } from './headers.js';
 import { Occupancy, type SharedCounts } from './occupancy.js';
 import type { Passage } from './passage.js';
@@ -122,7 +123,8 @@ export class Proxy {
         });
         return true;
       case 'route':
-        void this.pass(match, request, response, upgrade);
+        if (upgrade === null) atEndOfTurn(() => void this.pass(match, request, response, upgrade));
+        else void this.pass(match, request, response, upgrade);
         return true;
     }
   }

@@ -15,6 +15,7 @@ export type RouteMatch =
   | { readonly kind: 'ambiguous-path'; readonly reason: string }
   | { readonly kind: 'not-ours' };
 
+const OWN_PATH = new RegExp(`^(?:${OWN_PATHS.join('|')})(?:/|$)`);
 const SERVICE_NAME = /^[a-z][a-z0-9-]{0,62}$/;
 
 export class RouteTable {
@@ -58,7 +59,7 @@ export class RouteTable {
 
   /** The routes that match a path. They share one prefix. */
   private groupOf(path: string, isPlain = false): readonly Route[] | null {
-    if (OWN_PATHS.some((own) => isAtOrBelow(path, own))) return null;
+    if (OWN_PATH.test(path)) return null;
     const tagged = taggedRoute(path);
     for (const group of this.groups) {
       const prefix = prefixOf(group);
