@@ -18,7 +18,7 @@ import { traceAttempt } from './trace-attempt.js';
 
 export interface AttemptInput {
   readonly passage: Passage;
-  readonly dispatcher: Dispatcher;
+  readonly dispatcher: Pick<Dispatcher, 'dispatch'>;
   readonly member: { readonly nodeId: string; readonly tier: string };
   /** Called when an answer begins. */
   readonly onHead: () => void;

@@ -4,7 +4,7 @@
  * Requests in flight on such a pool run to completion.
  */
 import type { MemberStatusView } from '@muster/contracts';
-import { buildConnector, Pool } from 'undici';
+import { buildConnector, Pool } from '../undici-parts.js';
 import { bearingContinue } from './unasked-continue.js';
 
 export interface PoolLimits {

@@ -8,7 +8,8 @@ import { ClientTls, tlsFault } from '@muster/agent';
 import { READ_HEADERS } from '@muster/contracts';
 import { AppError } from '@muster/observability';
 import { Counter, type Registry } from 'prom-client';
-import { Agent, type Dispatcher } from 'undici';
+import type { Dispatcher } from 'undici';
+import { Agent } from '../undici-parts.js';
 import { connectorFor } from '../connector.js';
 import type { GivenOrder, SurerReads } from './surer-reads.js';
 

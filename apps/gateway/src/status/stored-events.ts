@@ -2,7 +2,7 @@
 import type { ClientTls } from '@muster/agent';
 import { type ClusterStatus, clusterEventSchema, EVENTS_LIMIT_MAX, type PastEvents } from '@muster/contracts';
 import { AppError, indexOf, NEWEST, pageOf, type PastAsked } from '@muster/observability';
-import { Agent } from 'undici';
+import { Agent } from '../undici-parts.js';
 import { z } from 'zod';
 import { connectorFor } from '../connector.js';
 
