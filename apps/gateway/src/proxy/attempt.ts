@@ -8,13 +8,14 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
+import type { Span } from '@muster/base';
 import { whileAllowed } from '@muster/observability';
 import type { Dispatcher } from 'undici';
 import { atEndOfTurn } from './end-of-turn.js';
 import { requestHeaders, responseHeaders } from './headers.js';
 import type { Passage } from './passage.js';
 import { hasBody, RequestBody } from './request-body.js';
-import { traceAttempt } from './trace-attempt.js';
+import { endSpan, startSpan, tracedHeaders } from './trace-attempt.js';
 
 export interface AttemptInput {
   readonly passage: Passage;
@@ -60,14 +61,15 @@ const TIMEOUT_CODES = new Set(['UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_BODY_TIMEOUT'
 export function attempt(input: AttemptInput): Attempt {
   const { request, route, path, caller, upgrade, bodyUse } = input.passage;
   const { headersTimeoutMs, bodyTimeoutMs } = route;
-  const handler = new StreamingHandler(input);
+  const span = startSpan(input);
+  const handler = new StreamingHandler(input, span);
   const socket = request.socket as Partial<TLSSocket>;
   try {
     input.dispatcher.dispatch(
       {
         path,
         method: request.method as Dispatcher.HttpMethod,
-        headers: requestHeaders(traceAttempt(input, handler), {
+        headers: requestHeaders(tracedHeaders(input.passage, span), {
           address: request.socket.remoteAddress ?? 'unknown',
           isTls: socket.encrypted === true,
           httpVersion: request.httpVersion,
@@ -106,7 +108,10 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   /** A short body that arrived in one piece, as Latin-1 text. */
   private wholeBody = '';
 
-  constructor(private readonly input: AttemptInput) {
+  constructor(
+    private readonly input: AttemptInput,
+    private readonly span: Span | null,
+  ) {
     const { response } = input.passage;
     this.isClientGone = response.destroyed;
     response.on('close', this.onClientClose);
@@ -215,6 +220,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     const { response } = this.input.passage;
     response.off('close', this.onClientClose);
     if (this.isDrainAwaited) response.off('drain', this.onDrain);
+    if (this.span !== null) endSpan(this.span, result);
     this.settled.resolve(result);
   }
 

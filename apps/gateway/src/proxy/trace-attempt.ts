@@ -1,18 +1,22 @@
 /** The client span of one attempt. A request that was retried has one for each member that was tried. */
 import type { Span } from '@muster/base';
 import { spanOf } from '@muster/observability';
-import type { Attempt, AttemptInput, AttemptResult } from './attempt.js';
+import type { AttemptInput, AttemptResult } from './attempt.js';
+import type { Passage } from './passage.js';
 
 const TRACE_HEADER = /^trace(?:parent|state)$/i;
 
-/** Returns the raw headers to forward. Those of a request that is not sampled stay as they are. */
-export function traceAttempt({ passage, member }: AttemptInput, attempt: Attempt): readonly string[] {
-  const { request, rawHeaders, route } = passage;
+/** Null if the request is not sampled. */
+export function startSpan({ passage: { request, route }, member }: AttemptInput): Span | null {
   const parent = spanOf(request);
-  if (parent === undefined) return rawHeaders;
+  if (parent === undefined) return null;
   parent.rename(`${request.method} ${route.prefix}`);
-  const span = parent.child(`${request.method} ${route.service}`, 'client').set({ 'muster.member': member.nodeId });
-  void attempt.result.then((result) => end(span, result));
+  return parent.child(`${request.method} ${route.service}`, 'client').set({ 'muster.member': member.nodeId });
+}
+
+/** The raw headers to forward. Those of a request that is not sampled stay as they are. */
+export function tracedHeaders({ request, rawHeaders }: Passage, span: Span | null): readonly string[] {
+  if (span === null) return rawHeaders;
   const hasTrace = request.headers['traceparent'] !== undefined || request.headers['tracestate'] !== undefined;
   const headers = hasTrace
     ? rawHeaders.filter((_, index) => !TRACE_HEADER.test(rawHeaders[index - (index % 2)] as string))
@@ -22,7 +26,7 @@ export function traceAttempt({ passage, member }: AttemptInput, attempt: Attempt
   return headers;
 }
 
-function end(span: Span, result: AttemptResult): void {
+export function endSpan(span: Span, result: AttemptResult): void {
   if (result.kind !== 'answered') return span.end('fault' in result ? result.fault : result.kind);
   const { statusCode, isWhole } = result;
   span.set({ 'http.response.status_code': statusCode });

@@ -52,8 +52,14 @@ export class SdkTracer implements Tracer {
       recording: this.recording,
       traceId: parent?.traceId ?? this.traceId,
       traceState: parent?.traceState,
-      clockOffsetMs: Date.now() - performance.now(),
+      clockOffsetMs: clockOffsetMs(),
     };
     return new RecordedSpan(trace, name, kind, parent);
   }
+}
+
+/** `Date.now` has only whole milliseconds. The exact origin is better, unless the wall clock was set since the start. */
+function clockOffsetMs(): number {
+  const roughMs = Date.now() - performance.now();
+  return Math.abs(roughMs - performance.timeOrigin) < 2 ? performance.timeOrigin : roughMs;
 }
