@@ -10,6 +10,7 @@ import {
   BeatDecoder,
   encodeBeat,
   encodeCompactBeat,
+  HEARTBEATS_READING,
   HEARTBEATS_TOPIC,
   type MessageBus,
   type RecordBatch,
@@ -215,6 +216,8 @@ async function read(bus: MessageBus, topic: TopicSpec, total: number, state: Sta
     topics: [topic.name],
     group: `bench-${randomUUID()}`,
     from: 'earliest',
+    positions: () => Promise.resolve(new Map()),
+    ...HEARTBEATS_READING,
     onBatch: async ({ records, partition }) => {
       for (let at = 0; at < records.length; at += SLICE_RECORDS)
         take({ records: records.slice(at, at + SLICE_RECORDS), partition });

@@ -2,7 +2,14 @@
 import { resolve } from 'node:path';
 import { ClientTls } from '@muster/agent';
 import { coordinatorAddresses } from '@muster/config';
-import { deadLetterTopic, EVENTS_TOPIC, HEARTBEATS_TOPIC, MEMBERSHIP_TOPIC, type MessageBus } from '@muster/contracts';
+import {
+  deadLetterTopic,
+  EVENTS_TOPIC,
+  HEARTBEATS_READING,
+  HEARTBEATS_TOPIC,
+  MEMBERSHIP_TOPIC,
+  type MessageBus,
+} from '@muster/contracts';
 import { gossipProvider } from '@muster/gossip-node';
 import { MessageBusStrategy, MessagingModule, serviceBus, whyRefused } from '@muster/messaging';
 import { Access, accessOf, AppError, guardRoutes, type ServiceHost, type UpgradeHandler } from '@muster/observability';
@@ -188,6 +195,7 @@ export class AppModule {
         group: `coordinator-${host.nodeId}`,
         from: 'latest',
         positions: () => Promise.resolve(new Map()),
+        ...HEARTBEATS_READING,
         ensureTopics: TOPICS.map((it) => (it === HEARTBEATS_TOPIC ? { ...it, partitionCount: beatPartitions } : it)),
         // Its handler waits for nothing but dead letters, which have a time limit.
         subscribe: app.get(Coordinator).agent.watchBus(bus, { patienceMs: 60_000 }),

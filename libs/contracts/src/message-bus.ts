@@ -55,8 +55,13 @@ export interface SubscribeOptions {
    * positions itself (exactly once).
    */
   readonly positions?: 'bus' | ((assigned: readonly TopicPartition[]) => Promise<ReadonlyMap<string, bigint>>);
-  /** False, with a `positions` function: commits nothing, so that a temporary reader leaves no lagging group behind. */
-  readonly commits?: boolean;
+  /**
+   * Only with a `positions` function, where commits merely show the group's lag. `periodic` commits once a second in the
+   * background, and not on close. False commits nothing, so that a temporary reader leaves no lagging group behind.
+   */
+  readonly commits?: 'periodic' | boolean;
+  /** Bytes of one fetch from a Kafka broker; a larger record still arrives. Default 8 MiB. */
+  readonly fetchBytesMax?: number;
   /** Batches of different partitions handled at once. Count, 1..64. Default 1. */
   readonly partitionsConcurrent?: number;
   /**

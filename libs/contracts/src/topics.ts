@@ -24,6 +24,12 @@ export const HEARTBEATS_TOPIC: TopicSpec = {
   cleanup: 'delete',
   retentionMs: HOUR_MS,
 };
+
+/**
+ * How coordinators subscribe to heartbeats. They always begin at the end, so a commit after each batch would only cost
+ * time. The records of a small fetch are garbage before the collector would have to copy them.
+ */
+export const HEARTBEATS_READING = { commits: 'periodic', fetchBytesMax: 1024 * 1024 } as const;
 /** The latest record of each member, keyed by nodeId. */
 export const MEMBERSHIP_TOPIC: TopicSpec = {
   name: 'cluster.membership',

@@ -17,6 +17,7 @@ import { handleBatch, type HandlingRules } from '../shared/batch-handling.js';
 import type { BusMetrics } from '../shared/bus-metrics.js';
 import type { BusSettings } from '../shared/options.js';
 import { LostRecords } from '../shared/lost-records.js';
+import { PeriodicCommits } from '../shared/periodic-commits.js';
 import { deferred, Signal, Slots } from '../shared/signal.js';
 import type { BrokerLink } from './broker-link.js';
 import type { Frame } from './frames.js';
@@ -63,6 +64,9 @@ export class EmbeddedSubscription implements Subscription {
   readonly #changed = new Signal();
   readonly #slots: Slots;
   readonly #lost: LostRecords;
+  readonly #periodic = new PeriodicCommits<Held>((advanced) => {
+    for (const held of advanced) if (this.#mayGoOn(held)) this.#commit(held);
+  });
   #isPaused = false;
   #isClosing = false;
   #joins = 0;
@@ -319,7 +323,8 @@ export class EmbeddedSubscription implements Subscription {
     if (last === undefined) return;
     held.position = Number(last.offset) + 1;
     this.context.metrics.handled(held.topic, this.group, done, (performance.now() - startMs) / 1000);
-    if (held.state !== 'gone' && this.options.commits !== false) this.#commit(held);
+    if (this.options.commits === 'periodic') this.#periodic.advanced(held);
+    else if (held.state !== 'gone' && this.options.commits !== false) this.#commit(held);
   }
 
   /**

@@ -8,6 +8,7 @@ import { jitteredBackOffMs, withinMsOrThrow } from '@muster/base';
 import type { SubscribeOptions } from '@muster/contracts';
 import type { Consumer, EachBatchPayload } from 'kafkajs';
 import type { LostRecords } from '../shared/lost-records.js';
+import { PeriodicCommits } from '../shared/periodic-commits.js';
 import { deferred, Signal } from '../shared/signal.js';
 import type { FencedClient } from './fenced-client.js';
 import { byTopic, type HeldPartition, type HeldPartitions } from './held-partitions.js';
@@ -52,6 +53,7 @@ export class ConsumerRun {
   #lastBeatMs = performance.now();
   #lastSignMs = performance.now();
   #isOver = false;
+  readonly #periodic = new PeriodicCommits<HeldPartition>((advanced) => this.#commitHeld(advanced));
   #joins = 0;
   #handling = 0;
   /** The error of the last group heartbeat, or null if it succeeded. */
@@ -69,7 +71,7 @@ export class ConsumerRun {
       rebalanceTimeout: Math.max(30_000, sessionTimeoutMs),
       heartbeatInterval: Math.min(HEARTBEAT_MS, sessionTimeoutMs / 3),
       maxBytesPerPartition: 1024 * 1024,
-      maxBytes: 8 * 1024 * 1024,
+      maxBytes: context.options.fetchBytesMax ?? 8 * 1024 * 1024,
       maxWaitTimeInMs: 100,
       metadataMaxAge: METADATA_MS_MAX,
       // Many retries, because a new consumer is a new member and the group would wait for the old session to expire.
@@ -121,6 +123,23 @@ export class ConsumerRun {
       this.context.changed.ring();
       throw error;
     }
+  }
+
+  /** Commits the position of a partition after a batch, as the option `commits` says. */
+  async commit(held: HeldPartition, payload: EachBatchPayload): Promise<void> {
+    const { commits } = this.context.options;
+    if (commits === false) return;
+    if (commits === 'periodic') return this.#periodic.advanced(held);
+    await payload.commitOffsetsIfNecessary({
+      topics: [{ topic: held.topic, partitions: [{ partition: held.partition, offset: String(held.position) }] }],
+    });
+  }
+
+  async #commitHeld(advanced: readonly HeldPartition[]): Promise<void> {
+    const offsets = advanced
+      .filter(({ isGone }) => !isGone)
+      .map(({ topic, partition, position }) => ({ topic, partition, offset: String(position) }));
+    if (offsets.length > 0) await this.#consumer.commitOffsets(offsets);
   }
 
   pause(): void {

@@ -256,10 +256,7 @@ export class KafkaSubscription implements Subscription {
     held.position = BigInt(last) + 1n;
     if (run.isStale(held, payload)) return false;
     payload.resolveOffset(String(last));
-    if (this.options.commits === false) return done === records.length;
-    await payload.commitOffsetsIfNecessary({
-      topics: [{ topic: held.topic, partitions: [{ partition: held.partition, offset: String(held.position) }] }],
-    });
+    await run.commit(held, payload);
     return done === records.length;
   }
 
@@ -319,7 +316,8 @@ async function setUnreadableAside(
 
 function busRecord(message: KafkaMessage): BusRecord {
   const headers: Record<string, string> = {};
-  for (const [name, value] of Object.entries(message.headers ?? {})) {
+  for (const name in message.headers) {
+    const value = message.headers[name];
     const first = Array.isArray(value) ? value[0] : value;
     if (first !== undefined) headers[name] = first.toString();
   }
