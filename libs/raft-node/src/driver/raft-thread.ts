@@ -2,6 +2,7 @@
 import { Worker } from 'node:worker_threads';
 import { NO_PULSE, type Pulse } from '@muster/raft-group';
 import type { FromLoop, LoopSetup, ToLoop } from './messages.js';
+import { PulseBoard } from './pulse-board.js';
 
 export interface RaftThread {
   /** The state that the loop reported last. */
@@ -26,26 +27,39 @@ const WORKER_ENTRY = new URL(
 const YOUNG_MB = 8;
 
 export class WorkerThread implements RaftThread {
-  pulse = NO_PULSE;
+  private latest = NO_PULSE;
+  private readonly board = new PulseBoard();
   private readonly worker: Worker;
   /** Sent as one message at the end of the current turn. */
   private outgoing: ToLoop[] = [];
 
   constructor(setup: LoopSetup, listener: ThreadListener) {
     this.worker = new Worker(WORKER_ENTRY, {
-      workerData: setup,
+      workerData: { setup, memory: this.board.memory },
       name: 'muster-raft',
       execArgv: [],
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB },
     });
     this.worker.on('message', (messages: readonly FromLoop[]) => {
+      // A pulse from before this post could not be taken afterwards.
+      this.takePulse();
       for (const message of messages) {
-        if (message.kind === 'pulse') this.pulse = message.pulse;
+        if (message.kind === 'pulse') this.latest = message.pulse;
         else listener(message);
       }
+      this.board.countPost();
     });
     this.worker.on('error', (error) => listener({ kind: 'failed', text: `its thread ended: ${error.message}` }));
     this.worker.on('exit', () => listener({ kind: 'failed', text: 'its thread ended' }));
+  }
+
+  get pulse(): Pulse {
+    this.takePulse();
+    return this.latest;
+  }
+
+  private takePulse(): void {
+    this.latest = this.board.take() ?? this.latest;
   }
 
   post(message: ToLoop): void {
