@@ -4,7 +4,7 @@
  *
  * The build fails if an edit no longer applies.
  */
-import { join, relative, sep } from 'node:path';
+import { join, sep } from 'node:path';
 
 /** Packages that are required inside a function. A bundler would put them in the chunk of their caller. */
 const ON_DEMAND = /^(yaml|light-my-request|@fastify\/(ajv|fast-json-stringify)-compiler)$/;
@@ -12,8 +12,28 @@ const ON_DEMAND = /^(yaml|light-my-request|@fastify\/(ajv|fast-json-stringify)-c
 const leftOut = (name) =>
   `const ${name} = { create() { throw new Error('tools/bundle/trim.mjs leaves out the transports of Nest'); } };`;
 
+/** Making a date format maps 7 MB of locale data. Our services replace the logger that would use it. */
+const LAZY_FORMAT = [
+  /(?<=const dateTimeFormatter = )new Intl\.DateTimeFormat\([^)]*\)/,
+  '{ format: (time) => $&.format(time) }',
+];
+
+/** What we use of undici: a fifth of it. Importing another name fails the build. */
+const UNDICI = `
+import Dispatcher from './lib/dispatcher/dispatcher.js';
+import request from './lib/api/api-request.js';
+Dispatcher.prototype.request = request;
+export { default as Agent } from './lib/dispatcher/agent.js';
+export { default as Pool } from './lib/dispatcher/pool.js';
+export { default as buildConnector } from './lib/core/connect.js';`;
+
 /** For each file in node_modules, a pattern and its replacement. */
 const EDITS = {
+  '@nestjs/common/services/console-logger.service.js': LAZY_FORMAT,
+  '@nestjs/common/services/logger.service.js': LAZY_FORMAT,
+  'undici/index.js': [/^[^]*$/, UNDICI],
+  // Our services measure the process themselves, and do not push metrics.
+  'prom-client/index.js': [/^exports\.(collectDefaultMetrics|Pushgateway) = .*/gm, ''],
   // Fastify loads its schema compilers even if no route has a schema.
   'fastify/lib/schema-controller.js': [
     /const \w+Selector = (require\(.*\))\n(.*) = \w+Selector\(\)/g,
@@ -21,6 +41,9 @@ const EDITS = {
   ],
   // We use only PostgreSQL.
   'typeorm/driver/DriverFactory.js': [/require\("\.\/(?!postgres\/).*Driver"\)/g, '{}'],
+  // Entities and migrations are given as classes, and SQL is not formatted.
+  'typeorm/util/DirectoryExportedClassesLoader.js': ['require("tinyglobby")', '{}'],
+  'typeorm/platform/PlatformTools.js': ['require("@sqltools/formatter")', '{ format: (sql) => sql }'],
   // Our services bring their own transport, the bus.
   '@nestjs/microservices/microservices-module.js': [/import \{ ClientProxyFactory .*/, leftOut('ClientProxyFactory')],
   '@nestjs/microservices/nest-microservice.js': [/import \{ ServerFactory .*/, leftOut('ServerFactory')],
@@ -46,7 +69,10 @@ export function trimming(root) {
       },
     },
     transform(code, id) {
-      const name = relative(packages, id).split(sep).join('/');
+      const name = id
+        .split(sep)
+        .join('/')
+        .replace(/.*\/node_modules\//, '');
       const text = name in EDITS ? code.replace(...EDITS[name]) : code;
       if (text === code) return null;
       pending.delete(name);

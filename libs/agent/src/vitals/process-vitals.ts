@@ -5,6 +5,7 @@
  */
 import { cpus } from 'node:os';
 import type { Vitals } from '@muster/contracts';
+import { monoMs } from '../engine/mono-clock.js';
 import { type CpuTimes, cpuTimesOf, cpuTimesOfProcStat, hostShare, processShare, ratio } from './cpu-share.js';
 import type { HostLimits } from './host-limits.js';
 
@@ -16,7 +17,7 @@ export type ProcessReadings = Pick<Vitals, 'cpuProcess' | 'cpuHost' | 'memory'>;
 export class ProcessVitals {
   private hostBefore: CpuTimes;
   private processBefore = process.cpuUsage();
-  private readAtMs = performance.now();
+  private readAtMs = monoMs();
   private latest: ProcessReadings | null = null;
 
   constructor(private readonly limits: HostLimits) {
@@ -25,7 +26,7 @@ export class ProcessVitals {
 
   /** Readings since the last call; begins a new window. */
   read(): ProcessReadings {
-    const nowMs = performance.now();
+    const nowMs = monoMs();
     const elapsedMs = nowMs - this.readAtMs;
     if (this.latest !== null && elapsedMs < WINDOW_MS_MIN) return this.latest;
     const used = process.cpuUsage();
