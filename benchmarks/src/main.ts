@@ -67,6 +67,7 @@ program
   .option('--settle <n>', 'seconds to wait first', countOrNone, 60)
   .option('--threads', 'also show the threads of each process', false)
   .option('--no-logs', 'without the sample logs that producers generate')
+  .option('--release <commit>', 'a past release to run beside, such as bef4165')
   .option('--json', 'machine-readable')
   .action(async (options: RestOptions & { json?: boolean }) =>
     print(await (await import('./rest.js')).rest(options), options.json),

@@ -86,12 +86,16 @@ async function emptyServers({ memory, members }: Sample): Promise<Memory[]> {
   }
 }
 
-function memoryRows(name: string, runs: readonly (readonly Memory[])[]): BenchReport['results'] {
+export function memoryRows(name: string, runs: readonly (readonly Memory[])[]): BenchReport['results'] {
   const row = (metric: string, kind: keyof Memory) => ({
     case: name,
     metric,
     unit: 'MiB',
     ...spread(runs.map((run) => run.reduce((sum, one) => sum + one[kind], 0) / 2 ** 20)),
   });
-  return [row('memory, resident (shared pages counted in each)', 'rssBytes'), row('memory, proportional', 'pssBytes')];
+  return [
+    row('memory, resident (shared pages counted in each)', 'rssBytes'),
+    row('memory, proportional', 'pssBytes'),
+    row('memory, allocated', 'anonymousBytes'),
+  ];
 }

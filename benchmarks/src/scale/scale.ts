@@ -85,6 +85,7 @@ async function steadyCosts({ group, gateway }: LargeCluster, seconds: number): P
 /** Each second one read that finds new readings and one right after it; a bare `JSON.stringify` beside. */
 async function reads(name: string, url: string): Promise<Row[]> {
   const [first, second, bare]: [number[], number[], number[]] = [[], [], []];
+  const unpreparedMs = await timed(() => download(url));
   const status: unknown = await (await fetch(url)).json();
   for (let read = 0; read < READS; read++) {
     await sleep(1000);
@@ -93,7 +94,8 @@ async function reads(name: string, url: string): Promise<Row[]> {
     bare.push(await timed(() => JSON.stringify(status)));
   }
   return [
-    { metric: `${name}, first read`, unit: 'ms', ...spread(first) },
+    { metric: `${name}, when nobody has read it lately`, unit: 'ms', n: 1, value: unpreparedMs },
+    { metric: `${name}, read after a pulse`, unit: 'ms', ...spread(first) },
     { metric: `${name}, next read`, unit: 'ms', ...spread(second) },
     { metric: 'JSON.stringify of the status alone', unit: 'ms', ...spread(bare) },
     { metric: `${name}, on the wire`, unit: 'kB', n: 1, value: (await download(url)) / 1000 },
