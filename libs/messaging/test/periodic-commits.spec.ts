@@ -1,6 +1,5 @@
 /** With `commits: 'periodic'`, a group's offset reaches the end of the topic although no further record comes. */
 import { randomUUID } from 'node:crypto';
-import { jest } from '@jest/globals';
 import { HEARTBEATS_TOPIC, type MessageBus } from '@muster/contracts';
 import { until } from '@muster/testing';
 import kafkajs from 'kafkajs';
@@ -8,6 +7,7 @@ import { RecordStore } from '../src/embedded/record-store.js';
 import { createMessageBus } from '../src/index.js';
 import { embeddedFixture } from '../testing/embedded-fixture.js';
 
+const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };
 const brokers = process.env['KAFKA_BROKERS'] ?? '';
 const name = `periodic-${randomUUID()}`;
 

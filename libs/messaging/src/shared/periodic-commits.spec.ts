@@ -1,5 +1,6 @@
-import { jest } from '@jest/globals';
 import { PeriodicCommits } from './periodic-commits.js';
+
+const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };
 
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
