@@ -18,20 +18,10 @@ const LAZY_FORMAT = [
   '{ format: (time) => $&.format(time) }',
 ];
 
-/** What we use of undici: a fifth of it. Importing another name fails the build. */
-const UNDICI = `
-import Dispatcher from './lib/dispatcher/dispatcher.js';
-import request from './lib/api/api-request.js';
-Dispatcher.prototype.request = request;
-export { default as Agent } from './lib/dispatcher/agent.js';
-export { default as Pool } from './lib/dispatcher/pool.js';
-export { default as buildConnector } from './lib/core/connect.js';`;
-
 /** For each file in node_modules, a pattern and its replacement. */
 const EDITS = {
   '@nestjs/common/services/console-logger.service.js': LAZY_FORMAT,
   '@nestjs/common/services/logger.service.js': LAZY_FORMAT,
-  'undici/index.js': [/^[^]*$/, UNDICI],
   // Our services measure the process themselves, and do not push metrics.
   'prom-client/index.js': [/^exports\.(collectDefaultMetrics|Pushgateway) = .*/gm, ''],
   // Fastify loads its schema compilers even if no route has a schema.
