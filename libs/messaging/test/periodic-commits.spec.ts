@@ -37,7 +37,11 @@ test('the embedded bus commits the last position', async () => {
   const commit = jest.spyOn(RecordStore.prototype, 'commit');
   const fixture = await embeddedFixture();
   const reading = readUntilCommitted(fixture.connect({ clientId: name }), async () => commit.mock.lastCall?.[2]);
-  expect(await reading.finally(() => fixture.close())).toBe(3);
+  try {
+    expect(await reading).toBe(3);
+  } finally {
+    await fixture.close();
+  }
 }, 60_000);
 
 if (brokers === '') test.todo('Kafka commits the last position (set KAFKA_BROKERS=host:port to run it)');
@@ -50,5 +54,9 @@ else
       const [topic] = await admin.fetchOffsets({ groupId: name, topics: [name] }).catch(() => []);
       return topic?.partitions[0]?.offset;
     });
-    expect(await reading.finally(() => admin.disconnect())).toBe(3);
+    try {
+      expect(await reading).toBe(3);
+    } finally {
+      await admin.disconnect();
+    }
   }, 60_000);
