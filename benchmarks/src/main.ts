@@ -62,7 +62,7 @@ program
 
 program
   .command('rest')
-  .description('CPU time and wake-ups of a local cluster that nobody uses; its timers and messages alone beside')
+  .description('CPU time and wake-ups of a local cluster that nobody uses; a minimal program beside')
   .option('--seconds <n>', 'how long to measure', count, 30)
   .option('--settle <n>', 'seconds to wait first', countOrNone, 60)
   .option('--threads', 'also show the threads of each process', false)
