@@ -4,8 +4,8 @@
  * What the cluster has observed is newer than the backup. Setting a running member back to its saved process would
  * misroute its requests, and look like a restart in its history.
  */
-import { createHash } from 'node:crypto';
 import type { MemberRecord, SavedState } from '@muster/contracts';
+import { stateDigest } from './state-digest.js';
 
 type Member = { readonly record: MemberRecord };
 
@@ -16,7 +16,7 @@ export function mergedState(saved: SavedState, current: SavedState): SavedState 
   const isSameGroup = saved.clusterId !== null && saved.clusterId === current.clusterId;
   const missing = isSameGroup ? [] : [...before.values()].filter(({ record }) => !now.has(record.nodeId));
   const state = { ...saved.state, members: [...known, ...missing], brakes: current.state['brakes'] };
-  return { ...saved, state, digest: createHash('sha256').update(JSON.stringify(state)).digest('hex') };
+  return { ...saved, state, digest: stateDigest(state) };
 }
 
 const membersOf = ({ state }: SavedState): Map<string, Member> =>

@@ -1,8 +1,8 @@
 /** `muster raft snapshot`: saves and restores the agreed state, and inspects a snapshot or a Raft store. */
-import { createHash } from 'node:crypto';
 import { closeSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { RaftRestoreAnswer, SavedState } from '@muster/contracts';
+import { stateDigest } from '../backup/state-digest.js';
 import { askFirst } from '../cluster-client/cluster-client.js';
 import { getJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
@@ -188,7 +188,7 @@ function readSaved(path: string, name: string): SavedState {
     );
   if (!looksSaved(saved))
     throw new CliError(EXIT.usage, `${name} is not a snapshot: it is not what \`muster raft snapshot save\` writes`);
-  if (createHash('sha256').update(JSON.stringify(saved.state)).digest('hex') !== saved.digest)
+  if (stateDigest(saved.state) !== saved.digest)
     throw new CliError(
       EXIT.failed,
       `${name} is damaged: its state is not the one that was saved at index ${saved.index}. Take another copy`,
