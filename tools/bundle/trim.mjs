@@ -4,7 +4,7 @@
  *
  * The build fails if an edit no longer applies.
  */
-import { join, sep } from 'node:path';
+import { join, relative, sep } from 'node:path';
 
 /** Packages that are required inside a function. A bundler would put them in the chunk of their caller. */
 const ON_DEMAND = /^(yaml|light-my-request|@fastify\/(ajv|fast-json-stringify)-compiler)$/;
@@ -59,10 +59,7 @@ export function trimming(root) {
       },
     },
     transform(code, id) {
-      const name = id
-        .split(sep)
-        .join('/')
-        .replace(/.*\/node_modules\//, '');
+      const name = relative(packages, id).split(sep).join('/');
       const text = name in EDITS ? code.replace(...EDITS[name]) : code;
       if (text === code) return null;
       pending.delete(name);

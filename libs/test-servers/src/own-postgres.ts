@@ -45,10 +45,9 @@ export class OwnPostgres {
     return ask(this.url, sql);
   }
 
-  /** Stops the server unless it was killed, calls `meanwhile`, and starts it on the same port. */
-  async restart(meanwhile: () => Promise<unknown> = () => Promise.resolve()): Promise<void> {
+  /** Stops the server unless it was killed, and starts it on the same port. */
+  async restart(): Promise<void> {
     await this.served.process.end('SIGINT', WITHIN_MS);
-    await meanwhile();
     let reason = '';
     // The server refuses to start while a process of its predecessor is still ending.
     const serves = async (): Promise<boolean> => {
