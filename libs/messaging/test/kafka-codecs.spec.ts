@@ -81,6 +81,21 @@ if (brokers === '') {
       for (const topic of topics.values()) expect(seen.get(topic)).toEqual(values);
     });
 
+    it('are read when a header has no value, which Kafka allows', async () => {
+      const topic = await topicPacked('producer');
+      const codec = codecOf('gzip');
+      const { pack } = codec;
+      // kafkajs cannot write such a header. The last byte is the length of its value, and 1 encodes "none".
+      codec.pack = (bytes) => pack(Buffer.concat([bytes.subarray(0, -1), Buffer.of(1)]));
+      try {
+        await connect('gzip').publish(topic, [{ key: 'k', value: Buffer.from('foreign'), headers: { tenant: '' } }]);
+      } finally {
+        codec.pack = pack;
+      }
+      await connect().publish(topic, records);
+      expect((await readAll([topic], 1 + values.length)).get(topic)).toEqual(['foreign', ...values]);
+    });
+
     it('that cannot be unpacked go to the dead letters with the reason, and the next ones are read', async () => {
       const topic = await topicPacked('producer');
       const [gzip, zstd] = [connect('gzip'), connect('zstd')];

@@ -319,7 +319,8 @@ function busRecord(message: KafkaMessage): BusRecord {
   for (const name in message.headers) {
     const value = message.headers[name];
     const first = Array.isArray(value) ? value[0] : value;
-    if (first !== undefined) headers[name] = first.toString();
+    // Kafka allows a header without a value, although the types of kafkajs do not.
+    if (first !== undefined && first !== null) headers[name] = first.toString();
   }
   return {
     key: message.key?.toString() ?? null,
