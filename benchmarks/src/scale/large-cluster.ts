@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { CoordinatorGroup, programOf, scratchFolder, type Seat, Service, until } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
+import { tellProgress } from '../progress.js';
 import type { FleetSetup } from './fleet.js';
 
 /** Members of one fleet process, which needs three open files for each. */
@@ -64,8 +65,9 @@ export class LargeCluster {
     let [healthy, lanes] = [0, 0];
     const look = async (): Promise<number | undefined> => {
       healthy = await this.healthy();
+      tellProgress(`scale: waiting for all members: ${healthy} HEALTHY, ${lanes} lanes`);
       if (!(healthy >= wanted)) return undefined;
-      lanes = await lanesOf(seat);
+      lanes = await gaugeOf(seat, 'coordinator_lanes_open');
       if (lanes >= wanted) return lanes;
       for (const fleet of this.fleets) fleet.child.kill('SIGUSR2');
       return undefined;
@@ -83,7 +85,7 @@ export class LargeCluster {
   }
 }
 
-async function lanesOf({ url }: Seat): Promise<number> {
+export async function gaugeOf({ url }: Seat, name: string): Promise<number> {
   const text = await (await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(WAIT_MS_MAX) })).text();
-  return Number(/^coordinator_lanes_open.* (\d+)$/m.exec(text)?.[1]);
+  return Number(new RegExp(`^${name}.* (\\d+)$`, 'm').exec(text)?.[1]);
 }

@@ -7,7 +7,7 @@ import { watched } from '../gateway/watchers.js';
 import { tell, tellProgress } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { nodeIdOf } from '../sample-beat.js';
-import { CHECKED, LargeCluster, SERVICES, WAIT_MS_MAX } from './large-cluster.js';
+import { CHECKED, gaugeOf, LargeCluster, SERVICES, WAIT_MS_MAX } from './large-cluster.js';
 
 export interface ScaleOptions {
   readonly members: readonly number[];
@@ -54,7 +54,9 @@ async function measure(members: number, { seconds, kills, compact }: ScaleOption
     const lanes = await cluster.complete(await cluster.group.leader(WAIT_MS_MAX));
     tell(`scale: ${members} members are HEALTHY`);
     await sleep(SETTLE_MS);
+    const dropped = await gaugeOf(cluster.group.seats[0]!, 'coordinator_outbox_dropped_changes');
     return [
+      ...told([{ metric: 'events lost while all members joined', unit: 'count', n: 1, value: dropped }]),
       { metric: 'direct lanes at the leader', unit: 'count', n: 1, value: lanes },
       ...told(await steadyCosts(cluster, seconds)),
       ...told(await reads('status at the gateway', `${cluster.gatewayUrl}/cluster/status`)),

@@ -102,3 +102,21 @@ test('after changes were dropped, the records of all members go out once, before
   join('g');
   expect(finish(machine.wake())).toEqual(['changes 8.0', 'published up to 8']);
 });
+
+test('the next leader makes up for dropped changes only if no leader has done so', () => {
+  const { membership, mandate, machine, join, finish } = publishing({ historyMax: 4, outboxMax: 4 });
+  const firstOfNextLeader = () => new Publishing(() => ({ membership, mandate })).hurry()?.kind;
+  for (const nodeId of ['a', 'b', 'c', 'd', 'e', 'f']) join(nodeId);
+  const task = machine.wake();
+  expect(firstOfNextLeader()).toBe('members');
+  finish(task);
+  join('g');
+  expect(firstOfNextLeader()).toBe('changes');
+});
+
+test('a large backlog goes out in large tasks, and its rest in small ones', () => {
+  const { machine, join, finish } = publishing();
+  for (let entry = 0; entry < 27; entry++) join(...Array.from({ length: 100 }, (_, at) => `n-${entry}-${at}`));
+  const cursors = finish(machine.wake()).filter((task) => task.startsWith('published'));
+  expect(cursors).toEqual([25, 26, 27].map((index) => `published up to ${index}`));
+});

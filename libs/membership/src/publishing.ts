@@ -13,7 +13,7 @@ import type { Membership } from './membership.js';
 export type SendingTask =
   /** Publish these changes, which are whole entries of the log. */
   | { readonly kind: 'changes'; readonly changes: readonly Change[] }
-  /** Publish the records of all members, because so many changes were dropped while the bus was away. */
+  /** Publish the records of all members, because so many changes were dropped from a full outbox. */
   | { readonly kind: 'members'; readonly members: readonly MemberRecord[]; readonly dropped: number };
 
 export type PublishingTask =
@@ -25,12 +25,20 @@ export type PublishingTask =
 
 /** The agreed state and the right to publish it, as they are at each call. */
 export interface PublishingView {
-  readonly membership: Pick<Membership, 'all' | 'changesAfter' | 'outboxDropped' | 'publishedIndex'>;
+  readonly membership: Pick<
+    Membership,
+    'all' | 'changesAfter' | 'forgottenIndex' | 'outboxDropped' | 'outboxLength' | 'publishedIndex'
+  >;
   readonly mandate: { readonly isLeader: boolean; readonly term: number };
 }
 
 /** Changes in one task, unless a single entry has more. Count. */
 const CHANGES_MAX = 100;
+/**
+ * The same while `from` changes or more wait. Each task costs a commit, and with small ones the outbox overflows when
+ * thousands of members join or fail together.
+ */
+const BACKLOG = { from: 1000, changesMax: 2500 };
 /** Pause after the first failure, doubled by each further one, and the longest. Milliseconds. */
 const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 5000;
@@ -40,7 +48,7 @@ export class Publishing {
   private failures = 0;
   /** What the bus acknowledged in this run; the agreed state learns it a moment later. */
   private acknowledgedIndex = 0;
-  /** Dropped changes that this process has made up for by republishing all members. Count. */
+  /** Dropped changes that were made up for by republishing all members. Count. */
   private droppedSeen = 0;
 
   constructor(private readonly view: () => PublishingView) {}
@@ -99,8 +107,11 @@ export class Publishing {
    * that are left follow, so the last record of a member is its newest one.
    */
   private changes(membership: PublishingView['membership']): PublishingTask | null {
-    const changes = membership.changesAfter(membership.publishedIndex, CHANGES_MAX);
+    const changesMax = membership.outboxLength < BACKLOG.from ? CHANGES_MAX : BACKLOG.changesMax;
+    const changes = membership.changesAfter(membership.publishedIndex, changesMax);
     if (changes.length === 0) return null;
+    // The cursor passes dropped changes only after some leader has made up for them.
+    if (membership.publishedIndex >= membership.forgottenIndex) this.droppedSeen = membership.outboxDropped;
     const dropped = membership.outboxDropped - this.droppedSeen;
     if (dropped === 0) return { kind: 'changes', changes };
     return { kind: 'members', members: [...membership.all()].map(({ record }) => record), dropped };

@@ -35,7 +35,7 @@ export interface MembershipRules {
   readonly replacedAfterMs?: number;
   /** Published changes kept for readers who resume. Count. Default 1000. */
   readonly historyMax: number;
-  /** Maximum of unpublished changes; beyond it, the oldest are dropped and counted. Default 10000. */
+  /** Maximum of unpublished changes; beyond it, the oldest are dropped and counted. Default 25000. */
   readonly outboxMax: number;
 }
 
@@ -70,7 +70,8 @@ export function membershipRules(settings: MembershipSettings): MembershipRules {
     reapAfterMs,
     replacedAfterMs,
     historyMax: 1000,
-    outboxMax: 10_000,
+    // 10,000 members that start together cause two changes each within seconds.
+    outboxMax: 25_000,
   };
 }
 

@@ -97,9 +97,8 @@ export class Publisher {
   }
 
   private async publishMembers(members: readonly MemberRecord[]): Promise<void> {
-    const records = members.map(recordOf);
-    for (let from = 0; from < records.length; from += RECORDS_MAX)
-      await this.options.bus.publish(MEMBERSHIP_TOPIC.name, records.slice(from, from + RECORDS_MAX));
+    for (let from = 0; from < members.length; from += RECORDS_MAX)
+      await this.options.bus.publish(MEMBERSHIP_TOPIC.name, members.slice(from, from + RECORDS_MAX).map(recordOf));
   }
 
   /** Events first: whoever reads a record finds its event already there. */
