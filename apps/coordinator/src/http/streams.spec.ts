@@ -5,9 +5,10 @@ import { EventStream, frame } from '@muster/observability';
 import { eventually } from '@muster/testing';
 import { loneCluster } from '../../testing/lone-cluster.js';
 import type { Cluster } from '../agreement/cluster.js';
-import type { Views } from './views.js';
+import { Views } from './views.js';
 import { Streams } from './streams.js';
 
+const NOBODY = { outline: () => ({ status: { membership: {} }, records: [] }), membershipOf: () => ({}) };
 const closers: (() => unknown)[] = [];
 afterEach(async () => {
   for (const close of closers.splice(0).toReversed()) await close();
@@ -75,8 +76,9 @@ test('a watcher that is behind is spared the pulses: the next one says all that 
   let pulses = 0;
   let waiting = (): number => 0;
   const views = {
-    snapshot: () => ({ kind: 'snapshot', filler: 'x'.repeat(20_000_000) }),
-    pulse: () => ({ kind: 'pulse', count: ++pulses }),
+    ...NOBODY,
+    membershipOf: () => ({ filler: 'x'.repeat(20_000_000) }),
+    pulse: () => ({ kind: 'pulse', pulses: [++pulses] }),
   } as unknown as Views;
   const streams = new Streams(
     { listen: () => () => undefined, status: () => ({}), membership: { index: 1 } } as unknown as Cluster,
@@ -105,8 +107,8 @@ test('a watcher that is behind is spared the pulses: the next one says all that 
   expect(waiting()).toBeLessThanOrEqual(before);
   const text = textOf(response);
   response.resume();
-  await eventually('it is told again', text, (heard) => heard.endsWith(`"count":${pulses}}\n\n`));
-  expect(text()).not.toContain('"count":2}');
+  await eventually('it is told again', text, (heard) => heard.endsWith(`"pulses":[${pulses}]}\n\n`));
+  expect(text()).not.toContain('"pulses":[2]');
 });
 
 test.each([
@@ -115,8 +117,8 @@ test.each([
 ])('with %d members the news of another leader has the readings of %s, and regular pulses go on', async (size, of) => {
   let term = 0;
   const views = {
-    snapshot: () => ({ kind: 'snapshot' }),
-    pulse: (pulses?: []) => ({ kind: 'pulse', of: pulses === undefined ? 'all' : 'none' }),
+    ...NOBODY,
+    pulse: (pulses?: []) => ({ kind: 'pulse', pulses: [pulses === undefined ? 'all' : 'none'] }),
   } as unknown as Views;
   const cluster = { listen: () => () => undefined, status: () => ({ term: ++term }), membership: { index: 1, size } };
   const streams = new Streams(cluster as unknown as Cluster, views, 10);
@@ -157,7 +159,7 @@ async function streaming(options: {
     ...Array.from({ length: options.flaps }, flap).flat(),
   ];
   await Promise.all(past.map((command) => cluster.propose(command)));
-  const streams = new Streams(cluster, { snapshot: () => ({ kind: 'snapshot' }) } as unknown as Views, 10);
+  const streams = new Streams(cluster, NOBODY as unknown as Views, 10);
   closers.push(() => streams.onModuleDestroy());
   const url = await serve((_, response) => streams.events(response, options.afterIndex));
   return { cluster, streams, url };
@@ -285,4 +287,24 @@ test('a reader that is gone before its stream begins takes no room', async () =>
     () => [begun, streams.count],
     ([count, open]) => count === 1 && open === 0,
   );
+});
+
+test('a long snapshot shows the members as they were when it was asked for, and later changes follow it', async () => {
+  const { cluster } = await streaming({ flaps: 0, afterIndex: 0 });
+  const { service, zone, tags, resources } = cluster.membership.member('a')!.record;
+  const profile = { service, zone, tags, resources, httpUrl: null, probeUrl: null };
+  for (let at = 0; at < 2000; at++) await cluster.propose({ ...about, nodeId: `A${at}`, kind: 'join', profile });
+  const sight = { pulse: () => null, next: () => null, why: () => null };
+  const views = new Views(cluster, sight, { nowMs: () => 0 } as never);
+  const streams = new Streams(cluster, views, 10);
+  closers.push(() => streams.onModuleDestroy());
+  const before = structuredClone(views.status().membership);
+  const url = await serve((_, response) => {
+    streams.watch(response);
+    void cluster.propose(flap()[0]!);
+  });
+  const text = await eventually('the change', textOf(await connect(url)), (heard) => /"from".*\n\n/.test(heard));
+  const [snapshot, change] = [...text.matchAll(/^data: (.*)\n/gm)].map(([, data]) => JSON.parse(data!));
+  expect(snapshot.status.membership).toEqual(before);
+  expect(change).toMatchObject({ index: snapshot.status.index + 1, member: { nodeId: 'a', status: 'SUSPECT' } });
 });

@@ -14,6 +14,7 @@ import {
 import { clusterEvent } from '@muster/registry';
 import type { OnModuleDestroy } from '@nestjs/common';
 import type { Cluster } from '../agreement/cluster.js';
+import { FrameQueue, slicedFrame } from './frame-queue.js';
 import type { Views } from './views.js';
 import type { Stamp } from './reads.js';
 
@@ -32,6 +33,7 @@ const REPLAY_SLICE = 500;
 
 export class Streams implements OnModuleDestroy {
   private readonly watchers = new Set<EventStream>();
+  private readonly forWatchers = new FrameQueue();
   /** Watchers that requested a detail level. */
   private readonly live: LiveWatch;
   private readonly readers = new Set<EventStream>();
@@ -82,9 +84,12 @@ export class Streams implements OnModuleDestroy {
   /** The live view: a snapshot, then every change, and a pulse each second. */
   watch(response: ServerResponse, stamp?: Stamp): void {
     const stream = this.open(this.watchers, response);
-    const snapshot = this.views.snapshot(stamp);
-    stream.send(frame({ event: snapshot.kind, id: this.cluster.membership.index, data: snapshot }));
     this.beginPulse();
+    if (this.forWatchers.joinSnapshot(stream)) return;
+    const { status, records } = this.views.outline(stamp);
+    const event = { event: 'snapshot', id: status.index, data: { kind: 'snapshot', status } };
+    const slices = slicedFrame(event, records, (some) => this.views.membershipOf(some));
+    this.forWatchers.add({ kind: 'snapshot', slices, to: [stream] });
   }
 
   /** The live view at a detail level, resumed from `place` if those changes are still kept. */
@@ -112,6 +117,7 @@ export class Streams implements OnModuleDestroy {
     this.stopListening();
     clearInterval(this.keepAliveTimer);
     if (this.pulseTimer !== null) clearInterval(this.pulseTimer);
+    this.forWatchers.flush();
     for (const stream of [...this.watchers, ...this.readers, ...this.behind]) stream.end();
     this.live.end();
   }
@@ -165,14 +171,16 @@ export class Streams implements OnModuleDestroy {
 
   /** All changes of one entry. */
   private tell(changes: readonly Change[]): void {
-    const messages = this.watchers.size > 0 || this.live.isInUse ? this.views.changes(changes) : [];
+    // A snapshot whose watchers have left can still be joined, and needs the changes that follow it.
+    const isWatched = this.watchers.size > 0 || !this.forWatchers.isEmpty;
+    const messages = isWatched || this.live.isInUse ? this.views.changes(changes) : [];
     for (const message of messages) this.live.take(message);
-    if (this.watchers.size > 0) {
+    if (isWatched) {
       const frames = entryFrames(
         changes[0]?.index ?? 0,
         messages.map((message) => ({ event: message.kind, data: message })),
       );
-      for (const stream of this.watchers) stream.send(frames);
+      this.forWatchers.add({ kind: 'news', slices: [() => frames], to: [...this.watchers] });
     }
     if (this.readers.size > 0) {
       const frames = this.eventFrames(changes);
@@ -184,7 +192,7 @@ export class Streams implements OnModuleDestroy {
   private pulse(): void {
     const nowMs = performance.now();
     const standing = this.standing();
-    const isDue = nowMs - this.pulsedMs >= PULSE_MS - NEWS_MS / 2;
+    const isDue = nowMs - this.pulsedMs >= PULSE_MS - NEWS_MS / 2 && !this.forWatchers.hasPulse;
     if (standing === this.toldStanding && !isDue) return;
     const hasReadings = isDue || this.cluster.membership.size <= NEWS_MEMBERS_MAX;
     if (hasReadings) this.pulsedMs = nowMs;
@@ -192,9 +200,9 @@ export class Streams implements OnModuleDestroy {
     const message = hasReadings ? this.views.pulse() : this.views.pulse([]);
     this.live.take(message);
     if (this.watchers.size === 0) return;
-    const frames = Buffer.from(frame({ event: message.kind, id: this.cluster.membership.index, data: message }));
-    // Slow watchers skip this pulse: the next one supersedes it.
-    for (const stream of this.watchers) if (!stream.isBehind) stream.send(frames);
+    const event = { event: message.kind, id: message.index, data: { ...message, pulses: [] } };
+    const slices = slicedFrame(event, message.pulses, (some) => some);
+    this.forWatchers.add({ kind: hasReadings ? 'pulse' : 'news', slices, to: [...this.watchers] });
   }
 
   /** Quorum, leader and term, by which watchers choose their coordinator. */

@@ -46,12 +46,18 @@ export class Views {
 
   /** With a stamp, the status also names its consistency and the answering coordinator. */
   status(stamp?: Stamp): ClusterStatus {
+    const { status, records } = this.outline(stamp);
+    return { ...status, membership: this.membershipOf(records) };
+  }
+
+  /** The status with an empty `membership`, and the records to fill it with. Later changes alter neither. */
+  outline(stamp?: Stamp): { readonly status: ClusterStatus; readonly records: readonly MemberRecord[] } {
     const { hasQuorum, leaderId, term } = this.cluster.status();
-    const members = this.members();
-    return {
+    const records = this.records();
+    const status = {
       cluster: this.cluster.name,
-      totalNodes: members.filter((member) => isLive(member.status)).length,
-      healthyNodes: members.filter((member) => member.status === 'HEALTHY').length,
+      totalNodes: records.filter((member) => isLive(member.status)).length,
+      healthyNodes: records.filter((member) => member.status === 'HEALTHY').length,
       hasQuorum,
       leaderId,
       index: this.cluster.membership.index,
@@ -61,14 +67,17 @@ export class Views {
       ...(this.options.isExposed === true ? { isExposed: true } : {}),
       brakes: [...this.cluster.membership.brakes()],
       clusterId: this.cluster.founding,
-      membership: Object.fromEntries(members.map((member) => [member.nodeId, member])),
+      membership: {},
     };
+    return { status, records };
+  }
+
+  membershipOf(records: readonly MemberRecord[]): ClusterStatus['membership'] {
+    return Object.fromEntries(records.map((record) => [record.nodeId, this.view(record)]));
   }
 
   members(): MemberStatusView[] {
-    return [...this.cluster.membership.all()]
-      .map((member) => this.view(member.record))
-      .toSorted((a, b) => (a.nodeId < b.nodeId ? -1 : 1));
+    return this.records().map((record) => this.view(record));
   }
 
   member(nodeId: string): MemberStatusView | null {
@@ -101,12 +110,12 @@ export class Views {
     };
   }
 
-  snapshot(stamp?: Stamp): Extract<WatchMessage, { kind: 'snapshot' }> {
-    return { kind: 'snapshot', status: this.status(stamp) };
+  snapshot(): Extract<WatchMessage, { kind: 'snapshot' }> {
+    return { kind: 'snapshot', status: this.status() };
   }
 
   /** The state of the quorum, by default with the readings of all live members. */
-  pulse(pulses = this.readings()): WatchMessage {
+  pulse(pulses = this.readings()): Extract<WatchMessage, { kind: 'pulse' }> {
     const { hasQuorum, leaderId, term } = this.cluster.status();
     return {
       kind: 'pulse',
@@ -154,6 +163,12 @@ export class Views {
       }
     }
     return messages;
+  }
+
+  private records(): MemberRecord[] {
+    return Array.from(this.cluster.membership.all(), ({ record }) => record).toSorted((a, b) =>
+      a.nodeId < b.nodeId ? -1 : 1,
+    );
   }
 
   /** Before the first contact with the group, the age counts from startup. */
