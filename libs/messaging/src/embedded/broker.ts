@@ -10,9 +10,10 @@ import { Facts } from './broker-facts.js';
 import type { BrokerSettings } from './broker-options.js';
 import { ConsumerGroup, type Seat } from './consumer-group.js';
 import { type Frame, FrameError } from './frames.js';
+import { RecentBatches } from './recent-batches.js';
 import { placeOf } from '../shared/partitioner.js';
 import { FRAME_BYTES_MAX, type Grant, NOTICE, PROTOCOL_VERSION, REQUEST, type RequestKind } from './protocol.js';
-import { decodeOutgoing, encodeStored, type SentRecord } from './record-codec.js';
+import { decodeOutgoing, encodeStored, type SentRecord, type StoredRecord } from './record-codec.js';
 import { RecordStore, type StoredPartition, type StoredTopic } from './record-store.js';
 import { forget } from './retention.js';
 
@@ -48,7 +49,9 @@ export class Broker {
   readonly #groups = new Map<string, ConsumerGroup>();
   readonly #members = new Map<BrokerConnection, Map<number, Member>>();
   readonly #waiting = new Map<StoredPartition, Set<PendingFetch>>();
-  readonly #grown = new Set<StoredPartition>();
+  readonly #recent = new RecentBatches();
+  /** What the open transaction has appended. */
+  readonly #grown = new Map<StoredPartition, StoredRecord[]>();
   readonly #moved = new Set<StoredPartition>();
   #writes: Write[] = [];
   #memberIds = 0;
@@ -164,8 +167,8 @@ export class Broker {
       perform: () => {
         const nowUnixMs = Date.now();
         for (const { record, at } of placed) {
-          this.#store.append(at, record, nowUnixMs);
-          this.#grown.add(at);
+          if (!this.#grown.has(at)) this.#grown.set(at, []);
+          this.#grown.get(at)?.push(this.#store.append(at, record, nowUnixMs));
         }
       },
     });
@@ -262,9 +265,11 @@ export class Broker {
 
   #answerFetch({ member, requestId, at, offset, recordsMax, bytesMax }: PendingFetch): boolean {
     if (offset >= at.high) return false;
-    const records = this.#store.read(at, offset, recordsMax, bytesMax);
-    if (records.length === 0) return false;
-    member.connection.answer(requestId, { high: at.high }, encodeStored(records));
+    const body =
+      this.#recent.read(at, offset, recordsMax, bytesMax) ??
+      encodeStored(this.#store.read(at, offset, recordsMax, bytesMax));
+    if (body.length === 0) return false;
+    member.connection.answer(requestId, { high: at.high }, body);
     return true;
   }
 
@@ -320,7 +325,9 @@ export class Broker {
       if (isUnhurried === true) connection.answerWithNext(requestId);
       else connection.answer(requestId, {});
     }
-    for (const at of this.#grown) {
+    for (const [at, records] of this.#grown) {
+      // Compaction removes records from the middle of a batch.
+      if (this.#topic(at.topic).cleanup === 'delete') this.#recent.add(at, records);
       this.#moved.add(at);
       for (const waiting of this.#waiting.get(at) ?? [])
         if (this.#answerFetch(waiting)) this.#waiting.get(at)?.delete(waiting);

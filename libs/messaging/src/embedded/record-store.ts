@@ -116,13 +116,13 @@ export class RecordStore {
   #before: Map<StoredPartition, StoredPartition> | null = null;
 
   /** Inside `transaction` only. */
-  append(at: StoredPartition, record: SentRecord, nowUnixMs: number): void {
+  append(at: StoredPartition, { key, value, headers }: SentRecord, nowUnixMs: number): StoredRecord {
     this.touch(at);
     // Timestamps never decrease, even if the wall clock does: retention stops at the first recent record.
     at.lastTimestampUnixMs = Math.max(at.lastTimestampUnixMs, nowUnixMs);
-    this.#insert.run(rowId(at, at.high), at.lastTimestampUnixMs, record.key, record.value, record.headers);
-    at.high++;
+    this.#insert.run(rowId(at, at.high), at.lastTimestampUnixMs, key, value, headers);
     at.uncompacted++;
+    return { offset: at.high++, timestampUnixMs: at.lastTimestampUnixMs, key, value, headers };
   }
 
   /** Marks a partition whose position changes in this transaction. */
