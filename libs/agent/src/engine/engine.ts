@@ -28,6 +28,8 @@ import { SharedCounters } from './shared-counters.js';
 const LOOK_MS = 50;
 /** The same while the main loop moves and no probe is under way: every wake-up costs an idle process CPU. */
 const LOOK_MS_AT_REST = 200;
+/** The same without a main loop to watch, while no lane owes an answer. Less than a lane may take to answer. */
+const LOOK_MS_IDLE = 1000;
 /** Three missed marks of the main loop. Milliseconds. */
 const MAIN_GRACE_MS = 150;
 /** A main-loop stall of this length is reported immediately. Milliseconds. */
@@ -251,7 +253,8 @@ export class Engine {
     const nowMs = monoMs();
     const lateMs = Math.max(0, nowMs - this.lookDueMs);
     this.duty.noteLate(lateMs);
-    this.lookIn(this.duty.isLooking ? LOOK_MS : LOOK_MS_AT_REST);
+    const restMs = this.setup.watchesMain || this.lanes.isAnswerOwed ? LOOK_MS_AT_REST : LOOK_MS_IDLE;
+    this.lookIn(this.duty.isLooking ? LOOK_MS : restMs);
     this.lanes.look(nowMs, lateMs);
     if (!this.setup.watchesMain) return;
     if (lateMs >= PAUSE_TOLD_MS)

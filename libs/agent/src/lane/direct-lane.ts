@@ -115,6 +115,10 @@ export class DirectLane {
       this.connection?.close(`no answer within ${SILENT_MS_MAX} ms`);
   }
 
+  get isAnswerOwed(): boolean {
+    return this.unheard.size > 0;
+  }
+
   /** Closes the lane and stops reconnecting until `open`. */
   rest(reason: string): void {
     this.isResting = true;

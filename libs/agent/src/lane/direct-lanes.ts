@@ -140,6 +140,10 @@ export class DirectLanes implements LaneListener {
     for (const lane of this.lanes.values()) lane.look(nowMs, lateMs);
   }
 
+  get isAnswerOwed(): boolean {
+    return [...this.lanes.values()].some((lane) => lane.isAnswerOwed);
+  }
+
   close(): void {
     this.isClosed = true;
     for (const lane of this.lanes.values()) lane.rest('the agent stopped');

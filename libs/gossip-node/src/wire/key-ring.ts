@@ -1,5 +1,5 @@
 /** The cluster's keys. The first encrypts and all decrypt, so keys can be rotated without a restart. */
-import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject, randomBytes } from 'node:crypto';
 import { ForeignError } from './msgpack.js';
 
 /** Encryption format: AES-GCM without padding. */
@@ -8,14 +8,20 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 /** Overhead of encryption. Bytes. */
 export const SEAL_BYTES = 1 + NONCE_BYTES + TAG_BYTES;
-const CIPHERS: Readonly<Record<number, 'aes-128-gcm' | 'aes-192-gcm' | 'aes-256-gcm'>> = {
+const CIPHERS: Readonly<Record<number, Key['name']>> = {
   16: 'aes-128-gcm',
   24: 'aes-192-gcm',
   32: 'aes-256-gcm',
 };
 
+interface Key {
+  readonly name: 'aes-128-gcm' | 'aes-192-gcm' | 'aes-256-gcm';
+  readonly key: KeyObject;
+}
+
 export class KeyRing {
-  private keys: readonly Buffer[];
+  /** Not buffers: Node would examine and convert them for every packet. */
+  private keys: readonly Key[];
 
   /** As `serf keygen` prints them, in base64; the first one seals. */
   constructor(keys: readonly string[]) {
@@ -30,9 +36,9 @@ export class KeyRing {
 
   /** `beside`: additional authenticated data. It is not secret, and `open` needs the same. */
   seal(bytes: Uint8Array, beside: Uint8Array): Buffer {
-    const [key = Buffer.alloc(0)] = this.keys;
+    const { name, key } = this.keys[0] as Key;
     const nonce = randomBytes(NONCE_BYTES);
-    const cipher = createCipheriv(cipherOf(key), key, nonce, { authTagLength: TAG_BYTES });
+    const cipher = createCipheriv(name, key, nonce, { authTagLength: TAG_BYTES });
     cipher.setAAD(beside);
     return Buffer.concat([Buffer.of(VERSION), nonce, cipher.update(bytes), cipher.final(), cipher.getAuthTag()]);
   }
@@ -43,8 +49,8 @@ export class KeyRing {
       throw new ForeignError('it is not encrypted, or in a way that only the oldest members use');
     const nonce = sealed.subarray(1, 1 + NONCE_BYTES);
     const text = sealed.subarray(1 + NONCE_BYTES, -TAG_BYTES);
-    for (const key of this.keys) {
-      const cipher = createDecipheriv(cipherOf(key), key, nonce, { authTagLength: TAG_BYTES });
+    for (const { name, key } of this.keys) {
+      const cipher = createDecipheriv(name, key, nonce, { authTagLength: TAG_BYTES });
       cipher.setAAD(beside);
       cipher.setAuthTag(sealed.subarray(-TAG_BYTES));
       try {
@@ -57,10 +63,9 @@ export class KeyRing {
   }
 }
 
-const cipherOf = (key: Buffer): 'aes-128-gcm' | 'aes-192-gcm' | 'aes-256-gcm' => CIPHERS[key.length] ?? 'aes-256-gcm';
-
-function readKey(text: string): Buffer {
+function readKey(text: string): Key {
   const key = Buffer.from(text.trim(), 'base64');
-  if (key.length in CIPHERS) return key;
+  const name = CIPHERS[key.length];
+  if (name !== undefined) return { name, key: createSecretKey(key) };
   throw new RangeError(`a key of ${key.length} bytes: give 16, 24 or 32 in base64, such as \`serf keygen\` prints`);
 }

@@ -33,3 +33,12 @@ test('leadership does not go round: one handover a minute', () => {
   expect(disk.problem(64_999)).toBeNull();
   expect(disk.problem(65_000)).not.toBeNull();
 });
+
+test.each([
+  [null, 1000],
+  [500, 1000],
+  [6e9 + 1000, 3000],
+  [1e12, 10_000],
+])('with %s bytes free, the space is measured every %d ms', (freeBytes, everyMs) => {
+  expect(Object.assign(watch(), { freeBytes }).lookEveryMs).toBe(everyMs);
+});

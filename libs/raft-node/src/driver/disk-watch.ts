@@ -9,6 +9,9 @@ const PAUSE_MS = 60_000;
 /** How long a slow write is remembered. */
 const MEMORY_MS = 10_000;
 const SLOW_WRITES = 3;
+const LOOK = { everyMsMin: 1000, everyMsMax: 10_000 };
+/** How fast other programs are assumed to fill the disk at most: 2 GB a second. */
+const FILLED_BYTES_PER_MS = 2_000_000;
 
 export interface DiskLimits {
   /** A write that takes longer is slow. Milliseconds. */
@@ -22,6 +25,12 @@ export class DiskWatch {
   freeBytes: number | null = null;
 
   constructor(private readonly limits: DiskLimits) {}
+
+  /** How often to measure the free space: before the low-water mark can be reached. */
+  get lookEveryMs(): number {
+    const untilLowMs = ((this.freeBytes ?? 0) - this.limits.lowWaterBytes) / FILLED_BYTES_PER_MS;
+    return Math.min(LOOK.everyMsMax, Math.max(LOOK.everyMsMin, untilLowMs));
+  }
 
   wrote(tookMs: number, nowMs: number): void {
     if (tookMs <= this.limits.slowMs) return;

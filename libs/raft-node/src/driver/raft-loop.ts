@@ -29,7 +29,6 @@ import { MessageBatcher } from './message-batcher.js';
 import { TickClock } from './tick-clock.js';
 
 const PROPOSAL_BYTES_MAX = 1024 * 1024;
-const DISK_LOOK_MS = 1000;
 /** Longest time without a turn, and so without a pulse. */
 const SLEEP_MS_MAX = 250;
 
@@ -227,7 +226,7 @@ export class RaftLoop {
     const nowMs = systemTimers.nowMs();
     // The slack keeps a pulse from waiting for the next heartbeat when this one came a little early.
     if (nowMs - this.pulsedAtMs >= 0.8 * PULSE_MS) this.pulse();
-    if (nowMs - this.lookedAtDiskMs >= DISK_LOOK_MS) this.lookAtDisk(nowMs);
+    if (nowMs - this.lookedAtDiskMs >= this.disk.lookEveryMs) this.lookAtDisk(nowMs);
     this.sleep();
   }
 

@@ -4,6 +4,7 @@
  */
 import { backOffMs, type Timers } from '@muster/base';
 import type { Logger, RaftJoin } from '@muster/contracts';
+import { membersOf } from '@muster/raft';
 import {
   type DirectoryCommand,
   type Duty,
@@ -40,6 +41,8 @@ export interface StewardOptions {
 /** Initial values of the steward's counters. */
 export const NO_STEWARD_COUNTS = { duties: 0, dutiesFailed: 0, searches: 0, announcements: 0 };
 const ROUND_MS = 200;
+/** In a settled group the leader asks for the state of its followers less often, because that wakes two threads. */
+const SETTLED_ROUND_MS = 1000;
 const LAG_MAX = 100;
 const SEARCH_BACK_OFF = { pauseMsMin: 500, pauseMsMax: 5000 };
 const CHANGE_MS_MAX = 3000;
@@ -49,6 +52,7 @@ export class Steward {
   removed: string | null = null;
   readonly counts = { ...NO_STEWARD_COUNTS };
   private readonly keepingUp: KeepingUp;
+  private askedAtMs = -Infinity;
   private seekAtMs = 0;
   private searchesInRow = 0;
   private lastProblem = '';
@@ -75,19 +79,19 @@ export class Steward {
   }
 
   private async serve(): Promise<void> {
-    const { node, machine, known, tickMs, self, timers } = this.options;
+    const { node, machine, tickMs, self, timers } = this.options;
     if (node.role.role !== 'leader') return this.keepingUp.forget();
+    if (timers.nowMs() - this.askedAtMs < SETTLED_ROUND_MS && this.isSettled()) return;
+    this.askedAtMs = timers.nowMs();
     const status = await node.status();
     if (status.role !== 'leader') return;
     const ready = this.keepingUp.observe(followersOf(status, tickMs), timers.nowMs());
-    const found = new Map(known.whereabouts.differing(machine.directory));
-    if (!this.isAddressCurrent()) found.set(self.nodeId, self);
     const duty = nextDuty({
       directory: machine.directory,
       config: status.config,
       ready,
       steady: new Set([...ready, self.nodeId]),
-      found,
+      found: this.foundAddresses(),
     });
     if (duty === null) return;
     this.counts.duties += 1;
@@ -95,6 +99,21 @@ export class Steward {
       this.counts.dutiesFailed += 1;
       throw error;
     });
+  }
+
+  /** True if there would be no duty even if all members kept up. */
+  private isSettled(): boolean {
+    const { directory } = this.options.machine;
+    const { config } = this.options.node.pulse();
+    const all = new Set(membersOf(config));
+    return nextDuty({ directory, config, ready: all, steady: all, found: this.foundAddresses() }) === null;
+  }
+
+  private foundAddresses(): ReadonlyMap<string, Pick<RaftJoin, 'httpUrl' | 'raftUrl'>> {
+    const { machine, known, self } = this.options;
+    const found = new Map(known.whereabouts.differing(machine.directory));
+    if (!this.isAddressCurrent()) found.set(self.nodeId, self);
+    return found;
   }
 
   private async perform(duty: Duty): Promise<void> {
