@@ -68,12 +68,14 @@ export function adaptations(root, entries) {
       if (pending.size > 0)
         throw new Error(`no longer as tools/bundle/adapt.mjs knows them: ${[...pending].join(', ')}`);
     },
-    // The loader reads chunks as Latin-1, so that V8 stores them at one byte per character.
+    // The loader reads chunks as Latin-1.
     generateBundle(_options, files) {
-      for (const file of Object.values(files))
-        if (file.type === 'chunk') file.code = file.code.replace(/[^\0-\x7f]/g, escaped);
+      for (const file of Object.values(files)) if (file.type === 'chunk') file.code = inAscii(file.code);
     },
   };
 }
+
+/** V8 stores a source at two bytes per character if even one lies outside Latin-1. */
+export const inAscii = (code) => code.replace(/[^\0-\x7f]/g, escaped);
 
 const escaped = (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`;

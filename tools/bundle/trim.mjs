@@ -4,7 +4,7 @@
  *
  * The build fails if an edit no longer applies.
  */
-import { join, relative, sep } from 'node:path';
+import { join, sep } from 'node:path';
 
 /** Packages that are required inside a function. A bundler would put them in the chunk of their caller. */
 const ON_DEMAND = /^(yaml|light-my-request|@fastify\/(ajv|fast-json-stringify)-compiler)$/;
@@ -29,6 +29,8 @@ const EDITS = {
     /const \w+Selector = (require\(.*\))\n(.*) = \w+Selector\(\)/g,
     'let build\n$2 = (...args) => (build ??= $1())(...args)',
   ],
+  // This file reads the constants of `node:http2`, and so would load it.
+  'undici/lib/dispatcher/client.js': ["require('./client-h2.js')", '(...args) => $&(...args)'],
   // We use only PostgreSQL.
   'typeorm/driver/DriverFactory.js': [/require\("\.\/(?!postgres\/).*Driver"\)/g, '{}'],
   // Entities and migrations are given as classes, and SQL is not formatted.
@@ -59,7 +61,7 @@ export function trimming(root) {
       },
     },
     transform(code, id) {
-      const name = relative(packages, id).split(sep).join('/');
+      const name = id.split(sep).join('/').split('/node_modules/').at(-1);
       const text = name in EDITS ? code.replace(...EDITS[name]) : code;
       if (text === code) return null;
       pending.delete(name);

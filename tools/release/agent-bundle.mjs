@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
+import { inAscii } from '../bundle/adapt.mjs';
 
 const LAZY_CONTRACTS = './lazy-contracts.cjs';
 const BEAT_READER = 'beat-reader';
@@ -22,7 +23,7 @@ export async function bundleAgent(root, folder, libraries) {
   const output = await build(
     {
       input: { ...input, [BEAT_READER]: compiled('contracts', BEAT_READER) },
-      plugins: [workerAsText(worker.code), plainRequires, forBundlers],
+      plugins: [workerAsText(inAscii(worker.code)), plainRequires, forBundlers],
     },
     { dir: folder, paths: { '@muster/contracts': LAZY_CONTRACTS } },
   );
@@ -70,6 +71,9 @@ const forBundlers = {
     code
       .replaceAll(/require\("@nestjs\/\w+"\)/g, '(() => { try { return $&; } catch (error) { throw error; } })()')
       .replaceAll(/require\(("node:[\w/]+")\)/g, '(process.getBuiltinModule?.($1) ?? $&)'),
+  generateBundle(_options, files) {
+    for (const file of Object.values(files)) file.code = inAscii(file.code);
+  },
 };
 
 async function build(input, output) {

@@ -12,6 +12,8 @@ const { Script } = require('node:vm');
 const { mapStackTraces } = require('./stack-traces.cjs');
 
 const CHUNK = /^\.\/[^/]+\.js$/;
+/** Modules of Node that are always imported, but that many processes never use. Each takes about a megabyte. */
+const ON_FIRST_USE = /^(node:)?(http2|https|tls)$/;
 const RECORD_EVERY_MS = 500;
 const debug = require('node:util').debuglog('muster-bundle');
 
@@ -22,7 +24,7 @@ module.exports = function run(program, entry) {
   const cache = join(__dirname, 'bytecode', `${process.version}-${process.platform}-${process.arch}`, program);
   const modules = new Map();
   const scripts = process.env.RECORD_MUSTER_BYTECODE === undefined ? null : recordInto(cache);
-  const load = Object.assign((name) => (CHUNK.test(name) ? chunk(name).exports : require(name)), require);
+  const load = Object.assign((name) => (CHUNK.test(name) ? chunk(name).exports : external(name)), require);
 
   function chunk(name) {
     if (modules.has(name)) return modules.get(name);
@@ -44,6 +46,20 @@ module.exports = function run(program, entry) {
 
   chunk(entry);
 };
+
+function external(name) {
+  if (!ON_FIRST_USE.test(name)) return require(name);
+  const traps = {
+    get: (_, key) => require(name)[key],
+    // `import()` and `import * as` copy the properties.
+    ownKeys: () => Object.keys(require(name)),
+    getOwnPropertyDescriptor: (_, key) =>
+      Object.hasOwn(require(name), key)
+        ? { get: () => require(name)[key], enumerable: true, configurable: true }
+        : undefined,
+  };
+  return new Proxy({}, traps);
+}
 
 function bytecodeIn(cache, name) {
   try {

@@ -39,7 +39,6 @@ export function readWatchStream({
   const outgoing = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, {
     ...tls?.connect(),
     agent: false,
-    signal,
     headers: { accept: 'text/event-stream', ...(token === undefined ? {} : { authorization: `Bearer ${token}` }) },
   });
   // Only incoming bytes prove that the stream is alive; an open socket does not.
@@ -48,9 +47,13 @@ export function readWatchStream({
   const end = (reason: string): void => {
     isEnded = true;
     clearTimeout(silence);
+    signal.removeEventListener('abort', leave);
     outgoing.destroy();
     resolve(reason);
   };
+  // Not the option `signal` of the request: Node formats a stack trace for it, which loads a source map.
+  const leave = (): void => end('this gateway left the stream');
+  signal.addEventListener('abort', leave);
   const texts: string[] = [];
   const parser = createParser({
     maxBufferSize: MESSAGE_CHARACTERS_MAX,
@@ -84,6 +87,7 @@ export function readWatchStream({
     answer.on('error', (error) => end(error.message));
     answer.on('close', () => end('the coordinator closed the stream'));
   });
-  outgoing.end();
+  if (signal.aborted) leave();
+  else outgoing.end();
   return promise;
 }
