@@ -209,7 +209,7 @@ export class Membership {
     return this.history.outboxLength;
   }
 
-  /** Changes dropped unpublished because the bus was unavailable for too long. Count. */
+  /** Changes dropped unpublished because the outbox was full. Count. */
   get outboxDropped(): number {
     return this.history.outboxDropped;
   }

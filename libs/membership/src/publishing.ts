@@ -35,10 +35,10 @@ export interface PublishingView {
 /** Changes in one task, unless a single entry has more. Count. */
 const CHANGES_MAX = 100;
 /**
- * The same while `from` changes or more wait. Each task costs a commit, and with small ones the outbox overflows when
+ * A long outbox is published in larger tasks. Each task costs a commit, and with small ones the outbox overflows when
  * thousands of members join or fail together.
  */
-const BACKLOG = { from: 1000, changesMax: 2500 };
+const BACKLOG = { lengthMin: 1000, changesMax: 2500 };
 /** Pause after the first failure, doubled by each further one, and the longest. Milliseconds. */
 const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 5000;
@@ -107,7 +107,7 @@ export class Publishing {
    * that are left follow, so the last record of a member is its newest one.
    */
   private changes(membership: PublishingView['membership']): PublishingTask | null {
-    const changesMax = membership.outboxLength < BACKLOG.from ? CHANGES_MAX : BACKLOG.changesMax;
+    const changesMax = membership.outboxLength < BACKLOG.lengthMin ? CHANGES_MAX : BACKLOG.changesMax;
     const changes = membership.changesAfter(membership.publishedIndex, changesMax);
     if (changes.length === 0) return null;
     // The cursor passes dropped changes only after some leader has made up for them.

@@ -369,3 +369,16 @@ test('what was under way when the leadership was lost is for the next leader to 
   await turns(20);
   expect([failures(), clock.wakesLeft]).toEqual([0, 0]);
 });
+
+test('many changes go out in calls that fit one request to Kafka, and none follows a call that failed', async () => {
+  const { bus, cluster, join1, many, failures } = publishing();
+  const calls: number[] = [];
+  bus.publish = (_, records) =>
+    calls.push(records.reduce((sum, { value }) => sum + value!.byteLength, 0)) === 1
+      ? Promise.resolve()
+      : Promise.reject(new Error('away'));
+  await cluster.propose(many(...Array.from({ length: 2000 }, (_, at) => join1(`n-${at}`))));
+  await turns(20);
+  expect([calls.length, failures(), cluster.membership.outboxLength]).toEqual([2, 1, 2000]);
+  expect(Math.max(...calls)).toBeLessThan(600 * 1024);
+});

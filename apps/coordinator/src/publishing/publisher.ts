@@ -19,8 +19,11 @@ import type { Cluster } from '../agreement/cluster.js';
 import type { CoordinatorMetrics } from '../metrics/metrics.js';
 import { clusterEvent } from '@muster/registry';
 
-/** Member records in one publish. Count. */
-const RECORDS_MAX = 100;
+/**
+ * One call to the bus ends at these limits, so that it fits one request to Kafka. Of a call that is split, a later
+ * request could succeed after an earlier one failed, which would change the order.
+ */
+const CALL = { recordsMax: 500, bytesMax: 512 * 1024 };
 /** When stopping, how often to look whether everything is published. Milliseconds. */
 const LOOK_MS = 20;
 
@@ -88,31 +91,45 @@ export class Publisher {
         await this.publish(task.changes);
         return metrics.changesPublished(task.changes.length);
       case 'members':
-        await this.publishMembers(task.members);
+        await this.inOrder(MEMBERSHIP_TOPIC.name, task.members, recordOf);
         return logger.warn(
           { dropped: task.dropped, members: task.members.length },
-          'events were lost because the bus was unavailable for too long; the state of every member was published again',
+          'events were lost because the bus was unavailable for too long, or too slow; the state of every member was published again',
         );
     }
   }
 
-  private async publishMembers(members: readonly MemberRecord[]): Promise<void> {
-    for (let from = 0; from < members.length; from += RECORDS_MAX)
-      await this.options.bus.publish(MEMBERSHIP_TOPIC.name, members.slice(from, from + RECORDS_MAX).map(recordOf));
-  }
-
   /** Events first: whoever reads a record finds its event already there. */
   private async publish(changes: readonly Change[]): Promise<void> {
-    const { bus, cluster } = this.options;
-    const events = changes.flatMap((change) => {
+    const { cluster } = this.options;
+    await this.inOrder(EVENTS_TOPIC.name, changes, (change) => {
       const event = clusterEvent(cluster, change);
-      if (event === null) return [];
+      if (event === null) return null;
       const headers = { ...EVENT_HEADERS, ...cluster.traceHeaders(change) };
-      return [{ key: event.subject, value: encodeClusterEvent(event), partition: PARTITION, headers }];
+      return { key: event.subject, value: encodeClusterEvent(event), partition: PARTITION, headers };
     });
-    if (events.length > 0) await bus.publish(EVENTS_TOPIC.name, events);
-    const records = changes.map(changedRecord).filter((record) => record !== null);
-    if (records.length > 0) await bus.publish(MEMBERSHIP_TOPIC.name, records);
+    await this.inOrder(MEMBERSHIP_TOPIC.name, changes, changedRecord);
+  }
+
+  private async inOrder<T>(
+    topic: string,
+    items: readonly T[],
+    encode: (item: T) => OutgoingRecord | null,
+  ): Promise<void> {
+    const { bus, cluster } = this.options;
+    const records: OutgoingRecord[] = [];
+    let bytes = 0;
+    for (const item of items) {
+      const record = encode(item);
+      if (record === null) continue;
+      records.push(record);
+      bytes += record.value?.byteLength ?? 0;
+      if (records.length < CALL.recordsMax && bytes < CALL.bytesMax) continue;
+      await bus.publish(topic, records.splice(0));
+      bytes = 0;
+      if (!cluster.mandate().isLeader) throw new Error('the next leader publishes the rest');
+    }
+    if (records.length > 0) await bus.publish(topic, records);
   }
 }
 
