@@ -4,7 +4,7 @@ import { FrameQueue, slicedFrame } from './frame-queue.js';
 
 function receiver() {
   const got: string[] = [];
-  return { got, isBehind: false, send: (bytes: string | Buffer) => void got.push(String(bytes)) };
+  return { got, isBehind: false, send: (parts: string | Buffer | Buffer[]) => void got.push([parts].flat().join('')) };
 }
 
 const slicesOf = (...texts: string[]) => texts.map((text) => () => text);
@@ -20,14 +20,14 @@ test.each([0, 1, 500, 501, 1500])('a frame of %d items is the same in slices as 
   }
 });
 
-test('a short frame is sent at once, and does not overtake a long one', async () => {
+test('a short frame is sent at once, or in one message with the long one that it waited for', async () => {
   const [queue, reader] = [new FrameQueue(), receiver()];
   queue.add({ kind: 'news', slices: slicesOf('first'), to: [reader] });
   queue.add({ kind: 'pulse', slices: slicesOf('a', 'b', 'c'), to: [reader] });
-  queue.add({ kind: 'news', slices: slicesOf('last'), to: [reader] });
+  queue.add({ kind: 'news', slices: slicesOf(' last'), to: [reader] });
   expect([reader.got, queue.hasPulse]).toEqual([['first'], true]);
   await until('all is sent', () => queue.isEmpty);
-  expect(reader.got).toEqual(['first', 'abc', 'last']);
+  expect(reader.got).toEqual(['first', 'abc last']);
 });
 
 test('a watcher that joins a waiting snapshot gets what follows it, and nothing older', () => {
@@ -35,8 +35,8 @@ test('a watcher that joins a waiting snapshot gets what follows it, and nothing 
   queue.add({ kind: 'pulse', slices: slicesOf('old', 'er'), to: [] });
   expect(queue.joinSnapshot(late)).toBe(false);
   queue.add({ kind: 'snapshot', slices: slicesOf('snap', 'shot'), to: [] });
-  queue.add({ kind: 'news', slices: slicesOf('change'), to: [] });
+  queue.add({ kind: 'news', slices: slicesOf(' change'), to: [] });
   expect(queue.joinSnapshot(late)).toBe(true);
   queue.flush();
-  expect(late.got).toEqual(['snapshot', 'change']);
+  expect(late.got).toEqual(['snapshot change']);
 });

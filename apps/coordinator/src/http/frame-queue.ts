@@ -6,10 +6,10 @@
  */
 import { type EventStream, frame, type StreamEvent } from '@muster/observability';
 
-/** Items that are serialised in one turn. */
+/** Items that are serialised without a pause. */
 const SLICE_ITEMS = 500;
 
-/** The pieces of a frame. Each is computed in a turn of its own. */
+/** The pieces of a frame. Other work may run between them. */
 export type Slices = readonly (() => string)[];
 
 type Receiver = Pick<EventStream, 'send' | 'isBehind'>;
@@ -31,7 +31,7 @@ export class FrameQueue {
 
   /** Sends at once if nothing waits and the frame is one slice. */
   add(job: Job): void {
-    if (this.jobs.push(job) === 1) this.work();
+    if (this.jobs.push(job) === 1) this.work(0);
   }
 
   /** Adds a receiver to a waiting snapshot and to all that follows it. False if no snapshot waits. */
@@ -48,23 +48,33 @@ export class FrameQueue {
 
   /** Sends all that waits, without a pause. */
   flush(): void {
-    while (!this.isEmpty) this.step();
+    this.work(Infinity);
   }
 
-  private work(): void {
-    while (!this.isEmpty) if (!this.step()) return void setImmediate(() => this.work());
+  /** Works for as long as the rest of the loop did before, so that a busy loop at most doubles the time of a frame. */
+  private work(forMs: number): void {
+    const untilMs = performance.now() + forMs;
+    const finished = new Map<Receiver, Buffer[]>();
+    while (!this.isEmpty) if (!this.step(finished) && performance.now() >= untilMs) break;
+    // As one message, or the changes that waited behind a snapshot would make its reader look too slow.
+    for (const [stream, parts] of finished) stream.send(parts);
+    const pausedAtMs = performance.now();
+    if (!this.isEmpty) setImmediate(() => this.work(performance.now() - pausedAtMs));
   }
 
-  /** Writes one slice. True if that completed a frame. */
-  private step(): boolean {
+  /** Writes one slice. If that completes a frame, adds it to `finished` and returns true. */
+  private step(finished: Map<Receiver, Buffer[]>): boolean {
     const { kind, slices, to } = this.jobs[0] as Job;
     this.written.push(Buffer.from(slices[this.written.length]?.() ?? ''));
     if (this.written.length < slices.length) return false;
-    const bytes = Buffer.concat(this.written);
+    for (const stream of to) {
+      // Slow watchers skip a pulse: the next one supersedes it.
+      if (kind === 'pulse' && stream.isBehind) continue;
+      if (!finished.has(stream)) finished.set(stream, []);
+      finished.get(stream)?.push(...this.written);
+    }
     this.written = [];
     this.jobs.shift();
-    // Slow watchers skip a pulse: the next one supersedes it.
-    for (const stream of to) if (kind !== 'pulse' || !stream.isBehind) stream.send(bytes);
     return true;
   }
 }

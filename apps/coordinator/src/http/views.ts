@@ -67,6 +67,7 @@ export class Views {
       ...(this.options.isExposed === true ? { isExposed: true } : {}),
       brakes: [...this.cluster.membership.brakes()],
       clusterId: this.cluster.founding,
+      // Must stay last: `slicedFrame` fills it.
       membership: {},
     };
     return { status, records };

@@ -16,6 +16,8 @@ const STEADY_MS = 1000;
 const LOOK_MS = 100;
 /** Time limit for a candidate's first message. Doubles with each failed round. Milliseconds. */
 const WORD_MS_MAX = 1000;
+/** Added for each member, because that message is a snapshot. Milliseconds. */
+const WORD_MS_PER_MEMBER = 0.1;
 /** Time limit for a candidate without a quorum or leader: enough for its next pulse. Milliseconds. */
 const UNSOUND_MS_MAX = 1500;
 
@@ -25,6 +27,8 @@ export interface WatcherOptions {
   readonly token?: (() => string | undefined) | undefined;
   readonly tls?: ClientTls | undefined;
   readonly silenceMs: number;
+  /** Members that are shown now. Count. */
+  readonly shownMembers?: () => number;
   /** Log index of what is shown now; null while nothing is. */
   readonly shownIndex: () => number | null;
   readonly logger: Logger;
@@ -191,7 +195,7 @@ export class Watcher {
   private isHopeless(tried: Following, nowMs: number): boolean {
     if (tried.isSound) return false;
     const limitMs = tried.hasSpoken ? UNSOUND_MS_MAX : WORD_MS_MAX * 2 ** Math.min(this.failedRounds, 10);
-    return nowMs - tried.startedMs > limitMs;
+    return nowMs - tried.startedMs > limitMs + WORD_MS_PER_MEMBER * (this.options.shownMembers?.() ?? 0);
   }
 
   private get candidateCount(): number {

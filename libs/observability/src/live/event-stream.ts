@@ -58,10 +58,15 @@ export class EventStream {
     response.on('error', () => undefined);
   }
 
-  send(frames: string | Buffer): void {
+  /** The parts of a list count as one message. */
+  send(frames: string | Buffer | Buffer[]): void {
     if (!this.isOpenNow) return;
-    this.largestBytes = Math.max(this.largestBytes, frames.length);
-    this.response.write(frames);
+    let bytes = 0;
+    for (const part of Array.isArray(frames) ? frames : [frames]) {
+      bytes += part.length;
+      this.response.write(part);
+    }
+    this.largestBytes = Math.max(this.largestBytes, bytes);
     if (this.response.writableLength > WAITING_BYTES_MAX + this.largestBytes) this.response.destroy();
   }
 
