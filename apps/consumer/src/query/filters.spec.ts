@@ -12,7 +12,7 @@ test('every filter is understood', () => {
   const query = {
     from: '2026-01-01T00:00:00Z',
     to: '2026-01-02T00:00:00+02:00',
-    level: 'warn, error',
+    level: 'warn, ERROR',
     service: 'orders',
     q: '50%',
     limit: '7',

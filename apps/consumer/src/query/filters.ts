@@ -35,6 +35,7 @@ const oneOf = <T extends string>(words: readonly T[]) =>
   z
     .string()
     .transform((text) => text.split(',').map((word) => word.trim()))
+    .transform((given) => given.map((one) => words.find((word) => word.toLowerCase() === one.toLowerCase()) ?? one))
     .pipe(
       z.array(z.enum(words as readonly [T, ...T[]], { error: `must be one or several of ${words.join(',')}` })).min(1),
     );
