@@ -55,6 +55,8 @@ function dial({ position, lanes }: (typeof members)[number], url: string): Promi
   lanes.get(url)?.destroy();
   lanes.set(url, socket);
   socket.on('error', () => undefined);
+  // A coordinator that is still starting refuses the upgrade, and keeps the connection open.
+  socket.once('data', (answer) => String(answer).startsWith('HTTP/1.1 101') || socket.destroy());
   socket.write(UPGRADE + lineOf({ kind: 'hello', nodeId: nodeIdOf(position), incarnation: INCARNATION }));
   return new Promise((resolve) => socket.once('data', resolve).once('end', resolve).once('close', resolve));
 }
@@ -75,8 +77,10 @@ function beatGroup(turn: number): void {
   bus.publish(HEARTBEATS_TOPIC.name, records).catch((error: unknown) => console.error(String(error)));
 }
 
-process.on('SIGUSR2', () => void openLanes());
-await openLanes();
+// One round at a time: the signal is repeated while lanes are missing.
+let opening = openLanes();
+process.on('SIGUSR2', () => void (opening = opening.then(openLanes)));
+await opening;
 const startedMs = performance.now();
 let turns = 0;
 setInterval(() => {

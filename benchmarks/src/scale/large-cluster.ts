@@ -56,7 +56,7 @@ export class LargeCluster {
     const answer = await fetch(`${this.gatewayUrl}/cluster/status?limit=0`, {
       signal: AbortSignal.timeout(WAIT_MS_MAX),
     });
-    return ((await answer.json()) as { healthyNodes: number }).healthyNodes;
+    return ((await answer.json()) as { healthyNodes?: number }).healthyNodes ?? 0;
   }
 
   /** Waits until the simulated members are HEALTHY and have a lane to `seat`. Returns the number of its lanes. */
@@ -66,7 +66,7 @@ export class LargeCluster {
     const look = async (): Promise<number | undefined> => {
       healthy = await this.healthy();
       tellProgress(`scale: waiting for all members: ${healthy} HEALTHY, ${lanes} lanes`);
-      if (!(healthy >= wanted)) return undefined;
+      if (healthy < wanted) return undefined;
       lanes = await gaugeOf(seat, 'coordinator_lanes_open');
       if (lanes >= wanted) return lanes;
       for (const fleet of this.fleets) fleet.child.kill('SIGUSR2');
