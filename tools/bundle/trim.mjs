@@ -29,7 +29,7 @@ const EDITS = {
     /const \w+Selector = (require\(.*\))\n(.*) = \w+Selector\(\)/g,
     'let build\n$2 = (...args) => (build ??= $1())(...args)',
   ],
-  // This file reads the constants of `node:http2`, and so would load it.
+  // client-h2.js reads the constants of `node:http2`, and so would load it.
   'undici/lib/dispatcher/client.js': ["require('./client-h2.js')", '(...args) => $&(...args)'],
   // We use only PostgreSQL.
   'typeorm/driver/DriverFactory.js': [/require\("\.\/(?!postgres\/).*Driver"\)/g, '{}'],

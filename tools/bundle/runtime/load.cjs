@@ -12,7 +12,7 @@ const { Script } = require('node:vm');
 const { mapStackTraces } = require('./stack-traces.cjs');
 
 const CHUNK = /^\.\/[^/]+\.js$/;
-/** Modules of Node that are always imported, but that many processes never use. Each takes about a megabyte. */
+/** Modules of Node that are always imported, but that some processes never use. Each takes about a megabyte. */
 const ON_FIRST_USE = /^(node:)?(http2|https|tls)$/;
 const RECORD_EVERY_MS = 500;
 const debug = require('node:util').debuglog('muster-bundle');

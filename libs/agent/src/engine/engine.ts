@@ -28,7 +28,7 @@ import { SharedCounters } from './shared-counters.js';
 const LOOK_MS = 50;
 /** The same while the main loop moves and no probe is under way: every wake-up costs an idle process CPU. */
 const LOOK_MS_AT_REST = 200;
-/** The same without a main loop to watch, while no lane owes an answer. Less than a lane may take to answer. */
+/** Time between checks on the main thread while no lane owes an answer. Must be below a lane's `SILENT_MS_MAX`. */
 const LOOK_MS_IDLE = 1000;
 /** Three missed marks of the main loop. Milliseconds. */
 const MAIN_GRACE_MS = 150;

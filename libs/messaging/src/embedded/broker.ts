@@ -326,7 +326,7 @@ export class Broker {
       else connection.answer(requestId, {});
     }
     for (const [at, records] of this.#grown) {
-      // Compaction removes records from the middle of a batch.
+      // Compaction removes records from the middle of a batch, so compacted topics are not cached.
       if (this.#topic(at.topic).cleanup === 'delete') this.#recent.add(at, records);
       this.#moved.add(at);
       for (const waiting of this.#waiting.get(at) ?? [])
