@@ -73,9 +73,15 @@ withSerf('with agents of serf', () => {
       },
     });
     const other = await startOurs('other', one);
+    // Gossip of a join can miss a member, which would then ignore the failure of one that it never knew.
+    await one.sees('other', 'alive');
+    await one.do('join', `127.0.0.1:${ours.address.port}`);
+    await sees(ours, 'other', 'alive');
     const two = await Agent.start('serf-2', `-join=127.0.0.1:${ours.address.port}`);
     for (const name of ['ours', 'other']) await two.sees(name, 'alive');
     await sees(ours, 'serf-2', 'alive');
+    await two.do('join', `127.0.0.1:${one.port}`);
+    await one.sees('serf-2', 'alive');
     two.signal('SIGSTOP');
     await until('a suspicion', () => reports.includes('serf-2 suspected'));
     two.signal('SIGCONT');
