@@ -194,7 +194,8 @@ test('a small packet that expands to a huge text is refused', () => {
 });
 
 test('values are read as others write them, and written so that others read them', () => {
-  const key = fc.string({ minLength: 1, maxLength: 300 });
+  // The other decoder refuses this one key.
+  const key = fc.string({ minLength: 1, maxLength: 300 }).filter((name) => name !== '__proto__');
   const number = fc.oneof(fc.maxSafeInteger(), fc.integer({ min: -200, max: 70_000 }));
   fc.assert(
     fc.property(fc.dictionary(key, fc.oneof(number, fc.boolean(), fc.constant(null), fc.array(number))), (all) => {
