@@ -28,7 +28,7 @@ export interface WatcherOptions {
   readonly tls?: ClientTls | undefined;
   readonly silenceMs: number;
   /** Members that are shown now. Count. */
-  readonly shownMembers?: () => number;
+  readonly shownMembers: () => number;
   /** Log index of what is shown now; null while nothing is. */
   readonly shownIndex: () => number | null;
   readonly logger: Logger;
@@ -195,7 +195,7 @@ export class Watcher {
   private isHopeless(tried: Following, nowMs: number): boolean {
     if (tried.isSound) return false;
     const limitMs = tried.hasSpoken ? UNSOUND_MS_MAX : WORD_MS_MAX * 2 ** Math.min(this.failedRounds, 10);
-    return nowMs - tried.startedMs > limitMs + WORD_MS_PER_MEMBER * (this.options.shownMembers?.() ?? 0);
+    return nowMs - tried.startedMs > limitMs + WORD_MS_PER_MEMBER * this.options.shownMembers();
   }
 
   private get candidateCount(): number {
