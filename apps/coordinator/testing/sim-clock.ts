@@ -31,6 +31,15 @@ export class SimClock implements Clock {
     return { cancel: () => this.wakes.delete(entry) };
   }
 
+  every(periodMs: number, wake: () => void): { cancel(): void } {
+    const tick = (): void => {
+      timer = this.wakeAfter(periodMs, tick);
+      wake();
+    };
+    let timer = this.wakeAfter(periodMs, tick);
+    return { cancel: () => timer.cancel() };
+  }
+
   /** Pending timers. A stopped component must leave none. */
   get wakesLeft(): number {
     return this.wakes.size;

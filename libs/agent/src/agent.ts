@@ -87,8 +87,8 @@ export class Agent {
       onChange: (urls) => this.engine.post({ kind: 'coordinators', urls }),
       logger: this.logger,
     });
-    this.source = new MainFactsSource(options.httpUrl, this.logger, options.token, (nowMs) =>
-      this.shared.set('mainMark', markAt(nowMs)),
+    this.source = new MainFactsSource(options.httpUrl, this.logger, options.token, (dueMs) =>
+      this.shared.set('mainMark', markAt(dueMs)),
     );
     this.facts = { ...this.source.known(), vitals: { eventLoopDelayMs: 0, errorRate: 0, checks: [] } };
     const draft = firstBeat(
@@ -226,6 +226,8 @@ export class Agent {
       wire: WIRE,
       probe: probeHostsOf(this.options.probe, this.facts.httpUrl),
       tls: this.options.tls,
+      // The embedded bus serves one machine. It stores and delivers simultaneous beats in one go.
+      beatsTogether: this.options.bus?.kind === 'embedded',
     };
   }
 

@@ -20,7 +20,7 @@ export class MainFactsSource {
     private readonly httpUrl: string | (() => string | undefined) | undefined,
     private readonly logger: Logger,
     private readonly token?: string | (() => string | undefined),
-    onTick?: (nowMs: number) => void,
+    onTick?: (dueMs: number) => void,
   ) {
     this.delay = new LoopDelay(onTick);
   }

@@ -1,11 +1,14 @@
 /** Time as a port: a shell that waits only through `Timers` also runs in the virtual time of the simulation. */
 import { setTimeout as wait } from 'node:timers/promises';
+import { untilTickMs } from './shared-ticks.js';
 
 export interface Timers {
   /** Monotonic, and the same in all threads of the process. */
   nowMs(): number;
   /** With `holdsProcess: false` the timer does not keep the process alive. */
   wakeAfter(delayMs: number, wake: () => void, options?: { readonly holdsProcess: boolean }): { cancel(): void };
+  /** Calls once per period, the first time within one period. Missed calls are not made up for. */
+  every(periodMs: number, wake: () => void, options?: { readonly holdsProcess: boolean }): { cancel(): void };
   /** Calls after the input that has already arrived, like `setImmediate`. */
   immediately(run: () => void): void;
   /** Resolves after the delay, or when the signal aborts. */
@@ -18,6 +21,16 @@ export const systemTimers: Timers = {
     const timer = setTimeout(wake, Math.max(0, delayMs));
     if (options?.holdsProcess === false) timer.unref();
     return { cancel: () => clearTimeout(timer) };
+  },
+  every(periodMs, wake, options) {
+    const arm = (): { cancel(): void } =>
+      systemTimers.wakeAfter(untilTickMs(periodMs, systemTimers.nowMs()), tick, options);
+    const tick = (): void => {
+      timer = arm();
+      wake();
+    };
+    let timer = arm();
+    return { cancel: () => timer.cancel() };
   },
   immediately: (run) => void setImmediate(run),
   sleep: (delayMs, signal) => wait(delayMs, undefined, { signal }).catch(() => undefined),

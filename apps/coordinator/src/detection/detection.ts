@@ -72,7 +72,7 @@ export class Detection {
     this.options.cluster.onMandate(() => this.lookAround());
     this.lateness.tick(this.options.clock.nowMs());
     this.lookAround();
-    this.armTick();
+    this.ticker = this.options.clock.every(TICK_MS, () => this.tick());
   }
 
   stop(): void {
@@ -185,13 +185,6 @@ export class Detection {
       this.wasBusUp = isUp;
       this.give({ kind: 'bus', isUp });
     }
-  }
-
-  private armTick(): void {
-    this.ticker = this.options.clock.wakeAfter(TICK_MS, () => {
-      this.armTick();
-      this.tick();
-    });
   }
 
   private tick(): void {

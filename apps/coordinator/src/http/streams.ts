@@ -1,5 +1,6 @@
 /** All open streams: feeds them with changes and pulses, keeps them within a limit, ends them when the service ends. */
 import type { ServerResponse } from 'node:http';
+import { systemTimers } from '@muster/base';
 import type { WatchDetail } from '@muster/contracts';
 import type { Change } from '@muster/membership';
 import {
@@ -39,7 +40,7 @@ export class Streams implements OnModuleDestroy {
   private readonly readers = new Set<EventStream>();
   /** Readers that are still replaying past events. */
   private readonly behind = new Set<EventStream>();
-  private pulseTimer: NodeJS.Timeout | null = null;
+  private pulseTimer: { cancel(): void } | null = null;
   /** When the latest pulse was sent, and the `standing()` at that time. */
   private pulsedMs = 0;
   private toldStanding = '';
@@ -104,7 +105,7 @@ export class Streams implements OnModuleDestroy {
     if (this.pulseTimer !== null) return;
     this.pulsedMs = performance.now();
     this.toldStanding = this.standing();
-    this.pulseTimer = setInterval(() => this.pulse(), NEWS_MS);
+    this.pulseTimer = systemTimers.every(NEWS_MS, () => this.pulse());
   }
 
   /** The transitions after `index`, then those to come. */
@@ -116,7 +117,7 @@ export class Streams implements OnModuleDestroy {
     this.isEnding = true;
     this.stopListening();
     clearInterval(this.keepAliveTimer);
-    if (this.pulseTimer !== null) clearInterval(this.pulseTimer);
+    this.pulseTimer?.cancel();
     this.forWatchers.flush();
     for (const stream of [...this.watchers, ...this.readers, ...this.behind]) stream.end();
     this.live.end();
@@ -143,7 +144,7 @@ export class Streams implements OnModuleDestroy {
   /** Without watchers there is no pulse. */
   private rest(): void {
     if (this.watchers.size + this.live.count > 0 || this.pulseTimer === null) return;
-    clearInterval(this.pulseTimer);
+    this.pulseTimer.cancel();
     this.pulseTimer = null;
   }
 

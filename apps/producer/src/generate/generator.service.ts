@@ -1,9 +1,9 @@
 /**
- * Runs the generator at the set rate: one timer, armed for the moment when the next batch is due.
+ * Runs the generator at the set rate: one timer, and one batch of the records that are due at each tick.
  *
  * Skips and counts records while too many wait for the bus, since sample records are not worth buffering.
  */
-import { setTimeout as later, clearTimeout } from 'node:timers';
+import { systemTimers } from '@muster/base';
 import type { Logger, LogRecord } from '@muster/contracts';
 import { Counter, type Registry } from 'prom-client';
 import type { LogPublisher } from '../publish/log-publisher.js';
@@ -18,7 +18,7 @@ const TICK_MS_MIN = 10;
 /** At low rates so many records go out together: each batch wakes the bus, a consumer and the database. */
 const BATCH_RECORDS = 5;
 /** Longest time that a record waits for the rest of its batch. */
-const LINGER_MS_MAX = 1000;
+const TICK_MS_MAX = 1000;
 
 export interface GeneratorOptions {
   readonly publisher: LogPublisher;
@@ -32,8 +32,7 @@ export interface GeneratorOptions {
 export class GeneratorService {
   private readonly generator = new LogGenerator(Math.random);
   private readonly skipped: Counter<'reason'>;
-  private timer: NodeJS.Timeout | null = null;
-  private pacer: Pacer | null = null;
+  private timer: { cancel(): void } | null = null;
   private skippedReported = 0;
   private failing = false;
   private batches = 0;
@@ -50,29 +49,16 @@ export class GeneratorService {
   }
 
   start(): void {
-    if (this.options.ratePerSecond === 0 || this.pacer !== null) return;
-    this.pacer = new Pacer(
-      { ratePerSecond: this.options.ratePerSecond, lateMsMax: LATE_MS_MAX + this.lingerMs },
-      performance.now(),
-    );
-    this.arm(this.pacer);
+    const { ratePerSecond } = this.options;
+    if (ratePerSecond === 0 || this.timer !== null) return;
+    const tickMs = Math.min(TICK_MS_MAX, Math.max(TICK_MS_MIN, Math.round((BATCH_RECORDS * 1000) / ratePerSecond)));
+    const pacer = new Pacer({ ratePerSecond, lateMsMax: LATE_MS_MAX + tickMs }, performance.now());
+    this.timer = systemTimers.every(tickMs, () => this.tick(pacer));
   }
 
   stop(): void {
-    if (this.timer !== null) clearTimeout(this.timer);
+    this.timer?.cancel();
     this.timer = null;
-    this.pacer = null;
-  }
-
-  private get lingerMs(): number {
-    return Math.min(LINGER_MS_MAX, ((BATCH_RECORDS - 0.5) * 1000) / this.options.ratePerSecond);
-  }
-
-  private arm(pacer: Pacer): void {
-    this.timer = later(
-      () => this.tick(pacer),
-      Math.max(TICK_MS_MIN, pacer.nextAtMs() + this.lingerMs - performance.now()),
-    );
   }
 
   private tick(pacer: Pacer): void {
@@ -81,7 +67,6 @@ export class GeneratorService {
     this.skippedReported = pacer.skipped();
     if (due > 0 && this.options.publisher.hasRoomFor(due)) void this.send(due);
     else if (due > 0) this.skipped.inc({ reason: 'backpressure' }, due);
-    this.arm(pacer);
   }
 
   private async send(count: number): Promise<void> {

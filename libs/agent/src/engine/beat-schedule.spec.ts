@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { nextBeat } from './beat-schedule.js';
+import { nextBeat, towardsTick } from './beat-schedule.js';
 
 const grid = { firstMs: 1000, intervalMs: 100 };
 
@@ -48,5 +48,23 @@ test('beats stay on the grid for ever and always lie ahead, however late the tim
         }
       },
     ),
+  );
+});
+
+test('beats that move to the shared tick arrive within 50, are never late, and none is skipped or doubled', () => {
+  fc.assert(
+    fc.property(fc.integer({ min: 100, max: 60_000 }), fc.nat(1e9), (intervalMs, startMs) => {
+      let [firstMs, lastMs] = [startMs, startMs];
+      for (let beats = 0; beats < 50; beats++) {
+        firstMs = towardsTick(firstMs, intervalMs);
+        const { atMs, missed } = nextBeat({ firstMs, intervalMs }, lastMs, lastMs + 1);
+        expect(missed).toBe(0);
+        expect(atMs - lastMs).toBeLessThanOrEqual(intervalMs);
+        expect(atMs - lastMs).toBeGreaterThanOrEqual(0.97 * intervalMs);
+        lastMs = atMs;
+      }
+      expect(lastMs % intervalMs).toBe(0);
+      expect(towardsTick(firstMs, intervalMs)).toBe(firstMs);
+    }),
   );
 });

@@ -21,3 +21,11 @@ export function nextBeat(
   const nextIndex = Math.max(lastIndex + 1, Math.floor((nowMs - firstMs) / intervalMs) + 1);
   return { atMs: firstMs + nextIndex * intervalMs, missed: nextIndex - lastIndex - 1 };
 }
+
+/** Small enough to pass for the jitter of a scheduler, so that the failure detector learns nothing from it. */
+const SHIFT_SHARE = 0.02;
+
+/** The grid's origin, moved back by one step towards a multiple of the interval. It arrives within 50 steps. */
+export function towardsTick(firstMs: number, intervalMs: number): number {
+  return firstMs - Math.min(firstMs % intervalMs, Math.ceil(intervalMs * SHIFT_SHARE));
+}

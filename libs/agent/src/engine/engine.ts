@@ -4,7 +4,7 @@
  * Runs in a worker thread, so that it continues while the main loop is stalled, or optionally in the main thread. It
  * does not judge health, and knows the bus only through the main thread's confirmations.
  */
-import { LogThrottle, withinMs } from '@muster/base';
+import { LogThrottle, untilTickMs, withinMs } from '@muster/base';
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
 import { type Deferred, deferred } from '../deferred.js';
 import { incarnationAfter, incarnationBeyond } from '../incarnation.js';
@@ -13,11 +13,11 @@ import { ProbeServer } from '../probe/probe-server.js';
 import { ProbeDuty } from '../probe/probe-duty.js';
 import { Reach } from '../probe/reach.js';
 import { HostLimits } from '../vitals/host-limits.js';
-import { TICK_MS } from '../vitals/loop-delay.js';
+import { TICK_MS } from '../vitals/loop-sample.js';
 import { ClientTls } from '../tls/client-tls.js';
 import { ProcessVitals } from '../vitals/process-vitals.js';
 import { BeatDesk } from './beat-desk.js';
-import { nextBeat } from './beat-schedule.js';
+import { nextBeat, towardsTick } from './beat-schedule.js';
 import { LANE_CODES, LaneNote } from './lane-note.js';
 import { MainWatch } from './main-watch.js';
 import type { EngineSetup, FromEngine, LogLevel, MainFacts, ToEngine } from './messages.js';
@@ -138,7 +138,7 @@ export class Engine {
     if (!this.hasBeaten) await this.awaitWelcome();
     if (this.state !== 'running' && this.state !== 'leaving') return;
     if (!this.hasBeaten) this.post({ kind: 'incarnation', incarnation: this.incarnation });
-    this.firstMs = monoMs();
+    this.firstMs = Math.floor(monoMs());
     this.beat(this.firstMs);
   }
 
@@ -213,9 +213,11 @@ export class Engine {
     this.desk.hand(this.makeBeat(this.state), dueMs);
     this.hasBeaten = true;
     const nowMs = monoMs();
-    const next = nextBeat({ firstMs: this.firstMs, intervalMs: this.setup.identity.intervalMs }, dueMs, nowMs);
+    const { intervalMs } = this.setup.identity;
+    if (this.setup.beatsTogether === true) this.firstMs = towardsTick(this.firstMs, intervalMs);
+    const next = nextBeat({ firstMs: this.firstMs, intervalMs }, dueMs, nowMs);
     if (next.missed > 0) this.shared.add('missed', next.missed);
-    this.timer = setTimeout(() => this.beat(next.atMs), next.atMs - nowMs);
+    this.timer = setTimeout(() => this.beat(next.atMs), next.atMs - Math.floor(nowMs));
   }
 
   private makeBeat(state: Beat['state']): Beat {
@@ -245,8 +247,8 @@ export class Engine {
   }
 
   /** Keeps a check that is due sooner, so that the delay it measures is not lost. */
-  private lookSoon(): void {
-    if (this.lookDueMs > monoMs() + LOOK_MS) this.lookIn(LOOK_MS);
+  private lookSoon(withinMsMax = LOOK_MS): void {
+    if (this.lookDueMs > monoMs() + withinMsMax) this.lookIn(withinMsMax);
   }
 
   private look(): void {
@@ -254,7 +256,7 @@ export class Engine {
     const lateMs = Math.max(0, nowMs - this.lookDueMs);
     this.duty.noteLate(lateMs);
     const restMs = this.setup.watchesMain || this.lanes.isAnswerOwed ? LOOK_MS_AT_REST : LOOK_MS_IDLE;
-    this.lookIn(this.duty.isLooking ? LOOK_MS : restMs);
+    this.lookIn(this.duty.isLooking ? LOOK_MS : untilTickMs(restMs, nowMs));
     this.lanes.look(nowMs, lateMs);
     if (!this.setup.watchesMain) return;
     if (lateMs >= PAUSE_TOLD_MS)
@@ -265,7 +267,8 @@ export class Engine {
         `this process did not run for ${seconds(lateMs)}: it was stopped, or its host had no time for it`,
       );
     const lagMs = this.watch.look(this.shared.get('mainMark'), nowMs, lateMs);
-    if (this.watch.isOverdue) this.lookSoon();
+    // One check falls on the moment at which the stall has to be reported.
+    if (this.watch.isOverdue) this.lookSoon(lagMs < STALLED_MS ? Math.min(LOOK_MS, STALLED_MS - lagMs + 1) : LOOK_MS);
     this.shared.set('mainLagMs', Math.round(lagMs));
     if (this.isStalled ? lagMs > 0 : lagMs < STALLED_MS) return;
     this.isStalled = !this.isStalled;

@@ -2,7 +2,7 @@ import { MainWatch, markAt } from './main-watch.js';
 
 const WRAP_MS = 2 ** 31;
 
-/** Each check is "time:time of the last mark", with ":lateness" if it ran late. */
+/** Each check is "time:time at which the last mark was set, 50 ms before it is due", with ":lateness" if it ran late. */
 test.each([
   ['a loop that moves between two looks has no lag', '0:0 200:160 400:400', [0, 0, 0]],
   ['standing still for less than the grace is moving', '0:0 200:100 299:100', [0, 0, 0]],
@@ -17,8 +17,17 @@ test.each([
     const watch = new MainWatch({ markMs: 50, graceMs: 150 });
     const lags = looks.split(' ').map((look) => {
       const [atMs = 0, markedMs = 0, lateMs = 0] = look.split(':').map(Number);
-      return watch.look(markAt(bootMs + markedMs), bootMs + atMs, lateMs);
+      return watch.look(markAt(bootMs + markedMs + 50), bootMs + atMs, lateMs);
     });
     expect(lags).toEqual(expected);
   }
+});
+
+test('a check that comes together with the mark does not take it for overdue', () => {
+  const watch = new MainWatch({ markMs: 50, graceMs: 150 });
+  watch.look(markAt(0), 0, 0);
+  watch.look(markAt(200), 202, 0);
+  expect(watch.isOverdue).toBe(false);
+  watch.look(markAt(300), 400, 0);
+  expect(watch.isOverdue).toBe(true);
 });

@@ -1,10 +1,10 @@
 /**
- * Measures main-loop stalls from a mark, a 32-bit timestamp, that the loop keeps updating.
+ * Measures main-loop stalls from a mark that the loop keeps updating: the 32-bit time at which it is due to do so again.
  *
  * Only time in which the watcher itself ran counts: a pause of the whole process is not a stall.
  */
 export interface MainWatchConfig {
-  /** Time between two marks. Milliseconds, > 0. */
+  /** Time between two marks of a busy loop. Milliseconds, > 0. */
   readonly markMs: number;
   /** Shorter stalls are reported as 0. Milliseconds. */
   readonly graceMs: number;
@@ -12,6 +12,8 @@ export interface MainWatchConfig {
 
 /** A check delayed by more than this may follow a pause of the whole process. Milliseconds. */
 const LATE_MS_MAX = 100;
+/** A check and a mark can be due at the same time, and either may come first. Milliseconds. */
+const TOGETHER_MS = 10;
 
 /** Wraps around after 49 days; differences stay right. */
 export const markAt = (nowMs: number): number => nowMs | 0;
@@ -30,7 +32,7 @@ export class MainWatch {
 
   /** True if the next mark is overdue. Until then, infrequent checks miss nothing. */
   get isOverdue(): boolean {
-    return this.stillMs > 0;
+    return this.stillMs > TOGETHER_MS;
   }
 
   /** Returns the lag. `lateMs` is the delay of this check. */
@@ -40,7 +42,7 @@ export class MainWatch {
     const elapsedMs = nowMs - this.lookedAtMs;
     if (mark === this.mark) this.stillMs += isLate ? markMs + LATE_MS_MAX : elapsedMs;
     else if (isLate || this.mark === null) this.stillMs = 0;
-    else this.stillMs = Math.min(elapsedMs, markAt(nowMs - mark) - markMs);
+    else this.stillMs = Math.min(elapsedMs, markAt(nowMs - mark));
     this.mark = mark;
     this.lookedAtMs = nowMs;
     return this.lagMs;

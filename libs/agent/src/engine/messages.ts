@@ -28,6 +28,8 @@ export interface EngineSetup {
   readonly probe: { readonly host: string; readonly advertiseHost: string } | null;
   /** File names only: the engine checks the files at each connection. */
   readonly tls?: ClientTlsOptions | undefined;
+  /** Moves the beats to the same moments as those of the other members on this machine. */
+  readonly beatsTogether?: boolean;
   /** Whether the main loop is another thread's, and can stand still while the engine runs. */
   readonly watchesMain: boolean;
   readonly shared: SharedArrayBuffer;

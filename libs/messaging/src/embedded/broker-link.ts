@@ -4,7 +4,7 @@
  * When the connection is lost, pending requests are rejected with `BUS_DOWN`; their outcome is unknown.
  */
 import { connect, type Socket } from 'node:net';
-import { type BackOff, jitteredBackOffMs } from '@muster/base';
+import { type BackOff, jitteredBackOffMs, systemTimers } from '@muster/base';
 import { BusError, type BusErrorCode, type BusStatus } from '@muster/contracts';
 import type { BusSettings } from '../shared/options.js';
 import { Signal } from '../shared/signal.js';
@@ -42,7 +42,7 @@ export class BrokerLink {
   #ids = 0;
   #failures = 0;
   #reconnect: NodeJS.Timeout | undefined;
-  readonly #pulse: NodeJS.Timeout;
+  readonly #pulse: { cancel(): void };
 
   constructor(
     private readonly socketPath: string,
@@ -50,7 +50,7 @@ export class BrokerLink {
     private readonly listener: LinkListener,
   ) {
     const pulseMs = Math.min(settings.requestTimeoutMs, settings.sessionTimeoutMs) / SWEEPS_PER_SESSION;
-    this.#pulse = setInterval(() => this.#beat(), pulseMs);
+    this.#pulse = systemTimers.every(pulseMs, () => this.#beat());
     this.#connect();
   }
 
@@ -95,7 +95,7 @@ export class BrokerLink {
 
   close(): void {
     this.#isClosed = true;
-    clearInterval(this.#pulse);
+    this.#pulse.cancel();
     clearTimeout(this.#reconnect);
     this.#socket?.destroy();
     this.#lost('the bus was closed by this process');

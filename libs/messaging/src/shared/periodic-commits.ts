@@ -1,4 +1,5 @@
-/** For `commits: 'periodic'`: collects the partitions that have advanced, and commits them together a second later. */
+/** For `commits: 'periodic'`: collects the partitions that have advanced, and commits them together within a second. */
+import { systemTimers, untilTickMs } from '@muster/base';
 
 const PERIOD_MS = 1000;
 
@@ -17,7 +18,7 @@ export class PeriodicCommits<Partition> {
   #schedule(): void {
     if (this.#isScheduled || this.#advanced.size === 0) return;
     this.#isScheduled = true;
-    setTimeout(() => void this.#flush(), PERIOD_MS).unref();
+    setTimeout(() => void this.#flush(), untilTickMs(PERIOD_MS, systemTimers.nowMs())).unref();
   }
 
   async #flush(): Promise<void> {

@@ -71,11 +71,19 @@ export class Steward {
     await Promise.all([this.repeat(() => this.serve(), signal), this.repeat(() => this.seek(signal), signal)]);
   }
 
+  /** A round is left out while the one before is still running. */
   private async repeat(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await work().catch((error: unknown) => this.problem(error));
-      await this.options.timers.sleep(ROUND_MS, signal);
-    }
+    let running: Promise<void> | null = null;
+    const round = (): void => {
+      running ??= work()
+        .catch((error: unknown) => this.problem(error))
+        .then(() => void (running = null));
+    };
+    round();
+    const timer = this.options.timers.every(ROUND_MS, round);
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    timer.cancel();
+    await running;
   }
 
   private async serve(): Promise<void> {

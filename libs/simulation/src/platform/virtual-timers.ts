@@ -17,6 +17,15 @@ export class VirtualTimers implements Timers {
     return this.process.wakeAfter(delayMs, this.withPromises(wake));
   }
 
+  every(periodMs: number, wake: () => void): { cancel(): void } {
+    const tick = (): void => {
+      timer = this.wakeAfter(periodMs, tick);
+      wake();
+    };
+    let timer = this.wakeAfter(periodMs, tick);
+    return { cancel: () => timer.cancel() };
+  }
+
   immediately(run: () => void): void {
     this.process.immediately(this.withPromises(run));
   }
