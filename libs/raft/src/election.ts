@@ -95,6 +95,8 @@ export function onVote(state: State, message: MessageOf<'vote'>): void {
     // Only a real vote resets the timer. Pre-votes could otherwise keep this member from ever campaigning.
     state.electionElapsed = 0;
   }
+  // Two members whose pre-votes cross would both campaign and split the vote. The one with the greater id gives way.
+  if (granted && isPre && state.role === 'pre-candidate' && from < state.id) becomeFollower(state, state.term, null);
   // A refusal carries our own term, or a candidate that lags would ask for ever.
   state.late.push({ kind: 'vote-reply', from: state.id, to: from, term: granted ? term : state.term, isPre, granted });
 }

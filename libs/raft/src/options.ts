@@ -31,7 +31,7 @@ export interface RaftOptions {
   /** Maximum number of pending reads; further ones are refused. Default 10000. */
   readonly readsMax?: number;
   /**
-   * After the leader is reported gone: the maximum delay of the first election, and the minimum delay of a retry.
+   * After the leader is reported gone: the minimum delay of a retry. The first election comes within a third of it.
    * Default electionTicks / 4.
    */
   readonly goneTicksMax?: number;

@@ -225,7 +225,8 @@ export class Raft {
     state.leaderId = null;
     state.isLeaderGone = true;
     endLoyalty(state);
-    const soon = 1 + Math.floor(state.settings.random() * state.settings.goneTicksMax);
+    // A short spread is enough for the first attempt, because members that ask at the same time do not split the vote.
+    const soon = 1 + Math.floor((state.settings.random() * state.settings.goneTicksMax) / 3);
     state.electionElapsed = Math.max(state.electionElapsed, state.electionTimeout - soon);
   }
 
