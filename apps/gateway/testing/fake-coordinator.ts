@@ -21,6 +21,10 @@ export class FakeCoordinator {
   connectionCount = 0;
   /** The credential of the latest watch request. */
   watchedWith: string | undefined;
+  /** The `known` of each watch request. */
+  readonly known: (string | null)[] = [];
+  /** Sent in place of the whole status to a watcher that names what it knows. */
+  partial: WatchMessage | null = null;
   /** Watchers get no snapshot, and nothing else. */
   isMute = false;
   /** Watchers get their snapshot and are hung up on. */
@@ -42,6 +46,7 @@ export class FakeCoordinator {
     server.on('request', (request, response) => {
       if (request.url?.startsWith('/cluster/watch')) {
         fake.watchedWith = request.headers.authorization;
+        fake.known.push(new URL(request.url, fake.url).searchParams.get('known'));
         return fake.watch(response);
       }
       request.resume();
@@ -129,10 +134,9 @@ export class FakeCoordinator {
     response.on('close', () => this.watchers.delete(response));
     response.writeHead(200, { 'content-type': 'text/event-stream' });
     response.flushHeaders();
+    const snapshot = (this.known.at(-1) === null ? null : this.partial) ?? { kind: 'snapshot', status: this.status };
     if (!this.isMute)
-      response.write(
-        `event: snapshot\nid: ${this.status.index}\ndata: ${JSON.stringify({ kind: 'snapshot', status: this.status })}\n\n`,
-      );
+      response.write(`event: snapshot\nid: ${this.status.index}\ndata: ${JSON.stringify(snapshot)}\n\n`);
     if (this.hangsUp) response.end();
   }
 }

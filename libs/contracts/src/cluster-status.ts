@@ -111,7 +111,15 @@ export const removedMessageSchema = z.object({
  * quorum or leader change.
  */
 export const watchMessageSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('snapshot'), status: clusterStatusSchema }),
+  z.object({
+    kind: z.literal('snapshot'),
+    status: clusterStatusSchema,
+    /**
+     * Only for a reader that asked with `known`. The status then lists only the members that have changed since.
+     * `memberCount` is the number of all members, whatever their status.
+     */
+    partial: z.object({ removed: z.array(z.string()), memberCount: z.int() }).optional(),
+  }),
   /** `update` describes a change other than of the status. */
   z.object({
     kind: z.literal('member'),

@@ -13,8 +13,15 @@ export { LaneMetrics } from './lane-metrics.js';
 export { entryFrames, EventStream, frame, type StreamEvent } from './live/event-stream.js';
 export { type Change as LiveChange } from './live/live-history.js';
 export { LiveWatch, type LiveWatchOptions } from './live/live-watch.js';
-export { type Place } from './live/place.js';
-export { LAST_EVENT_ID, WATCH_DETAIL, watchAsked, type WatchAsked } from './live/watch-asked.js';
+export { clusterPart, eventIdOf, type Place } from './live/place.js';
+export {
+  knownAsked,
+  LAST_EVENT_ID,
+  WATCH_DETAIL,
+  WATCH_KNOWN,
+  watchAsked,
+  type WatchAsked,
+} from './live/watch-asked.js';
 export { createLogging, type Logging, type LoggingOptions } from './logging.js';
 export { coordinatorsOf } from './past/coordinators.js';
 export { indexOf, NEWEST, type PastAsked, pastAsked, pageOf, refuseForeign } from './past/event-pages.js';

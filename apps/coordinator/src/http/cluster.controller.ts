@@ -17,6 +17,7 @@ import {
   refuseForeign,
   type StatusPart,
   statusQuery,
+  knownAsked,
   watchAsked,
 } from '@muster/observability';
 import { clusterEvent, unknownMember } from '@muster/registry';
@@ -107,10 +108,11 @@ export class ClusterController {
   watch(@Ask() asked: Asked, @Res() reply: StreamReply): void {
     this.reads.refuseSurer(asked);
     const { detail, place } = watchAsked(asked);
+    const known = knownAsked(asked);
     this.streams.admit();
     reply.hijack();
     if (detail !== null) this.streams.watchFrom(reply.raw, detail, place);
-    else this.streams.watch(reply.raw, this.reads.stamp(asked, 'stale'));
+    else this.streams.watch(reply.raw, this.reads.stamp(asked, 'stale'), known);
   }
 
   private pastPage(past: PastAsked): PastEvents {

@@ -16,6 +16,7 @@ import { clusterEvent } from '@muster/registry';
 import type { OnModuleDestroy } from '@nestjs/common';
 import type { Cluster } from '../agreement/cluster.js';
 import { FrameQueue, slicedFrame } from './frame-queue.js';
+import { partialSnapshot } from './partial-snapshot.js';
 import type { Views } from './views.js';
 import type { Stamp } from './reads.js';
 
@@ -83,9 +84,12 @@ export class Streams implements OnModuleDestroy {
   }
 
   /** The live view: a snapshot, then every change, and a pulse each second. */
-  watch(response: ServerResponse, stamp?: Stamp): void {
+  watch(response: ServerResponse, stamp?: Stamp, known: Place | null = null): void {
     const stream = this.open(this.watchers, response);
     this.beginPulse();
+    const partial = known === null ? null : partialSnapshot(this.cluster, this.views, known, stamp);
+    // Not through the queue: what waits there is older, and other readers must not get this.
+    if (partial !== null) return stream.send(frame({ event: 'snapshot', id: partial.status.index, data: partial }));
     if (this.forWatchers.joinSnapshot(stream)) return;
     const { status, records } = this.views.outline(stamp);
     const event = { event: 'snapshot', id: status.index, data: { kind: 'snapshot', status } };

@@ -45,7 +45,7 @@ function marked(forgottenIndex: number, now: readonly MemberMark[], ...changes: 
   const views = new Views(
     { membership } as unknown as Cluster,
     { pulse: () => null, next: () => null, why: () => null },
-    { nowMs: () => 0, nowUnixMs: () => 0, wakeAfter: () => ({ cancel() {} }) },
+    { nowMs: () => 0, nowUnixMs: () => 0, wakeAfter: () => ({ cancel() {} }), every: () => ({ cancel() {} }) },
   );
   return views.why('a')?.marked;
 }

@@ -52,12 +52,17 @@ export class Views {
 
   /** The status with an empty `membership`, and the records to fill it with. Later changes alter neither. */
   outline(stamp?: Stamp): { readonly status: ClusterStatus; readonly records: readonly MemberRecord[] } {
+    return { status: this.head(stamp), records: this.records() };
+  }
+
+  /** The status with an empty `membership`. */
+  head(stamp?: Stamp): ClusterStatus {
     const { hasQuorum, leaderId, term } = this.cluster.status();
-    const records = this.records();
-    const status = {
+    const statuses = Array.from(this.cluster.membership.all(), ({ record }) => record.status);
+    return {
       cluster: this.cluster.name,
-      totalNodes: records.filter((member) => isLive(member.status)).length,
-      healthyNodes: records.filter((member) => member.status === 'HEALTHY').length,
+      totalNodes: statuses.filter((status) => isLive(status)).length,
+      healthyNodes: statuses.filter((status) => status === 'HEALTHY').length,
       hasQuorum,
       leaderId,
       index: this.cluster.membership.index,
@@ -70,7 +75,6 @@ export class Views {
       // Must stay last: `slicedFrame` fills it.
       membership: {},
     };
-    return { status, records };
   }
 
   membershipOf(records: readonly MemberRecord[]): ClusterStatus['membership'] {

@@ -155,3 +155,40 @@ test('coordinators that are behind names are followed to where they move', async
   await until('the second', shows(view, 'two'));
   expect(view.coordinatorUrls()).toEqual([`${second.url}/`]);
 });
+
+describe('a gateway that leaves a coordinator without a leader', () => {
+  const clusterId = '1f3a9c02-5a54-4c67-9d0c-0f9d5d0c7c11';
+  const statusWith = (...names: string[]) => ({ ...statusOf(...names.map((name) => memberOf(name))), clusterId });
+  const namesIn = (view: ViewKeeper) => Object.keys(view.status()?.membership ?? {}).toSorted();
+
+  /** The second coordinator offers `new` in place of `gone`, or else a whole snapshot with `whole`. */
+  async function switched(memberCount: number, before: (first: FakeCoordinator) => void = () => {}) {
+    const first = await coordinator('one', statusWith('stays', 'gone'));
+    const second = await coordinator('two', statusWith('whole'));
+    second.partial = { kind: 'snapshot', status: statusWith('new'), partial: { removed: ['gone'], memberCount } };
+    const view = await keeper(urlsOf([first, second]));
+    lives(second);
+    await until('the first', shows(view, 'stays'));
+    before(first);
+    lives(first, { leaderId: null });
+    await until('the second', () => view.readiness().detail === `following ${second.url}`);
+    return { view, first, second };
+  }
+
+  test('says what it knows, and completes a partial snapshot', async () => {
+    const { view, first, second } = await switched(2);
+    expect([first.known, second.known]).toEqual([[null], ['9-1f3a9c02']]);
+    expect(namesIn(view)).toEqual(['new', 'stays']);
+  });
+
+  test('asks again for everything if the partial snapshot does not add up', async () => {
+    const { view, second } = await switched(3);
+    expect(second.known).toEqual(['9-1f3a9c02', null]);
+    expect(namesIn(view)).toEqual(['whole']);
+  });
+
+  test('asks for everything if it has left out a message', async () => {
+    const { view } = await switched(2, (first) => first.tellRaw('event: member\ndata: {"kind":"member"}\n\n'));
+    expect(namesIn(view)).toEqual(['whole']);
+  });
+});

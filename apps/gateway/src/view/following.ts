@@ -8,6 +8,7 @@ import type { ClusterStatus, WatchMessage } from '@muster/contracts';
 import type { WatchCandidate, WatchCurrent } from '@muster/routing';
 import { ClusterView } from './cluster-view.js';
 import { readWatchStream } from './watch-stream.js';
+import { knownIn, wholeStatus } from './whole-status.js';
 
 export interface FollowingOptions {
   /** Base URL, with a slash at its end. */
@@ -15,6 +16,8 @@ export interface FollowingOptions {
   readonly token?: string | undefined;
   readonly tls?: ClientTls | undefined;
   readonly silenceMs: number;
+  /** A status from which no change is missing. The coordinator may then send only what differs. */
+  readonly known: ClusterStatus | null;
   readonly onMessage: (from: Following, message: WatchMessage) => void;
   readonly onUnreadable: (from: Following, reason: string) => void;
   /** Called when the stream ends other than by `stop`. */
@@ -34,17 +37,22 @@ export class Following {
   private behindSinceMs: number | null = null;
   private latest: Pick<ClusterStatus, 'index' | 'hasQuorum' | 'leaderId'> | null = null;
   private readonly ended: Promise<void>;
+  private readonly options: Omit<FollowingOptions, 'known'>;
+  /** Let go at the first snapshot. */
+  private known: ClusterStatus | null;
 
-  constructor(private readonly options: FollowingOptions) {
+  constructor({ known, ...options }: FollowingOptions) {
     const { base, token, tls, silenceMs, onEnd, onUnreadable } = options;
+    this.options = options;
+    this.known = known;
     this.base = base;
     this.ended = readWatchStream({
-      url: new URL('cluster/watch', base),
+      url: new URL(known === null ? 'cluster/watch' : `cluster/watch?known=${knownIn(known)}`, base),
       token,
       tls,
       silenceMs,
       signal: this.stopping.signal,
-      onMessage: (message) => this.take(message),
+      onMessage: (message) => this.take(message.kind === 'snapshot' ? this.completed(message) : message),
       onUnreadable: (reason) => onUnreadable(this, reason),
     }).then((reason) => {
       if (!this.stopping.signal.aborted) onEnd(this, reason);
@@ -95,6 +103,14 @@ export class Following {
   stop(): Promise<void> {
     this.stopping.abort();
     return this.ended;
+  }
+
+  /** Throws if it cannot be completed, which ends the stream. */
+  private completed(snapshot: Extract<WatchMessage, { kind: 'snapshot' }>): WatchMessage {
+    const status = wholeStatus(snapshot, this.known);
+    this.known = null;
+    if (status === null) throw new Error('its partial snapshot does not fit the view of this gateway');
+    return { kind: 'snapshot', status };
   }
 
   private take(message: WatchMessage): void {

@@ -93,6 +93,7 @@ export class ViewKeeper implements MembershipView {
       coordinators: () => this.coordinators.urls,
       token,
       tls,
+      shown: current,
       shownMembers: () => this.view.size,
       shownIndex: () => this.view.index,
       silenceMs: watchSilenceMs,

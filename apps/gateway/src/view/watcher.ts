@@ -5,7 +5,7 @@
  */
 import type { ClientTls } from '@muster/agent';
 import { type BackOff, jitteredBackOffMs } from '@muster/base';
-import type { Logger, WatchMessage } from '@muster/contracts';
+import type { ClusterStatus, Logger, WatchMessage } from '@muster/contracts';
 import { isContent, isPreferred } from '@muster/routing';
 import { Following } from './following.js';
 
@@ -27,6 +27,8 @@ export interface WatcherOptions {
   readonly token?: (() => string | undefined) | undefined;
   readonly tls?: ClientTls | undefined;
   readonly silenceMs: number;
+  /** What is shown now; null while nothing is. */
+  readonly shown: () => ClusterStatus | null;
   /** Members that are shown now. Count. */
   readonly shownMembers: () => number;
   /** Log index of what is shown now; null while nothing is. */
@@ -50,6 +52,8 @@ export class Watcher {
   private failedInARow = 0;
   private lastFault = 'not asked yet';
   private isUnreadableReported = false;
+  /** The shown view comes from a stream of this process, and no message was left out. */
+  private isShownWhole = false;
   private isClosed = false;
 
   constructor(private readonly options: WatcherOptions) {}
@@ -115,6 +119,7 @@ export class Watcher {
     const { logger, onMessage, onChange } = this.options;
     this.tried = null;
     this.followed = tried;
+    this.isShownWhole = !this.isUnreadableReported;
     if (followed !== null) this.stop(followed);
     const facts = {
       coordinator: nameOf(tried),
@@ -145,6 +150,8 @@ export class Watcher {
       token: this.options.token?.(),
       tls: this.options.tls,
       silenceMs: this.options.silenceMs,
+      // After a failure, whatever its cause, a whole snapshot is the safe way.
+      known: this.isShownWhole && this.failedInARow === 0 ? this.options.shown() : null,
       onMessage: (from, message) => this.heard(from, message),
       onUnreadable: (from, reason) => this.noteUnreadable(from, reason),
       onEnd: (from, reason) => this.ended(from, reason),
@@ -220,6 +227,7 @@ export class Watcher {
 
   private noteUnreadable(from: Following, reason: string): void {
     this.options.onUnreadable();
+    this.isShownWhole = false;
     if (this.isUnreadableReported) return;
     this.isUnreadableReported = true;
     this.options.logger.error(

@@ -20,14 +20,14 @@ export function eventIdOf(index: number, clusterId: string | null | undefined): 
 
 export const clusterPart = (clusterId: string | null | undefined): string => (clusterId ?? '').slice(0, 8);
 
-/** Null for a missing or empty id. Throws for a malformed one. */
-export function placeOf(lastEventId: string | undefined): Place | null {
+/** Null for a missing or empty id. Throws for a malformed one; `name` says where it came from. */
+export function placeOf(lastEventId: string | undefined, name = 'Last-Event-ID'): Place | null {
   if (lastEventId === undefined || lastEventId === '') return null;
   const [, index, cluster = ''] = PLACE.exec(lastEventId) ?? [];
   if (index !== undefined) return { index: Number(index), cluster };
   throw new AppError(
     'QUERY_INVALID',
-    `Last-Event-ID is '${lastEventId.slice(0, 40)}': send the id of the last event as it came, or leave it out to begin with a snapshot`,
+    `${name} is '${lastEventId.slice(0, 40)}': send the id of the last event as it came, or leave it out to begin with a snapshot`,
     { statusCode: 400 },
   );
 }

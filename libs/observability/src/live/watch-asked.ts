@@ -29,7 +29,19 @@ export function watchAsked({
   return { detail: detail.data, place: placeOf(Array.isArray(id) ? id[0] : id) };
 }
 
+/** Up to where the reader has all changes, from an earlier stream; null if it does not say. */
+export const knownAsked = ({ url }: { readonly url: string }): Place | null =>
+  placeOf(new URL(url, 'http://here').searchParams.get('known') ?? undefined, 'known');
+
 /** OpenAPI descriptions of the parameters. */
+export const WATCH_KNOWN = {
+  name: 'known',
+  in: 'query',
+  required: false,
+  description:
+    'For gateways, without `detail`: the index up to which the reader has all changes, and the first 8 characters of the cluster id, as in `4711-1f3a9c02`. The snapshot of a large cluster may then be `partial`.',
+  schema: { type: 'string' },
+};
 export const WATCH_DETAIL = {
   name: 'detail',
   in: 'query',

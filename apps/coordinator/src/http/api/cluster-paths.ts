@@ -22,7 +22,7 @@ import {
 import { z } from 'zod';
 import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, query, read, schemaOf } from './openapi.js';
 import { groupsPaths } from './groups-paths.js';
-import { LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL } from '@muster/observability';
+import { LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL, WATCH_KNOWN } from '@muster/observability';
 
 const ORDERS: Readonly<Record<OperatorOrder, string>> = {
   cordon: 'Gives the node no new work, even after restarts, until it is uncordoned.',
@@ -176,7 +176,7 @@ function streamPaths(): Paths {
       get: {
         operationId: 'watchCluster',
         summary: 'A snapshot, then every change, and a pulse each second and whenever quorum or leader change.',
-        parameters: [WATCH_DETAIL, LAST_EVENT_ID],
+        parameters: [WATCH_DETAIL, LAST_EVENT_ID, WATCH_KNOWN],
         responses: {
           200: {
             description: 'messages, named by their kind',

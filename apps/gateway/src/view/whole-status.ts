@@ -1,0 +1,18 @@
+/** Completes a partial snapshot from the status that the gateway had when it asked for it. Pure. */
+import type { ClusterStatus, WatchMessage } from '@muster/contracts';
+import { eventIdOf } from '@muster/observability';
+
+/** The value of `?known=`. It leaves out the last entry, because a stream can break between the changes of one. */
+export const knownIn = ({ index, clusterId }: ClusterStatus): string => eventIdOf(Math.max(0, index - 1), clusterId);
+
+/** Null if the two do not fit together. */
+export function wholeStatus(
+  { status, partial }: Extract<WatchMessage, { kind: 'snapshot' }>,
+  known: ClusterStatus | null,
+): ClusterStatus | null {
+  if (partial === undefined) return status;
+  if (known === null) return null;
+  const members = new Map([...Object.entries(known.membership), ...Object.entries(status.membership)]);
+  for (const nodeId of partial.removed) members.delete(nodeId);
+  return members.size === partial.memberCount ? { ...status, membership: Object.fromEntries(members) } : null;
+}
