@@ -64,7 +64,7 @@ program
   .command('rest')
   .description('CPU time and wake-ups of a local cluster that nobody uses; a minimal program beside')
   .option('--seconds <n>', 'how long to measure', count, 30)
-  .option('--settle <n>', 'seconds to wait first', countOrNone, 60)
+  .option('--settle <n>', 'seconds to wait first', countOrNone, 120)
   .option('--threads', 'also show the threads of each process', false)
   .option('--no-logs', 'without the sample logs that producers generate')
   .option('--release <commit>', 'a past release to run beside, such as bef4165')

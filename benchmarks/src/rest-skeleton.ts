@@ -30,7 +30,6 @@ const store = isMainThread ? await openStore() : undefined;
 const socket = createSocket('udp4').bind((isMainThread ? MAIN_PORT : THREAD_PORT) + place, '127.0.0.1');
 const send = (kind: Kind, port: number, body?: unknown): void =>
   socket.send(JSON.stringify({ kind, body }), port, '127.0.0.1');
-const every = (intervalMs: number, work = (): void => {}): void => void setInterval(work, intervalMs);
 
 socket.on('message', (bytes, { port }) => {
   const { kind, body } = JSON.parse(String(bytes)) as { kind: Kind; body: unknown };
@@ -42,7 +41,7 @@ socket.on('message', (bytes, { port }) => {
 if (isMainThread && place !== BUS) {
   const publish = (beat: unknown): void => send('beat', MAIN_PORT + BUS, beat);
   new Worker(import.meta.filename, { workerData: setup }).on('message', publish);
-  every(50); // samples the delay of the event loop
+  every(100); // samples the delay of the event loop
   every(1000, () => send('ask', MAIN_PORT + ((place + 1) % MEMBERS))); // probe of gossip
   if (isCoordinator) every(250); // a coordinator checks itself
   if (isCoordinator) beatEverySecond(publish);
@@ -58,6 +57,20 @@ if (!isMainThread && place === LEADER)
   every(100, () => {
     for (const to of COORDINATORS.slice(1)) send('ask', THREAD_PORT + to); // heartbeat of Raft
   });
+
+/** On a grid like the cluster's timers, but between their ticks, so that neither warms the caches for the other. */
+function every(intervalMs: number, work = (): void => {}): void {
+  const sinceTickMs = (Math.floor(Number(process.hrtime.bigint()) / 1e6) + 50) % intervalMs;
+  const delayMs = intervalMs - sinceTickMs;
+  // A timer can fire a little early.
+  setTimeout(
+    () => {
+      every(intervalMs, work);
+      work();
+    },
+    delayMs > 2 ? delayMs : delayMs + intervalMs,
+  );
+}
 
 /** Every sixth beat also checks the direct lanes. */
 function beatEverySecond(publish: (beat: unknown) => void): void {

@@ -1,11 +1,12 @@
 /**
  * Requests per CPU second of a gateway, compared with HAProxy, nginx and minimal Node proxies on the same backends.
  *
- * The proxies take turns for several rounds, so that other load affects them equally.
+ * The proxies take turns for several rounds, so that other load affects them equally. Each round begins with
+ * another one, so that none always follows the same.
  */
 import { TestCluster } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
-import { cpuSecondsOf, memoryOf, processTree } from '../processes.js';
+import { memoryOf, processTree, threadsOf } from '../processes.js';
 import { tell } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { hostOf } from './backends.js';
@@ -33,7 +34,7 @@ interface Runner {
 }
 const BACKENDS = 2;
 /** Not counted: V8 is still compiling. */
-const WARM_UP_ROUNDS = 2;
+const WARM_UP_ROUNDS = 4;
 
 export async function cost(options: CostOptions): Promise<BenchReport> {
   const conditions = machineConditions();
@@ -65,7 +66,9 @@ export async function cost(options: CostOptions): Promise<BenchReport> {
       enter(`${peer.name} ${version}`.trim(), `${running.url}/logs`, running.pid);
     }
     for (let round = 1 - WARM_UP_ROUNDS; round <= options.rounds; round++) {
-      for (const runner of runners) await turn(runner, options, round > 0);
+      const first = (round + WARM_UP_ROUNDS) % runners.length;
+      for (const runner of [...runners.slice(first), ...runners.slice(0, first)])
+        await turn(runner, options, round > 0);
       tell(round > 0 ? `proxy: round ${round} of ${options.rounds}` : 'proxy: warming up');
     }
   } finally {
@@ -85,9 +88,11 @@ export async function cost(options: CostOptions): Promise<BenchReport> {
 
 async function turn(runner: Runner, { connections, requests }: CostOptions, isCounted: boolean): Promise<void> {
   const pids = processTree(runner.pid);
-  const before = cpuSecondsOf(pids);
+  // By threads, whose times are exact; those of a process count in hundredths of a second.
+  const used = (): number => pids.flatMap(threadsOf).reduce((sum, thread) => sum + thread.cpuSeconds, 0);
+  const before = used();
   const done = await closedLoop(runner.url, connections, requests);
-  const cpuSeconds = cpuSecondsOf(pids) - before;
+  const cpuSeconds = used() - before;
   if (done.failed > 0) throw new Error(`${runner.name}: ${done.failed} requests failed`);
   runner.rssBytes = pids.reduce((sum, pid) => sum + memoryOf(pid).rssBytes, 0);
   if (!isCounted) return;

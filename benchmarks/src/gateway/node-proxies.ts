@@ -7,6 +7,9 @@ import { type Dispatcher, Pool } from 'undici';
 const PROXIES = { library, undici, batched, bytes };
 export type NodeProxy = keyof typeof PROXIES;
 
+const ADDED_TO_REQUEST = ['x-forwarded-proto', 'http', 'x-forwarded-prefix', '/api', 'Via', '1.1 muster-gateway'];
+const ADDED_TO_RESPONSE = { Via: '1.1 muster-gateway', 'X-Muster-Node': 'backend-1' };
+
 function library(backends: readonly URL[]): Server {
   const agent = new Agent({ keepAlive: true });
   const next = inTurn(backends.map((target) => createProxyServer({ target, agent, xfwd: true })));
@@ -30,19 +33,24 @@ function undici(backends: readonly URL[]): Server {
   });
 }
 
-/** The same, but it writes short responses like the gateway: each in one piece, at the end of the event loop's turn. */
+/**
+ * The same, with the headers that the gateway has to add, and writing short responses like it: each in one piece, at the
+ * end of the event loop's turn.
+ */
 function batched(backends: readonly URL[]): Server {
   const next = inTurn(backends.map((backend) => new Pool(backend)));
-  return createServer(({ url: path = '/', method = 'GET', rawHeaders }, response) => {
+  return createServer(({ url: path = '/', method = 'GET', rawHeaders, headers: { host = '' }, socket }, response) => {
+    const forwarded = ['x-forwarded-for', socket.remoteAddress ?? '', 'x-forwarded-host', host];
     let body = '';
     const handler: Dispatcher.DispatchHandler = {
       onRequestStart: () => {},
-      onResponseStart: (_, statusCode, headers) => void response.writeHead(statusCode, headers),
+      onResponseStart: (_, statusCode, headers) =>
+        void response.writeHead(statusCode, Object.assign(headers, ADDED_TO_RESPONSE)),
       onResponseData: (_, chunk) => void (body += chunk.toString('latin1')),
       onResponseEnd: () => void setImmediate(() => response.end(body, 'latin1')),
       onResponseError: () => void response.destroy(),
     };
-    next().dispatch({ path, method, headers: rawHeaders }, handler);
+    next().dispatch({ path, method, headers: [...rawHeaders, ...forwarded, ...ADDED_TO_REQUEST] }, handler);
   });
 }
 

@@ -1,6 +1,7 @@
 /** What a cluster costs by the number of its members, and how each cost grows from one size to the next. */
 import { get } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
 import { until } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
 import { watched } from '../gateway/watchers.js';
@@ -19,6 +20,9 @@ export interface ScaleOptions {
 type Row = Omit<BenchResult, 'case'>;
 
 const READS = 5;
+const COLD_READS = 3;
+/** Longer than the time for which a gateway keeps a polled status ready. */
+const UNREAD_MS = 21_000;
 /** Time for the changes of a join or a restart to be published. */
 const SETTLE_MS = 3000;
 
@@ -84,22 +88,27 @@ async function steadyCosts({ group, gateway }: LargeCluster, seconds: number): P
   );
 }
 
-/** Each second one read that finds new readings and one right after it; a bare `JSON.stringify` beside. */
+/** Each second one read that finds new readings and one right after it; bare `JSON.stringify` and gzip beside. */
 async function reads(name: string, url: string): Promise<Row[]> {
-  const [first, second, bare]: [number[], number[], number[]] = [[], [], []];
-  const unpreparedMs = await timed(() => download(url));
+  const [cold, first, second, bare]: [number[], number[], number[], number[]] = [[], [], [], []];
+  for (let read = 0; read < COLD_READS; read++) {
+    // The fraction makes the reads fall on different moments between two pulses.
+    if (read > 0) await sleep(UNREAD_MS + 1000 / COLD_READS);
+    cold.push(await timed(() => download(url)));
+  }
   const status: unknown = await (await fetch(url)).json();
   for (let read = 0; read < READS; read++) {
     await sleep(1000);
     first.push(await timed(() => download(url)));
     second.push(await timed(() => download(url)));
-    bare.push(await timed(() => JSON.stringify(status)));
+    bare.push(await timed(() => gzipSync(JSON.stringify(status), { level: 2 })));
   }
   return [
-    { metric: `${name}, when nobody has read it lately`, unit: 'ms', n: 1, value: unpreparedMs },
+    { metric: `${name}, when nobody has read it lately`, unit: 'ms', ...spread(cold) },
     { metric: `${name}, read after a pulse`, unit: 'ms', ...spread(first) },
     { metric: `${name}, next read`, unit: 'ms', ...spread(second) },
-    { metric: 'JSON.stringify of the status alone', unit: 'ms', ...spread(bare) },
+    { metric: 'JSON.stringify and gzip of the status alone', unit: 'ms', ...spread(bare) },
+    { metric: `${name}, as JSON`, unit: 'kB', n: 1, value: JSON.stringify(status).length / 1000 },
     { metric: `${name}, on the wire`, unit: 'kB', n: 1, value: (await download(url)) / 1000 },
   ];
 }
