@@ -60,7 +60,7 @@ if (!isMainThread && place === LEADER)
 
 /** On a grid like the cluster's timers, but between their ticks, so that neither warms the caches for the other. */
 function every(intervalMs: number, work = (): void => {}): void {
-  const sinceTickMs = (Math.floor(Number(process.hrtime.bigint()) / 1e6) + 50) % intervalMs;
+  const sinceTickMs = (Math.floor(Number(process.hrtime.bigint()) / 1e6) + 25) % intervalMs;
   const delayMs = intervalMs - sinceTickMs;
   // A timer can fire a little early.
   setTimeout(

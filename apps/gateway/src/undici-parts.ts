@@ -9,5 +9,5 @@ export { default as buildConnector } from 'undici/lib/core/connect.js';
 export { default as Pool } from 'undici/lib/dispatcher/pool.js';
 
 export class Agent extends BareAgent {
-  readonly request = request;
+  readonly request: typeof request = request;
 }

@@ -1,8 +1,8 @@
 /**
  * Requests per CPU second of a gateway, compared with HAProxy, nginx and minimal Node proxies on the same backends.
  *
- * The proxies take turns for several rounds, so that other load affects them equally. Each round begins with
- * another one, so that none always follows the same.
+ * The proxies take turns for several rounds, so that other load affects them equally. Every other round runs
+ * backwards, so that none always follows the same.
  */
 import { TestCluster } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
@@ -66,9 +66,7 @@ export async function cost(options: CostOptions): Promise<BenchReport> {
       enter(`${peer.name} ${version}`.trim(), `${running.url}/logs`, running.pid);
     }
     for (let round = 1 - WARM_UP_ROUNDS; round <= options.rounds; round++) {
-      const first = (round + WARM_UP_ROUNDS) % runners.length;
-      for (const runner of [...runners.slice(first), ...runners.slice(0, first)])
-        await turn(runner, options, round > 0);
+      for (const runner of round % 2 === 0 ? runners : runners.toReversed()) await turn(runner, options, round > 0);
       tell(round > 0 ? `proxy: round ${round} of ${options.rounds}` : 'proxy: warming up');
     }
   } finally {

@@ -1,6 +1,6 @@
 export { type BackOff, backOffMs, jitteredBackOffMs } from './back-off.js';
 export { LogThrottle } from './log-throttle.js';
-export { nextTickMs, untilTickMs } from './shared-ticks.js';
+export { TickTimer, untilTickMs } from './shared-ticks.js';
 export { systemTimers, type Timers } from './timers.js';
 export {
   activeSpan,

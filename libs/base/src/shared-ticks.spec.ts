@@ -1,15 +1,14 @@
-import { nextTickMs, untilTickMs } from './shared-ticks.js';
+import { untilTickMs } from './shared-ticks.js';
 import { systemTimers } from './timers.js';
 
 const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };
 
 test.each([
-  ['in the middle of a period', 1040.6, 1100, 60],
-  ['on a tick', 1100, 1200, 100],
-  ['a timer that fired a little early does not fire again for the same tick', 1099.2, 1200, 101],
-  ['ticks that were slept through are left out', 5555, 5600, 45],
-])('%s', (_name, nowMs, atMs, delayMs) => {
-  expect(nextTickMs(100, nowMs)).toBe(atMs);
+  ['in the middle of a period', 1040.6, 60],
+  ['on a tick', 1100, 100],
+  ['a timer that fired a little early does not fire again for the same tick', 1099.2, 101],
+  ['ticks that were slept through are left out', 5555, 45],
+])('%s', (_name, nowMs, delayMs) => {
   expect(untilTickMs(100, nowMs)).toBe(delayMs);
 });
 
@@ -34,4 +33,16 @@ describe('periodic timers', () => {
     jest.advanceTimersByTime(1000);
     expect([calls, jest.getTimerCount()]).toEqual([2, 0]);
   });
+});
+
+test('a periodic timer outlives the fake timers of a test', async () => {
+  let ticked = Promise.withResolvers<void>();
+  const timer = systemTimers.every(10, () => ticked.resolve());
+  jest.useFakeTimers();
+  await ticked.promise;
+  expect(jest.getTimerCount()).toBe(0);
+  jest.useRealTimers();
+  ticked = Promise.withResolvers<void>();
+  await ticked.promise;
+  timer.cancel();
 });

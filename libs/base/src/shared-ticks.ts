@@ -9,8 +9,37 @@
 const EARLY_MS = 2;
 
 /** The first multiple of `periodMs` after `nowMs`, except one that a timer has just fired for. */
-export const nextTickMs = (periodMs: number, nowMs: number): number =>
+const nextTickMs = (periodMs: number, nowMs: number): number =>
   (Math.floor((nowMs + EARLY_MS) / periodMs) + 1) * periodMs;
 
 /** The delay to give a timer for `nextTickMs`, in whole milliseconds. */
 export const untilTickMs = (periodMs: number, nowMs: number): number => nextTickMs(periodMs, nowMs) - Math.floor(nowMs);
+
+/** A timer that is armed for one tick at a time. */
+export class TickTimer {
+  private timer: NodeJS.Timeout | undefined;
+  /** Kept from the start: a tick that went to the fake timers of an application's test would be the last one. */
+  private readonly clock = { setTimeout, clearTimeout, nowNs: process.hrtime.bigint };
+
+  constructor(
+    private readonly wake: () => void,
+    private readonly holdsProcess = true,
+  ) {}
+
+  /** On the clock that the timer runs on. */
+  nowMs(): number {
+    return Number(this.clock.nowNs()) / 1e6;
+  }
+
+  /** Returns when the tick is due. */
+  arm(periodMs: number): number {
+    const nowMs = this.nowMs();
+    this.timer = this.clock.setTimeout(this.wake, untilTickMs(periodMs, nowMs));
+    if (!this.holdsProcess) this.timer.unref();
+    return nextTickMs(periodMs, nowMs);
+  }
+
+  cancel(): void {
+    this.clock.clearTimeout(this.timer);
+  }
+}

@@ -1,6 +1,6 @@
 /** Time as a port: a shell that waits only through `Timers` also runs in the virtual time of the simulation. */
 import { setTimeout as wait } from 'node:timers/promises';
-import { untilTickMs } from './shared-ticks.js';
+import { TickTimer } from './shared-ticks.js';
 
 export interface Timers {
   /** Monotonic, and the same in all threads of the process. */
@@ -23,14 +23,12 @@ export const systemTimers: Timers = {
     return { cancel: () => clearTimeout(timer) };
   },
   every(periodMs, wake, options) {
-    const arm = (): { cancel(): void } =>
-      systemTimers.wakeAfter(untilTickMs(periodMs, systemTimers.nowMs()), tick, options);
-    const tick = (): void => {
-      timer = arm();
+    const timer = new TickTimer(() => {
+      timer.arm(periodMs);
       wake();
-    };
-    let timer = arm();
-    return { cancel: () => timer.cancel() };
+    }, options?.holdsProcess);
+    timer.arm(periodMs);
+    return timer;
   },
   immediately: (run) => void setImmediate(run),
   sleep: (delayMs, signal) => wait(delayMs, undefined, { signal }).catch(() => undefined),

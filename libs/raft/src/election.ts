@@ -92,7 +92,7 @@ export function onVote(state: State, message: MessageOf<'vote'>): void {
   const granted = isFree && state.log.isUpToDate(lastIndex, lastTerm);
   if (granted && !isPre) {
     state.votedFor = from;
-    // Only a real vote resets the timer. Pre-votes could otherwise keep this member from ever campaigning.
+    // Only a real vote resets a follower's timer. Pre-votes could otherwise keep this member from ever campaigning.
     state.electionElapsed = 0;
   }
   // Two members whose pre-votes cross would both campaign and split the vote. The one with the greater id gives way.

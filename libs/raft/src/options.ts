@@ -31,8 +31,8 @@ export interface RaftOptions {
   /** Maximum number of pending reads; further ones are refused. Default 10000. */
   readonly readsMax?: number;
   /**
-   * After the leader is reported gone: the minimum delay of a retry. The first election comes within a third of it.
-   * Default electionTicks / 4.
+   * After the leader is reported gone: the maximum delay of the first election (a third of it with three voters), and
+   * the minimum delay of a retry. Default electionTicks / 4.
    */
   readonly goneTicksMax?: number;
 }

@@ -225,8 +225,9 @@ export class Raft {
     state.leaderId = null;
     state.isLeaderGone = true;
     endLoyalty(state);
-    // A short spread is enough for the first attempt, because members that ask at the same time do not split the vote.
-    const soon = 1 + Math.floor((state.settings.random() * state.settings.goneTicksMax) / 3);
+    // Two survivors cannot split the vote (see `onVote`), so they need less of a spread than more would.
+    const spread = state.settings.goneTicksMax / (state.log.config.voters.length <= 3 ? 3 : 1);
+    const soon = 1 + Math.floor(state.settings.random() * spread);
     state.electionElapsed = Math.max(state.electionElapsed, state.electionTimeout - soon);
   }
 

@@ -5,8 +5,7 @@
  * `monitorEventLoopDelay` would be a second one.
  */
 import { performance } from 'node:perf_hooks';
-import { nextTickMs } from '@muster/base';
-import { monoMs } from '../engine/mono-clock.js';
+import { TickTimer } from '@muster/base';
 import { sampleOf, TICK_MS } from './loop-sample.js';
 
 /** Enough for the longest heartbeat interval. */
@@ -19,22 +18,23 @@ export class LoopDelay {
   private delaysMs: number[] = [];
   /** `busyMsAt` the last tick; null before the first, which only starts the measurement. */
   private busyMs: number | null = null;
-  private takenAtMs = 0;
   private periodMs = TICK_MS;
-  private dueMs = 0;
-  private timer: NodeJS.Timeout | undefined;
+  private readonly timer = new TickTimer(() => this.tick(), false);
+  private dueMs = this.timer.arm(this.periodMs);
 
   /** `onTick` gets the time at which the next tick is due. */
-  constructor(private readonly onTick?: (dueMs: number) => void) {
-    this.arm(monoMs());
-  }
+  constructor(private readonly onTick?: (dueMs: number) => void) {}
 
   /**
    * 99th percentile since the last call, in milliseconds; begins a new window. `lateMs` is how late the caller itself
-   * came: a delay that ends with this very call is not sampled yet, and belongs to this window.
+   * came.
    */
   take(lateMs: number): number {
-    this.takenAtMs = monoMs();
+    // A delay that ends with this very call belongs to this window, and not to the next one too.
+    if (this.timer.nowMs() >= this.dueMs) {
+      this.timer.cancel();
+      this.tick();
+    }
     const sorted = this.delaysMs.toSorted((a, b) => a - b);
     const measuredMs = sorted[Math.ceil(sorted.length * 0.99) - 1] ?? 0;
     this.delaysMs = [];
@@ -42,27 +42,23 @@ export class LoopDelay {
   }
 
   close(): void {
-    clearTimeout(this.timer);
+    this.timer.cancel();
+    // `take` must not arm the timer again.
+    this.dueMs = Number.POSITIVE_INFINITY;
   }
 
-  private arm(nowMs: number): void {
-    this.dueMs = nextTickMs(this.periodMs, nowMs);
-    this.timer = setTimeout(this.tick, this.dueMs - Math.floor(nowMs)).unref();
-  }
-
-  private readonly tick = (): void => {
-    const nowMs = monoMs();
+  private tick(): void {
+    const nowMs = this.timer.nowMs();
     const busyMs = busyMsAt(nowMs);
-    if (this.busyMs !== null) this.sample(nowMs, busyMs - this.busyMs);
+    if (this.busyMs !== null) this.sample(nowMs - this.dueMs, busyMs - this.busyMs);
     this.busyMs = busyMs;
-    this.arm(nowMs);
+    this.dueMs = this.timer.arm(this.periodMs);
     this.onTick?.(this.dueMs);
-  };
+  }
 
-  private sample(nowMs: number, busyMs: number): void {
-    const { delayMs, nextPeriodMs } = sampleOf({ periodMs: this.periodMs, lateMs: nowMs - this.dueMs, busyMs });
-    // What came before the last `take` was reported there.
-    if (this.delaysMs.length < SAMPLES_MAX) this.delaysMs.push(Math.min(delayMs, nowMs - this.takenAtMs));
+  private sample(lateMs: number, busyMs: number): void {
+    const { delayMs, nextPeriodMs } = sampleOf({ periodMs: this.periodMs, lateMs, busyMs });
+    if (this.delaysMs.length < SAMPLES_MAX) this.delaysMs.push(delayMs);
     this.periodMs = nextPeriodMs;
   }
 }

@@ -25,6 +25,15 @@ test('A6: an event loop that was held up is seen as late', async () => {
   delay.close();
 });
 
+test('a block that ends with the reading is in that reading, although no tick has seen it', async () => {
+  let ticks = 0;
+  const delay = new LoopDelay(() => ticks++);
+  await until('the measurement has begun', () => ticks > 0);
+  burn(300);
+  expect(delay.take(0)).toBeGreaterThanOrEqual(245);
+  delay.close();
+});
+
 test('A6: the CPU share of the process is what it really spent', async () => {
   const limits = new HostLimits();
   const probe = new ProcessVitals(limits);

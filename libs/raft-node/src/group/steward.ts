@@ -73,6 +73,7 @@ export class Steward {
 
   /** A round is left out while the one before is still running. */
   private async repeat(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
     let running: Promise<void> | null = null;
     const round = (): void => {
       running ??= work()
