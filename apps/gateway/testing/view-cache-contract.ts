@@ -46,6 +46,15 @@ export function viewCacheContract(name: string, underTest: () => CacheUnderTest)
       expect(await (await opened()).load()).toEqual(viewAt(1000));
     });
 
+    test.each([0, 1, 1001])('a view of %i members is stored as plain JSON text', async (count) => {
+      const members = Array.from({ length: count }, (_, at) => memberOf(`node-${at}`, { tags: { city: 'Łódź 🏭' } }));
+      const view: SavedView = { v: 1, asOfUnixMs: 1000, status: statusOf(...members) };
+      await (await opened()).save(view);
+      const text = await underTest().read(cluster);
+      expect(text).toMatch(/^\{"v":1,/);
+      expect(JSON.parse(text ?? '')).toEqual(view);
+    });
+
     test('of two gateways that save, the newer view stays, whoever comes last', async () => {
       const [one, other] = [await opened(), await opened()];
       await one.save(viewAt(2000));

@@ -20,9 +20,8 @@ export interface ScaleOptions {
 type Row = Omit<BenchResult, 'case'>;
 
 const READS = 5;
-const COLD_READS = 3;
-/** Longer than the time for which a gateway keeps a polled status ready. */
-const UNREAD_MS = 21_000;
+/** Longer than a gateway keeps a polled status ready, and out of step with its pulses and with saving its view. */
+const UNREAD_MS = 23_200;
 /** Time for the changes of a join or a restart to be published. */
 const SETTLE_MS = 3000;
 
@@ -91,9 +90,8 @@ async function steadyCosts({ group, gateway }: LargeCluster, seconds: number): P
 /** Each second one read that finds new readings and one right after it; bare `JSON.stringify` and gzip beside. */
 async function reads(name: string, url: string): Promise<Row[]> {
   const [cold, first, second, bare]: [number[], number[], number[], number[]] = [[], [], [], []];
-  for (let read = 0; read < COLD_READS; read++) {
-    // The fraction makes the reads fall on different moments between two pulses.
-    if (read > 0) await sleep(UNREAD_MS + 1000 / COLD_READS);
+  for (let read = 0; read < READS; read++) {
+    if (read > 0) await sleep(UNREAD_MS);
     cold.push(await timed(() => download(url)));
   }
   const status: unknown = await (await fetch(url)).json();

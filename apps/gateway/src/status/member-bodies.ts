@@ -8,8 +8,8 @@ import { Readable } from 'node:stream';
 import type { ClusterStatus } from '@muster/contracts';
 import type { MemberPart, MemberTest, StatusPart } from '@muster/observability';
 import { chooseEncoding } from '../page/choose-encoding.js';
+import { byName, JsonBlocks, type JsonList, lengthOf } from '../view/json-blocks.js';
 import type { MembershipView } from '../view/membership-view.js';
-import { JsonBlocks, type JsonList, lengthOf } from './json-blocks.js';
 import { membersAnswer } from './members-answer.js';
 
 export interface Body {
@@ -25,11 +25,10 @@ const POLLED_MS = 20_000;
 
 const isPolled = ({ encodedAtMs }: JsonBlocks<MemberPart>): boolean => performance.now() - encodedAtMs < POLLED_MS;
 const asArray = (members: readonly MemberPart[]): object => members;
-const byName = (members: readonly MemberPart[]): object => Object.fromEntries(members.map((one) => [one.nodeId, one]));
 
 /** Only complete lists are kept, so a filtered request does not evict them. `accepted` is `Accept-Encoding`. */
 export class MemberBodies {
-  private readonly wholeStatus = new JsonBlocks(byName);
+  private readonly wholeStatus = new JsonBlocks<MemberPart>(byName);
   private readonly wholeList = new JsonBlocks(asArray);
   private isPreparing = false;
 

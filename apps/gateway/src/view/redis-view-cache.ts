@@ -57,9 +57,10 @@ export class RedisViewCache implements ViewCache {
   }
 
   async save(view: SavedView): Promise<void> {
+    const body = await encodeView(view);
     const redis = await this.connection.connected();
     const keys = [this.key, this.besideKey];
-    await redis.eval(SAVE_IF_NEWER, 2, ...keys, view.asOfUnixMs, encodeView(view), KEEP_S, VIEW_FORMAT);
+    await redis.eval(SAVE_IF_NEWER, 2, ...keys, view.asOfUnixMs, body, KEEP_S, VIEW_FORMAT);
   }
 
   async close(): Promise<void> {

@@ -20,9 +20,12 @@ import {
 
 /** Wait for another process that writes. Milliseconds. */
 const BUSY_MS = 500;
+/** The beginning of a view that names its format. */
+const FORMAT_CHARACTERS = 32;
 
 export class SqliteViewCache implements ViewCache {
   private database: DatabaseSync | null = null;
+  private saving: Promise<void> | undefined;
   /** The row used while the cluster's main row holds a view of a later release. */
   private readonly beside: string;
 
@@ -42,16 +45,27 @@ export class SqliteViewCache implements ViewCache {
     return decodeView(this.bodyOf(this.beside));
   }
 
-  async save(view: SavedView): Promise<void> {
+  save(view: SavedView): Promise<void> {
+    return (this.saving = encodeView(view).then((body) => this.write(view.asOfUnixMs, body)));
+  }
+
+  async close(): Promise<void> {
+    // Its caller reports a failure.
+    await this.saving?.catch(() => undefined);
+    this.database?.close();
+    this.database = null;
+  }
+
+  private write(asOfUnixMs: number, body: Buffer): void {
     const database = this.opened();
     database.exec('begin immediate');
     try {
-      const name = laterFormatOf(this.bodyOf(this.cluster)) === null ? this.cluster : this.beside;
+      const name = laterFormatOf(this.bodyOf(this.cluster, FORMAT_CHARACTERS)) === null ? this.cluster : this.beside;
       database
         .prepare(
-          'insert into view values (?, ?, ?) on conflict (cluster) do update set as_of_unix_ms = excluded.as_of_unix_ms, body = excluded.body where excluded.as_of_unix_ms >= view.as_of_unix_ms',
+          'insert into view values (?, ?, cast(? as text)) on conflict (cluster) do update set as_of_unix_ms = excluded.as_of_unix_ms, body = excluded.body where excluded.as_of_unix_ms >= view.as_of_unix_ms',
         )
-        .run(name, view.asOfUnixMs, encodeView(view));
+        .run(name, asOfUnixMs, body);
       database.exec('commit');
     } catch (error) {
       // SQLite may have rolled back by itself, on a full disk for example.
@@ -60,13 +74,10 @@ export class SqliteViewCache implements ViewCache {
     }
   }
 
-  async close(): Promise<void> {
-    this.database?.close();
-    this.database = null;
-  }
-
-  private bodyOf(name: string): string | null {
-    const row = this.opened().prepare('select body from view where cluster = ?').get(name);
+  private bodyOf(name: string, charactersMax = 1e9): string | null {
+    const row = this.opened()
+      .prepare('select substr(body, 1, ?) as body from view where cluster = ?')
+      .get(charactersMax, name);
     return typeof row?.['body'] === 'string' ? row['body'] : null;
   }
 

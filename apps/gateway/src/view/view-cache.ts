@@ -1,6 +1,7 @@
 /** The port for saving the last view, so that a cold start need not wait for a coordinator. */
 import { type ClusterStatus, clusterStatusSchema } from '@muster/contracts';
 import { z } from 'zod';
+import { byName, JsonBlocks } from './json-blocks.js';
 
 const savedViewSchema = z.object({
   v: z.literal(1),
@@ -29,8 +30,15 @@ export interface ViewCache {
   close(): Promise<void>;
 }
 
-/** Puts the format first, so that a writer can check it without parsing the rest. */
-export const encodeView = ({ v, ...view }: SavedView): string => JSON.stringify({ v, ...view });
+/**
+ * JSON in UTF-8, written over several turns of the event loop so that requests are served in between. The format comes
+ * first, so that a writer can check it without reading the rest.
+ */
+export async function encodeView({ v, asOfUnixMs, status: { membership, ...head } }: SavedView): Promise<Buffer> {
+  const opening = `${JSON.stringify({ v, asOfUnixMs, status: head }).slice(0, -2)},"membership":{`;
+  const list = { opening, items: Object.values(membership), closing: '}}}' };
+  return Buffer.concat(await new JsonBlocks(byName).encode(list, false));
+}
 
 /** The view's format if it is newer than this release reads; otherwise null, also for invalid text. */
 export function laterFormatOf(text: string | null): number | null {

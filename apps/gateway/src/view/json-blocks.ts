@@ -78,6 +78,10 @@ export class JsonBlocks<T> {
   }
 }
 
+/** A `collect` for the `membership` of a status. */
+export const byName = (members: readonly { readonly nodeId: string }[]): object =>
+  Object.fromEntries(members.map((member) => [member.nodeId, member]));
+
 export const lengthOf = (parts: readonly Buffer[]): number => parts.reduce((sum, { length }) => sum + length, 0);
 
 const deflated = (block: Block<unknown>): Promise<Buffer> => (block.deflated ??= deflate(block.plain, UNFINISHED));
