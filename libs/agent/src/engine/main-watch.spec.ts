@@ -5,9 +5,9 @@ const WRAP_MS = 2 ** 31;
 /** Each check is "time:time at which the last mark was set, 50 ms before it is due", with ":lateness" if it ran late. */
 test.each([
   ['a loop that moves between two looks has no lag', '0:0 200:160 400:400', [0, 0, 0]],
-  ['standing still for less than the grace is moving', '0:0 200:100 299:100', [0, 0, 0]],
-  ['the lag counts from when the next mark was due', '0:0 200:50 250:50 300:50', [0, 0, 150, 200]],
-  ['rare looks lose none of it', '0:0 200:190 400:190', [0, 0, 160]],
+  ['standing still for less than the grace is moving', '0:0 200:100 274:100', [0, 0, 0]],
+  ['the lag counts from 25 ms before the next mark was due', '0:0 200:50 250:50 300:50', [0, 0, 175, 225]],
+  ['rare looks lose none of it', '0:0 200:190 400:190', [0, 0, 185]],
   ['one mark ends it', '0:0 200:0 250:240 300:240', [0, 200, 0, 0]],
   ['a pause of the whole process is not a lag of its main loop', '0:0 9000:100:8800 9200:9190', [0, 0, 0]],
   ['a watcher that is always late still counts', '0:0 900:0:700 1800:0:850', [0, 150, 300]],

@@ -14,6 +14,8 @@ export interface MainWatchConfig {
 const LATE_MS_MAX = 100;
 /** A check and a mark can be due at the same time, and either may come first. Milliseconds. */
 const TOGETHER_MS = 10;
+/** A stall begins at some time before the mark is due. It is counted from this much earlier. Milliseconds. */
+const HEAD_START_MS = 25;
 
 /** Wraps around after 49 days; differences stay right. */
 export const markAt = (nowMs: number): number => nowMs | 0;
@@ -32,7 +34,7 @@ export class MainWatch {
 
   /** True if the next mark is overdue. Until then, infrequent checks miss nothing. */
   get isOverdue(): boolean {
-    return this.stillMs > TOGETHER_MS;
+    return this.stillMs > HEAD_START_MS + TOGETHER_MS;
   }
 
   /** Returns the lag. `lateMs` is the delay of this check. */
@@ -42,7 +44,7 @@ export class MainWatch {
     const elapsedMs = nowMs - this.lookedAtMs;
     if (mark === this.mark) this.stillMs += isLate ? markMs + LATE_MS_MAX : elapsedMs;
     else if (isLate || this.mark === null) this.stillMs = 0;
-    else this.stillMs = Math.min(elapsedMs, markAt(nowMs - mark));
+    else this.stillMs = Math.min(elapsedMs, markAt(nowMs - mark) + HEAD_START_MS);
     this.mark = mark;
     this.lookedAtMs = nowMs;
     return this.lagMs;
