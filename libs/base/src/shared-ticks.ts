@@ -19,7 +19,7 @@ export const untilTickMs = (periodMs: number, nowMs: number): number => nextTick
 export class TickTimer {
   private timer: NodeJS.Timeout | undefined;
   /** Kept from the start: a tick that went to the fake timers of an application's test would be the last one. */
-  private readonly clock = { setTimeout, clearTimeout, nowNs: process.hrtime.bigint };
+  private readonly clock = { setTimeout, clearTimeout, hrtime: process.hrtime };
 
   constructor(
     private readonly wake: () => void,
@@ -28,7 +28,7 @@ export class TickTimer {
 
   /** On the clock that the timer runs on. */
   nowMs(): number {
-    return Number(this.clock.nowNs()) / 1e6;
+    return Number(this.clock.hrtime.bigint()) / 1e6;
   }
 
   /** Returns when the tick is due. */

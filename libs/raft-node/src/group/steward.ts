@@ -74,7 +74,7 @@ export class Steward {
   /** A round is left out while the one before is still running. */
   private async repeat(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
-    let running: Promise<void> | null = null;
+    let running = null as Promise<void> | null;
     const round = (): void => {
       running ??= work()
         .catch((error: unknown) => this.problem(error))
