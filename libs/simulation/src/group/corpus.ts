@@ -51,4 +51,7 @@ const FOUND_WITH_ONE_BUILD: readonly (GroupRun & { readonly why: string })[] = [
   },
 ];
 
-export const GROUP_CORPUS = FOUND_WITH_ONE_BUILD.map((run) => ({ ...run, settings: ONE_BUILD }));
+export const GROUP_CORPUS: readonly (GroupRun & { readonly why: string })[] = [
+  ...FOUND_WITH_ONE_BUILD.map((run) => ({ ...run, settings: ONE_BUILD })),
+  { seed: 134, minutes: 2, why: 'a planted fault: a removed member ignored that the leader refused its announcement' },
+];
