@@ -8,7 +8,7 @@ export interface Timers {
   /** With `holdsProcess: false` the timer does not keep the process alive. */
   wakeAfter(delayMs: number, wake: () => void, options?: { readonly holdsProcess: boolean }): { cancel(): void };
   /** Calls once per period, the first time within one period. Missed calls are not made up for. */
-  every(periodMs: number, wake: () => void, options?: { readonly holdsProcess: boolean }): { cancel(): void };
+  every(periodMs: number, wake: () => void): { cancel(): void };
   /** Calls after the input that has already arrived, like `setImmediate`. */
   immediately(run: () => void): void;
   /** Resolves after the delay, or when the signal aborts. */
@@ -22,11 +22,11 @@ export const systemTimers: Timers = {
     if (options?.holdsProcess === false) timer.unref();
     return { cancel: () => clearTimeout(timer) };
   },
-  every(periodMs, wake, options) {
+  every(periodMs, wake) {
     const timer = new TickTimer(() => {
       timer.arm(periodMs);
       wake();
-    }, options?.holdsProcess);
+    });
     timer.arm(periodMs);
     return timer;
   },
