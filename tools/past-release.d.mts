@@ -1,2 +1,3 @@
 export declare const FIRST_RELEASE: string;
+export declare const SECOND_RELEASE: string;
 export declare function pastRelease(commit?: string): Promise<string>;

@@ -60,7 +60,9 @@ function readArguments() {
 }
 
 function look(wanted) {
-  const released = readdirSync(join(root, RELEASES)).flatMap((name) => /^surface-(.*)\.json$/.exec(name)?.[1] ?? []);
+  const released = readdirSync(join(root, RELEASES)).flatMap(
+    (name) => /^surface-(\d+\.\d+\.\d+)\.json$/.exec(name)?.[1] ?? [],
+  );
   return {
     wanted,
     last: released.toSorted(compareVersions).at(-1),

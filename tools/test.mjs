@@ -245,7 +245,7 @@ async function main() {
     await step('docs/api is what the services say', [join(root, 'tools', 'api-docs.mjs'), '--check']);
     await step('one version in all places', [join(root, 'tools', 'release', 'version.mjs'), '--check']);
     await step('docs/errors.md explains every code', [join(root, 'tools', 'error-docs.mjs')]);
-    await step('nothing public is lost since the last release', [join(root, 'tools', 'surface', 'main.mjs')]);
+    await step('nothing public is lost since the releases', [join(root, 'tools', 'surface', 'main.mjs')]);
     await step('mutants apply to the code as it is', [join(root, 'tools', 'mutants.mjs'), '--check']);
   }
   servers = await foundServers(search);

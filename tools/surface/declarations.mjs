@@ -12,11 +12,11 @@ const { SyntaxKind } = ts;
 const SCOPE = '@muster/';
 
 /**
- * `packages` maps a short name (`agent`) to the folder of its build. Gives a map of the same names to maps of exported
+ * `packages` maps a short name (`agent`) to its compiled module, without the ending. Gives a map of the same names to maps of exported
  * name -> shape. `schemaOf(file, name)` gives the shape of a type that was inferred from a schema.
  */
 export function declarationsOf(packages, schemaOf) {
-  const indexes = Object.fromEntries(Object.entries(packages).map(([name, dist]) => [name, join(dist, 'index.d.ts')]));
+  const indexes = Object.fromEntries(Object.entries(packages).map(([name, path]) => [name, `${path}.d.ts`]));
   const options = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ESNext, lib: ['lib.es5.d.ts'], types: [] };
   const host = ts.createCompilerHost(options);
   host.resolveModuleNameLiterals = (literals, from) =>
@@ -31,7 +31,7 @@ export function declarationsOf(packages, schemaOf) {
     for (const symbol of symbols) exported.set(original(checker, symbol), `#${name}.${symbol.name}`);
     return [name, symbols];
   });
-  const reader = new Reader({ checker, folders: Object.values(packages), exported, schemaOf });
+  const reader = new Reader({ checker, folders: Object.values(packages).map(dirname), exported, schemaOf });
   return new Map(
     found.map(([name, symbols]) => [
       name,

@@ -1,11 +1,11 @@
 /**
- * Compares the public surface of Muster with that of its last release. Fails when something is gone or has changed for
+ * Compares the public surface of Muster with that of its releases. Fails when something is gone or has changed for
  * those who use it; what is new is listed.
  *
- *   node tools/surface/main.mjs [FROM [TO]]              each a version or a built folder; default: last release, this folder
+ *   node tools/surface/main.mjs [FROM [TO]]              each a release or a built folder; default: all releases, this folder
  *   node tools/surface/main.mjs --write VERSION [FOLDER]  keeps the surface of a release in docs/releases
  *
- * See README.md beside this file. Needs a build.
+ * A release is named by its version, or by its commit if it has none. See README.md beside this file. Needs a build.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -18,12 +18,24 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const releases = join(root, 'docs', 'releases');
 const exceptionsFile = join(root, 'tools', 'surface', 'exceptions.json');
 const VERSION = /^\d+\.\d+\.\d+$/;
+const COMMIT = /^[0-9a-f]{7,40}$/;
+const isRelease = (name) => VERSION.test(name) || COMMIT.test(name);
 
 const fileOf = (version) => join(releases, `surface-${version}.json`);
 
-function lastRelease() {
-  const versions = readdirSync(releases).flatMap((name) => /^surface-(.*)\.json$/.exec(name)?.[1] ?? []);
-  return versions.sort((a, b) => a.localeCompare(b, 'en', { numeric: true })).at(-1);
+/** The highest version, then the commits that count as released since. */
+function guardedReleases() {
+  const names = readdirSync(releases).flatMap((name) => /^surface-(.*)\.json$/.exec(name)?.[1] ?? []);
+  const versions = names
+    .filter((name) => VERSION.test(name))
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return [...versions.slice(-1), ...names.filter((name) => COMMIT.test(name))];
+}
+
+/** What is lost since any of the releases, and what is new since the last of them. */
+async function compareWith(names, now) {
+  const found = await Promise.all(names.map(async (name) => compare(await surfaceOf(name), now)));
+  return { losses: [...new Set(found.flatMap(({ losses }) => losses))], additions: found.at(-1).additions };
 }
 
 /** One fact a line, so that a diff shows what changed. */
@@ -42,7 +54,7 @@ const parse = (text) =>
   Object.fromEntries(Object.entries(JSON.parse(text)).map(([section, lines]) => [section, fromLines(lines)]));
 
 async function surfaceOf(what) {
-  if (!VERSION.test(what)) return parse(write(await readSurface(resolve(what))));
+  if (!isRelease(what)) return parse(write(await readSurface(resolve(what))));
   if (!existsSync(fileOf(what)))
     throw new Error(`${fileOf(what)} is missing: ${what} is no release, or its surface was not kept`);
   return parse(readFileSync(fileOf(what), 'utf8'));
@@ -50,7 +62,7 @@ async function surfaceOf(what) {
 
 /** Saves the surface of this checkout, or of a past release in `folder`. */
 async function keep(version, folder) {
-  if (!VERSION.test(version ?? '')) throw new Error('--write needs a version, such as 1.2.3');
+  if (!isRelease(version ?? '')) throw new Error('--write needs a version, such as 1.2.3, or a commit');
   const text = write(await readSurface(resolve(folder ?? root)));
   if (folder === undefined) await endExceptions(version, text);
   mkdirSync(releases, { recursive: true });
@@ -62,9 +74,10 @@ async function keep(version, folder) {
 async function endExceptions(version, text) {
   if (existsSync(fileOf(version)) && readFileSync(fileOf(version), 'utf8') !== text)
     throw new Error(`${version} is released, with another surface than this folder has: ${fileOf(version)} stays`);
-  const last = lastRelease();
-  if (last === undefined || last === version) return;
-  const problems = problemsOf(compare(await surfaceOf(last), parse(text)).losses);
+  const guarded = guardedReleases();
+  if (guarded.length === 0 || guarded.includes(version)) return;
+  const last = guarded.join(' and ');
+  const problems = problemsOf((await compareWith(guarded, parse(text))).losses);
   if (problems.length > 0)
     throw new Error(`nothing is written, for this is lost since ${last}:\n${listed('-', problems)}`);
   const exceptions = JSON.parse(readFileSync(exceptionsFile, 'utf8'));
@@ -96,12 +109,13 @@ function problemsOf(losses) {
 async function main() {
   const args = process.argv.slice(2);
   if (args[0] === '--write') return keep(...args.slice(1));
-  const last = lastRelease();
-  const [from = last, to = root] = args;
-  const { losses, additions } = compare(await surfaceOf(from), await surfaceOf(to));
-  if (additions.length > 0) console.log(`New since ${from}:\n${listed('+', additions)}\n`);
-  // Exceptions apply only between the last release and this checkout.
-  const problems = from === last && to === root ? problemsOf(losses) : losses;
+  const [given, to = root] = args;
+  const names = given === undefined ? guardedReleases() : [given];
+  const from = names.join(' and ');
+  const { losses, additions } = await compareWith(names, await surfaceOf(to));
+  if (additions.length > 0) console.log(`New since ${names.at(-1)}:\n${listed('+', additions)}\n`);
+  // Exceptions apply only between all guarded releases and this checkout.
+  const problems = given === undefined ? problemsOf(losses) : losses;
   if (problems.length > 0) {
     console.error(`Lost since ${from}:\n${listed('-', problems)}\n`);
     console.error('Programs written for it may break. What to do: tools/surface/README.md');

@@ -2,7 +2,7 @@
  * What programs import: functions, classes and types as they are declared; schemas, topics and other constants as they
  * are once the package is loaded.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,14 +10,26 @@ import { declarationsOf } from './declarations.mjs';
 import { shapeOfSchema } from './schemas.mjs';
 import { literal, shape, without } from './shapes.mjs';
 
+/** Libraries that are packed alone. */
 const PACKAGES = ['agent', 'contracts'];
+/** The modules that users import, alone or through `muster-agent`. The first release has only those of `PACKAGES`. */
+const MODULES = {
+  agent: 'agent/dist/index',
+  contracts: 'contracts/dist/index',
+  client: 'client/dist/index',
+  gossip: 'gossip-node/dist/for-agents',
+};
 
 const load = (file) => import(pathToFileURL(file).href);
 
-/** `{ agent, contracts, packages, schemas, topics }`, each an object of name -> shape, and `nameOf` for JSON Schemas of them. */
+/** A section of name -> shape for each module, and `packages`, `schemas` and `topics`; `nameOf` names JSON Schemas. */
 export async function readPackages(folder) {
-  const distOf = (name) => join(folder, 'libs', name, 'dist');
-  const index = join(distOf('contracts'), 'index.js');
+  const modules = Object.fromEntries(
+    Object.entries(MODULES)
+      .map(([name, path]) => [name, join(folder, 'libs', path)])
+      .filter(([, path]) => existsSync(`${path}.js`)),
+  );
+  const index = `${modules.contracts}.js`;
   const contracts = await load(index);
   const { z } = await load(createRequire(index).resolve('zod'));
   const ids = new Map(Object.entries(contracts).flatMap(([id, it]) => (it instanceof z.ZodType ? [[it, id]] : [])));
@@ -32,9 +44,9 @@ export async function readPackages(folder) {
     schemas: mapped(schemas, (schema) => shapeOfSchema(schema)),
     topics: mapped(topics, (topic) => shape('topic', {}, without(topic, 'name'))),
   };
-  const declared = await declaredIn(Object.fromEntries(PACKAGES.map((name) => [name, distOf(name)])), schemas, toJson);
-  for (const name of PACKAGES) {
-    const values = await load(join(distOf(name), 'index.js'));
+  const declared = await declaredIn(modules, schemas, toJson);
+  for (const [name, path] of Object.entries(modules)) {
+    const values = await load(`${path}.js`);
     const isConstant = (id) => id in values && typeof values[id] !== 'function';
     const others = Object.fromEntries([...declared.get(name)].filter(([id]) => !(id in schemas)));
     surface[name] = mapped(others, (found, id) => (isConstant(id) ? shapeOfValue(values[id], { topics, ids }) : found));
@@ -42,24 +54,28 @@ export async function readPackages(folder) {
   return { surface, nameOf: namesOf(z, ids) };
 }
 
-/** Models the required Node version and peer dependencies as parameters. */
 function packageOf(file) {
   const manifest = JSON.parse(readFileSync(file, 'utf8'));
+  return [manifest.name, shapeOfManifest(manifest)];
+}
+
+/** Models the required Node version and peer dependencies as parameters. */
+export function shapeOfManifest(manifest) {
   const parts = { '(node)': shape(manifest.engines.node) };
   for (const [peer, range] of Object.entries(manifest.peerDependencies ?? {})) {
     const isOptional = manifest.peerDependenciesMeta?.[peer]?.optional === true;
     parts[`(${peer})`] = { ...shape(range), ...(isOptional ? { optional: true } : {}) };
   }
-  return [manifest.name, shape('package', parts, { exports: Object.keys(manifest.exports) })];
+  return shape('package', parts, { exports: Object.keys(manifest.exports) });
 }
 
 const mapped = (object, change) =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]));
 
 /** An inferred type is represented by its schema. An unexported schema is loaded from its own file. */
-async function declaredIn(dists, schemas, toJson) {
+async function declaredIn(modules, schemas, toJson) {
   const hidden = [];
-  const declared = declarationsOf(dists, (file, name) => {
+  const declared = declarationsOf(modules, (file, name) => {
     if (name in schemas) return shape(`#schemas.${name}`);
     const found = shape('schema');
     hidden.push({ found, file: file.replace(/\.d\.ts$/, '.js'), name });

@@ -1,6 +1,7 @@
 /** The whole public surface of a built folder, be it this one or a past release: section -> name -> shape. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readAgentPackage } from './agent-package.mjs';
 import { readCommandLine } from './command-line.mjs';
 import { readPackages } from './packages.mjs';
 import { readServices } from './services.mjs';
@@ -14,6 +15,7 @@ export async function readSurface(folder) {
   const services = readServices(folder);
   services.catch(() => undefined);
   const { surface, nameOf } = await readPackages(folder);
+  Object.assign(surface.packages, await readAgentPackage(folder));
   const commands = await readCommandLine(folder);
   const settings = await readSettings(folder);
   const { http, metrics, programs } = (await services)(nameOf);
