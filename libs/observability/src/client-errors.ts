@@ -16,9 +16,15 @@ const REASONS: Readonly<Record<string, readonly [statusCode: number, reason: str
 /** TLS handshake failures: no response can be sent. */
 const OF_TLS = /^(ERR_SSL|ERR_TLS|EPROTO)/;
 
+const unlimited = new WeakSet<ServerResponse>();
+
+/** Lets the request take longer than the server's limit for a whole request. The caller must set a deadline of its own. */
+export const liftRequestTimeout = (response: ServerResponse): void => void unlimited.add(response);
+
 /** `answering` is the connection's current response; if it has started, the socket is only destroyed. */
 export function answerClientError(error: Error, socket: Duplex, answering: ServerResponse | undefined): void {
   const code = 'code' in error ? String(error.code) : '';
+  if (code === 'ERR_HTTP_REQUEST_TIMEOUT' && answering !== undefined && unlimited.has(answering)) return;
   if (code !== 'ECONNRESET' && !OF_TLS.test(code) && socket.writable && answering?.headersSent !== true) {
     const [statusCode, reason] = REASONS[code] ?? [400, `this is not an HTTP request (${error.message})`];
     const body = JSON.stringify(errorResponse(Object.assign(new Error(reason), { statusCode })).body);

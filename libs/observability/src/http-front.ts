@@ -3,7 +3,7 @@
  *
  * It serves health and metrics itself, so that they work while the application starts, waits for its bus or drains.
  * Other requests go to the raw handler (data path) first, then to the application. Cross-site requests reach neither
- * unless they are read-only.
+ * unless they are read-only, or the data path admits them.
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
@@ -85,6 +85,7 @@ export class HttpFront {
   private rawHandler: RawHandler | null = null;
   private application: RequestListener | null = null;
   private takesUpgrade: (request: IncomingMessage) => boolean = () => false;
+  private admitsForeign: (request: IncomingMessage) => boolean = () => false;
   private isOpen = false;
   /** Monotonic time at which shutdown began; null before. */
   private drainsSinceMs: number | null = null;
@@ -173,8 +174,10 @@ export class HttpFront {
     });
   }
 
-  offerRaw(handler: RawHandler): void {
+  /** `admitsForeign` names the requests of the data path that may come from a page of another origin. */
+  offerRaw(handler: RawHandler, admitsForeign = this.admitsForeign): void {
     this.rawHandler = handler;
+    this.admitsForeign = admitsForeign;
   }
 
   /** Without a handler, or if `takes` returns false, an upgrade request is treated as a normal request. */
@@ -316,15 +319,13 @@ export class HttpFront {
   }
 
   /** Null if the request is allowed, otherwise a function that sends the refusal. */
-  private refusalOf(
-    { method = '', headers, socket }: IncomingMessage,
-    isUpgrade: boolean,
-  ): ((response: ServerResponse) => void) | null {
+  private refusalOf(request: IncomingMessage, isUpgrade: boolean): ((response: ServerResponse) => void) | null {
+    const { method = '', headers, socket } = request;
     if (this.isPlainHere(socket)) return refusePlain;
     const uncertified = this.tls === null ? null : whyUncertified(socket, this.tls.clientCerts);
     if (uncertified !== null) return (response) => refuseUncertified(response, uncertified);
     const foreign = whyForeign({ method, headers, isUpgrade }, this.identity?.ownNames ?? []);
-    return foreign === null ? null : (response) => refuseForeign(response, foreign);
+    return foreign === null || this.admitsForeign(request) ? null : (response) => refuseForeign(response, foreign);
   }
 
   /** An exception in the data path fails one request, not the whole process. */

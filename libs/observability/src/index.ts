@@ -5,6 +5,7 @@ export { whileAllowed } from './access/while-allowed.js';
 export { type ApiDocument } from './api-document.js';
 export { AppError, type AppErrorOptions } from './app-error.js';
 export { AppErrorFilter } from './app-error.filter.js';
+export { liftRequestTimeout } from './client-errors.js';
 export { errorResponse, type ErrorResponse } from './error-response.js';
 export { type CheckState, HealthRegistry, type NamedCheckState, type Readiness } from './health-registry.js';
 export { type FrontThreads, type RawHandler, type UpgradeHandler } from './http-front.js';

@@ -45,6 +45,8 @@ export interface ServiceDefinition<C extends HostedConfig> {
   readonly configure?: (app: NestFastifyApplication, config: C, host: ServiceHost) => void | Promise<void>;
   /** A data path in front of Nest. */
   readonly rawHandler?: (config: C, host: ServiceHost) => RawHandler;
+  /** Whether the data path takes this request also from a page of another origin. Default: never. */
+  readonly admitsForeign?: (request: IncomingMessage) => boolean;
   /** Worker threads that share the data path. Called after `build`. */
   readonly threads?: () => FrontThreads | undefined;
   /** Whether an upgrade request goes to `upgradeHandler`; otherwise it is a normal request. Default: always. */
@@ -135,7 +137,8 @@ async function startBehind<C extends HostedConfig>(
   const unwatch = tls === null ? undefined : watchCertificates(tls, { metrics, logger });
   front.identify({ ...host, ownNames: ownNamesOf(config) });
   const module = await definition.build(config, host);
-  if (definition.rawHandler !== undefined) front.offerRaw(definition.rawHandler(config, host));
+  if (definition.rawHandler !== undefined)
+    front.offerRaw(definition.rawHandler(config, host), definition.admitsForeign);
   const app = await createApp(front, { module: HostModule, imports: [HostModule.forRoot(host, config), module] }, host);
   serveApiDocs(app, host, definition.describeApi);
   await definition.configure?.(app, config, host);

@@ -15,6 +15,7 @@ export interface ThreadFrontOptions {
   /** Whether a request is for the data path. All others go to the main thread. */
   readonly takes: (request: IncomingMessage) => boolean;
   readonly handle: RawHandler;
+  readonly admitsForeign?: (request: IncomingMessage) => boolean;
   readonly upgrade: UpgradeHandler;
   readonly toMain: ToMain;
 }
@@ -30,7 +31,7 @@ export async function startThreadFront(options: ThreadFrontOptions): Promise<Thr
   const tracing = await startTracing(env, host);
   const front = new HttpFront(undefined, frontTls(config, tlsFilesOf(config.tls ?? {})));
   front.identify({ ...host, health: new HealthRegistry(), ownNames: ownNamesOf(config), tracer: tracing?.tracer });
-  front.offerRaw(options.handle);
+  front.offerRaw(options.handle, options.admitsForeign);
   front.offerUpgrades(options.upgrade);
   front.openInThread(options);
   return {
