@@ -153,3 +153,14 @@ test('the next address is asked when one fails, and all are named when none answ
     err: expect.stringMatching(/answered 503 \(no view yet\)[^]*127\.0\.0\.1:9: /),
   });
 });
+
+test('status counts the members that have left in one line, and lists a cordoned one', async () => {
+  const left = Array.from({ length: 17 }, (_, at) => member(`gone-${at}`, 'LEFT'));
+  const cordoned = { ...member('kept', 'LEFT'), marks: ['cordoned'] };
+  const url = await clusterThatSays(status(true, member('a', 'HEALTHY'), cordoned, ...left));
+  const { code, out } = await muster('status', '--url', url);
+  expect(code).toBe(EXIT.ok);
+  expect(out).toMatch(/^ {2}left +17 members have shut down: 17 of node$/m);
+  expect(out).toMatch(/^ {2}kept +LEFT cordoned/m);
+  expect(out).not.toContain('gone-');
+});

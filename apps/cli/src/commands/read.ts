@@ -1,6 +1,6 @@
 /** The commands that read a cluster, local or not: status, members, watch. */
 import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
-import { brakeTitle, briefly, spellDuration } from '@muster/explain';
+import { brakeTitle, briefly, spellCount, spellDuration, spellNames, spellNumber } from '@muster/explain';
 import { readStatus } from '../cluster-client/cluster-client.js';
 import { MembershipView } from '../cluster-client/membership-view.js';
 import { watchCluster } from '../cluster-client/watch-stream.js';
@@ -47,7 +47,12 @@ export async function runStatus(context: CliContext, options: ClusterOptions): P
       `  ${dim('brake'.padEnd(9))}${yellow(brakeTitle(brake))} Since ${spellClock(brake.sinceUnixMs)} none of them is declared down for silence alone.`,
     );
   }
-  for (const member of members.filter((each) => each.status !== 'HEALTHY' || marksOf(each).length > 0)) {
+  // A cordon outlasts the process, so such a member keeps its own line.
+  const left = members.filter((one) => one.status === 'LEFT' && !marksOf(one).includes('cordoned'));
+  const counted = new Set(left.length > 1 ? left : []);
+  if (counted.size > 0) terminal.print(`  ${dim('left'.padEnd(9))}${spellLeft(left)}`);
+  const unusual = members.filter((each) => each.status !== 'HEALTHY' || marksOf(each).length > 0);
+  for (const member of unusual.filter((each) => !counted.has(each))) {
     const marks = marksOf(member)
       .map((mark) => ` ${yellow(mark)}`)
       .join('');
@@ -102,6 +107,14 @@ export async function runWatch(context: CliContext, options: ClusterOptions): Pr
     tokenFor(context, options),
   );
   return EXIT.ok;
+}
+
+/** `19 members have shut down: 17 of billing and 2 of search`. */
+function spellLeft(left: readonly MemberStatusView[]): string {
+  const counts = [...Map.groupBy(left, ({ service }) => service)]
+    .toSorted(([, one], [, other]) => other.length - one.length)
+    .map(([service, own]) => `${spellNumber(own.length)} of ${service}`);
+  return `${spellCount(left.length, 'member')} have shut down: ${spellNames(counts)}`;
 }
 
 function isHealthy(status: ClusterStatus): boolean {
