@@ -79,7 +79,8 @@ export function createProgram(context: CliContext): (args: readonly string[]) =>
   };
 }
 
-function declare(context: CliContext, done: (code: ExitCode) => void): Command {
+/** All commands with their options. */
+export function declare(context: CliContext, done: (code: ExitCode) => void): Command {
   const program = new Command('muster')
     .description('Who is here, how well is each of them, and where should the next request go?')
     .version(ownVersion())

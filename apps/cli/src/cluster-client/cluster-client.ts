@@ -127,7 +127,9 @@ function looksLikeStatus(body: unknown): body is ClusterStatus {
 }
 
 const errorOf = (body: unknown): string => (messageIn(body) === '' ? '' : ` (${messageIn(body)})`);
-const messageIn = (body: unknown): string => textIn(body, 'message');
+/** A coordinator advises a parameter of its API, which is no option of a command. */
+const API_ADVICE = /\s*Take consistency=stale [^.]*$/;
+const messageIn = (body: unknown): string => textIn(body, 'message').replace(API_ADVICE, '');
 const codeOf = (body: unknown): string => textIn(body, 'code');
 
 function textIn(body: unknown, key: string): string {

@@ -37,3 +37,22 @@ test('a group that nobody knows is an error, told together with the Kafka that d
   const { code, err } = await visit.muster(['groups', 'mail', '--url', url]);
   expect([code, err]).toEqual([EXIT.usage, expect.stringMatching(/no group is called 'mail'[^]*no answer/)]);
 });
+
+const NO_QUORUM = {
+  code: 'NO_QUORUM',
+  message: 'nothing was read: no majority. Take consistency=stale for what it knew last, or ask another one',
+};
+
+test('without a leader, the groups are shown as one coordinator knows them, with a warning', async () => {
+  const url = await visit.serve(({ path }) => (path.endsWith('&consistency=stale') ? [200, body] : [503, NO_QUORUM]));
+  const { code, out, err } = await visit.muster(['groups', 'billing', '--url', url]);
+  expect([code, err]).toEqual([EXIT.ok, expect.stringContaining('no leader answers')]);
+  expect(out).toContain('billing-2');
+});
+
+test('a refusal does not pass on a parameter of the API as advice', async () => {
+  const url = await visit.serve(() => [503, NO_QUORUM]);
+  const { code, err } = await visit.muster(['groups', '--url', url]);
+  expect([code, err]).toEqual([EXIT.failed, expect.stringContaining('no majority.')]);
+  expect(err).not.toContain('consistency');
+});

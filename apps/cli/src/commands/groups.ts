@@ -25,13 +25,20 @@ export async function runGroups(
   const { terminal } = context;
   const { group } = options;
   const path = `/cluster/groups${group === undefined ? '' : `?group=${encodeURIComponent(group)}`}`;
-  const answer = await askFirst(
-    urlsFor(context, options),
-    (url, token) => getJson(`${url}${path}`, ANSWER_MS_MAX, { token }),
-    {
+  const ask = (asked: string): Promise<unknown> =>
+    askFirst(urlsFor(context, options), (url, token) => getJson(`${url}${asked}`, ANSWER_MS_MAX, { token }), {
       token: tokenFor(context, options),
-    },
-  );
+    });
+  const answer = await ask(path).catch(async (error: unknown) => {
+    if (!(error instanceof CliError) || error.exitCode !== EXIT.failed) throw error;
+    const stale = await ask(`${path}${group === undefined ? '?' : '&'}consistency=stale`).catch(() => {
+      throw error;
+    });
+    terminal.complain(
+      'muster: no leader answers, so this is what one coordinator knows; `muster raft status` says more',
+    );
+    return stale;
+  });
   if (!isGroups(answer)) throw new CliError(EXIT.failed, 'the answer is no list of consumer groups: check --url');
   const problems = answer.kafkas
     .filter(({ problem }) => problem !== '')
