@@ -64,6 +64,8 @@ export const clusterStatusSchema = z.object({
   isExposed: z.boolean().optional(),
   /** `gossip`: the gateway added information from gossip while it had no contact with a quorum. */
   source: z.literal('gossip').optional(),
+  /** With `source`: how many of `totalNodes` take part in gossip. Nothing is learnt about the others. */
+  gossipNodes: z.int().min(0).optional(),
   /** The active brakes. */
   brakes: z.array(brakeSchema).default([]),
   /** The Raft group that `index` belongs to; a newly founded group restarts the count. Absent without a group. */

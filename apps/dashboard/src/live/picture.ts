@@ -19,6 +19,7 @@ export class Picture {
   cluster = '';
   isExposed = false;
   source: BriefStatus['source'];
+  gossipNodes: BriefStatus['gossipNodes'];
   /** False until there was a snapshot. */
   isKnown = false;
 
@@ -53,6 +54,7 @@ export class Picture {
       brakes: [...brakes],
       isExposed,
       source: this.source,
+      gossipNodes: this.gossipNodes,
       membership: Object.fromEntries(members),
     };
   }
@@ -66,6 +68,7 @@ export class Picture {
     this.cluster = cluster;
     this.isExposed = isExposed;
     this.source = status.source;
+    this.gossipNodes = status.gossipNodes;
     this.isKnown = true;
     return { nodeIds: null, isNews: true };
   }

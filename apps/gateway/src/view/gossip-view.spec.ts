@@ -157,3 +157,10 @@ test('discovery lists JOINING members as passing only while no coordinator can a
   clock.advanceTimersByTime(2 * DOUBT_MS);
   expect(listed()).toEqual(['a passing', 'new passing']);
 });
+
+test('the status counts the members that gossip covers, this gateway among them', async () => {
+  const { view, hear } = await gateway([rumourOf('a')]);
+  hear({ kind: 'snapshot', status: statusOf(...['a', 'b', 'c', 'this-gateway'].map((name) => memberOf(name))) });
+  clock.advanceTimersByTime(4 * DOUBT_MS);
+  expect(view.status()).toMatchObject({ source: 'gossip', totalNodes: 4, gossipNodes: 2 });
+});

@@ -81,12 +81,16 @@ export class GossipView implements MembershipView {
     const agreed = this.agreed.status();
     if (this.changes === null) return agreed;
     const members = this.members();
-    const { cluster } = this.options;
+    const { cluster, rumours } = this.options;
+    const live = members.filter(({ status }) => isLive(status));
+    const gossiping = new Set(rumours().map(({ nodeId }) => nodeId));
     return {
       ...(agreed ?? { cluster, leaderId: null, index: 0, term: 0, ageMs: Math.round(this.ageMs()), brakes: [] }),
       source: 'gossip',
       hasQuorum: agreed?.hasQuorum === true && this.quorumAtMs >= this.outageAtMs,
-      totalNodes: members.filter(({ status }) => isLive(status)).length,
+      totalNodes: live.length,
+      // This gateway gossips too, and is not among the rumours.
+      gossipNodes: Math.min(live.length, 1 + live.filter(({ nodeId }) => gossiping.has(nodeId)).length),
       healthyNodes: members.filter(({ status }) => status === 'HEALTHY').length,
       membership: Object.fromEntries(members.map((member) => [member.nodeId, member])),
     };

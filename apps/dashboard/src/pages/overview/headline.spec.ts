@@ -35,6 +35,16 @@ test.each<[string, Partial<Situation>, string]>([
     'The shared backend does not work. Requests go on.|The health check says why. Members are shown, and get requests, as they were 9 s ago.',
   ],
   [
+    'gossip among few',
+    { hasQuorum: false, source: 'gossip', gossipNodes: 1, ageMs: 9000 },
+    'No coordinator can decide. Gossip covers only 1 of 3 members.|The others are shown, and get requests, as they were 9 s ago. Start the missing coordinators, or repair the network to them.',
+  ],
+  [
+    'gossip among all',
+    { hasQuorum: false, source: 'gossip', gossipNodes: 3, ageMs: 9000 },
+    'No coordinator can decide. Gossip keeps the members up to date.|Requests go to the members that others can reach. Health scores are 9 s old. Start the missing coordinators, or repair the network to them.',
+  ],
+  [
     'one of three down',
     { members: [{ ...first, status: 'DOWN' }, second, third] as Situation['members'] },
     '1 member is down. Every service still answers.|2 of 3 members take requests.',

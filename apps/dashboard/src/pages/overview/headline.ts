@@ -18,6 +18,8 @@ export interface Situation {
   readonly brakes: readonly Brake[];
   readonly hasQuorum: boolean;
   readonly source?: 'gossip' | undefined;
+  /** Members that take part in gossip. Older gateways do not say. */
+  readonly gossipNodes?: number | undefined;
   /** False where gateways keep the members in a shared backend. */
   readonly hasCoordinators: boolean;
   readonly link: Link;
@@ -52,12 +54,7 @@ export function headlineOf(situation: Situation): Headline {
       rest: '',
       lead: `${link.why === null ? 'The gateway does not answer.' : asSentence(link.why)} What you see is ${spellSeconds(ageMs)} old; the page tries again by itself.`,
     };
-  if (!hasQuorum && situation.source === 'gossip')
-    return {
-      headline: 'No coordinator can decide.',
-      rest: 'Gossip keeps the members up to date.',
-      lead: `${incidentOf(present)} Requests go to the members that others can reach. Health scores are ${spellSeconds(ageMs)} old.`.trim(),
-    };
+  if (!hasQuorum && situation.source === 'gossip') return byGossip(present, situation);
   const undecided = hasCoordinators ? NO_MAJORITY : NO_BACKEND;
   const silent = unanswered(present, brakes);
   const tail = silent.length === 0 ? 'Every service still answers.' : '';
@@ -85,6 +82,23 @@ export function headlineOf(situation: Situation): Headline {
   if (hasNoService(present))
     return { headline: 'No service has joined yet.', rest: '', lead: 'The cluster runs and waits for the first one.' };
   return wellOf(present, share, nowUnixMs);
+}
+
+function byGossip(present: readonly Member[], { gossipNodes, ageMs }: Situation): Headline {
+  const liveCount = present.filter(({ status }) => status !== 'DOWN').length;
+  const isAll = gossipNodes !== undefined && gossipNodes >= liveCount;
+  const covered =
+    gossipNodes === undefined
+      ? 'the members that take part in it'
+      : `${spellNumber(gossipNodes)} of ${spellCount(liveCount, 'member')}`;
+  const effect = isAll
+    ? `Requests go to the members that others can reach. Health scores are ${spellSeconds(ageMs)} old.`
+    : `The others are shown, and get requests, as they were ${spellSeconds(ageMs)} ago.`;
+  return {
+    headline: NO_MAJORITY.headline,
+    rest: isAll ? 'Gossip keeps the members up to date.' : `Gossip covers only ${covered}.`,
+    lead: `${incidentOf(present)} ${effect} Start the missing coordinators, or repair the network to them.`.trim(),
+  };
 }
 
 /** Describes only the worst state, as in `2 members are down.`; empty if there is no problem. */

@@ -92,6 +92,7 @@ function useHeadline(group: CoordinatorsView | undefined): {
     hasQuorum,
     hasCoordinators: group?.coordinators.length !== 0,
     source: store.picture.source,
+    gossipNodes: store.picture.gossipNodes,
     link,
     ageMs: store.ageMs(),
     nowUnixMs,
