@@ -17,6 +17,7 @@ import {
   type Logger,
   readBeat,
   type MessageBus,
+  type Faulted,
   type Unreached,
   urlSchema,
 } from '@muster/contracts';
@@ -180,6 +181,11 @@ export class Agent {
   /** For gateways: each beat calls `source` and reports the members that this one cannot connect to. */
   reportUnreached(source: () => readonly Unreached[]): void {
     this.source.unreached = source;
+  }
+
+  /** For gateways: every heartbeat carries the members whose answers `source` finds failing or slow. */
+  reportFaulted(source: () => readonly Faulted[]): void {
+    this.source.faulted = source;
   }
 
   /** Counts an operation of the application, for the error rate. */

@@ -2,7 +2,15 @@
  * What the main thread knows of the service for a beat: its address, how late its loop runs, its operations and its
  * checks.
  */
-import { isPlainUrl, type Logger, type Unreached, UNREACHED_MAX, urlSchema } from '@muster/contracts';
+import {
+  type Faulted,
+  FAULTED_MAX,
+  isPlainUrl,
+  type Logger,
+  type Unreached,
+  UNREACHED_MAX,
+  urlSchema,
+} from '@muster/contracts';
 import type { MainFacts } from './engine/messages.js';
 import { Checks } from './vitals/checks.js';
 import { LoopDelay } from './vitals/loop-delay.js';
@@ -13,6 +21,8 @@ export class MainFactsSource {
   readonly operations = new Operations();
   /** Members that the host of this agent cannot connect to. */
   unreached: () => readonly Unreached[] = () => [];
+  /** Members whose answers the host of this agent finds failing or slow. */
+  faulted: () => readonly Faulted[] = () => [];
   private readonly delay: LoopDelay;
   private isUrlReported = false;
 
@@ -35,18 +45,9 @@ export class MainFactsSource {
         errorRate: this.operations.takeErrorRate(),
         checks: this.checks.results(),
       },
-      unreached: this.unreachedNow(),
+      unreached: reportsOf(this.unreached, UNREACHED_MAX),
+      faulted: reportsOf(this.faulted, FAULTED_MAX),
     };
-  }
-
-  /** A callback that throws must not stop the heartbeats. */
-  private unreachedNow(): Unreached[] | undefined {
-    try {
-      const unreached = this.unreached().slice(0, UNREACHED_MAX);
-      return unreached.length === 0 ? undefined : unreached;
-    } catch {
-      return undefined;
-    }
   }
 
   /** What is known without measuring anything. */
@@ -87,5 +88,15 @@ export class MainFactsSource {
       );
     this.isUrlReported = true;
     return null;
+  }
+}
+
+/** A callback that throws must not stop the heartbeats. */
+function reportsOf<Report>(source: () => readonly Report[], countMax: number): Report[] | undefined {
+  try {
+    const reports = source().slice(0, countMax);
+    return reports.length === 0 ? undefined : reports;
+  } catch {
+    return undefined;
   }
 }

@@ -3,7 +3,7 @@
  * Invalid and unusual values (a URL with a user name, a tag called `__proto__`) are left to the schema. A property test
  * checks that every result equals the schema's.
  */
-import type { Beat, CheckResult, Vitals } from './beat.js';
+import type { Beat, CheckResult, Results, Vitals } from './beat.js';
 import type { Resources } from './identity.js';
 import { NODE_ID, PROBE_URL, SERVICE } from './patterns.js';
 
@@ -24,8 +24,8 @@ export const isPlainUrl = (value: unknown): value is string => isUrl(value, PLAI
 
 /** Returns the beat, or null if the schema must decide. */
 export function readBeat(json: unknown): Beat | null {
-  // `unreached` is rare and short-lived, so it is left to the schema.
-  if (!isFields(json) || json.unreached !== undefined) return null;
+  // `unreached` and `faulted` are rare and short-lived, so they are left to the schema.
+  if (!isFields(json) || json.unreached !== undefined || json.faulted !== undefined) return null;
   const { nodeId, incarnation, seq, sentMonoMs, sentUnixMs, intervalMs, state, service, zone, httpUrl } = json;
   // Older agents omit these fields.
   const { probeUrl = null, mainLagMs = 0 } = json;
@@ -38,8 +38,9 @@ export function readBeat(json: unknown): Beat | null {
   const tags = readTags(json.tags);
   const resources = readResources(json.resources);
   const vitals = readVitals(json.vitals);
-  if (tags === null || resources === null || vitals === null) return null;
-  return {
+  const results = json.results === undefined ? undefined : readResults(json.results);
+  if (tags === null || resources === null || vitals === null || results === null) return null;
+  const beat: Beat = {
     v: 1,
     nodeId,
     incarnation,
@@ -57,6 +58,17 @@ export function readBeat(json: unknown): Beat | null {
     mainLagMs,
     vitals,
   };
+  if (results !== undefined) beat.results = results;
+  return beat;
+}
+
+/** Null if the schema must decide. */
+export function readResults(json: unknown): Results | null {
+  if (!isFields(json)) return null;
+  const { count, failed, status } = json;
+  if (!isCount(count, 0) || !isCount(failed, 0)) return null;
+  if (status === undefined) return { count, failed };
+  return isCount(status, 100) && status <= 999 ? { count, failed, status } : null;
 }
 
 /** Whether the numbers that change from beat to beat are within the limits of the schema. */
@@ -86,11 +98,13 @@ function readChecks(json: unknown): CheckResult[] | null {
   const checks: CheckResult[] = [];
   for (const check of json as readonly unknown[]) {
     if (!isFields(check)) return null;
-    const { name, ok, detail } = check;
+    const { name, ok, detail, critical } = check;
     if (!isShort(name, 1, 64) || typeof ok !== 'boolean') return null;
-    if (detail === undefined) checks.push({ name, ok });
-    else if (isShort(detail, 0, 256)) checks.push({ name, ok, detail });
-    else return null;
+    if (detail !== undefined && !isShort(detail, 0, 256)) return null;
+    if (critical !== undefined && typeof critical !== 'boolean') return null;
+    const result: CheckResult = detail === undefined ? { name, ok } : { name, ok, detail };
+    if (critical !== undefined) result.critical = critical;
+    checks.push(result);
   }
   return checks;
 }

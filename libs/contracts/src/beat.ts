@@ -25,6 +25,8 @@ export const checkResultSchema = z.object({
   ok: z.boolean(),
   /** The reason for a failure, or a status note. At most 256 characters. */
   detail: z.string().max(256).optional(),
+  /** While it fails, the member gets no requests. Absent: false. */
+  critical: z.boolean().optional(),
 });
 export type CheckResult = z.infer<typeof checkResultSchema>;
 
@@ -55,6 +57,37 @@ export type Unreached = z.infer<typeof unreachedSchema>;
 /** Maximum number of unreached members in one beat. */
 export const UNREACHED_MAX = 16;
 
+const count = z.int().min(0);
+const httpStatus = z.int().min(100).max(999);
+
+/** Requests, messages and operations that a process has finished since its start. Totals survive lost beats. */
+export const resultsSchema = z.object({
+  count,
+  failed: count,
+  /** The commonest HTTP status of its latest failures. Absent: they were no HTTP answers. */
+  status: httpStatus.optional(),
+});
+export type Results = z.infer<typeof resultsSchema>;
+
+/** A member that a gateway finds failing or slow, with the figures since that began, of 30 s at most. */
+export const faultedSchema = z.object({
+  nodeId: nodeIdSchema,
+  incarnation: incarnationSchema,
+  why: z.enum(['errors', 'slow']),
+  /** The time that the figures cover. Milliseconds. */
+  windowMs: z.number().min(0),
+  count,
+  failed: count,
+  /** The commonest HTTP status of the failures. */
+  status: httpStatus.optional(),
+  latencyMs: z.number().min(0),
+  /** The other members of its service, together. */
+  peers: z.object({ members: count, count, failed: count, latencyMs: z.number().min(0) }),
+});
+export type Faulted = z.infer<typeof faultedSchema>;
+/** Maximum number of faulted members in one beat. */
+export const FAULTED_MAX = 16;
+
 export const beatSchema = z.object({
   v: z.literal(1),
   nodeId: nodeIdSchema,
@@ -82,6 +115,10 @@ export const beatSchema = z.object({
   vitals: vitalsSchema,
   /** Members to whose `httpUrl` the sender wants to pass requests, and cannot connect now. Absent: none. */
   unreached: z.array(unreachedSchema).max(UNREACHED_MAX).optional(),
+  /** Members whose answers the sender finds failing or slow now. Absent: none. */
+  faulted: z.array(faultedSchema).max(FAULTED_MAX).optional(),
+  /** Absent until the process has finished something. */
+  results: resultsSchema.optional(),
 });
 export type Beat = z.infer<typeof beatSchema>;
 

@@ -7,11 +7,12 @@
  *   bytes 2-73  nine little-endian doubles: seq, sentMonoMs, sentUnixMs, mainLagMs, cpuProcess, cpuHost, memory,
  *               eventLoopDelayMs, errorRate
  *   the rest    a JSON array in UTF-8: nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl,
- *               probeUrl, checks and, if present, unreached
+ *               probeUrl, checks and, as far as present, unreached, faulted and results. An absent list before a present
+ *               field is written as `[]`. Older readers ignore what follows unreached.
  *
  * Every beat is complete: a reader may begin anywhere in the topic.
  */
-import { hasValidReadings, readBeat } from './beat-reader.js';
+import { hasValidReadings, readBeat, readResults } from './beat-reader.js';
 import { type Beat, BEAT_FORMAT, beatSchema, decodeBeat, decodeBeatJson } from './beat.js';
 import type { Decoded } from './decoded.js';
 
@@ -19,6 +20,8 @@ const MARK = 0xff;
 const VERSION = 1;
 const NUMBERS_AT = 2;
 const DESCRIPTION_AT = NUMBERS_AT + 9 * 8;
+/** Begins the last field, which changes from beat to beat. Quotes inside texts are escaped, so no text contains it. */
+const RESULTS_MARK = '],{"count":';
 /** Characters of all remembered descriptions; enough for 100,000 typical members. */
 const REMEMBERED_LENGTH_MAX = 32 * 1024 * 1024;
 
@@ -28,18 +31,24 @@ const encoder = new TextEncoder();
 /** Throws for an invalid beat. */
 export function encodeCompactBeat(given: Beat): Uint8Array {
   const beat = readBeat(given) ?? beatSchema.parse(given);
-  const { nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl, probeUrl, unreached } = beat;
+  const { nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl, probeUrl } = beat;
   const { seq, sentMonoMs, sentUnixMs, mainLagMs } = beat;
   const { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate, checks } = beat.vitals;
   const fields = [nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl, probeUrl, checks];
   const numbers = [seq, sentMonoMs, sentUnixMs, mainLagMs, cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate];
-  const description = encoder.encode(JSON.stringify(unreached === undefined ? fields : [...fields, unreached]));
+  const description = encoder.encode(JSON.stringify([...fields, ...optionalFields(beat)]));
   const bytes = new Uint8Array(DESCRIPTION_AT + description.length);
   const view = new DataView(bytes.buffer);
   bytes.set([MARK, VERSION]);
   numbers.forEach((value, at) => view.setFloat64(NUMBERS_AT + 8 * at, value, true));
   bytes.set(description, DESCRIPTION_AT);
   return bytes;
+}
+
+function optionalFields({ unreached, faulted, results }: Beat): unknown[] {
+  if (results !== undefined) return [unreached ?? [], faulted ?? [], results];
+  if (faulted !== undefined) return [unreached ?? [], faulted];
+  return unreached === undefined ? [] : [unreached];
 }
 
 /** Reads beats in both forms. Compact beats of one member share their tags, resources and checks: do not change them. */
@@ -67,14 +76,18 @@ export class BeatDecoder {
 
   private read({ buffer, byteOffset, length }: Uint8Array): Decoded<Beat> {
     const numbers = new DataView(buffer, byteOffset + NUMBERS_AT);
-    const description = utf8.decode(new Uint8Array(buffer, byteOffset + DESCRIPTION_AT, length - DESCRIPTION_AT));
+    const text = utf8.decode(new Uint8Array(buffer, byteOffset + DESCRIPTION_AT, length - DESCRIPTION_AT));
+    const resultsAt = text.endsWith('}]') ? text.lastIndexOf(RESULTS_MARK) : -1;
+    const description = resultsAt < 0 ? text : text.slice(0, resultsAt + 2);
     // It begins with `["`, and a node id has no character that JSON escapes.
     const known = this.known.get(description.slice(2, description.indexOf('"', 2)));
     if (known?.description === description) {
       const beat = withNumbers(known.beat, numbers);
-      if (hasValidReadings(beat)) return { kind: 'ok', value: beat };
+      const results = resultsAt < 0 ? undefined : readResults(parsedOrNull(text.slice(resultsAt + 2, -1)));
+      if (results !== undefined && results !== null) beat.results = results;
+      if (results !== null && hasValidReadings(beat)) return { kind: 'ok', value: beat };
     }
-    const decoded = decodeBeatJson(withNumbers(parseDescription(description), numbers));
+    const decoded = decodeBeatJson(withNumbers(parseDescription(text), numbers));
     if (decoded.kind === 'ok') this.remember(description, decoded.value);
     return decoded;
   }
@@ -90,14 +103,37 @@ export class BeatDecoder {
   }
 }
 
+function parsedOrNull(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
 /** The result is unchecked, and lacks the numbers. */
 function parseDescription(description: string): Beat {
   const fields: unknown = JSON.parse(description);
   if (!Array.isArray(fields)) throw new Error('the description is not a JSON array');
-  const [nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl, probeUrl, checks, unreached] =
+  const [nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl, probeUrl, checks] =
     fields as unknown[];
+  const [first, second, results] = (fields as unknown[]).slice(11);
+  const isFiller = (list: unknown, next: unknown): boolean =>
+    next !== undefined && Array.isArray(list) && list.length === 0;
+  const unreached = isFiller(first, second) ? undefined : first;
+  const faulted = isFiller(second, results) ? undefined : second;
   const profile = { service, zone, tags, resources, httpUrl, probeUrl };
-  return { nodeId, incarnation, intervalMs, state, ...profile, vitals: { checks }, unreached } as Beat;
+  return {
+    nodeId,
+    incarnation,
+    intervalMs,
+    state,
+    ...profile,
+    vitals: { checks },
+    unreached,
+    faulted,
+    results,
+  } as Beat;
 }
 
 function withNumbers(described: Beat, numbers: DataView): Beat {
@@ -126,5 +162,8 @@ function withNumbers(described: Beat, numbers: DataView): Beat {
       checks: described.vitals.checks,
     },
   };
-  return described.unreached === undefined ? beat : { ...beat, unreached: described.unreached };
+  if (described.unreached !== undefined) beat.unreached = described.unreached;
+  if (described.faulted !== undefined) beat.faulted = described.faulted;
+  if (described.results !== undefined) beat.results = described.results;
+  return beat;
 }

@@ -27,6 +27,26 @@ export const MEMBER_MARKS = ['cordoned', 'draining', 'damped'] as const;
 export const memberMarkSchema = z.enum(MEMBER_MARKS);
 export type MemberMark = z.infer<typeof memberMarkSchema>;
 
+/**
+ * The mark `failing`: the member is alive and does not do its job. It has a field of its own, because released readers
+ * refuse a record with an unknown word in `marks`.
+ */
+export const failingSchema = z.object({
+  /**
+   * `check`: a critical check fails. `unreached`: no gateway can connect to it. `stuck`: a Kafka consumer makes no
+   * progress. `errors`: its requests fail. `slow`: it answers much slower than its peers. More may be added.
+   */
+  cause: z.string().min(1).max(32),
+  /** For people, with names and figures, as of the time of the mark: `it fails the check database: refused`. */
+  detail: z.string().max(512),
+  /** It does none of its job, or hardly any. History counts it as down. */
+  isTotal: z.boolean(),
+  /** It gets no requests while another member can take them. */
+  isOut: z.boolean(),
+  sinceUnixMs: z.int().min(0),
+});
+export type Failing = z.infer<typeof failingSchema>;
+
 export const memberRecordSchema = z.object({
   v: z.literal(1),
   nodeId: nodeIdSchema,
@@ -42,6 +62,8 @@ export const memberRecordSchema = z.object({
   probeUrl: probeUrlSchema.nullable().default(null),
   /** Sorted, each at most once. */
   marks: z.array(memberMarkSchema).max(MEMBER_MARKS.length).default([]),
+  /** From version 3 of the agreed state on. */
+  failing: failingSchema.optional(),
   /** Wall time of the change to this status, by the coordinator that proposed it. Milliseconds since 1970. */
   changedAtUnixMs: z.int().min(0),
   /** Raft index and term of the change. */

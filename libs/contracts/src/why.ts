@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { UNREACHED_WHYS } from './beat.js';
 import { incarnationSchema, nodeIdSchema, probeUrlSchema, urlSchema } from './identity.js';
-import { memberMarkSchema, memberStatusSchema } from './member.js';
+import { failingSchema, memberMarkSchema, memberStatusSchema } from './member.js';
 import { probeResultSchema } from './probe.js';
 
 /** What kind of evidence there is; see `docs/detection.md`. */
@@ -76,6 +76,8 @@ export const whySchema = z.object({
   index: z.int().min(0),
   term: z.int().min(0),
   marks: z.array(memberMarkSchema),
+  /** The mark `failing`, with the present figures where this coordinator has them. */
+  failing: failingSchema.optional(),
   /** What is seen now; null for a member that this coordinator did not see. */
   now: evidenceSchema.nullable(),
   /** Why a verdict is withheld despite the evidence (self-check, brake, damping); empty if none is. */

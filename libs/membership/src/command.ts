@@ -2,6 +2,7 @@
  * The commands that can be proposed. A verdict carries what its proposer knew (term, incarnation, last sequence
  * number), so it can be rejected if it is stale when applied. An operator's order applies to the current member.
  */
+import type { Failing } from '@muster/contracts';
 import type { Profile } from './member.js';
 import type { MembershipRules } from './rules.js';
 
@@ -28,6 +29,9 @@ export type FailureClass = (typeof FAILURE_CLASSES)[number];
 /** `stalled`: the process exists but does not run. It carries a smaller penalty than silence. */
 export type SuspectCause = 'silence' | 'stalled';
 
+/** Why a member that is alive does not do its job. */
+export type Fault = Omit<Failing, 'sinceUnixMs'>;
+
 export type MemberCommand =
   /** A beat came from an unknown node, a newer incarnation, or a member that is DOWN. */
   | (About & { readonly kind: 'join'; readonly profile: Profile })
@@ -36,6 +40,8 @@ export type MemberCommand =
   /** A joining member has met its admission conditions. */
   | (About & { readonly kind: 'admit' })
   | (About & { readonly kind: 'grade'; readonly to: 'HEALTHY' | 'DEGRADED' })
+  /** Sets or changes the mark `failing`; null takes it away. */
+  | (About & { readonly kind: 'mark'; readonly failing: Fault | null })
   | (About & { readonly kind: 'suspect'; readonly cause: SuspectCause; readonly silenceMs: number })
   /** The suspect gave a sign of life. */
   | (About & { readonly kind: 'clear' })

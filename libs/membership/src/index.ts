@@ -4,6 +4,7 @@ export {
   type Command,
   FAILURE_CLASSES,
   type FailureClass,
+  type Fault,
   type MemberCommand,
   type OperatorCommand,
   type PublishedCommand,

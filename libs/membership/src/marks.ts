@@ -1,5 +1,5 @@
 /** Marks of a member: sorted, each at most once. Only these functions make lists of them. */
-import type { MemberMark } from '@muster/contracts';
+import type { MemberMark, MemberRecord } from '@muster/contracts';
 
 export function withMark(marks: readonly MemberMark[], mark: MemberMark): MemberMark[] {
   return [...new Set([...marks, mark])].sort();
@@ -15,4 +15,9 @@ export function withoutMarks(marks: readonly MemberMark[], ...gone: readonly Mem
  */
 export function marksOfNextBoot(marks: readonly MemberMark[]): MemberMark[] {
   return withoutMarks(marks, 'draining');
+}
+
+/** The mark `failing` is about a process that runs, so it ends when the member is gone. */
+export function withoutFailing({ failing: _, ...record }: MemberRecord): MemberRecord {
+  return record;
 }

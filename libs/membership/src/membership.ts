@@ -296,6 +296,7 @@ export class Membership {
       case 'describe':
       case 'admit':
       case 'grade':
+      case 'mark':
       case 'suspect':
       case 'clear':
       case 'down':
@@ -327,7 +328,8 @@ export class Membership {
     this.members.set(nodeId, this.noted(before, next.member, at));
     this.healthyCounts = null;
     const { record: member } = next.member;
-    if (command.kind === 'describe') return this.changed({ kind: 'updated', member, reason: command.reason }, command);
+    if (command.kind === 'describe' || command.kind === 'mark')
+      return this.changed({ kind: 'updated', member, reason: command.reason }, command);
     const silenceMs = command.kind === 'suspect' || command.kind === 'down' ? command.silenceMs : null;
     const failure = command.kind === 'down' ? command.failure : null;
     return this.changed(

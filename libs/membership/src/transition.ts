@@ -7,7 +7,7 @@ import type { MemberMark, MemberRecord, MemberStatus } from '@muster/contracts';
 import { afterBeats, afterFailure, recentFailures, withFailure } from './admission.js';
 import type { MemberCommand } from './command.js';
 import { CHARGE_FAILURE, CHARGE_STALLED, charged, over, penaltyAt, reusableAtMs } from './damping.js';
-import { withMark, withoutMarks, marksOfNextBoot } from './marks.js';
+import { withMark, withoutFailing, withoutMarks, marksOfNextBoot } from './marks.js';
 import { type Admission, type Damping, isGone, type Member, standingOf, UNDAMPED } from './member.js';
 import type { Rejection } from './rejection.js';
 import type { MembershipRules } from './rules.js';
@@ -55,6 +55,8 @@ export function transition(rules: MembershipRules, member: Member | undefined, c
               record: { ...record, ...command.profile, index: at.index, term: at.term },
             },
           };
+    case 'mark':
+      return isGone(record.status) ? wrongStatus() : { kind: 'next', member: marked(member, command, at) };
     case 'admit':
       return record.status === 'JOINING'
         ? believed(rules, member, command, at, () => to('HEALTHY', trusted(member)))
@@ -90,6 +92,13 @@ export function transition(rules: MembershipRules, member: Member | undefined, c
     case 'reap':
       return reap(rules, member, command);
   }
+}
+
+/** A mark that changes its cause or its figures keeps the time at which the trouble began. */
+function marked(member: Member, command: Extract<MemberCommand, { kind: 'mark' }>, { index, term }: At): Member {
+  const sinceUnixMs = member.record.failing?.sinceUnixMs ?? command.atUnixMs;
+  const mark = command.failing === null ? {} : { failing: { ...command.failing, sinceUnixMs } };
+  return { ...member, seq: command.seq, record: { ...withoutFailing(member.record), ...mark, index, term } };
 }
 
 /** Rejects a command about another incarnation or based on an older beat. */
@@ -235,8 +244,9 @@ function reap(rules: MembershipRules, { record }: Member, command: MemberCommand
 }
 
 function moved(member: Member, command: MemberCommand, at: At, status: MemberStatus, change: Partial<Member>): Member {
+  const before = change.record ?? member.record;
   const record = {
-    ...(change.record ?? member.record),
+    ...(isGone(status) ? withoutFailing(before) : before),
     status,
     reason: command.reason,
     changedAtUnixMs: command.atUnixMs,

@@ -2,11 +2,12 @@
  * The tier and weight of a member, from the agreed membership alone. The outcomes of the caller's own requests are in
  * `member-record.ts`.
  */
-import type { MemberMark, MemberStatusView } from '@muster/contracts';
+import type { Failing, MemberMark, MemberStatusView } from '@muster/contracts';
 
 /** What routing needs to know of a member. */
 export type Candidate = Pick<MemberStatusView, 'nodeId' | 'incarnation' | 'status' | 'healthScore' | 'zone'> & {
   readonly marks: readonly MemberMark[];
+  readonly failing?: Pick<Failing, 'isOut'> | undefined;
 };
 
 /**
@@ -14,9 +15,19 @@ export type Candidate = Pick<MemberStatusView, 'nodeId' | 'incarnation' | 'statu
  *
  * `braked`: so many are silent that the coordinators withhold verdicts; the outcomes of our own requests decide.
  * `ejected`: routable, but our connections failed. `leaving` (also draining), `cordoned` and `damped` are known to run.
- * `down` is tried only when the view is stale.
+ * `failing` is out by its mark; if a shared dependency takes out every member, they are still tried. `down` is tried only when the view is stale.
  */
-export const TIERS = ['routable', 'braked', 'ejected', 'leaving', 'cordoned', 'damped', 'suspect', 'down'] as const;
+export const TIERS = [
+  'routable',
+  'braked',
+  'ejected',
+  'failing',
+  'leaving',
+  'cordoned',
+  'damped',
+  'suspect',
+  'down',
+] as const;
 export type Tier = (typeof TIERS)[number];
 
 /** A member with the worst score still gets a little, or its score could never be seen to rise. */
@@ -25,12 +36,12 @@ const WEIGHT_MIN = 0.05;
 /**
  * Null for a member that has left and never gets a request. `isBraked`: a brake protects it from being declared dead.
  */
-export function tierOf({ status, marks }: Candidate, isBraked = false): Exclude<Tier, 'ejected'> | null {
+export function tierOf({ status, marks, failing }: Candidate, isBraked = false): Exclude<Tier, 'ejected'> | null {
   switch (status) {
     case 'HEALTHY':
     case 'DEGRADED':
     case 'JOINING':
-      return tierOfMarks(marks) ?? 'routable';
+      return tierOfMarks(marks) ?? (failing?.isOut === true ? 'failing' : 'routable');
     case 'LEAVING':
       return tierOfMarks(marks) ?? 'leaving';
     case 'SUSPECT':

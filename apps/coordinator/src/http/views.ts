@@ -219,6 +219,7 @@ export class Views {
       httpUrl: record.httpUrl,
       probeUrl: record.probeUrl,
       marks: record.marks,
+      ...(record.failing === undefined ? {} : { failing: record.failing }),
       changedAtUnixMs: record.changedAtUnixMs,
       index: record.index,
       term: record.term,

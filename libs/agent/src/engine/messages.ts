@@ -9,6 +9,7 @@ export interface MainFacts {
   readonly token?: string | undefined;
   readonly vitals: Pick<Vitals, 'eventLoopDelayMs' | 'errorRate' | 'checks'>;
   readonly unreached?: Beat['unreached'];
+  readonly faulted?: Beat['faulted'];
 }
 
 export type BeatIdentity = Pick<Beat, 'v' | 'nodeId' | 'intervalMs' | 'service' | 'zone' | 'tags' | 'resources'>;
@@ -58,4 +59,5 @@ export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   httpUrl: facts.httpUrl,
   vitals: { ...beat.vitals, ...facts.vitals },
   ...(facts.unreached === undefined ? {} : { unreached: facts.unreached }),
+  ...(facts.faulted === undefined ? {} : { faulted: facts.faulted }),
 });
