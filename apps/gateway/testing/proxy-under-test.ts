@@ -26,6 +26,7 @@ export interface Answer {
 export interface Behind {
   readonly routes?: readonly Route[];
   readonly isLocal?: boolean;
+  readonly viewAgeMs?: number;
   readonly callers?: Callers;
 }
 const NOBODY: Callers = { caller: () => undefined, withoutProof: (headers) => headers };
@@ -42,7 +43,7 @@ export class ProxyUnderTest {
   static async start(
     members: readonly MemberStatusView[],
     limits: Partial<ProxyOptions['limits']> = {},
-    { routes = [], isLocal = true, callers = NOBODY }: Behind = {},
+    { routes = [], isLocal = true, viewAgeMs = 0, callers = NOBODY }: Behind = {},
   ): Promise<ProxyUnderTest> {
     const metrics = new Registry();
     const ways: string[] = [];
@@ -65,7 +66,7 @@ export class ProxyUnderTest {
         ...limits,
       },
       zone: 'default',
-      viewAgeMs: () => 0,
+      viewAgeMs: () => viewAgeMs,
       onWay: ({ nodeId }, way) => ways.push(`${nodeId} ${way}`),
       metrics,
       logger: silentLogger,

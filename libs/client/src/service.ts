@@ -21,6 +21,12 @@ export interface CallInit {
   readonly signal?: AbortSignal | null | undefined;
   /** Longest time until an answer begins. Milliseconds, > 0. Default: that of the client. */
   readonly timeoutMs?: number | undefined;
+  /** False: a request that was sent is never sent again. Default true. */
+  readonly retries?: boolean | undefined;
+  /** Answers with these statuses are tried at another instance, if the request may be repeated. Default: none. */
+  readonly retryOn?: readonly number[] | undefined;
+  /** True: the request may be repeated, also if it is a POST or PATCH. Default false. */
+  readonly idempotent?: boolean | undefined;
 }
 
 export type InstancesListener = (instances: readonly Instance[]) => void;
@@ -46,6 +52,8 @@ export class Service {
    * idempotent and its body can be sent again.
    */
   readonly fetch = async (target: string | URL | Request, init: CallInit = {}): Promise<Response> => {
+    if (init.retryOn !== undefined && !(Array.isArray(init.retryOn) && init.retryOn.every(Number.isInteger)))
+      throw new TypeError(`retryOn is ${JSON.stringify(init.retryOn)}: list statuses, such as [502, 503]`);
     const request = target instanceof Request ? target : null;
     const path = targetOf(this.name, request === null ? (target as string | URL) : request.url);
     const body = await bodyOf(init.body === undefined ? request && (await bytesOf(request)) : init.body);
@@ -53,7 +61,7 @@ export class Service {
     const headers = headersOf(init.headers ?? request?.headers, body);
     const { caller, connections, timeoutMs } = this.parts;
     const signal = init.signal ?? request?.signal;
-    const answered = await caller.send(this.name, httpCarrier({ method, path, headers, body }, connections), {
+    const answered = await caller.send(this.name, httpCarrier({ method, path, headers, body }, connections, init), {
       signal,
       timeoutMs: duration('timeoutMs', init.timeoutMs ?? timeoutMs, 1),
     });

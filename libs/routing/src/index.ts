@@ -1,10 +1,12 @@
+export { type Affinity } from './affinity.js';
 export { type Candidate, type Tier, tierOf, TIERS, weightOf } from './candidate.js';
 export { type Random, ROUTING_DEFAULTS, type RoutingConfig } from './config.js';
 export { type Outcome } from './member-record.js';
+export { type Finding, isFailureStatus } from './member-results.js';
 export { leadsElsewhere, pathIn, plainPath } from './plain-path.js';
 export { RetryBudget } from './retry-budget.js';
-export { retryVerdict } from './retry-rule.js';
+export { type RetryPolicy, retryVerdict } from './retry-rule.js';
 export { type Choice, Router, type Standing } from './router.js';
 export { type Chosen, type Moment, Tries } from './tries.js';
-export { type Doubt, PendingAttempts } from './pending-attempts.js';
+export { type Doubt, isLivenessInDoubt, PendingAttempts, VIEW_CURRENT_MS } from './pending-attempts.js';
 export { isContent, isPreferred, type WatchCandidate, type WatchCurrent } from './watch-choice.js';

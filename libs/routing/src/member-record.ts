@@ -4,12 +4,15 @@
  */
 import type { RoutingConfig } from './config.js';
 import { ConfirmedLatency, Latency } from './latency.js';
+import type { MemberResults } from './member-results.js';
 
 export type Outcome =
   /** The member responded, with any status. */
   | 'answered'
-  /** No connection, or it broke before a byte of an answer. */
+  /** No connection, or the member stands still. */
   | 'unreachable'
+  /** It took the request, and broke off or timed out. */
+  | 'broken'
   /** The caller gave up, which says nothing about the member. */
   | 'abandoned';
 
@@ -35,6 +38,7 @@ export class MemberRecord {
   /** `sinceMs`: when the member was first seen; -Infinity if it was present when the caller started. */
   constructor(
     readonly incarnation: number,
+    readonly results: MemberResults,
     private readonly sinceMs = Number.NEGATIVE_INFINITY,
   ) {}
 
@@ -44,11 +48,12 @@ export class MemberRecord {
     this.unheard += 1;
   }
 
-  /** The head of an answer came, `latencyMs` after its request was sent. */
-  heard(latencyMs: number, nowMs: number, config: RoutingConfig): void {
+  /** The head of an answer came, `latencyMs` after its request was sent. An error is never a fast answer. */
+  heard(latencyMs: number, nowMs: number, config: RoutingConfig, isError: boolean): void {
+    this.unheard = 0;
+    if (isError && latencyMs <= this.latencyMs(nowMs, config)) return;
     this.latency.observe(latencyMs, nowMs, config.latencyMemoryMs);
     this.confirmed.observe(latencyMs, nowMs, config.latencyMemoryMs);
-    this.unheard = 0;
   }
 
   finished(outcome: Outcome, nowMs: number, config: RoutingConfig): void {
@@ -61,6 +66,7 @@ export class MemberRecord {
         this.ejectedUntilMs = Number.NEGATIVE_INFINITY;
         break;
       case 'unreachable':
+      case 'broken':
         this.failed(nowMs, config);
         break;
       case 'abandoned':

@@ -5,6 +5,16 @@
  * members could answer at once. The caller decides whether an attempt may be retried.
  */
 import type { MemberStatusView } from '@muster/contracts';
+import type { Tier } from './candidate.js';
+
+/**
+ * While the view is younger than this, the cluster suspects a member whose main loop stands still. One that it does not
+ * suspect is merely slow, and keeps the requests that it has. Milliseconds.
+ */
+export const VIEW_CURRENT_MS = 2500;
+
+/** Whether the cluster itself has no sign of life from members of this tier. */
+export const isLivenessInDoubt = (tier: Tier): boolean => tier === 'braked' || tier === 'suspect' || tier === 'down';
 
 type Doubted = Pick<MemberStatusView, 'nodeId' | 'status' | 'reason'>;
 

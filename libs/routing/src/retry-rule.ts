@@ -6,6 +6,8 @@ export interface FailedAttempt {
   readonly wasSent: boolean;
   /** Bytes of the body were taken from the client and cannot be had again. */
   readonly isBodyUsed: boolean;
+  /** Its time was up. The member may still work on it, and another would need as long. */
+  readonly isTimeout?: boolean;
 }
 
 export type RetryVerdict =
@@ -17,8 +19,19 @@ export type RetryVerdict =
 
 const IDEMPOTENT = new Set(['GET', 'HEAD', 'OPTIONS', 'PUT', 'DELETE', 'TRACE']);
 
-export function retryVerdict(method: string, attempt: FailedAttempt): RetryVerdict {
+/** What a route or a call says about retries. */
+export interface RetryPolicy {
+  /** False: a request that was sent is never sent again. Default true. */
+  readonly retries?: boolean | undefined;
+  /** Answers with these statuses are tried at another member. Default: none. */
+  readonly retryOn?: readonly number[] | undefined;
+  /** True: the request may be repeated whatever its method. Default false. */
+  readonly idempotent?: boolean | undefined;
+}
+
+export function retryVerdict(method: string, attempt: FailedAttempt, policy: RetryPolicy = {}): RetryVerdict {
   if (attempt.isBodyUsed) return 'never';
   if (!attempt.wasSent) return 'free';
-  return IDEMPOTENT.has(method) ? 'budget' : 'never';
+  if (policy.retries === false || attempt.isTimeout === true) return 'never';
+  return policy.idempotent === true || IDEMPOTENT.has(method) ? 'budget' : 'never';
 }

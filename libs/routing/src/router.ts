@@ -3,12 +3,15 @@
  *
  * Draws two members by weight and takes the one with less work per weight, which spreads load without herding. If their
  * latencies differ clearly, it takes the one likely to answer first. New members start with a small weight. Members in
- * the caller's zone come first while they have room. Under a brake, the caller's own request outcomes decide. Pure:
- * time and randomness are parameters, and the caller reports each outcome.
+ * the caller's zone come first while they have room. Under a brake, the caller's own request outcomes decide. Members
+ * that fail or are slow in comparison to their peers get trial requests only. Pure: time and randomness are parameters, and the caller reports each outcome.
  */
+import { type Affinity, boundMember } from './affinity.js';
 import { type Candidate, type Tier, tierOf, TIERS, weightOf } from './candidate.js';
 import { type Random, ROUTING_DEFAULTS, type RoutingConfig } from './config.js';
 import { MemberRecord, type Outcome } from './member-record.js';
+import { type Finding, isFailureStatus, MemberResults } from './member-results.js';
+import { ServiceResults } from './service-results.js';
 import { Shortlist } from './shortlist.js';
 
 export interface ChooseRequest {
@@ -21,6 +24,10 @@ export interface ChooseRequest {
   readonly isViewStale: boolean;
   /** The connection is long-lived, like a WebSocket. Such connections are spread evenly. */
   readonly isLasting?: boolean;
+  /** The request has failed once, so it is not used as a trial. */
+  readonly isRetry?: boolean;
+  /** Keeps a caller at one member, whatever its load and zone, as long as it is in the best tier. */
+  readonly affinity?: Affinity | null;
 }
 
 /** A request to one boot of a member. */
@@ -28,6 +35,14 @@ export interface RequestTo {
   readonly nodeId: string;
   readonly incarnation: number;
   readonly nowMs: number;
+}
+
+/** What is known of a request beside its outcome. */
+export interface RequestResult extends RequestTo {
+  /** Of the answer. Default 200. */
+  readonly status?: number | undefined;
+  /** The key of its affinity, if it had one. */
+  readonly caller?: string | undefined;
 }
 
 export type Choice =
@@ -50,6 +65,10 @@ export interface Standing {
   /** Recent latency, after decay. Milliseconds. */
   readonly latencyMs: number;
   readonly isStalled: boolean;
+  /** What its results show; null if nothing. */
+  readonly trouble: Finding['why'] | null;
+  /** It gets single requests to show that it has recovered. */
+  readonly isOnTrial: boolean;
 }
 
 interface Weighted {
@@ -63,12 +82,19 @@ interface Weighted {
 const DRAW_STEPS = 2 ** 30;
 /** From this many members on, the choice is made among a sample. */
 const SHORTLIST_FROM = 32;
+/** At most one in this many requests is a trial. */
+const TRIAL_EVERY = 4;
 const NOBODY: ReadonlySet<string> = new Set();
 
 export class Router {
   private candidates: readonly Candidate[] = [];
   private braked: ReadonlySet<string> = new Set();
   private readonly records = new Map<string, MemberRecord>();
+  private readonly service = new ServiceResults();
+  /** Members whose results give a reason for doubt. Usually none. */
+  private readonly doubted = new Map<string, MemberRecord>();
+  private byId = new Map<string, Candidate>();
+  private choicesSinceTrial = 0;
   private shortlist: Shortlist | null = null;
   /** When any member last began a response. */
   private heardMs = Number.NEGATIVE_INFINITY;
@@ -88,15 +114,18 @@ export class Router {
     this.candidates = members;
     this.shortlist = null;
     this.braked = braked;
-    const present = new Set(members.map(({ nodeId }) => nodeId));
-    for (const nodeId of this.records.keys()) if (!present.has(nodeId)) this.records.delete(nodeId);
+    this.byId = new Map(members.map((member) => [member.nodeId, member]));
+    for (const nodeId of this.records.keys()) if (!this.byId.has(nodeId)) this.records.delete(nodeId);
     for (const { nodeId, incarnation } of members)
       if (this.records.get(nodeId)?.incarnation !== incarnation)
-        this.records.set(nodeId, new MemberRecord(incarnation, sinceMs));
+        this.records.set(nodeId, this.newRecord(incarnation, sinceMs));
+    for (const [nodeId, record] of this.doubted) if (this.records.get(nodeId) !== record) this.doubted.delete(nodeId);
   }
 
   choose(request: ChooseRequest, random: Random): Choice {
-    const listed = this.candidates.length < SHORTLIST_FROM ? null : this.fromShortlist(request, random);
+    if (this.doubted.size > 0) this.expire(request.nowMs);
+    const affinity = request.affinity ?? null;
+    const listed = affinity === null ? (this.forTrial(request) ?? this.fromShortlist(request, random)) : null;
     if (listed !== null)
       return { kind: 'member', nodeId: listed.nodeId, incarnation: listed.incarnation, tier: 'routable' };
     const { tried } = request;
@@ -107,11 +136,10 @@ export class Router {
       const inTier = tiers.get(tier) ?? [];
       // Spill to braked members, most of which may be healthy, rather than overload the routable ones.
       const isOverrun = tier === 'routable' && !inTier.some((one) => this.hasRoom(one));
-      const chosen = this.drawTwo(
-        this.preferZone(isOverrun ? [...inTier, ...(tiers.get('braked') ?? [])] : inTier, request.zone),
-        request,
-        random,
-      );
+      const chosen =
+        affinity === null
+          ? this.pick(isOverrun ? [...inTier, ...(tiers.get('braked') ?? [])] : inTier, request, random)
+          : boundMember(inTier.map(({ candidate }) => candidate), affinity);
       if (chosen !== null)
         return {
           kind: 'member',
@@ -129,9 +157,15 @@ export class Router {
   }
 
   /** An answer begins, `latencyMs` after its request was sent. */
-  heard(answer: RequestTo & { readonly latencyMs: number }): void {
-    this.heardMs = answer.nowMs;
-    this.recordOf(answer)?.heard(answer.latencyMs, answer.nowMs, this.config);
+  heard(answer: RequestResult & { readonly latencyMs: number }): void {
+    const { latencyMs, nowMs, status = 200 } = answer;
+    this.heardMs = nowMs;
+    const record = this.recordOf(answer);
+    if (record === null) return;
+    const isError = isFailureStatus(status);
+    record.heard(latencyMs, nowMs, this.config, isError);
+    // A bound caller may send slow requests only, such as long polls.
+    if (!isError && answer.caller === undefined) record.results.slowness.note(latencyMs, nowMs);
   }
 
   /** Counts a long-lived connection as opened (1) or closed (-1). */
@@ -148,15 +182,45 @@ export class Router {
   }
 
   /** Records the outcome of a request. Ignored for an earlier incarnation. */
-  finished(request: RequestTo & { readonly outcome: Outcome }): void {
-    this.recordOf(request)?.finished(request.outcome, request.nowMs, this.config);
+  finished(request: RequestResult & { readonly outcome: Outcome }): void {
+    const { nodeId, outcome, nowMs, status = 200, caller = null } = request;
+    const record = this.recordOf(request);
+    if (record === null) return;
+    record.finished(outcome, nowMs, this.config);
+    if (outcome === 'answered' || outcome === 'broken')
+      record.results.note(outcome === 'broken' ? null : status, nowMs, caller);
+    if (!record.results.isQuiet) this.doubted.set(nodeId, record);
+  }
+
+  /** Members that fail or are slow. If all fail, all are named, although none is taken out. */
+  findings(nowMs: number): readonly Finding[] {
+    this.expire(nowMs);
+    if (this.doubted.size === 0) return [];
+    const serving = new Set(this.candidates.filter((one) => tierOf(one) === 'routable').map(({ nodeId }) => nodeId));
+    return [...this.doubted].flatMap(
+      ([nodeId, { incarnation, results }]) =>
+        results.finding(nodeId, incarnation, serving.size - (serving.has(nodeId) ? 1 : 0)) ?? [],
+    );
+  }
+
+  /** Most recent requests fail, so another member will hardly do better. */
+  get isFailing(): boolean {
+    return this.service.recentShare >= 0.5;
+  }
+
+  /** Members that get no requests while a routable one is left, because of their results or their connections. */
+  ejected(nowMs: number): ReadonlySet<string> {
+    let ejected = this.unconnectable(nowMs);
+    for (const [nodeId, { results }] of this.doubted)
+      if (results.errors.isPaused(nowMs) && this.isRoutable(nodeId)) ejected = new Set([...ejected, nodeId]);
+    return ejected;
   }
 
   /**
    * Members ejected for failed connections: at most floor((N-1)/2) of N routable ones, so never one of two and never
    * the last. If more qualify, those whose ejection ends latest are chosen.
    */
-  ejected(nowMs: number): ReadonlySet<string> {
+  private unconnectable(nowMs: number): ReadonlySet<string> {
     // Fast path: this runs for every request, and usually no member is ejected.
     if (!this.candidates.some((candidate) => this.ejectionEndMs(candidate) > nowMs)) return NOBODY;
     const routable = this.candidates.filter((candidate) => tierOf(candidate) === 'routable');
@@ -169,6 +233,7 @@ export class Router {
 
   /** For display only. */
   standings(nowMs: number): readonly Standing[] {
+    const troubles = new Map(this.findings(nowMs).map(({ nodeId, why }) => [nodeId, why]));
     const ejected = this.ejected(nowMs);
     return this.candidates.map((candidate) => {
       const { record, weight } = this.weigh(candidate, nowMs);
@@ -181,20 +246,70 @@ export class Router {
         lasting: record.lasting,
         latencyMs: record.latencyMs(nowMs, this.config),
         isStalled: this.isStalled(record, nowMs),
+        trouble: troubles.get(candidate.nodeId) ?? null,
+        isOnTrial: record.results.share(nowMs) === 0,
       };
     });
   }
 
+  private newRecord(incarnation: number, sinceMs?: number): MemberRecord {
+    return new MemberRecord(incarnation, new MemberResults(this.service, this.config), sinceMs);
+  }
+
+  private expire(nowMs: number): void {
+    for (const [nodeId, { results }] of this.doubted) {
+      results.expire(nowMs);
+      if (results.isQuiet) this.doubted.delete(nodeId);
+    }
+  }
+
+  private isRoutable(nodeId: string): boolean {
+    const candidate = this.byId.get(nodeId);
+    return candidate !== undefined && tierOf(candidate) === 'routable';
+  }
+
+  /** Trials do not depend on weight, which is small for a member that the cluster knows to be failing. */
+  private forTrial({ nowMs, tried, isRetry }: ChooseRequest): Candidate | null {
+    if (this.doubted.size === 0 || isRetry === true || ++this.choicesSinceTrial < TRIAL_EVERY) return null;
+    for (const [nodeId, record] of this.doubted) {
+      if (tried.has(nodeId) || !this.isRoutable(nodeId) || record.wantsEjectionUntilMs() > nowMs) continue;
+      if (!record.results.takeTrial(nowMs)) continue;
+      this.choicesSinceTrial = 0;
+      return this.byId.get(nodeId) ?? null;
+    }
+    return null;
+  }
+
+  private pick(all: readonly Weighted[], request: ChooseRequest, random: Random): Candidate | null {
+    const trusted = this.doubted.size === 0 ? all : this.thinned(all, request.nowMs, random);
+    return this.drawTwo(this.preferZone(trusted, request.zone), request, random);
+  }
+
+  /**
+   * Leaves doubted members out of some choices. A lower weight would not do: a member that fails at once is always
+   * idle, and so wins against a busy one. Slow members return when the others have no room.
+   */
+  private thinned(all: readonly Weighted[], nowMs: number, random: Random): readonly Weighted[] {
+    const best = all.reduce((most, { record }) => Math.max(most, record.results.share(nowMs)), 0);
+    if (best === 0) return all;
+    const point = (random.nextInt(DRAW_STEPS) / DRAW_STEPS) * best;
+    const kept = all.filter(({ record }) => record.results.share(nowMs) > point);
+    if (kept.some((one) => this.hasRoom(one))) return kept;
+    return all.filter(({ record: { results } }) => results.errors.isQuiet || results.share(nowMs) > point);
+  }
+
   /** Null if no member of the sample is usable and has room. All members are considered then. */
   private fromShortlist(request: ChooseRequest, random: Random): Candidate | null {
+    if (this.candidates.length < SHORTLIST_FROM) return null;
     const { zone, tried, nowMs } = request;
     if (this.shortlist?.zone !== zone) this.shortlist = new Shortlist(this.candidates, zone);
     const usable = this.shortlist
       .draw(random)
       .filter((candidate) => !tried.has(candidate.nodeId) && this.ejectionEndMs(candidate) <= nowMs)
-      .map((candidate) => this.weigh(candidate, nowMs));
+      .map((candidate) => this.weigh(candidate, nowMs))
+      .filter(({ record }) => !record.results.errors.isPaused(nowMs));
     return usable.some((one) => this.hasRoom(one))
-      ? this.drawTwo(this.preferZone(usable, zone), request, random)
+      ? this.pick(usable, request, random)
       : null;
   }
 
@@ -243,7 +358,7 @@ export class Router {
   }
 
   private weigh(candidate: Candidate, nowMs: number): Weighted {
-    const record = this.records.get(candidate.nodeId) ?? new MemberRecord(candidate.incarnation);
+    const record = this.records.get(candidate.nodeId) ?? this.newRecord(candidate.incarnation);
     const capacity = weightOf(candidate) * record.trust();
     return { candidate, record, capacity, weight: capacity * record.ramp(nowMs, this.config) };
   }

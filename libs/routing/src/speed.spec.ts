@@ -80,7 +80,8 @@ test('a slow member is left alone, and tried again after a while', () => {
     answer(router, 'a', 10, nowMs);
     answer(router, 'slow', 200, nowMs);
   }
-  expect(shareOf('slow', router, 2000)).toBe(0);
+  // One request is a trial.
+  expect(shareOf('slow', router, 2000)).toBe(1 / 2000);
   answer(router, 'a', 10, 60_000);
   expect(shareOf('slow', router, 60_000)).toBeGreaterThan(0.3);
 });

@@ -4,20 +4,28 @@
  *
  * Each member is tried at most once. The caller reports each outcome to the router.
  */
+import type { Affinity } from './affinity.js';
 import { type Tier, TIERS } from './candidate.js';
 import type { Random } from './config.js';
 import type { RetryBudget } from './retry-budget.js';
-import { type FailedAttempt, retryVerdict } from './retry-rule.js';
+import { type FailedAttempt, type RetryPolicy, retryVerdict } from './retry-rule.js';
 import type { Choice, ChooseRequest, Router } from './router.js';
 
 export interface TriesOptions {
-  readonly router: Pick<Router, 'choose'>;
+  readonly router: Pick<Router, 'choose' | 'isFailing'>;
   readonly budget: RetryBudget;
   readonly random: Random;
   /** In capitals: it tells whether the request may be sent twice. */
   readonly method: string;
   /** Zone of the caller; null: no preference. */
   readonly zone: string | null;
+  readonly policy?: RetryPolicy | undefined;
+  readonly affinity?: Affinity | null;
+  readonly isLasting?: boolean;
+  /** Members that must not get this request. */
+  readonly excluded?: ReadonlySet<string> | undefined;
+  /** Called when the budget refuses a retry. */
+  readonly onDenied?: () => void;
 }
 
 export type Moment = Pick<ChooseRequest, 'nowMs' | 'isViewStale'>;
@@ -54,9 +62,19 @@ export class Tries {
 
   /** Whether to retry after a failure. Charges the budget if the retry adds load. */
   mayGoOn(failed: FailedAttempt, nowMs: number): boolean {
-    const verdict = retryVerdict(this.options.method, failed);
+    const verdict = retryVerdict(this.options.method, failed, this.options.policy);
     if (!failed.wasSent) this.unreached += 1;
-    return verdict === 'free' || (verdict === 'budget' && this.options.budget.takeRetry(nowMs));
+    if (verdict !== 'budget') return verdict === 'free';
+    if (this.options.budget.takeRetry(nowMs)) return true;
+    this.options.onDenied?.();
+    return false;
+  }
+
+  /** Whether to drop an answer and try another member. Never while most requests fail. Charges the budget. */
+  mayRepeat(status: number, isBodyUsed: boolean, moment: Moment): boolean {
+    const { policy, router } = this.options;
+    if (policy?.retryOn?.includes(status) !== true || router.isFailing) return false;
+    return this.mayLeave({ wasSent: true, isBodyUsed }, 'routable', moment);
   }
 
   /**
@@ -64,7 +82,7 @@ export class Tries {
    * Charges the budget like `mayGoOn`.
    */
   mayLeave(waiting: FailedAttempt, worst: Tier, moment: Moment): boolean {
-    if (retryVerdict(this.options.method, waiting) === 'never') return false;
+    if (retryVerdict(this.options.method, waiting, this.options.policy) === 'never') return false;
     const next = this.look(moment);
     if (next === null || TIERS.indexOf(next.tier) > TIERS.indexOf(worst)) return false;
     return this.mayGoOn(waiting, moment.nowMs);
@@ -72,8 +90,11 @@ export class Tries {
 
   private look(moment: Moment): Chosen | null {
     if (this.tried.size >= TRIES_MAX || this.tried.size - this.unreached >= SENT_MAX) return null;
-    const { router, random, zone } = this.options;
-    const choice = router.choose({ ...moment, zone, tried: this.tried }, random);
+    const { router, random, zone, excluded, affinity = null, isLasting = false } = this.options;
+    const { nowMs, isViewStale } = moment;
+    const isRetry = this.tried.size > 0;
+    const tried = excluded === undefined ? this.tried : isRetry ? new Set([...excluded, ...this.tried]) : excluded;
+    const choice = router.choose({ nowMs, isViewStale, zone, tried, isRetry, affinity, isLasting }, random);
     return choice.kind === 'member' ? choice : null;
   }
 }

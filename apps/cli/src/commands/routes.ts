@@ -25,6 +25,9 @@ interface Member {
   readonly inflight: number;
   readonly latencyMs: number;
   readonly answered: number;
+  /** Answers with 5xx. Absent from older gateways. */
+  readonly errors?: number;
+  readonly trouble?: string | null;
   readonly unreachable: number;
   readonly broken: number;
   readonly silent: number;
@@ -74,12 +77,13 @@ export async function runRoutes(context: CliContext, options: ClusterOptions): P
         { title: 'LAST FAULT' },
       ],
       members.map((member) => {
-        const failed = member.unreachable + member.broken + member.silent;
+        const failed = member.unreachable + member.broken + member.silent + (member.errors ?? 0);
+        const use = member.trouble ? `${member.tier} (${member.trouble})` : member.tier;
         const { lastFault } = member;
         return [
           member.nodeId,
           member.service,
-          member.tier === 'routable' ? member.tier : yellow(member.tier),
+          use === 'routable' ? use : yellow(use),
           String(member.inflight),
           `${member.latencyMs < 10 ? member.latencyMs.toFixed(1) : Math.round(member.latencyMs)} ms`,
           String(member.answered),

@@ -13,6 +13,7 @@ import { whileAllowed } from '@muster/observability';
 import type { Dispatcher } from 'undici';
 import { atEndOfTurn } from './end-of-turn.js';
 import { requestHeaders, responseHeaders } from './headers.js';
+import { memberPath, rewritePaths } from './member-paths.js';
 import type { Passage } from './passage.js';
 import { hasBody, RequestBody } from './request-body.js';
 import { endSpan, startSpan, tracedHeaders } from './trace-attempt.js';
@@ -20,9 +21,10 @@ import { endSpan, startSpan, tracedHeaders } from './trace-attempt.js';
 export interface AttemptInput {
   readonly passage: Passage;
   readonly dispatcher: Pick<Dispatcher, 'dispatch'>;
+  readonly httpUrl: string;
   readonly member: { readonly nodeId: string; readonly tier: string };
-  /** Called when an answer begins. */
-  readonly onHead: () => void;
+  /** Called when an answer begins. False drops the answer, because another member is tried. */
+  readonly onHead: (statusCode: number) => boolean;
 }
 
 export type AttemptResult =
@@ -30,6 +32,8 @@ export type AttemptResult =
   | { readonly kind: 'answered'; readonly statusCode: number; readonly isWhole: boolean }
   /** The member switched protocols. The client has no response yet. */
   | { readonly kind: 'upgraded'; readonly rawHeaders: readonly string[]; readonly stream: Duplex }
+  /** The answer was dropped for its status. The client has no response yet. */
+  | { readonly kind: 'dropped'; readonly statusCode: number; readonly fault: string }
   | { readonly kind: 'client-gone' }
   /** The body exceeds the route's limit. The client has no response yet. */
   | { readonly kind: 'body-too-large' }
@@ -67,7 +71,7 @@ export function attempt(input: AttemptInput): Attempt {
   try {
     input.dispatcher.dispatch(
       {
-        path,
+        path: memberPath(input.httpUrl, route, path),
         method: request.method as Dispatcher.HttpMethod,
         headers: requestHeaders(tracedHeaders(input.passage, span), {
           address: request.socket.remoteAddress ?? 'unknown',
@@ -75,8 +79,9 @@ export function attempt(input: AttemptInput): Attempt {
           httpVersion: request.httpVersion,
           prefix: cutOff(route),
           caller,
+          keepsHost: route.keepHost === true,
         }),
-        body: hasBody(request) && upgrade === null ? new RequestBody(request, bodyUse) : null,
+        body: bodyUse.whole ?? (hasBody(request) && upgrade === null ? new RequestBody(request, bodyUse) : null),
         upgrade,
         headersTimeout: headersTimeoutMs ?? null,
         bodyTimeout: bodyTimeoutMs ?? null,
@@ -150,7 +155,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   ): void {
     // The stream has no other listener now, and an unhandled error would end the process.
     stream.on('error', () => stream.destroy());
-    this.input.onHead();
+    this.input.onHead(101);
     if (this.isSettled || this.isClientGone) stream.destroy();
     this.finish(
       this.isClientGone ? { kind: 'client-gone' } : { kind: 'upgraded', rawHeaders: rawHeadersOf(controller), stream },
@@ -165,10 +170,17 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   ): void {
     // 103 and its like are hints; the answer is still to come.
     if (statusCode < 200) return;
+    const { passage, member, httpUrl, onHead } = this.input;
+    if (!onHead(statusCode)) {
+      const fault = `it answered ${statusCode}`;
+      this.finish({ kind: 'dropped', statusCode, fault });
+      return controller.abort(new Error(fault));
+    }
     this.statusCode = statusCode;
-    const { passage, member, onHead } = this.input;
-    onHead();
-    passage.response.writeHead(statusCode, phraseOf(statusMessage), responseHeaders(rawHeadersOf(controller), member));
+    const forwarded = responseHeaders(rawHeadersOf(controller), member);
+    if (headers['location'] !== undefined || headers['set-cookie'] !== undefined)
+      rewritePaths(forwarded, { ...passage, httpUrl, host: passage.request.headers.host, cutOff: cutOff(passage.route) });
+    passage.response.writeHead(statusCode, phraseOf(statusMessage), forwarded);
     this.bodyBytes = Number(headers['content-length']);
     if (!EVENT_STREAM.test(headers['content-type'] ?? '')) return;
     // Node holds the head back until the body begins, and the first event may be far off.
@@ -189,8 +201,9 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     this.isDrainAwaited = true;
   }
 
-  onResponseEnd(): void {
+  onResponseEnd(_controller: Dispatcher.DispatchController, trailers: IncomingHttpHeaders): void {
     this.isComplete = true;
+    if (Number.isNaN(this.bodyBytes)) this.input.passage.response.addTrailers(trailers);
     atEndOfTurn(() => {
       this.input.passage.response.end(this.wholeBody, 'latin1');
       this.finish({ kind: 'answered', statusCode: this.statusCode ?? 0, isWhole: true });
@@ -227,7 +240,9 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   private readonly onClientClose = (): void => {
     if (this.input.passage.response.writableFinished) return;
     this.isClientGone = true;
-    this.controller?.abort(new Error('the client went away'));
+    // A request that still waits for a connection cannot be aborted yet, but frees its place.
+    if (this.controller === null) this.finish({ kind: 'client-gone' });
+    else this.controller.abort(new Error('the client went away'));
   };
 
   private readonly onDrain = (): void => this.controller?.resume();

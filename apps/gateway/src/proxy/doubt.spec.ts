@@ -258,9 +258,9 @@ describe('under a brake', () => {
   });
 });
 
-test('several requests to a member that answers none any more go elsewhere before the cluster knows', async () => {
+test('several requests to a member that answers none any more go elsewhere while the cluster cannot tell', async () => {
   const [freezing, other] = [await upstream(says('well')), await upstream(says('other'))];
-  const proxy = await proxyTo([at('c-1', freezing)], { doubtTimeoutMs: 500 });
+  const proxy = await openProxy([at('c-1', freezing)], { doubtTimeoutMs: 500 }, { viewAgeMs: 5000 });
   expect(await textOf(proxy.ask('/api/logs'))).toBe('well');
   freezing.handle = mute;
   const waiting = Array.from({ length: 3 }, () => textOf(proxy.ask('/api/logs')));

@@ -2,6 +2,7 @@
  * The outcomes of this gateway's requests to each member, for display and as evidence. Counts are kept per incarnation.
  */
 import type { MemberStatusView } from '@muster/contracts';
+import { isFailureStatus } from '@muster/routing';
 import type { AttemptResult } from './attempt.js';
 
 export interface Experience {
@@ -10,19 +11,21 @@ export interface Experience {
   readonly service: string;
   /** Complete responses, with any status. */
   readonly answered: number;
+  /** Those of them with a status of 500 or more. */
+  readonly errors: number;
   /** No connection could be made. */
   readonly unreachable: number;
   /** The member broke off before or during its response. */
   readonly broken: number;
   /** The member did not respond in time. */
   readonly silent: number;
-  /** Failures of any kind since the last complete response. */
+  /** Failures of any kind since the last complete response below 500. */
   readonly failuresInARow: number;
   /** The latest failure, for display; null if there was none. */
   readonly lastFault: { readonly text: string; readonly atUnixMs: number } | null;
 }
 
-export type Fault = 'unreachable' | 'broken' | 'silent';
+export type Fault = 'unreachable' | 'broken' | 'silent' | 'errors';
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 export class Experiences {
@@ -38,12 +41,13 @@ export class Experiences {
     if (kind === null) return null;
     const experience = this.of(member);
     experience[kind] += 1;
+    if (kind === 'errors') experience.answered += 1;
     if (kind === 'answered') {
       experience.failuresInARow = 0;
       return null;
     }
     experience.failuresInARow += 1;
-    const text = 'fault' in result ? result.fault : 'it broke off within its answer';
+    const text = 'fault' in result ? result.fault : kind === 'errors' && 'statusCode' in result ? `it answered ${result.statusCode}` : 'it broke off within its answer';
     experience.lastFault = { text: text.slice(0, 512), atUnixMs: nowUnixMs };
     return kind;
   }
@@ -65,7 +69,7 @@ export class Experiences {
   }: Pick<MemberStatusView, 'nodeId' | 'incarnation' | 'service'>): Mutable<Experience> {
     const known = this.byNode.get(nodeId);
     if (known?.incarnation === incarnation) return known;
-    const counts = { answered: 0, unreachable: 0, broken: 0, silent: 0, failuresInARow: 0 };
+    const counts = { answered: 0, errors: 0, unreachable: 0, broken: 0, silent: 0, failuresInARow: 0 };
     const first: Mutable<Experience> = { nodeId, incarnation, service, ...counts, lastFault: null };
     this.byNode.set(nodeId, first);
     return first;
@@ -76,7 +80,9 @@ export class Experiences {
 function kindOf(result: AttemptResult): 'answered' | Fault | null {
   switch (result.kind) {
     case 'answered':
-      return result.isWhole ? 'answered' : 'broken';
+    case 'dropped':
+      if (result.kind === 'answered' && !result.isWhole) return 'broken';
+      return isFailureStatus(result.statusCode) ? 'errors' : 'answered';
     case 'upgraded':
       return 'answered';
     case 'client-gone':

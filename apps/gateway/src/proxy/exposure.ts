@@ -4,13 +4,15 @@ import { OWN_SERVICES } from './route.js';
 
 export const EXPOSE_TAG = 'expose';
 
+export const hasTag = ({ tags }: MemberStatusView, name: string): boolean => /^(true|yes|on|1)$/i.test(tags[name]?.trim() ?? '');
+
 /**
  * `isLocal`: only local programs can reach the gateway. Otherwise the tag counts only if the member authenticated with
  * a token, because anybody who can write to the bus could forge it.
  */
 export function isOpenedByTag(member: MemberStatusView, isLocal: boolean): boolean {
   return (
-    /^(true|yes|on|1)$/i.test(member.tags[EXPOSE_TAG]?.trim() ?? '') &&
+    hasTag(member, EXPOSE_TAG) &&
     !OWN_SERVICES.includes(member.service) &&
     (isLocal || member.isAuthenticated === true)
   );

@@ -33,6 +33,7 @@ export interface Client {
   readonly httpVersion: string;
   /** Beginning of the path that the member does not get. */
   readonly prefix?: string;
+  readonly keepsHost?: boolean;
   readonly caller?: { readonly name: string; readonly roles: readonly string[] } | undefined;
 }
 
@@ -40,7 +41,7 @@ export interface Client {
 const via = (httpVersion: string): string =>
   httpVersion === '1.1' ? '1.1 muster-gateway' : `${httpVersion} muster-gateway`;
 
-/** Headers for the member. Its host is set by the connection. One pass: this is done for every request. */
+/** Headers for the member. The connection sets its host, unless that is kept. One pass: this is done for every request. */
 export function requestHeaders(raw: readonly string[], client: Client): string[] {
   const { prefix = '', caller } = client;
   const named = namedByConnection(raw);
@@ -71,6 +72,7 @@ export function requestHeaders(raw: readonly string[], client: Client): string[]
   }
   headers.push('x-forwarded-for', forwardedFor + client.address);
   headers.push('x-forwarded-proto', proto ?? (client.isTls ? 'https' : 'http'));
+  if (client.keepsHost === true && host !== undefined) headers.push('host', host);
   forwardedHost ??= host;
   if (forwardedHost !== undefined) headers.push('x-forwarded-host', forwardedHost);
   if (prefix !== '' && prefix !== '/') headers.push(PREFIX_HEADER, (outerPrefix ?? '').replace(/\/$/, '') + prefix);

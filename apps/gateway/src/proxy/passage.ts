@@ -19,6 +19,6 @@ export interface Passage {
   readonly isStillAllowed: (() => Promise<boolean>) | null;
   /** The protocol that the connection is to speak instead of HTTP, such as `websocket`. */
   readonly upgrade: string | null;
-  /** Members that it was sent to. */
-  readonly tried: Set<string>;
+  /** Members that were tried. Count. */
+  triedCount: number;
 }

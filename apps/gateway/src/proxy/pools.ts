@@ -14,8 +14,10 @@ export interface PoolLimits {
   readonly connectionsPerMember: number;
 }
 
-/** Below the 5 s idle timeout of Node servers: requests can be lost if the server closes first. Milliseconds. */
-const KEEP_ALIVE_MS = 4000;
+/** For servers that announce none, below gunicorn's idle time of 2 s: requests can be lost if the server closes first. Milliseconds. */
+const KEEP_ALIVE_MS = 1000;
+/** Bytes. */
+export const RESPONSE_HEADERS_MAX = 65_536;
 /** Caps the keep-alive time that a member announces. Milliseconds. */
 const KEEP_ALIVE_MS_MAX = 25_000;
 
@@ -43,6 +45,7 @@ export class Pools {
     const pool = new Pool(new URL(member.httpUrl).origin, {
       connections: connectionsPerMember,
       pipelining: 1,
+      maxHeaderSize: RESPONSE_HEADERS_MAX,
       connect: bearingContinue(this.connect ?? buildConnector({ timeout: connectTimeoutMs })),
       headersTimeout: headersTimeoutMs,
       bodyTimeout: bodyTimeoutMs,

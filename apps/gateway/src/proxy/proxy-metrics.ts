@@ -46,7 +46,7 @@ export class ProxyMetrics {
     });
     this.faults = new Counter({
       name: 'gateway_member_faults_total',
-      help: 'Failed attempts at members: unreachable, connection broken, or timed out; GET /cluster/routes names the members',
+      help: 'Failed attempts at members: unreachable, connection broken, timed out, or errors (5xx); GET /cluster/routes names the members',
       labelNames: ['service', 'kind'],
       registers,
     });
@@ -72,7 +72,7 @@ export class ProxyMetrics {
     });
     new Gauge({
       name: 'gateway_ejected_members',
-      help: 'Members ejected for now because connections to them failed',
+      help: 'Members ejected for now because of failed connections or requests',
       aggregator: 'max',
       labelNames: ['service'],
       registers,

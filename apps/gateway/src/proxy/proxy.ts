@@ -6,6 +6,7 @@ import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Brake, ErrorBody, MemberStatusView } from '@muster/contracts';
 import { AppError, errorResponse } from '@muster/observability';
+import type { Finding } from '@muster/routing';
 import type { Registry } from 'prom-client';
 import type { Caller, Callers } from '../access/caller.js';
 import { whyNotAllowed } from '../access/may-call.js';
@@ -77,6 +78,11 @@ export class Proxy {
     const { table } = this.options.routes;
     for (const { service } of table.routes) this.sender.know(service);
     return routesView(table.routes, this.sender.look(performance.now()), this.sender.experiences.all());
+  }
+
+  /** The members that this thread's routers hold to be failing or slow. */
+  findings(): readonly Finding[] {
+    return this.sender.findings();
   }
 
   /** True when the request is ours; the answer comes later. */
@@ -168,7 +174,7 @@ export class Proxy {
         caller,
         isStillAllowed: caller === undefined ? null : () => this.isStillAllowed(route, request),
         upgrade: upgrade?.protocol ?? null,
-        tried: new Set(),
+        triedCount: 0,
       };
       const outcome = this.conclude(passage, await this.sender.send(passage), upgrade);
       this.metrics.count(service, outcome);
@@ -208,7 +214,7 @@ export class Proxy {
 
   /** Sends the client any response that is still due. Returns the outcome for the metrics. */
   private conclude(passage: Passage, sent: Sent, upgrade: Upgrade | null): string {
-    const { response, route, tried, bodyUse } = passage;
+    const { response, route, triedCount, bodyUse } = passage;
     switch (sent.kind) {
       case 'answered':
         return sent.isWhole ? `${Math.floor(sent.statusCode / 100)}xx` : 'broken';
@@ -234,7 +240,7 @@ export class Proxy {
         return '1xx';
       }
       case 'unanswered':
-        refuse(response, sent.wasSent ? unanswered(sent) : nobody(route.service, tried.size, sent.fault));
+        refuse(response, sent.wasSent ? unanswered(sent) : nobody(route.service, triedCount, sent.fault));
         return '5xx';
     }
   }

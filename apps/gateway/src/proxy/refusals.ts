@@ -2,6 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorBody } from '@muster/contracts';
 import { EXPOSE_TAG } from './exposure.js';
+import { RESPONSE_HEADERS_MAX } from './pools.js';
 
 /** How long the rest of a body that is too large is read, so that the client sees why it is refused. Milliseconds. */
 const REST_MS = 2000;
@@ -18,7 +19,7 @@ export function unanswered({ fault, isTimeout }: { readonly fault: string; reado
   return {
     statusCode: 502,
     code: 'MEMBER_FAILED',
-    message: `the member broke off before it answered (${fault}).${warning}`,
+    message: fault.includes('UND_ERR_HEADERS_OVERFLOW') ? `the headers of the member's answer exceed the limit of ${RESPONSE_HEADERS_MAX} bytes (${fault}).${warning}` : `the member broke off before it answered (${fault}).${warning}`,
   };
 }
 

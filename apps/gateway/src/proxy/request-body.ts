@@ -21,6 +21,8 @@ export interface BodyUse {
   isTooLarge: boolean;
   /** Bytes. */
   readonly bytesMax: number;
+  /** The whole body, if it was read beforehand so that it can be sent again. */
+  whole?: Buffer;
 }
 
 export class RequestBody extends Readable {

@@ -1,11 +1,12 @@
 /** What a route says: which paths go to which service, how, and for whom. */
 import type { Role } from '@muster/observability';
+import type { RetryPolicy } from '@muster/routing';
 
 /** `anyone` needs no credential; `signed-in`: any caller that is known. */
 export type Allowed = 'anyone' | 'signed-in' | Exclude<Role, 'agent'>;
 export const ALLOWED: readonly Allowed[] = ['anyone', 'signed-in', 'viewer', 'operator'];
 
-export interface Route {
+export interface Route extends RetryPolicy {
   /** Matches this path and everything below it. Begins with `/`; no trailing slash except for the root. */
   readonly prefix: string;
   /** Takes the place of `prefix` at the member. */
@@ -24,6 +25,10 @@ export interface Route {
   readonly bodyTimeoutMs?: number | undefined;
   /** Largest body of a request. Bytes. Default: any. */
   readonly bodyBytesMax?: number | undefined;
+  /** True: a client stays at one member. Default: what the members' tag `sticky` says. */
+  readonly sticky?: boolean | undefined;
+  /** True: the member gets the client's `Host`, not its own. */
+  readonly keepHost?: boolean | undefined;
 }
 
 /** These apply unless an operator's route has the same prefix. */

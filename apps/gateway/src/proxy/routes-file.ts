@@ -47,6 +47,11 @@ const routeSchema = z.strictObject({
   headersTimeoutMs: z.int().min(100).max(3_600_000).optional(),
   bodyTimeoutMs: z.int().min(100).max(86_400_000).optional(),
   bodyBytesMax: z.int().min(0).optional(),
+  retries: z.boolean().optional(),
+  retryOn: z.array(z.int().min(400).max(599)).max(32).optional(),
+  idempotent: z.boolean().optional(),
+  sticky: z.boolean().optional(),
+  keepHost: z.boolean().optional(),
 });
 type WrittenRoute = z.output<typeof routeSchema>;
 

@@ -16,7 +16,7 @@ export interface RouteView {
   readonly from: 'built-in' | 'file' | 'tag';
 }
 
-export interface MemberView extends Omit<Standing, 'tier' | 'isStalled'>, Omit<Experience, 'service'> {
+export interface MemberView extends Omit<Standing, 'tier' | 'isStalled' | 'isOnTrial'>, Omit<Experience, 'service'> {
   readonly service: string;
   /** `routable` gets requests. Any other value says why the member is avoided. */
   readonly tier: string;
@@ -28,7 +28,7 @@ export interface RoutesView {
   readonly members: readonly MemberView[];
 }
 
-const NOTHING_YET = { answered: 0, unreachable: 0, broken: 0, silent: 0, failuresInARow: 0, lastFault: null };
+const NOTHING_YET = { answered: 0, errors: 0, unreachable: 0, broken: 0, silent: 0, failuresInARow: 0, lastFault: null };
 
 export function routesView(
   routes: readonly Route[],
@@ -58,14 +58,14 @@ export function routesView(
         })),
     ],
     members: services.flatMap(({ service, standings }) =>
-      standings.map(({ isStalled, tier, weight, latencyMs, ...standing }): MemberView => {
+      standings.map(({ isStalled, isOnTrial, tier, weight, latencyMs, ...standing }): MemberView => {
         const experience = lived.get(standing.nodeId);
         return {
           ...NOTHING_YET,
           ...(experience?.incarnation === standing.incarnation ? experience : {}),
           ...standing,
           service,
-          tier: isStalled ? 'stalled' : (tier ?? 'left'),
+          tier: isStalled ? 'stalled' : isOnTrial && tier === 'routable' ? 'trial' : (tier ?? 'left'),
           weight: rounded(weight),
           latencyMs: rounded(latencyMs),
         };

@@ -1,24 +1,18 @@
 /**
  * Sends one request to members until one answers, as far as retrying is safe. The router chooses the member and
- * `retryVerdict` decides on retries; this file does the I/O.
+ * `Tries` decides on retries; this file does the I/O.
  */
+import { buffer } from 'node:stream/consumers';
 import type { Brake, Logger, MemberStatusView } from '@muster/contracts';
-import {
-  type Choice,
-  type Outcome,
-  type Random,
-  retryVerdict,
-  type Tier,
-  TIERS,
-  PendingAttempts,
-} from '@muster/routing';
+import { type Affinity, type Chosen, type Finding, isLivenessInDoubt, type Moment, type Outcome, type Random, type Tier, Tries, PendingAttempts, VIEW_CURRENT_MS } from '@muster/routing';
 import type { buildConnector } from 'undici';
 import { type Attempt, attempt, type AttemptResult } from './attempt.js';
 import { Experiences } from './experiences.js';
 import type { Passage } from './passage.js';
 import { type PoolLimits, Pools } from './pools.js';
 import type { ProxyMetrics } from './proxy-metrics.js';
-import { type Reachable, type ServiceLook, type ServiceRoute, ServiceRouters } from './service-routers.js';
+import { RequestBody } from './request-body.js';
+import { type Reachable, type ServiceLook, ServiceRouters } from './service-routers.js';
 import { type OnWay, wayOf } from './way.js';
 
 export interface SenderLimits extends PoolLimits {
@@ -52,8 +46,8 @@ export type Sent =
 const LOOK_MS = 100;
 /** A longer gap between two checks means that this event loop was busy. Milliseconds. */
 const LATE_MS = 200;
-/** Maximum number of members tried per request. */
-const ATTEMPTS_MAX = 4;
+/** Bodies up to this length are kept on routes that ask for retries. Bytes. */
+const KEPT_BODY_BYTES_MAX = 65_536;
 
 const random: Random = { nextInt: (bound) => Math.floor(Math.random() * bound) };
 
@@ -105,6 +99,10 @@ export class Sender {
     return this.routers.ejected(nowMs);
   }
 
+  findings(): readonly Finding[] {
+    return this.routers.findings(performance.now());
+  }
+
   async close(): Promise<void> {
     this.stopLooking();
     await this.pools.close();
@@ -116,87 +114,73 @@ export class Sender {
   }
 
   async send(passage: Passage): Promise<Sent> {
-    const { request, bodyUse, tried } = passage;
-    const { service } = passage.route;
-    const { router, budget } = this.routers.of(service);
-    let nowMs = performance.now();
-    budget.request(nowMs);
+    const { request, route, bodyUse } = passage;
+    const { service } = route;
+    if (isBodyKept(passage)) {
+      const whole = await buffer(new RequestBody(request, bodyUse)).catch(() => null);
+      if (whole === null) return { kind: 'client-gone' };
+      Object.assign(bodyUse, { whole, isUsed: false });
+    }
+    const { router, budget, closed, isSticky } = this.routers.of(service);
+    const affinity = (route.sticky ?? isSticky) ? affinityOf(passage) : null;
+    const tries = new Tries({ router, budget, random, affinity, method: request.method ?? '', zone: this.options.zone, policy: route, isLasting: passage.upgrade !== null, excluded: route.byTag === true && closed.size > 0 ? closed : undefined, onDenied: () => this.metrics().retriesDenied.inc({ service }) }, performance.now());
     let last: Sent & { kind: 'unanswered' } = { kind: 'unanswered', fault: '', isTimeout: false, wasSent: false };
-    while (tried.size < ATTEMPTS_MAX) {
-      const choice = this.choose(passage, nowMs);
-      const member = choice.kind === 'member' ? this.routers.member(choice.nodeId) : null;
-      if (choice.kind === 'nobody' || member === null) break;
-      if (choice.tier !== 'routable') this.metrics().lastResort.inc({ service, tier: choice.tier });
-      tried.add(choice.nodeId);
-      router.started(choice.nodeId, nowMs);
-      const running = this.tryMember(passage, member, choice.tier, nowMs);
-      const release = this.watch(passage, running, choice, nowMs);
+    for (let chosen = tries.next(this.moment()); chosen !== null; chosen = tries.next(this.moment())) {
+      const { nodeId, incarnation, tier } = chosen;
+      const member = this.routers.member(nodeId);
+      if (member === null) break;
+      if (tier !== 'routable') this.metrics().lastResort.inc({ service, tier });
+      passage.triedCount = tries.count;
+      const [startedMs, caller] = [performance.now(), affinity?.key];
+      const onHead = (status: number): boolean => {
+        const nowMs = performance.now();
+        router.heard({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs, status, caller });
+        return status < 400 || !tries.mayRepeat(status, bodyUse.isUsed, this.moment());
+      };
+      router.started(nodeId, startedMs);
+      const running = attempt({ passage, dispatcher: this.pools.of(member), httpUrl: member.httpUrl, member: chosen, onHead });
+      const release = this.watch(passage, running, chosen, tries);
       const result = await running.result;
       release();
-      nowMs = performance.now();
-      router.finished({ nodeId: choice.nodeId, incarnation: choice.incarnation, outcome: outcomeOf(result), nowMs });
-      const kind = this.experiences.note(member, result, Date.now());
-      if (kind !== null) this.metrics().faults.inc({ service, kind });
-      const way = wayOf(result);
-      if (way !== null) this.options.onWay?.(choice, way);
-      if (result.kind === 'upgraded') return { ...result, member, tier: choice.tier };
-      if (result.kind !== 'failed' && result.kind !== 'called-off') return result;
-      last = {
-        kind: 'unanswered',
-        isTimeout: result.kind === 'called-off' || result.isTimeout,
-        wasSent: result.wasSent,
-        fault: `${choice.nodeId}: ${result.fault}`,
-      };
-      this.options.logger.debug(
-        { service, nodeId: choice.nodeId, fault: result.fault, wasSent: result.wasSent },
-        'a member did not answer',
-      );
-      if (result.kind === 'called-off') {
-        this.metrics().retries.inc({ service, reason: 'called-off' });
-        continue;
-      }
-      const verdict = retryVerdict(request.method ?? '', { wasSent: result.wasSent, isBodyUsed: bodyUse.isUsed });
-      const isAllowed = verdict === 'free' || (verdict === 'budget' && budget.takeRetry(nowMs));
-      if (!isAllowed) {
-        if (verdict === 'budget') this.metrics().retriesDenied.inc({ service });
-        break;
-      }
-      this.metrics().retries.inc({ service, reason: verdict === 'free' ? 'not-sent' : 'sent' });
+      const [nowMs, status] = [performance.now(), 'statusCode' in result ? result.statusCode : undefined];
+      router.finished({ nodeId, incarnation, outcome: outcomeOf(result), nowMs, status, caller });
+      this.note(member, result);
+      if (result.kind === 'upgraded') return { ...result, member, tier };
+      if (!('fault' in result)) return result;
+      const wasSent = result.kind === 'dropped' || result.wasSent;
+      const isTimeout = result.kind === 'called-off' || (result.kind === 'failed' && result.isTimeout);
+      last = { kind: 'unanswered', isTimeout, wasSent, fault: `${nodeId}: ${result.fault}` };
+      this.options.logger.debug({ service, nodeId, fault: result.fault, wasSent }, 'an attempt at a member failed');
+      // The retry of a dropped or cancelled attempt is already charged to the budget.
+      if (result.kind === 'failed' && !tries.mayGoOn({ wasSent, isTimeout, isBodyUsed: bodyUse.isUsed }, nowMs)) break;
+      this.metrics().retries.inc({ service, reason: result.kind === 'called-off' ? 'called-off' : wasSent ? 'sent' : 'not-sent' });
     }
     return last;
   }
 
-  private tryMember(passage: Passage, member: Reachable, tier: Tier, startedMs: number): Attempt {
-    const { nodeId, incarnation } = member;
-    const { router } = this.routers.of(passage.route.service);
-    const onHead = (): void => {
-      const nowMs = performance.now();
-      router.heard({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs });
-    };
-    return attempt({ passage, dispatcher: this.pools.of(member), member: { nodeId, tier }, onHead });
+  private note(member: Reachable, result: AttemptResult): void {
+    const kind = this.experiences.note(member, result, Date.now());
+    if (kind !== null) this.metrics().faults.inc({ service: member.service, kind });
+    const way = wayOf(result);
+    if (way !== null) this.options.onWay?.({ nodeId: member.nodeId, incarnation: member.incarnation }, way);
   }
 
   /**
    * Cancels the attempt if its member becomes doubtful and the request is better tried elsewhere. Returns a function
    * that stops watching.
    */
-  private watch(
-    passage: Passage,
-    running: Attempt,
-    { nodeId, tier }: { readonly nodeId: string; readonly tier: Tier },
-    startedMs: number,
-  ): () => void {
-    const release = this.waiting.enlist(nodeId, (doubt) => {
-      if (this.mayCallOff(passage, running, TIERS.indexOf('suspect') - 1)) running.callOff(doubt);
-    });
-    if (this.lookout === null) this.lookedMs = startedMs;
+  private watch({ bodyUse }: Passage, running: Attempt, { nodeId, tier }: Chosen, tries: Tries): () => void {
+    const leave = (doubt: { readonly isFault: boolean; readonly fault: string }, worst: Tier): void => {
+      const { isWaiting, wasSent } = running;
+      const isMerelySlow = doubt.isFault && wasSent && !isLivenessInDoubt(tier) && this.options.viewAgeMs() < VIEW_CURRENT_MS;
+      if (isWaiting && !isMerelySlow && tries.mayLeave({ wasSent, isBodyUsed: bodyUse.isUsed }, worst, this.moment())) running.callOff(doubt);
+    };
+    const release = this.waiting.enlist(nodeId, (doubt) => leave(doubt, 'damped'));
+    if (this.lookout === null) this.lookedMs = performance.now();
     this.lookout ??= setInterval(() => this.lookForStalled(), LOOK_MS).unref();
     if (tier === 'routable') return release;
     const { doubtTimeoutMs } = this.options.limits;
-    const patience = setTimeout(() => {
-      if (this.mayCallOff(passage, running, TIERS.indexOf(tier)))
-        running.callOff({ isFault: true, fault: `no answer for ${doubtTimeoutMs} ms` });
-    }, doubtTimeoutMs);
+    const patience = setTimeout(() => leave({ isFault: true, fault: `no answer for ${doubtTimeoutMs} ms` }, tier), doubtTimeoutMs);
     return () => {
       release();
       clearTimeout(patience);
@@ -222,47 +206,28 @@ export class Sender {
     this.lookout = null;
   }
 
-  /**
-   * True if a retry is safe and a member of the given tier or better is left. Charges the retry budget unless the retry
-   * is free.
-   */
-  private mayCallOff(passage: Passage, running: Attempt, tierIndexMax: number): boolean {
-    if (!running.isWaiting || passage.tried.size >= ATTEMPTS_MAX) return false;
-    const verdict = retryVerdict(passage.request.method ?? '', {
-      wasSent: running.wasSent,
-      isBodyUsed: passage.bodyUse.isUsed,
-    });
-    if (verdict === 'never') return false;
-    const next = this.choose(passage, performance.now());
-    if (next.kind === 'nobody' || TIERS.indexOf(next.tier) > tierIndexMax) return false;
-    return verdict === 'free' || this.routers.of(passage.route.service).budget.takeRetry(performance.now());
-  }
-
-  private choose({ route, tried, upgrade }: Passage, nowMs: number): Choice {
-    const isViewStale = this.options.viewAgeMs() > this.options.limits.viewStaleMs;
-    const service = this.routers.of(route.service);
-    return service.router.choose(
-      {
-        nowMs,
-        zone: this.options.zone,
-        tried: leftOut(route.byTag === true, service, tried),
-        isViewStale,
-        isLasting: upgrade !== null,
-      },
-      random,
-    );
+  private moment(): Moment {
+    return { nowMs: performance.now(), isViewStale: this.options.viewAgeMs() > this.options.limits.viewStaleMs };
   }
 }
 
-function leftOut(isByTag: boolean, { closed }: ServiceRoute, tried: ReadonlySet<string>): ReadonlySet<string> {
-  if (!isByTag || closed.size === 0) return tried;
-  return tried.size === 0 ? closed : new Set([...closed, ...tried]);
+/** By address, because the clients of Socket.IO send no cookies by default. A proxy in front names the address. */
+function affinityOf({ request: { headers, socket } }: Passage): Affinity {
+  const [first = ''] = String(headers['x-forwarded-for'] ?? socket.remoteAddress).split(',', 1);
+  return { key: first.trim().slice(0, 64) };
+}
+
+function isBodyKept({ route, request, upgrade }: Passage): boolean {
+  if (route.retries === false || upgrade !== null || (route.retryOn === undefined && route.idempotent !== true)) return false;
+  const bytes = Number(request.headers['content-length']);
+  return bytes > 0 && bytes <= KEPT_BODY_BYTES_MAX;
 }
 
 function outcomeOf(result: AttemptResult): Outcome {
   switch (result.kind) {
     case 'answered':
-      return result.isWhole ? 'answered' : 'unreachable';
+      return result.isWhole ? 'answered' : 'broken';
+    case 'dropped':
     case 'upgraded':
       return 'answered';
     case 'client-gone':
@@ -271,6 +236,6 @@ function outcomeOf(result: AttemptResult): Outcome {
     case 'called-off':
       return result.isFault ? 'unreachable' : 'abandoned';
     case 'failed':
-      return 'unreachable';
+      return result.wasSent ? 'broken' : 'unreachable';
   }
 }

@@ -1,7 +1,7 @@
 /** One router and one retry budget per service, fed from the live view; only members that answer HTTP take part. */
 import type { MemberStatusView } from '@muster/contracts';
-import { RetryBudget, Router, ROUTING_DEFAULTS, type Standing } from '@muster/routing';
-import { isOpenedByTag } from './exposure.js';
+import { type Finding, RetryBudget, Router, ROUTING_DEFAULTS, type Standing } from '@muster/routing';
+import { hasTag, isOpenedByTag } from './exposure.js';
 
 export type Reachable = MemberStatusView & { readonly httpUrl: string };
 
@@ -12,6 +12,8 @@ export interface ServiceRoute {
   closed: ReadonlySet<string>;
   /** Number of members exposed by tag. */
   openCount: number;
+  /** A member has the tag `sticky`. */
+  isSticky: boolean;
 }
 
 export interface ServiceLook {
@@ -48,7 +50,7 @@ export class ServiceRouters {
     const known = this.routes.get(service);
     if (known !== undefined) return known;
     const router = new Router({ ...ROUTING_DEFAULTS, stallMs: this.stallMs });
-    const route = { router, budget: new RetryBudget(), closed: new Set<string>(), openCount: 0 };
+    const route = { router, budget: new RetryBudget(), closed: new Set<string>(), openCount: 0, isSticky: false };
     this.routes.set(service, route);
     this.fill(service, route);
     return route;
@@ -85,6 +87,10 @@ export class ServiceRouters {
     }));
   }
 
+  findings(nowMs: number): readonly Finding[] {
+    return [...this.routes.values()].flatMap(({ router }) => router.findings(nowMs));
+  }
+
   /** Members that accept requests but no longer answer. */
   stalled(nowMs: number): readonly string[] {
     return [...this.routes.values()].flatMap(({ router }) => router.stalled(nowMs));
@@ -96,6 +102,7 @@ export class ServiceRouters {
     route.closed = new Set(
       members.filter((member) => !isOpenedByTag(member, this.isLocal)).map(({ nodeId }) => nodeId),
     );
+    route.isSticky = members.some((member) => member.status !== 'LEFT' && member.status !== 'DOWN' && hasTag(member, 'sticky'));
     route.openCount = members.length - route.closed.size;
   }
 }

@@ -28,6 +28,7 @@ const WAYS: Readonly<Record<string, Way>> = {
 /** Null if the attempt is inconclusive, for example because it was cancelled before it connected. */
 export function wayOf(result: AttemptResult): Way | null {
   if (result.kind === 'answered' || result.kind === 'upgraded' || result.kind === 'body-too-large') return 'open';
+  if (result.kind === 'dropped') return 'open';
   if (result.kind === 'client-gone') return null;
   if (result.wasSent) return 'open';
   return result.kind === 'failed' ? wayOfError(result.code) : null;

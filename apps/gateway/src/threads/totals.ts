@@ -25,6 +25,8 @@ const added = (one: MemberView, other: MemberView): MemberView => ({
   inflight: one.inflight + other.inflight,
   lasting: one.lasting + other.lasting,
   answered: one.answered + other.answered,
+  errors: one.errors + other.errors,
+  trouble: one.trouble ?? other.trouble,
   unreachable: one.unreachable + other.unreachable,
   broken: one.broken + other.broken,
   silent: one.silent + other.silent,

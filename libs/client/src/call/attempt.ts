@@ -6,6 +6,7 @@
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { pipeline } from 'node:stream';
+import type { RetryPolicy } from '@muster/routing';
 import { requestOf } from '../http/request-of.js';
 import type { Connections } from '../http/connections.js';
 import { tlsFault } from '../tls.js';
@@ -22,7 +23,9 @@ export interface Outgoing {
 }
 
 /** Sends a request over the client's own connections. */
-export const httpCarrier = (outgoing: Outgoing, connections: Connections): Carrier<HttpAnswer> => ({
+export const httpCarrier = (outgoing: Outgoing, connections: Connections, policy: RetryPolicy = {}): Carrier<HttpAnswer> => ({
+  policy,
+  discard: ({ body }) => void (body instanceof Uint8Array || body.destroy()),
   method: outgoing.method,
   isBodyUsed: () => outgoing.body?.isUsed === true,
   begin: ({ url }, onHead) => new Attempt({ outgoing, url, connections, onHead }),
@@ -34,7 +37,7 @@ interface AttemptOptions {
   readonly url: string;
   readonly connections: Connections;
   /** Called when an answer begins. */
-  readonly onHead: () => void;
+  readonly onHead: (status?: number) => void;
 }
 
 /** `body` is either fully buffered or a stream. */
@@ -47,6 +50,7 @@ export interface HttpAnswer {
 const CONNECT_MS_MAX = 2000;
 /** Longer responses are streamed. Bytes. */
 const WHOLE_BYTES_MAX = 65_536;
+const HEADER_BYTES_MAX = 65_536;
 /** Idle timeout of a streamed response. Milliseconds. */
 const PAUSE_MS_MAX = 300_000;
 
@@ -67,7 +71,7 @@ export class Attempt implements Running<HttpAnswer> {
     const { protocol, hostname, port } = new URL(url);
     const host = hostname.replace(/^\[(.*)\]$/, '$1');
     const agent = connections.agentFor(protocol);
-    this.request = requestOf(protocol)({ protocol, host, port, path, method, headers, agent });
+    this.request = requestOf(protocol)({ protocol, host, port, path, method, headers, agent, maxHeaderSize: HEADER_BYTES_MAX });
     this.request
       .on('socket', (socket) => this.connecting(socket))
       .on('response', (answer) => this.answering(answer))
@@ -104,7 +108,7 @@ export class Attempt implements Running<HttpAnswer> {
   }
 
   private answering(answer: IncomingMessage): void {
-    this.options.onHead();
+    this.options.onHead(answer.statusCode);
     answer.on('error', (error) => this.failed(error));
     if (this.isSettled) return void answer.destroy();
     if (!isShort(this.options.outgoing.method, answer)) {

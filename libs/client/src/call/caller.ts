@@ -2,7 +2,7 @@
  * Tries instances until one answers, as far as retries are safe. `@muster/routing` picks instances and decides on
  * retries; this file adds connections, time limits and the view.
  */
-import { type Chosen, type Moment, type Random, type Tier, TIERS, Tries, PendingAttempts } from '@muster/routing';
+import { type Chosen, isLivenessInDoubt, type Moment, type Outcome, type Random, type Tier, TIERS, Tries, PendingAttempts, VIEW_CURRENT_MS } from '@muster/routing';
 import type { Settings } from '../options.js';
 import type { Changes } from '../view/changes.js';
 import type { ClusterView } from '../view/cluster-view.js';
@@ -100,7 +100,7 @@ export class Caller {
     const route = this.services.of(service, this.options.view());
     const { zone } = this.options.settings;
     const { router, budget } = route;
-    const tries = new Tries({ router, budget, random, method: carrier.method, zone }, performance.now());
+    const tries = new Tries({ router, budget, random, method: carrier.method, zone, policy: carrier.policy }, performance.now());
     const limits = new Limits(options);
     try {
       const next = (): Chosen | null => tries.next(this.moment());
@@ -112,8 +112,13 @@ export class Caller {
       while (chosen !== null) {
         const instance = route.instances.get(chosen.nodeId);
         if (instance === undefined) break;
-        const result = await this.tryOne({ route, instance, chosen, tries, carrier, limits });
-        if (result.kind === 'answered') return { answer: result.answer, instance };
+        const { result, status } = await this.tryOne({ route, instance, chosen, tries, carrier, limits });
+        if (result.kind === 'answered') {
+          if (carrier.discard === undefined || !tries.mayRepeat(status, carrier.isBodyUsed(), this.moment())) return { answer: result.answer, instance };
+          carrier.discard(result.answer);
+          chosen = next();
+          continue;
+        }
         limits.check(instance.nodeId, result);
         if (result.kind === 'body-failed') throw result.error;
         [last, lastNodeId] = [result, instance.nodeId];
@@ -132,14 +137,16 @@ export class Caller {
     return noMember(service, this.options.view(), this.options.fault());
   }
 
-  private async tryOne<T>(trial: Trial<T>): Promise<AttemptResult<T>> {
+  private async tryOne<T>(trial: Trial<T>): Promise<{ result: AttemptResult<T>; status: number }> {
     const { route, instance, chosen, carrier, limits } = trial;
     const { nodeId, incarnation } = chosen;
     const { router } = route;
     const startedMs = performance.now();
-    const onHead = (): void => {
+    let status = 200;
+    const onHead = (given = 200): void => {
+      status = given;
       const nowMs = performance.now();
-      router.heard({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs });
+      router.heard({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs, status });
     };
     const attempt = carrier.begin(instance, onHead);
     router.started(nodeId, startedMs);
@@ -147,22 +154,23 @@ export class Caller {
     const release = this.watch(trial, attempt);
     const result = await attempt.result;
     release();
-    router.finished({ nodeId, incarnation, nowMs: performance.now(), outcome: outcomeOf(result) });
-    return result;
+    router.finished({ nodeId, incarnation, nowMs: performance.now(), outcome: outcomeOf(result), status });
+    return { result, status };
   }
 
   /** Cancels the attempt if its instance becomes suspect and a retry is allowed. The returned function ends this. */
   private watch<T>({ chosen, tries, carrier }: Trial<T>, attempt: Running<T>): () => void {
-    const mayLeave = (worst: Tier): boolean =>
-      tries.mayLeave({ wasSent: attempt.wasSent, isBodyUsed: carrier.isBodyUsed() }, worst, this.moment());
+    const isMerelySlow = (): boolean => attempt.wasSent && !isLivenessInDoubt(chosen.tier) && this.options.view().ageMs(performance.now()) < VIEW_CURRENT_MS;
+    const mayLeave = (worst: Tier, isFault: boolean): boolean =>
+      !(isFault && isMerelySlow()) && tries.mayLeave({ wasSent: attempt.wasSent, isBodyUsed: carrier.isBodyUsed() }, worst, this.moment());
     const release = this.waiting.enlist(chosen.nodeId, (doubt) => {
-      if (mayLeave('damped')) attempt.callOff(doubt);
+      if (mayLeave('damped', doubt.isFault)) attempt.callOff(doubt);
     });
     if (this.lookout === null) this.lookedMs = performance.now();
     this.lookout ??= setInterval(() => this.lookForStalled(), LOOK_MS).unref();
     if (chosen.tier === 'routable') return release;
     const patience = setTimeout(() => {
-      if (mayLeave(chosen.tier)) attempt.callOff({ isFault: true, fault: `no answer for ${DOUBT_MS} ms` });
+      if (mayLeave(chosen.tier, true)) attempt.callOff({ isFault: true, fault: `no answer for ${DOUBT_MS} ms` });
     }, DOUBT_MS);
     return () => {
       release();
@@ -195,8 +203,8 @@ interface Trial<T> {
   readonly limits: Limits;
 }
 
-function outcomeOf(result: AttemptResult<unknown>): 'answered' | 'unreachable' | 'abandoned' {
+function outcomeOf(result: AttemptResult<unknown>): Outcome {
   if (result.kind === 'answered') return 'answered';
   if (result.kind === 'body-failed' || (result.kind === 'called-off' && !result.isFault)) return 'abandoned';
-  return 'unreachable';
+  return result.kind === 'failed' && result.wasSent ? 'broken' : 'unreachable';
 }

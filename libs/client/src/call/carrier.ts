@@ -2,15 +2,19 @@
  * The transport of one request: the client's own HTTP, or a library of the application. `Caller` picks instances and
  * retries for all transports.
  */
+import type { RetryPolicy } from '@muster/routing';
 import type { Instance } from '../view/instance.js';
 
 export interface Carrier<T> {
   /** Upper case. Determines whether the request may be sent twice. */
   readonly method: string;
+  readonly policy?: RetryPolicy;
+  /** Ends an answer that is dropped for its status. Without it, no answer is dropped. */
+  readonly discard?: (answer: T) => void;
   /** True once the body was partly consumed and cannot be resent. */
   readonly isBodyUsed: () => boolean;
   /** `onHead` is called when an answer begins. */
-  readonly begin: (instance: Instance, onHead: () => void) => Running<T>;
+  readonly begin: (instance: Instance, onHead: (status?: number) => void) => Running<T>;
 }
 
 /** One attempt under way. */

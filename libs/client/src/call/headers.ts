@@ -17,7 +17,11 @@ const OWN = [
 /** Throws with the name of a header that HTTP cannot carry. */
 export function headersOf(given: RequestInit['headers'], body: Body | null): OutgoingHttpHeaders {
   const headers = readable(given);
+  const length = body?.bytes?.byteLength ?? headers.get('content-length');
   for (const name of OWN) headers.delete(name);
+  // Node frames a body by itself only for some methods: without this, that of a DELETE is lost.
+  if (body !== null && length !== null) headers.set('content-length', String(length));
+  else if (body !== null) headers.set('transfer-encoding', 'chunked');
   if (body !== null && body.contentType !== null && !headers.has('content-type'))
     headers.set('content-type', body.contentType);
   return Object.fromEntries(headers);

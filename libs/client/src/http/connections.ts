@@ -3,10 +3,11 @@ import { Agent, type AgentOptions } from 'node:http';
 import type { TlsConnectOptions, Tls } from '../tls.js';
 import { secureHttp } from './secure-http.js';
 
-/** Below the 5 s idle timeout of Node servers: requests can be lost if the server closes first. Milliseconds. */
-const KEEP_ALIVE_MS = 4000;
-const CONNECTIONS_PER_INSTANCE = 256;
-const OPTIONS: AgentOptions = { keepAlive: true, timeout: KEEP_ALIVE_MS, maxSockets: CONNECTIONS_PER_INSTANCE };
+/** Below gunicorn's idle time of 2 s: requests can be lost if the server closes first. Milliseconds. */
+const KEEP_ALIVE_MS = 1000;
+/** Those in use have no limit, as with `fetch`, so that open streams delay no other call. */
+const IDLE_PER_INSTANCE = 256;
+const OPTIONS: AgentOptions = { keepAlive: true, timeout: KEEP_ALIVE_MS, maxFreeSockets: IDLE_PER_INSTANCE };
 
 export class Connections {
   private readonly plain = new Agent(OPTIONS);

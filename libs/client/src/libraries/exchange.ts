@@ -29,7 +29,7 @@ export class Exchange implements Running<Exchange>, DispatchHandler {
   constructor(
     dispatch: Dispatch,
     private readonly options: DispatchOptions,
-    private readonly onHead: () => void,
+    private readonly onHead: (status: number) => void,
   ) {
     this.result = new Promise((resolve) => {
       this.settle = resolve;
@@ -64,7 +64,7 @@ export class Exchange implements Running<Exchange>, DispatchHandler {
   onResponseStart(_controller: DispatchController, status: number, headers: DispatchHeaders, text?: string): void {
     this.tell((relay) => relay.handler.onResponseStart?.(relay, status, headers, text));
     if (status < 200) return;
-    this.onHead();
+    this.onHead(status);
     const length = this.options.method === 'HEAD' ? 0 : Number(headers['content-length'] ?? Number.POSITIVE_INFINITY);
     if (!(length <= WHOLE_BYTES_MAX)) this.finish({ kind: 'answered', answer: this });
   }

@@ -1,0 +1,207 @@
+/**
+ * Decides whether one member fails clearly more than its peers, how long it pauses then, and when it is back.
+ *
+ * A failure opens a suspicion, which lowers the member's share and ends once its results are like those of its peers.
+ * The verdict is a likelihood-ratio test (G-test) of the results since then. The trial after a pause is Wald's
+ * sequential test. `results-simulation.spec.ts` checks the thresholds.
+ */
+import type { RoutingConfig } from './config.js';
+import type { ServiceResults } from './service-results.js';
+import { failedShare, type Figures, Span, type Tally } from './tally.js';
+
+/** Logarithm of the likelihood ratio that takes a member out: e^25 is about 10^11. */
+const EVIDENCE_MIN = 25;
+/** A member is suspected only while it fails this share of its requests, and this multiple of its peers' share. */
+const SHARE_MIN = 0.1;
+const RATIO_MIN = 2;
+const FAILED_MIN = 5;
+/** Members notice a common outage at slightly different times. Milliseconds. */
+const SUSPICION_MS_MIN = 500;
+/** Evidence that ends a trial: 12 answers in a row after total failure, 20 after a third. */
+const TRIAL_PASSED = 8;
+const TRIAL_FAILED = -2;
+/** Without a failure for this long beyond a pause, the member starts afresh. Milliseconds. */
+const FORGET_MS = 30_000;
+/** A member fails outright once this many requests, and most, have failed over this time. */
+const OUTRIGHT_FAILED_MIN = 10;
+const OUTRIGHT_MS_MIN = 1000;
+/** Answers in a row that end outright failure. */
+const RECOVERED_FROM = 10;
+/** Once this many bound callers have failed, every failure counts. */
+const CALLERS_MAX = 8;
+
+interface Suspicion {
+  readonly span: Span;
+  count: number;
+  failed: number;
+  /** Failures that the peers' results at the same moments predict. */
+  expected: number;
+  /** Results of the peers when the last failure was counted. */
+  peerCount: number;
+}
+
+interface Verdict {
+  readonly span: Span;
+  /** Share of requests that failed. */
+  readonly share: number;
+  figures: Figures;
+  pausedUntilMs: number;
+  trial: number;
+}
+
+export class ErrorWatch {
+  /** Share of its usual requests that the member gets while it is suspected. 0..1. */
+  private suspectShare = 1;
+  private suspicion: Suspicion | null = null;
+  private verdict: Verdict | null = null;
+  private outright: { readonly span: Span; count: number; failed: number; figures: Figures | null } | null = null;
+  private readonly callers = new Set<string>();
+  private pauses = 0;
+  private answersInARow = 0;
+  private failedAtMs = Number.NEGATIVE_INFINITY;
+  private forgetAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    private readonly own: Tally,
+    private readonly service: ServiceResults,
+    private readonly config: RoutingConfig,
+  ) {}
+
+  get isQuiet(): boolean {
+    return this.suspicion === null && this.verdict === null && this.outright === null;
+  }
+
+  get share(): number {
+    return this.suspicion === null ? 1 : this.suspectShare;
+  }
+
+  get isOut(): boolean {
+    return this.verdict !== null;
+  }
+
+  /** A pause does not hold while the others fail about as much. */
+  isPaused(nowMs: number): boolean {
+    return this.verdict !== null && nowMs < this.verdict.pausedUntilMs && !this.doPeersFailToo(this.verdict);
+  }
+
+  isOnTrial(nowMs: number): boolean {
+    return this.verdict !== null && nowMs >= this.verdict.pausedUntilMs;
+  }
+
+  /** `caller`: set if the request was bound to this member. One such caller's failures are one piece of evidence. */
+  note(isFailure: boolean, nowMs: number, caller: string | null): void {
+    if (isFailure || !this.isQuiet) this.expire(nowMs);
+    if (isFailure && this.isRepeated(caller)) return;
+    if (isFailure) this.open(nowMs);
+    this.suspicion?.span.advance(nowMs);
+    this.verdict?.span.advance(nowMs);
+    this.outright?.span.advance(nowMs);
+    this.count(isFailure);
+    if (this.outright !== null) this.judgeOutright(this.outright, isFailure, nowMs);
+    const isFirstCaller = caller !== null && this.callers.size < 2;
+    if (this.verdict === null) this.service.noteResult(isFailure && !isFirstCaller);
+    if (this.verdict !== null && !(isFailure && isFirstCaller)) this.judgeTrial(this.verdict, isFailure, nowMs);
+    else if (this.suspicion !== null) this.judgeSuspicion(this.suspicion, isFailure, nowMs);
+  }
+
+  /** The figures at its latest failure, if it is taken out or fails along with all others. */
+  finding(): Figures | null {
+    return this.verdict?.figures ?? this.outright?.figures ?? null;
+  }
+
+  expire(nowMs: number): void {
+    if (nowMs < this.forgetAtMs) return;
+    this.suspicion = this.verdict = this.outright = null;
+    this.callers.clear();
+    if (nowMs - this.failedAtMs >= 2 * FORGET_MS) this.pauses = 0;
+  }
+
+  private isRepeated(caller: string | null): boolean {
+    if (this.isQuiet) this.callers.clear();
+    if (caller === null || this.callers.size >= CALLERS_MAX) return false;
+    if (this.callers.has(caller)) return true;
+    this.callers.add(caller);
+    return false;
+  }
+
+  private open(nowMs: number): void {
+    this.failedAtMs = nowMs;
+    this.forgetAtMs = Math.max(this.forgetAtMs, nowMs + FORGET_MS);
+    const span = (): Span => new Span(this.own, this.service.tally, nowMs);
+    this.outright ??= { span: span(), count: 0, failed: 0, figures: null };
+    if (this.verdict === null) this.suspicion ??= { span: span(), count: 0, failed: 0, expected: 0, peerCount: -1 };
+  }
+
+  private count(isFailure: boolean): void {
+    const { own, service } = this;
+    own.count += 1;
+    service.tally.count += 1;
+    this.answersInARow = isFailure ? 0 : this.answersInARow + 1;
+    if (!isFailure) return;
+    own.failed += 1;
+    service.tally.failed += 1;
+  }
+
+  private judgeOutright(outright: NonNullable<ErrorWatch['outright']>, isFailure: boolean, nowMs: number): void {
+    outright.count += 1;
+    if (isFailure) outright.failed += 1;
+    if (outright.failed < outright.count / 2 || this.answersInARow >= RECOVERED_FROM) this.outright = null;
+    if (!isFailure || outright.failed < OUTRIGHT_FAILED_MIN || nowMs - outright.span.sinceMs < OUTRIGHT_MS_MIN) return;
+    const figures = outright.span.figures(nowMs);
+    const { own, peers } = figures;
+    outright.figures = failedShare(own) >= 0.5 && peers.failed >= peers.count / 2 ? figures : null;
+  }
+
+  private judgeSuspicion(suspicion: Suspicion, isFailure: boolean, nowMs: number): void {
+    const peerCount = this.service.tally.count - this.own.count;
+    // Failures without a result of a peer between them may have one cause, which the peers have yet to show.
+    if (isFailure && peerCount === suspicion.peerCount) return;
+    const figures = suspicion.span.figures(nowMs);
+    const { peers } = figures;
+    suspicion.count += 1;
+    suspicion.expected += Math.min(this.service.recentShare, peers.failed);
+    if (isFailure) [suspicion.failed, suspicion.peerCount] = [suspicion.failed + 1, peerCount];
+    const share = suspicion.failed / suspicion.count;
+    const peerShare = Math.max(failedShare(peers), Math.min(suspicion.expected, peers.failed) / suspicion.count);
+    if (share < SHARE_MIN || share < RATIO_MIN * peerShare) return void (this.suspicion = null);
+    const isProven =
+      suspicion.failed >= FAILED_MIN && evidence(suspicion.count, share, peers.count, peerShare) >= EVIDENCE_MIN;
+    this.suspectShare = isProven ? 0.05 : Math.max(0.25, 2 ** (1 - suspicion.failed));
+    if (!isProven || !isFailure || nowMs - suspicion.span.sinceMs < SUSPICION_MS_MIN) return;
+    this.suspicion = null;
+    this.pause((this.verdict = { span: suspicion.span, share, figures, pausedUntilMs: 0, trial: 0 }), nowMs);
+  }
+
+  private judgeTrial(verdict: Verdict, isFailure: boolean, nowMs: number): void {
+    if (isFailure) verdict.figures = verdict.span.figures(nowMs);
+    // Requests that were under way when the pause began are no trial.
+    if (nowMs < verdict.pausedUntilMs) return;
+    const ifSick = Math.min(0.5, verdict.share);
+    const ifWell = Math.min(ifSick / RATIO_MIN, Math.max(0.01, this.service.recentShare));
+    verdict.trial += Math.log(isFailure ? ifWell / ifSick : (1 - ifWell) / (1 - ifSick));
+    if (verdict.trial >= TRIAL_PASSED) this.verdict = null;
+    else if (verdict.trial <= TRIAL_FAILED) this.pause(verdict, nowMs);
+  }
+
+  private pause(verdict: Verdict, nowMs: number): void {
+    const { ejectMs, ejectMsMax } = this.config;
+    verdict.pausedUntilMs = nowMs + Math.min(ejectMsMax, ejectMs * 2 ** Math.min(this.pauses, 20));
+    verdict.trial = 0;
+    this.pauses += 1;
+    this.forgetAtMs = verdict.pausedUntilMs + FORGET_MS;
+    this.callers.clear();
+  }
+
+  private doPeersFailToo({ share }: Verdict): boolean {
+    return this.service.recentShare >= Math.max(0.3, 0.75 * share);
+  }
+}
+
+/** Logarithm of how much likelier two samples are with a share of failures each than with a common one. */
+function evidence(count: number, share: number, peerCount: number, peerShare: number): number {
+  const common = (count * share + peerCount * peerShare) / (count + peerCount);
+  return count * divergence(share, common) + peerCount * divergence(peerShare, common);
+}
+
+const term = (one: number, other: number): number => (one === 0 ? 0 : one * Math.log(one / other));
+const divergence = (one: number, other: number): number => term(one, other) + term(1 - one, 1 - other);

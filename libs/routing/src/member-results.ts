@@ -1,0 +1,98 @@
+/** What the results of one member's requests say about it, in comparison to its peers. */
+import type { RoutingConfig } from './config.js';
+import { ErrorWatch } from './error-watch.js';
+import type { ServiceResults } from './service-results.js';
+import { SlowWatch } from './slow-watch.js';
+import { emptyTally, type Figures, type Tally } from './tally.js';
+
+/** A member that the router holds to be failing or slow, with the figures since that began. */
+export interface Finding {
+  readonly nodeId: string;
+  readonly incarnation: number;
+  readonly why: 'errors' | 'slow';
+  /** Time that the figures cover, at most 30 s. Milliseconds. */
+  readonly windowMs: number;
+  readonly count: number;
+  readonly failed: number;
+  /** Of its latest failure; absent if that was no answer. */
+  readonly status?: number;
+  /** Mean of the answers that were no failure; 0 without any. Milliseconds. */
+  readonly latencyMs: number;
+  readonly peers: {
+    readonly members: number;
+    readonly count: number;
+    readonly failed: number;
+    readonly latencyMs: number;
+  };
+}
+
+/** 4xx is the caller's fault. */
+export const isFailureStatus = (status: number): boolean => status >= 500;
+
+/** A trial request without a result blocks the next one this long. Milliseconds. */
+const TRIAL_MS_MAX = 2000;
+
+export class MemberResults {
+  readonly errors: ErrorWatch;
+  readonly slowness: SlowWatch;
+  private status: number | null = null;
+  private nextTrialMs = Number.NEGATIVE_INFINITY;
+
+  constructor(service: ServiceResults, config: RoutingConfig) {
+    const tally = emptyTally();
+    this.errors = new ErrorWatch(tally, service, config);
+    this.slowness = new SlowWatch(tally, service, config);
+  }
+
+  get isQuiet(): boolean {
+    return this.errors.isQuiet && this.slowness.isQuiet;
+  }
+
+  /** `status` is null if there was no whole answer. */
+  note(status: number | null, nowMs: number, caller: string | null): void {
+    const isFailure = status === null || isFailureStatus(status);
+    if (isFailure) this.status = status;
+    this.nextTrialMs = Number.NEGATIVE_INFINITY;
+    this.errors.note(isFailure, nowMs, caller);
+  }
+
+  expire(nowMs: number): void {
+    this.errors.expire(nowMs);
+    this.slowness.expire(nowMs);
+  }
+
+  /** True if the member is due for a trial request, which then counts as sent. */
+  takeTrial(nowMs: number): boolean {
+    if (nowMs < this.nextTrialMs) return false;
+    if (!(this.errors.isOut ? this.errors.isOnTrial(nowMs) : this.slowness.wantsTrial(nowMs))) return false;
+    this.nextTrialMs = nowMs + TRIAL_MS_MAX;
+    return true;
+  }
+
+  /** Share of its usual requests that it gets, apart from trials, while others have room. 0..1. */
+  share(nowMs: number): number {
+    return this.errors.isOnTrial(nowMs) || this.slowness.finding() !== null ? 0 : this.errors.share;
+  }
+
+  finding(nodeId: string, incarnation: number, members: number): Finding | null {
+    const errors = this.errors.finding();
+    const figures: Figures | null = errors ?? this.slowness.finding();
+    if (figures === null) return null;
+    const { own, peers } = figures;
+    return {
+      nodeId,
+      incarnation,
+      why: errors === null ? 'slow' : 'errors',
+      windowMs: Math.max(1, Math.round(figures.windowMs)),
+      // An answer is timed when it begins, and counted when it ends.
+      count: Math.max(own.count, own.timed),
+      failed: own.failed,
+      ...(errors === null || this.status === null ? {} : { status: this.status }),
+      latencyMs: meanMs(own),
+      peers: { members, count: peers.count, failed: peers.failed, latencyMs: meanMs(peers) },
+    };
+  }
+}
+
+const meanMs = ({ timed, latencySumMs }: Tally): number =>
+  timed === 0 ? 0 : Math.round((10 * latencySumMs) / timed) / 10;
