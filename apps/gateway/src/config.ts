@@ -52,14 +52,14 @@ const gateway = z.strictObject({
     range: '50 to 60000',
     raising: 'Slow networks are waited for; lost hosts cost more.',
   }),
-  headersTimeoutMs: z.int().min(500).max(600_000).default(15_000).meta({
+  headersTimeoutMs: z.int().min(500).max(600_000).default(60_000).meta({
     doc: 'Longest wait for the response headers.',
     unit: 'ms',
     range: '500 to 600000',
     raising: 'Slow queries are waited for.',
   }),
   doubtTimeoutMs: z.int().min(100).max(600_000).default(2000).meta({
-    doc: 'Longest wait for response headers from a doubtful member: one that is silent under a brake, is a last resort, or has left several requests unanswered. Applies only if the request can be retried at another member.',
+    doc: 'Longest wait for response headers from a doubtful member: one that is silent under a brake, is a last resort, or has left several requests unanswered while the view is not current. Applies only if the request can be retried at another member.',
     unit: 'ms',
     range: '100 to 600000',
     raising: 'Slow answers are waited for; a frozen member costs more.',
@@ -71,10 +71,28 @@ const gateway = z.strictObject({
     raising: 'Slow streams live longer.',
   }),
   inflightMax: z.int().min(1).max(100_000).default(1000).meta({
-    doc: 'Maximum number of proxied requests in flight; further ones get 503.',
+    doc: 'Maximum number of proxied requests in flight, streams not counted; further ones get 503. One service can take nine tenths.',
     unit: 'count',
     range: '1 to 100000',
     raising: 'More memory and more load on members.',
+  }),
+  streamsMax: z.int().min(0).max(1_000_000).default(2000).meta({
+    doc: 'Maximum number of event streams, long polls and other requests that last. One service can take nine tenths.',
+    unit: 'count',
+    range: '0 to 1000000',
+    raising: 'More memory, and two more open files for each.',
+  }),
+  streamAfterMs: z.int().min(50).max(3_600_000).default(250).meta({
+    doc: 'Time at a member after which a request counts as a stream. Server-sent events count as one at once.',
+    unit: 'ms',
+    range: '50 to 3600000',
+    raising: '`connectionsPerMember` holds for slow requests too; long polls delay other requests.',
+  }),
+  queueTimeoutMs: z.int().min(50).max(600_000).default(15_000).meta({
+    doc: 'Longest wait for one of the `connectionsPerMember`, after which the request gets 503.',
+    unit: 'ms',
+    range: '50 to 600000',
+    raising: 'Longer bursts pass; callers learn of an overload later.',
   }),
   upgradesMax: z.int().min(0).max(1_000_000).default(10_000).meta({
     doc: 'Maximum number of WebSockets and other upgraded connections; further ones get 503.',
@@ -95,7 +113,7 @@ const gateway = z.strictObject({
     raising: 'More of them end by themselves; a shutdown takes longer.',
   }),
   connectionsPerMember: z.int().min(1).max(10_000).default(64).meta({
-    doc: 'Connections to one member; requests above it wait for one.',
+    doc: 'Requests at one member at once, streams not counted; further ones wait.',
     unit: 'count',
     range: '1 to 10000',
     raising: 'More parallel load on a member.',

@@ -22,3 +22,10 @@ declare module 'undici/lib/dispatcher/pool.js' {
   const BarePool: new (origin: string, options?: Pool.Options) => BarePool;
   export default BarePool;
 }
+
+declare module 'undici/lib/dispatcher/client.js' {
+  import type { Client } from 'undici';
+
+  const BareClient: new (origin: string, options?: Client.Options) => Pick<Client, 'dispatch' | 'close' | 'destroy'>;
+  export default BareClient;
+}

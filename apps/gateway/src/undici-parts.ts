@@ -6,6 +6,7 @@ import request from 'undici/lib/api/api-request.js';
 import BareAgent from 'undici/lib/dispatcher/agent.js';
 
 export { default as buildConnector } from 'undici/lib/core/connect.js';
+export { default as Client } from 'undici/lib/dispatcher/client.js';
 export { default as Pool } from 'undici/lib/dispatcher/pool.js';
 
 export class Agent extends BareAgent {

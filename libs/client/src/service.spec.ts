@@ -51,13 +51,16 @@ test('a POST to an instance that is gone goes to another one, also with a body t
   expect(new Set(instances[1]?.seen)).toEqual(new Set(['POST /pay ab']));
 });
 
-test('an instance that takes requests and answers none is left, and others answer', async () => {
+test('an instance that takes requests and answers none is left once the cluster suspects it', async () => {
   const { teller, instances } = await clusterOf(2);
   const billing = clientOf(teller.url).service('billing');
   await billing.pick();
   const [frozen, well] = instances;
   if (frozen !== undefined) frozen.behaviour = 'silent';
-  const answers = await Promise.all(Array.from({ length: 12 }, async () => (await billing.fetch('/')).text()));
+  const calls = Array.from({ length: 12 }, async () => (await billing.fetch('/')).text());
+  await until('all are under way', () => instances.flatMap(({ seen }) => seen).length === 12);
+  teller.set([memberAt(frozen?.url ?? '', { status: 'SUSPECT' }), memberAt(well?.url ?? '', { nodeId: 'billing-2' })]);
+  const answers = await Promise.all(calls);
   expect(new Set(answers)).toEqual(new Set(['billing-2']));
   expect([frozen?.seen.length !== 0, well?.seen.length]).toEqual([true, 12]);
 });
@@ -158,4 +161,33 @@ test('a client that is closed says so', async () => {
   muster.close();
   expect((await waiting).message).toContain('closed');
   expect(await failureOf(billing.fetch('/'))).toMatchObject({ code: 'CLIENT_CLOSED' });
+});
+
+test.each(['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'])(
+  'the body of a %s arrives as with plain fetch',
+  async (method) => {
+    const { teller, instances } = await clusterOf(1);
+    const billing = clientOf(teller.url).service('billing');
+    const bodies = [
+      () => 'zoë',
+      () => '',
+      () => Buffer.from('ab'),
+      () => new Blob(['ab']),
+      () => new URLSearchParams('a=1'),
+      () => new Blob(['ab']).stream(),
+    ];
+    for (const body of bodies) {
+      await (await fetch(`${instances[0]?.url}/items`, { method, body: body(), duplex: 'half' })).text();
+      await (await billing.fetch('/items', { method, body: body() })).text();
+      expect(instances[0]?.seen.at(-1)).toBe(instances[0]?.seen.at(-2));
+    }
+    expect(instances[0]?.seen).toHaveLength(2 * bodies.length);
+  },
+);
+
+test('a call can turn retries off', async () => {
+  const { teller, instances } = await clusterOf(2);
+  for (const instance of instances) instance.behaviour = 'cutting';
+  await failureOf(clientOf(teller.url).service('billing').fetch('/', { retries: false }));
+  expect(instances.flatMap(({ seen }) => seen)).toHaveLength(1);
 });

@@ -12,17 +12,29 @@ const firstIs = (answer: () => typeof WELL, well = WELL): Script => ({
 const named = ({ router, nowMs }: Traffic): string[] => router.findings(nowMs).map((one) => `${one.nodeId} ${one.why}`);
 function warm(members: number, seed: number): Traffic {
   const traffic = new Traffic(members, seed);
-  traffic.run(5000, firstIs(() => WELL));
+  traffic.run(
+    5000,
+    firstIs(() => WELL),
+  );
   return traffic;
 }
 
 test.each(SEEDS)('one of four that answers 500 is named within 2 s, and costs 0.5 %% at most (seed %d)', (seed) => {
   const traffic = warm(4, seed);
-  const first = traffic.run(2000, firstIs(() => FAILED));
+  const first = traffic.run(
+    2000,
+    firstIs(() => FAILED),
+  );
   expect(traffic.router.findings(traffic.nowMs)).toMatchObject([
     { nodeId: '0', why: 'errors', status: 500, peers: { members: 3, failed: 0 } },
   ]);
-  expect(first.failed + traffic.run(28_000, firstIs(() => FAILED)).failed).toBeLessThanOrEqual(15);
+  expect(
+    first.failed +
+      traffic.run(
+        28_000,
+        firstIs(() => FAILED),
+      ).failed,
+  ).toBeLessThanOrEqual(15);
 });
 
 test.each(SEEDS)('one of four that fails a third costs 1 %% at most, and stays named (seed %d)', (seed) => {
@@ -34,28 +46,57 @@ test.each(SEEDS)('one of four that fails a third costs 1 %% at most, and stays n
 
 test.each(SEEDS)('one of two that fails at once does not win against a slow one, and comes back (seed %d)', (seed) => {
   const traffic = new Traffic(2, seed);
-  expect(traffic.run(30_000, firstIs(() => FAILED, { status: 200, latencyMs: 100 })).failed).toBeLessThan(45);
-  traffic.run(35_000, firstIs(() => WELL));
+  expect(
+    traffic.run(
+      30_000,
+      firstIs(() => FAILED, { status: 200, latencyMs: 100 }),
+    ).failed,
+  ).toBeLessThan(45);
+  traffic.run(
+    35_000,
+    firstIs(() => WELL),
+  );
   expect(named(traffic)).toEqual([]);
-  expect(traffic.run(10_000, firstIs(() => WELL)).requests[0]).toBeGreaterThan(300);
+  expect(
+    traffic.run(
+      10_000,
+      firstIs(() => WELL),
+    ).requests[0],
+  ).toBeGreaterThan(300);
 });
 
 test.each(SEEDS)('one that needs 400 ms instead of 5 is named, gets few requests, and comes back (seed %d)', (seed) => {
   const traffic = warm(4, seed);
-  expect(traffic.run(30_000, firstIs(() => ({ status: 200, latencyMs: 400 }))).requests[0]).toBeLessThanOrEqual(10);
-  expect(traffic.router.findings(traffic.nowMs)).toMatchObject([{ why: 'slow', latencyMs: 400, peers: { latencyMs: 5 } }]);
-  traffic.run(35_000, firstIs(() => WELL));
+  expect(
+    traffic.run(
+      30_000,
+      firstIs(() => ({ status: 200, latencyMs: 400 })),
+    ).requests[0],
+  ).toBeLessThanOrEqual(10);
+  expect(traffic.router.findings(traffic.nowMs)).toMatchObject([
+    { why: 'slow', latencyMs: 400, peers: { latencyMs: 5 } },
+  ]);
+  traffic.run(
+    35_000,
+    firstIs(() => WELL),
+  );
   expect(named(traffic)).toEqual([]);
 });
 
 test('when all fail, all are named and all get requests; 4xx is no failure', () => {
   const traffic = warm(3, 1);
-  traffic.run(5000, firstIs(() => ({ status: 404, latencyMs: 5 })));
+  traffic.run(
+    5000,
+    firstIs(() => ({ status: 404, latencyMs: 5 })),
+  );
   expect(named(traffic)).toEqual([]);
   const { requests } = traffic.run(10_000, { perSecond: 100, answer: () => FAILED });
   expect(Math.min(...requests)).toBeGreaterThan(200);
   expect(named(traffic).toSorted()).toEqual(['0 errors', '1 errors', '2 errors']);
-  traffic.run(2000, firstIs(() => WELL));
+  traffic.run(
+    2000,
+    firstIs(() => WELL),
+  );
   expect(named(traffic)).toEqual([]);
 });
 
@@ -65,6 +106,9 @@ test('on a sticky route a member that fails many callers loses them', () => {
   expect(traffic.run(30_000, { ...firstIs(() => FAILED), caller }).failed).toBeLessThan(50);
 });
 
-test.each([1, 2, 3, 5])('no member is taken out wrongly in a day with bursts, bad callers and outages (seed %d)', (seed) => {
-  expect(serviceDay(seed).wrong).toBeNull();
-});
+test.each([1, 2, 3, 5])(
+  'no member is taken out wrongly in a day with bursts, bad callers and outages (seed %d)',
+  (seed) => {
+    expect(serviceDay(seed).wrong).toBeNull();
+  },
+);

@@ -139,7 +139,10 @@ export class Router {
       const chosen =
         affinity === null
           ? this.pick(isOverrun ? [...inTier, ...(tiers.get('braked') ?? [])] : inTier, request, random)
-          : boundMember(inTier.map(({ candidate }) => candidate), affinity);
+          : boundMember(
+              inTier.map(({ candidate }) => candidate),
+              affinity,
+            );
       if (chosen !== null)
         return {
           kind: 'member',
@@ -308,9 +311,7 @@ export class Router {
       .filter((candidate) => !tried.has(candidate.nodeId) && this.ejectionEndMs(candidate) <= nowMs)
       .map((candidate) => this.weigh(candidate, nowMs))
       .filter(({ record }) => !record.results.errors.isPaused(nowMs));
-    return usable.some((one) => this.hasRoom(one))
-      ? this.pick(usable, request, random)
-      : null;
+    return usable.some((one) => this.hasRoom(one)) ? this.pick(usable, request, random) : null;
   }
 
   private byTier(candidates: readonly Candidate[], nowMs: number): ReadonlyMap<Tier, readonly Weighted[]> {

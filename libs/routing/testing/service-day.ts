@@ -18,7 +18,8 @@ export function serviceDay(seed: number): { requests: number; wrong: string | nu
   traffic.onFindings = (findings) => {
     if (findings.length === 0) return;
     const wronged = router.standings(traffic.nowMs).find(({ tier, isOnTrial }) => tier !== 'routable' || isOnTrial);
-    if (wronged !== undefined) day.wrong ??= `seed ${seed} at ${Math.round(traffic.nowMs)} ms: ${JSON.stringify(findings)}`;
+    if (wronged !== undefined)
+      day.wrong ??= `seed ${seed} at ${Math.round(traffic.nowMs)} ms: ${JSON.stringify(findings)}`;
   };
   const run = (durationMs: number, perSecond: number, shareAt: (member: number, nowMs: number) => number, bad = 0) => {
     const badStatus = oneOf(400, 500, 500);

@@ -57,12 +57,15 @@ export class Traffic {
   /** Returns the requests of each member, and the number that failed. */
   run(durationMs: number, script: Script): { requests: number[]; failed: number } {
     const counts = { requests: Array.from({ length: this.memberCount }, () => 0), failed: 0 };
-    for (const untilMs = this.nowMs + durationMs; this.nowMs < untilMs; ) {
+    for (const untilMs = this.nowMs + durationMs; this.nowMs < untilMs;) {
       const nowMs = (this.nowMs += (-Math.log(this.unit()) * 1000) / script.perSecond);
       this.finishUntil(nowMs);
       const caller = script.caller?.();
       const affinity = caller === undefined ? null : { key: caller };
-      const choice = this.router.choose({ nowMs, zone: null, tried: NOBODY, isViewStale: false, affinity }, this.random);
+      const choice = this.router.choose(
+        { nowMs, zone: null, tried: NOBODY, isViewStale: false, affinity },
+        this.random,
+      );
       if (choice.kind === 'nobody') throw new Error('nobody was chosen');
       const { nodeId } = choice;
       const { status, latencyMs } = script.answer(Number(nodeId), nowMs, caller);
@@ -71,7 +74,15 @@ export class Traffic {
       this.router.started(nodeId, nowMs);
       const endMs = nowMs + latencyMs;
       const at = this.pending.findLastIndex((one) => one.nowMs <= endMs) + 1;
-      this.pending.splice(at, 0, { nodeId, incarnation: 1, nowMs: endMs, latencyMs, status, caller, outcome: 'answered' });
+      this.pending.splice(at, 0, {
+        nodeId,
+        incarnation: 1,
+        nowMs: endMs,
+        latencyMs,
+        status,
+        caller,
+        outcome: 'answered',
+      });
     }
     return counts;
   }

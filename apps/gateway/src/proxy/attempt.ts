@@ -14,13 +14,16 @@ import type { Dispatcher } from 'undici';
 import { atEndOfTurn } from './end-of-turn.js';
 import { requestHeaders, responseHeaders } from './headers.js';
 import { memberPath, rewritePaths } from './member-paths.js';
+import type { Connection, Lease, MemberPool } from './member-pool.js';
 import type { Passage } from './passage.js';
 import { hasBody, RequestBody } from './request-body.js';
 import { endSpan, startSpan, tracedHeaders } from './trace-attempt.js';
 
 export interface AttemptInput {
   readonly passage: Passage;
-  readonly dispatcher: Pick<Dispatcher, 'dispatch'>;
+  readonly pool: MemberPool;
+  readonly streamAfterMs: number;
+  readonly queueTimeoutMs: number;
   readonly httpUrl: string;
   readonly member: { readonly nodeId: string; readonly tier: string };
   /** Called when an answer begins. False drops the answer, because another member is tried. */
@@ -35,6 +38,8 @@ export type AttemptResult =
   /** The answer was dropped for its status. The client has no response yet. */
   | { readonly kind: 'dropped'; readonly statusCode: number; readonly fault: string }
   | { readonly kind: 'client-gone' }
+  /** No connection became free in time, or no stream may be opened. The client has no response yet. */
+  | { readonly kind: 'no-room'; readonly of: 'connections' | 'streams' }
   /** The body exceeds the route's limit. The client has no response yet. */
   | { readonly kind: 'body-too-large' }
   | {
@@ -63,13 +68,15 @@ const EVENT_STREAM = /^text\/event-stream/i;
 const TIMEOUT_CODES = new Set(['UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_BODY_TIMEOUT', 'UND_ERR_CONNECT_TIMEOUT']);
 
 export function attempt(input: AttemptInput): Attempt {
+  return new StreamingHandler(input, startSpan(input));
+}
+
+function dispatch(connection: Connection, input: AttemptInput, handler: StreamingHandler, span: Span | null): void {
   const { request, route, path, caller, upgrade, bodyUse } = input.passage;
   const { headersTimeoutMs, bodyTimeoutMs } = route;
-  const span = startSpan(input);
-  const handler = new StreamingHandler(input, span);
   const socket = request.socket as Partial<TLSSocket>;
   try {
-    input.dispatcher.dispatch(
+    connection.dispatch(
       {
         path: memberPath(input.httpUrl, route, path),
         method: request.method as Dispatcher.HttpMethod,
@@ -92,7 +99,6 @@ export function attempt(input: AttemptInput): Attempt {
     // undici refuses to write some requests, such as one with invalid characters in a header.
     handler.onResponseError(null, error instanceof Error ? error : new Error(String(error)));
   }
-  return handler;
 }
 
 /** The prefix that is stripped from the path. The member needs it for links to itself. */
@@ -112,6 +118,9 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   private bodyBytes = Number.NaN;
   /** A short body that arrived in one piece, as Latin-1 text. */
   private wholeBody = '';
+  private readonly lease: Lease;
+  /** The deadline in the queue, then the moment at which the request becomes a stream. */
+  private timer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly input: AttemptInput,
@@ -120,7 +129,20 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     const { response } = input.passage;
     this.isClientGone = response.destroyed;
     response.on('close', this.onClientClose);
+    this.lease = input.pool.lease((connection) => {
+      if (this.isSettled) return;
+      clearTimeout(this.timer);
+      this.timer = setTimeout(this.onLasting, input.streamAfterMs);
+      dispatch(connection, input, this, span);
+    });
+    this.timer ??= setTimeout(() => this.finish({ kind: 'no-room', of: 'connections' }), input.queueTimeoutMs);
   }
+
+  /** A long poll, a download or a slow request. While streams have no room, it goes on counting as a request. */
+  private readonly onLasting = (): void => {
+    if (this.wasSent && this.input.passage.becomeStream()) this.input.pool.uncount(this.lease);
+    else this.timer?.refresh();
+  };
 
   get result(): Promise<AttemptResult> {
     return this.settled.promise;
@@ -176,13 +198,24 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
       this.finish({ kind: 'dropped', statusCode, fault });
       return controller.abort(new Error(fault));
     }
+    const isEventStream = EVENT_STREAM.test(headers['content-type'] ?? '');
+    if (isEventStream && !passage.becomeStream()) {
+      this.finish({ kind: 'no-room', of: 'streams' });
+      return controller.abort(new Error('too many streams'));
+    }
     this.statusCode = statusCode;
     const forwarded = responseHeaders(rawHeadersOf(controller), member);
     if (headers['location'] !== undefined || headers['set-cookie'] !== undefined)
-      rewritePaths(forwarded, { ...passage, httpUrl, host: passage.request.headers.host, cutOff: cutOff(passage.route) });
+      rewritePaths(forwarded, {
+        ...passage,
+        httpUrl,
+        host: passage.request.headers.host,
+        cutOff: cutOff(passage.route),
+      });
     passage.response.writeHead(statusCode, phraseOf(statusMessage), forwarded);
     this.bodyBytes = Number(headers['content-length']);
-    if (!EVENT_STREAM.test(headers['content-type'] ?? '')) return;
+    if (!isEventStream) return;
+    queueMicrotask(() => this.input.pool.uncount(this.lease));
     // Node holds the head back until the body begins, and the first event may be far off.
     passage.response.flushHeaders();
     if (passage.isStillAllowed !== null) whileAllowed(passage.response, passage.isStillAllowed);
@@ -234,6 +267,9 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     response.off('close', this.onClientClose);
     if (this.isDrainAwaited) response.off('drain', this.onDrain);
     if (this.span !== null) endSpan(this.span, result);
+    clearTimeout(this.timer);
+    // Not from within a callback of the connection.
+    queueMicrotask(() => this.input.pool.release(this.lease, this.isComplete));
     this.settled.resolve(result);
   }
 

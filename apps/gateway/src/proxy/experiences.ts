@@ -47,7 +47,12 @@ export class Experiences {
       return null;
     }
     experience.failuresInARow += 1;
-    const text = 'fault' in result ? result.fault : kind === 'errors' && 'statusCode' in result ? `it answered ${result.statusCode}` : 'it broke off within its answer';
+    const text =
+      'fault' in result
+        ? result.fault
+        : kind === 'errors' && 'statusCode' in result
+          ? `it answered ${result.statusCode}`
+          : 'it broke off within its answer';
     experience.lastFault = { text: text.slice(0, 512), atUnixMs: nowUnixMs };
     return kind;
   }
@@ -85,6 +90,7 @@ function kindOf(result: AttemptResult): 'answered' | Fault | null {
       return isFailureStatus(result.statusCode) ? 'errors' : 'answered';
     case 'upgraded':
       return 'answered';
+    case 'no-room':
     case 'client-gone':
     case 'body-too-large':
       return null;

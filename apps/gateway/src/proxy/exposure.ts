@@ -4,7 +4,8 @@ import { OWN_SERVICES } from './route.js';
 
 export const EXPOSE_TAG = 'expose';
 
-export const hasTag = ({ tags }: MemberStatusView, name: string): boolean => /^(true|yes|on|1)$/i.test(tags[name]?.trim() ?? '');
+export const hasTag = ({ tags }: MemberStatusView, name: string): boolean =>
+  /^(true|yes|on|1)$/i.test(tags[name]?.trim() ?? '');
 
 /**
  * `isLocal`: only local programs can reach the gateway. Otherwise the tag counts only if the member authenticated with
@@ -12,8 +13,6 @@ export const hasTag = ({ tags }: MemberStatusView, name: string): boolean => /^(
  */
 export function isOpenedByTag(member: MemberStatusView, isLocal: boolean): boolean {
   return (
-    hasTag(member, EXPOSE_TAG) &&
-    !OWN_SERVICES.includes(member.service) &&
-    (isLocal || member.isAuthenticated === true)
+    hasTag(member, EXPOSE_TAG) && !OWN_SERVICES.includes(member.service) && (isLocal || member.isAuthenticated === true)
   );
 }

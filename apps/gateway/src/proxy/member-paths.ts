@@ -42,7 +42,9 @@ function location(value: string, exchange: Exchange): string {
 function isOwn(origin: string, { httpUrl, host, route }: Exchange): boolean {
   const [url, own] = [URL.parse(origin, httpUrl), new URL(httpUrl)];
   if (url?.port !== own.port || url.protocol !== own.protocol) return false;
-  return url.hostname === own.hostname || (route.keepHost === true && url.hostname === URL.parse(`http://${host}`)?.hostname);
+  return (
+    url.hostname === own.hostname || (route.keepHost === true && url.hostname === URL.parse(`http://${host}`)?.hostname)
+  );
 }
 
 /** Null for a path that the route does not lead to. */

@@ -26,5 +26,6 @@ export const sharedCount = (): SharedArrayBuffer => new SharedArrayBuffer(Int32A
 
 export interface SharedCounts {
   readonly requests: SharedArrayBuffer;
+  readonly streams: SharedArrayBuffer;
   readonly upgrades: SharedArrayBuffer;
 }

@@ -19,6 +19,8 @@ export interface Passage {
   readonly isStillAllowed: (() => Promise<boolean>) | null;
   /** The protocol that the connection is to speak instead of HTTP, such as `websocket`. */
   readonly upgrade: string | null;
+  /** Moves the request to the limit of streams. False if that has no room. */
+  readonly becomeStream: () => boolean;
   /** Members that were tried. Count. */
   triedCount: number;
 }

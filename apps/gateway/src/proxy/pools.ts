@@ -4,7 +4,8 @@
  * Requests in flight on such a pool run to completion.
  */
 import type { MemberStatusView } from '@muster/contracts';
-import { buildConnector, Pool } from '../undici-parts.js';
+import { buildConnector, Client } from '../undici-parts.js';
+import { MemberPool } from './member-pool.js';
 import { bearingContinue } from './unasked-continue.js';
 
 export interface PoolLimits {
@@ -24,7 +25,7 @@ const KEEP_ALIVE_MS_MAX = 25_000;
 interface Kept {
   readonly incarnation: number;
   readonly httpUrl: string | null;
-  readonly pool: Pool;
+  readonly pool: MemberPool;
 }
 
 export class Pools {
@@ -37,13 +38,13 @@ export class Pools {
   ) {}
 
   /** The pool for a member that answers HTTP. */
-  of(member: MemberStatusView & { readonly httpUrl: string }): Pool {
+  of(member: MemberStatusView & { readonly httpUrl: string }): MemberPool {
     const known = this.kept.get(member.nodeId);
     if (known !== undefined && isSame(known, member)) return known.pool;
     if (known !== undefined) this.letGo(member.nodeId, known);
     const { connectTimeoutMs, headersTimeoutMs, bodyTimeoutMs, connectionsPerMember } = this.limits;
-    const pool = new Pool(new URL(member.httpUrl).origin, {
-      connections: connectionsPerMember,
+    const { origin } = new URL(member.httpUrl);
+    const options = {
       pipelining: 1,
       maxHeaderSize: RESPONSE_HEADERS_MAX,
       connect: bearingContinue(this.connect ?? buildConnector({ timeout: connectTimeoutMs })),
@@ -51,7 +52,8 @@ export class Pools {
       bodyTimeout: bodyTimeoutMs,
       keepAliveTimeout: KEEP_ALIVE_MS,
       keepAliveMaxTimeout: KEEP_ALIVE_MS_MAX,
-    });
+    };
+    const pool = new MemberPool(() => new Client(origin, options), connectionsPerMember);
     this.kept.set(member.nodeId, { incarnation: member.incarnation, httpUrl: member.httpUrl, pool });
     return pool;
   }
@@ -64,7 +66,7 @@ export class Pools {
   async close(): Promise<void> {
     const pools = [...this.kept.values()].map(({ pool }) => pool);
     this.kept.clear();
-    await Promise.allSettled(pools.map((pool) => pool.destroy()));
+    await Promise.allSettled(pools.map((pool) => pool.close()));
   }
 
   private letGo(nodeId: string, { pool }: Kept): void {

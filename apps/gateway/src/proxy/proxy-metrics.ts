@@ -4,6 +4,7 @@ import { Durations } from './durations.js';
 
 export interface ProxyReadings {
   readonly inflight: () => number;
+  readonly streams: () => number;
   readonly ejected: () => ReadonlyMap<string, number>;
 }
 
@@ -62,14 +63,13 @@ export class ProxyMetrics {
       labelNames: ['service', 'tier'],
       registers,
     });
-    new Gauge({
-      name: 'gateway_requests_inflight',
-      help: 'Proxied requests under way',
-      registers,
-      collect() {
-        this.set(readings.inflight());
-      },
-    });
+    gauge(registry, 'gateway_requests_inflight', 'Proxied requests under way, streams included', readings.inflight);
+    gauge(
+      registry,
+      'gateway_streams_open',
+      'Proxied event streams, long polls and other requests that last',
+      readings.streams,
+    );
     new Gauge({
       name: 'gateway_ejected_members',
       help: 'Members ejected for now because of failed connections or requests',
@@ -90,3 +90,13 @@ export class ProxyMetrics {
     ofService.set(outcome, (ofService.get(outcome) ?? 0) + 1);
   }
 }
+
+const gauge = (registry: Registry, name: string, help: string, read: () => number): Gauge =>
+  new Gauge({
+    name,
+    help,
+    registers: [registry],
+    collect() {
+      this.set(read());
+    },
+  });

@@ -14,7 +14,11 @@ export function proxySettings(config: GatewayConfig): Pick<ProxyOptions, 'isLoca
   const { gateway } = config;
   return {
     isLocal: isLoopback(config.http.host),
-    limits: { ...gateway, connectionsPerMember: Math.floor(gateway.connectionsPerMember / threadCountOf(gateway)) },
+    limits: {
+      ...gateway,
+      threadCount: threadCountOf(gateway),
+      connectionsPerMember: Math.floor(gateway.connectionsPerMember / threadCountOf(gateway)),
+    },
     connect: connectorFor(new ClientTls(config.tls), gateway.connectTimeoutMs),
     zone: config.node.zone,
   };

@@ -14,10 +14,12 @@ import { atEndOfTurn } from './end-of-turn.js';
 import { upgradeHead } from './headers.js';
 import { Occupancy, type SharedCounts } from './occupancy.js';
 import type { Passage } from './passage.js';
+import { Places } from './places.js';
 import { ProxyMetrics } from './proxy-metrics.js';
 import {
   bodyTooLarge,
   closedService,
+  noRoom,
   noUpgrade,
   nobody,
   overloaded,
@@ -34,7 +36,8 @@ import { type TunnelLimits, Tunnels } from './tunnels.js';
 export interface ProxyOptions extends SenderOptions {
   readonly routes: Pick<RouteSource, 'table' | 'close'>;
   readonly callers: Callers;
-  readonly limits: SenderLimits & TunnelLimits & { readonly inflightMax: number };
+  readonly limits: SenderLimits &
+    TunnelLimits & { readonly inflightMax: number; readonly streamsMax: number; readonly threadCount?: number };
   /** Makes the limits count the proxies of other threads too. */
   readonly shared?: SharedCounts;
   readonly metrics: Registry;
@@ -51,9 +54,8 @@ interface Upgrade {
 const ignore = (): void => {};
 
 export class Proxy {
-  /** Requests under way in this thread, and in all threads. */
-  private inflight = 0;
-  private readonly occupancy: Occupancy;
+  private readonly requests: Places;
+  private readonly streams: Places;
   private readonly sender: Sender;
   private readonly metrics: ProxyMetrics;
   private readonly tunnels: Tunnels;
@@ -61,11 +63,14 @@ export class Proxy {
   constructor(private readonly options: ProxyOptions) {
     this.sender = new Sender(options, () => this.metrics);
     this.metrics = new ProxyMetrics(options.metrics, {
-      inflight: () => this.inflight,
+      inflight: () => this.requests.count + this.streams.count,
+      streams: () => this.streams.count,
       ejected: () => this.sender.ejected(performance.now()),
     });
     this.tunnels = new Tunnels(options.limits, options.metrics, new Occupancy(options.shared?.upgrades));
-    this.occupancy = new Occupancy(options.shared?.requests);
+    const { inflightMax, streamsMax, threadCount = 1 } = options.limits;
+    this.requests = new Places(new Occupancy(options.shared?.requests), inflightMax, threadCount);
+    this.streams = new Places(new Occupancy(options.shared?.streams), streamsMax, threadCount);
   }
 
   update(members: readonly MemberStatusView[], brakes: readonly Brake[]): void {
@@ -149,7 +154,7 @@ export class Proxy {
   ): Promise<void> {
     request.on('error', ignore);
     response.on('error', ignore);
-    let isCounted = false;
+    let place = null as Places | null;
     const startedMs = performance.now();
     const { service } = route;
     try {
@@ -158,12 +163,11 @@ export class Proxy {
       const caller = asked instanceof Promise ? await asked : asked;
       const refusal = this.whyRefused(route, request, caller) ?? (upgrade === null ? null : this.whyNoUpgrade());
       if (refusal !== null) return refuse(response, refusal);
-      if (!this.occupancy.enter(this.options.limits.inflightMax)) {
+      if (!this.requests.enter(service)) {
         this.metrics.count(service, 'refused');
         return refuse(response, overloaded(this.options.limits.inflightMax));
       }
-      this.inflight += 1;
-      isCounted = true;
+      place = this.requests;
       const passage: Passage = {
         route,
         path,
@@ -175,6 +179,13 @@ export class Proxy {
         isStillAllowed: caller === undefined ? null : () => this.isStillAllowed(route, request),
         upgrade: upgrade?.protocol ?? null,
         triedCount: 0,
+        becomeStream: () => {
+          if (place === this.streams) return true;
+          if (!this.streams.enter(service)) return false;
+          this.requests.leave(service);
+          place = this.streams;
+          return true;
+        },
       };
       const outcome = this.conclude(passage, await this.sender.send(passage), upgrade);
       this.metrics.count(service, outcome);
@@ -185,9 +196,8 @@ export class Proxy {
       this.metrics.count(service, 'broken');
       refuse(response, { statusCode: 500, code: 'INTERNAL', message: 'the gateway failed; its log has the reason' });
     } finally {
-      if (isCounted) {
-        this.inflight -= 1;
-        this.occupancy.leave();
+      if (place !== null) {
+        place.leave(service);
         this.metrics.seconds.add(service, (performance.now() - startedMs) / 1000);
       }
     }
@@ -220,6 +230,9 @@ export class Proxy {
         return sent.isWhole ? `${Math.floor(sent.statusCode / 100)}xx` : 'broken';
       case 'client-gone':
         return 'client-gone';
+      case 'no-room':
+        refuse(response, noRoom(route.service, sent.of));
+        return 'refused';
       case 'body-too-large':
         refuseRest(passage.request, response, bodyTooLarge(bodyUse.bytesMax));
         return '4xx';

@@ -19,7 +19,9 @@ export function unanswered({ fault, isTimeout }: { readonly fault: string; reado
   return {
     statusCode: 502,
     code: 'MEMBER_FAILED',
-    message: fault.includes('UND_ERR_HEADERS_OVERFLOW') ? `the headers of the member's answer exceed the limit of ${RESPONSE_HEADERS_MAX} bytes (${fault}).${warning}` : `the member broke off before it answered (${fault}).${warning}`,
+    message: fault.includes('UND_ERR_HEADERS_OVERFLOW')
+      ? `the headers of the member's answer exceed the limit of ${RESPONSE_HEADERS_MAX} bytes (${fault}).${warning}`
+      : `the member broke off before it answered (${fault}).${warning}`,
   };
 }
 
@@ -57,7 +59,16 @@ export const bodyTooLarge = (bytesMax: number): ErrorBody => ({
 export const overloaded = (inflightMax: number): ErrorBody => ({
   statusCode: 503,
   code: 'GATEWAY_OVERLOADED',
-  message: `${inflightMax} requests are under way, at most ${inflightMax} are taken: try again in a second`,
+  message: `the gateway takes ${inflightMax} requests at once, nine tenths of them for one service, and has no room: try again in a second`,
+});
+
+export const noRoom = (service: string, of: 'connections' | 'streams'): ErrorBody => ({
+  statusCode: 503,
+  code: 'GATEWAY_OVERLOADED',
+  message:
+    of === 'streams'
+      ? `the gateway has no room for another stream of '${service}': close some, or raise gateway.streamsMax`
+      : `no connection to a member of '${service}' became free within gateway.queueTimeoutMs: try again in a second, or raise gateway.connectionsPerMember`,
 });
 
 export const noUpgrade = (why: 'ending' | 'full', upgradesMax: number): ErrorBody =>

@@ -28,7 +28,15 @@ export interface RoutesView {
   readonly members: readonly MemberView[];
 }
 
-const NOTHING_YET = { answered: 0, errors: 0, unreachable: 0, broken: 0, silent: 0, failuresInARow: 0, lastFault: null };
+const NOTHING_YET = {
+  answered: 0,
+  errors: 0,
+  unreachable: 0,
+  broken: 0,
+  silent: 0,
+  failuresInARow: 0,
+  lastFault: null,
+};
 
 export function routesView(
   routes: readonly Route[],

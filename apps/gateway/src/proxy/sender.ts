@@ -4,7 +4,19 @@
  */
 import { buffer } from 'node:stream/consumers';
 import type { Brake, Logger, MemberStatusView } from '@muster/contracts';
-import { type Affinity, type Chosen, type Finding, isLivenessInDoubt, type Moment, type Outcome, type Random, type Tier, Tries, PendingAttempts, VIEW_CURRENT_MS } from '@muster/routing';
+import {
+  type Affinity,
+  type Chosen,
+  type Finding,
+  isLivenessInDoubt,
+  type Moment,
+  type Outcome,
+  type Random,
+  type Tier,
+  Tries,
+  PendingAttempts,
+  VIEW_CURRENT_MS,
+} from '@muster/routing';
 import type { buildConnector } from 'undici';
 import { type Attempt, attempt, type AttemptResult } from './attempt.js';
 import { Experiences } from './experiences.js';
@@ -16,6 +28,8 @@ import { type Reachable, type ServiceLook, ServiceRouters } from './service-rout
 import { type OnWay, wayOf } from './way.js';
 
 export interface SenderLimits extends PoolLimits {
+  readonly streamAfterMs: number;
+  readonly queueTimeoutMs: number;
   readonly viewStaleMs: number;
   readonly doubtTimeoutMs: number;
 }
@@ -37,7 +51,7 @@ export interface SenderOptions {
 
 /** What became of a request. `upgraded` and `body-too-large` leave it to the caller to tell the client. */
 export type Sent =
-  | Extract<AttemptResult, { kind: 'answered' | 'client-gone' | 'body-too-large' }>
+  | Extract<AttemptResult, { kind: 'answered' | 'client-gone' | 'no-room' | 'body-too-large' }>
   | (Extract<AttemptResult, { kind: 'upgraded' }> & { readonly member: Reachable; readonly tier: Tier })
   /** No member answered. `wasSent`: the last one tried may have acted on the request. */
   | { readonly kind: 'unanswered'; readonly wasSent: boolean; readonly isTimeout: boolean; readonly fault: string };
@@ -123,7 +137,22 @@ export class Sender {
     }
     const { router, budget, closed, isSticky } = this.routers.of(service);
     const affinity = (route.sticky ?? isSticky) ? affinityOf(passage) : null;
-    const tries = new Tries({ router, budget, random, affinity, method: request.method ?? '', zone: this.options.zone, policy: route, isLasting: passage.upgrade !== null, excluded: route.byTag === true && closed.size > 0 ? closed : undefined, onDenied: () => this.metrics().retriesDenied.inc({ service }) }, performance.now());
+    const tries = new Tries(
+      {
+        router,
+        budget,
+        random,
+        affinity,
+        method: request.method ?? '',
+        zone: this.options.zone,
+        policy: route,
+        isLasting: passage.upgrade !== null,
+        excluded: route.byTag === true && closed.size > 0 ? closed : undefined,
+        onDenied: () => this.metrics().retriesDenied.inc({ service }),
+      },
+      performance.now(),
+    );
+    const { streamAfterMs, queueTimeoutMs } = this.options.limits;
     let last: Sent & { kind: 'unanswered' } = { kind: 'unanswered', fault: '', isTimeout: false, wasSent: false };
     for (let chosen = tries.next(this.moment()); chosen !== null; chosen = tries.next(this.moment())) {
       const { nodeId, incarnation, tier } = chosen;
@@ -138,7 +167,15 @@ export class Sender {
         return status < 400 || !tries.mayRepeat(status, bodyUse.isUsed, this.moment());
       };
       router.started(nodeId, startedMs);
-      const running = attempt({ passage, dispatcher: this.pools.of(member), httpUrl: member.httpUrl, member: chosen, onHead });
+      const running = attempt({
+        passage,
+        pool: this.pools.of(member),
+        streamAfterMs,
+        queueTimeoutMs,
+        httpUrl: member.httpUrl,
+        member: chosen,
+        onHead,
+      });
       const release = this.watch(passage, running, chosen, tries);
       const result = await running.result;
       release();
@@ -153,7 +190,10 @@ export class Sender {
       this.options.logger.debug({ service, nodeId, fault: result.fault, wasSent }, 'an attempt at a member failed');
       // The retry of a dropped or cancelled attempt is already charged to the budget.
       if (result.kind === 'failed' && !tries.mayGoOn({ wasSent, isTimeout, isBodyUsed: bodyUse.isUsed }, nowMs)) break;
-      this.metrics().retries.inc({ service, reason: result.kind === 'called-off' ? 'called-off' : wasSent ? 'sent' : 'not-sent' });
+      this.metrics().retries.inc({
+        service,
+        reason: result.kind === 'called-off' ? 'called-off' : wasSent ? 'sent' : 'not-sent',
+      });
     }
     return last;
   }
@@ -172,15 +212,20 @@ export class Sender {
   private watch({ bodyUse }: Passage, running: Attempt, { nodeId, tier }: Chosen, tries: Tries): () => void {
     const leave = (doubt: { readonly isFault: boolean; readonly fault: string }, worst: Tier): void => {
       const { isWaiting, wasSent } = running;
-      const isMerelySlow = doubt.isFault && wasSent && !isLivenessInDoubt(tier) && this.options.viewAgeMs() < VIEW_CURRENT_MS;
-      if (isWaiting && !isMerelySlow && tries.mayLeave({ wasSent, isBodyUsed: bodyUse.isUsed }, worst, this.moment())) running.callOff(doubt);
+      const isMerelySlow =
+        doubt.isFault && wasSent && !isLivenessInDoubt(tier) && this.options.viewAgeMs() < VIEW_CURRENT_MS;
+      if (isWaiting && !isMerelySlow && tries.mayLeave({ wasSent, isBodyUsed: bodyUse.isUsed }, worst, this.moment()))
+        running.callOff(doubt);
     };
     const release = this.waiting.enlist(nodeId, (doubt) => leave(doubt, 'damped'));
     if (this.lookout === null) this.lookedMs = performance.now();
     this.lookout ??= setInterval(() => this.lookForStalled(), LOOK_MS).unref();
     if (tier === 'routable') return release;
     const { doubtTimeoutMs } = this.options.limits;
-    const patience = setTimeout(() => leave({ isFault: true, fault: `no answer for ${doubtTimeoutMs} ms` }, tier), doubtTimeoutMs);
+    const patience = setTimeout(
+      () => leave({ isFault: true, fault: `no answer for ${doubtTimeoutMs} ms` }, tier),
+      doubtTimeoutMs,
+    );
     return () => {
       release();
       clearTimeout(patience);
@@ -218,7 +263,8 @@ function affinityOf({ request: { headers, socket } }: Passage): Affinity {
 }
 
 function isBodyKept({ route, request, upgrade }: Passage): boolean {
-  if (route.retries === false || upgrade !== null || (route.retryOn === undefined && route.idempotent !== true)) return false;
+  if (route.retries === false || upgrade !== null || (route.retryOn === undefined && route.idempotent !== true))
+    return false;
   const bytes = Number(request.headers['content-length']);
   return bytes > 0 && bytes <= KEPT_BODY_BYTES_MAX;
 }
@@ -230,6 +276,7 @@ function outcomeOf(result: AttemptResult): Outcome {
     case 'dropped':
     case 'upgraded':
       return 'answered';
+    case 'no-room':
     case 'client-gone':
     case 'body-too-large':
       return 'abandoned';

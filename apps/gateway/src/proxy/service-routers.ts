@@ -102,7 +102,9 @@ export class ServiceRouters {
     route.closed = new Set(
       members.filter((member) => !isOpenedByTag(member, this.isLocal)).map(({ nodeId }) => nodeId),
     );
-    route.isSticky = members.some((member) => member.status !== 'LEFT' && member.status !== 'DOWN' && hasTag(member, 'sticky'));
+    route.isSticky = members.some(
+      (member) => member.status !== 'LEFT' && member.status !== 'DOWN' && hasTag(member, 'sticky'),
+    );
     route.openCount = members.length - route.closed.size;
   }
 }

@@ -6,6 +6,7 @@
  */
 import type { Socket } from 'node:net';
 import type { buildConnector } from 'undici';
+import { keepEarlyAnswer } from './early-answer.js';
 
 const CONTINUE = /^HTTP\/1\.[01] 100[ \r]/;
 const CONTINUE_BEGINS = 'HTTP/1.1 100 ';
@@ -15,12 +16,13 @@ const END_OF_HEAD = '\r\n\r\n';
 /** A longer `100 Continue` response is left to undici. */
 const HEAD_BYTES_MAX = 16_384;
 
-/** Wraps `connect` so that its sockets skip `100 Continue`. */
+/** Wraps `connect` so that its sockets skip `100 Continue`, and keep an answer that comes during an upload. */
 export function bearingContinue(connect: buildConnector.connector): buildConnector.connector {
   return (to, callback) =>
     connect(to, (...[error, socket]) => {
       if (error !== null) return callback(error, null);
       passOverContinue(socket);
+      keepEarlyAnswer(socket);
       return callback(null, socket);
     });
 }

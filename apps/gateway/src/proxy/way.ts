@@ -29,7 +29,7 @@ const WAYS: Readonly<Record<string, Way>> = {
 export function wayOf(result: AttemptResult): Way | null {
   if (result.kind === 'answered' || result.kind === 'upgraded' || result.kind === 'body-too-large') return 'open';
   if (result.kind === 'dropped') return 'open';
-  if (result.kind === 'client-gone') return null;
+  if (result.kind === 'client-gone' || result.kind === 'no-room') return null;
   if (result.wasSent) return 'open';
   return result.kind === 'failed' ? wayOfError(result.code) : null;
 }

@@ -2,6 +2,7 @@
 import type { Socket } from 'node:net';
 import type { Brake, Logger, MemberStatusView } from '@muster/contracts';
 import type { Relayed, ServiceHost } from '@muster/observability';
+import type { Finding } from '@muster/routing';
 import type { CookieRequest, ReadOptions } from '@muster/sessions';
 import type { Caller } from '../access/caller.js';
 import type { GatewayConfig } from '../config.js';
@@ -38,5 +39,6 @@ export interface MainThread {
     readonly options: ReadOptions | undefined;
   }): Promise<Caller | undefined>;
   reportWay(report: { readonly member: WayTo; readonly way: Way }): void;
+  reportFindings(findings: readonly Finding[]): void;
   log(entry: { readonly level: keyof Logger; readonly facts: object; readonly message: string }): void;
 }

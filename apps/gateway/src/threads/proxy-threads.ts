@@ -7,6 +7,7 @@
 import type { Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import type { FrontThreads, Relayed, ServiceHost } from '@muster/observability';
+import type { Finding } from '@muster/routing';
 import { sharedCount, type SharedCounts } from '../proxy/occupancy.js';
 import { threadCountOf } from '../proxy/proxy-settings.js';
 import type { RouteSource } from '../proxy/route-source.js';
@@ -34,9 +35,11 @@ export interface ProxyThreadsOptions extends Pick<ThreadSetup, 'config' | 'env'>
 }
 
 export class ProxyThreads implements FrontThreads {
-  readonly shared: SharedCounts = { requests: sharedCount(), upgrades: sharedCount() };
+  readonly shared: SharedCounts = { requests: sharedCount(), streams: sharedCount(), upgrades: sharedCount() };
   private readonly workers: Worker[] = [];
   private readonly threads: Calls<ProxyThread, MainThread>[] = [];
+  /** The latest findings of each worker. */
+  private readonly found = new Map<Worker, readonly Finding[]>();
   private turn = 0;
   private isDealing = true;
 
@@ -79,6 +82,10 @@ export class ProxyThreads implements FrontThreads {
     return { routes, members: memberTotals([...members, ...others.flat()]) };
   }
 
+  findings(): readonly Finding[] {
+    return [...this.found.values()].flat();
+  }
+
   drain(): void {
     this.isDealing = false;
     this.tellAll('drain', undefined);
@@ -113,6 +120,7 @@ export class ProxyThreads implements FrontThreads {
       relay,
       signedIn: ({ request, options }) => people.caller(request, options),
       reportWay: ({ member, way }) => onWay(member, way),
+      reportFindings: (findings) => void this.found.set(worker, findings),
       log: ({ level, facts, message }) => logger[level](facts, message),
     });
     this.workers.push(worker);

@@ -17,6 +17,7 @@ type Main = Calls<MainThread, ProxyThread>;
 
 /** Members whose failures are remembered. The main thread notices the recovery of others by its probes. */
 const FAILING_MAX = 1000;
+const FINDINGS_EVERY_MS = 250;
 
 async function serve(main: Main, { config, env, identity, shared }: ThreadSetup): Promise<void> {
   const metrics = new Registry();
@@ -42,6 +43,7 @@ async function serve(main: Main, { config, env, identity, shared }: ThreadSetup)
     upgrade: (request, stream, head) => proxy.upgrade(request, stream as Socket, head),
     toMain: (relayed) => main.tell('relay', relayed, relayed.port),
   });
+  reportFindings(main, proxy);
   main.serve({
     ...front,
     setRoutes: (all) => void (routes.table = new RouteTable(all)),
@@ -52,6 +54,16 @@ async function serve(main: Main, { config, env, identity, shared }: ThreadSetup)
     members: () => proxy.look().members,
     closeUpgrades: () => proxy.closeUpgrades(),
   });
+}
+
+/** Sends nothing while there is nothing to report. */
+function reportFindings(main: Main, proxy: Proxy): void {
+  let hadAny = false;
+  setInterval(() => {
+    const findings = proxy.findings();
+    if (hadAny || findings.length > 0) main.tell('reportFindings', findings);
+    hadAny = findings.length > 0;
+  }, FINDINGS_EVERY_MS).unref();
 }
 
 function loggerVia(main: Main): Logger {

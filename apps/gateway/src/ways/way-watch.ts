@@ -28,6 +28,8 @@ export interface WayWatchOptions {
 
 export class WayWatch {
   private readonly kept = new Map<string, Kept>();
+  /** Members that were tried within the last few seconds because of the view. */
+  private readonly checking = new Set<string>();
   private urls = new Map<string, { readonly incarnation: number; readonly httpUrl: string }>();
   private timer: NodeJS.Timeout | undefined;
 
@@ -56,6 +58,20 @@ export class WayWatch {
       const then = before.get(nodeId);
       if (now?.incarnation !== then?.incarnation || now?.httpUrl !== then?.httpUrl) this.kept.delete(nodeId);
     }
+    for (const member of members) if (isUnreached(member)) this.checkToo(member);
+  }
+
+  /** Tries a member that others cannot reach, even without requests for it. One failure then confirms their report. */
+  private checkToo({ nodeId, incarnation }: MemberStatusView): void {
+    const url = this.urls.get(nodeId)?.httpUrl;
+    if (url === undefined || this.kept.has(nodeId) || this.checking.has(nodeId) || this.checking.size >= KEPT_MAX)
+      return;
+    const { look = connection, connectTimeoutMs } = this.options;
+    this.checking.add(nodeId);
+    void look(url, connectTimeoutMs).then((way) => {
+      if (way !== null) for (let count = 0; count < TOLD_FROM; count++) this.onWay({ nodeId, incarnation }, way);
+      setTimeout(() => this.checking.delete(nodeId), LOOK_EVERY_MS).unref();
+    });
   }
 
   /** The list for the next heartbeat. */
@@ -83,6 +99,8 @@ export class WayWatch {
     this.timer = this.kept.size === 0 ? undefined : setTimeout(() => void this.lookAgain(), LOOK_EVERY_MS).unref();
   }
 }
+
+const isUnreached = ({ healthGate }: MemberStatusView): boolean => healthGate?.by === 'served';
 
 /** Probes by TCP. Null if the result is inconclusive. */
 function connection(httpUrl: string, timeLimitMs: number): Promise<Way | null> {

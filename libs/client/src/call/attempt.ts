@@ -23,7 +23,11 @@ export interface Outgoing {
 }
 
 /** Sends a request over the client's own connections. */
-export const httpCarrier = (outgoing: Outgoing, connections: Connections, policy: RetryPolicy = {}): Carrier<HttpAnswer> => ({
+export const httpCarrier = (
+  outgoing: Outgoing,
+  connections: Connections,
+  policy: RetryPolicy = {},
+): Carrier<HttpAnswer> => ({
   policy,
   discard: ({ body }) => void (body instanceof Uint8Array || body.destroy()),
   method: outgoing.method,
@@ -71,7 +75,16 @@ export class Attempt implements Running<HttpAnswer> {
     const { protocol, hostname, port } = new URL(url);
     const host = hostname.replace(/^\[(.*)\]$/, '$1');
     const agent = connections.agentFor(protocol);
-    this.request = requestOf(protocol)({ protocol, host, port, path, method, headers, agent, maxHeaderSize: HEADER_BYTES_MAX });
+    this.request = requestOf(protocol)({
+      protocol,
+      host,
+      port,
+      path,
+      method,
+      headers,
+      agent,
+      maxHeaderSize: HEADER_BYTES_MAX,
+    });
     this.request
       .on('socket', (socket) => this.connecting(socket))
       .on('response', (answer) => this.answering(answer))

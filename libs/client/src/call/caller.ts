@@ -2,7 +2,18 @@
  * Tries instances until one answers, as far as retries are safe. `@muster/routing` picks instances and decides on
  * retries; this file adds connections, time limits and the view.
  */
-import { type Chosen, isLivenessInDoubt, type Moment, type Outcome, type Random, type Tier, TIERS, Tries, PendingAttempts, VIEW_CURRENT_MS } from '@muster/routing';
+import {
+  type Chosen,
+  isLivenessInDoubt,
+  type Moment,
+  type Outcome,
+  type Random,
+  type Tier,
+  TIERS,
+  Tries,
+  PendingAttempts,
+  VIEW_CURRENT_MS,
+} from '@muster/routing';
 import type { Settings } from '../options.js';
 import type { Changes } from '../view/changes.js';
 import type { ClusterView } from '../view/cluster-view.js';
@@ -100,7 +111,10 @@ export class Caller {
     const route = this.services.of(service, this.options.view());
     const { zone } = this.options.settings;
     const { router, budget } = route;
-    const tries = new Tries({ router, budget, random, method: carrier.method, zone, policy: carrier.policy }, performance.now());
+    const tries = new Tries(
+      { router, budget, random, method: carrier.method, zone, policy: carrier.policy },
+      performance.now(),
+    );
     const limits = new Limits(options);
     try {
       const next = (): Chosen | null => tries.next(this.moment());
@@ -114,7 +128,8 @@ export class Caller {
         if (instance === undefined) break;
         const { result, status } = await this.tryOne({ route, instance, chosen, tries, carrier, limits });
         if (result.kind === 'answered') {
-          if (carrier.discard === undefined || !tries.mayRepeat(status, carrier.isBodyUsed(), this.moment())) return { answer: result.answer, instance };
+          if (carrier.discard === undefined || !tries.mayRepeat(status, carrier.isBodyUsed(), this.moment()))
+            return { answer: result.answer, instance };
           carrier.discard(result.answer);
           chosen = next();
           continue;
@@ -160,9 +175,13 @@ export class Caller {
 
   /** Cancels the attempt if its instance becomes suspect and a retry is allowed. The returned function ends this. */
   private watch<T>({ chosen, tries, carrier }: Trial<T>, attempt: Running<T>): () => void {
-    const isMerelySlow = (): boolean => attempt.wasSent && !isLivenessInDoubt(chosen.tier) && this.options.view().ageMs(performance.now()) < VIEW_CURRENT_MS;
+    const isMerelySlow = (): boolean =>
+      attempt.wasSent &&
+      !isLivenessInDoubt(chosen.tier) &&
+      this.options.view().ageMs(performance.now()) < VIEW_CURRENT_MS;
     const mayLeave = (worst: Tier, isFault: boolean): boolean =>
-      !(isFault && isMerelySlow()) && tries.mayLeave({ wasSent: attempt.wasSent, isBodyUsed: carrier.isBodyUsed() }, worst, this.moment());
+      !(isFault && isMerelySlow()) &&
+      tries.mayLeave({ wasSent: attempt.wasSent, isBodyUsed: carrier.isBodyUsed() }, worst, this.moment());
     const release = this.waiting.enlist(chosen.nodeId, (doubt) => {
       if (mayLeave('damped', doubt.isFault)) attempt.callOff(doubt);
     });
