@@ -23,7 +23,12 @@ export class LocalCluster {
   ) {}
 
   /** Starts on an empty data directory and returns at once; `allHealthy` waits. `program` replaces `tools/run.cjs`. */
-  static start(options: { portOffset: number; arguments?: readonly string[]; program?: string }): LocalCluster {
+  static start(options: {
+    portOffset: number;
+    arguments?: readonly string[];
+    program?: string;
+    env?: Record<string, string>;
+  }): LocalCluster {
     const data = scratchFolder('cluster');
     const args = [
       options.program ?? join(ROOT, 'tools', 'run.cjs'),
@@ -36,7 +41,12 @@ export class LocalCluster {
       ...(options.arguments ?? []),
     ];
     const url = (port: number): string => `http://127.0.0.1:${port + options.portOffset}`;
-    return new LocalCluster(Service.start('npm start', args, { NO_COLOR: '1' }), data, url(8080), url(8081));
+    return new LocalCluster(
+      Service.start('npm start', args, { NO_COLOR: '1', ...options.env }),
+      data,
+      url(8080),
+      url(8081),
+    );
   }
 
   get pid(): number {

@@ -291,6 +291,15 @@ for (const { name, what, perSecond, seconds } of [
     );
 
 program
+  .command('gray')
+  .description('one of four instances lives and serves badly; HAProxy and nginx beside')
+  .option('--seconds <n>', 'duration of each fault', count, 30)
+  .option('--json', 'machine-readable')
+  .action(async ({ json, seconds }: { json: boolean; seconds: number }) =>
+    print(await (await import('./gateway/gray.js')).gray({ seconds }), json),
+  );
+
+program
   .command('gateway-stream')
   .description('a body of many gigabytes through the gateway, and its memory meanwhile; HAProxy and nginx beside')
   .option('--gigabytes <n>', 'size of the body', count, 10)

@@ -84,6 +84,7 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
       if (lanes?.takes(request) === true) lanes.upgrade(request, stream, head);
       else proxy?.upgrade(request, stream as Socket, head);
     },
+    admitsForeign: (request) => proxy?.admitsForeign(request) === true,
     rawHandler: () => (request, response) => proxy?.handle(request, response) ?? false,
   };
 }

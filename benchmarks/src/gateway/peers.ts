@@ -146,3 +146,37 @@ export const NODE_PEERS: readonly Peer[] = [
   inNode('node:http and undici alone, writing in batches', 'batched'),
   inNode('Node copying bytes, no HTTP', 'bytes'),
 ];
+
+/** Both judge backends by their answers. nginx counts a 500 as a failure only if it may also retry it. */
+export function judgingPeers(retries: boolean): readonly Peer[] {
+  const ofHaproxy = (text: string): string =>
+    text
+      .replace(/retry-on .*/, `retry-on conn-failure${retries ? ' 500' : ''}`)
+      .replace('rise 2', 'rise 2 observe layer7 error-limit 5 on-error mark-down');
+  const ofNginx = (text: string): string =>
+    text
+      .replaceAll(/(server [\d.]+:\d+);/g, '$1 max_fails=5 fail_timeout=10s;')
+      .replace('error timeout;', retries ? 'error timeout http_500;' : 'error timeout;');
+  return [
+    {
+      name: 'HAProxy',
+      version: () => versionOf('haproxy'),
+      start: (backends) =>
+        run(
+          'haproxy',
+          (port) => ofHaproxy(haproxy(port, backends)),
+          (path) => ['-db', '-f', path],
+        ),
+    },
+    {
+      name: 'nginx',
+      version: () => versionOf('nginx'),
+      start: (backends) =>
+        run(
+          'nginx',
+          (port, folder) => ofNginx(nginx(port, backends, folder)),
+          (path) => ['-c', path],
+        ),
+    },
+  ];
+}

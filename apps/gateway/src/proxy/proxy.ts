@@ -5,7 +5,7 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Brake, ErrorBody, MemberStatusView } from '@muster/contracts';
-import { AppError, errorResponse } from '@muster/observability';
+import { AppError, errorResponse, liftRequestTimeout } from '@muster/observability';
 import type { Finding } from '@muster/routing';
 import type { Registry } from 'prom-client';
 import type { Caller, Callers } from '../access/caller.js';
@@ -27,7 +27,7 @@ import {
   refuseRest,
   unanswered,
 } from './refusals.js';
-import type { Route } from './route.js';
+import { OWN_SERVICES, type Route } from './route.js';
 import type { RouteSource } from './route-source.js';
 import { type RoutesView, routesView } from './routes-view.js';
 import { Sender, type SenderLimits, type SenderOptions, type Sent } from './sender.js';
@@ -52,6 +52,12 @@ interface Upgrade {
 
 /** Without it a client that breaks off while nothing is being sent would be an uncaught error. */
 const ignore = (): void => {};
+
+/** A browser sends no credentials with a preflight. */
+const isListedPreflight = ({ origins }: Route, { method, headers }: IncomingMessage): boolean =>
+  method === 'OPTIONS' &&
+  headers['access-control-request-method'] !== undefined &&
+  origins?.includes(headers.origin ?? '') === true;
 
 export class Proxy {
   private readonly requests: Places;
@@ -98,6 +104,13 @@ export class Proxy {
   /** Whether a route matches the request. Only then may it be upgraded. */
   takes({ method = '', url = '/' }: Pick<IncomingMessage, 'method' | 'url'>): boolean {
     return this.options.routes.table.match(method, url).kind !== 'not-ours';
+  }
+
+  /** Whether a page of another origin may send this request. Muster's own services never take one. */
+  admitsForeign({ method = '', url = '/', headers }: IncomingMessage): boolean {
+    const match = this.options.routes.table.match(method, url);
+    if (match.kind !== 'route' || OWN_SERVICES.includes(match.route.service)) return false;
+    return match.route.allow === 'anyone' || match.route.origins?.includes(headers.origin ?? '') === true;
   }
 
   /** Handles an upgrade request. `head` holds the bytes already received after it. */
@@ -174,7 +187,12 @@ export class Proxy {
         request,
         rawHeaders: this.options.callers.withoutProof(request.rawHeaders),
         response,
-        bodyUse: { isUsed: false, isTooLarge: false, bytesMax: route.bodyBytesMax ?? Number.POSITIVE_INFINITY },
+        bodyUse: {
+          pauseMsMax: route.bodyTimeoutMs ?? this.options.limits.bodyTimeoutMs,
+          isUsed: false,
+          isTooLarge: false,
+          bytesMax: route.bodyBytesMax ?? Number.POSITIVE_INFINITY,
+        },
         caller,
         isStillAllowed: caller === undefined ? null : () => this.isStillAllowed(route, request),
         upgrade: upgrade?.protocol ?? null,
@@ -187,6 +205,7 @@ export class Proxy {
           return true;
         },
       };
+      if (!request.complete) liftRequestTimeout(response);
       const outcome = this.conclude(passage, await this.sender.send(passage), upgrade);
       this.metrics.count(service, outcome);
     } catch (error) {
@@ -205,7 +224,7 @@ export class Proxy {
 
   private whyRefused(route: Route, request: IncomingMessage, caller: Caller | undefined): ErrorBody | null {
     // Authorise first, so that strangers cannot learn which services exist.
-    const refusal = whyNotAllowed(route.allow, caller);
+    const refusal = isListedPreflight(route, request) ? null : whyNotAllowed(route.allow, caller);
     if (refusal !== null) return refusal;
     if (route.byTag === true && !this.sender.isOpen(route.service))
       return closedService(route.service, this.sender.whyClosed(route.service));

@@ -21,6 +21,8 @@ export interface BodyUse {
   isTooLarge: boolean;
   /** Bytes. */
   readonly bytesMax: number;
+  /** Longest silence of the client within its body. It takes the place of a limit for the whole request. Milliseconds. */
+  readonly pauseMsMax: number;
   /** The whole body, if it was read beforehand so that it can be sent again. */
   whole?: Buffer;
 }
@@ -28,6 +30,7 @@ export interface BodyUse {
 export class RequestBody extends Readable {
   private isAttached = false;
   private bytes = 0;
+  private silence: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly request: IncomingMessage,
@@ -41,9 +44,11 @@ export class RequestBody extends Readable {
   override _read(): void {
     if (!this.isAttached) this.attach();
     else this.request.resume();
+    this.silence?.refresh();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    clearTimeout(this.silence);
     if (this.isAttached) {
       this.request
         .off('data', this.onData)
@@ -59,11 +64,13 @@ export class RequestBody extends Readable {
   private attach(): void {
     this.isAttached = true;
     this.use.isUsed = true;
+    if (!this.request.complete) this.silence = setTimeout(this.onSilence, this.use.pauseMsMax);
     this.request.on('data', this.onData).on('end', this.onEnd).on('close', this.onClose).on('error', this.onError);
     this.request.resume();
   }
 
   private readonly onData = (chunk: Buffer): void => {
+    this.silence?.refresh();
     this.bytes += chunk.length;
     if (this.bytes > this.use.bytesMax) {
       this.use.isTooLarge = true;
@@ -71,6 +78,11 @@ export class RequestBody extends Readable {
       return;
     }
     if (!this.push(chunk)) this.request.pause();
+  };
+
+  /** While the request is paused, the member is the one that is slow. */
+  private readonly onSilence = (): void => {
+    if (!this.request.complete && !this.request.isPaused()) this.request.destroy();
   };
 
   private readonly onEnd = (): void => {

@@ -29,6 +29,8 @@ export interface Route extends RetryPolicy {
   readonly sticky?: boolean | undefined;
   /** True: the member gets the client's `Host`, not its own. */
   readonly keepHost?: boolean | undefined;
+  /** Pages of these origins may send requests that change something. On a route for anyone, all may. */
+  readonly origins?: readonly string[] | undefined;
 }
 
 /** These apply unless an operator's route has the same prefix. */

@@ -142,3 +142,22 @@ test('a member that answers 413 and closes during an upload is heard', async () 
   const upload = { method: 'POST', body: Buffer.alloc(8e6), headers: { connection: 'keep-alive' } };
   for (let n = 0; n < 10; n++) expect((await proxy.ask('/shop', upload)).status).toBe(413);
 });
+
+test('an upload that falls silent is cut', async () => {
+  const { proxy } = await shop([(request) => request.on('error', () => {}).resume()], { bodyTimeoutMs: 100 });
+  await expect(proxy.ask('/shop', { method: 'PUT', body: 'half', headers: { 'content-length': 8 } })).rejects.toThrow(
+    'socket hang up',
+  );
+});
+
+test.each<[Partial<Route>, string, boolean]>([
+  [{}, '/shop', true],
+  [{}, '/api/logs', false],
+  [{}, '/cluster/members', false],
+  [{ allow: 'signed-in' }, '/shop', false],
+  [{ allow: 'signed-in', origins: ['https://app.example'] }, '/shop', true],
+  [{ allow: 'signed-in', origins: ['https://other.example'] }, '/shop', false],
+])('with %j a foreign page may post to %s: %s', async (route, url, isAdmitted) => {
+  const request = { method: 'POST', url, headers: { origin: 'https://app.example' } } as IncomingMessage;
+  expect((await shop([], route)).proxy.proxy.admitsForeign(request)).toBe(isAdmitted);
+});

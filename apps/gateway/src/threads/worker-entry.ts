@@ -40,6 +40,7 @@ async function serve(main: Main, { config, env, identity, shared }: ThreadSetup)
     host: { ...identity, metrics, logger },
     takes: (request) => proxy.takes(request),
     handle: (request, response) => proxy.handle(request, response),
+    admitsForeign: (request) => proxy.admitsForeign(request),
     upgrade: (request, stream, head) => proxy.upgrade(request, stream as Socket, head),
     toMain: (relayed) => main.tell('relay', relayed, relayed.port),
   });
