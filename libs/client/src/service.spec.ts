@@ -191,3 +191,11 @@ test('a call can turn retries off', async () => {
   await failureOf(clientOf(teller.url).service('billing').fetch('/', { retries: false }));
   expect(instances.flatMap(({ seen }) => seen)).toHaveLength(1);
 });
+
+test('the path of httpUrl is kept, and never doubled', async () => {
+  const { teller, instances } = await clusterOf(1);
+  teller.set([memberAt(`${instances[0]?.url}/api/`)]);
+  const billing = clientOf(teller.url).service('billing');
+  for (const path of ['/items', '/api/items', '/apiary']) await billing.fetch(path);
+  expect(instances[0]?.seen).toEqual(['GET /api/items', 'GET /api/items', 'GET /api/apiary']);
+});

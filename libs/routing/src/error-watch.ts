@@ -27,8 +27,8 @@ const OUTRIGHT_FAILED_MIN = 10;
 const OUTRIGHT_MS_MIN = 1000;
 /** Answers in a row that end outright failure. */
 const RECOVERED_FROM = 10;
-/** Once this many bound callers have failed, every failure counts. */
-const CALLERS_MAX = 8;
+/** Bound callers whose failure is remembered. */
+const CALLERS_MAX = 64;
 
 interface Suspicion {
   readonly span: Span;
@@ -118,8 +118,9 @@ export class ErrorWatch {
 
   private isRepeated(caller: string | null): boolean {
     if (this.isQuiet) this.callers.clear();
-    if (caller === null || this.callers.size >= CALLERS_MAX) return false;
+    if (caller === null) return false;
     if (this.callers.has(caller)) return true;
+    if (this.callers.size >= CALLERS_MAX) this.callers.clear();
     this.callers.add(caller);
     return false;
   }

@@ -106,7 +106,7 @@ test('on a sticky route a member that fails many callers loses them', () => {
   expect(traffic.run(30_000, { ...firstIs(() => FAILED), caller }).failed).toBeLessThan(50);
 });
 
-test.each([1, 2, 3, 5])(
+test.each([1, 2, 3, 20])(
   'no member is taken out wrongly in a day with bursts, bad callers and outages (seed %d)',
   (seed) => {
     expect(serviceDay(seed).wrong).toBeNull();

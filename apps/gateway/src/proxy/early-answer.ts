@@ -13,7 +13,7 @@ const unlessClosed =
   };
 
 export function keepEarlyAnswer(socket: Socket): void {
-  const [write, writev] = [socket._write, socket._writev];
-  socket._write = (chunk, encoding, done) => write.call(socket, chunk, encoding, unlessClosed(done));
-  if (writev !== undefined) socket._writev = (chunks, done) => writev.call(socket, chunks, unlessClosed(done));
+  const [write, writev] = [socket._write.bind(socket), socket._writev?.bind(socket)];
+  socket._write = (chunk, encoding, done) => write(chunk, encoding, unlessClosed(done));
+  if (writev !== undefined) socket._writev = (chunks, done) => writev(chunks, unlessClosed(done));
 }

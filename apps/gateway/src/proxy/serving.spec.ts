@@ -47,7 +47,7 @@ test.each([
 test('a request that times out runs once', async () => {
   const { proxy, members } = await shop([holds, holds], { headersTimeoutMs: 100 });
   expect((await proxy.ask('/shop/poll')).status).toBe(504);
-  expect(members.map(({ requestCount }) => requestCount).toSorted()).toEqual([0, 1]);
+  expect(members.reduce((sum, { requestCount }) => sum + requestCount, 0)).toBe(1);
 });
 
 test.each(['events', 'poll'])('open requests to /%s delay no other', async (path) => {

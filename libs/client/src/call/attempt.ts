@@ -12,6 +12,7 @@ import type { Connections } from '../http/connections.js';
 import { tlsFault } from '../tls.js';
 import type { Body } from './body.js';
 import type { AttemptResult, Carrier, Doubt, Running } from './carrier.js';
+import { pathAt } from './target.js';
 
 export interface Outgoing {
   /** In capitals. */
@@ -32,7 +33,13 @@ export const httpCarrier = (
   discard: ({ body }) => void (body instanceof Uint8Array || body.destroy()),
   method: outgoing.method,
   isBodyUsed: () => outgoing.body?.isUsed === true,
-  begin: ({ url }, onHead) => new Attempt({ outgoing, url, connections, onHead }),
+  begin: (instance, onHead) =>
+    new Attempt({
+      outgoing: { ...outgoing, path: pathAt(instance, outgoing.path) },
+      url: instance.url,
+      connections,
+      onHead,
+    }),
 });
 
 interface AttemptOptions {

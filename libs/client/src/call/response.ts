@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { pipeline, Readable } from 'node:stream';
 import type { HttpAnswer } from './attempt.js';
 import type { Answered } from './caller.js';
+import { pathAt } from './target.js';
 
 /** Names the instance that answered, as gateways do. */
 const NODE_HEADER = 'x-muster-node';
@@ -38,7 +39,7 @@ export function responseOf(
     statusText: /^[\t\x20-\x7e]*$/.test(statusMessage) ? statusMessage : '',
     headers,
   });
-  Object.defineProperty(response, 'url', { value: instance.url + path });
+  Object.defineProperty(response, 'url', { value: instance.url + pathAt(instance, path) });
   return response;
 }
 

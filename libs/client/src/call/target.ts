@@ -19,3 +19,7 @@ export function targetOf(service: string, given: string | URL): string {
     );
   return url.pathname + url.search;
 }
+
+/** Puts the instance's base path in front, unless the caller has written it already. */
+export const pathAt = ({ basePath }: { readonly basePath?: string }, path: string): string =>
+  basePath === undefined || `${pathIn(path)}/`.startsWith(`${basePath}/`) ? path : basePath + path;

@@ -1,7 +1,7 @@
 /** Lets undici and Node's `fetch` request `http://billing/…`. Muster picks the instance; undici does the rest. */
 import type { Caller } from '../call/caller.js';
 import type { Carrier } from '../call/carrier.js';
-import { targetOf } from '../call/target.js';
+import { pathAt, targetOf } from '../call/target.js';
 import { Exchange } from './exchange.js';
 import { Relay } from './relay.js';
 import type { Dispatch, DispatchHandler, DispatchOptions } from './undici-types.js';
@@ -43,8 +43,8 @@ async function send(service: string, request: Intercepted, { caller, timeoutMs }
   try {
     const path = targetOf(service, options.path);
     if (isConnection(options)) {
-      const { url } = await caller.pick(service);
-      dispatch({ ...options, origin: url }, handler);
+      const instance = await caller.pick(service);
+      dispatch({ ...options, origin: instance.url, path: pathAt(instance, path) }, handler);
       return;
     }
     handler.onRequestStart?.(relay, {});
@@ -65,7 +65,8 @@ function carrierOf(dispatch: Dispatch, options: DispatchOptions): Carrier<Exchan
   return {
     method: options.method,
     isBodyUsed: () => isBodyUsed,
-    begin: ({ url }, onHead) => new Exchange(dispatch, { ...options, body, origin: url }, onHead),
+    begin: (instance, onHead) =>
+      new Exchange(dispatch, { ...options, body, origin: instance.url, path: pathAt(instance, options.path) }, onHead),
   };
 }
 

@@ -8,6 +8,8 @@ export interface Instance {
   readonly service: string;
   /** Where it answers: `http://10.0.0.7:9000`. */
   readonly url: string;
+  /** The path of its `httpUrl`, such as `/api`, which calls put in front of theirs. Absent if there is none. */
+  readonly basePath?: string;
   readonly zone: string;
   readonly tags: Readonly<Record<string, string>>;
   readonly status: MemberStatus;

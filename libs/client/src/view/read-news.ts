@@ -102,6 +102,7 @@ function readMember(value: unknown): Member | null {
     service,
     url: originOf(httpUrl),
     zone: typeof zone === 'string' ? zone : '',
+    ...basePathOf(httpUrl),
     tags: (asFields(tags) ?? {}) as Instance['tags'],
     status: status as MemberStatus,
     reason: typeof reason === 'string' ? reason : '',
@@ -114,6 +115,12 @@ function originOf(httpUrl: unknown): string | null {
   if (typeof httpUrl !== 'string' || !URL.canParse(httpUrl)) return null;
   const { protocol, origin } = new URL(httpUrl);
   return protocol === 'http:' || protocol === 'https:' ? origin : null;
+}
+
+function basePathOf(httpUrl: unknown): Pick<Instance, 'basePath'> {
+  const basePath =
+    typeof httpUrl === 'string' && URL.canParse(httpUrl) ? new URL(httpUrl).pathname.replace(/\/+$/, '') : '';
+  return basePath === '' ? {} : { basePath };
 }
 
 const brakedIn = (brakes: unknown): readonly string[] =>
