@@ -7,6 +7,7 @@ import type { HealthChecks } from './fleet/health-checks.js';
 import type { Proxy } from './proxy/proxy.js';
 import type { SurerReads } from './status/surer-reads.js';
 import type { ProxyThreads } from './threads/proxy-threads.js';
+import { strongestFindings } from './threads/totals.js';
 import type { MembershipView } from './view/membership-view.js';
 import type { WayWatch } from './ways/way-watch.js';
 
@@ -30,6 +31,7 @@ export class GatewayLifecycle implements OnApplicationBootstrap, BeforeApplicati
     health.register('view', () => view.readiness());
     agent.registerCheck('view', () => view.readiness());
     agent.reportUnreached(() => this.parts.ways.unreached());
+    agent.reportFaulted(() => strongestFindings([...this.parts.proxy.findings(), ...this.parts.threads.findings()]));
     void view.start();
   }
 

@@ -1,4 +1,5 @@
 /** Adds up what the threads of a gateway have counted. */
+import { FAULTED_MAX } from '@muster/contracts';
 import type { Finding } from '@muster/routing';
 import { AggregatorRegistry, type Metric, type Registry } from 'prom-client';
 import type { MemberView } from '../proxy/routes-view.js';
@@ -38,12 +39,9 @@ const added = (one: MemberView, other: MemberView): MemberView => ({
   lastFault: (one.lastFault?.atUnixMs ?? 0) >= (other.lastFault?.atUnixMs ?? 0) ? one.lastFault : other.lastFault,
 });
 
-/** What a heartbeat has room for. */
-const FINDINGS_MAX = 16;
-
 /** One finding per member, from the thread that saw most of it. Errors come before slowness. */
 export function strongestFindings(findings: readonly Finding[]): Finding[] {
   const sorted = findings.toSorted((one, other) => other.failed - one.failed || other.count - one.count);
   const byMember = Map.groupBy(sorted, ({ nodeId }) => nodeId);
-  return [...byMember.values()].flatMap((ofMember) => ofMember.slice(0, 1)).slice(0, FINDINGS_MAX);
+  return [...byMember.values()].flatMap((ofMember) => ofMember.slice(0, 1)).slice(0, FAULTED_MAX);
 }

@@ -57,3 +57,11 @@ test('it looks by itself whether somebody listens there again, and tells nothing
     server.close();
   }
 });
+
+test('a member that others cannot reach is tried without any request, and reported', async () => {
+  const watch = new WayWatch({ connectTimeoutMs: 100, look: () => Promise.resolve('refused') });
+  watch.update([memberOf('shop-1', { httpUrl: 'http://127.0.0.1:1', healthGate: { by: 'served', factor: 0 } })]);
+  await Promise.resolve();
+  expect(watch.unreached()).toEqual([{ nodeId: 'shop-1', incarnation: 1, why: 'refused' }]);
+  watch.close();
+});

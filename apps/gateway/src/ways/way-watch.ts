@@ -100,7 +100,8 @@ export class WayWatch {
   }
 }
 
-const isUnreached = ({ healthGate }: MemberStatusView): boolean => healthGate?.by === 'served';
+const isUnreached = ({ healthGate, failing }: MemberStatusView): boolean =>
+  healthGate?.by === 'served' || failing?.cause === 'unreached';
 
 /** Probes by TCP. Null if the result is inconclusive. */
 function connection(httpUrl: string, timeLimitMs: number): Promise<Way | null> {
