@@ -14,6 +14,8 @@ import { judgingPeers } from './peers.js';
 
 const FAULTS = ['answers 500', 'fails a third', 'needs 400 ms', 'fails a critical check'] as const;
 type Fault = (typeof FAULTS)[number];
+const PORT_OFFSET = 7000;
+const COORDINATORS = [8081, 8181, 8281].map((port) => `http://127.0.0.1:${port + PORT_OFFSET}`);
 const PER_SECOND = 100;
 const WARM_SECONDS = 3;
 const SLOW_MS = 400;
@@ -45,7 +47,7 @@ export async function gray({ seconds }: { readonly seconds: number }): Promise<B
   );
   writeFileSync(join(folder, 'routes.yaml'), JSON.stringify({ routes }));
   const cluster = LocalCluster.start({
-    portOffset: 7000,
+    portOffset: PORT_OFFSET,
     env: { MUSTER_GATEWAY_ROUTES_FILE: join(folder, 'routes.yaml') },
   });
   const results: BenchResult[] = [];
@@ -118,7 +120,7 @@ async function sidesOf(stage: Stage, service: string, retries: boolean): Promise
       service,
       nodeId: `${service}-${at}`,
       httpUrl: `http://${host}`,
-      coordinators: [stage.cluster.coordinatorUrl],
+      coordinators: COORDINATORS,
     });
     const options = { critical: true, timeLimitMs: 1000 };
     agent.registerCheck('database', () => ({ ok: at > 0 || stage.fault !== 'fails a critical check' }), options);
