@@ -17,6 +17,7 @@ import type { Subscription } from 'rxjs';
 import { Agent } from './agent.js';
 import type { AgentAsyncOptions } from './agent.module.js';
 import { watchNestConsumers } from './consumers/watch-nest.js';
+import { FirstToStop } from './nest/first-to-stop.js';
 import type { AgentOptions } from './options.js';
 
 const AGENT_OPTIONS = Symbol('AGENT_OPTIONS');
@@ -43,7 +44,7 @@ export class AgentLifecycle implements OnApplicationBootstrap, OnModuleDestroy, 
     else void this.agent.start();
   }
 
-  /** The first shutdown hook, so that requests stop arriving while the rest closes. */
+  /** `FirstToStop` has usually announced the leave already. */
   async onModuleDestroy(): Promise<void> {
     this.listening?.unsubscribe();
     await this.agent.announceLeaving();
@@ -75,7 +76,7 @@ export function agentNestModule({ imports = [], inject = [], useFactory }: Agent
   return {
     module: AgentNestModule,
     global: true,
-    imports,
+    imports: [...imports, FirstToStop],
     providers: [
       { provide: AGENT_OPTIONS, useFactory, inject },
       { provide: Agent, useFactory: agentOf, inject: [AGENT_OPTIONS, ModulesContainer] },

@@ -102,8 +102,12 @@ function ofCoordinators(raft: RaftView | null, { hasQuorum }: ClusterStatus): Fi
 
 function ofMembers({ membership, hasQuorum }: ClusterStatus, nowUnixMs: number): Finding[] {
   const members = Object.values(membership);
-  const sick = members.filter(({ status, marks }) => !['HEALTHY', 'LEFT'].includes(status) || marks.length > 0);
-  if (sick.length === 0) return ok('members', `${members.filter(({ status }) => status === 'HEALTHY').length} HEALTHY`);
+  const sick = members.filter(
+    ({ status, marks }) => !['HEALTHY', 'JOINING', 'LEFT'].includes(status) || marks.length > 0,
+  );
+  const { HEALTHY = [], JOINING = [] } = Object.groupBy(members, ({ status }) => status);
+  if (sick.length === 0)
+    return ok('members', `${HEALTHY.length} HEALTHY${JOINING.length === 0 ? '' : `, ${JOINING.length} JOINING`}`);
   return sick.map((member) => {
     const text = `${member.nodeId} is ${[member.status, ...member.marks].join(', ')}: ${briefly(member, nowUnixMs)}`;
     return wrong('members', text, hasQuorum ? `\`muster why ${member.nodeId}\`` : null);
@@ -168,6 +172,8 @@ function ofReleases(reports: readonly SelfReport[]): Finding[] {
 function ofPorts(reports: readonly SelfReport[]): Finding[] {
   const trials = reports.flatMap(({ member: { nodeId }, ports }) => ports.map((trial) => ({ nodeId, ...trial })));
   const { open = [], refused = [], unreached = [] } = Object.groupBy(trials, ({ result }) => result);
+  const failsCheck = (nodeId: string): boolean =>
+    reports.some(({ member }) => member.nodeId === nodeId && member.vitals?.checks.some(({ ok: isOk }) => !isOk));
   if (trials.length === 0) return [];
   if (open.length === 0) return unknown('ports', 'none can be reached from here: run this where the members run');
   if (open.length === trials.length) return ok('ports', `all ${open.length} that members announce are open`);
@@ -176,7 +182,9 @@ function ofPorts(reports: readonly SelfReport[]): Finding[] {
       wrong(
         'ports',
         `${nodeId} announces ${url}, which refuses connections`,
-        'make it announce the address that it listens on (httpUrl, or node.advertiseHost)',
+        failsCheck(nodeId)
+          ? 'one of its checks fails too: start the server that should listen there'
+          : 'make it announce the address that it listens on (httpUrl, or node.advertiseHost)',
       ),
     ),
     ...(unreached.length === 0

@@ -49,6 +49,13 @@ export function answersOf({ self, catalogue }: AnswerParts, datacenter: string):
       body: (asked) => find(asked).map((of) => healthEntry(of, datacenter)),
     },
     '/health/checks/:name': { waitsFor: 'service', body: (asked) => find(asked).map(checkEntry) },
+    '/health/state/:name': {
+      waitsFor: 'all',
+      body: ({ listing, query, name }) =>
+        selected(listing.instances, query, self)
+          .filter(({ health }) => name === 'any' || health === name)
+          .map(checkEntry),
+    },
     '/health/node/:name': {
       waitsFor: 'all',
       body: (asked) => [nodeOf(asked)].flatMap((of) => (of ? [checkEntry(of)] : [])),

@@ -1,89 +1,158 @@
 /**
- * Runs the checks that the application registered, each under a time limit, never two runs of one check at once.
+ * Runs the checks that the application registered, each under a time limit, at each beat or at its own interval.
  *
  * A beat takes the results that are there; it never waits for a check. What a result does to the health score is
  * decided elsewhere.
  */
-import { inspect } from 'node:util';
 import type { CheckResult } from '@muster/contracts';
+import { CheckDamping } from './check-damping.js';
+import { type Outcome, outcomeOf, outcomeOfError } from './check-outcome.js';
 
+/** The result of an indicator of `@nestjs/terminus`. */
+export type IndicatorResult = Readonly<Record<string, { readonly status: string }>>;
 export type CheckOutcome = boolean | { readonly ok: boolean; readonly detail?: string };
 export type CheckFunction = () => CheckOutcome | Promise<CheckOutcome>;
+export type IndicatorFunction = () => IndicatorResult | PromiseLike<IndicatorResult>;
+
+export interface CheckOptions {
+  /** The member gets no requests while the check fails. Default false. */
+  readonly critical?: boolean | undefined;
+  /** Time between runs. Milliseconds, at least 10. Default: 1000 for a critical check, otherwise each beat. */
+  readonly intervalMs?: number | undefined;
+  /** A run that takes longer has failed. Milliseconds. Default: the interval. */
+  readonly timeLimitMs?: number | undefined;
+}
 
 /** Limits of the heartbeat format. */
 const CHECK_COUNT_MAX = 32;
 const NAME_LENGTH_MAX = 64;
-const DETAIL_LENGTH_MAX = 256;
+const INTERVAL_MS_MIN = 10;
+const TIMER_MS_MAX = 2 ** 31 - 1;
+const CRITICAL_INTERVAL_MS = 1000;
+/** A critical check that failed sooner than `SURE_MS` is repeated after `CONFIRM_MS` before it counts. Milliseconds. */
+const SURE_MS = 500;
+const CONFIRM_MS = 200;
+/** Pause after a run exceeded its limit and still hangs: its query may never return. Milliseconds. */
+const HUNG_PAUSE_MS = { critical: 1500, other: 30_000 } as const;
+/** With this many hung runs, a critical check takes the longer pause too. */
+const HUNG_RUNS_MANY = 100;
 
 interface Check {
   readonly name: string;
   readonly timeLimitMs: number;
-  readonly run: CheckFunction;
-  isRunning: boolean;
+  readonly run: CheckFunction | IndicatorFunction;
+  /** Null for a check that runs at each beat. */
+  readonly intervalMs: number | null;
+  /** Null unless the check is critical. */
+  readonly damping: CheckDamping | null;
+  timer: NodeJS.Timeout | null;
+  /** The latest run, until it ends. */
+  running: { readonly startedMs: number } | null;
+  runsOpen: number;
   result: CheckResult | null;
 }
 
 export class Checks {
+  /** Called when a critical check begins or ceases to fail. */
+  onCriticalChange: (result: CheckResult) => void = () => {};
   private readonly checks = new Map<string, Check>();
+  private isClosed = false;
 
-  /** Returns a function that takes the check away again. */
-  register(name: string, run: CheckFunction, timeLimitMs: number): () => void {
+  /** Returns a function that takes the check away again. `beatMs` is the default time limit. */
+  register(name: string, run: Check['run'], beatMs: number, options: CheckOptions = {}): () => void {
+    const intervalMs = options.intervalMs ?? (options.critical ? CRITICAL_INTERVAL_MS : null);
+    const timeLimitMs = options.timeLimitMs ?? intervalMs ?? beatMs;
     if (name === '' || name.length > NAME_LENGTH_MAX)
       throw new Error(`check name '${name}' has ${name.length} characters: give it 1 to ${NAME_LENGTH_MAX}`);
+    if (intervalMs !== null && !(intervalMs >= INTERVAL_MS_MIN && intervalMs <= TIMER_MS_MAX))
+      throw new Error(
+        `the interval of check '${name}' is ${intervalMs} ms: give it ${INTERVAL_MS_MIN} to ${TIMER_MS_MAX}`,
+      );
     if (!(timeLimitMs > 0))
       throw new Error(`the time limit of check '${name}' is ${timeLimitMs} ms: give it more than 0`);
     if (this.checks.has(name))
       throw new Error(`a check named '${name}' is registered already: choose another name, or unregister the first`);
     if (this.checks.size >= CHECK_COUNT_MAX)
       throw new Error(`check '${name}' is one too many: a beat carries at most ${CHECK_COUNT_MAX}`);
-    const check: Check = { name, timeLimitMs, run, isRunning: false, result: null };
+    const damping = options.critical ? new CheckDamping() : null;
+    const check: Check = {
+      name,
+      timeLimitMs,
+      run,
+      intervalMs,
+      damping,
+      timer: null,
+      running: null,
+      runsOpen: 0,
+      result: null,
+    };
     this.checks.set(name, check);
     return () => {
+      clearInterval(check.timer ?? undefined);
       if (this.checks.get(name) === check) this.checks.delete(name);
     };
   }
 
-  /** Starts every check that is not still running; returns at once. */
+  /** Starts the checks that run at each beat, and the timers of the others; returns at once. */
   runAll(): void {
-    for (const check of this.checks.values()) if (!check.isRunning) void runOnce(check);
+    for (const check of this.checks.values()) {
+      if (check.timer !== null || this.isClosed) continue;
+      if (check.intervalMs !== null) check.timer = setInterval(() => this.begin(check), check.intervalMs).unref();
+      this.begin(check);
+    }
   }
 
   /** The latest results; a check that has not finished its first run is not among them. */
   results(): CheckResult[] {
     return [...this.checks.values()].flatMap((check) => (check.result === null ? [] : [check.result]));
   }
-}
 
-/** Never rejects. A check that hangs stays marked as running, so that hung runs cannot pile up. */
-async function runOnce(check: Check): Promise<void> {
-  check.isRunning = true;
-  const limit = setTimeout(() => {
-    check.result = resultOf(check.name, { ok: false, detail: `no answer within ${check.timeLimitMs} ms` });
-  }, check.timeLimitMs);
-  limit.unref();
-  const startedMs = performance.now();
-  let outcome: CheckOutcome;
-  try {
-    outcome = await check.run();
-  } catch (error) {
-    outcome = { ok: false, detail: error instanceof Error ? error.message : String(error) };
+  close(): void {
+    this.isClosed = true;
+    for (const { timer } of this.checks.values()) clearInterval(timer ?? undefined);
   }
-  clearTimeout(limit);
-  check.isRunning = false;
-  // A late result is discarded; the next run shows whether the check has recovered.
-  if (performance.now() - startedMs <= check.timeLimitMs) check.result = resultOf(check.name, outcome);
-}
 
-/** A check may return anything, and an invalid result would make coordinators reject the whole beat. */
-function resultOf(name: string, outcome: unknown): CheckResult {
-  if (typeof outcome === 'boolean') return { name, ok: outcome };
-  const { ok, detail } = Object(outcome) as { readonly ok?: unknown; readonly detail?: unknown };
-  if (typeof ok !== 'boolean')
-    return resultOf(name, {
-      ok: false,
-      detail: `the check returned ${inspect(outcome)}: it must return true, false or { ok, detail }`,
-    });
-  return detail === undefined || detail === null
-    ? { name, ok }
-    : { name, ok, detail: (typeof detail === 'string' ? detail : inspect(detail)).slice(0, DETAIL_LENGTH_MAX) };
+  private begin(check: Check): void {
+    if (this.isClosed || this.checks.get(check.name) !== check) return;
+    const isUrgent = check.damping !== null && check.runsOpen < HUNG_RUNS_MANY;
+    const waitMs = check.timeLimitMs + HUNG_PAUSE_MS[isUrgent ? 'critical' : 'other'];
+    if (check.running === null || performance.now() - check.running.startedMs >= waitMs) void this.runOnce(check);
+  }
+
+  /** Never rejects. */
+  private async runOnce(check: Check): Promise<void> {
+    const running = { startedMs: performance.now() };
+    check.running = running;
+    check.runsOpen += 1;
+    let isLate = false;
+    const timeOut = (): void => {
+      isLate = true;
+      this.note(check, { ok: false, detail: `no answer within ${check.timeLimitMs} ms` }, true);
+    };
+    const limit = setTimeout(timeOut, Math.min(check.timeLimitMs, TIMER_MS_MAX)).unref();
+    let outcome: Outcome;
+    try {
+      outcome = outcomeOf(await check.run());
+    } catch (error) {
+      outcome = outcomeOfError(error);
+    }
+    clearTimeout(limit);
+    check.runsOpen -= 1;
+    if (check.running === running) check.running = null;
+    // A late result is discarded; the next run shows whether the check has recovered.
+    if (!isLate) this.note(check, outcome, performance.now() - running.startedMs >= SURE_MS);
+  }
+
+  private note(check: Check, outcome: Outcome, isSure: boolean): void {
+    const { name, damping } = check;
+    if (damping === null) return void (check.result = { name, ...outcome });
+    const nowMs = performance.now();
+    if (outcome.ok && !damping.passed(nowMs)) return;
+    if (!outcome.ok && !damping.failed(nowMs, isSure))
+      return void setTimeout(() => this.begin(check), CONFIRM_MS).unref();
+    const wasOk = check.result?.ok ?? true;
+    const result = { name, ...outcome, critical: true };
+    check.result = result;
+    if (wasOk !== outcome.ok && !this.isClosed) this.onCriticalChange(result);
+  }
 }

@@ -1,0 +1,26 @@
+/**
+ * Announces the leave before any shutdown hook of the application. Nest destroys modules by their distance from the
+ * root, global ones last, so this module gives itself the least distance.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Inject, Module, type OnModuleDestroy } from '@nestjs/common';
+import { ModulesContainer } from '@nestjs/core';
+import { Agent } from '../agent.js';
+
+/** Time for gateways and clients to learn of the leave, and for short requests to end. Milliseconds. */
+const SPREAD_MS = 250;
+
+@Module({})
+export class FirstToStop implements OnModuleDestroy {
+  constructor(
+    @Inject(Agent) private readonly agent: Agent,
+    @Inject(ModulesContainer) modules: ModulesContainer,
+  ) {
+    for (const one of modules.values()) if (one.metatype === FirstToStop) one.distance = -1;
+  }
+
+  async onModuleDestroy(): Promise<void> {
+    await this.agent.announceLeaving();
+    await sleep(SPREAD_MS);
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * Counts the messages that the handlers of a NestJS application finish. It wraps the methods: an interceptor would not
+ * reach the microservices of a hybrid application, and the transport sees only masked errors.
+ */
+import type { ModulesContainer } from '@nestjs/core';
+
+type Handler = (this: object, ...args: unknown[]) => unknown;
+type Count = (ok: boolean) => void;
+type Fields = Readonly<Partial<Record<string, unknown>>>;
+interface Observer {
+  next(value: unknown): void;
+  error(error: unknown): void;
+  complete(): void;
+}
+export interface Stream {
+  subscribe(observer: Observer): unknown;
+}
+/** `Observable` of the application's rxjs. */
+export type StreamClass = new (subscribe: (observer: Observer) => unknown) => Stream;
+
+const HANDLER_METADATA = 'microservices:handler_type';
+/** UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE and DATA_LOSS. */
+const GRPC_FAULTS: ReadonlySet<unknown> = new Set([2, 4, 13, 14, 15]);
+const reflect = Reflect as unknown as { getMetadata(key: string, target: object): unknown };
+/** By controller, or by its prototype for request-scoped ones: several applications may share a class. */
+const counts = new WeakMap<object, Count>();
+const wrappers = new WeakSet<object>();
+
+/** Call it before Nest binds the handlers. Returns a function to call once the controllers exist. */
+export function countMessages(modules: ModulesContainer, Observable: StreamClass, count: Count): () => void {
+  const controllers = [...modules.values()].flatMap((one) => [...one.controllers.values()]);
+  for (const { metatype } of controllers) {
+    const prototype = metatype?.prototype as Record<string, unknown> | undefined;
+    if (prototype === undefined) continue;
+    counts.set(prototype, count);
+    for (const [name, handler] of handlersOf(prototype))
+      if (!wrappers.has(handler))
+        Object.defineProperty(prototype, name, {
+          value: counted(handler, Observable),
+          writable: true,
+          configurable: true,
+        });
+  }
+  return () => {
+    for (const { instance } of controllers) if (instance) counts.set(instance as object, count);
+  };
+}
+
+function handlersOf(prototype: object): [string, Handler][] {
+  const all = new Map<string, unknown>();
+  for (let at: object | null = prototype; at !== null; at = Object.getPrototypeOf(at) as object | null)
+    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(at)))
+      if (!all.has(name)) all.set(name, value);
+  return [...all].filter(
+    (entry): entry is [string, Handler] =>
+      typeof entry[1] === 'function' && reflect.getMetadata(HANDLER_METADATA, entry[1]) !== undefined,
+  );
+}
+
+function counted(handler: Handler, Observable: StreamClass): Handler {
+  const wrapper: Handler = function (...args) {
+    const count = counts.get(this) ?? counts.get(Object.getPrototypeOf(this ?? {}) as object);
+    if (count === undefined) return handler.apply(this, args);
+    const fail = (error: unknown): never => {
+      count(!isFault(error));
+      throw error;
+    };
+    const end = (result: unknown): unknown => {
+      if (result instanceof Observable) return new Observable((to) => result.subscribe(countedInto(to, count)));
+      count(true);
+      return result;
+    };
+    try {
+      const result = handler.apply(this, args);
+      return result instanceof Promise ? result.then(end, fail) : end(result);
+    } catch (error) {
+      return fail(error);
+    }
+  };
+  wrappers.add(wrapper);
+  // Metadata is looked up along the prototype chain, so the handler keeps its patterns, guards and pipes.
+  Object.setPrototypeOf(wrapper, handler);
+  return Object.defineProperties(wrapper, { name: { value: handler.name }, length: { value: handler.length } });
+}
+
+const countedInto = (to: Observer, count: Count): Observer => ({
+  next: (value) => to.next(value),
+  error(error) {
+    count(!isFault(error));
+    to.error(error);
+  },
+  complete() {
+    count(true);
+    to.complete();
+  },
+});
+
+/** An `RpcException` is a deliberate refusal, like 4xx, unless it carries an error or the status of a fault. */
+function isFault(error: unknown): boolean {
+  const { getStatus, getError } = Object(error) as Fields;
+  if (typeof getStatus === 'function') return Number(getStatus.call(error)) >= 500;
+  if (typeof getError !== 'function') return true;
+  const reply: unknown = getError.call(error);
+  if (reply instanceof Error) return reply === error || isFault(reply);
+  const { status, statusCode, code } = Object(reply) as Fields;
+  return Number(statusCode ?? status) >= 500 || GRPC_FAULTS.has(code);
+}

@@ -1,0 +1,10 @@
+/** Notices workers of `node:cluster` or pm2 that announce the same address. */
+import { lockProcess } from './process-lock.js';
+
+/** Returns a warning for every worker but the first. The lock lasts as long as the process. */
+export function sharedPortWarning(service: string, httpUrl: string | null): string | null {
+  const isWorker = process.send !== undefined;
+  if (!isWorker || httpUrl === null) return null;
+  if (lockProcess(`address-${encodeURIComponent(`${service} ${httpUrl}`)}`) !== 'taken') return null;
+  return `another process announces ${httpUrl} too, so draining this one or a failing check cannot keep requests from it: give each worker its own port, or run one agent in the primary process`;
+}

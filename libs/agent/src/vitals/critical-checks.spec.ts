@@ -1,0 +1,54 @@
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { until } from '@muster/testing';
+import { CheckDamping } from './check-damping.js';
+import { outcomeOf, outcomeOfError } from './check-outcome.js';
+import { Checks } from './checks.js';
+import { Operations } from './operations.js';
+import { countRequests } from './requests.js';
+
+test('a critical check recovers although its earlier run never returns', async () => {
+  const checks = new Checks();
+  const changes: boolean[] = [];
+  checks.onCriticalChange = ({ ok }) => void changes.push(ok);
+  let runs = 0;
+  const run = () => (++runs === 1 ? Promise.withResolvers<boolean>().promise : true);
+  checks.register('db', run, 1000, { critical: true, intervalMs: 20 });
+  checks.runAll();
+  await until('out and back', () => changes.length === 2);
+  checks.close();
+  expect(changes).toEqual([false, true]);
+  expect(checks.results()).toEqual([{ name: 'db', ok: true, critical: true }]);
+});
+
+test('one quick failure does not count, and a check that flaps is held out', () => {
+  const damping = new CheckDamping();
+  expect([damping.passed(0), damping.failed(1000, false), damping.failed(1200, false)]).toEqual([true, false, true]);
+  expect([damping.passed(2000), damping.failed(3000, false)]).toEqual([true, true]);
+  expect([damping.passed(4000), damping.passed(5000)]).toEqual([false, true]);
+});
+
+test('results of Terminus name the indicator and its message', () => {
+  const down = { cache: { status: 'up' }, database: { status: 'down', message: 'refused' } };
+  const expected = { ok: false, detail: 'database is down: refused' };
+  expect(outcomeOf(down)).toEqual(expected);
+  expect(outcomeOfError({ causes: down })).toEqual(expected);
+  expect(outcomeOfError({ response: { details: down } })).toEqual(expected);
+});
+
+test('5xx fails, 4xx does not, probes do not count, and operations replace requests', async () => {
+  const operations = new Operations();
+  const server = createServer((request, response) => response.writeHead(Number(request.url?.slice(-3))).end());
+  countRequests(server, operations);
+  countRequests(server, operations);
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const get = (path: string) => fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`);
+  for (const path of ['/200', '/404', '/500', '/500', '/api/health?503']) await get(path);
+  expect(operations.takeErrorRate()).toBe(0.5);
+  expect(operations.totals()).toEqual({ count: 4, failed: 2, status: 500 });
+  operations.add(false);
+  await get('/500');
+  operations.takeErrorRate();
+  expect(operations.totals()).toEqual({ count: 5, failed: 3 });
+  server.close();
+});
