@@ -88,3 +88,15 @@ test('a message to an instance that is gone goes to another one; one that it may
   await services[1]?.service.close();
   expect(await waiting).toMatchObject({ code: 'MEMBER_FAILED' });
 });
+
+test('a microservice without HTTP is reached at the address that it announces', async () => {
+  const port = await freePort();
+  await serviceOn(port);
+  const teller = await FakeTeller.start([
+    memberAt('http://127.0.0.1:1', { httpUrl: null, tags: { 'rpc-url': `tcp://127.0.0.1:${port}` } }),
+  ]);
+  later(() => teller.close());
+  const client = clientOf(teller.url).service('billing').nestClient(ClientTCP, {});
+  later(() => client.close());
+  expect(await firstValueFrom(client.send('invoice.get', 7))).toEqual({ id: 7, port });
+});

@@ -62,6 +62,7 @@ export function diagnose(
     ...ofTopics(reports),
     ...ofLag(reports),
     ...ofAccess(status),
+    ...ofTokens(status),
   ];
 }
 
@@ -236,6 +237,21 @@ function ofLag(reports: readonly SelfReport[]): Finding[] {
   return behind.map(({ member, lag }) =>
     wrong('records', `${member.nodeId} has ${lag} still to store`, 'start more consumers, or look at the database'),
   );
+}
+
+/** A member with a wrong token can still send its beats through the bus. */
+function ofTokens({ membership, hasQuorum }: ClusterStatus): Finding[] {
+  const refused = Object.values(membership).filter(
+    (member) => member.isAuthenticated === false && isServing(member) && member.tags['expose'] === 'true',
+  );
+  if (!hasQuorum || refused.length === 0) return [];
+  return [
+    wrong(
+      'access',
+      `no valid token came from ${nodesOf(refused)}`,
+      'give their agents a token with the role agent: docs/security.md',
+    ),
+  ];
 }
 
 const ofAccess = ({ isExposed }: ClusterStatus): Finding[] =>

@@ -49,6 +49,12 @@ const QUESTIONS: Readonly<Record<string, Question>> = {
     parameters: [...CHOICE, ...WAIT],
     answer: 'array',
   },
+  '/health/state/{name}': {
+    operationId: 'getConsulHealthState',
+    summary: 'The checks in one state: passing, warning, critical, or any.',
+    parameters: [...CHOICE, ...WAIT],
+    answer: 'array',
+  },
   '/health/node/{name}': {
     operationId: 'getConsulNodeHealth',
     summary: 'The checks of one member.',

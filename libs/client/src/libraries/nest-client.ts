@@ -3,7 +3,7 @@
  * `ClientTCP`, so nothing of NestJS is loaded here.
  */
 import type { Caller } from '../call/caller.js';
-import type { Instance } from '../view/instance.js';
+import { type Instance, rpcUrlOf } from '../view/instance.js';
 import { type Deliver, MessageAttempt, type MessageClient, type OnAnswer } from './message-attempt.js';
 
 /** `ClientTCP` of `@nestjs/microservices`. */
@@ -14,7 +14,7 @@ export type NestClientOptions<C extends TcpClientClass> = Omit<
   NonNullable<ConstructorParameters<C>[0]>,
   'host' | 'port'
 > & {
-  /** The service's `Transport.TCP` port, or a function that returns it per instance. Default 3000, as in NestJS. */
+  /** The service's `Transport.TCP` port, or a function that returns it per instance. Default: from the instance's `rpcUrl`, else 3000. */
   readonly port?: number | ((instance: Instance) => number) | undefined;
 };
 
@@ -103,8 +103,9 @@ class MessageConnections {
     const known = this.clients.get(keyOf(instance));
     if (known !== undefined) return known;
     this.keepOnly(all);
-    const { port = PORT_DEFAULT } = this.options;
-    const host = new URL(instance.url).hostname.replace(/^\[(.*)\]$/, '$1');
+    const rpcUrl = rpcUrlOf(instance);
+    const { port = rpcUrl === null ? PORT_DEFAULT : Number(new URL(rpcUrl).port) } = this.options;
+    const host = new URL(rpcUrl ?? instance.url).hostname.replace(/^\[(.*)\]$/, '$1');
     const address = { host, port: typeof port === 'function' ? port(instance) : port };
     const client = new this.Client({ ...this.options, ...address });
     this.clients.set(keyOf(instance), client);

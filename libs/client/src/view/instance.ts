@@ -19,3 +19,9 @@ export interface Instance {
   readonly healthScore: number;
   readonly marks: readonly MemberMark[];
 }
+
+/** The address that a member announced with the tag `rpc-url`; null if it has none with a port. */
+export function rpcUrlOf({ tags }: Pick<Instance, 'tags'>): string | null {
+  const url = tags['rpc-url'];
+  return url !== undefined && URL.canParse(url) && new URL(url).port !== '' ? url : null;
+}

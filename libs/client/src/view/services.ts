@@ -1,7 +1,7 @@
-/** One router and one retry budget per service that is called, fed from the view; only members that answer HTTP count. */
+/** One router and one retry budget per service that is called, fed from the view. */
 import { RetryBudget, Router, ROUTING_DEFAULTS, type RoutingConfig } from '@muster/routing';
 import type { ClusterView } from './cluster-view.js';
-import type { Instance } from './instance.js';
+import { type Instance, rpcUrlOf } from './instance.js';
 import type { Member } from './read-news.js';
 
 export interface ServiceRoute {
@@ -41,10 +41,16 @@ export class Services {
   }
 }
 
+/** For a service in which nobody answers HTTP. */
+function atRpcUrl(member: Member): Instance[] {
+  const url = rpcUrlOf(member);
+  return url === null ? [] : [{ ...member, url }];
+}
+
 function fill(service: string, route: ServiceRoute, view: ClusterView): void {
-  const instances = [...view.members.values()].filter(
-    (member): member is Member & Instance => member.service === service && member.url !== null,
-  );
+  const members = [...view.members.values()].filter((member) => member.service === service);
+  const withHttp = members.filter((member): member is Member & Instance => member.url !== null);
+  const instances = withHttp.length > 0 ? withHttp : members.flatMap(atRpcUrl);
   route.instances = new Map(instances.map((instance) => [instance.nodeId, instance]));
   route.router.update(instances, view.braked, performance.now());
 }
