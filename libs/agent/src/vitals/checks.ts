@@ -12,7 +12,7 @@ import { type Outcome, outcomeOf, outcomeOfError } from './check-outcome.js';
 export type IndicatorResult = Readonly<Record<string, { readonly status: string }>>;
 export type CheckOutcome = boolean | { readonly ok: boolean; readonly detail?: string };
 export type CheckFunction = () => CheckOutcome | Promise<CheckOutcome>;
-export type IndicatorFunction = () => IndicatorResult | PromiseLike<IndicatorResult>;
+export type AnyCheck = () => CheckOutcome | IndicatorResult | PromiseLike<CheckOutcome | IndicatorResult>;
 
 export interface CheckOptions {
   /** The member gets no requests while the check fails. Default false. */
@@ -40,7 +40,7 @@ const HUNG_RUNS_MANY = 100;
 interface Check {
   readonly name: string;
   readonly timeLimitMs: number;
-  readonly run: CheckFunction | IndicatorFunction;
+  readonly run: AnyCheck;
   /** Null for a check that runs at each beat. */
   readonly intervalMs: number | null;
   /** Null unless the check is critical. */

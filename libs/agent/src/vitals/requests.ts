@@ -4,7 +4,7 @@ import type { Operations } from './operations.js';
 
 /** A server of `node:http`, `node:https` or `node:http2`. */
 export interface RequestSource {
-  prependListener(event: 'request', listener: (request: never, response: never) => void): unknown;
+  prependListener(event: 'request', listener: (request: IncomingMessage, response: ServerResponse) => void): unknown;
 }
 
 const PROBE_PATH = /^[^?]*\/(?:health(?:z|-?check)?|livez|readyz|liveness|readiness|metrics)(?:\/\w+)?\/?(?:\?|$)/;
