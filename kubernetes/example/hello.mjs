@@ -6,8 +6,11 @@ import { Agent } from '@muster/agent';
 
 const { env } = process;
 const host = env.MUSTER_NODE_ADVERTISE_HOST;
-const server = createServer((request, response) => response.end(`Hello from ${env.MUSTER_NODE_ID}\n`));
-await once(server.listen(9000, host), 'listening');
+const server = createServer((request, response) => {
+  // A pod with a wrong token never becomes ready, so a rollout stops before it replaces the good ones.
+  if (request.url === '/health/ready' && !agent.isAdmitted) response.statusCode = 503;
+  response.end(`Hello from ${env.MUSTER_NODE_ID}\n`);
+});
 
 const agent = new Agent({
   service: 'hello',
@@ -18,6 +21,8 @@ const agent = new Agent({
   coordinators: env.MUSTER_CLUSTER_COORDINATORS.split(','),
   token: env.MUSTER_TOKEN,
 });
+agent.countRequests(server);
+await once(server.listen(9000, host), 'listening');
 await agent.start();
 
 process.once('SIGTERM', async () => {

@@ -11,6 +11,7 @@ import {
   Module,
   type OnApplicationBootstrap,
   type OnModuleDestroy,
+  type OnModuleInit,
 } from '@nestjs/common';
 import { type AbstractHttpAdapter, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Subscription } from 'rxjs';
@@ -18,9 +19,17 @@ import { Agent } from './agent.js';
 import type { AgentAsyncOptions } from './agent.module.js';
 import { watchNestConsumers } from './consumers/watch-nest.js';
 import { FirstToStop } from './nest/first-to-stop.js';
+import { countMessages, type StreamClass } from './nest/messages.js';
+import { terminusCheck } from './nest/terminus.js';
+import { loggerOf } from './logger.js';
+import type { RequestSource } from './vitals/requests.js';
 import type { AgentOptions } from './options.js';
 
 const AGENT_OPTIONS = Symbol('AGENT_OPTIONS');
+/** Above the 1000 ms after which the indicators of Terminus give their own message. Milliseconds. */
+const TERMINUS_MS_MAX = 1500;
+/** How long an initialised hybrid application is given to listen for HTTP. Milliseconds. */
+const LISTEN_MS_MAX = 1000;
 
 @Injectable()
 export class AgentLifecycle implements OnApplicationBootstrap, OnModuleDestroy, BeforeApplicationShutdown {
@@ -59,6 +68,66 @@ function isListening(server: unknown): boolean {
   return typeof server === 'object' && server !== null && 'listening' in server && server.listening === true;
 }
 
+/** Connects the agent to the server, the handlers and the health controller of the application. */
+@Injectable()
+class AgentWiring implements OnModuleInit, OnApplicationBootstrap, OnModuleDestroy {
+  private readonly noteControllers: (() => void) | null = null;
+  private microserviceCount = 0;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(
+    @Inject(Agent) private readonly agent: Agent,
+    @Inject(AGENT_OPTIONS) private readonly options: AgentOptions,
+    @Inject(HttpAdapterHost) private readonly host: HttpAdapterHost,
+    @Inject(ModulesContainer) private readonly modules: ModulesContainer,
+  ) {
+    if (options.enabled === false) return;
+    modules.getRpcTargetRegistry?.().subscribe(() => void (this.microserviceCount += 1));
+    if (options.countRequests !== false)
+      this.noteControllers = countMessages(modules, host.listen$.constructor as StreamClass, (ok) =>
+        agent.countMessage(ok),
+      );
+  }
+
+  onModuleInit(): void {
+    const { agent, options } = this;
+    if (options.enabled === false) return;
+    this.noteControllers?.();
+    const server = this.host.httpAdapter?.getHttpServer() as RequestSource | undefined;
+    if (options.countRequests !== false && server?.prependListener !== undefined) agent.countRequests(server);
+    if (options.terminus !== undefined)
+      agent.registerCheck('health', terminusCheck(this.modules, options.terminus), {
+        critical: true,
+        timeLimitMs: TERMINUS_MS_MAX,
+      });
+  }
+
+  onApplicationBootstrap(): void {
+    if (this.options.enabled === false) return;
+    // Nest initialises the modules nearest to the root last, and only then may the application listen.
+    void this.modulesStarted().then(() => (this.timer = setTimeout(() => this.afterStart(), LISTEN_MS_MAX).unref()));
+  }
+
+  onModuleDestroy(): void {
+    clearTimeout(this.timer);
+  }
+
+  private modulesStarted(): Promise<void> {
+    const last = [...this.modules.values()].find(({ metatype }) => metatype === FirstToStop);
+    return (last?.instance as FirstToStop | undefined)?.started ?? Promise.resolve();
+  }
+
+  private afterStart(): void {
+    // A hybrid application may never listen for HTTP.
+    if (this.microserviceCount > 0) void this.agent.start();
+    if (process.listenerCount('SIGTERM') > 0) return;
+    loggerOf(this.options.logger ?? undefined, () => this.agent.nodeId).warn(
+      {},
+      'nothing handles SIGTERM, so every restart counts as a crash: call app.enableShutdownHooks()',
+    );
+  }
+}
+
 function agentOf(options: AgentOptions, modules: ModulesContainer): Agent {
   const agent = new Agent(options);
   const { watchConsumers } = options;
@@ -81,6 +150,7 @@ export function agentNestModule({ imports = [], inject = [], useFactory }: Agent
       { provide: AGENT_OPTIONS, useFactory, inject },
       { provide: Agent, useFactory: agentOf, inject: [AGENT_OPTIONS, ModulesContainer] },
       AgentLifecycle,
+      AgentWiring,
     ],
     exports: [Agent],
   };

@@ -9,6 +9,7 @@ import { hostname } from 'node:os';
 import { withinMs } from '@muster/base';
 import {
   type Beat,
+  type CheckResult,
   beatSchema,
   describeIssues,
   LANE_LINE_BYTES_MAX,
@@ -39,7 +40,9 @@ import { loggerOf } from './logger.js';
 import { MainFactsSource } from './main-facts.js';
 import { type AgentOptions, type DrainListener, intervalMsOf, probeHostsOf } from './options.js';
 import { requireOptions, warningsAbout } from './require-options.js';
-import type { CheckFunction } from './vitals/checks.js';
+import { sharedPortWarning } from './shared-port.js';
+import type { AnyCheck, CheckOptions } from './vitals/checks.js';
+import { countRequests, type RequestSource } from './vitals/requests.js';
 import { HostLimits } from './vitals/host-limits.js';
 import { ClientTls } from './tls/client-tls.js';
 
@@ -48,6 +51,12 @@ type State = 'idle' | 'starting' | 'running' | 'leaving' | 'left' | 'stopped';
 /** Longest wait for a `leaving` or `left` beat to be acknowledged. Milliseconds. */
 const LAST_WORD_LIMIT_MS = 1500;
 const WIRE = { path: LANE_PATH, protocol: LANE_PROTOCOL, lineBytesMax: LANE_LINE_BYTES_MAX };
+const SWITCHED_OFF: AgentOptions = {
+  service: 'disabled',
+  nodeId: 'disabled',
+  coordinators: () => Promise.resolve([]),
+  logger: false,
+};
 
 export class Agent {
   readonly nodeId: string;
@@ -71,8 +80,12 @@ export class Agent {
   private readonly bus: BusLane | null;
   private readonly id: HeldNodeId;
   private readonly engine: EngineHost;
+  private readonly options: AgentOptions;
+  private wasSentByBus = false;
 
-  constructor(private readonly options: AgentOptions) {
+  constructor(given: AgentOptions) {
+    const options = given?.enabled === false ? SWITCHED_OFF : given;
+    this.options = options;
     requireOptions(options);
     this.intervalMs = intervalMsOf(options);
     if (options.bus === undefined && typeof options.coordinators !== 'function' && options.coordinators.length === 0)
@@ -115,6 +128,16 @@ export class Agent {
     this.nodeId = this.id.nodeId;
     this.latest = { ...draft, nodeId: this.nodeId };
     for (const warning of warningsAbout(options)) this.logger.warn({}, warning);
+    this.source.checks.onCriticalChange = (result) => this.reportAtOnce(result);
+    if (options === SWITCHED_OFF) this.stop();
+  }
+
+  /** A coordinator has accepted this node's token and a beat has gone out. Stays true through later outages. */
+  get isAdmitted(): boolean {
+    const { coordinators } = this.options;
+    if (this.options === SWITCHED_OFF) return true;
+    if (typeof coordinators !== 'function' && coordinators.length === 0) return this.wasSentByBus;
+    return this.shared.get('laneOpens') > 0 && (this.wasSentByBus || this.shared.get('sentDirect') > 0);
   }
 
   /** The number of this boot. It grows if the cluster knows a greater one. */
@@ -139,6 +162,8 @@ export class Agent {
     this.state = 'starting';
     this.facts = { ...this.facts, ...this.source.known() };
     this.source.checks.runAll();
+    const warning = sharedPortWarning(this.options.service, this.facts.httpUrl);
+    if (warning !== null) this.logger.warn({}, warning);
     this.adoptKnownIncarnation();
     await this.coordinators.start();
     if (this.state === 'starting') this.engine.start();
@@ -171,11 +196,11 @@ export class Agent {
   }
 
   /**
-   * Adds a check that is run at each beat and counts in the health score. `timeLimitMs` defaults to the interval;
-   * a check that takes longer is reported as failed. Returns a function that takes it away.
+   * Adds a check that counts in the health score. While a critical one fails, the member gets no requests.
+   * A check that exceeds its time limit has failed. Returns a function that takes it away.
    */
-  registerCheck(name: string, run: CheckFunction, options: { readonly timeLimitMs?: number } = {}): () => void {
-    return this.source.checks.register(name, run, options.timeLimitMs ?? this.intervalMs);
+  registerCheck(name: string, run: AnyCheck, options: CheckOptions = {}): () => void {
+    return this.source.checks.register(name, run, this.intervalMs, options);
   }
 
   /** For gateways: each beat calls `source` and reports the members that this one cannot connect to. */
@@ -188,7 +213,17 @@ export class Agent {
     this.source.faulted = source;
   }
 
-  /** Counts an operation of the application, for the error rate. */
+  /** Counts the answers of a server; 5xx is a failure. Probes of health endpoints are left out. */
+  countRequests(server: RequestSource): void {
+    countRequests(server, this.source.operations);
+  }
+
+  /** Counts a message that the application handled. `AgentModule` does it for the handlers of microservices. */
+  countMessage(ok: boolean): void {
+    this.source.operations.observe(ok);
+  }
+
+  /** Counts an operation of the application. From the first call on, requests and messages are not counted. */
   operation(ok: boolean): void {
     this.source.operations.add(ok);
   }
@@ -220,6 +255,13 @@ export class Agent {
     return (this.watches ??= new Watches(host, (name, check) => this.registerCheck(name, check)));
   }
 
+  private reportAtOnce({ name, ok, detail = 'no reason given' }: CheckResult): void {
+    if (ok) this.logger.info({ check: name }, `the critical check '${name}' passes again`);
+    else this.logger.warn({ check: name }, `the critical check '${name}' fails: ${detail}`);
+    this.facts = { ...this.facts, vitals: { ...this.facts.vitals, checks: this.source.checks.results() } };
+    if (this.state === 'running') this.engine.post({ kind: 'urgent', facts: this.facts });
+  }
+
   private setup(): Omit<EngineSetup, 'watchesMain' | 'shared'> {
     const { v, nodeId, intervalMs, service, zone, tags, resources } = this.latest;
     return {
@@ -230,7 +272,7 @@ export class Agent {
       facts: this.facts,
       coordinators: this.coordinators.urls,
       wire: WIRE,
-      probe: probeHostsOf(this.options.probe, this.facts.httpUrl),
+      probe: probeHostsOf(this.options.probe, this.facts.httpUrl ?? this.options.rpcUrl ?? null),
       tls: this.options.tls,
       // The embedded bus serves one machine. It stores and delivers simultaneous beats in one go.
       beatsTogether: this.options.bus?.kind === 'embedded',
@@ -292,6 +334,7 @@ export class Agent {
     try {
       await this.bus.sendBeat(beat, this.shared.get('compactBeats') === 1);
       this.metrics.sentByBus();
+      this.wasSentByBus = true;
       return null;
     } catch (error) {
       this.metrics.failedByBus();
@@ -380,7 +423,7 @@ function firstBeat(nodeId: string, intervalMs: number, incarnation: number, opti
     state: 'running',
     service: options.service,
     zone: options.zone ?? 'default',
-    tags: { ...options.tags },
+    tags: { ...options.tags, ...(options.rpcUrl === undefined ? {} : { 'rpc-url': options.rpcUrl }) },
     resources: options.resources ?? { cores: limits.cores, memoryBytes: limits.memory().limitBytes },
     httpUrl: null,
     probeUrl: null,

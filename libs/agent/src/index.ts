@@ -1,6 +1,7 @@
 export { Agent } from './agent.js';
 export { type AgentAsyncOptions, AgentModule } from './agent.module.js';
-export { type CheckFunction, type CheckOutcome } from './vitals/checks.js';
+export { type RequestSource } from './vitals/requests.js';
+export { type CheckFunction, type CheckOptions, type CheckOutcome, type AnyCheck } from './vitals/checks.js';
 export type { ConsumerPort, ConsumerWatch, KafkaJsConsumer, RecordPlace, WatchOptions } from './consumers/port.js';
 export { CoordinatorList, type CoordinatorListOptions, type CoordinatorSource } from './coordinator-list.js';
 export { type HeldNodeId, holdNodeId } from './held-node-id.js';

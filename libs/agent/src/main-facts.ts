@@ -45,6 +45,7 @@ export class MainFactsSource {
         errorRate: this.operations.takeErrorRate(),
         checks: this.checks.results(),
       },
+      results: this.operations.totals(),
       unreached: reportsOf(this.unreached, UNREACHED_MAX),
       faulted: reportsOf(this.faulted, FAULTED_MAX),
     };
@@ -57,6 +58,7 @@ export class MainFactsSource {
 
   close(): void {
     this.delay.close();
+    this.checks.close();
   }
 
   /** A callback that throws must not stop the heartbeats. Trims the line break of a token read from a file. */

@@ -55,6 +55,8 @@ export const memberOptions = (parts: MemberParts): MemberAgentOptions => {
     tls: config.tls,
     heartbeat: config.heartbeat,
     probe: { host: config.http.host },
+    // Producers and consumers count their operations, and a gateway only passes errors on.
+    countRequests: false,
     metrics,
     logger,
     onIncarnation: (incarnation) => health.announceIncarnation(incarnation),

@@ -10,6 +10,8 @@ import type { ClientTlsOptions } from './tls/client-tls.js';
 export type DrainListener = (isDraining: boolean, reason: string) => void;
 
 export interface AgentOptions {
+  /** With false the agent does nothing and needs no other option, as in tests. Default true. */
+  readonly enabled?: boolean | undefined;
   /**
    * Name of the node, stable over restarts, and of no other process. 1-128 letters, digits, `.`, `_`, `-`. Default
    * `<service>-<host name>`; further processes of the service on that host get the lowest free of `-2`, `-3`, … behind it.
@@ -25,6 +27,8 @@ export interface AgentOptions {
   readonly resources?: Resources | undefined;
   /** Where others reach the node by HTTP; a function when that is known only later. Default: it serves none. */
   readonly httpUrl?: string | (() => string | undefined) | undefined;
+  /** An address that is not HTTP, such as `tcp://10.0.0.7:3001`. It travels as the tag `rpc-url`. Default: none. */
+  readonly rpcUrl?: string | undefined;
   /** The bus that carries beats. Without it beats go straight to the coordinators, over direct lanes. */
   readonly bus?: MessageBus | undefined;
   /**
@@ -66,6 +70,10 @@ export interface AgentOptions {
   readonly knownIncarnation?: (() => number | null) | undefined;
   /** For `AgentModule`: watch the consumers of all Kafka microservices of the application. Default false. */
   readonly watchConsumers?: boolean | WatchOptions | undefined;
+  /** For `AgentModule`: the health controller of the application, run as the critical check `health`. Default: none. */
+  readonly terminus?: (abstract new (...dependencies: never[]) => object) | undefined;
+  /** For `AgentModule`: count requests and messages, and those that fail. Default true. */
+  readonly countRequests?: boolean | undefined;
   /** Where the agent's counters are registered. Default: it counts nothing. */
   readonly metrics?: Registry | undefined;
   /** Called with the number of this boot before the first beat, and again should the cluster make it grow. */

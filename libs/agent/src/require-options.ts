@@ -15,6 +15,14 @@ const isFields = (value: unknown): value is Fields =>
 const hasMethod = (value: unknown, name: string): boolean => isFunction((Object(value) as Fields)[name]);
 
 const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
+  // Programs pass in whole configurations, in which this name may hold anything.
+  enabled: [() => true, 'give it true or false'],
+  rpcUrl: [
+    (value) => isText(value) && /^\w+:\/\/[^/]+:\d+$/.test(value as string) && URL.canParse(value as string),
+    "write it as 'tcp://10.0.0.7:3001'",
+  ],
+  terminus: [isFunction, 'give it the class of the health controller'],
+  countRequests: [(value) => typeof value === 'boolean', 'give it true or false'],
   service: [isText, "say what this node serves, such as 'billing'"],
   coordinators: [
     (value) => Array.isArray(value) || isFunction(value),
@@ -69,7 +77,7 @@ export function warningsAbout(options: AgentOptions): string[] {
   const unknown = Object.keys(options).filter((name) => !Object.hasOwn(RULES, name) && !OF_A_CLIENT.has(name));
   const warnings =
     unknown.length === 0 ? [] : [`the agent ignores options that it does not have: ${unknown.join(', ')}`];
-  if (!options.httpUrl && options.probe !== false && options.probe?.host === undefined)
+  if (!options.httpUrl && !options.rpcUrl && options.probe !== false && options.probe?.host === undefined)
     warnings.push(
       "this node cannot be probed, so a crash is noticed late: set httpUrl, or probe: { host: '<its address>' }; probe: false accepts that",
     );

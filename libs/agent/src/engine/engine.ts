@@ -20,7 +20,14 @@ import { BeatDesk } from './beat-desk.js';
 import { nextBeat, towardsTick } from './beat-schedule.js';
 import { LANE_CODES, LaneNote } from './lane-note.js';
 import { MainWatch } from './main-watch.js';
-import type { EngineSetup, FromEngine, LogLevel, MainFacts, ToEngine } from './messages.js';
+import {
+  completed,
+  type EngineSetup,
+  type FromEngine,
+  type LogLevel,
+  type MainFacts,
+  type ToEngine,
+} from './messages.js';
 import { monoMs } from './mono-clock.js';
 import { SharedCounters } from './shared-counters.js';
 
@@ -147,6 +154,11 @@ export class Engine {
       case 'confirmed':
         this.facts = message.facts;
         return this.desk.confirmed(message.seq, message.reason, message.facts);
+      case 'urgent':
+        this.facts = message.facts;
+        if (this.hasBeaten && this.state === 'running')
+          this.desk.handAtOnce(completed(this.makeBeat('running'), this.facts));
+        return;
       case 'coordinators':
         return this.lanes.keepTo(message.urls);
       case 'say':

@@ -10,6 +10,7 @@ export interface MainFacts {
   readonly vitals: Pick<Vitals, 'eventLoopDelayMs' | 'errorRate' | 'checks'>;
   readonly unreached?: Beat['unreached'];
   readonly faulted?: Beat['faulted'];
+  readonly results?: Beat['results'];
 }
 
 export type BeatIdentity = Pick<Beat, 'v' | 'nodeId' | 'intervalMs' | 'service' | 'zone' | 'tags' | 'resources'>;
@@ -50,6 +51,8 @@ export type FromEngine =
 
 export type ToEngine =
   | { readonly kind: 'confirmed'; readonly seq: number; readonly reason: string | null; readonly facts: MainFacts }
+  /** A critical check changed its result: an extra beat says so at once. */
+  | { readonly kind: 'urgent'; readonly facts: MainFacts }
   | { readonly kind: 'coordinators'; readonly urls: readonly string[] }
   /** A `leaving` or `left` beat made by the main thread. After `left` the engine stops beating. */
   | { readonly kind: 'say'; readonly beat: Beat };
@@ -58,6 +61,7 @@ export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   ...beat,
   httpUrl: facts.httpUrl,
   vitals: { ...beat.vitals, ...facts.vitals },
+  ...(facts.results === undefined ? {} : { results: facts.results }),
   ...(facts.unreached === undefined ? {} : { unreached: facts.unreached }),
   ...(facts.faulted === undefined ? {} : { faulted: facts.faulted }),
 });

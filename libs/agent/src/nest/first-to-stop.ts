@@ -6,12 +6,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Module, type OnModuleDestroy } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { Agent } from '../agent.js';
+import { deferred } from '../deferred.js';
 
 /** Time for gateways and clients to learn of the leave, and for short requests to end. Milliseconds. */
 const SPREAD_MS = 250;
 
 @Module({})
 export class FirstToStop implements OnModuleDestroy {
+  private readonly bootstrap = deferred();
+  /** Resolves after the last bootstrap hook of the application. */
+  readonly started = this.bootstrap.promise;
+
   constructor(
     @Inject(Agent) private readonly agent: Agent,
     @Inject(ModulesContainer) modules: ModulesContainer,
@@ -19,8 +24,12 @@ export class FirstToStop implements OnModuleDestroy {
     for (const one of modules.values()) if (one.metatype === FirstToStop) one.distance = -1;
   }
 
+  onApplicationBootstrap(): void {
+    this.bootstrap.resolve();
+  }
+
   async onModuleDestroy(): Promise<void> {
     await this.agent.announceLeaving();
-    await sleep(SPREAD_MS);
+    if (this.agent.isAdmitted) await sleep(SPREAD_MS);
   }
 }

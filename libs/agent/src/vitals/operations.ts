@@ -1,17 +1,11 @@
 /** Counts the requests, messages and operations that the application finished, and how many of them failed. */
-
-export interface Totals {
-  readonly count: number;
-  readonly failed: number;
-  /** The commonest HTTP status among the latest failures. */
-  readonly status?: number;
-}
+import type { Results } from '@muster/contracts';
 
 export class Operations {
   private count = 0;
   private failedCount = 0;
   private readonly statuses = new Map<number | undefined, number>();
-  private before: Totals = { count: 0, failed: 0 };
+  private before: Results = { count: 0, failed: 0 };
   /** The application counts for itself, so requests and messages would be counted twice. */
   private isCountedByHand = false;
 
@@ -42,7 +36,7 @@ export class Operations {
   }
 
   /** From the start of the process to the latest `takeErrorRate`; undefined while there were none. */
-  totals(): Totals | undefined {
+  totals(): Results | undefined {
     return this.before.count === 0 ? undefined : this.before;
   }
 

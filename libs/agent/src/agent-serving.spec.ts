@@ -1,0 +1,26 @@
+import { until } from '@muster/testing';
+import { agentFixture } from '../testing/agents.js';
+
+const { agentWith, coordinator } = agentFixture();
+
+test('a critical check that fails is reported long before the next beat is due', async () => {
+  const one = await coordinator();
+  const agent = agentWith({ coordinators: [one.url], heartbeat: { intervalMs: 60_000 } });
+  let isUp = true;
+  agent.registerCheck('db', () => isUp, { critical: true, intervalMs: 20 });
+  await agent.start();
+  await until('a beat', () => one.beats.length === 1);
+  isUp = false;
+  await until('an extra beat', () => one.beats.length === 2);
+  expect(one.beats[1]?.vitals.checks).toMatchObject([{ name: 'db', ok: false, critical: true }]);
+});
+
+test('an agent stays admitted when its coordinators are away', async () => {
+  const one = await coordinator();
+  const agent = agentWith({ coordinators: [one.url] });
+  expect(agent.isAdmitted).toBe(false);
+  await agent.start();
+  await until('admission', () => agent.isAdmitted);
+  await one.close();
+  expect(agent.isAdmitted).toBe(true);
+});
