@@ -1,5 +1,5 @@
 /** One instance of a service, as the cluster knows it. */
-import type { MemberMark, MemberStatus } from '@muster/contracts';
+import type { Failing, MemberMark, MemberStatus } from '@muster/contracts';
 
 export interface Instance {
   readonly nodeId: string;
@@ -18,6 +18,8 @@ export interface Instance {
   /** 0..100, higher is better. */
   readonly healthScore: number;
   readonly marks: readonly MemberMark[];
+  /** Present while it is alive and does not do its job. `isOut`: this client calls it only if no other is left. */
+  readonly failing?: Pick<Failing, 'cause' | 'detail' | 'isOut'>;
 }
 
 /** The address that a member announced with the tag `rpc-url`; null if it has none with a port. */

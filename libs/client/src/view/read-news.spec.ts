@@ -44,3 +44,19 @@ test.each([
 ])('%s is left out', (data) => {
   expect(readNews(data)).toBeNull();
 });
+
+const read = (facts: Parameters<typeof memberAt>[1]): unknown =>
+  readNews(JSON.stringify({ kind: 'member', ...at, from: null, member: memberAt('http://h:1', facts) }));
+
+test('the path of an address is kept beside its origin', () => {
+  expect(read({ httpUrl: 'http://h:1/api/' })).toMatchObject({ member: { url: 'http://h:1', basePath: '/api' } });
+});
+
+test.each([
+  ['check', true, true],
+  ['errors', false, false],
+  ['unreached', true, false],
+])('the mark failing with the cause %s and isOut %s means isOut %s for a client', (cause, isOut, isOutHere) => {
+  const failing = { cause, detail: 'why', isOut, isTotal: true, sinceUnixMs: 1 };
+  expect(read({ failing })).toMatchObject({ member: { failing: { cause, detail: 'why', isOut: isOutHere } } });
+});

@@ -100,27 +100,30 @@ function readMember(value: unknown): Member | null {
     nodeId,
     incarnation: incarnation as number,
     service,
-    url: originOf(httpUrl),
+    ...addressOf(httpUrl),
     zone: typeof zone === 'string' ? zone : '',
-    ...basePathOf(httpUrl),
     tags: (asFields(tags) ?? {}) as Instance['tags'],
     status: status as MemberStatus,
     reason: typeof reason === 'string' ? reason : '',
     healthScore: count(healthScore),
     marks: list(marks).filter((mark): mark is MemberMark => typeof mark === 'string' && Object.hasOwn(MARKS, mark)),
+    ...failingOf(asFields(from['failing'])),
   };
 }
 
-function originOf(httpUrl: unknown): string | null {
-  if (typeof httpUrl !== 'string' || !URL.canParse(httpUrl)) return null;
-  const { protocol, origin } = new URL(httpUrl);
-  return protocol === 'http:' || protocol === 'https:' ? origin : null;
+function addressOf(httpUrl: unknown): Pick<Member, 'url' | 'basePath'> {
+  const url = typeof httpUrl === 'string' && URL.canParse(httpUrl) ? new URL(httpUrl) : null;
+  if (url?.protocol !== 'http:' && url?.protocol !== 'https:') return { url: null };
+  const basePath = url.pathname.replace(/\/+$/, '');
+  return basePath === '' ? { url: url.origin } : { url: url.origin, basePath };
 }
 
-function basePathOf(httpUrl: unknown): Pick<Instance, 'basePath'> {
-  const basePath =
-    typeof httpUrl === 'string' && URL.canParse(httpUrl) ? new URL(httpUrl).pathname.replace(/\/+$/, '') : '';
-  return basePath === '' ? {} : { basePath };
+function failingOf(from: Fields | null): Pick<Member, 'failing'> {
+  const { cause, detail, isOut } = from ?? {};
+  if (typeof cause !== 'string') return {};
+  // A client may well reach a member that no gateway can connect to.
+  const isOutHere = isOut === true && cause !== 'unreached';
+  return { failing: { cause, detail: typeof detail === 'string' ? detail : '', isOut: isOutHere } };
 }
 
 const brakedIn = (brakes: unknown): readonly string[] =>
