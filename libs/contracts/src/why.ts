@@ -78,9 +78,11 @@ export const whySchema = z.object({
   marks: z.array(memberMarkSchema),
   /** The mark `failing`, with the present figures where this coordinator has them. */
   failing: failingSchema.optional(),
+  /** Null for a member that serves no HTTP. Absent where that is not known. */
+  httpUrl: urlSchema.nullable().optional(),
   /** What is seen now; null for a member that this coordinator did not see. */
   now: evidenceSchema.nullable(),
-  /** Why a verdict is withheld despite the evidence (self-check, brake, damping); empty if none is. */
+  /** Why a verdict is withheld despite the evidence (self-check, brake, damping, no leader); empty if none is. */
   withheld: z.string(),
   /** Why this coordinator cannot trust its own view of the member; empty if it can. */
   doubt: z.string(),

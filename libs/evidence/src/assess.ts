@@ -2,8 +2,8 @@
  * Decides whether to trust a node's recovery, by comparing the current finding with its recent history. Returns a
  * proposal, or the reason why one is withheld, or neither if nothing needs to change.
  */
-import { isGone } from '@muster/membership';
-import { decide, type Proposal } from './decide.js';
+import { HOLDS_FROM, isGone } from '@muster/membership';
+import { decide, decideMark, type Proposal } from './decide.js';
 import type { Now } from './input.js';
 import type { KnownFacts } from './known-facts.js';
 import type { NodeFacts } from './node-facts.js';
@@ -14,6 +14,9 @@ export interface Assessment {
   readonly proposal: Proposal | null;
   readonly withheld: Withheld | null;
 }
+
+/** Whether the agreed state can hold the mark `failing`. Before, a fault only lowers the score. */
+export const hasMarks = ({ stateVersion }: AgreedView): boolean => stateVersion >= HOLDS_FROM.mark;
 
 export function assess(
   { node, sight, finding }: { readonly node: NodeFacts; readonly sight: Sight; readonly finding: Finding },
@@ -33,7 +36,8 @@ export function assess(
     !facts.isLossShared(node);
   // The last heartbeat of a process that is proved to be gone may have been on its way.
   const isLateBeat = member?.record.status === 'DOWN' && node.crashedSeq > 0 && node.seq <= node.crashedSeq + 1;
-  const proposal = decide({ member, sight, finding, isBelieved: !isDamped && !isLateBeat && !isUnsteady });
+  const mark = hasMarks(membership) ? decideMark({ member, sight, finding }) : null;
+  const proposal = mark ?? decide({ member, sight, finding, isBelieved: !isDamped && !isLateBeat && !isUnsteady });
   if (proposal !== null) return { proposal, withheld: null };
   if (finding.kind === 'well') {
     const isKept = (isDamped || isUnsteady) && decide({ member, sight, finding, isBelieved: true }) !== null;

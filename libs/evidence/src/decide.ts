@@ -2,15 +2,24 @@
  * What to propose about one node, given what is seen of it, what that amounts to, and the agreed state; null if nothing.
  * There is one command per node at a time; the next one follows when this one is applied.
  */
-import { type FailureClass, isGone, type Member, type Profile, type SuspectCause } from '@muster/membership';
+import {
+  type FailureClass,
+  type Fault,
+  isGone,
+  type Member,
+  type Profile,
+  type SuspectCause,
+} from '@muster/membership';
+import { isSameFault } from './fault.js';
 import { isSameProfile } from './node-facts.js';
-import { STEADY_JOINING_MS } from './policy.js';
+import { STEADY_JOINING_MS, UNMARK_BEATS } from './policy.js';
 import type { Finding, Sight } from './sight.js';
 
 export type Proposal =
   | { readonly kind: 'join' | 'describe'; readonly profile: Profile; readonly reason: string }
   | { readonly kind: 'admit' | 'clear' | 'leave' | 'left'; readonly reason: string }
   | { readonly kind: 'grade'; readonly to: 'HEALTHY' | 'DEGRADED'; readonly reason: string }
+  | { readonly kind: 'mark'; readonly failing: Fault | null; readonly reason: string }
   | { readonly kind: 'suspect'; readonly cause: SuspectCause; readonly silenceMs: number; readonly reason: string }
   | { readonly kind: 'down'; readonly silenceMs: number; readonly failure: FailureClass; readonly reason: string };
 
@@ -36,6 +45,17 @@ export function decide({ member, sight, finding, isBelieved }: Case): Proposal |
     case 'running':
       return running(member, sight, finding, isBelieved);
   }
+}
+
+/** The change of the mark `failing` that is due; null if none is. It comes before all else, because it stops requests. */
+export function decideMark({ member, sight, finding }: Omit<Case, 'isBelieved'>): Proposal | null {
+  if (member === undefined || finding.kind !== 'well' || sight.state !== 'running') return null;
+  const { incarnation, status, failing = null } = member.record;
+  const { fault = null } = sight;
+  if (incarnation !== sight.incarnation || isGone(status) || status === 'LEAVING') return null;
+  if (isSameFault(failing, fault)) return null;
+  if (fault !== null) return { kind: 'mark', failing: fault, reason: fault.detail };
+  return sight.joiningBeats < UNMARK_BEATS ? null : { kind: 'mark', failing: null, reason: 'it does its job again' };
 }
 
 function newerIncarnation({ record }: Member, sight: Sight): Proposal | null {

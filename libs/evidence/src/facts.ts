@@ -5,7 +5,6 @@
  */
 import type { ProbeResult } from '@muster/contracts';
 import { type Change, isGone, type Profile } from '@muster/membership';
-import { ConnectionReports, describeReports, isHeldAgainst, type UnreachedBy } from './connection-reports.js';
 import { DuplicateIds } from './duplicate-ids.js';
 import type { Effect } from './effect.js';
 import { ForgottenProcesses } from './forgotten-processes.js';
@@ -15,7 +14,7 @@ import type { Investigation } from './investigation.js';
 import { Investigations } from './investigations.js';
 import { Lanes } from './lanes.js';
 import type { NewestBeat } from './newest-beats.js';
-import type { NodeFacts, WritableFacts } from './node-facts.js';
+import type { NodeFacts } from './node-facts.js';
 import { NodeTable } from './node-table.js';
 import {
   ABSENCE_INTERVALS,
@@ -31,6 +30,7 @@ import {
 import { ProbePlan } from './probe-plan.js';
 import { Reception } from './reception.js';
 import type { ObserverOptions } from './rules.js';
+import { Serving } from './serving.js';
 
 type Probed = Extract<ObserverInput, { kind: 'probed' }>;
 
@@ -48,7 +48,7 @@ export class Facts {
   readonly duplicateIds = new DuplicateIds();
   private readonly forgotten = new ForgottenProcesses();
   private readonly lanes = new Lanes();
-  private readonly connectionReports = new ConnectionReports();
+  private readonly serving: Serving;
   private resumedAtMs = -Infinity;
   /** When anything at all reached us: heartbeats, or answers of any kind. */
   private heardAnythingAtMs = -Infinity;
@@ -61,6 +61,7 @@ export class Facts {
   ) {
     const { nodeId, intervalMs, rules } = options;
     this.nodes = new NodeTable(options);
+    this.serving = new Serving(this.nodes, options.membership, (by) => this.isTrusted(by));
     this.reception = new Reception(intervalMs, this.nodes, this.lanes, now.ms);
     this.plan = new ProbePlan(nodeId, rules.probeTimeLimitMs);
     this.adoptMembers(now);
@@ -111,8 +112,8 @@ export class Facts {
     }
     const taken = this.nodes.takeBeat(newest, partition, now);
     if (taken === null) return null;
-    this.connectionReports.takeBeat(beat);
-    this.updateReports(taken.node);
+    this.serving.takeBeat(taken.node, beat, taken.wasHeard, now.ms);
+    this.nodes.readHealth(taken.node, beat, now.ms);
     if (nodeId !== beat.nodeId) this.heardAnythingAtMs = now.ms;
     if (taken.isNew && beat.nodeId === nodeId) this.reception.selfCheck.clockRestarted();
     if (this.investigations.size > 0) this.signOfLife(beat.nodeId, now.ms);
@@ -221,7 +222,7 @@ export class Facts {
   }
 
   forget(nodeId: string): void {
-    this.connectionReports.forget(nodeId);
+    this.serving.forget(nodeId);
     this.nodes.forget(nodeId);
     this.investigations.close(nodeId);
     this.plan.forget(nodeId);
@@ -377,25 +378,6 @@ export class Facts {
     node.stallCountsFromMs = nowMs;
     if (node.suspectedAtMs !== Infinity)
       node.suspectedAtMs = nowMs + (this.nodes.detectors.rhythm(nodeId)?.suspectAfterMs ?? 0);
-  }
-
-  /** Updates what gateways say of the node. */
-  private updateReports(node: WritableFacts): void {
-    if (this.connectionReports.isEmpty && node.unreachedBy.length === 0) return;
-    const by = this.connectionReports.about(node.nodeId, node.incarnation, (it) => this.isTrusted(it));
-    const counts = by.length > 0 && isHeldAgainst(by, this.countPeers(by));
-    node.unreachedBy = by;
-    node.unserved = counts ? describeReports(by, node.profile.httpUrl) : '';
-    node.health.readServed(!counts);
-  }
-
-  /** Members in service that belong to the services of those who reported. */
-  private countPeers(by: readonly UnreachedBy[]): number {
-    const services = new Set(by.map((it) => this.nodes.get(it.by)?.profile.service));
-    let count = 0;
-    for (const { record } of this.options.membership.all())
-      if (services.has(record.service) && (record.status === 'HEALTHY' || record.status === 'DEGRADED')) count += 1;
-    return count;
   }
 
   private isWatched(nodeId: string): boolean {

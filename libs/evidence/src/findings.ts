@@ -42,6 +42,9 @@ function evidenceAbout(node: NodeFacts, sight: Sight, facts: KnownFacts, ownId: 
     mainLoopStallMs: mainLoopStallMs(node, nowMs),
     stallMs: Math.min(sight.silenceMs, nowMs - node.stallCountsFromMs),
     wasHeard: node.vitals !== null,
+    hasHungUp:
+      facts.laneOf(node.nodeId) === 'closed' &&
+      (investigation?.laneClosedAtMs ?? Infinity) < silentSinceMs + (rhythm?.lateAfterMs ?? 0),
     isProbeable: node.isProbeable,
     // A suspect on probation that sends heartbeats is suspected anew with each silence.
     suspectedAtMs: Math.max(node.suspectedAtMs, silentSinceMs + (rhythm?.suspectAfterMs ?? 0)),

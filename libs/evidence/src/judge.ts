@@ -6,7 +6,7 @@
  */
 import type { Opinion } from './investigation.js';
 import type { KnownInvestigation } from './known-facts.js';
-import { OPINION_MS_MAX, OWN_SILENT_PROBES, REFUSALS_OF_ONE } from './policy.js';
+import { BEAT_UNDERWAY_MS, OPINION_MS_MAX, OWN_SILENT_PROBES, REFUSALS_OF_ONE } from './policy.js';
 import { AWAITED, type Finding, type Sight, WELL } from './sight.js';
 
 export interface JudgeRules {
@@ -31,6 +31,8 @@ export interface Evidence {
   readonly stallMs: number;
   /** We received a heartbeat of this process ourselves. */
   readonly wasHeard: boolean;
+  /** Its lane was closed while its heartbeats were on time, and no new one was opened. */
+  readonly hasHungUp: boolean;
   /** It answered a probe once. */
   readonly isProbeable: boolean;
   /** Since when it is suspected; Infinity if it is not. */
@@ -49,6 +51,8 @@ export function judge(evidence: Evidence, rules: JudgeRules, nowMs: number): Fin
   const { sight, investigation, mainLoopStallMs } = evidence;
   const crashed = investigation === undefined ? null : crash(evidence, investigation, nowMs);
   if (crashed !== null) return crashed;
+  const gone = investigation === undefined ? null : vanished(evidence, investigation, nowMs);
+  if (gone !== null) return gone;
   const isMissing = sight.stage !== 'alive' && sight.isBeatLate;
   if (mainLoopStallMs > 0 && sight.stage !== 'overdue' && sight.stage !== 'silent')
     return frozen(mainLoopStallMs, rules);
@@ -79,6 +83,33 @@ function crash(evidence: Evidence, investigation: KnownInvestigation, nowMs: num
     kind: 'crashed',
     observers: refusers,
     reason: `process is gone: ${lane}connection refused, as ${names(refusers)} saw, ${heard(sight)}`,
+  };
+}
+
+/**
+ * A killed container closes its lane and takes its address with it, so nothing refuses a probe. A lost link closes no
+ * lane, and after a lane that a proxy closed, probes are answered. This is no proof of a crash: brakes apply, and once
+ * the member is past its deadline, the rules for silence do.
+ */
+function vanished(evidence: Evidence, investigation: KnownInvestigation, nowMs: number): Finding | null {
+  const { ownId, sight, isTrusted } = evidence;
+  const own = investigation.opinion(ownId);
+  const closedMs = nowMs - (investigation.laneClosedAtMs ?? -Infinity);
+  if (!evidence.hasHungUp || !evidence.isProbeable || evidence.doubt !== '' || own?.result !== 'silent') return null;
+  if (sight.silenceMs + BEAT_UNDERWAY_MS < closedMs || sight.stage === 'overdue' || sight.stage === 'silent')
+    return null;
+  const opinions = [...investigation.opinions()];
+  const witnesses = opinions.map(([by]) => by).filter((by) => by !== ownId && isTrusted(by));
+  if (witnesses.length === 0 || opinions.some(([, { result }]) => result !== 'silent')) return null;
+  const seen = [ownId, ...witnesses];
+  const isConfirmed = sight.isBeatLate && own.inRow >= OWN_SILENT_PROBES;
+  return {
+    kind: 'silent',
+    observers: seen,
+    reason: `${heard(sight)}, its host closed its lane, no answer to ${names(seen)}`,
+    withheld: isConfirmed
+      ? null
+      : { cause: 'unconfirmed', detail: 'its next heartbeat may still come', isRoutine: true },
   };
 }
 

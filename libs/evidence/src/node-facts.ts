@@ -4,9 +4,10 @@
  */
 import type { Beat, MemberRecord, Vitals } from '@muster/contracts';
 import type { HealthTracker } from '@muster/health-score';
-import type { Profile } from '@muster/membership';
+import type { Fault, Profile } from '@muster/membership';
 import type { UnreachedBy } from './connection-reports.js';
 import type { ProbeHistory } from './probe-history.js';
+import type { ResultHistory } from './result-history.js';
 
 export interface NodeFacts {
   readonly nodeId: string;
@@ -42,6 +43,8 @@ export interface NodeFacts {
   /** Which gateways cannot connect to it, and the reason if that is held against it; empty otherwise. */
   readonly unreachedBy: readonly UnreachedBy[];
   readonly unserved: string;
+  /** Why it does not do its job, as of its last heartbeat; null if it does. */
+  readonly fault: Fault | null;
   /** When it was suspected, while it is; Infinity otherwise. */
   readonly suspectedAtMs: number;
   /** The main-loop stall that the node last reported, and when. */
@@ -66,6 +69,8 @@ export interface NodeFacts {
 /** The same record for those who write it: `Facts` and its table of nodes. */
 export type WritableFacts = { -readonly [Name in keyof Omit<NodeFacts, 'health'>]: NodeFacts[Name] } & {
   readonly health: HealthTracker;
+  /** Null until it reports results. */
+  results: ResultHistory | null;
 };
 
 export function profileOf({ service, zone, tags, resources, httpUrl, probeUrl }: Profile): Profile {

@@ -72,6 +72,7 @@ export class NodeTable {
     const waitedMs = Math.min(Math.max(0, now.unixMs - record.changedAtUnixMs), member.admission.periodMs);
     const node = this.begin(record, stateOf(status), status === 'DEGRADED' ? 'DEGRADED' : 'HEALTHY', now);
     node.seq = member.seq;
+    node.fault = record.failing ?? null;
     node.lastBeatUnixMs = record.changedAtUnixMs;
     node.joiningSinceMs = now.ms - waitedMs;
     if (status === 'SUSPECT') node.suspectedAtMs = now.ms;
@@ -83,7 +84,7 @@ export class NodeTable {
     { beat, count: arrivedCount, came = receivedTogether(arrivedCount) }: NewestBeat,
     partition: number | null,
     now: Now,
-  ): { readonly node: WritableFacts; readonly isNew: boolean } | null {
+  ): { readonly node: WritableFacts; readonly isNew: boolean; readonly wasHeard: boolean } | null {
     const { nodeId } = beat;
     const before = this.nodes.get(nodeId);
     if (before !== undefined && beat.incarnation < before.incarnation) return null;
@@ -106,6 +107,7 @@ export class NodeTable {
       this.count(node, 1);
       node.isProfileAgreed = false;
     }
+    const wasHeard = node.vitals !== null;
     node.vitals = beat.vitals;
     node.lastBeatUnixMs = now.unixMs;
     node.answeringSinceMs = Infinity;
@@ -116,8 +118,16 @@ export class NodeTable {
     this.detectors.heartbeat(nodeId, beat, arrivedCount, now.ms, partition ?? undefined);
     // Through the bus, a delay concerns everybody: the bus is behind, or we are.
     node.isDelayed = partition === null && this.detectors.underwayMs(nodeId) > beat.intervalMs;
-    node.health.read(beat, this.rhythm(nodeId, now.ms), now.ms);
-    return { node, isNew: !wasWatched };
+    return { node, isNew: !wasWatched, wasHeard };
+  }
+
+  /** Updates the score from a heartbeat, once its results and the node's fault have been taken. */
+  readHealth({ nodeId, health, results, fault }: WritableFacts, beat: Beat, nowMs: number): void {
+    const { vitals, mainLagMs } = beat;
+    const errorRate = fault?.cause === 'errors' ? 1 : (results?.errorRate ?? vitals.errorRate);
+    health.readSpeed(fault?.cause !== 'slow');
+    const readings = errorRate === vitals.errorRate ? beat : { vitals: { ...vitals, errorRate }, mainLagMs };
+    health.read(readings, this.rhythm(nodeId, nowMs), nowMs);
   }
 
   /** A probe sent at `askedAtMs` was answered by this process. Its silence ends, although heartbeats may be missing. */
@@ -215,6 +225,7 @@ export class NodeTable {
       grade: node.health.grade,
       score: node.health.score,
       unserved: node.unserved,
+      fault: node.fault,
       isAnsweringOnly: isAnsweringOnly && reading !== null,
     };
   }
@@ -336,6 +347,8 @@ export class NodeTable {
       stallCountsFromMs: -Infinity,
       unreachedBy: [],
       unserved: '',
+      results: null,
+      fault: null,
       suspectedAtMs: Infinity,
       mainLagMs: 0,
       mainLagAtMs: -Infinity,

@@ -6,12 +6,13 @@
  */
 import type { Beat, Why } from '@muster/contracts';
 import { type Change, isGone, type SingleCommand } from '@muster/membership';
-import { assess, type Assessment } from './assess.js';
+import { assess, type Assessment, hasMarks } from './assess.js';
 import { BrakeControl } from './brake-control.js';
 import { waitsForMoreCrashes } from './crash-batch.js';
 import type { Proposal } from './decide.js';
 import type { Effect, Note } from './effect.js';
 import { Facts, type Unobserved } from './facts.js';
+import { isSameFault } from './fault.js';
 import { findingOf } from './findings.js';
 import type { Now, ObserverInput, Role } from './input.js';
 import { type Next, nextOf } from './next.js';
@@ -216,8 +217,10 @@ export class Observer {
   private isAsAgreed(node: NodeFacts): boolean {
     if (node.state !== 'running' || node.mainLagMs >= MAIN_LOOP_STALL_MS || !node.isProfileAgreed) return false;
     if (this.withheld.has(node.nodeId) || this.facts.investigations.has(node.nodeId)) return false;
-    const record = this.options.membership.member(node.nodeId)?.record;
-    return record !== undefined && record.incarnation === node.incarnation && record.status === node.health.grade;
+    const { membership } = this.options;
+    const record = membership.member(node.nodeId)?.record;
+    if (record?.incarnation !== node.incarnation || record.status !== node.health.grade) return false;
+    return isSameFault(record.failing ?? null, node.fault) || !hasMarks(membership);
   }
 
   private tick(now: Now): void {
@@ -353,11 +356,12 @@ export class Observer {
   private command(node: NodeFacts, proposal: Proposal, now: Now): SingleCommand {
     const { nodeId, incarnation, seq } = node;
     const isByScore = proposal.kind === 'grade' && proposal.to === 'DEGRADED' && node.unserved === '';
-    const reason = isByScore ? `${proposal.reason}${this.weaknessOf(nodeId, now)}` : proposal.reason;
+    const reason = isByScore ? `${proposal.reason}${this.weaknessOf(node, now)}` : proposal.reason;
     return { ...proposal, reason, nodeId, incarnation, seq, term: this.role.term, atUnixMs: now.unixMs };
   }
 
-  private weaknessOf(nodeId: string, now: Now): string {
+  private weaknessOf({ nodeId, fault }: NodeFacts, now: Now): string {
+    if (fault?.cause === 'errors' || fault?.cause === 'slow') return `: ${fault.detail}`;
     const reading = this.facts.nodes.pulse(nodeId, now.ms);
     const weakness = reading === null ? '' : (this.options.describeSymptom?.(reading) ?? '');
     return weakness === '' ? '' : `: ${weakness}`.slice(0, WEAKNESS_LENGTH_MAX);

@@ -196,3 +196,35 @@ export const VERDICTS_MAX = 4096;
 /** Parts of a reason; the agreed state takes 512 characters in all. Characters. */
 export const WEAKNESS_LENGTH_MAX = 400;
 export const ADDRESS_LENGTH_MAX = 120;
+
+// ---- Whether a member does its job ----
+
+/** Only members of this service can take another one out, or report its answers. */
+export const GATEWAY_SERVICE = 'gateway';
+/** The results of a member are kept for so long, in samples at least this far apart. Milliseconds. */
+export const RESULTS_KEPT_MS = 30_000;
+export const RESULT_SAMPLE_MS = 800;
+/** Short windows find a change under load soon, long ones find it with few requests. Milliseconds. */
+export const RESULT_WINDOWS_MS = [3000, 10_000, RESULTS_KEPT_MS];
+/** Failures in one window that begin an episode, whatever the other members of the service do. */
+export const EPISODE_ALONE = { failedMin: 10, shareMin: 0.2 };
+/** Fewer suffice if the share is a multiple of that of the other members. */
+export const EPISODE_BESIDE_PEERS = { failedMin: 6, shareMin: 0.1, timesPeers: 10 };
+/** Results in one window that end an episode. */
+export const RECOVERED = { countMin: 20, shareBelow: 0.05 };
+/** An episode also ends after so long without a failure: longer than a caller's longest pause. Milliseconds. */
+export const EPISODE_QUIET_MS = 40_000;
+/** The health score leaves out `forgiven` failures of this window, and adds `assumed` successes. */
+export const SCORED_RESULTS = { windowMs: 10_000, forgiven: 2, assumed: 20 };
+/** A member does not do its job `from` this share of failures on, `until` the share falls below that one. */
+export const TOTAL_SHARE = { from: 0.7, until: 0.4 };
+/** Own results that confirm a gateway's report, and own successes without a failure that contradict it. Counts. */
+export const OWN_RESULTS = { confirmingFailed: 5, contradictingCount: 20 };
+/** How long the sums of results by service are used. Milliseconds. */
+export const SERVICE_SUMS_MS = 1000;
+/** A coordinator that has heard fewer heartbeats of a member may lack the evidence for its mark, and keeps it. Count. */
+export const UNMARK_BEATS = 3;
+/** Limit of the record format. Characters. */
+export const FAULT_DETAIL_LENGTH_MAX = 512;
+/** A heartbeat that arrives so soon after a lane was closed may have been sent before. Milliseconds. */
+export const BEAT_UNDERWAY_MS = 200;

@@ -20,7 +20,16 @@ export interface ObserverRules {
 /** The agreed state, read only. It is current before the input `changes` reports a change. */
 export type AgreedView = Pick<
   Membership,
-  'member' | 'all' | 'reapable' | 'forgetting' | 'braked' | 'brakes' | 'isUnderBrake' | 'damping' | 'rules'
+  | 'member'
+  | 'all'
+  | 'reapable'
+  | 'forgetting'
+  | 'braked'
+  | 'brakes'
+  | 'isUnderBrake'
+  | 'damping'
+  | 'rules'
+  | 'stateVersion'
 >;
 
 export interface ObserverOptions {

@@ -1,7 +1,7 @@
 /** One node as one observer sees it at one moment, and what that amounts to. */
 import type { Beat } from '@muster/contracts';
 import type { Stage } from '@muster/failure-detector';
-import type { Profile } from '@muster/membership';
+import type { Fault, Profile } from '@muster/membership';
 
 export interface Sight {
   readonly nodeId: string;
@@ -26,6 +26,8 @@ export interface Sight {
   readonly score: number;
   /** Why gateways cannot connect to it, if that is held against it; empty otherwise. */
   readonly unserved: string;
+  /** Why it does not do its job. Null or absent: it does. */
+  readonly fault?: Fault | null;
   /** It answers probes although its heartbeats are missing. */
   readonly isAnsweringOnly: boolean;
 }

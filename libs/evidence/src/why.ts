@@ -36,6 +36,7 @@ export function whyOf(
   const damping = membership.damping(nodeId, now.unixMs);
   return {
     ...recordFactsOf(member.record),
+    ...presentMark(member, node),
     now: node === undefined ? null : shownOf(node, facts, options, now).evidence,
     withheld: own.withheld === undefined ? '' : `${own.withheld.cause}: ${own.withheld.detail}`,
     doubt: node === undefined ? reception.selfCheck.reason(now.ms) : reception.doubtAbout(node, now.ms),
@@ -53,6 +54,13 @@ export function whyOf(
     doubled: facts.duplicateIds.get(nodeId, now.ms),
     lastVerdict: own.lastVerdict,
   };
+}
+
+/** The agreed mark with the present figures. */
+function presentMark({ record: { failing } }: Member, node: NodeFacts | undefined): Pick<Why, 'failing'> {
+  return failing !== undefined && node?.fault?.cause === failing.cause
+    ? { failing: { ...failing, detail: node.fault.detail } }
+    : {};
 }
 
 export function shownOf(node: NodeFacts, facts: KnownFacts, options: Options, now: Now): Shown {

@@ -39,7 +39,7 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
   [
     'degraded by a busy CPU',
     { status: 'DEGRADED', reason: score, vitals: vitals({ cpuHost: 0.97 }), healthTerms: [term('cpu', 0.04)] },
-    'It runs badly: its CPU is 97% busy. It gets fewer requests.',
+    'It runs badly: the CPU of its host is 97% busy. It gets fewer requests.',
   ],
   [
     'degraded by its event loop',

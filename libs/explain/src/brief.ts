@@ -1,5 +1,5 @@
 /** A member in a list: the word for its state, and one sentence that says why. */
-import type { MemberMark, MemberStatus, MemberStatusView } from '@muster/contracts';
+import type { Failing, MemberMark, MemberStatus, MemberStatusView } from '@muster/contracts';
 import { type Cause, causeOf } from './cause.js';
 import { markSentence } from './marks.js';
 import { asSentence, plain, spellSeconds, withStop } from './spelling.js';
@@ -9,7 +9,7 @@ import { type Readings, spellSymptom, STUCK, type Symptom, worstSymptom } from '
 export interface Listed
   extends
     Pick<MemberStatusView, 'status' | 'reason' | 'changedAtUnixMs'>,
-    Partial<Pick<MemberStatusView, 'marks'>>,
+    Partial<Pick<MemberStatusView, 'marks' | 'failing' | 'httpUrl'>>,
     Readings {
   /** What it becomes if nothing changes, and when. */
   readonly next?: { readonly status: MemberStatus; readonly atUnixMs: number } | null | undefined;
@@ -37,15 +37,18 @@ export function stateOf({ status, marks = [] }: Pick<Listed, 'status' | 'marks'>
 }
 
 /** Whether requests are sent to it. */
-export const isServing = ({ status, marks = [] }: Pick<Listed, 'status' | 'marks'>): boolean =>
-  isRunning(status) && marks.length === 0;
+export const isServing = ({ status, marks = [], failing }: Pick<Listed, 'status' | 'marks' | 'failing'>): boolean =>
+  isRunning(status) && marks.length === 0 && failing?.isOut !== true;
 
 const isRunning = (status: MemberStatus): boolean =>
   status === 'HEALTHY' || status === 'DEGRADED' || status === 'JOINING';
 
 /** A summary of the member's state, in one sentence or two short ones. */
 export function briefly(member: Listed, nowUnixMs: number): string {
-  switch (stateOf(member)) {
+  const state = stateOf(member);
+  if (member.failing !== undefined && isRunning(member.status) && state !== 'held back')
+    return `${failingSentence(member.failing)}${routingOf(member)}`;
+  switch (state) {
     case 'healthy':
       return 'Its heartbeats arrive on time.';
     case 'degraded':
@@ -63,6 +66,21 @@ export function briefly(member: Listed, nowUnixMs: number): string {
     case 'held back':
       return heldBack(member);
   }
+}
+
+/** What is wrong with a member that has the mark `failing`. */
+export function failingSentence({ cause, detail }: Failing): string {
+  const text = plain(detail);
+  if (cause === 'unreached') return `Requests do not reach it: ${withStop(text)}`;
+  return text.startsWith(STUCK) ? stuckSentence(text) : asSentence(text);
+}
+
+const stuckSentence = (words: string): string => withStop(`It is alive, and stuck${words.slice(STUCK.length)}`);
+
+/** What follows for its requests, with a leading blank; empty if nothing does, or it takes none. */
+function routingOf({ failing, httpUrl }: Listed): string {
+  if (httpUrl === null || failing?.cause === 'stuck') return '';
+  return failing?.isOut === true ? ' It gets no requests while others can take them.' : ' It gets fewer requests.';
 }
 
 /** An operator's mark takes precedence, because damping ends by itself. */
@@ -86,8 +104,8 @@ function degraded(member: Listed): string {
   // Brief streams name a failing check without its detail.
   const isTold = symptom === null || (symptom.kind === 'check' && agreed.startsWith(measured));
   const words = isTold ? agreed : measured;
-  if (words.startsWith(STUCK)) return withStop(`It is alive, and stuck${words.slice(STUCK.length)}`);
-  return `It runs badly: ${withStop(words)} It gets fewer requests.`;
+  if (words.startsWith(STUCK)) return stuckSentence(words);
+  return `It runs badly: ${withStop(words)}${routingOf(member)}`;
 }
 
 function suspected(cause: Cause, { next, changedAtUnixMs }: Listed, nowUnixMs: number): string {

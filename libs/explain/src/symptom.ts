@@ -6,7 +6,16 @@ export type Symptom =
   | { readonly kind: 'check'; readonly name: string; readonly detail: string }
   /** `reading`: a share of 0..1, or milliseconds for `eventLoop`; null when it is not known. */
   | {
-      readonly kind: 'cpu' | 'memory' | 'errors' | 'eventLoop' | 'moving' | 'heartbeat' | 'served';
+      readonly kind:
+        | 'cpu'
+        | 'hostCpu'
+        | 'memory'
+        | 'errors'
+        | 'eventLoop'
+        | 'moving'
+        | 'heartbeat'
+        | 'served'
+        | 'speed';
       readonly reading: number | null;
     };
 
@@ -25,7 +34,7 @@ export const STUCK = 'a consumer is stuck';
 /** Smaller losses are ignored. Share of the score. */
 const COST_MIN = 0.005;
 /** Terms that lower the whole score, not only their own share of it: at most by half. */
-const GATES = new Set(['heartbeat', 'errors', 'checks', 'served']);
+const GATES = new Set(['heartbeat', 'errors', 'checks', 'served', 'speed']);
 
 /**
  * The term that lowers a member's score most; for `checks`, also the first failing check. Null if the score is good or
@@ -45,6 +54,8 @@ export function worstTerm({ healthScore = 0, healthTerms = [], healthGate, vital
   costs.push({ term: 'moving', cost: costOf('moving') });
   const worst = costs.reduce((most, one) => (one.cost > most.cost ? one : most), { term: '', cost: COST_MIN });
   if (worst.term === '') return null;
+  // A busy process makes its host busy too, so the host is named only if the member itself does little.
+  if (worst.term === 'cpu' && (vitals?.cpuProcess ?? 1) < (vitals?.cpuHost ?? 0) / 4) return { term: 'hostCpu' };
   return worst.term === 'checks' && check !== undefined ? { term: 'checks', check } : { term: worst.term };
 }
 
@@ -73,6 +84,7 @@ export function worstSymptom(readings: Readings): Symptom | null {
 function readingOf(kind: Term, vitals: NonNullable<MemberStatusView['vitals']>): number | null {
   switch (kind) {
     case 'cpu':
+    case 'hostCpu':
       return Math.max(vitals.cpuProcess, vitals.cpuHost);
     case 'memory':
       return vitals.memory;
@@ -83,6 +95,7 @@ function readingOf(kind: Term, vitals: NonNullable<MemberStatusView['vitals']>):
     case 'moving':
     case 'heartbeat':
     case 'served':
+    case 'speed':
       return null;
   }
 }
@@ -90,6 +103,8 @@ function readingOf(kind: Term, vitals: NonNullable<MemberStatusView['vitals']>):
 /** With `#` where the reading stands, and without a reading. */
 const ONE: Readonly<Record<Term, readonly [string, string]>> = {
   cpu: ['its CPU is # busy', 'its CPU is busy'],
+  hostCpu: ['the CPU of its host is # busy', 'the CPU of its host is busy'],
+  speed: ['', 'it answers much slower than the others'],
   memory: ['it uses # of its memory', 'its memory is nearly full'],
   errors: ['# of its operations fail', 'many of its operations fail'],
   eventLoop: ['its event loop is late by #', 'its event loop is late'],
@@ -99,6 +114,8 @@ const ONE: Readonly<Record<Term, readonly [string, string]>> = {
 };
 const MANY: typeof ONE = {
   cpu: ['their CPUs are # busy', 'their CPUs are busy'],
+  hostCpu: ['the CPUs of their hosts are # busy', 'the CPUs of their hosts are busy'],
+  speed: ['', 'they answer much slower than the others'],
   memory: ['they use # of their memory', 'their memory is nearly full'],
   errors: ['# of their operations fail', 'many of their operations fail'],
   eventLoop: ['their event loops are late by #', 'their event loops are late'],

@@ -216,7 +216,7 @@ const todo: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
       reason: 'gateway-1 cannot connect to http://a: nobody listens there',
       now: evidence({ unreachedBy: [{ by: 'gateway-1', why: 'refused' }] }),
     }),
-    ['Check that its address can be reached from gateway-1.'],
+    ['Nothing listens at its address: start its server, or correct its httpUrl.'],
   ],
   [
     'two under one name',
@@ -244,4 +244,48 @@ test('every state has a title, a verdict and what would change it', () => {
   expect(doubtSentence(why({ doubt: 'its loop ran late' }))).toBe(
     'This coordinator does not trust its own view now: its loop ran late.',
   );
+});
+
+describe('a member with the mark failing', () => {
+  const failing = (cause: string, detail: string, isOut: boolean, more: Partial<Why> = {}): Why =>
+    why({
+      status: 'DEGRADED',
+      reason: 'health score 42',
+      failing: { cause, detail, isOut, isTotal: true, sinceUnixMs: NOW },
+      ...more,
+    });
+  const ERRORS = 'it answered 31% of 2,400 requests with 500 in the last 30 s; the other three 0%';
+
+  test.each<[Why, string]>([
+    [
+      failing('check', 'it fails the check db: refused', true),
+      'It fails the check db: refused. It gets no requests while others can take them.',
+    ],
+    [failing('check', 'it fails the check db', true, { httpUrl: null }), 'It fails the check db.'],
+    [failing('errors', ERRORS, false), `I${ERRORS.slice(1)}. It gets fewer requests.`],
+    [
+      failing('stuck', 'a consumer is stuck: no progress for 61 s', false),
+      'It is alive, and stuck: no progress for 61 s.',
+    ],
+  ])('is told its cause, its way back and a remedy (%#)', (of, sentence) => {
+    expect(verdictSentence(of, NOW)).toBe(sentence);
+    expect(whatWouldChange(of, reader)[0]).toMatch(/^It (recovers|is back in service) /);
+    expect(whatToDo(of, reader)).toHaveLength(1);
+  });
+});
+
+test('without a leader, the first words say so, and then what is seen', () => {
+  const withheld = 'leaderless: this coordinator has no contact with a majority';
+  const of = seen('HEALTHY', { class: 'crashed' }, { withheld });
+  expect(verdictSentence(of, NOW)).toBe(
+    'Nothing can be decided, because no coordinator leads. Its process has ended: its host is up and refuses connections.',
+  );
+  expect(whatToDo(of, reader)).toEqual(['Start the missing coordinators.']);
+});
+
+test('a damped member is promised the later of its two waits', () => {
+  const damping = { penalty: 3, suppressAt: 1.5, reuseBelow: 0.75, untilUnixMs: NOW + 141_000 };
+  const admission = { beats: 3, notBeforeUnixMs: NOW + 241_000 };
+  const lines = whatWouldChange(why({ status: 'JOINING', marks: ['damped'], damping, admission }), reader);
+  expect(lines.join(' ').match(/T\+\d+/g)).toEqual(['T+241', 'T+241']);
 });

@@ -7,6 +7,7 @@ import { briefly, stateOf } from './brief.js';
 import { type Cause, causeOf, EVIDENCE_WORDS } from './cause.js';
 import { markSentence } from './marks.js';
 import { spellCount, spellDuration, spellNames, spellSeconds, withStop } from './spelling.js';
+import { WELL_FROM } from './symptom.js';
 
 /** Formatting supplied by the web page or the command line. */
 export interface Reader {
@@ -19,16 +20,25 @@ export interface Reader {
 
 /** A short summary of the member's state. */
 export function verdictSentence(why: Why, nowUnixMs: number): string {
+  if (!why.withheld.startsWith(LEADERLESS)) return agreedSentence(why, nowUnixMs);
+  const { now, status } = why;
+  const isNews = now !== null && !SEEN_WELL.has(now.class) && status !== 'DOWN' && status !== 'LEFT';
+  const seen = isNews ? suspicion(now, causeOf(why.reason)) : agreedSentence(why, nowUnixMs);
+  return `Nothing can be decided, because no coordinator leads. ${seen}`;
+}
+
+const LEADERLESS = 'leaderless:';
+const SEEN_WELL: ReadonlySet<Evidence['class']> = new Set(['alive', 'overloaded', 'left', 'replaced', 'evicted']);
+
+function agreedSentence(why: Why, nowUnixMs: number): string {
   const { status, now, reason, marks, marked } = why;
   const held = marks.map((mark) => markSentence(mark, marked)).join(' ');
   const and = (sentence: string): string => `${sentence} ${held}`.trim();
   switch (status) {
     case 'HEALTHY':
-      return and('Its heartbeats arrive on time.');
-    case 'DEGRADED': {
-      const sentence = briefly({ ...why, marks: [] }, nowUnixMs);
-      return held === '' ? sentence : and(sentence.replace(/ It gets fewer requests\.$/, ''));
-    }
+    case 'DEGRADED':
+      // A mark says what follows for its requests.
+      return and(briefly({ ...why, marks: [], ...(held === '' ? {} : { httpUrl: null }) }, nowUnixMs));
     case 'SUSPECT':
       return `${suspicion(now, causeOf(reason))} It gets no new requests while others can take them.`;
     case 'DOWN':
@@ -91,17 +101,40 @@ function down(why: Why): string {
 
 /** What would make it better or worse, most likely first. */
 export function whatWouldChange(why: Why, reader: Reader): string[] {
-  const { marks, damping } = why;
-  const lines = statusLines(why, reader);
+  const { marks } = why;
+  if (why.withheld.startsWith(LEADERLESS))
+    return ['Its state can change again once a majority of the coordinators runs.'];
+  const lines = [...recoveryLines(why), ...statusLines(why, reader)];
   if (why.withheld !== '') lines.push(withheldLine(why.withheld));
   if (marks.includes('damped')) {
-    const { untilUnixMs } = damping;
+    const untilUnixMs = trustedAt(why);
     const when =
       untilUnixMs === null || untilUnixMs <= reader.nowUnixMs ? 'when' : `at about ${reader.clock(untilUnixMs)} if`;
     lines.push(`It is trusted again ${when} its heartbeats are steady and no failure follows.`);
   }
   if (why.forgetting !== undefined && why.forgetting !== null) lines.push(forgettingLine(why.forgetting, reader));
   return lines;
+}
+
+/** A damped member that is JOINING waits for its penalty to fade and for its admission, whichever takes longer. */
+function trustedAt({ damping: { untilUnixMs }, admission }: Why): number | null {
+  return admission === null || admission === undefined
+    ? untilUnixMs
+    : Math.max(untilUnixMs ?? 0, admission.notBeforeUnixMs);
+}
+
+const RECOVERIES: Readonly<Record<string, string>> = {
+  check: 'It is back in service by itself as soon as the check passes.',
+  unreached: 'It is back in service by itself as soon as a gateway can connect to it.',
+  stuck: 'It recovers as soon as its consumer makes progress.',
+  errors: 'It recovers by itself once its work succeeds again.',
+  slow: 'It recovers by itself once it answers as fast as the others.',
+};
+
+function recoveryLines({ status, failing }: Why): string[] {
+  const line = failing === undefined ? undefined : RECOVERIES[failing.cause];
+  if (line !== undefined) return [line];
+  return status === 'DEGRADED' ? [`It is HEALTHY again once its health score reaches ${WELL_FROM}.`] : [];
 }
 
 function statusLines(why: Why, { nowUnixMs, clock }: Reader): string[] {
@@ -115,7 +148,9 @@ function statusLines(why: Why, { nowUnixMs, clock }: Reader): string[] {
             `It becomes SUSPECT after ${spellDuration(now.suspectAfterMs)} without a heartbeat, and DOWN at once if its process ends.`,
           ];
     case 'JOINING':
-      return [admissionLine(admission ?? null, { nowUnixMs, clock })];
+      return [
+        admissionLine(admission ? { ...admission, notBeforeUnixMs: trustedAt(why) ?? 0 } : null, { nowUnixMs, clock }),
+      ];
     case 'SUSPECT':
       return ['One heartbeat or one answer from it clears it at once.', endOf(now)];
     case 'DOWN':
@@ -180,7 +215,7 @@ function forgettingLine({ atUnixMs, others }: NonNullable<Why['forgetting']>, { 
 /** Suggested actions, most useful first; empty for a healthy member. */
 export function whatToDo(why: Why, reader: Reader): string[] {
   const { nodeId, marks, status } = why;
-  const lines = [...remedies(why)];
+  const lines = why.withheld.startsWith(LEADERLESS) ? ['Start the missing coordinators.'] : remedies(why);
   if (why.doubled?.isLive === true) lines.unshift('Two processes use this node id: give each its own node.id.');
   if (reader.order === undefined) return lines;
   // Draining ends with the process; a cordon is for the next one as well.
@@ -195,7 +230,7 @@ function remedies(why: Why): string[] {
   const { status, now, reason, marks } = why;
   const cause = causeOf(reason);
   const isStill = now?.class === 'stalled' || now?.class === 'hung' || cause.kind === 'frozen';
-  if (status === 'DEGRADED') return degradedRemedies(why, cause);
+  if (status === 'DEGRADED' || (why.failing !== undefined && status !== 'SUSPECT')) return degradedRemedies(why, cause);
   if (status !== 'SUSPECT' && status !== 'DOWN') return marks.includes('damped') ? [FAILS_OFTEN] : [];
   if (why.brake !== '')
     return ['Many members fell silent together: look for what they share, such as a network, a host or power.'];
@@ -210,13 +245,15 @@ function remedies(why: Why): string[] {
 
 const FAILS_OFTEN = 'Its log says what makes it fail again and again.';
 
-function degradedRemedies({ now }: Why, cause: Cause): string[] {
+function degradedRemedies({ now, failing }: Why, cause: Cause): string[] {
   const by = now?.unreachedBy ?? [];
-  if (cause.kind === 'unserved' || by.length > 0)
+  if (failing === undefined ? cause.kind === 'unserved' || by.length > 0 : failing.cause === 'unreached')
     return [
-      `Check that its address can be reached from ${by.length === 0 ? 'the gateways' : spellNames(by.map((one) => one.by))}.`,
+      by.some(({ why }) => why === 'refused')
+        ? 'Nothing listens at its address: start its server, or correct its httpUrl.'
+        : `Check that its address can be reached from ${by.length === 0 ? 'the gateways' : spellNames(by.map((one) => one.by))}.`,
     ];
-  const symptom = cause.kind === 'score' ? cause.symptom : '';
+  const symptom = failing?.detail ?? (cause.kind === 'score' ? cause.symptom : '');
   return REMEDIES.flatMap(([pattern, remedy]) => (pattern.test(symptom) ? [remedy] : [])).slice(0, 1);
 }
 
@@ -224,7 +261,10 @@ const REMEDIES: ReadonlyArray<readonly [RegExp, string]> = [
   [/^a consumer is stuck.*; offset \d+ has failed/, 'Fix the handler or skip that record: a restart meets it again.'],
   [/^a consumer is stuck.*; its handler hangs/, 'Look for a call without a timeout in its handler, then restart it.'],
   [/^a consumer is stuck/, 'Read the end of its log, then restart it.'],
-  [/^the check "/, 'Look at what the failing check depends on.'],
+  [/^(it fails )?the check /, 'Look at what the failing check depends on.'],
+  [/^it (answered|failed) /, 'Its log says what fails. If the other members fail too, look at what they share.'],
+  [/^it needs /, 'Look at what it waits for, and at how it differs from the other members.'],
+  [/CPU of its host/, 'Look for what else keeps its host busy, or move it to another host.'],
   [/CPU/, 'Add members to this service, or look for what keeps the CPU busy.'],
   [/memory/, 'Raise its memory limit, or look for what fills it.'],
   [/event loop/, 'Look for long synchronous work in this service.'],

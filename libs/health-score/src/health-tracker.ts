@@ -72,6 +72,11 @@ export class HealthTracker {
     this.regrade();
   }
 
+  /** Records whether it keeps up with its peers. Counts from the next reading on. */
+  readSpeed(keepsUp: boolean): void {
+    if (keepsUp !== ((this.values.speed ?? 1) === 1)) this.values.speed = keepsUp ? 1 : 0;
+  }
+
   /** Takes the rhythm alone, while no beat comes. */
   readRhythm(rhythm: Rhythm): void {
     this.values.heartbeat = heartbeatValue(this.config, rhythm);

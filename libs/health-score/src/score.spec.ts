@@ -20,7 +20,13 @@ const cases: ReadonlyArray<{
   { name: 'with its own CPU limit used up', vitals: { cpuProcess: 1 }, score: 85 },
   { name: 'with the host three quarters busy', vitals: { cpuHost: 0.75 }, score: 90.4 },
   { name: 'with one core of two busy beside its own work', vitals: { cpuHost: 0.58 }, score: 94 },
-  { name: 'at its memory limit', vitals: { memory: 1 }, score: 85 },
+  { name: 'at its memory limit', vitals: { memory: 1 }, score: 42.5 },
+  { name: 'at nine tenths of its memory limit', vitals: { memory: 0.9 }, score: 92.5 },
+  {
+    name: 'with a critical check that fails',
+    vitals: { checks: [{ name: 'db', ok: false, critical: true }] },
+    score: 42.5,
+  },
   { name: 'with a loop that is half a second late', vitals: { eventLoopDelayMs: 500 }, score: 85 },
   { name: 'with one failed operation in ten', vitals: { errorRate: 0.1 }, score: 69.4 },
   { name: 'with a failed check among two', vitals: { checks: [ok, broken] }, score: 69.4 },
@@ -43,7 +49,7 @@ const cases: ReadonlyArray<{
   { name: 'silent up to the threshold of phi', rhythm: { suspicion: 1 }, score: 37.5 },
   { name: 'whose heart is irregular by a quarter', rhythm: { irregularity: 0.25 }, score: 100 },
   { name: 'whose heart is irregular by five eighths', rhythm: { irregularity: 0.625 }, score: 65.6 },
-  { name: 'with readings that are no numbers', vitals: { cpuHost: NaN, memory: NaN }, score: 70 },
+  { name: 'with readings that are no numbers', vitals: { cpuHost: NaN, memory: NaN }, score: 35 },
 ];
 test.each(cases)('a member $name scores $score', ({ vitals, rhythm, mainLagMs = 0, score }) => {
   expect(

@@ -1,12 +1,13 @@
 /**
  * From readings of one member to a score of 0..100 whose every term has a name.
  *
- *     score = 100 · Σ weight·value · gate,   gate = min over (heartbeat, errors, checks, moving, served) of (1 + value) / 2
+ *     score = 100 · Σ weight·value · gate,   gate = min over (heartbeat, errors, checks, moving, served, speed, headroom) of (1 + value) / 2
  *
  * The sum alone would hide a single disaster: a member whose database check fails is fine in five other dimensions.
  * What the member itself, or its silence, says to be broken therefore halves the score, and so does a main loop that
  * stands still (`moving`, which also bounds the term `eventLoop`), and that nobody can connect to it (`served`, which is
- * named only then); load alone never does.
+ * named only then), or that it answers much slower than its peers (`speed`, likewise). Load alone never does, except
+ * for memory close to its limit (`headroom`), at which the process is killed.
  */
 import type { Beat, HealthGate, ScoreTerm, Vitals } from '@muster/contracts';
 import type { Ramp, ScoreConfig } from './config.js';
@@ -19,8 +20,11 @@ export interface Rhythm {
 }
 
 type TermName = keyof ScoreConfig['weights'];
-/** Value of each term, and whether the main loop moves. 0..1. `served`: whether others can connect to it. Default 1. */
-export type TermValues = Readonly<Record<TermName | 'moving', number>> & { readonly served?: number };
+/** Value of each term, and whether the main loop moves. 0..1. `served`: whether others can connect to it; `speed`: whether it keeps up with its peers. Default 1. */
+export type TermValues = Readonly<Record<TermName | 'moving', number>> & {
+  readonly served?: number;
+  readonly speed?: number;
+};
 
 /** What a member says of itself. */
 export type Readings = Pick<Beat, 'vitals' | 'mainLagMs'>;
@@ -50,15 +54,18 @@ export function namedTerms(config: ScoreConfig, values: TermValues): ScoreTerm[]
     value: Math.round(termValue(values, name) * 1000) / 1000,
     weight: config.weights[name],
   }));
-  // `served` only acts as a gate, so its weight is 0.
-  return (values.served ?? 1) < 1 ? [...terms, { name: 'served', value: values.served ?? 1, weight: 0 }] : terms;
+  // These only act as gates, so their weight is 0.
+  const { served = 1, speed = 1 } = values;
+  if (served < 1) terms.push({ name: 'served', value: served, weight: 0 });
+  if (speed < 1) terms.push({ name: 'speed', value: speed, weight: 0 });
+  return terms;
 }
 
 /** 0..100, to one decimal. */
 export function scoreOf(config: ScoreConfig, values: TermValues): number {
   // Written out instead of a loop, because this runs for every beat.
   const { weights } = config;
-  const { heartbeat, cpu, memory, errors, checks, moving, served = 1 } = values;
+  const { heartbeat, cpu, memory, errors, checks, moving, served = 1, speed = 1 } = values;
   const sum =
     weights.heartbeat * heartbeat +
     weights.cpu * cpu +
@@ -66,18 +73,25 @@ export function scoreOf(config: ScoreConfig, values: TermValues): number {
     weights.eventLoop * termValue(values, 'eventLoop') +
     weights.errors * errors +
     weights.checks * checks;
-  const gate = (1 + Math.min(1, heartbeat, errors, checks, moving, served)) / 2;
+  const gate = (1 + Math.min(1, heartbeat, errors, checks, moving, served, speed, headroom(memory))) / 2;
   return Math.round(Math.min(1, sum) * gate * 1000) / 10;
 }
 
 /** What the sum is multiplied by, for people, to three decimals; null when that is 1. */
-export function gateOf({ heartbeat, errors, checks, moving, served = 1 }: TermValues): HealthGate | null {
-  if (Math.min(heartbeat, errors, checks, moving, served) >= 1) return null;
+export function gateOf(values: TermValues): HealthGate | null {
+  const { heartbeat, errors, checks, moving, served = 1, speed = 1 } = values;
+  const memory = headroom(values.memory);
+  if (Math.min(heartbeat, errors, checks, moving, served, speed, memory) >= 1) return null;
   // On a tie the first gate wins, so causes are listed before their symptoms.
-  const gates = { moving, served, checks, errors, heartbeat };
+  const gates = { moving, served, checks, errors, speed, memory, heartbeat };
   const [by, value] = Object.entries(gates).reduce((worst, gate) => (gate[1] < worst[1] ? gate : worst));
   const factor = Math.round((1 + value) * 500) / 1000;
   return factor >= 1 ? null : { factor, by };
+}
+
+/** Falls over the last half of the term `memory`: at the defaults from 90 % of the limit on; DEGRADED near 95 %. */
+function headroom(memory: number): number {
+  return Math.min(1, memory * 2);
 }
 
 /** A stalled loop records no delays, so `moving` caps the `eventLoop` term. */
@@ -87,7 +101,10 @@ function termValue(values: TermValues, name: TermName): number {
 
 function checksValue(config: ScoreConfig, vitals: Vitals): number {
   let failed = 0;
-  for (const { ok } of vitals.checks) if (!ok) failed += 1;
+  for (const { ok, critical } of vitals.checks) {
+    if (!ok && critical === true) return 0;
+    if (!ok) failed += 1;
+  }
   return failed === 0 ? 1 : Math.min(config.checksFailedMax, 1 - failed / vitals.checks.length);
 }
 

@@ -142,5 +142,8 @@ function viewOf(current: () => Membership): AgreedView {
     get rules() {
       return current().rules;
     },
+    get stateVersion() {
+      return current().stateVersion;
+    },
   };
 }

@@ -32,6 +32,8 @@ export interface ViewsOptions {
   readonly vouched?: Pick<Vouched, 'holds'>;
 }
 
+const LEADERLESS = 'leaderless: this coordinator has no contact with a majority';
+
 export class Views {
   private readonly madeMs: number;
 
@@ -102,11 +104,14 @@ export class Views {
       canary = null,
       doubled = null,
       lastVerdict = null,
+      failing,
     } = this.sight.why(nodeId) ?? {};
     return {
       ...recordFactsOf(record),
+      ...(failing === undefined ? {} : { failing }),
+      httpUrl: record.httpUrl,
       now,
-      withheld,
+      withheld: this.cluster.status().hasQuorum ? withheld : LEADERLESS,
       doubt,
       canary,
       ...accountOf(membership, record, this.clock.nowUnixMs()),

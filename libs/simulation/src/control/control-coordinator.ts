@@ -246,6 +246,9 @@ export class ControlCoordinator implements LaneServer {
           get rules() {
             return agreed().rules;
           },
+          get stateVersion() {
+            return agreed().stateVersion;
+          },
         },
       },
       this.now(),

@@ -1,0 +1,89 @@
+/**
+ * Whether a member that is alive does its job, from its checks, its own results and what gateways report.
+ *
+ * Only a critical check, or all gateways together, take a member out. Failing requests never do: a member without
+ * requests could not show its recovery, so each caller pauses it and tries it again by itself.
+ */
+import type { CheckResult, Faulted } from '@muster/contracts';
+import type { Fault } from '@muster/membership';
+import { spellErrors, spellSlowness } from './fault-text.js';
+import { FAULT_DETAIL_LENGTH_MAX, OWN_RESULTS, REPORTING_SHARE, TOTAL_SHARE } from './policy.js';
+import { type Figures, shareOf, type Tally } from './result-history.js';
+
+/** The name of a watched Kafka consumer's check begins with this. */
+const CONSUMER_CHECK = 'consumes:';
+
+export interface Peers extends Tally {
+  readonly members: number;
+}
+
+export interface ServingEvidence {
+  readonly checks: readonly CheckResult[];
+  /** Why no gateway can connect to it; empty if one can. */
+  readonly unreached: string;
+  /** Its own episode of failures, and all its results of the last 30 s; null if it has none. */
+  readonly episode: Figures | null;
+  readonly own: Tally | null;
+  readonly peers: () => Peers;
+  /** One from each gateway that finds it failing or slow. */
+  readonly reports: readonly Faulted[];
+  /** Gateways in service. Count. */
+  readonly gateways: number;
+  readonly before: Fault | null;
+}
+
+export function faultOf(evidence: ServingEvidence): Fault | null {
+  const failed = evidence.checks.filter(({ ok }) => !ok);
+  const critical = failed.find((check) => check.critical === true);
+  if (critical !== undefined) return total('check', withDetail(`it fails the check ${critical.name}`, critical), true);
+  if (evidence.unreached !== '') return total('unreached', evidence.unreached, true);
+  const stuck = failed.find(({ name }) => name.startsWith(CONSUMER_CHECK));
+  if (stuck !== undefined) return total('stuck', withDetail('a consumer is stuck', stuck), false);
+  return errorsOf(evidence) ?? slownessOf(evidence);
+}
+
+/** Figures change with every heartbeat, and are no reason for a new entry in the log. Another failing check is. */
+export function isSameFault(one: Fault | null, other: Fault | null): boolean {
+  if (one === null || other === null) return one === other;
+  if (one.cause !== other.cause || one.isTotal !== other.isTotal || one.isOut !== other.isOut) return false;
+  return one.cause !== 'check' || one.detail.split(': ', 1)[0] === other.detail.split(': ', 1)[0];
+}
+
+function errorsOf(evidence: ServingEvidence): Fault | null {
+  const { episode, before } = evidence;
+  const reports = evidence.reports.filter(({ why, count }) => why === 'errors' && count > 0);
+  const report = isBelieved(reports.length, evidence) ? largest(reports) : undefined;
+  // A gateway counts from the first failure on. The member counts by heartbeat, with the successes before it.
+  const seen =
+    episode !== null && (report === undefined || shareOf(episode) >= shareOf(report))
+      ? { ...episode, peers: evidence.peers() }
+      : report;
+  if (seen === undefined) return null;
+  const wasTotal = before?.cause === 'errors' && before.isTotal;
+  const isTotal = shareOf(seen) >= (wasTotal ? TOTAL_SHARE.until : TOTAL_SHARE.from);
+  return { cause: 'errors', detail: spellErrors(seen, seen.peers), isTotal, isOut: false };
+}
+
+/** A single gateway may be wrong, so without a majority the member's own results decide. */
+function isBelieved(reporting: number, { gateways, own }: ServingEvidence): boolean {
+  if (reporting > REPORTING_SHARE * gateways) return true;
+  if (own !== null && own.failed >= OWN_RESULTS.confirmingFailed) return true;
+  const isContradicted = own !== null && own.failed === 0 && own.count >= OWN_RESULTS.contradictingCount;
+  return reporting >= REPORTING_SHARE * gateways && !isContradicted;
+}
+
+function slownessOf({ reports: all, gateways }: ServingEvidence): Fault | null {
+  const reports = all.filter(({ why }) => why === 'slow');
+  const report = reports.length >= REPORTING_SHARE * gateways ? largest(reports) : undefined;
+  return report === undefined ? null : { cause: 'slow', detail: spellSlowness(report), isTotal: false, isOut: false };
+}
+
+const largest = (reports: readonly Faulted[]): Faulted | undefined =>
+  [...reports].sort((one, other) => other.count - one.count)[0];
+
+const withDetail = (text: string, { detail = '' }: CheckResult): string =>
+  detail === '' ? text : `${text}: ${detail}`;
+
+function total(cause: string, detail: string, isOut: boolean): Fault {
+  return { cause, detail: detail.slice(0, FAULT_DETAIL_LENGTH_MAX), isTotal: true, isOut };
+}

@@ -1,0 +1,124 @@
+/**
+ * The results of one process's own work in the last 30 s, from the totals in its heartbeats, and whether it is in an
+ * episode of failures. An episode begins with many failures, and ends with enough successes: a member that merely gets
+ * no more requests has not recovered.
+ */
+import type { Results } from '@muster/contracts';
+import {
+  EPISODE_ALONE,
+  EPISODE_BESIDE_PEERS,
+  EPISODE_QUIET_MS,
+  RECOVERED,
+  RESULT_SAMPLE_MS,
+  RESULT_WINDOWS_MS,
+  RESULTS_KEPT_MS,
+  SCORED_RESULTS,
+} from './policy.js';
+
+export interface Tally {
+  readonly count: number;
+  readonly failed: number;
+}
+
+export interface Figures extends Tally {
+  readonly windowMs: number;
+  readonly status?: number | undefined;
+}
+
+interface Sample extends Tally {
+  readonly atMs: number;
+}
+
+export const shareOf = ({ count, failed }: Tally): number => (count === 0 ? 0 : Math.min(1, failed / count));
+
+export class ResultHistory {
+  /** Totals, oldest first; the first one is the base of the longest window. */
+  private readonly samples: Sample[];
+  private latest: Sample;
+  private failedAtMs = -Infinity;
+  /** When the present episode began, or the last one ended. Earlier results say nothing about the next change. */
+  private turnedAtMs = -Infinity;
+  /** Of the present episode; null outside one. They stay as they are while the member gets no work. */
+  private current: Figures | null = null;
+
+  /** `base`: the totals from which on results count. */
+  constructor({ count, failed }: Tally, nowMs: number) {
+    this.latest = { count, failed, atMs: nowMs };
+    this.samples = [this.latest];
+  }
+
+  /** `peers` is called only if the decision depends on the other members of the service. */
+  take({ count, failed, status }: Results, peers: () => Tally, nowMs: number): void {
+    if (failed > this.latest.failed) this.failedAtMs = nowMs;
+    // Totals never fall, unless the sender is faulty.
+    this.latest = {
+      count: Math.max(count, this.latest.count),
+      failed: Math.max(failed, this.latest.failed),
+      atMs: nowMs,
+    };
+    const { samples } = this;
+    if (nowMs - (samples.at(-1)?.atMs ?? 0) >= RESULT_SAMPLE_MS) samples.push(this.latest);
+    while ((samples[1]?.atMs ?? Infinity) <= nowMs - RESULTS_KEPT_MS) samples.shift();
+    if (this.current === null) {
+      if (this.failedAtMs < nowMs) return;
+      const windowMs = RESULT_WINDOWS_MS.find((ms) => isFailing(this.sinceTurn(ms), peers));
+      if (windowMs === undefined) return;
+      this.turnedAtMs = this.beforeFirstFailure(Math.min(windowMs, nowMs - this.turnedAtMs));
+    } else if (this.isRecovered() || nowMs - this.failedAtMs >= EPISODE_QUIET_MS) {
+      [this.current, this.turnedAtMs] = [null, nowMs];
+      return;
+    }
+    const figures = this.sinceTurn(RESULTS_KEPT_MS);
+    if (figures.failed > 0) this.current = { ...figures, status };
+  }
+
+  get episode(): Figures | null {
+    return this.current;
+  }
+
+  /** The share of failures for the health score. A few failures, or few results, weigh little. */
+  get errorRate(): number {
+    const { windowMs, forgiven, assumed } = SCORED_RESULTS;
+    if (this.latest.atMs - this.failedAtMs >= windowMs) return 0;
+    const { count, failed } = this.within(windowMs);
+    return shareOf({ count: count + assumed, failed: Math.max(0, failed - forgiven) });
+  }
+
+  /** What was finished in about this time before the latest heartbeat. */
+  within(windowMs: number): Figures {
+    const { count, failed, atMs } = this.latest;
+    const base = this.baseOf(windowMs);
+    return { count: count - base.count, failed: failed - base.failed, windowMs: atMs - base.atMs };
+  }
+
+  private sinceTurn(windowMs: number): Figures {
+    return this.within(Math.min(windowMs, this.latest.atMs - this.turnedAtMs));
+  }
+
+  private baseOf(windowMs: number): Sample {
+    const fromMs = this.latest.atMs - windowMs + RESULT_SAMPLE_MS / 2;
+    return this.samples.reduce((base, sample) => (sample.atMs <= fromMs ? sample : base));
+  }
+
+  private beforeFirstFailure(windowMs: number): number {
+    const base = this.baseOf(windowMs);
+    return this.samples.reduce((last, sample) => (sample.failed === base.failed ? sample : last), base).atMs;
+  }
+
+  private isRecovered(): boolean {
+    return RESULT_WINDOWS_MS.some((windowMs) => {
+      const tally = this.sinceTurn(windowMs);
+      return tally.count >= RECOVERED.countMin && shareOf(tally) < RECOVERED.shareBelow;
+    });
+  }
+}
+
+function isFailing(own: Tally, peers: () => Tally): boolean {
+  const share = shareOf(own);
+  if (own.failed >= EPISODE_ALONE.failedMin && share >= EPISODE_ALONE.shareMin) return true;
+  const { failedMin, shareMin, timesPeers } = EPISODE_BESIDE_PEERS;
+  if (own.failed < failedMin || share < shareMin) return false;
+  const { count, failed } = peers();
+  // One assumed failure: peers with little work prove nothing.
+  return share >= (timesPeers * (failed + 1)) / (count + 1);
+}

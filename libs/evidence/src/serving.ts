@@ -1,0 +1,123 @@
+/** Collects the evidence on whether members do their job: their results, and the reports of gateways. `fault.ts` judges it. */
+import type { Beat, Faulted } from '@muster/contracts';
+import { ConnectionReports, describeReports, isHeldAgainst, type UnreachedBy } from './connection-reports.js';
+import { faultOf, type Peers } from './fault.js';
+import type { WritableFacts } from './node-facts.js';
+import type { NodeTable } from './node-table.js';
+import { GATEWAY_SERVICE, REPORTS_SHOWN_MAX, RESULTS_KEPT_MS, SERVICE_SUMS_MS } from './policy.js';
+import { ResultHistory } from './result-history.js';
+import type { AgreedView } from './rules.js';
+
+const NOBODY: Peers = { members: 0, count: 0, failed: 0 };
+
+export class Serving {
+  private readonly connections = new ConnectionReports();
+  /** The latest reports of each gateway. */
+  private readonly faulted = new Map<string, readonly Faulted[]>();
+  /** Results by service, and each node's part in them. Summed once for all nodes that fail at the same time. */
+  private sums = { atMs: -Infinity, byService: new Map<string, Peers>(), byNode: new Map<string, Peers>() };
+
+  constructor(
+    private readonly nodes: NodeTable,
+    private readonly membership: AgreedView,
+    private readonly isTrusted: (nodeId: string) => boolean,
+  ) {}
+
+  /** Updates `fault`, `unreachedBy` and `unserved` of the sender. `wasHeard`: an earlier heartbeat of it came. */
+  takeBeat(node: WritableFacts, beat: Beat, wasHeard: boolean, nowMs: number): void {
+    this.connections.takeBeat(beat);
+    const { nodeId, state, service, faulted, results } = beat;
+    if (faulted !== undefined && state === 'running' && service === GATEWAY_SERVICE) this.faulted.set(nodeId, faulted);
+    else if (this.faulted.size > 0) this.faulted.delete(nodeId);
+    if (results !== undefined) {
+      // What a process did before we first heard it may be long ago.
+      node.results ??= wasHeard
+        ? new ResultHistory(NOBODY, nowMs - beat.intervalMs)
+        : new ResultHistory(results, nowMs);
+      node.results.take(results, () => this.peersOf(node, nowMs), nowMs);
+    }
+    this.updateConnections(node);
+    this.updateFault(node, beat, nowMs);
+  }
+
+  forget(nodeId: string): void {
+    this.connections.forget(nodeId);
+    this.faulted.delete(nodeId);
+  }
+
+  private updateConnections(node: WritableFacts): void {
+    if (this.connections.isEmpty && node.unreachedBy.length === 0) return;
+    const by = this.connections.about(node.nodeId, node.incarnation, this.isTrusted);
+    const counts = by.length > 0 && isHeldAgainst(by, this.inService(new Set(by.map((it) => this.serviceOf(it)))));
+    node.unreachedBy = by;
+    node.unserved = counts ? describeReports(by, node.profile.httpUrl) : '';
+    node.health.readServed(!counts);
+  }
+
+  private updateFault(node: WritableFacts, { vitals: { checks } }: Beat, nowMs: number): void {
+    const episode = node.results?.episode ?? null;
+    const reports = this.faulted.size === 0 ? null : this.reportsAbout(node);
+    // Nearly every heartbeat ends here.
+    if (episode === null && reports === null && node.unserved === '' && checks.every(({ ok }) => ok)) {
+      node.fault = null;
+      return;
+    }
+    const gateways = reports === null && node.unserved === '' ? 0 : this.inService(new Set([GATEWAY_SERVICE]));
+    const unreaching = node.unreachedBy.filter((it) => this.serviceOf(it) === GATEWAY_SERVICE).length;
+    node.fault = faultOf({
+      checks,
+      unreached: unreaching > 0 && unreaching >= Math.min(gateways, REPORTS_SHOWN_MAX) ? node.unserved : '',
+      episode,
+      own: node.results?.within(RESULTS_KEPT_MS) ?? null,
+      peers: () => this.peersOf(node, nowMs),
+      reports: reports ?? [],
+      gateways,
+      before: node.fault,
+    });
+  }
+
+  /** Null if there are none. */
+  private reportsAbout({ nodeId, incarnation }: WritableFacts): Faulted[] | null {
+    const found: Faulted[] = [];
+    for (const [by, reports] of this.faulted) {
+      const report = reports.find((it) => it.nodeId === nodeId && it.incarnation === incarnation);
+      if (report !== undefined && this.isTrusted(by)) found.push(report);
+    }
+    return found.length === 0 ? null : found;
+  }
+
+  private peersOf({ nodeId, profile }: WritableFacts, nowMs: number): Peers {
+    if (nowMs - this.sums.atMs >= SERVICE_SUMS_MS) this.sum(nowMs);
+    return plus(this.sums.byService.get(profile.service) ?? NOBODY, this.sums.byNode.get(nodeId) ?? NOBODY, -1);
+  }
+
+  private sum(nowMs: number): void {
+    const byService = new Map<string, Peers>();
+    const byNode = new Map<string, Peers>();
+    for (const { nodeId, profile, results } of this.nodes.all()) {
+      if (results === null || !this.isTrusted(nodeId)) continue;
+      const part = { members: 1, ...results.within(RESULTS_KEPT_MS) };
+      byNode.set(nodeId, part);
+      byService.set(profile.service, plus(byService.get(profile.service) ?? NOBODY, part, 1));
+    }
+    this.sums = { atMs: nowMs, byService, byNode };
+  }
+
+  private serviceOf({ by }: UnreachedBy): string | undefined {
+    return this.nodes.get(by)?.profile.service;
+  }
+
+  /** HEALTHY and DEGRADED members of these services. Count. */
+  private inService(services: ReadonlySet<string | undefined>): number {
+    let count = 0;
+    for (const { record } of this.membership.all())
+      if (services.has(record.service) && (record.status === 'HEALTHY' || record.status === 'DEGRADED')) count += 1;
+    return count;
+  }
+}
+
+const plus = (one: Peers, other: Peers, sign: 1 | -1): Peers => ({
+  members: one.members + sign * other.members,
+  count: one.count + sign * other.count,
+  failed: one.failed + sign * other.failed,
+});
