@@ -1,6 +1,8 @@
 /** Replies to the `agent-check` of HAProxy, which asks about one server per connection. */
 import { hostPort, type Instance } from './instance.js';
 
+const DETAIL_LENGTH_MAX = 200;
+
 /**
  * `asked` is a node id or `host:port`. The reply is one line, without its line feed.
  *
@@ -12,10 +14,14 @@ export function agentCheckReply(asked: string, instances: readonly Instance[]): 
   const instance = instanceCalled(asked, instances);
   if (instance === undefined) return 'down #Muster knows no such member';
   if (instance.health === 'passing') return `up ${instance.weight}%`;
-  const { status, marks } = instance.member;
+  const { status, marks, failing } = instance.member;
+  if (failing?.isOut === true && status === 'DEGRADED') return `down #${status} failing: ${oneLine(failing.detail)}`;
   const hasFailed = status === 'DOWN' || (status === 'SUSPECT' && instance.health === 'critical');
   return `${hasFailed ? 'down' : 'up 0%'} #${[status, ...marks].join(' ')}`;
 }
+
+/** A check's text is the member's own: a line break in it would end the reply. */
+const oneLine = (text: string): string => text.replaceAll(/[^ -~]+/g, ' ').slice(0, DETAIL_LENGTH_MAX);
 
 /** A dead member may still be listed with the address that its successor has now. */
 function instanceCalled(asked: string, instances: readonly Instance[]): Instance | undefined {

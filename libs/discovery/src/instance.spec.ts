@@ -1,5 +1,8 @@
 import type { MemberStatusView } from '@muster/contracts';
 import { addressOf, hostPort, instancesOf, type Standing } from './instance.js';
+import { agentCheckReply } from './agent-check.js';
+import { checkEntry } from './consul/entries.js';
+import { targetGroups } from './prometheus.js';
 import { memberOf } from '../testing/members.js';
 
 const told = (members: readonly MemberStatusView[], standings: Readonly<Record<string, Standing>>) =>
@@ -49,3 +52,36 @@ test.each([
   expect(address === null ? null : [hostPort(address), address.isSecure]).toEqual([place, isSecure]);
 });
 test('a member without a URL has no address', () => expect(addressOf(null)).toBeNull());
+
+describe('a member that is out by the mark failing', () => {
+  const detail = 'it fails the check database:\nrefused';
+  const failing = { cause: 'check', detail, isOut: true, isTotal: true, sinceUnixMs: 1 };
+  const out = memberOf('out', { status: 'DEGRADED', failing, httpUrl: 'http://10.0.0.2:80' });
+  const beside = (tier: string) =>
+    instancesOf([out, memberOf('peer'), memberOf('stranger', { service: 'till' })], ({ nodeId }) => ({
+      tier: { out: 'failing', peer: tier }[nodeId] ?? 'routable',
+      weight: 0.5,
+    }));
+
+  test.each([
+    ['routable', 'critical'],
+    ['braked', 'critical'],
+    ['failing', 'passing'],
+    ['down', 'passing'],
+  ])('beside a %s peer is %s', (tier, health) => expect(beside(tier)[0]?.health).toBe(health));
+
+  test('stays a target of Prometheus', () => {
+    expect(targetGroups(beside('routable'))[0]).toMatchObject({
+      targets: ['10.0.0.2:80'],
+      labels: { __meta_muster_health: 'critical' },
+    });
+  });
+
+  test('has its reason in the check of Consul, and in one line for HAProxy', () => {
+    expect(beside('routable').map(checkEntry)[0]?.Output).toBe(`DEGRADED, failing: ${detail}`);
+    expect(agentCheckReply('out', beside('routable'))).toBe(
+      'down #DEGRADED failing: it fails the check database: refused',
+    );
+    expect(agentCheckReply('out', beside('failing'))).toBe('up 50%');
+  });
+});

@@ -10,7 +10,7 @@ export type Health = 'passing' | 'warning' | 'critical';
 
 /** A member's routing tier and weight. */
 export interface Standing {
-  /** `routable`, `braked`, or another tier, which gets no traffic; null once the member has left. */
+  /** `routable`, `braked`, `failing`, or another tier, which gets no traffic; null once the member has left. */
   readonly tier: string | null;
   /** Share of traffic in comparison to others. 0..1. */
   readonly weight: number;
@@ -43,11 +43,13 @@ export function instancesOf(
     .map((member) => ({ member, ...standingOf(member) }))
     .filter(({ tier }) => tier !== null)
     .toSorted((one, other) => compare(one.member.service, other.member.service) || compareIds(one, other));
-  const served = new Set(standings.filter(isRoutable).map(({ member }) => member.service));
+  const servicesWith = (is: (one: Standings) => boolean): ReadonlySet<string> =>
+    new Set(standings.filter(is).map(({ member }) => member.service));
+  const others = { routable: servicesWith(isRoutable), braked: servicesWith(({ tier }) => tier === 'braked') };
   return standings.map((one) => ({
     member: one.member,
     address: addressOf(one.member.httpUrl),
-    health: isRoutable(one) ? 'passing' : one.tier !== 'braked' ? 'critical' : healthOfBraked(one.member, served),
+    health: healthOf(one, others),
     weight: Math.min(100, Math.max(1, Math.round(one.weight * 100))),
   }));
 }
@@ -60,9 +62,16 @@ interface Standings extends Standing {
 const isRoutable = ({ member, tier, skipsAdmission = false }: Standings): boolean =>
   tier === 'routable' && (member.status !== 'JOINING' || skipsAdmission);
 
-/** If no instance is routable, a failure of detection is likelier than a failure of them all. */
-const healthOfBraked = ({ service }: MemberStatusView, served: ReadonlySet<string>): Health =>
-  served.has(service) ? 'warning' : 'passing';
+/** `others`: the services that have an instance in that tier. */
+function healthOf(one: Standings, others: Readonly<Record<'routable' | 'braked', ReadonlySet<string>>>): Health {
+  if (isRoutable(one)) return 'passing';
+  const { service } = one.member;
+  const isServed = others.routable.has(service);
+  // If no instance is routable, a failure of detection is likelier than a failure of them all.
+  if (one.tier === 'braked') return isServed ? 'warning' : 'passing';
+  // If all fail, they share the cause, and their own answers tell callers more than an empty list.
+  return one.tier === 'failing' && !isServed && !others.braked.has(service) ? 'passing' : 'critical';
+}
 
 /** As URLs are in the contract: `http` or `https`, a host, maybe a port and a path. */
 const URL_PARTS = /^(https?):\/\/(?:[^/?#@]*@)?(?:\[([^\]]+)\]|([^:/?#]+))(?::(\d+))?/i;

@@ -68,6 +68,7 @@ const printOf = ({ member, health }: Instance): readonly unknown[] => [
   member.index,
   member.status,
   member.marks,
+  member.failing,
   member.zone,
   member.httpUrl,
   member.tags,

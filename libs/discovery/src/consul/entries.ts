@@ -89,13 +89,14 @@ export function checkEntry(instance: Instance): CheckEntry {
   const { member, health } = instance;
   // Clients recognise maintenance mode by the check id.
   const isInMaintenance = member.marks.includes('cordoned');
+  const why = member.failing === undefined ? member.reason : `failing: ${member.failing.detail}`;
   return {
     Node: member.nodeId,
     CheckID: isInMaintenance ? `_service_maintenance:${member.nodeId}` : `muster:${member.nodeId}`,
     Name: 'Muster',
     Status: health,
     Notes: '',
-    Output: [member.status, ...member.marks, member.reason].join(', '),
+    Output: [member.status, ...member.marks, why].join(', '),
     ServiceID: member.nodeId,
     ServiceName: member.service,
     ServiceTags: tagsOf(instance),
