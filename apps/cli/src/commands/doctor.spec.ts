@@ -24,6 +24,8 @@ async function cluster(facts: {
   /** Metrics in addition to those of a healthy service. */
   readonly metrics?: string;
   readonly probeUrl?: string;
+  /** Further fields of the member. */
+  readonly member?: object;
 }) {
   const raft = await FakeRaft.start();
   visit.afterwards(() => raft.stop());
@@ -49,6 +51,7 @@ async function cluster(facts: {
       vitals: null,
       healthScore: 90,
       changedAtUnixMs: 0,
+      ...facts.member,
     };
     return path === '/cluster/status'
       ? [200, { totalNodes: 1, healthyNodes: 1, hasQuorum: true, isExposed, membership: { 'consumer-1': member } }]
@@ -150,4 +153,36 @@ test('where gateways keep the members, nobody asks for coordinators', async () =
   );
   expect((await visit.muster(['doctor', '--url', url])).out).toMatch(/✓ coordinators +none are needed/);
   expect((await visit.muster(['status', '--url', url])).out).toMatch(/leader +none needed/);
+});
+
+const doctor = async (facts: Parameters<typeof cluster>[0]) => {
+  const { code, out } = await visit.muster(['doctor', ...(await cluster(facts))]);
+  return { code, out: out.replaceAll(/\s+/g, ' ') };
+};
+
+test('a member that is joining is no problem', async () => {
+  expect(await doctor({ status: 'JOINING' })).toEqual({
+    code: 0,
+    out: expect.stringContaining('0 HEALTHY, 1 JOINING'),
+  });
+});
+
+test('a failing member is named with the cause', async () => {
+  const detail = 'it fails the check database: refused';
+  const failing = { cause: 'check', detail, isOut: true, isTotal: true, sinceUnixMs: 0 };
+  const { code, out } = await doctor({ status: 'DEGRADED', member: { failing, reason: detail } });
+  expect(code).not.toBe(0);
+  expect(out).toMatch(/consumer-1 is DEGRADED, failing: .*fails the check database: refused/);
+});
+
+test('an exposed member without a valid token is named', async () => {
+  const { code, out } = await doctor({ member: { isAuthenticated: false, tags: { expose: 'true' } } });
+  expect(code).not.toBe(0);
+  expect(out).toContain('no valid token came from consumer-1');
+});
+
+test('a closed port beside a failing check is blamed on the server, not on the announced address', async () => {
+  const vitals = { checks: [{ name: 'nginx', ok: false }] };
+  const { out } = await doctor({ probeUrl: `http://127.0.0.1:${await freePort()}`, member: { vitals } });
+  expect(out).toContain('start the server that should listen there');
 });

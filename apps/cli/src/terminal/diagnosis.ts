@@ -104,13 +104,17 @@ function ofCoordinators(raft: RaftView | null, { hasQuorum }: ClusterStatus): Fi
 function ofMembers({ membership, hasQuorum }: ClusterStatus, nowUnixMs: number): Finding[] {
   const members = Object.values(membership);
   const sick = members.filter(
-    ({ status, marks }) => !['HEALTHY', 'JOINING', 'LEFT'].includes(status) || marks.length > 0,
+    ({ status, marks, failing }) =>
+      !['HEALTHY', 'JOINING', 'LEFT'].includes(status) ||
+      marks.length > 0 ||
+      (failing !== undefined && status !== 'LEFT'),
   );
   const { HEALTHY = [], JOINING = [] } = Object.groupBy(members, ({ status }) => status);
   if (sick.length === 0)
     return ok('members', `${HEALTHY.length} HEALTHY${JOINING.length === 0 ? '' : `, ${JOINING.length} JOINING`}`);
   return sick.map((member) => {
-    const text = `${member.nodeId} is ${[member.status, ...member.marks].join(', ')}: ${briefly(member, nowUnixMs)}`;
+    const words = [member.status, ...member.marks, ...(member.failing === undefined ? [] : ['failing'])];
+    const text = `${member.nodeId} is ${words.join(', ')}: ${briefly(member, nowUnixMs)}`;
     return wrong('members', text, hasQuorum ? `\`muster why ${member.nodeId}\`` : null);
   });
 }
