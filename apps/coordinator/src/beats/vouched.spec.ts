@@ -13,14 +13,18 @@ const beat = {
 } as unknown as Beat;
 const record = (facts: object = {}) => ({ ...beat, ...facts }) as unknown as MemberRecord;
 
+const clock = { ms: 0 };
+
 function vouched(
   tokens: { now: readonly Token[] | null } = { now: read.kind === 'tokens' ? read.tokens : [] },
 ): Vouched {
-  return new Vouched(new Access({ tokens: () => tokens.now }), 10);
+  clock.ms = 0;
+  return new Vouched(new Access({ tokens: () => tokens.now }), 10, () => clock.ms);
 }
 
 test('a member is what it says when its agent brought a token, and nobody else can change that', () => {
   const one = vouched();
+  clock.ms = 20_000;
   expect(one.holds(record())).toBe(false);
   one.note(beat, `Bearer ${TOKEN}`);
   expect(one.holds(record())).toBe(true);
@@ -43,4 +47,13 @@ test('where nobody needs a token, nothing is known of it', () => {
   const one = vouched({ now: null });
   one.note(beat, `Bearer ${TOKEN}`);
   expect(one.holds(record())).toBeUndefined();
+});
+
+test('just after a start there is no verdict on a member that has not connected, until tokens change', () => {
+  const one = vouched();
+  one.note(beat, `Bearer ${TOKEN}`);
+  expect(one.holds(record({ nodeId: 'shop-2' }))).toBeUndefined();
+  expect(one.holds(record({ httpUrl: 'http://10.6.6.6:80' }))).toBe(false);
+  one.judgeAgain();
+  expect(one.holds(record({ nodeId: 'shop-2' }))).toBe(false);
 });

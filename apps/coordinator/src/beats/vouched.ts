@@ -7,13 +7,20 @@ import type { Access } from '@muster/observability';
 
 type Claim = Pick<Beat, 'incarnation' | 'service' | 'httpUrl' | 'tags'>;
 
+/** How long after a start members are given to connect their lanes again. Milliseconds. */
+const START_MS = 20_000;
+
 export class Vouched {
+  private startEndsAtMs: number;
   private readonly claims = new Map<string, Claim & { readonly authorization: string }>();
 
   constructor(
     private readonly access: Pick<Access, 'isOpen' | 'why'>,
     private readonly membersMax: number,
-  ) {}
+    private readonly nowMs: () => number = () => performance.now(),
+  ) {
+    this.startEndsAtMs = nowMs() + START_MS;
+  }
 
   /** Records a beat whose credential was already verified for its node. */
   note({ nodeId, incarnation, service, httpUrl, tags }: Beat, authorization: string | undefined): void {
@@ -24,15 +31,21 @@ export class Vouched {
     this.claims.set(nodeId, { incarnation, service, httpUrl, tags, authorization });
   }
 
-  /** Whether the record matches an authenticated beat; undefined if no token is required. */
+  /**
+   * Whether the record matches an authenticated beat. Undefined if no token is required, or if this coordinator has
+   * just started and the member has not reached it yet: gateways then keep what they knew, and open nothing new.
+   */
   holds(record: MemberRecord): boolean | undefined {
     if (this.access.isOpen) return undefined;
     const claim = this.claims.get(record.nodeId);
+    if (claim === undefined && this.nowMs() < this.startEndsAtMs) return undefined;
     return claim !== undefined && isSame(claim, record);
   }
 
   /** To be called when tokens changed. */
   judgeAgain(): void {
+    // What gateways knew may rest on a token that is gone.
+    this.startEndsAtMs = Number.NEGATIVE_INFINITY;
     for (const [nodeId, { authorization }] of this.claims)
       if (this.access.why('agent', authorization, [nodeId]) !== null) this.claims.delete(nodeId);
   }

@@ -105,3 +105,38 @@ test('a saved view fills the gap before the first word and never overwrites one'
   expect(view.restore(statusOf(memberOf('saved')), 0)).toBe(false);
   expect(view.member('live')).not.toBeNull();
 });
+
+describe('when a restarted coordinator has no verdict on a token yet', () => {
+  const afterRestart = (facts: Partial<MemberStatusView> = {}, isAuthenticated = true): ClusterView => {
+    const view = viewOf(memberOf('a', { isAuthenticated }));
+    view.apply({ kind: 'snapshot', status: statusOf(memberOf('a', facts)) }, 100_000);
+    return view;
+  };
+  const verdictAfter = (view: ClusterView, nowMs: number, verdict: { isAuthenticated?: boolean } = {}): unknown => {
+    const { nodeId, incarnation, healthScore, healthTerms, phiScore, lastHeartbeatTime, vitals } = memberOf('a');
+    const pulse = { nodeId, incarnation, healthScore, healthTerms, phiScore, lastHeartbeatTime, vitals, ...verdict };
+    view.apply({ kind: 'pulse', index: 1, term: 1, hasQuorum: true, leaderId: 'c', pulses: [pulse] }, nowMs);
+    return view.member('a')?.isAuthenticated;
+  };
+
+  test('the last one holds for 30 s, through further changes', () => {
+    const view = afterRestart();
+    view.apply({ kind: 'member', index: 9, term: 1, from: null, member: memberOf('a') }, 120_000);
+    expect([verdictAfter(view, 129_000), verdictAfter(view, 130_000)]).toEqual([true, undefined]);
+  });
+
+  test.each([true, false])('its verdict %s replaces the last one at once and for good', (isAuthenticated) => {
+    const view = afterRestart();
+    expect(verdictAfter(view, 101_000, { isAuthenticated })).toBe(isAuthenticated);
+    expect(verdictAfter(view, 200_000)).toBe(isAuthenticated);
+  });
+
+  test.each([{ incarnation: 99 }, { service: 'till' }, { httpUrl: 'http://10.6.6.6' }, { tags: { expose: 'true' } }])(
+    'a member that now claims %j has none',
+    (facts) => expect(afterRestart(facts).member('a')?.isAuthenticated).toBeUndefined(),
+  );
+
+  test('a member that had no token gains none', () => {
+    expect(afterRestart({}, false).member('a')?.isAuthenticated).toBeUndefined();
+  });
+});

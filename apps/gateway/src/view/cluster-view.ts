@@ -5,6 +5,7 @@
  * long silence it reports no quorum.
  */
 import { type Brake, type ClusterStatus, isLive, type MemberStatusView, type WatchMessage } from '@muster/contracts';
+import { KeptVerdicts } from './kept-verdicts.js';
 
 type Listing = Pick<ClusterStatus, 'totalNodes' | 'healthyNodes' | 'membership'>;
 
@@ -13,6 +14,7 @@ export class ClusterView {
   /** When `status` was last current, on the caller's clock. */
   private asOfMs = 0;
   private members = new Map<string, MemberStatusView>();
+  private readonly verdicts = new KeptVerdicts();
   /** Cached until the next message. */
   private listing: Listing | null = null;
 
@@ -29,7 +31,7 @@ export class ClusterView {
         this.replace(message.status, nowMs);
         return true;
       case 'member':
-        this.members.set(message.member.nodeId, message.member);
+        this.members.set(message.member.nodeId, this.withVerdict(message.member, nowMs));
         return this.note(message, nowMs);
       case 'removed':
         this.members.delete(message.nodeId);
@@ -39,6 +41,7 @@ export class ClusterView {
         return this.note(message, nowMs);
       case 'pulse': {
         const wasScored = this.pulse(message);
+        const wasWithdrawn = this.withdrawVerdicts(nowMs);
         this.note(message, nowMs - (message.ageMs ?? 0));
         if (this.status !== null)
           this.status = {
@@ -47,7 +50,7 @@ export class ClusterView {
             leaderId: message.leaderId,
             clusterId: message.clusterId ?? this.status.clusterId,
           };
-        return wasScored;
+        return wasScored || wasWithdrawn;
       }
     }
   }
@@ -113,7 +116,19 @@ export class ClusterView {
   private replace(status: ClusterStatus, asOfMs: number): void {
     this.status = { ...status, membership: {} };
     this.asOfMs = asOfMs - status.ageMs;
-    this.members = new Map(Object.entries(status.membership));
+    this.members = new Map(
+      Object.entries(status.membership).map(([nodeId, member]) => [nodeId, this.withVerdict(member, asOfMs)]),
+    );
+  }
+
+  private withVerdict(member: MemberStatusView, nowMs: number): MemberStatusView {
+    return this.verdicts.carry(this.members.get(member.nodeId), member, nowMs);
+  }
+
+  private withdrawVerdicts(nowMs: number): boolean {
+    const expired = this.verdicts.takeExpired(nowMs).flatMap((nodeId) => this.members.get(nodeId) ?? []);
+    for (const { isAuthenticated: _kept, ...member } of expired) this.members.set(member.nodeId, member);
+    return expired.length > 0;
   }
 
   private note({ index, term }: { readonly index: number; readonly term: number }, asOfMs: number): true {
@@ -129,6 +144,7 @@ export class ClusterView {
     for (const pulse of pulses) {
       const member = this.members.get(pulse.nodeId);
       if (member?.incarnation !== pulse.incarnation) continue;
+      if (pulse.isAuthenticated !== undefined) this.verdicts.settle(pulse.nodeId);
       this.members.set(pulse.nodeId, { ...member, ...pulse });
       isChanged = true;
     }
