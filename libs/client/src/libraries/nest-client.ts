@@ -44,11 +44,10 @@ export function nestClientOf<C extends TcpClientClass>(
       return (latest = new MessageAttempt({ client, deliver, onAnswer, onHead }));
     };
     // A message may not be idempotent, so it is retried only if it was not sent.
-    caller
-      .send(service, { method: 'POST', isBodyUsed: () => false, begin }, { signal: stopping.signal, timeoutMs })
-      .catch((err: unknown) => {
-        if (!stopping.signal.aborted) onAnswer({ err });
-      });
+    const carrier = { method: 'POST', isMessage: true, isBodyUsed: () => false, begin };
+    caller.send(service, carrier, { signal: stopping.signal, timeoutMs }).catch((err: unknown) => {
+      if (!stopping.signal.aborted) onAnswer({ err });
+    });
     return () => {
       stopping.abort();
       latest?.end();

@@ -9,6 +9,8 @@ export interface ServiceRoute {
   readonly budget: RetryBudget;
   /** By node id. */
   instances: ReadonlyMap<string, Instance>;
+  /** The instances announce only an `rpcUrl`, so they take messages and no HTTP. */
+  isRpcOnly: boolean;
 }
 
 /**
@@ -25,7 +27,7 @@ export class Services {
   of(service: string, view: ClusterView): ServiceRoute {
     const known = this.routes.get(service);
     if (known !== undefined) return known;
-    const route = { router: new Router(CONFIG), budget: new RetryBudget(), instances: new Map() };
+    const route = { router: new Router(CONFIG), budget: new RetryBudget(), instances: new Map(), isRpcOnly: false };
     this.routes.set(service, route);
     fill(service, route, view);
     return route;
@@ -51,6 +53,7 @@ function fill(service: string, route: ServiceRoute, view: ClusterView): void {
   const members = [...view.members.values()].filter((member) => member.service === service);
   const withHttp = members.filter((member): member is Member & Instance => member.url !== null);
   const instances = withHttp.length > 0 ? withHttp : members.flatMap(atRpcUrl);
+  route.isRpcOnly = withHttp.length === 0;
   route.instances = new Map(instances.map((instance) => [instance.nodeId, instance]));
   route.router.update(instances, view.braked, performance.now());
 }
