@@ -41,6 +41,7 @@ function machineOf({ AgreedState, GroupMachine, decodeState, encodePieces }) {
     apply: (data, index, term) => agreed.apply({ index, term, command: decodeState(data) }),
     snapshot: () => encodePieces(agreed.snapshot()),
     restore: (data) => agreed.restore(decodeState(data)),
+    raised: (stateVersion) => agreed.raised(stateVersion),
   };
   return { agreed, group: new GroupMachine(application, () => {}) };
 }
@@ -169,10 +170,24 @@ function lastTerm(log, proposer) {
   log.directory({ kind: 'leave', nodeId: 'coordinator-3', storeId: 'store-of-3' });
   log.directory({ kind: 'bury', nodeId: 'coordinator-3', storeId: 'store-of-3' });
   liveThrough(proposer, 'b');
+  if (log.machine.agreed.raised !== undefined) raised(log, proposer);
   proposer.agree({ kind: 'published', term: 3, upToIndex: log.index - 20 });
   // The last one can go on alone, so that a test can start it.
   log.change({ voters: voters(1) });
   log.directory({ kind: 'sole', nodeId: 'coordinator-1' });
+}
+
+/** State version 2, with its rule and its command. The first release has no versions. */
+function raised(log, proposer) {
+  const readBy = log.machine.group.directory.peers.map(({ storeId }) => storeId);
+  proposer.order('b-left', 'forget');
+  log.directory({ kind: 'raise', to: 2, readBy });
+  if (log.machine.agreed.membership.stateVersion !== 2) throw new Error('the state version was not raised');
+  log.store.raise(2);
+  proposer.agree({ kind: 'rules', rules: { ...RULES, replacedAfterMs: 600_000 }, ...proposer.told('version 2') });
+  liveThrough(proposer, 'c');
+  proposer.order('c-healthy', 'forget');
+  proposer.order('c-left', 'forget');
 }
 
 function checkKinds(release, { store, release: { openEntry, decodeState }, outcomes, machine }) {

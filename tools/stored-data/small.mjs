@@ -1,5 +1,5 @@
 /** Writes a gateway's saved view (SQLite and Redis), and a producer's position in a followed file. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { findServer } from '@muster/test-servers';
@@ -13,14 +13,17 @@ export async function writeView({ release, load, folder }, { members, brakes, in
   const { RedisViewCache } = await load('apps/gateway/dist/view/redis-view-cache.js');
   const view = { v: 1, asOfUnixMs: UNIX_MS, status: statusOf(members, brakes, { index, term }) };
   mkdirSync(join(folder, 'gateway'));
-  const inFile = new SqliteViewCache(join(folder, 'gateway', 'view.sqlite'), CLUSTER);
+  const inFile = new SqliteViewCache(join(folder, 'gateway', 'view.sqlite'), CLUSTER, quiet);
   await inFile.save(view);
   const loaded = await inFile.load();
   await inFile.close();
 
   const server = await findServer('redis', { env: process.env, onProgress: () => {} });
   if (!server.found) throw new Error(`no Redis: ${server.reasons.join('; ')}`);
-  const inRedis = new RedisViewCache(server.url, CLUSTER, quiet);
+  // The first release takes the URL, later ones a connection.
+  const store = 'libs/shared-store/dist/index.js';
+  const target = existsSync(join(release, store)) ? await (await load(store)).openRedis(server.url) : server.url;
+  const inRedis = new RedisViewCache(target, CLUSTER, quiet);
   const { Redis } = createRequire(join(release, 'apps', 'gateway', 'package.json'))('ioredis');
   const redis = new Redis(server.url);
   try {

@@ -1,4 +1,4 @@
-/** This release reads all data of the first release, and resumes at its positions. */
+/** This release reads all data of earlier releases, and resumes at their positions. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,11 +19,14 @@ const FORMAT = 1;
 const GROUP = 'muster-consumer';
 const expected = expectedOf<Readonly<Record<string, readonly Row[]>>>(FORMAT, 'consumer');
 
-async function stored(kind: 'pglite' | 'postgres'): Promise<{ readonly url: string; drop(): Promise<void> }> {
+async function stored(
+  kind: 'pglite' | 'postgres',
+  set: number | string = FORMAT,
+): Promise<{ readonly url: string; drop(): Promise<void> }> {
   if (kind === 'postgres')
-    return newOnServer(process.env['DATABASE_URL'] ?? '', readFileSync(storedFile(FORMAT, 'consumer.sql'), 'utf8'));
+    return newOnServer(process.env['DATABASE_URL'] ?? '', readFileSync(storedFile(set, 'consumer.sql'), 'utf8'));
   const folder = mkdtempSync(join(tmpdir(), 'muster-stored-'));
-  unpackStored(FORMAT, 'consumer', folder);
+  unpackStored(set, 'consumer', folder);
   return {
     url: `pglite://${join(folder, 'consumer', 'pglite')}`,
     drop: async () => rmSync(folder, { recursive: true, force: true }),
@@ -102,6 +105,19 @@ describe.each(DATABASE_KINDS)('the database of the first release on %s', (kind) 
     });
     expect([await all(), await countOf(database, 'log_id')]).toEqual([before, before.length]);
   });
+});
+
+test.each(DATABASE_KINDS)('the database of commit 831d973a on %s has each row, and takes new ones', async (kind) => {
+  const target = await stored(kind, '831d973a');
+  const database = await openDatabase(target.url);
+  for (const [table, before] of Object.entries(expectedOf<typeof expected>('831d973a', 'consumer'))) {
+    const rows = JSON.parse(JSON.stringify(await rowsOf(database, `SELECT * FROM ${table} ORDER BY 1, 2, 3`))) as Row[];
+    // Migrations may have come since.
+    expect(table === 'consumer_migration' ? rows.slice(0, before.length) : rows).toMatchObject(before);
+  }
+  expect(await store(database, [logRecord()])).toBe(1);
+  await database.stop();
+  await target.drop();
 });
 
 if (DATABASE_KINDS.includes('postgres')) {

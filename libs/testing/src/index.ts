@@ -8,4 +8,4 @@ export { freePort } from './free-port.js';
 export { failureOf } from './failure-of.js';
 export { checkLinearizable, HistoryCheck } from './linearizability/history-check.js';
 export { type Operation } from './linearizability/operation.js';
-export { expectedOf, storedFile, unpackStored } from './stored-data.js';
+export { expectedOf, STORED_SETS, storedFile, unpackStored } from './stored-data.js';

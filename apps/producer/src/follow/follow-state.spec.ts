@@ -2,11 +2,14 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expectedOf, storedFile } from '@muster/testing';
+import { expectedOf, STORED_SETS, storedFile } from '@muster/testing';
 import { type FollowState, loadFollowState } from './follow-state.js';
 
 test('a place that the first release saved is read as it was', async () => {
-  expect(await loadFollowState(storedFile(1, 'follow.json'))).toMatchObject(expectedOf<FollowState>(1, 'followed'));
+  for (const set of STORED_SETS)
+    expect(await loadFollowState(storedFile(set, 'follow.json'))).toMatchObject(
+      expectedOf<FollowState>(set, 'followed'),
+    );
 });
 
 test('one of a later release is refused with both formats, and left as it is', async () => {
