@@ -82,11 +82,15 @@ export const staysOut: Goal = {
   read: ({ impaired: { inServiceShareAfter10s: share } }) =>
     share === null ? null : { figure: `${(share * 100).toFixed(1)} %`, isMet: share === 0 },
 };
-export const threeChanges: Goal = {
+/**
+ * The first outage of a flapping node looks like any other: SUSPECT, DOWN, and JOINING on its return. Only the second
+ * (SUSPECT, DOWN) shows the pattern, and must be the last.
+ */
+export const fiveChanges: Goal = {
   what: 'changes of a bad node in 10 minutes',
-  limit: '3',
+  limit: '5',
   read: ({ impaired: { changesPer10MinMax: most } }) =>
-    most === null ? null : { figure: most.toFixed(1), isMet: most <= 3 },
+    most === null ? null : { figure: most.toFixed(1), isMet: most <= 5 },
 };
 export const oneChange: Goal = {
   what: 'changes for all that crashed together',

@@ -11,7 +11,7 @@ import {
   outIn10s,
   staysOut,
   stoppedIn2500,
-  threeChanges,
+  fiveChanges,
 } from './goals.js';
 import { PARTITIONS } from './simulated-bus.js';
 import { ANY } from './simulated-network.js';
@@ -28,7 +28,7 @@ export interface Scenario {
 }
 
 const MINUTE_MS = 60_000;
-const BAD = [outIn10s, staysOut, threeChanges, noWrongDown, noWrongSuspect];
+const BAD = [outIn10s, staysOut, fiveChanges, noWrongDown, noWrongSuspect];
 const NOBODY = [noWrongDown, noWrongSuspect];
 /** How long a link is clogged, and the time to read its backlog afterwards. */
 const CLOG_MS = 2000;
