@@ -23,6 +23,7 @@ import type { NewestBeat } from './newest-beats.js';
 import { isSameProfile, type NodeFacts, profileOf, stateOf, type WritableFacts } from './node-facts.js';
 import {
   ANSWERS_WITHOUT_BEATS_MS,
+  FIRST_BEAT_MS,
   LOSSY_LOSSES,
   LOSSY_PATH_OUTAGES,
   PROBATION_LOSSY_PATH,
@@ -236,11 +237,8 @@ export class NodeTable {
    */
   gradeRhythm(node: WritableFacts, nowMs: number): void {
     const reading = this.detectors.reading(node.nodeId, nowMs);
-    if (
-      reading?.stage === 'alive' &&
-      reading.isBeatOverdue &&
-      nowMs - node.answeringSinceMs >= ANSWERS_WITHOUT_BEATS_MS
-    )
+    const waitMs = node.vitals === null ? FIRST_BEAT_MS : ANSWERS_WITHOUT_BEATS_MS;
+    if (reading?.stage === 'alive' && reading.isBeatOverdue && nowMs - node.answeringSinceMs >= waitMs)
       node.health.readRhythm(this.rhythmOf(reading));
   }
 

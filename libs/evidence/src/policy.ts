@@ -62,6 +62,11 @@ export const RECOVERY_ANSWERS = 3;
 export const RECOVERY_MS = 3000;
 /** A node that answers probes for so long and sends no heartbeats loses score for that. Milliseconds. */
 export const ANSWERS_WITHOUT_BEATS_MS = 2000;
+/**
+ * The same for a member that was not heard since our start. Its agent has to find us again first, and DNS may keep our
+ * old address for 30 s. Milliseconds.
+ */
+export const FIRST_BEAT_MS = 45_000;
 
 // ---- What the evidence amounts to ----
 

@@ -1,6 +1,6 @@
 /** Members that are alive and do not do their job. */
 import type { Beat, CheckResult, Faulted } from '@muster/contracts';
-import { beatOf } from '../testing/fixtures.js';
+import { beatOf, profile } from '../testing/fixtures.js';
 import { settled, until } from '../testing/settled.js';
 import type { World } from '../testing/world.js';
 
@@ -180,4 +180,16 @@ test('memory close to its limit is said before the process is killed', () => {
   say(world, 'n2', { vitals: { ...vitals, memory: 0.9 } });
   world.runUntil(world.nowMs + 10_000);
   expect([world.status('n1'), world.status('n2')]).toEqual(['DEGRADED', 'HEALTHY']);
+});
+
+test('after a restart of the coordinator, a member that answers probes has time to find it again', () => {
+  const world = cluster();
+  const { term } = world.membership;
+  const about = { nodeId: 'n9', incarnation: 1, seq: 1, term, atUnixMs: world.now.unixMs, reason: '' };
+  // Known from the agreed state alone, as all members are after a restart.
+  world.add('n9', 9).mode = 'cut';
+  world.apply({ kind: 'join', ...about, profile });
+  world.apply({ kind: 'admit', ...about });
+  expect(until(world, 'n9', 'DEGRADED', 90_000)).toBeGreaterThan(40_000);
+  expect(world.status('n9')).toBe('DEGRADED');
 });

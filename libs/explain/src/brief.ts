@@ -47,7 +47,7 @@ const isRunning = (status: MemberStatus): boolean =>
 export function briefly(member: Listed, nowUnixMs: number): string {
   const state = stateOf(member);
   if (member.failing !== undefined && isRunning(member.status) && state !== 'held back')
-    return `${failingSentence(member.failing)}${routingOf(member)}`;
+    return `${failingSentence(presentMark(member.failing, member))}${routingOf(member)}`;
   switch (state) {
     case 'healthy':
       return 'Its heartbeats arrive on time.';
@@ -68,8 +68,16 @@ export function briefly(member: Listed, nowUnixMs: number): string {
   }
 }
 
+/** The mark has the figures of the time at which it was set. The member's readings have the present ones. */
+function presentMark(failing: Failing, { vitals }: Listed): Failing {
+  const stuck = vitals?.checks.find(({ name, ok }) => !ok && name.startsWith('consumes:'));
+  return failing.cause === 'stuck' && stuck?.detail !== undefined
+    ? { ...failing, detail: `${STUCK}: ${stuck.detail}` }
+    : failing;
+}
+
 /** What is wrong with a member that has the mark `failing`. */
-export function failingSentence({ cause, detail }: Failing): string {
+function failingSentence({ cause, detail }: Failing): string {
   const text = plain(detail);
   if (cause === 'unreached') return `Requests do not reach it: ${withStop(text)}`;
   return text.startsWith(STUCK) ? stuckSentence(text) : asSentence(text);
