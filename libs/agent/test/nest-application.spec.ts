@@ -1,0 +1,136 @@
+/** `AgentModule` in real applications: Fastify, a TCP microservice and Terminus, seen from a coordinator. */
+import 'reflect-metadata';
+import type { Beat } from '@muster/contracts';
+import { freePort, until } from '@muster/testing';
+import { Controller, Get, type INestApplication, Inject, Module, NotFoundException, UseGuards } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { ClientTCP, MessagePattern, RpcException, Transport } from '@nestjs/microservices';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { HealthCheck, HealthCheckService, HealthIndicatorService, TerminusModule } from '@nestjs/terminus';
+import { lastValueFrom, of, throwError } from 'rxjs';
+import { AgentModule } from '../src/agent.module.js';
+import type { AgentOptions } from '../src/options.js';
+import { agentFixture } from '../testing/agents.js';
+
+const open: INestApplication[] = [];
+afterEach(() => Promise.all(open.splice(0).map((app) => app.close())));
+const { coordinator } = agentFixture();
+const database = { isUp: true };
+
+@Controller('health')
+class HealthController {
+  constructor(
+    @Inject(HealthCheckService) private readonly health: HealthCheckService,
+    @Inject(HealthIndicatorService) private readonly indicators: HealthIndicatorService,
+  ) {}
+
+  @Get()
+  @HealthCheck()
+  check() {
+    const indicator = this.indicators.check('database');
+    return this.health.check([() => (database.isUp ? indicator.up() : indicator.down('connection refused'))]);
+  }
+}
+
+function fail(): never {
+  throw new Error('a bug');
+}
+
+const HANDLERS: Readonly<Record<string, () => unknown>> = {
+  value: () => 7,
+  stream: () => of(7),
+  refusal: () => Promise.reject(new RpcException('no such invoice')),
+  thrown: fail,
+  'failed stream': () => throwError(() => new Error('a bug')),
+};
+
+@Controller()
+class InvoiceController {
+  @Get('fine')
+  fine() {
+    return 7;
+  }
+
+  @Get('missing')
+  missing() {
+    throw new NotFoundException();
+  }
+
+  @Get('guarded')
+  @UseGuards({ canActivate: fail })
+  guarded() {
+    return 7;
+  }
+
+  @MessagePattern('run')
+  run(name: string) {
+    return HANDLERS[name]?.();
+  }
+}
+
+async function started(options: Partial<AgentOptions> = {}, { hasHttp = true } = {}) {
+  database.isUp = true;
+  const [fake, port] = [await coordinator(), await freePort()];
+  const agent = AgentModule.forRoot({
+    nodeId: 'billing-1',
+    service: 'billing',
+    coordinators: [fake.url],
+    heartbeat: { intervalMs: 30 },
+    probe: false,
+    logger: false,
+    ...options,
+  });
+  @Module({ imports: [TerminusModule, agent], controllers: [HealthController, InvoiceController] })
+  class AppModule {}
+  const errors: string[] = [];
+  const logger = { log() {}, warn() {}, error: (message: unknown) => void errors.push(String(message)) };
+  const app = await NestFactory.create(AppModule, new FastifyAdapter(), { logger, abortOnError: false });
+  open.push(app);
+  app.connectMicroservice({ transport: Transport.TCP, options: { host: '127.0.0.1', port } });
+  await app.startAllMicroservices();
+  await (hasHttp ? app.listen(0, '127.0.0.1') : app.init());
+  return {
+    port,
+    errors,
+    get: async (path: string) => (await fetch(`${await app.getUrl()}${path}`, { method: 'GET' })).status,
+    beat: (what: string, is: (beat: Beat) => boolean | undefined) =>
+      until(what, () => fake.beats.slice(-1).find(is) ?? null),
+  };
+}
+
+test('an indicator of Terminus that is down fails a critical check by its name, without a line in the log', async () => {
+  const { beat, errors, get } = await started({ terminus: HealthController });
+  await beat('a passing check', ({ vitals }) => vitals.checks[0]?.ok);
+  database.isUp = false;
+  const failing = await beat('a failing check', ({ vitals }) => vitals.checks[0]?.ok === false);
+  expect(failing.vitals.checks).toEqual([
+    { name: 'health', ok: false, critical: true, detail: expect.stringMatching(/database.*connection refused/) },
+  ]);
+  expect(errors).toEqual([]);
+
+  // The endpoint itself answers and logs as it does without the agent.
+  expect(await get('/health')).toBe(503);
+  expect(errors).not.toEqual([]);
+  database.isUp = true;
+  await beat('a passing check', ({ vitals }) => vitals.checks[0]?.ok);
+});
+
+test('5xx counts as a failure, also from a guard; 4xx does not, and probes are left out', async () => {
+  const { beat, get } = await started();
+  const statuses = [await get('/health'), await get('/fine'), await get('/missing'), await get('/guarded')];
+  expect(statuses).toEqual([200, 200, 404, 500]);
+  const { results } = await beat('the failure', (one) => one.results?.status !== undefined);
+  expect(results).toEqual({ count: 3, failed: 1, status: 500 });
+});
+
+test('a hybrid application that never listens joins, and counts the messages that fail', async () => {
+  const { beat, port } = await started({}, { hasHttp: false });
+  const client = new ClientTCP({ host: '127.0.0.1', port });
+  const answers: unknown[] = [];
+  for (const name of Object.keys(HANDLERS))
+    answers.push(await lastValueFrom(client.send('run', name)).catch(() => 'error'));
+  client.close();
+  expect(answers).toEqual([7, 7, 'error', 'error', 'error']);
+  const { results } = await beat('five messages', (one) => one.results?.count === 5);
+  expect(results).toEqual({ count: 5, failed: 2 });
+});
