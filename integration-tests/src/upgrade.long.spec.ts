@@ -1,5 +1,5 @@
 /**
- * A cluster of the first release becomes one of this build, process by process, while clients write log records, ask
+ * A cluster of an earlier release becomes one of this build, process by process, while clients write log records, ask
  * gateways and give orders. Old agents live beside new coordinators and the other way round, and one coordinator goes
  * back before it goes forward again.
  *
@@ -9,7 +9,7 @@ import { randomUUID } from 'node:crypto';
 import { renameSync, rmSync } from 'node:fs';
 import { ROOT, type Seat, until } from '@muster/test-cluster';
 import { findServer, type SearchResult, SERVER_KINDS } from '@muster/test-servers';
-import { pastRelease } from '../../tools/past-release.mjs';
+import { FIRST_RELEASE, pastRelease, SECOND_RELEASE } from '../../tools/past-release.mjs';
 import { Drill, tableOf } from './upgrade/drill.js';
 import { Fleet } from './upgrade/fleet.js';
 import type { Place } from './upgrade/place.js';
@@ -19,8 +19,13 @@ const LIMIT_MS = 90_000;
 const TEST_MS = 600_000;
 /** `raft.electionTimeoutMs`: what is shorter did not wait for an election after silence. */
 const ELECTION_MS = 500;
-const name = `upgrade-${randomUUID().slice(0, 8)}`;
+/** Each release with the state version that it reads, and its words for a newer store. */
+const RELEASES = [
+  [FIRST_RELEASE, 1, 'it has format 3, this build reads format 1: start the build that wrote it'],
+  [SECOND_RELEASE, 2, 'the agreed state has version 3, and this release reads it up to version 2'],
+] as const;
 
+let name = '';
 let servers: readonly SearchResult[] = [];
 let old = '';
 let fleet: Fleet;
@@ -57,7 +62,7 @@ const upgraded = (node: Place | Seat): Promise<void> =>
 const takesOver = ({ nodeId }: Seat): Promise<void> =>
   kept(`${nodeId}: takes over`, () => fleet.muster('raft', 'transfer', nodeId));
 
-/** Longest pause of writes while the first release restarted and handed over, and during the upgrade. Milliseconds. */
+/** Longest pause of writes while the old release restarted and handed over, and during the upgrade. Milliseconds. */
 function pauses(): readonly [number, number] {
   const all = drill.steps.map(({ pauseMs }) => pauseMs);
   return [Math.max(...all.slice(0, planned)), Math.max(...all.slice(planned))];
@@ -69,7 +74,7 @@ function report(): string {
   const [plannedMs, upgradeMs] = pauses().map((pauseMs) => `${pauseMs.toFixed(0)} ms`);
   return `
 ${tableOf(drill.steps)}
-  writes paused at most   ${upgradeMs}; ${plannedMs} in planned handovers of the first release
+  writes paused at most   ${upgradeMs}; ${plannedMs} in planned handovers of the old release
   log records             ${drill.traffic.acknowledged.size} acknowledged, ${stored.length} stored
   servers                 ${found.join(', ')}
 
@@ -91,106 +96,109 @@ async function saidWithoutData(seat: Seat): Promise<string> {
   return detail;
 }
 
-beforeAll(async () => {
-  old = await pastRelease();
-  servers = await Promise.all(SERVER_KINDS.map((kind) => findServer(kind, { env: process.env })));
-  const urls = servers.flatMap((server) => (server.found ? [[server.kind, server.url]] : []));
-  fleet = await Fleet.start({ servers: Object.fromEntries(urls), name, build: old });
-  drill = new Drill(fleet, name);
-}, TEST_MS);
-afterAll(async () => {
-  await drill?.stop().catch(() => undefined);
-  await fleet?.stop();
-  for (const server of servers) if (server.found) await server.stop();
-  if (drill !== undefined) process.stdout.write(report());
-}, TEST_MS);
+describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
+  beforeAll(async () => {
+    name = `upgrade-${randomUUID().slice(0, 8)}`;
+    old = await pastRelease(commit);
+    servers = await Promise.all(SERVER_KINDS.map((kind) => findServer(kind, { env: process.env })));
+    const urls = servers.flatMap((server) => (server.found ? [[server.kind, server.url]] : []));
+    fleet = await Fleet.start({ servers: Object.fromEntries(urls), name, build: old });
+    drill = new Drill(fleet, name);
+  }, TEST_MS);
+  afterAll(async () => {
+    await drill?.stop().catch(() => undefined);
+    await fleet?.stop();
+    for (const server of servers) if (server.found) await server.stop();
+    if (drill !== undefined) process.stdout.write(report());
+  }, TEST_MS);
 
-test(
-  'coordinators of the first release restart one after the other, and hand over',
-  async () => {
-    await oneAfterTheOther(restarted);
-    await takesOver(await follower());
-    planned = drill.steps.length;
-  },
-  TEST_MS,
-);
+  test(
+    'coordinators of the old release restart one after the other, and hand over',
+    async () => {
+      await oneAfterTheOther(restarted);
+      await takesOver(await follower());
+      planned = drill.steps.length;
+    },
+    TEST_MS,
+  );
 
-test(
-  'half of the agents are new beside old coordinators',
-  async () => {
-    for (const agent of fleet.agents.slice(0, fleet.agents.length / 2)) await upgraded(agent);
-  },
-  TEST_MS,
-);
+  test(
+    'half of the agents are new beside old coordinators',
+    async () => {
+      for (const agent of fleet.agents.slice(0, fleet.agents.length / 2)) await upgraded(agent);
+    },
+    TEST_MS,
+  );
 
-test(
-  'coordinators are upgraded one after the other',
-  async () => {
-    await oneAfterTheOther(upgraded);
-    expect(fleet.group.seats.map(({ build }) => build)).toEqual(fleet.group.seats.map(() => ROOT));
-  },
-  TEST_MS,
-);
+  test(
+    'coordinators are upgraded one after the other',
+    async () => {
+      await oneAfterTheOther(upgraded);
+      expect(fleet.group.seats.map(({ build }) => build)).toEqual(fleet.group.seats.map(() => ROOT));
+    },
+    TEST_MS,
+  );
 
-test(
-  'a coordinator goes back to the old build, leads the new ones, and goes forward again',
-  async () => {
-    const seat = await follower();
-    await restarted(seat);
-    await takesOver(seat);
-    await expect(fleet.muster('raft', 'upgrade', '--yes')).rejects.toThrow(
-      new RegExp(`'${seat.nodeId}' .*reads .*up to version 1`),
-    );
-    await upgraded(seat);
-  },
-  TEST_MS,
-);
+  test(
+    'a coordinator goes back to the old build, leads the new ones, and goes forward again',
+    async () => {
+      const seat = await follower();
+      await restarted(seat);
+      await takesOver(seat);
+      await expect(fleet.muster('raft', 'upgrade', '--yes')).rejects.toThrow(
+        new RegExp(`'${seat.nodeId}' .*reads .*up to version ${versionMax}`),
+      );
+      await upgraded(seat);
+    },
+    TEST_MS,
+  );
 
-test(
-  'consumers, gateways, producers and the other agents follow',
-  async () => {
-    const { consumers, gateways, producers, agents } = fleet;
-    for (const place of [...consumers, ...gateways, ...producers, ...agents.slice(agents.length / 2)])
-      await upgraded(place);
-  },
-  TEST_MS,
-);
+  test(
+    'consumers, gateways, producers and the other agents follow',
+    async () => {
+      const { consumers, gateways, producers, agents } = fleet;
+      for (const place of [...consumers, ...gateways, ...producers, ...agents.slice(agents.length / 2)])
+        await upgraded(place);
+    },
+    TEST_MS,
+  );
 
-test(
-  'after the state has its new version, a coordinator of the old build is refused with a clear line, and harms nobody',
-  async () => {
-    await kept('state version: raised', () => fleet.muster('raft', 'upgrade', '--yes'));
-    const seat = await follower();
-    await kept(`${seat.nodeId}: old build refused`, async () => {
-      await seat.stop();
-      seat.build = old;
-      await fleet.group.start(seat);
-      await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
-      expect(seat.output).toContain('it has format 2, this build reads format 1: start the build that wrote it');
-      expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 2');
-    });
-    await upgraded(seat);
-  },
-  TEST_MS,
-);
+  test(
+    'after the state has its new version, a coordinator of the old build is refused with a clear line, and harms nobody',
+    async () => {
+      await kept('state version: raised', () => fleet.muster('raft', 'upgrade', '--yes'));
+      const seat = await follower();
+      await kept(`${seat.nodeId}: old build refused`, async () => {
+        await seat.stop();
+        seat.build = old;
+        await fleet.group.start(seat);
+        await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
+        expect(seat.output).toContain(refusal);
+        expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 3');
+      });
+      await upgraded(seat);
+    },
+    TEST_MS,
+  );
 
-test(
-  'every record that was acknowledged is stored, exactly once',
-  async () => {
-    expect(await drill.stop()).toEqual([]);
-    const { acknowledged } = drill.traffic;
-    expect(acknowledged.size).toBeGreaterThan(0);
-    await until('the records to be stored', LIMIT_MS, async () => {
-      stored = await fleet.storedIds(name);
-      return stored.length >= acknowledged.size ? true : undefined;
-      // Which are missing is said below.
-    }).catch(() => undefined);
-    expect(stored.toSorted()).toEqual([...acknowledged].toSorted());
-  },
-  TEST_MS,
-);
+  test(
+    'every record that was acknowledged is stored, exactly once',
+    async () => {
+      expect(await drill.stop()).toEqual([]);
+      const { acknowledged } = drill.traffic;
+      expect(acknowledged.size).toBeGreaterThan(0);
+      await until('the records to be stored', LIMIT_MS, async () => {
+        stored = await fleet.storedIds(name);
+        return stored.length >= acknowledged.size ? true : undefined;
+        // Which are missing is said below.
+      }).catch(() => undefined);
+      expect(stored.toSorted()).toEqual([...acknowledged].toSorted());
+    },
+    TEST_MS,
+  );
 
-test('no step paused writes for longer than a planned handover of the first release, but for chance', () => {
-  const [plannedMs, upgradeMs] = pauses();
-  expect(upgradeMs).toBeLessThanOrEqual(Math.max(2 * plannedMs, ELECTION_MS));
+  test('no step paused writes for longer than a planned handover of the old release, but for chance', () => {
+    const [plannedMs, upgradeMs] = pauses();
+    expect(upgradeMs).toBeLessThanOrEqual(Math.max(2 * plannedMs, ELECTION_MS));
+  });
 });

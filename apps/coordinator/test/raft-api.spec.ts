@@ -384,9 +384,9 @@ describe('a saved state', () => {
           'the snapshot has a state of version 2, and that of this group has version 1: nothing was restored. Raise it first, with `muster raft upgrade`',
       },
     });
-    expect(await restore(3)).toMatchObject({
+    expect(await restore(4)).toMatchObject({
       code: 400,
-      body: { code: 'SNAPSHOT_INVALID', message: expect.stringContaining('reads it up to version 2: restore it with') },
+      body: { code: 'SNAPSHOT_INVALID', message: expect.stringContaining('reads it up to version 3: restore it with') },
     });
     for (const nodeId of ['c1', 'c2', 'c3']) at(nodeId).cluster.membership.raise(2);
     expect(await restore(2)).toMatchObject({ code: 200, body: { members: 1 } });
