@@ -9,10 +9,12 @@ import { CheckDamping } from './check-damping.js';
 import { type Outcome, outcomeOf, outcomeOfError } from './check-outcome.js';
 
 /** The result of an indicator of `@nestjs/terminus`. */
-export type IndicatorResult = Readonly<Record<string, { readonly status: string }>>;
+export interface IndicatorResult {
+  readonly [name: string]: { readonly status: string };
+}
 export type CheckOutcome = boolean | { readonly ok: boolean; readonly detail?: string };
 export type CheckFunction = () => CheckOutcome | Promise<CheckOutcome>;
-export type AnyCheck = () => CheckOutcome | IndicatorResult | PromiseLike<CheckOutcome | IndicatorResult>;
+export type AnyCheck = () => CheckOutcome | IndicatorResult | Promise<CheckOutcome | IndicatorResult>;
 
 export interface CheckOptions {
   /** The member gets no requests while the check fails. Default false. */
