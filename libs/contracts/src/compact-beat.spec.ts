@@ -52,3 +52,42 @@ test.each([
 ])('a refusal names its cause: %s, %s', (kind, reason, bytes) => {
   expect(acquainted().decode(bytes)).toMatchObject({ kind, reason: expect.stringContaining(reason) });
 });
+
+describe('results and reports of gateways', () => {
+  const peers = { members: 3, count: 150, failed: 0, latencyMs: 5 };
+  const figures = { windowMs: 2000, count: 8, failed: 8, status: 500, latencyMs: 4, peers };
+  const faulted = [{ nodeId: 'a', incarnation: 1, why: 'errors' as const, ...figures }];
+  const checks = [{ name: 'db', ok: false, detail: '],{"count":', critical: true }];
+
+  test('arrive whole in both forms, in any combination and order', () => {
+    const decoder = new BeatDecoder();
+    const count = fc.nat();
+    const results = fc.record(
+      { count, failed: count, status: fc.constant(503) },
+      { requiredKeys: ['count', 'failed'] },
+    );
+    const optional = { results, faulted: fc.constant(faulted), unreached: fc.constant(sampleReportingBeat.unreached) };
+    fc.assert(
+      fc.property(fc.record(optional, { requiredKeys: [] }), (more) => {
+        const beat = { ...sampleBeat, vitals: { ...sampleBeat.vitals, checks }, ...more };
+        expect(decoder.decode(encodeCompactBeat(beat))).toEqual({ kind: 'ok', value: beat });
+        expect(decoder.decode(encodeBeat(beat))).toEqual({ kind: 'ok', value: beat });
+      }),
+    );
+  });
+
+  test('leave a list where released readers expect the unreached members', () => {
+    const bytes = encodeCompactBeat({ ...sampleBeat, results: { count: 1, failed: 0 } });
+    expect((JSON.parse(Buffer.from(bytes.subarray(74)).toString()) as unknown[])[11]).toEqual([]);
+  });
+
+  test('are checked for a known member like for a stranger', () => {
+    const bytes = encodeCompactBeat({ ...sampleBeat, results: { count: 12, failed: 3, status: 500 } });
+    for (let at = bytes.length - 45; at < bytes.length; at++) {
+      const decoder = new BeatDecoder();
+      decoder.decode(bytes);
+      const damaged = bytes.with(at, 0x2d);
+      expect(decoder.decode(damaged)).toEqual(new BeatDecoder().decode(damaged));
+    }
+  });
+});
