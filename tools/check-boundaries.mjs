@@ -22,6 +22,7 @@ const ALLOWED = {
 /** The only edges between cores: all others are composed by apps. */
 const CORE_EDGES = {
   '@muster/raft-group': ['@muster/raft'],
+  '@muster/history': ['@muster/membership'],
   '@muster/evidence': ['@muster/failure-detector', '@muster/health-score', '@muster/membership'],
 };
 /** The only edges between shells: these keep data in the shared store, and the registry also builds responses. */

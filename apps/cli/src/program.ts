@@ -209,6 +209,9 @@ function declareReading(program: Command, context: CliContext, done: (code: Exit
   command('members', 'every member, with its status and health score').action(async (flags: ReadFlags) =>
     done(await (await load()).runMembers(context, reading(flags))),
   );
+  command('services', 'whether each service is serving, impaired or down, and why').action(async (flags: ReadFlags) =>
+    done(await (await import('./commands/services.js')).runServices(context, reading(flags))),
+  );
   command('watch', 'one line per change of membership, until Ctrl-C').action(async (flags: ReadFlags) =>
     done(await (await load()).runWatch(context, reading(flags))),
   );

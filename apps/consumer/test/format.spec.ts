@@ -28,6 +28,8 @@ test('each migration belongs to a format', async () => {
       { name: 'LogBlocks1764000000000' },
       { name: 'MemberHistory1766700000000' },
       { name: 'MemberLives1766800000000' },
+      // Adds an optional column only, which every release of format 2 ignores.
+      { name: 'FailingMembers1766900000000' },
     ],
   ]);
   await database.stop();

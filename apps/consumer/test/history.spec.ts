@@ -8,6 +8,8 @@ import { consumerSchema } from '../src/config.js';
 import type { Database } from '../src/database/database.js';
 import { MemberHistory1766700000000 } from '../src/database/migrations/1766700000000-member-history.js';
 import { MemberLives1766800000000 } from '../src/database/migrations/1766800000000-member-lives.js';
+import { FailingMembers1766900000000 } from '../src/database/migrations/1766900000000-failing-members.js';
+import { reconcileHistory } from '../src/history/confirm-history.js';
 import { coordinatorStatus } from '../src/history/coordinator-status.js';
 import { expireHistory } from '../src/history/expire-history.js';
 import { restoreHistory, saveHistory } from '../src/history/history-backup.js';
@@ -30,6 +32,13 @@ function event(daysAgo: number, nodeId: string, from: MemberStatus | null, to: M
   const { data, ...rest } = clusterEvent({ nodeId, to, index: 1000 - daysAgo, time: ago(daysAgo) });
   const member = { ...data.member, service: nodeId.replace(/-.*/, ''), changedAtUnixMs: NOW - daysAgo * DAY };
   return { ...rest, source: '/muster/test', data: { ...data, from, member } };
+}
+
+/** `shop-1` has the mark failing. */
+function failing(daysAgo: number, isTotal: boolean): MemberEvent {
+  const { data, ...rest } = event(daysAgo, 'shop-1', 'HEALTHY', 'HEALTHY');
+  const mark = { cause: 'errors', detail: 'it fails', isTotal, isOut: false, sinceUnixMs: NOW - daysAgo * DAY };
+  return { ...rest, data: { ...data, member: { ...data.member, failing: mark } } };
 }
 
 function statusOf(...latest: readonly MemberEvent[]): ClusterStatus {
@@ -69,7 +78,11 @@ describe.each(DATABASE_KINDS)('history on %s', (kind) => {
   const migrateAgain = (): Promise<void> =>
     database.use(async ({ queryRunner }) => {
       if (queryRunner === undefined) throw new Error('work has no connection of its own');
-      const migrations = [new MemberHistory1766700000000(), new MemberLives1766800000000()];
+      const migrations = [
+        new MemberHistory1766700000000(),
+        new MemberLives1766800000000(),
+        new FailingMembers1766900000000(),
+      ];
       for (const migration of migrations.toReversed()) await migration.down(queryRunner);
       for (const migration of migrations) await migration.up(queryRunner);
     });
@@ -109,6 +122,24 @@ describe.each(DATABASE_KINDS)('history on %s', (kind) => {
     expect(await api.service('billing', days(136, 135))).toMatchObject({ availability: 0, failureCount: 0 });
     expect(await api.member('shop-1', days(201, 100))).toMatchObject({ upMs: 100 * DAY, unknownMs: DAY });
     expect(await conditionsAt(19.5)).toEqual(['billing-2 down', 'shop-1 up']);
+  });
+
+  test('a member that does none of its job is down for that time, and so is its service', async () => {
+    const { positions, writer } = replica(database, EVENT_TABLE);
+    await positions.assign([{ topic: EVENTS_TOPIC.name, partition: 0 }]);
+    await writer.write(
+      eventBatch([failing(50, false), failing(48, true), event(45, 'shop-1', 'HEALTHY', 'HEALTHY')], 100),
+    );
+    const expected = { upMs: 7 * DAY, downMs: 3 * DAY, outages: [{ cause: { failing: { detail: 'it fails' } } }] };
+    expect(await api.member('shop-1', days(52, 42))).toMatchObject(expected);
+    expect(await api.service('shop', days(52, 42))).toMatchObject(expected);
+    await migrateAgain();
+    expect(await api.service('shop', days(52, 42))).toMatchObject(expected);
+  });
+
+  test('the mark failing is taken from the status when its event is missing', async () => {
+    await reconcileHistory(database, statusOf(failing(30, true), BACK), new Date(NOW));
+    expect(await conditionsAt(25)).toContain('shop-1 down');
   });
 
   test('the rows of a period give the same answers as all rows, in whichever order they came', async () => {

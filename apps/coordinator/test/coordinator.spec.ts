@@ -336,6 +336,11 @@ test('past events go back from the newest, the last hour is counted, and the coo
   expect(rest).toMatchObject({ nextBefore: null, missing: null });
   const { down, notWell } = clusterHistorySchema.parse((await json('/cluster/history?minutes=5')).body);
   expect([down.at(-1), notWell.at(-1), down.length]).toEqual([1, 1, 5]);
+  const lost = { state: 'down', reason: 'n1 is DOWN' };
+  expect((await json('/cluster/services')).body).toMatchObject({
+    services: expect.arrayContaining([expect.objectContaining(lost)]),
+  });
+  expect(first.events[1]?.data).toMatchObject({ services: [{ from: 'serving', to: 'down', reason: 'n1 is SUSPECT' }] });
   expect(coordinatorsViewSchema.parse((await json('/cluster/coordinators')).body)).toMatchObject({
     leaderId: 'c1',
     mayFail: 0,

@@ -40,6 +40,29 @@ else
       expect(complaints).toEqual([]);
     });
 
+    test('the overview names a failing member and its cause, and the service that is down by it', async () => {
+      const own = await StandIn.start(fleetOf(8, 'well', Date.now()));
+      const front = await runGateway([own.url], await freePort());
+      try {
+        const { page } = await open(browser, `${front.url}/ui/`);
+        await page.getByRole('heading', { name: 'All 8 members are well.' }).waitFor();
+        const detail = 'it fails the check database: connection refused';
+        const failing = { cause: 'check', detail, isTotal: true, isOut: true, sinceUnixMs: Date.now() };
+        own.change('billing-1', { status: 'DEGRADED', reason: detail, failing });
+        await page.getByText('Impaired: billing-1 fails the check database: connection refused').waitFor();
+        own.change('billing-2', { status: 'DEGRADED', reason: detail, failing });
+        await page.getByRole('heading', { name: 'billing is down.' }).waitFor();
+        await page.reload();
+        await page.getByText('Down: both members fail the check database: connection refused').waitFor();
+        expect(await (await fetch(`${front.url}/cluster/services`)).json()).toMatchObject({
+          services: [{ name: 'billing', state: 'down', faultyNodeIds: ['billing-1', 'billing-2'] }, {}, {}, {}],
+        });
+      } finally {
+        await front.close();
+        await own.close();
+      }
+    });
+
     test('overview and members have no serious finding of axe, light or dark', async () => {
       const { page } = await open(browser, `${gateway.url}/ui/`);
       for (const name of ['Overview', 'Members']) {

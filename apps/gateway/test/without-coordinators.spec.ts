@@ -117,6 +117,10 @@ test('B1: agents beat to gateways, which route, list, drain and tell events toge
   const history = clusterHistorySchema.parse(await read(one, '/cluster/history?minutes=30'));
   expect([history.notWell[0], history.notWell.at(-1)]).toEqual([null, expect.any(Number)]);
   expect(await read(two, '/cluster/coordinators')).toMatchObject({ leaderId: null, servedBy: null, coordinators: [] });
+  for (const query of ['', '?consistency=leader'])
+    expect(await read(two, `/cluster/services${query}`)).toMatchObject({
+      services: expect.arrayContaining([expect.objectContaining({ name: 'gateway', state: 'serving' })]),
+    });
   expect(await read(two, '/cluster/groups?group=billing')).toEqual({ kafkas: [], groups: [] });
 });
 

@@ -167,7 +167,7 @@ const reap = z.strictObject({
     raising: 'Old members are listed for longer.',
   }),
   replacedAfterMs: z.int().min(1000).max(31_536_000_000).default(600_000).meta({
-    doc: 'Time after which a replaced member is forgotten. It counts as replaced when its service has as many HEALTHY members as before. Has no effect unless it is below `reap.afterMs`. Needs version 2 of the agreed state.',
+    doc: 'Time after which a replaced member is forgotten. It counts as replaced when its service has as many HEALTHY members as before. From version 3, a member that has LEFT needs only one, unless `reap.afterMs` was changed. Has no effect unless it is below `reap.afterMs`. Needs version 2 of the agreed state.',
     unit: 'ms',
     range: '1000 to 31536000000',
     raising: 'Replaced members need attention for longer.',

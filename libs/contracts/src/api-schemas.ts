@@ -15,6 +15,7 @@ import { fleetHealthSchema } from './fleet-health.js';
 import { storedEventsSchema, storedLogSchema, storedLogsSchema } from './log-answers.js';
 import { memberRecordSchema } from './member.js';
 import { raftPeerSchema, raftStatusSchema } from './raft.js';
+import { clusterServicesSchema, serviceStatusSchema } from './service-status.js';
 import { evidenceSchema, whySchema } from './why.js';
 
 const REFERENCE = '#/components/schemas/';
@@ -24,6 +25,8 @@ const NAMED: Readonly<Record<string, z.ZodType>> = {
   ClusterStatus: clusterStatusSchema,
   Member: memberStatusViewSchema,
   MemberRecord: memberRecordSchema,
+  Service: serviceStatusSchema,
+  Services: clusterServicesSchema,
   Vitals: vitalsSchema,
   Brake: brakeSchema,
   WatchMessage: watchMessageSchema,

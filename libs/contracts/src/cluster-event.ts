@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { BRAKE_STEPS, type BrakeStep, brakeSchema } from './brake.js';
 import { decode, type Decoded, encode, type Format } from './decoded.js';
 import { MEMBER_STATUSES, memberRecordSchema, type MemberStatus, memberStatusSchema } from './member.js';
+import { serviceChangesSchema } from './service-status.js';
 
 const MEMBER_EVENT_KINDS = [...MEMBER_STATUSES.map((status) => lowerCase(status)), 'updated'] as const;
 type MemberEventKind = (typeof MEMBER_EVENT_KINDS)[number];
@@ -41,6 +42,8 @@ export const memberEventDataSchema = z.object({
    * member's.
    */
   update: z.string().max(512).optional(),
+  /** The services whose state this change has changed. */
+  services: serviceChangesSchema,
 });
 
 export const memberEventSchema = z.object({

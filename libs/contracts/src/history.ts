@@ -1,6 +1,6 @@
 /** The responses below `GET /cluster/history/` at a gateway, and below `GET /history/` at a consumer. */
 import { z } from 'zod';
-import { memberMarkSchema, memberStatusSchema } from './member.js';
+import { failingSchema, memberMarkSchema, memberStatusSchema } from './member.js';
 
 /**
  * `up`: takes requests. `down`: has failed; for a service, no member takes requests. `off`: not in service by intent,
@@ -26,6 +26,8 @@ export const memberChangeSchema = z.object({
   from: memberStatusSchema.nullable(),
   to: memberStatusSchema,
   marks: z.array(memberMarkSchema),
+  /** With `isTotal`, the member counts as down. */
+  failing: failingSchema.optional(),
   /** Why it changed: the reason of the new status, or what happened beside the status. */
   reason: z.string(),
 });

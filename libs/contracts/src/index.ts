@@ -280,3 +280,11 @@ export {
   type RemedyTurn,
   remedyTurnSchema,
 } from './consumer-groups.js';
+export {
+  type ClusterServices,
+  clusterServicesSchema,
+  SERVICE_STATES,
+  type ServiceChange,
+  type ServiceState,
+  type ServiceStatus,
+} from './service-status.js';

@@ -64,6 +64,8 @@ export const memberRecordSchema = z.object({
   marks: z.array(memberMarkSchema).max(MEMBER_MARKS.length).default([]),
   /** From version 3 of the agreed state on. */
   failing: failingSchema.optional(),
+  /** It is DOWN, and its service has as many HEALTHY members as before. From version 3 of the agreed state on. */
+  isReplaced: z.boolean().optional(),
   /** Wall time of the change to this status, by the coordinator that proposed it. Milliseconds since 1970. */
   changedAtUnixMs: z.int().min(0),
   /** Raft index and term of the change. */

@@ -1,5 +1,6 @@
 /** Turns the changes of members into spans of time with one condition each. */
 import type { Condition, MemberChange, MemberStatus, Period } from '@muster/contracts';
+import { conditionOf } from '@muster/membership';
 import { groupBy } from './group-by.js';
 
 export interface StoredChange extends MemberChange {
@@ -37,7 +38,8 @@ function spansOfChain(chain: StoredChange[]): Span[] {
   let next: StoredChange | undefined;
   for (const change of chain) {
     const fromUnixMs = Math.min(change.atUnixMs, toUnixMs);
-    const condition = next === undefined || follows(next, change) ? conditionOf(change) : 'unknown';
+    const { to: status, marks, failing } = change;
+    const condition = next === undefined || follows(next, change) ? conditionOf({ status, marks, failing }) : 'unknown';
     // A restart that was faster than its detection is an outage without a length.
     if (next !== undefined && isSuddenRestart(next, change))
       spans.push({ fromUnixMs: toUnixMs, toUnixMs, condition: 'down', change: next });
@@ -48,12 +50,6 @@ function spansOfChain(chain: StoredChange[]): Span[] {
   if (next !== undefined && !isArrival(next))
     spans.push({ fromUnixMs: -Infinity, toUnixMs, condition: 'unknown', change: next });
   return spans.reverse();
-}
-
-function conditionOf({ to, marks }: StoredChange): Condition {
-  if (to === 'LEAVING' || to === 'LEFT') return 'off';
-  if (to === 'DOWN' || to === 'SUSPECT' || marks.includes('damped')) return 'down';
-  return marks.length > 0 ? 'off' : 'up';
 }
 
 /** False if changes between the two must be missing. */

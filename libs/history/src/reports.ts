@@ -123,6 +123,6 @@ function listedPart(span: Span): Period {
   return { fromUnixMs, toUnixMs: change.to === 'DOWN' ? Math.min(toUnixMs, fromUnixMs + LISTED_DOWN_MS) : fromUnixMs };
 }
 
-function publicPart({ atUnixMs, nodeId, service, zone, from, to, marks, reason }: StoredChange): MemberChange {
-  return { atUnixMs, nodeId, service, zone, from, to, marks, reason };
+function publicPart({ atUnixMs, nodeId, service, zone, from, to, marks, failing, reason }: StoredChange): MemberChange {
+  return { atUnixMs, nodeId, service, zone, from, to, marks, ...(failing === undefined ? {} : { failing }), reason };
 }

@@ -1,5 +1,5 @@
 /** What a committed command did, numbered by the log. These are kept, published and streamed, in order. */
-import type { Brake, MemberRecord, MemberStatus } from '@muster/contracts';
+import type { Brake, MemberRecord, MemberStatus, ServiceChange } from '@muster/contracts';
 import type { FailureClass } from './command.js';
 
 interface Numbered {
@@ -11,21 +11,28 @@ interface Numbered {
   readonly atUnixMs: number;
 }
 
+export interface OfServices {
+  /** The services whose state the change has changed. Absent if there is none, and before state version 3. */
+  readonly services?: ServiceChange[];
+}
+
 export type Change =
-  | (Numbered & {
-      readonly kind: 'transition';
-      readonly from: MemberStatus | null;
-      readonly member: MemberRecord;
-      readonly silenceMs: number | null;
-      /** How it failed, for a transition to DOWN; null otherwise. */
-      readonly failure: FailureClass | null;
-    })
+  | (Numbered &
+      OfServices & {
+        readonly kind: 'transition';
+        readonly from: MemberStatus | null;
+        readonly member: MemberRecord;
+        readonly silenceMs: number | null;
+        /** How it failed, for a transition to DOWN; null otherwise. */
+        readonly failure: FailureClass | null;
+      })
   /** The address, tags or marks of a member changed, but not its status. */
-  | (Numbered & {
-      readonly kind: 'updated';
-      readonly member: MemberRecord;
-      /** The command's reason. The member's own reason explains its status. */ readonly reason: string;
-    })
+  | (Numbered &
+      OfServices & {
+        readonly kind: 'updated';
+        readonly member: MemberRecord;
+        /** The command's reason. The member's own reason explains its status. */ readonly reason: string;
+      })
   /** Forgotten after a long time as DOWN or LEFT. */
   | (Numbered & { readonly kind: 'removed'; readonly nodeId: string })
   /**

@@ -1,5 +1,5 @@
 export { accountOf, recordFactsOf } from './account.js';
-export { type Change } from './change.js';
+export { type Change, type OfServices } from './change.js';
 export {
   type Command,
   FAILURE_CLASSES,
@@ -19,4 +19,6 @@ export { type Forgetting } from './membership.js';
 export { Publishing, type SendingTask } from './publishing.js';
 export { describeRejection, type Rejection } from './rejection.js';
 export { type MembershipRules, membershipRules, type MembershipSettings, rulesIn } from './rules.js';
+export { conditionOf } from './service-role.js';
+export { isStopped, servicesOf } from './service-status.js';
 export { type MembershipSnapshot } from './snapshot.js';

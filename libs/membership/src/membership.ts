@@ -7,7 +7,7 @@ import type { Brake } from '@muster/contracts';
 import { afterFailure } from './admission.js';
 import { AgreedClock } from './agreed-clock.js';
 import { Brakes, type Turn } from './brakes.js';
-import type { Change, Unnumbered } from './change.js';
+import type { Change, OfServices, Unnumbered } from './change.js';
 import type {
   BrakeCommand,
   Command,
@@ -25,8 +25,9 @@ import { isGone, type Member } from './member.js';
 import { ordered } from './operator.js';
 import type { Outcome, SingleOutcome } from './outcome.js';
 import type { Rejection } from './rejection.js';
-import { healthyByService, isReplaced, replacementOf, strengthOf } from './replacement.js';
+import { isReplaced, type Replacement, replacementOf, strengthOf } from './replacement.js';
 import { isSameRules, type MembershipRules, rulesIn } from './rules.js';
+import { ServiceTally } from './service-tally.js';
 import { type MembershipSnapshot, type MembershipSnapshotV1, readable, upgraded } from './snapshot.js';
 import { type At, transition } from './transition.js';
 
@@ -47,13 +48,14 @@ export interface Forgetting {
   readonly others: { readonly needed: number; readonly healthy: number } | null;
 }
 
+type Changed = Extract<SingleOutcome, { kind: 'changed' }>;
+
 /** Commands that remove a member from its brakes. */
 const LEAVES_BRAKE: ReadonlySet<SingleCommand['kind']> = new Set(['join', 'clear', 'down', 'leave', 'left', 'evict']);
 
 export class Membership {
   private readonly members = new Map<string, Member>();
-  /** HEALTHY members by service; null after a change. Removals keep it, because only members that are gone are removed. */
-  private healthyCounts: ReadonlyMap<string, number> | null = null;
+  private readonly services: ServiceTally;
   private readonly brakesHeld: Brakes;
   private readonly clock: AgreedClock;
   private readonly history: History;
@@ -74,6 +76,7 @@ export class Membership {
     this.brakesHeld = new Brakes(state?.brakes);
     this.clock = new AgreedClock(state?.time);
     this.history = new History(state);
+    this.services = new ServiceTally(state?.members.map(({ record }) => record));
     if (state === undefined) return;
     for (const member of state.members) this.members.set(member.record.nodeId, member);
     this.version = state.stateVersion ?? 1;
@@ -171,13 +174,11 @@ export class Membership {
   /** Members that have been DOWN or LEFT for so long that they may be forgotten, or were replaced. */
   reapable(nowUnixMs: number): Member[] {
     const { reapAfterMs } = this.agreedRules;
-    const healthy = this.healthy();
     const agreedMs = this.clock.at(nowUnixMs);
     return [...this.members.values()].filter(
       (member) =>
         isGone(member.record.status) &&
-        (nowUnixMs - member.record.changedAtUnixMs >= reapAfterMs ||
-          isReplaced(replacementOf(member, healthy, this.agreedRules), agreedMs)),
+        (nowUnixMs - member.record.changedAtUnixMs >= reapAfterMs || isReplaced(this.replacementOf(member), agreedMs)),
     );
   }
 
@@ -186,13 +187,13 @@ export class Membership {
     const member = this.members.get(nodeId);
     if (member === undefined || !isGone(member.record.status)) return null;
     const atUnixMs = member.record.changedAtUnixMs + this.agreedRules.reapAfterMs;
-    const replacement = replacementOf(member, this.healthy(), this.agreedRules);
+    const replacement = this.replacementOf(member);
     if (replacement === null) return { atUnixMs, others: null };
-    const { needed, healthy, fromMs } = replacement;
+    const { needed, healthy, fromMs, needsSuccessor } = replacement;
     const isFull = healthy >= needed;
     return {
       atUnixMs: isFull ? Math.min(atUnixMs, this.clock.unixMs(fromMs)) : atUnixMs,
-      others: { needed, healthy },
+      others: isFull && !needsSuccessor ? null : { needed, healthy },
     };
   }
 
@@ -313,10 +314,7 @@ export class Membership {
     const next = transition(this.agreedRules, before, command, at);
     if (next.kind === 'rejected')
       return next.rejection.kind === 'too-early' && this.isReplaced(before, at) ? this.forgotten(command, at) : next;
-    if (next.kind === 'forgotten') {
-      this.members.delete(nodeId);
-      return this.changed({ kind: 'removed', nodeId }, command);
-    }
+    if (next.kind === 'forgotten') return this.forgotten(command, at, { isQuiet: true });
     const turn = command.kind === 'down' ? this.turnOf(command.failure) : null;
     if (turn !== null) {
       const { zone } = next.member.record;
@@ -325,17 +323,37 @@ export class Membership {
         return reject({ kind: 'braked', nodeId, zone: barrier.zone, untilUnixMs: at.unixMs(barrier.untilMs) });
       this.brakesHeld.removed(nodeId, zone, turn, at.agreedMs);
     }
-    this.members.set(nodeId, this.noted(before, next.member, at));
-    this.healthyCounts = null;
+    const effect = this.store(nodeId, this.noted(before, next.member, at));
     const { record: member } = next.member;
     if (command.kind === 'describe' || command.kind === 'mark')
-      return this.changed({ kind: 'updated', member, reason: command.reason }, command);
+      return this.changed({ kind: 'updated', member, reason: command.reason, ...effect }, command);
     const silenceMs = command.kind === 'suspect' || command.kind === 'down' ? command.silenceMs : null;
     const failure = command.kind === 'down' ? command.failure : null;
-    return this.changed(
-      { kind: 'transition', from: before?.record.status ?? null, member, silenceMs, failure },
-      command,
-    );
+    const from = before?.record.status ?? null;
+    const outcome = this.changed({ kind: 'transition', from, member, silenceMs, failure, ...effect }, command);
+    if (this.version < 3 || member.status !== 'HEALTHY') return outcome;
+    return { ...outcome, also: [...outcome.also, ...this.markReplaced(member.service, command.atUnixMs, at)] };
+  }
+
+  /** Marks the DOWN members that the service no longer lacks, so that they do not impair it. */
+  private markReplaced(service: string, atUnixMs: number, { index, term }: At): Change[] {
+    const healthy = this.services.healthyIn(service);
+    const reason = `replaced: ${service} has ${healthy} HEALTHY ${healthy === 1 ? 'member' : 'members'} without it`;
+    return this.services.lostIn(service).flatMap((nodeId) => {
+      const lost = this.members.get(nodeId);
+      if (lost?.gone === undefined || healthy < lost.gone.strength) return [];
+      const member = { ...lost.record, isReplaced: true, index, term };
+      const effect = this.store(nodeId, { ...lost, record: member });
+      return [this.number({ kind: 'updated', member, reason, ...effect }, atUnixMs)];
+    });
+  }
+
+  /** Sets or removes a member, and returns what that does to the state of services. */
+  private store(nodeId: string, member: Member | undefined): OfServices {
+    const services = this.services.replace(this.members.get(nodeId)?.record, member?.record);
+    if (member === undefined) this.members.delete(nodeId);
+    else this.members.set(nodeId, member);
+    return this.version < 3 || services.length === 0 ? {} : { services };
   }
 
   /** Which rate limit of a brake applies to the verdict; null if brakes do not apply. */
@@ -350,21 +368,19 @@ export class Membership {
     const next = ordered(before, command, at);
     if (next.kind === 'rejected') return next;
     if (next.kind === 'forgotten') return this.forgotten(command, at);
-    this.members.set(nodeId, this.noted(before, next.member, at));
-    this.healthyCounts = null;
+    const effect = this.store(nodeId, this.noted(before, next.member, at));
     const { record: member } = next.member;
     const from = before?.record.status ?? null;
-    if (from === member.status) return this.changed({ kind: 'updated', member, reason }, command);
-    return this.changed({ kind: 'transition', from, member, silenceMs: null, failure: 'evicted' }, command);
+    if (from === member.status) return this.changed({ kind: 'updated', member, reason, ...effect }, command);
+    return this.changed({ kind: 'transition', from, member, silenceMs: null, failure: 'evicted', ...effect }, command);
   }
 
-  private healthy(): ReadonlyMap<string, number> {
-    return (this.healthyCounts ??= healthyByService(this.members.values()));
+  private replacementOf(member: Member): Replacement | null {
+    return replacementOf(member, this.services.healthyIn(member.record.service), this.agreedRules, this.version);
   }
 
   private isReplaced(member: Member | undefined, { agreedMs }: At): boolean {
-    if (member === undefined) return false;
-    return isReplaced(replacementOf(member, this.healthy(), this.agreedRules), agreedMs);
+    return member !== undefined && isReplaced(this.replacementOf(member), agreedMs);
   }
 
   /** Adds `gone` if the member has just become DOWN or LEFT. Call before storing `next`. */
@@ -377,12 +393,15 @@ export class Membership {
     return { ...next, gone: { atMs: agreedMs, strength } };
   }
 
-  /** Emits an `updated` change that carries the reason, then the removal. */
-  private forgotten({ nodeId, reason, atUnixMs }: MemberCommand | OperatorCommand, { index, term }: At): SingleOutcome {
+  /** Emits an `updated` change that carries the reason, then the removal. `isQuiet`: only if a service changes. */
+  private forgotten(command: MemberCommand | OperatorCommand, { index, term }: At, { isQuiet = false } = {}): Changed {
+    const { nodeId, reason, atUnixMs } = command;
     const known = this.members.get(nodeId);
     invariant(known !== undefined, 'only a member is forgotten', { nodeId });
-    const change = this.number({ kind: 'updated', member: { ...known.record, index, term }, reason }, atUnixMs);
-    this.members.delete(nodeId);
+    const effect = this.store(nodeId, undefined);
+    if (isQuiet && effect.services === undefined) return this.changed({ kind: 'removed', nodeId }, command);
+    const member = { ...known.record, index, term };
+    const change = this.number({ kind: 'updated', member, reason, ...effect }, atUnixMs);
     return { kind: 'changed', change, also: [this.number({ kind: 'removed', nodeId }, atUnixMs)] };
   }
 
@@ -413,7 +432,7 @@ export class Membership {
   }
 
   /** Numbers the change, and what follows from it: a brake that protects nobody any more ends. */
-  private changed(change: Unnumbered, command: SingleCommand): SingleOutcome {
+  private changed(change: Unnumbered, command: SingleCommand): Changed {
     const numbered = this.number(change, command.atUnixMs);
     if (!LEAVES_BRAKE.has(command.kind) || !('nodeId' in command))
       return { kind: 'changed', change: numbered, also: [] };

@@ -4,7 +4,7 @@
  */
 import type { MemberMark } from '@muster/contracts';
 import type { OperatorCommand } from './command.js';
-import { withMark, withoutMarks } from './marks.js';
+import { withMark, withoutFailing, withoutMarks } from './marks.js';
 import { isGone, type Member } from './member.js';
 import type { Rejection } from './rejection.js';
 import type { At, Next } from './transition.js';
@@ -53,7 +53,7 @@ function evicted(member: Member, { reason, atUnixMs }: OperatorCommand, { index,
     ...member,
     standing: null,
     isEvicted: true,
-    record: { ...record, status: 'DOWN', reason, changedAtUnixMs, index, term },
+    record: { ...withoutFailing(record), status: 'DOWN', reason, changedAtUnixMs, index, term },
   };
 }
 

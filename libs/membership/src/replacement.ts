@@ -5,9 +5,12 @@
  * A member counts as replaced when its service has as many HEALTHY members as were in service just before it went,
  * itself included, and at least one. Members that go in one log entry, or within `replacedAfterMs` of each other, count
  * as one loss: all use the number from before the first.
+ *
+ * From state version 3, a member that has LEFT needs no successor: one HEALTHY member of its service is enough. That does
+ * not apply where `reapAfterMs` was changed, since an operator has then said how long members stay listed.
  */
 import { isGone, type Member } from './member.js';
-import type { MembershipRules } from './rules.js';
+import { type MembershipRules, REAP_AFTER_MS_DEFAULT } from './rules.js';
 
 /** The conditions for a DOWN or LEFT member to count as replaced. */
 export interface Replacement {
@@ -16,6 +19,8 @@ export interface Replacement {
   readonly healthy: number;
   /** The earliest time at which it counts as replaced. Agreed time, milliseconds. */
   readonly fromMs: number;
+  /** False if it left in order, and its service may stay smaller. */
+  readonly needsSuccessor: boolean;
 }
 
 /** Members of a service that are in service, or were before the loss that is going on. Count. */
@@ -37,25 +42,20 @@ export function strengthOf(
   return Math.max(inService, before);
 }
 
-/** Members that are HEALTHY, by service. Counts. */
-export function healthyByService(members: Iterable<Member>): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const { record } of members)
-    if (record.status === 'HEALTHY') counts.set(record.service, (counts.get(record.service) ?? 0) + 1);
-  return counts;
-}
-
 /** Null if only time removes the member, as when it is evicted or cordoned: the operator's order would be lost. */
 export function replacementOf(
   { record, gone, isEvicted }: Member,
-  healthy: ReadonlyMap<string, number>,
-  { replacedAfterMs }: MembershipRules,
+  healthy: number,
+  { replacedAfterMs, reapAfterMs }: MembershipRules,
+  stateVersion: number,
 ): Replacement | null {
   if (!isGone(record.status) || gone === undefined || replacedAfterMs === undefined) return null;
   if (isEvicted || record.marks.includes('cordoned')) return null;
+  const needsSuccessor = stateVersion < 3 || record.status !== 'LEFT' || reapAfterMs !== REAP_AFTER_MS_DEFAULT;
   return {
-    needed: Math.max(1, gone.strength),
-    healthy: healthy.get(record.service) ?? 0,
+    needed: needsSuccessor ? Math.max(1, gone.strength) : 1,
+    healthy,
+    needsSuccessor,
     fromMs: gone.atMs + replacedAfterMs,
   };
 }

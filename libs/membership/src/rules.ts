@@ -40,6 +40,7 @@ export interface MembershipRules {
 }
 
 const MINUTE_MS = 60_000;
+export const REAP_AFTER_MS_DEFAULT = 24 * 60 * MINUTE_MS;
 
 export interface MembershipSettings {
   readonly stabilisationMs: number;
@@ -53,7 +54,7 @@ export function membershipRules(settings: MembershipSettings): MembershipRules {
   const {
     stabilisationMs,
     joiningBeats = 3,
-    reapAfterMs = 24 * 60 * MINUTE_MS,
+    reapAfterMs = REAP_AFTER_MS_DEFAULT,
     replacedAfterMs = 10 * MINUTE_MS,
     flap = { halfLifeMs: MINUTE_MS, suppress: 1.5, reuse: 0.75 },
   } = settings;

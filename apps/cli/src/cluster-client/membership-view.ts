@@ -3,6 +3,7 @@
  * what was known, so that nothing that happened meanwhile is lost. Pure.
  */
 import type { Brake, ClusterStatus, MemberStatus, MemberStatusView, WatchMessage } from '@muster/contracts';
+import { marksOf } from '../terminal/marks.js';
 import type { MembershipChange } from '../terminal/timeline.js';
 
 interface Known {
@@ -98,7 +99,7 @@ export class MembershipView {
           nodeId: member.nodeId,
           what,
           marks: now.marks,
-          reason: '',
+          reason: before?.marks.includes('failing') === true ? '' : (member.failing?.detail ?? ''),
         });
     }
     for (const nodeId of this.members.keys()) {
@@ -125,9 +126,9 @@ export class MembershipView {
     return [...engaged, ...released];
   }
 
-  private learn({ nodeId, status, incarnation, marks }: MemberStatusView): Known {
-    // An older coordinator sends no marks.
-    const known = { status, incarnation, marks: marks ?? [] };
+  private learn(member: MemberStatusView): Known {
+    const { nodeId, status, incarnation } = member;
+    const known = { status, incarnation, marks: marksOf(member) };
     this.members.set(nodeId, known);
     return known;
   }
@@ -135,7 +136,7 @@ export class MembershipView {
 
 /** The reason for a transition, followed by any marks that it added. */
 function reasonOf(member: MemberStatusView, before: Known | undefined): string {
-  const gained = (member.marks ?? []).filter((mark) => before?.marks.includes(mark) !== true);
+  const gained = marksOf(member).filter((mark) => before?.marks.includes(mark) !== true);
   return [member.reason, ...gained].join(' · ');
 }
 

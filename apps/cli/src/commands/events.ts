@@ -5,7 +5,7 @@ import { askFirst } from '../cluster-client/cluster-client.js';
 import { getJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
-import { changeOf, type EventFilter, isMeant } from '../terminal/event-change.js';
+import { changeOf, type EventFilter, isMeant, serviceChangesOf } from '../terminal/event-change.js';
 import { Timeline } from '../terminal/timeline.js';
 import { type ClusterOptions, urlsFor } from './cluster-urls.js';
 import { tokenFor } from './credentials.js';
@@ -34,7 +34,10 @@ export async function runEvents(context: CliContext, options: EventsOptions): Pr
   const show = (events: readonly ClusterEvent[]): void => {
     for (const event of events) {
       if (options.json) terminal.print(JSON.stringify(event));
-      else timeline.change(changeOf(event));
+      else {
+        timeline.change(changeOf(event));
+        for (const service of serviceChangesOf(event)) timeline.service(Date.parse(event.time), service);
+      }
     }
   };
   const { events, since } = await eventsAfter(context, options, 0);

@@ -73,6 +73,37 @@ test.each(['members', 'status'])('%s says when a gateway goes by gossip', async 
   expect((await muster(command, '--url', await clusterThatSays(body))).out).toContain('gossip');
 });
 
+const FAILING = {
+  ...member('b', 'DEGRADED'),
+  failing: { cause: 'check', detail: 'it fails the check db: refused', isTotal: true, isOut: true, sinceUnixMs: 1 },
+};
+
+test.each(['members', 'status'])('%s shows the mark failing', async (command) => {
+  const url = await clusterThatSays(status(true, member('a', 'HEALTHY'), FAILING));
+  expect((await muster(command, '--url', url)).out).toMatch(/b .*DEGRADED +failing/);
+});
+
+test('services names member and cause, lists the worst first, and ends with 4', async () => {
+  const other = { ...member('c', 'HEALTHY'), service: 'mail' };
+  const url = await clusterThatSays(status(true, other, member('a', 'HEALTHY'), FAILING));
+  const { code, out } = await muster('services', '--url', url);
+  expect(out.split('\n')).toEqual([
+    'SERVICE  STATE     SERVING  REASON',
+    'node     impaired   1 of 2  b fails the check db: refused',
+    'mail     serving    1 of 1  its only member serves',
+    '',
+  ]);
+  expect(code).toBe(EXIT.unhealthy);
+  const json: unknown = JSON.parse((await muster('services', '--json', '--url', url)).out);
+  expect(json).toMatchObject({ hasQuorum: true, services: [{ faultyNodeIds: ['b'] }, { state: 'serving' }] });
+});
+
+test('services ends with 0 for a service that was shut down, and with 4 without a quorum', async () => {
+  const run = async (body: object) => (await muster('services', '--url', await clusterThatSays(body))).code;
+  expect(await run(status(true, member('a', 'LEFT')))).toBe(EXIT.ok);
+  expect(await run(status(false, member('a', 'HEALTHY')))).toBe(EXIT.unhealthy);
+});
+
 test('marks have a column where there are any, and brakes a line of the status', async () => {
   const body = {
     ...status(true, { ...member('a', 'HEALTHY'), marks: ['cordoned', 'draining'] }, member('b', 'HEALTHY')),

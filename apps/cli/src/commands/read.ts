@@ -8,6 +8,7 @@ import type { CliContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
 import { hasNoCoordinators } from '../terminal/diagnosis.js';
 import { layOutTable, spellClock } from '../terminal/layout.js';
+import { marksOf } from '../terminal/marks.js';
 import { type MembershipChange, paintStatus, Timeline } from '../terminal/timeline.js';
 import { type ClusterOptions, urlsFor } from './cluster-urls.js';
 import { tokenFor } from './credentials.js';
@@ -125,9 +126,6 @@ function isHealthy(status: ClusterStatus): boolean {
     !Object.values(status.membership).some((member) => SICK.includes(member.status))
   );
 }
-
-/** An older coordinator sends no marks. */
-const marksOf = (member: MemberStatusView): readonly string[] => member.marks ?? [];
 
 function forPrograms(change: MembershipChange): object {
   const { kind, atUnixMs, ...facts } = change;

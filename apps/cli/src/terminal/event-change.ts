@@ -1,5 +1,6 @@
 /** Filters cluster events and converts them to timeline changes. Pure. */
-import type { ClusterEvent, MemberEvent } from '@muster/contracts';
+import type { ClusterEvent, MemberEvent, ServiceChange } from '@muster/contracts';
+import { marksOf } from './marks.js';
 import type { MembershipChange } from './timeline.js';
 
 export interface EventFilter {
@@ -34,7 +35,8 @@ export function changeOf(event: ClusterEvent): MembershipChange {
     return { ...brake, kind: 'brake', atUnixMs, step, reason };
   }
   const { from, to, member, update } = event.data;
-  const { nodeId, marks, reason } = member;
+  const { nodeId, reason } = member;
+  const marks = marksOf(member);
   if (update === undefined) return { kind: 'status', atUnixMs, nodeId, from, to, reason };
   return {
     kind: 'update',
@@ -45,3 +47,7 @@ export function changeOf(event: ClusterEvent): MembershipChange {
     reason: update,
   };
 }
+
+/** A new service that serves is left out, because the line of its first member says as much. */
+export const serviceChangesOf = (event: ClusterEvent): readonly ServiceChange[] =>
+  isOfMember(event) ? (event.data.services ?? []).filter(({ from, to }) => from !== null || to !== 'serving') : [];

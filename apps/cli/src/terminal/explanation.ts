@@ -19,6 +19,7 @@ import {
 } from '@muster/explain';
 import { padRight, spellClock, wrap } from './layout.js';
 import type { Colours } from './terminal.js';
+import { marksOf } from './marks.js';
 import { paintStatus } from './timeline.js';
 
 export interface ExplainOptions {
@@ -41,7 +42,9 @@ type Fact = readonly [label: string, ...lines: string[]];
 export function explain(why: Why, options: ExplainOptions): string[] {
   const { colours, nowUnixMs } = options;
   const { bold, dim, yellow } = colours;
-  const marks = why.marks.map((mark) => ` ${yellow(mark)}`).join('');
+  const marks = marksOf(why)
+    .map((mark) => ` ${yellow(mark)}`)
+    .join('');
   const since = dim(`since ${spellClock(why.changedAtUnixMs)}, ${spellDuration(nowUnixMs - why.changedAtUnixMs)} ago`);
   const reader: Reader = {
     nowUnixMs,

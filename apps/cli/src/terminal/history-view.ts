@@ -134,7 +134,8 @@ function strip({ red, dim }: Colours, steps: readonly Durations[]): string {
   return steps.map((step) => marks[shownCondition(step)]).join('');
 }
 
-function stateWord({ red, yellow }: Colours, { to, marks }: MemberChange): string {
+function stateWord({ red, yellow }: Colours, { to, marks, failing }: MemberChange): string {
+  if (failing !== undefined && to !== 'SUSPECT') return (failing.isTotal ? red : yellow)('failing');
   const state = stateOf({ status: to, marks });
   if (state === 'down') return red(state);
   return state === 'suspected' || state === 'degraded' ? yellow(state) : state;

@@ -1,5 +1,5 @@
 /** How a change of membership reads on a terminal: time, node, from → to, reason; one line where it fits. */
-import type { BrakeStep, MemberStatus } from '@muster/contracts';
+import type { BrakeStep, MemberStatus, ServiceChange, ServiceState } from '@muster/contracts';
 import { brakeHappened, happened } from '@muster/explain';
 import { padRight, spellClock, wrap } from './layout.js';
 import type { Colours, Terminal } from './terminal.js';
@@ -57,8 +57,12 @@ export function paintStatus(colours: Colours, status: Shown): string {
   }
 }
 
+export function paintServiceState({ bold, green, red, yellow }: Colours, state: ServiceState): string {
+  return state === 'down' ? bold(red(state)) : state === 'impaired' ? yellow(state) : green(state);
+}
+
 /** Splits a reason from the marks appended to it. */
-const REASON_AND_MARKS = /^([^]*?)((?: · (?:cordoned|damped|draining))*)$/;
+const REASON_AND_MARKS = /^([^]*?)((?: · (?:cordoned|damped|draining|failing))*)$/;
 
 function inWords({ from, to, reason }: Extract<MembershipChange, { kind: 'status' }>): string {
   if (to === 'REMOVED') return reason;
@@ -98,6 +102,10 @@ export class Timeline {
         );
         break;
     }
+  }
+
+  service(atUnixMs: number, { name, to, reason }: ServiceChange): void {
+    this.line(atUnixMs, name, `service ${paintServiceState(this.terminal.colours, to)}`, reason);
   }
 
   /** Something that happened to a process or to the watching itself, in the columns of a change. */

@@ -11,6 +11,7 @@ import { SeveralChangesPerEntry1763700000000 } from './migrations/1763700000000-
 import { LogBlocks1764000000000 } from './migrations/1764000000000-log-blocks.js';
 import { MemberHistory1766700000000 } from './migrations/1766700000000-member-history.js';
 import { MemberLives1766800000000 } from './migrations/1766800000000-member-lives.js';
+import { FailingMembers1766900000000 } from './migrations/1766900000000-failing-members.js';
 
 /** Any number, the same in all replicas. */
 const MIGRATION_LOCK = 7_316_508_312;
@@ -26,6 +27,7 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
     LogBlocks1764000000000,
     MemberHistory1766700000000,
     MemberLives1766800000000,
+    FailingMembers1766900000000,
   ],
   migrationsTableName: 'consumer_migration',
   installExtensions: false,

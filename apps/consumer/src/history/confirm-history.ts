@@ -16,16 +16,17 @@ const CONFIRM = `WITH confirmed AS (
 /** $1 source, $2 members, $3 index of the status, $4 time. */
 const RECONCILE = `WITH listed AS (
     SELECT * FROM jsonb_to_recordset($2::jsonb) AS m("nodeId" text, incarnation bigint, index bigint,
-      "changedAtUnixMs" float8, service text, zone text, status text, marks text[], reason text)
+      "changedAtUnixMs" float8, service text, zone text, status text, marks text[], reason text, failing jsonb)
   ), latest AS (
     SELECT DISTINCT ON (node_id) * FROM member_change WHERE source = $1
     ORDER BY node_id DESC, incarnation DESC, log_index DESC, log_ordinal DESC
   )
   INSERT INTO member_change
-  SELECT "nodeId", $1, incarnation, index, 0, to_timestamp("changedAtUnixMs" / 1000), service, zone, NULL, status, marks, reason, true
+  SELECT "nodeId", $1, incarnation, index, 0, to_timestamp(GREATEST("changedAtUnixMs", (failing ->> 'sinceUnixMs')::float8) / 1000),
+    service, zone, NULL, status, marks, reason, true, failing
   FROM listed WHERE NOT EXISTS (SELECT FROM latest WHERE node_id = "nodeId" AND log_index >= index)
   UNION ALL
-  SELECT node_id, $1, incarnation, $3, 0, $4, service, zone, NULL, 'LEFT', '{}', 'no longer a member', true
+  SELECT node_id, $1, incarnation, $3, 0, $4, service, zone, NULL, 'LEFT', '{}', 'no longer a member', true, NULL
   FROM latest WHERE to_status NOT IN ('DOWN', 'LEFT') AND log_index < $3::bigint AND node_id NOT IN (SELECT "nodeId" FROM listed)
   ON CONFLICT DO NOTHING`;
 

@@ -1,5 +1,5 @@
 /** Reads the rows that `@muster/history` needs for a period. */
-import type { Period } from '@muster/contracts';
+import type { Failing, Period } from '@muster/contracts';
 import type { SeenTerm, StoredChange, StoredHistory } from '@muster/history';
 import { AppError } from '@muster/observability';
 import { BY_INDEX } from '../blocks/planner.js';
@@ -11,6 +11,8 @@ export interface Subject {
   readonly kind: 'service' | 'member';
   readonly name: string;
 }
+
+type ChangeRow = Omit<StoredChange, 'failing'> & { readonly failing: Failing | null };
 
 /** Bounds the memory of a query, and the time for which its arithmetic blocks the event loop. */
 const CHANGES_MAX = 100_000;
@@ -37,7 +39,7 @@ export class HistoryReader {
         await manager.query(BY_INDEX);
         return {
           terms: await queryRows<SeenTerm>(manager, TERMS, []),
-          changes: await queryRows<StoredChange>(manager, sql, parameters),
+          changes: await queryRows<ChangeRow>(manager, sql, parameters),
           keptFrom: (await queryRows<{ unixMs: number }>(manager, KEPT_FROM, []))[0],
         };
       },
@@ -50,7 +52,8 @@ export class HistoryReader {
         { statusCode: 400 },
       );
     if (changes.length === 0 && subject !== undefined) await this.refuseUnknown(subject);
-    return { changes, terms, keptFromUnixMs: keptFrom?.unixMs ?? 0, nowUnixMs };
+    const stored = changes.map((row): StoredChange => ({ ...row, failing: row.failing ?? undefined }));
+    return { changes: stored, terms, keptFromUnixMs: keptFrom?.unixMs ?? 0, nowUnixMs };
   }
 
   private async refuseUnknown({ kind, name }: Subject): Promise<void> {

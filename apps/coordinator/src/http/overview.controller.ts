@@ -1,6 +1,6 @@
-/** Summaries for the web page: the recent history of the cluster, and its coordinators. */
-import type { ClusterHistory, CoordinatorsView } from '@muster/contracts';
-import type { Change } from '@muster/membership';
+/** Summaries: the state of services, the recent history of the cluster, and its coordinators. */
+import type { ClusterHistory, ClusterServices, CoordinatorsView } from '@muster/contracts';
+import { type Change, servicesOf } from '@muster/membership';
 import { coordinatorsOf, historyOf, minutesAsked, type Turn } from '@muster/observability';
 import { Controller, Get, Inject } from '@nestjs/common';
 import { CLOCK, type Clock } from '../time/clock.js';
@@ -18,6 +18,14 @@ export class OverviewController {
     private readonly reads: Reads,
     @Inject(CLOCK) private readonly clock: Pick<Clock, 'nowUnixMs'>,
   ) {}
+
+  @Get('services')
+  async services(@Ask() asked: Asked): Promise<ClusterServices> {
+    return this.reads.answer(asked, () => ({
+      hasQuorum: this.cluster.status().hasQuorum,
+      services: servicesOf(Array.from(this.cluster.membership.all(), ({ record }) => record)),
+    }));
+  }
 
   @Get('history')
   async history(@Ask() asked: Asked): Promise<ClusterHistory> {

@@ -225,6 +225,7 @@ export class Views {
       probeUrl: record.probeUrl,
       marks: record.marks,
       ...(record.failing === undefined ? {} : { failing: record.failing }),
+      ...(record.isReplaced === undefined ? {} : { isReplaced: record.isReplaced }),
       changedAtUnixMs: record.changedAtUnixMs,
       index: record.index,
       term: record.term,

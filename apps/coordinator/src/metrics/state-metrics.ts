@@ -3,6 +3,7 @@ import { isLive, MEMBER_STATUSES } from '@muster/contracts';
 import { Gauge, type Registry } from 'prom-client';
 import type { Cluster } from '../agreement/cluster.js';
 import { observeRaft, type RaftSource } from './raft-metrics.js';
+import { observeServices } from './service-metrics.js';
 
 export interface StateSources {
   readonly raft: RaftSource;
@@ -47,6 +48,7 @@ export function observeState(registry: Registry, sources: StateSources): void {
         .length,
   );
   observeMembers(registry, sources);
+  observeServices(registry, () => Array.from(cluster.membership.all(), ({ record }) => record));
   observeBrakes(registry, cluster);
   observeCanary(registry, sources.canaryAgesMs);
 }

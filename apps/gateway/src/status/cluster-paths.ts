@@ -4,6 +4,7 @@ import {
   answerSchema,
   briefMessageSchema,
   clusterHistorySchema,
+  clusterServicesSchema,
   clusterStatusSchema,
   CONSISTENCIES,
   consumerGroupsSchema,
@@ -164,6 +165,13 @@ const pastPaths = (): Record<string, object> => ({
 export const clusterPaths = (): Record<string, object> => ({
   ...memberPaths(),
   ...pastPaths(),
+  '/cluster/services': read({
+    operationId: 'listServiceStates',
+    summary: 'Whether each service is serving, impaired or down, and why.',
+    answer: answerOf('the services, worst first', clusterServicesSchema),
+    parameters: [CONSISTENCY],
+    refusals: SENSELESS,
+  }),
   '/cluster/groups': read({
     operationId: 'listConsumerGroups',
     summary: 'How each consumer group gets on.',

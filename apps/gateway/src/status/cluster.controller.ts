@@ -16,6 +16,7 @@ import { Controller, Get, Inject, Param, Query, Req, Res } from '@nestjs/common'
 import { Credentials } from '../sign-in/credentials.js';
 import { knownStatus } from '../view/known-status.js';
 import { MEMBERSHIP_VIEW, type MembershipView } from '../view/membership-view.js';
+import { servicesFrom } from './overview-answers.js';
 import { type Body, MemberBodies } from './member-bodies.js';
 import { SURER_READS, type SurerReads } from './surer-reads.js';
 import { WatchRelay } from './watch-relay.js';
@@ -84,6 +85,15 @@ export class ClusterController {
       if (member === null) throw unknownMember(nodeId);
       return { body: member };
     });
+  }
+
+  @Get('services')
+  services(
+    @Query('consistency') consistency: string | undefined,
+    @Req() request: Request,
+    @Res() reply: Reply,
+  ): Promise<void> {
+    return this.answer(consistency, request, reply, (status) => ({ body: servicesFrom(status) }));
   }
 
   @Get('members/:id/why')

@@ -1,13 +1,15 @@
-/** Derives past events and history from the retained events and the current members. Pure. */
+/** Derives past events, history and the state of services from the retained events and the current members. Pure. */
 import { MemberReports } from '@muster/consumption';
 import {
   type ClusterEvent,
   type ClusterHistory,
+  type ClusterServices,
   type ClusterStatus,
   type CoordinatorsView,
   isMemberEvent,
   type PastEvents,
 } from '@muster/contracts';
+import { servicesOf } from '@muster/membership';
 import {
   historyOf,
   minutesAsked,
@@ -33,6 +35,11 @@ export function historyFrom({ events }: Kept, status: ClusterStatus | null, minu
   return historyOf({ turns: events.flatMap(turnOf), now, nowUnixMs: Date.now(), minutes });
 }
 
+export const servicesFrom = ({ hasQuorum, membership }: ClusterStatus): ClusterServices => ({
+  hasQuorum,
+  services: servicesOf(Object.values(membership)),
+});
+
 /** What gateways without coordinators answer; null for other questions. `path` with its query. */
 export function overviewWithoutCoordinators(path: string, status: ClusterStatus, kept: () => Kept): object | null {
   switch (path.replace(/\?.*$/s, '')) {
@@ -42,6 +49,8 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
       refuseForeign(past, status.index);
       return pastOf(past, kept(), 'the shared backend keeps the latest changes, and nobody stores older ones');
     }
+    case '/cluster/services':
+      return servicesFrom(status);
     case '/cluster/history':
       return historyFrom(kept(), status, minutesAsked(path));
     case '/cluster/coordinators':

@@ -18,7 +18,7 @@ export function byRumour(agreed: MemberStatusView | null, rumour: Rumour, atUnix
   const changed = { ...member, changedAtUnixMs: atUnixMs, next: null, healthScore: 0, healthTerms: [] };
   switch (rumour.is) {
     case 'left':
-      return { ...changed, status: 'LEFT', reason: 'gossip: it said that it leaves' };
+      return { ...changed, failing: undefined, status: 'LEFT', reason: 'gossip: it said that it leaves' };
     case 'failed':
       return { ...changed, status: 'SUSPECT', reason: 'gossip: other members cannot reach it' };
     case 'alive':

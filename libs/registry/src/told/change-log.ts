@@ -27,7 +27,7 @@ export function noteChange(logger: Logger, change: Change, isOld: boolean): void
     case 'updated':
       return say(
         'info',
-        { member: change.member.nodeId, marks: change.member.marks },
+        { member: change.member.nodeId, marks: change.member.marks, failing: change.member.failing?.cause },
         `${change.member.nodeId}: ${change.reason}`,
       );
     case 'removed':

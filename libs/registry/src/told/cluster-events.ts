@@ -7,7 +7,7 @@ import {
   MEMBER_UPDATED,
   memberEventType,
 } from '@muster/contracts';
-import type { Change } from '@muster/membership';
+import type { Change, OfServices } from '@muster/membership';
 
 type BrakeChange = Extract<Change, { kind: 'brake' }>;
 
@@ -31,7 +31,7 @@ export function clusterEvent({ name, founding }: EventOrigin, change: Change): C
         type: memberEventType(member.status),
         subject: member.nodeId,
         ...body,
-        data: { from, to: member.status, member, silenceMs },
+        data: { from, to: member.status, member, silenceMs, ...servicesIn(change) },
       };
     }
     case 'updated': {
@@ -41,7 +41,14 @@ export function clusterEvent({ name, founding }: EventOrigin, change: Change): C
         type: MEMBER_UPDATED,
         subject: member.nodeId,
         ...body,
-        data: { from: member.status, to: member.status, member, silenceMs: null, update: reason },
+        data: {
+          from: member.status,
+          to: member.status,
+          member,
+          silenceMs: null,
+          update: reason,
+          ...servicesIn(change),
+        },
       };
     }
     case 'brake':
@@ -56,6 +63,8 @@ export function clusterEvent({ name, founding }: EventOrigin, change: Change): C
       return null;
   }
 }
+
+const servicesIn = ({ services }: OfServices): OfServices => (services === undefined ? {} : { services });
 
 /** A log entry may make several changes. All but the first get their ordinal appended. */
 function eventId(cluster: string, { term, index, ordinal }: Change): string {

@@ -6,6 +6,7 @@ import {
   briefMessageSchema,
   clusterEventSchema,
   clusterHistorySchema,
+  clusterServicesSchema,
   clusterStatusSchema,
   coordinatorsViewSchema,
   eventPageSchema,
@@ -196,6 +197,14 @@ function streamPaths(): Paths {
 
 function overviewPaths(): Paths {
   return {
+    '/cluster/services': {
+      get: {
+        operationId: 'listServiceStates',
+        summary: 'Whether each service is serving, impaired or down, and why.',
+        parameters: [CONSISTENCY],
+        responses: { 200: read('the services, worst first', clusterServicesSchema), 400: ERROR, 503: ERROR },
+      },
+    },
     '/cluster/history': {
       get: {
         operationId: 'getHistory',

@@ -68,7 +68,7 @@ export function ChangeList({ rows }: { readonly rows: readonly { change: MemberC
             <Shape state={state} label={state} />
             <Link href={historyHref(params, { member: change.nodeId, at: '' })}>{change.nodeId}</Link>
             <span className={styles.reason}>{happened(change)}</span>
-            <small>{note ?? state}</small>
+            <small>{note ?? (change.failing === undefined ? state : 'failing')}</small>
           </li>
         );
       })}

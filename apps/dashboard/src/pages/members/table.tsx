@@ -176,7 +176,8 @@ function Why({ nodeId, state }: { readonly nodeId: string; readonly state: strin
   const sentence = briefly(member, nowUnixMs);
   return (
     <span title={sentence}>
-      <b className={styles.word}>{state}</b> {sentence}
+      <b className={styles.word}>{state === 'degraded' && member.failing !== undefined ? 'failing' : state}</b>{' '}
+      {sentence}
     </span>
   );
 }

@@ -1,5 +1,5 @@
 /** The first line of the page: whether requests are answered, and if not all is well, what is the matter. Pure. */
-import type { Brake } from '@muster/contracts';
+import type { Brake, ServiceStatus } from '@muster/contracts';
 import {
   asSentence,
   brakeTitle,
@@ -10,6 +10,7 @@ import {
   spellSeconds,
   stateOf,
 } from '@muster/explain';
+import { servicesOf } from '@muster/membership';
 import type { Member } from '../../live/brief-message.js';
 import type { Link } from '../../live/link.js';
 
@@ -56,13 +57,21 @@ export function headlineOf(situation: Situation): Headline {
     };
   if (!hasQuorum && situation.source === 'gossip') return byGossip(present, situation);
   const undecided = hasCoordinators ? NO_MAJORITY : NO_BACKEND;
-  const silent = unanswered(present, brakes);
+  const failed = hasQuorum ? failedServices(present) : [];
+  const silent = unanswered(present, brakes).filter((name) => !failed.some((service) => service.name === name));
   const tail = silent.length === 0 ? 'Every service still answers.' : '';
   if (silent.length > 0)
     return {
       headline: `Nobody answers for ${spellNames(silent)}.`,
       rest: hasQuorum ? '' : undecided.headline,
       lead: [incidentOf(present), share].join(' ').trim(),
+    };
+  const [worst] = failed;
+  if (worst !== undefined)
+    return {
+      headline: `${spellNames(failed.map(({ name }) => name))} ${failed.length === 1 ? 'is' : 'are'} down.`,
+      rest: '',
+      lead: asSentence(`In ${worst.name}, ${worst.reason}`),
     };
   if (!hasQuorum)
     return {
@@ -139,4 +148,13 @@ function unanswered(present: readonly Member[], brakes: readonly Brake[]): strin
     .filter(([, own]) => !own.some((one) => isServing(one) || isProtected.has(one.nodeId)))
     .filter(([, own]) => own.some(({ status }) => status !== 'LEAVING'))
     .map(([service]) => service);
+}
+
+/** Services that are down although some of their members run, because those are failing. */
+function failedServices(present: readonly Member[]): ServiceStatus[] {
+  const failing = present.filter((one) => one.failing?.isTotal === true && one.status !== 'SUSPECT');
+  const names = new Set(failing.map(({ service }) => service));
+  return servicesOf(present.filter(({ service }) => names.has(service))).filter(
+    ({ state, faultyCount }) => state === 'down' && faultyCount > 0,
+  );
 }

@@ -14,6 +14,7 @@ import { LastHour } from './last-hour.js';
 import { MemberMap } from './map.js';
 import styles from './page.module.css';
 import { Incidents } from './incidents.js';
+import { Services } from './services.js';
 import { WhatHappened } from './what-happened.js';
 
 const COORDINATORS_EVERY_MS = 5000;
@@ -64,6 +65,7 @@ function Known(): ReactNode {
         }
       >
         <Incidents coordinators={coordinators} />
+        <Services />
         <Section title="Members by service and zone" isQuiet id="map">
           <MemberMap filter={isFiltering(filter) ? filter : null} />
         </Section>

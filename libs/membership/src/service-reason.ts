@@ -1,0 +1,81 @@
+/** The reason for the state of a service, for people. */
+import { roleOf, type ServiceMember } from './service-role.js';
+
+export interface ServiceFacts {
+  readonly members: readonly ServiceMember[];
+  /** The members that impair it, the worst first. */
+  readonly faulty: readonly ServiceMember[];
+  readonly expectedCount: number;
+  readonly servingCount: number;
+}
+
+/** The limit of the schema. Characters. */
+const LENGTH_MAX = 512;
+const CAUSES_MAX = 3;
+const NAMES_MAX = 3;
+const FAILED_CHECK = /^it fails (the check .*)$/s;
+const SEVERAL: ReadonlyMap<string, string> = new Map([
+  ['unreached', 'cannot be reached by any gateway'],
+  ['stuck', 'have a stuck consumer'],
+  ['errors', 'fail requests'],
+  ['slow', 'answer slowly'],
+]);
+
+export function serviceReason({ members, faulty, expectedCount, servingCount }: ServiceFacts): string {
+  if (expectedCount === 0)
+    return members.every(({ status }) => status === 'LEFT' || status === 'LEAVING')
+      ? 'its members have shut down'
+      : 'its members were taken out of service';
+  if (faulty.length === 0) {
+    if (servingCount < expectedCount) return `${servingCount} of ${expectedCount} members serve; the rest are starting`;
+    return expectedCount === 1 ? 'its only member serves' : `${allOf(expectedCount)} serve`;
+  }
+  const groups = [...Map.groupBy(faulty, causeOf).values()] as [ServiceMember, ...ServiceMember[]][];
+  const named = groups.slice(0, CAUSES_MAX).map((group) => clauseOf(group, expectedCount));
+  const restCount = groups.slice(CAUSES_MAX).flat().length;
+  const text = [...named, ...(restCount === 0 ? [] : [`${restCount} more for other reasons`])].join('; ');
+  return text.length <= LENGTH_MAX ? text : `${text.slice(0, LENGTH_MAX - 1).toWellFormed()}…`;
+}
+
+/** Members that do not serve come first. Ties go by node id, without a locale, so that all replicas agree. */
+export function worstFirst(one: ServiceMember, other: ServiceMember): number {
+  const rank = (member: ServiceMember): number => (roleOf(member) === 'failed' ? 0 : 1);
+  return rank(one) - rank(other) || (one.nodeId < other.nodeId ? -1 : 1);
+}
+
+/** Members with the same cause share a clause. Failed checks are told apart by their names. */
+function causeOf(member: ServiceMember): string {
+  const { cause = '', detail = '' } = member.failing ?? {};
+  return conditionWords(member) ?? `${cause} ${FAILED_CHECK.exec(detail)?.[1]?.split(': ')[0] ?? ''}`;
+}
+
+/** What follows "is" or "are"; null if the mark `failing` says it better. */
+function conditionWords({ status, marks = [], failing }: ServiceMember): string | null {
+  if (status === 'DOWN' || status === 'SUSPECT') return status;
+  if (marks.includes('damped')) return 'damped after repeated failures';
+  return failing === undefined ? status : null;
+}
+
+function clauseOf(group: readonly [ServiceMember, ...ServiceMember[]], expectedCount: number): string {
+  const [first] = group;
+  const words = conditionWords(first);
+  const { cause = '', detail = '' } = first.failing ?? {};
+  const check = FAILED_CHECK.exec(detail)?.[1];
+  if (group.length === 1) {
+    if (words !== null) return `${first.nodeId} is ${words}`;
+    return check === undefined ? `${first.nodeId}: ${detail}` : `${first.nodeId} fails ${check}`;
+  }
+  const subject = subjectOf(group, expectedCount);
+  if (words !== null) return `${subject} are ${words}`;
+  if (check !== undefined) return `${subject} fail ${check}`;
+  return `${subject} ${SEVERAL.get(cause) ?? 'are failing'} (${first.nodeId}: ${detail})`;
+}
+
+function subjectOf(group: readonly ServiceMember[], expectedCount: number): string {
+  if (group.length === expectedCount) return allOf(expectedCount);
+  if (group.length > NAMES_MAX) return `${group.length} of ${expectedCount} members`;
+  const names = group.map(({ nodeId }) => nodeId);
+  return `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+}
+
+const allOf = (count: number): string => (count === 2 ? 'both members' : `all ${count} members`);

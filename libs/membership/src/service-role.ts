@@ -1,0 +1,40 @@
+/** What one member contributes to its service. Depends on its record alone, so every reader gets the same answer. */
+import type { MemberRecord } from '@muster/contracts';
+
+/** The part of a record that says whether the member does its job. Older coordinators send no marks. */
+export interface Duty extends Pick<MemberRecord, 'status'>, Partial<Pick<MemberRecord, 'marks'>> {
+  readonly failing?: { readonly isTotal: boolean } | undefined;
+}
+
+export type ServiceMember = Duty & Pick<MemberRecord, 'nodeId' | 'service' | 'failing' | 'isReplaced'>;
+
+/** `up`: it does its job, even if badly. `down`: it has failed. `off`: it is out of service by intent. */
+export function conditionOf({ status, marks = [], failing }: Duty): 'up' | 'down' | 'off' {
+  if (status === 'LEAVING' || status === 'LEFT') return 'off';
+  if (status === 'DOWN' || status === 'SUSPECT' || marks.includes('damped')) return 'down';
+  if (marks.length > 0) return 'off';
+  return failing?.isTotal === true ? 'down' : 'up';
+}
+
+/**
+ * - `well`: serves.
+ * - `weak`: serves, with a low health score.
+ * - `faulty`: serves, but fails some requests or is slow.
+ * - `failed`: is meant to serve, and does not.
+ * - `starting`: has joined, and is not ready yet.
+ * - `excused`: is not meant to serve.
+ */
+export type Role = 'well' | 'weak' | 'faulty' | 'failed' | 'starting' | 'excused';
+export type RoleCounts = Record<Role, number>;
+
+export const noRoles = (): RoleCounts => ({ well: 0, weak: 0, faulty: 0, failed: 0, starting: 0, excused: 0 });
+
+export function roleOf(member: ServiceMember): Role {
+  const { status, marks = [], failing, isReplaced } = member;
+  const condition = conditionOf(member);
+  // An operator who takes a member out of service expects nothing of it, whatever becomes of its process.
+  if (condition === 'off' || isReplaced === true || marks.some((mark) => mark !== 'damped')) return 'excused';
+  if (condition === 'down') return status === 'JOINING' && marks.length === 0 ? 'starting' : 'failed';
+  if (failing !== undefined) return 'faulty';
+  return status === 'DEGRADED' ? 'weak' : 'well';
+}
