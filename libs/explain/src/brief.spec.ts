@@ -154,13 +154,17 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
   [
     'drained, with who did it',
     { marks: ['draining'], marked: [{ mark: 'draining', reason: 'drained by ada: new kernel' }] },
-    'It was drained by ada: new kernel. It finishes its work and gets no new requests.',
+    'It was drained by ada: new kernel. It finishes its work and gets no new requests while others can take them.',
   ],
-  ['cordoned', { marks: ['cordoned'] }, 'An operator cordoned it. It gets no requests, also after a restart.'],
+  [
+    'cordoned',
+    { marks: ['cordoned'] },
+    'An operator cordoned it. It gets no requests while others can take them, also after a restart.',
+  ],
   [
     'damped',
     { status: 'JOINING', marks: ['damped'] },
-    'It failed several times in a short while. It gets no requests until it has been steady for a while.',
+    'It failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
   ],
 ];
 test.each(cases)('%s', (_, more, sentence) => expect(briefly(member(more), NOW)).toBe(sentence));

@@ -9,14 +9,14 @@ const MARK_WORDS: Readonly<Record<MemberMark, string>> = {
 };
 
 const EFFECTS: Readonly<Record<MemberMark, string>> = {
-  draining: 'It finishes its work and gets no new requests.',
-  cordoned: 'It gets no requests, also after a restart.',
-  damped: 'It gets no requests until it has been steady for a while.',
+  draining: 'It finishes its work and gets no new requests while others can take them.',
+  cordoned: 'It gets no requests while others can take them, also after a restart.',
+  damped: 'Until it has been steady for some time, it gets requests only if no other member can take them.',
 };
 
 type Marked = ReadonlyArray<{ readonly mark: MemberMark; readonly reason: string }>;
 
-/** `It was drained by ada: new kernel. It finishes its work and gets no new requests.` */
+/** `It was drained by ada: new kernel. It finishes its work and gets no new requests while others can take them.` */
 export function markSentence(mark: MemberMark, marked: Marked = []): string {
   return `${markCause(mark, marked)} ${EFFECTS[mark]}`;
 }

@@ -49,7 +49,7 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
   [
     'healthy and drained',
     why({ marks: ['draining'], marked: [{ mark: 'draining', reason: 'drained by ada', atUnixMs: NOW }] }),
-    'Its heartbeats arrive on time. It was drained by ada. It finishes its work and gets no new requests.',
+    'Its heartbeats arrive on time. It was drained by ada. It finishes its work and gets no new requests while others can take them.',
   ],
   [
     'degraded',
@@ -59,7 +59,7 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
   [
     'degraded and cordoned',
     why({ status: 'DEGRADED', reason: 'health score 55', marks: ['cordoned'] }),
-    'It runs badly: its health score is 55 of 100. An operator cordoned it. It gets no requests, also after a restart.',
+    'It runs badly: its health score is 55 of 100. An operator cordoned it. It gets no requests while others can take them, also after a restart.',
   ],
   [
     'joining',
@@ -97,7 +97,7 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
   [
     'ended, and damped',
     why({ status: 'DOWN', reason: gone, marks: ['damped'] }),
-    'Its process has ended: its host is up and refuses connections. It failed several times in a short while. It gets no requests until it has been steady for a while.',
+    'Its process has ended: its host is up and refuses connections. It failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
   ],
   [
     'evicted after an older verdict',
