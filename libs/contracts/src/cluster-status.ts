@@ -36,7 +36,10 @@ export const memberStatusViewSchema = memberRecordSchema.omit({ v: true }).exten
   /** ISO 8601; the coordinator's wall clock when the last beat arrived. */
   lastHeartbeatTime: z.iso.datetime(),
   vitals: vitalsSchema.nullable(),
-  /** Whether this incarnation presented a token for its name, service and address. Absent if none is required. */
+  /**
+   * Whether this incarnation presented a token for its name, service and address. Absent if none is required, and in a
+   * coordinator's first 20 s for a member that has not connected to it yet.
+   */
   isAuthenticated: z.boolean().optional(),
   /** Null where time alone changes nothing. Absent where that is not known. */
   next: nextStatusSchema.nullable().optional(),

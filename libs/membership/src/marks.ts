@@ -18,6 +18,7 @@ export function marksOfNextBoot(marks: readonly MemberMark[]): MemberMark[] {
 }
 
 /** The mark `failing` is about a process that runs, so it ends when the member is gone. */
-export function withoutFailing({ failing: _, ...record }: MemberRecord): MemberRecord {
-  return record;
+export function withoutFailing(record: MemberRecord): MemberRecord {
+  const { failing: _, ...rest } = record;
+  return rest;
 }

@@ -30,6 +30,7 @@ const same = Object.fromEntries(MEMBER_STATUSES.map((status) => [status, status]
 const table: Record<Kind, Partial<Record<MemberStatus, string>>> = {
   join: { DOWN: 'JOINING' },
   describe: { JOINING: 'JOINING', HEALTHY: 'HEALTHY', DEGRADED: 'DEGRADED', SUSPECT: 'SUSPECT', LEAVING: 'LEAVING' },
+  mark: { JOINING: 'JOINING', HEALTHY: 'HEALTHY', DEGRADED: 'DEGRADED', SUSPECT: 'SUSPECT', LEAVING: 'LEAVING' },
   admit: { JOINING: 'HEALTHY' },
   grade: { HEALTHY: 'DEGRADED' },
   suspect: { JOINING: 'SUSPECT', HEALTHY: 'SUSPECT', DEGRADED: 'SUSPECT' },

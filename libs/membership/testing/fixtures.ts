@@ -78,6 +78,12 @@ export function command(
       return { ...about, kind, profile };
     case 'grade':
       return { ...about, kind, to };
+    case 'mark':
+      return {
+        ...about,
+        kind,
+        failing: { cause: 'check', detail: 'it fails the check db', isTotal: true, isOut: true },
+      };
     case 'suspect':
       return { ...about, kind, cause, silenceMs: 3000 };
     case 'down':
