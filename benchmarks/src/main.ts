@@ -294,9 +294,19 @@ program
   .command('gray')
   .description('one of four instances lives and serves badly; HAProxy and nginx beside')
   .option('--seconds <n>', 'duration of each fault', count, 30)
+  .option('--only <text>', 'only the faults with this in their name, such as 400', '')
   .option('--json', 'machine-readable')
-  .action(async ({ json, seconds }: { json: boolean; seconds: number }) =>
-    print(await (await import('./gateway/gray.js')).gray({ seconds }), json),
+  .action(async ({ json, ...options }: { json: boolean; seconds: number; only: string }) =>
+    print(await (await import('./gateway/gray.js')).gray(options), json),
+  );
+
+program
+  .command('streams')
+  .description('memory of a gateway with open event streams, and the wait of other requests meanwhile')
+  .option('--streams <n>', 'needs twice as many open files', count, 10_000)
+  .option('--json', 'machine-readable')
+  .action(async (options: { streams: number; json?: boolean }) =>
+    print(await (await import('./gateway/open-streams.js')).openStreams(options.streams), options.json),
   );
 
 program

@@ -36,7 +36,13 @@ interface Stage {
 const serviceOf = (fault: Fault, retries: boolean): string =>
   `gray-${FAULTS.indexOf(fault)}${retries ? '-retries' : ''}`;
 
-export async function gray({ seconds }: { readonly seconds: number }): Promise<BenchReport> {
+export async function gray({
+  seconds,
+  only,
+}: {
+  readonly seconds: number;
+  readonly only: string;
+}): Promise<BenchReport> {
   const conditions = machineConditions();
   const folder = scratchFolder('gray');
   const routes = FAULTS.flatMap((fault) =>
@@ -53,7 +59,8 @@ export async function gray({ seconds }: { readonly seconds: number }): Promise<B
   const results: BenchResult[] = [];
   try {
     await cluster.allHealthy(4);
-    for (const fault of FAULTS) results.push(...(await row(cluster, fault, seconds)));
+    for (const fault of FAULTS.filter((name) => name.includes(only)))
+      results.push(...(await row(cluster, fault, seconds)));
   } finally {
     await cluster.stop();
     rmSync(folder, { recursive: true, force: true });

@@ -143,11 +143,13 @@ test('a member that answers 413 and closes during an upload is heard', async () 
   for (let n = 0; n < 10; n++) expect((await proxy.ask('/shop', upload)).status).toBe(413);
 });
 
-test('an upload that falls silent is cut', async () => {
+test('an upload that falls silent is cut, which is no fault of the member', async () => {
   const { proxy } = await shop([(request) => request.on('error', () => {}).resume()], { bodyTimeoutMs: 100 });
   await expect(proxy.ask('/shop', { method: 'PUT', body: 'half', headers: { 'content-length': 8 } })).rejects.toThrow(
     'socket hang up',
   );
+  await until('it has ended', async () => (await proxy.metric('gateway_requests_inflight')) === 0);
+  expect(proxy.proxy.look().members).toMatchObject([{ broken: 0 }]);
 });
 
 test.each<[Partial<Route>, string, boolean]>([
