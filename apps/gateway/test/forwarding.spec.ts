@@ -58,7 +58,9 @@ test.each([
   ['POST', '/listed', 'https://app.example', 401],
 ])('%s %s from a page of %s gets %d', async (method, path, origin, status) => {
   const headers = { origin, 'sec-fetch-site': 'cross-site', 'access-control-request-method': 'POST' };
-  expect((await ask(running, path, { method, headers })).status).toBe(status);
+  // A caller of this machine would count as signed in.
+  const remote = { ...headers, 'x-forwarded-for': '10.0.0.1' };
+  expect((await ask(running, path, { method, headers: remote })).status).toBe(status);
 });
 
 test("an upload that flows outlasts the server's limit for a whole request", async () => {

@@ -24,12 +24,16 @@ const SLOW_MS = 400;
 interface Side {
   readonly name: string;
   readonly url: string;
+  /** Host and port of the first instance. */
+  readonly victim: string;
   /** Of the first instance, if it is a member. */
   readonly nodeId: string | null;
 }
 interface Stage {
   readonly cluster: LocalCluster;
   readonly closing: (() => unknown)[];
+  /** Requests that met the fault, by instance. Unlike the callers' waits, a busy machine does not add to them. */
+  readonly hits: Map<string, number>;
   fault: Fault | null;
 }
 
@@ -70,7 +74,7 @@ export async function gray({
 }
 
 async function row(cluster: LocalCluster, fault: Fault, seconds: number): Promise<BenchResult[]> {
-  const stage: Stage = { cluster, closing: [], fault: null };
+  const stage: Stage = { cluster, closing: [], hits: new Map(), fault: null };
   try {
     const sides: Side[] = [];
     for (const retries of [false, true]) sides.push(...(await sidesOf(stage, serviceOf(fault, retries), retries)));
@@ -83,7 +87,7 @@ async function row(cluster: LocalCluster, fault: Fault, seconds: number): Promis
     });
     await Promise.all(sides.map(({ url }) => load(url, PER_SECOND, WARM_SECONDS)));
     stage.fault = fault;
-    const rows = await Promise.all(sides.map((side) => measure(cluster, side, fault, seconds)));
+    const rows = await Promise.all(sides.map((side) => measure(stage, side, fault, seconds)));
     return rows.flat();
   } finally {
     await Promise.all(stage.closing.map((close) => close()));
@@ -91,22 +95,21 @@ async function row(cluster: LocalCluster, fault: Fault, seconds: number): Promis
 }
 
 async function measure(
-  cluster: LocalCluster,
-  { name, url, nodeId }: Side,
+  { cluster, hits }: Stage,
+  { name, url, victim, nodeId }: Side,
   fault: Fault,
   seconds: number,
 ): Promise<BenchResult[]> {
   const startedMs = performance.now();
   const isNamed = async (): Promise<number | undefined> =>
-    (await cluster.status()).membership[nodeId ?? '']?.status === 'DEGRADED'
-      ? performance.now() - startedMs
-      : undefined;
+    (await cluster.status()).membership[nodeId ?? '']?.failing ? performance.now() - startedMs : undefined;
   const [answers, namedMs] = await Promise.all([
     load(url, PER_SECOND, seconds),
-    nodeId === null ? null : until('it is DEGRADED', seconds * 1000, isNamed).catch(() => null),
+    nodeId === null ? null : until('it is marked', seconds * 1000, isNamed).catch(() => null),
   ]);
   const of = { case: `${fault}: ${name}`, n: answers.length, unit: 'count' };
   const results: BenchResult[] = [
+    { ...of, metric: 'reached the faulty instance', value: hits.get(victim) ?? 0 },
     { ...of, metric: 'failed', value: answers.filter((answer) => answer.fault !== '').length },
     {
       ...of,
@@ -114,7 +117,7 @@ async function measure(
       value: answers.filter(({ waitedMs }) => waitedMs >= SLOW_MS).length,
     },
   ];
-  if (namedMs !== null) results.push({ ...of, n: 1, metric: 'DEGRADED after', unit: 'ms', value: namedMs });
+  if (namedMs !== null) results.push({ ...of, n: 1, metric: 'marked failing after', unit: 'ms', value: namedMs });
   else if (nodeId !== null) results.push({ ...of, n: 1, metric: 'times that the cluster named it', value: 0 });
   return results;
 }
@@ -122,25 +125,32 @@ async function measure(
 async function sidesOf(stage: Stage, service: string, retries: boolean): Promise<Side[]> {
   const how = retries ? 'with retries' : 'without retries';
   const four = (): Promise<string[]> => Promise.all([0, 1, 2, 3].map((at) => instance(stage, at === 0)));
-  for (const [at, host] of (await four()).entries()) {
+  const ours = await four();
+  for (const [at, host] of ours.entries()) {
     const agent = new Agent({
       service,
       nodeId: `${service}-${at}`,
       httpUrl: `http://${host}`,
       coordinators: COORDINATORS,
     });
-    const options = { critical: true, timeLimitMs: 1000 };
+    const options = { critical: true };
     agent.registerCheck('database', () => ({ ok: at > 0 || stage.fault !== 'fails a critical check' }), options);
     stage.closing.push(() => agent.leave());
     await agent.start();
   }
   const sides: Side[] = [
-    { name: `our gateway, ${how}`, url: `${stage.cluster.gatewayUrl}/${service}`, nodeId: `${service}-0` },
+    {
+      name: `our gateway, ${how}`,
+      url: `${stage.cluster.gatewayUrl}/${service}`,
+      victim: ours[0] ?? '',
+      nodeId: `${service}-0`,
+    },
   ];
   for (const peer of judgingPeers(retries).filter((one) => one.version() !== null)) {
-    const { url, stop } = await peer.start(await four());
+    const hosts = await four();
+    const { url, stop } = await peer.start(hosts);
     stage.closing.push(stop);
-    sides.push({ name: `${peer.name} ${peer.version()}, ${how}`, url, nodeId: null });
+    sides.push({ name: `${peer.name} ${peer.version()}, ${how}`, url, victim: hosts[0] ?? '', nodeId: null });
   }
   return sides;
 }
@@ -149,6 +159,7 @@ async function sidesOf(stage: Stage, service: string, retries: boolean): Promise
 async function instance(stage: Stage, isVictim: boolean): Promise<string> {
   const server = createServer(({ url }, response) => {
     const fault = isVictim ? stage.fault : null;
+    if (fault !== null && url !== '/health') stage.hits.set(host, (stage.hits.get(host) ?? 0) + 1);
     if (fault === 'fails a critical check') response.writeHead(500).end();
     else if (url === '/health') response.end();
     else if (fault === 'answers 500' || (fault === 'fails a third' && Math.random() < 1 / 3))
@@ -157,5 +168,6 @@ async function instance(stage: Stage, isVictim: boolean): Promise<string> {
   });
   stage.closing.push(() => server.close().closeAllConnections());
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return host;
 }

@@ -245,8 +245,8 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
 
   onResponseError(_controller: Dispatcher.DispatchController | null, error: Error): void {
     if (this.isComplete) return;
-    if (this.isClientGone) return this.finish({ kind: 'client-gone' });
-    const { response, bodyUse } = this.input.passage;
+    const { request, response, bodyUse } = this.input.passage;
+    if (this.isClientGone || request.socket.destroyed) return this.finish({ kind: 'client-gone' });
     if (this.statusCode !== null) response.destroy();
     if (bodyUse.isTooLarge) return this.finish({ kind: 'body-too-large' });
     if (this.statusCode !== null) return this.finish({ kind: 'answered', statusCode: this.statusCode, isWhole: false });
