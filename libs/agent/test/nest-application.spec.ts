@@ -68,7 +68,18 @@ class InvoiceController {
   }
 }
 
-async function started(options: Partial<AgentOptions> = {}, { hasHttp = true } = {}) {
+/** Like `@nestjs/observe`, which `nest new` sets up: a method that is read comes wrapped and bound. */
+function traced(instance: unknown): unknown {
+  if (!(instance instanceof HealthCheckService)) return instance;
+  return new Proxy(instance, {
+    get(target, name) {
+      const value: unknown = Reflect.get(target, name);
+      return typeof value === 'function' && name !== 'constructor' ? value.bind(target) : value;
+    },
+  });
+}
+
+async function started(options: Partial<AgentOptions> = {}, { hasHttp = true, isTraced = false } = {}) {
   database.isUp = true;
   const [fake, port] = [await coordinator(), await freePort()];
   const agent = AgentModule.forRoot({
@@ -84,12 +95,17 @@ async function started(options: Partial<AgentOptions> = {}, { hasHttp = true } =
   class AppModule {}
   const errors: string[] = [];
   const logger = { log() {}, warn() {}, error: (message: unknown) => void errors.push(String(message)) };
-  const app = await NestFactory.create(AppModule, new FastifyAdapter(), { logger, abortOnError: false });
+  const app = await NestFactory.create(AppModule, new FastifyAdapter(), {
+    logger,
+    abortOnError: false,
+    ...(isTraced ? { instrument: { instanceDecorator: traced } } : {}),
+  });
   open.push(app);
   app.connectMicroservice({ transport: Transport.TCP, options: { host: '127.0.0.1', port } });
   await app.startAllMicroservices();
   await (hasHttp ? app.listen(0, '127.0.0.1') : app.init());
   return {
+    app,
     port,
     errors,
     get: async (path: string) => (await fetch(`${await app.getUrl()}${path}`, { method: 'GET' })).status,
@@ -98,22 +114,26 @@ async function started(options: Partial<AgentOptions> = {}, { hasHttp = true } =
   };
 }
 
-test('an indicator of Terminus that is down fails a critical check by its name, without a line in the log', async () => {
-  const { beat, errors, get } = await started({ terminus: HealthController });
-  await beat('a passing check', ({ vitals }) => vitals.checks[0]?.ok);
-  database.isUp = false;
-  const failing = await beat('a failing check', ({ vitals }) => vitals.checks[0]?.ok === false);
-  expect(failing.vitals.checks).toEqual([
-    { name: 'health', ok: false, critical: true, detail: expect.stringMatching(/database.*connection refused/) },
-  ]);
-  expect(errors).toEqual([]);
+test.each([false, true])(
+  'an indicator that is down fails a critical check by name, and quietly (traced: %s)',
+  async (isTraced) => {
+    const { app, beat, errors, get } = await started({ terminus: HealthController }, { isTraced });
+    await beat('a passing check', ({ vitals }) => vitals.checks[0]?.ok);
+    database.isUp = false;
+    const failing = await beat('a failing check', ({ vitals }) => vitals.checks[0]?.ok === false);
+    expect(failing.vitals.checks).toEqual([
+      { name: 'health', ok: false, critical: true, detail: expect.stringMatching(/database.*connection refused/) },
+    ]);
+    expect(errors).toEqual([]);
+    expect(Object.hasOwn(app.get(HealthCheckService), 'check')).toBe(false);
 
-  // The endpoint itself answers and logs as it does without the agent.
-  expect(await get('/health')).toBe(503);
-  expect(errors).not.toEqual([]);
-  database.isUp = true;
-  await beat('a passing check', ({ vitals }) => vitals.checks[0]?.ok);
-});
+    // The endpoint itself answers and logs as it does without the agent.
+    expect(await get('/health')).toBe(503);
+    expect(errors).not.toEqual([]);
+    database.isUp = true;
+    await beat('a passing check', ({ vitals }) => vitals.checks[0]?.ok);
+  },
+);
 
 test('5xx counts as a failure, also from a guard; 4xx does not, and probes are left out', async () => {
   const { beat, get } = await started();

@@ -35,12 +35,18 @@ export function terminusCheck(modules: ModulesContainer, controller: { readonly 
 
 /** Terminus logs an error at every failure. The checks that `run` begins before it first waits get a silent logger. */
 function quietly(services: readonly HealthCheckService[], run: () => unknown): unknown {
-  const originals = services.map((service) => ({ service, check: service.check }));
-  for (const { service, check } of originals)
+  // Reads no method from the instance: tracing tools wrap it at each read, and the wrappers would pile up.
+  const originals = services.map((service) => ({ service, own: Object.getOwnPropertyDescriptor(service, 'check') }));
+  for (const { service, own } of originals) {
+    const check = (own?.value ??
+      (Object.getPrototypeOf(service) as HealthCheckService).check) as HealthCheckService['check'];
     service.check = (indicators) => check.call(Object.create(service, { logger: SILENT }), indicators);
+  }
   try {
     return run();
   } finally {
-    for (const { service, check } of originals) service.check = check;
+    for (const { service, own } of originals)
+      if (own === undefined) Reflect.deleteProperty(service, 'check');
+      else Object.defineProperty(service, 'check', own);
   }
 }
