@@ -99,4 +99,5 @@ test('a microservice without HTTP is reached at the address that it announces', 
   const client = clientOf(teller.url).service('billing').nestClient(ClientTCP, {});
   later(() => client.close());
   expect(await firstValueFrom(client.send('invoice.get', 7))).toEqual({ id: 7, port });
+  await expect(clientOf(teller.url).service('billing').fetch('/')).rejects.toMatchObject({ code: 'NO_MEMBER' });
 });

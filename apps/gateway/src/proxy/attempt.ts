@@ -268,8 +268,9 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     if (this.isDrainAwaited) response.off('drain', this.onDrain);
     if (this.span !== null) endSpan(this.span, result);
     clearTimeout(this.timer);
-    // Not from within a callback of the connection.
-    queueMicrotask(() => this.input.pool.release(this.lease, this.isComplete));
+    // Only a complete answer finishes outside the callbacks of its connection.
+    if (this.isComplete) this.input.pool.release(this.lease, true);
+    else queueMicrotask(() => this.input.pool.release(this.lease, false));
     this.settled.resolve(result);
   }
 

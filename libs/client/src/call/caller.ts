@@ -126,6 +126,7 @@ export class Caller {
       while (chosen !== null) {
         const instance = route.instances.get(chosen.nodeId);
         if (instance === undefined) break;
+        if (route.isRpcOnly && carrier.isMessage !== true) throw this.noMember(service);
         const { result, status } = await this.tryOne({ route, instance, chosen, tries, carrier, limits });
         if (result.kind === 'answered') {
           if (carrier.discard === undefined || !tries.mayRepeat(status, carrier.isBodyUsed(), this.moment()))

@@ -11,6 +11,8 @@ export interface Carrier<T> {
   readonly policy?: RetryPolicy;
   /** Ends an answer that is dropped for its status. Without it, no answer is dropped. */
   readonly discard?: (answer: T) => void;
+  /** True for a transport that can use an instance's rpcUrl. */
+  readonly isMessage?: boolean;
   /** True once the body was partly consumed and cannot be resent. */
   readonly isBodyUsed: () => boolean;
   /** `onHead` is called when an answer begins. */
