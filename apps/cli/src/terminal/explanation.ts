@@ -78,7 +78,7 @@ function factsOf(why: Why, nowUnixMs: number): Fact[] {
     ...(now === null
       ? [['seen now', 'nothing: this coordinator does not watch it'] as const]
       : why.status !== 'DOWN' && why.status !== 'LEFT'
-        ? evidenceFacts(now)
+        ? evidenceFacts(now, why.failing !== undefined)
         : goneFacts(now)),
     ['observer', spellObserver(why)],
     ...(why.brake === '' ? [] : [['brake', `not declared DOWN for silence alone: ${why.brake}`] as const]),
@@ -100,15 +100,15 @@ function goneFacts({ class: evidence, silenceMs, probes }: Evidence): Fact[] {
   ];
 }
 
-function evidenceFacts(now: Evidence): Fact[] {
+function evidenceFacts(now: Evidence, isFailing: boolean): Fact[] {
+  // The class `overloaded` also stands for faults that have nothing to do with load.
+  const seen =
+    isFailing && now.class === 'overloaded' ? EVIDENCE_WORDS.alive : `${now.class}: ${EVIDENCE_WORDS[now.class]}`;
   const { silenceMs, phi } = now;
   const rhythm = spellRhythm(now);
   const unreached = spellUnreached(now);
   return [
-    [
-      'seen now',
-      `${now.class}: ${EVIDENCE_WORDS[now.class]}; last sign of life ${spellDuration(silenceMs)} ago, phi ${phi.toFixed(1)}`,
-    ],
+    ['seen now', `${seen}; last sign of life ${spellDuration(silenceMs)} ago, phi ${phi.toFixed(1)}`],
     ['deadlines', spellDeadlines(now)],
     ...(rhythm === '' ? [] : [['rhythm', rhythm] as const]),
     ...(now.phiTrace.length > 1 ? [['phi', ...phiLines(now)] as const] : []),

@@ -15,7 +15,8 @@ export interface Format {
 export const FIRST: Format = { format: 1, readableFrom: 1 };
 
 /**
- * The format that this release writes. The first migration after a release raises `format`. It also raises
+ * The format that this release writes. The first migration after a release raises `format`, unless it only adds what
+ * that release ignores. It also raises
  * `readableFrom` to the same number if the previous release would fail on the new tables or write wrong data to
  * them.
  */
