@@ -11,7 +11,7 @@ export {
   spellZone,
 } from './spelling.js';
 export { briefly, isServing, type State, stateOf, STATES } from './brief.js';
-export { EVIDENCE_WORDS } from './cause.js';
+export { EVIDENCE_WORDS, ORDERED } from './cause.js';
 export { spellSymptom, type Symptom, WELL_FROM, worstTerm, worstSymptom } from './symptom.js';
 export { brakeSentences, brakeTitle, type ListedMember, together, type IncidentRow, incidentRows } from './many.js';
 export { brakeHappened, happened, happenedTogether } from './event.js';

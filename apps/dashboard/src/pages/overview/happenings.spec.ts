@@ -32,3 +32,11 @@ test('where older events are left out, the last row says that there may be more 
   const names = (hasMore: boolean): string[] => happeningsOf([], past, hasMore).map(({ name }) => name);
   expect([names(true), names(false)]).toEqual([['3+ members of a'], ['3 members of a']]);
 });
+
+test('the mark failing and the status that follows from it are one row', () => {
+  const failing = { cause: 'check', detail: 'it fails the check db', isOut: true, isTotal: true, sinceUnixMs: 0 };
+  const degraded = change(2, 'a-1', { status: 'DEGRADED', reason: 'health score 42: the check "db" fails', failing });
+  const marked = { ...change(1, 'a-1', { status: 'HEALTHY', failing }), update: failing.detail, atUnixMs: 1990 };
+  expect(happeningsOf([degraded, marked], [], false).map(({ state }) => state)).toEqual(['degraded']);
+  expect(happeningsOf([marked], [], false).map(({ text }) => text)).toEqual(['it fails the check db']);
+});

@@ -4,6 +4,7 @@ import {
   brakeHappened,
   happened,
   happenedTogether,
+  ORDERED,
   spellNumber,
   spellZone,
   type State,
@@ -30,7 +31,7 @@ interface Change {
   readonly index: number;
   readonly atUnixMs: number;
   readonly from: MemberStatus | null;
-  readonly member: Pick<Member, 'nodeId' | 'service' | 'zone' | 'status' | 'marks' | 'reason'>;
+  readonly member: Pick<Member, 'nodeId' | 'service' | 'zone' | 'status' | 'marks' | 'reason' | 'failing'>;
   readonly update?: string | undefined;
 }
 
@@ -68,7 +69,7 @@ export function happeningsOf(
   const known = changes[0]?.index ?? 0;
   const newer = live.filter((one) => one.kind === 'member' && one.index > known) as Change[];
   const groups: [Change, ...Change[]][] = [];
-  for (const change of [...newer, ...changes]) {
+  for (const change of withoutEchoes([...newer, ...changes])) {
     const group = groups.at(-1);
     if (group !== undefined && isAlike(group, change)) group.push(change);
     else groups.push([change]);
@@ -76,6 +77,22 @@ export function happeningsOf(
   const rows = groups.map((group) => rowOf(group, hasMore && group === groups.at(-1)));
   return [...rows, ...brakes].toSorted((a, b) => b.index - a.index);
 }
+
+/** The mark `failing` comes and goes a moment before the status that follows from it. One row says both. */
+function withoutEchoes(newestFirst: readonly Change[]): Change[] {
+  const later = new Map<string, Change>();
+  return newestFirst.filter((change) => {
+    const { nodeId, status, failing } = change.member;
+    const next = later.get(nodeId);
+    later.set(nodeId, change);
+    if (change.update === undefined || ORDERED.test(change.update) || next === undefined || next.update !== undefined)
+      return true;
+    const follows = failing === undefined ? 'HEALTHY' : 'DEGRADED';
+    return !(status !== 'JOINING' && next.member.status === follows && next.atUnixMs - change.atUnixMs < ECHO_MS);
+  });
+}
+
+const ECHO_MS = 1000;
 
 /** Maximum gap between changes that are grouped as one failure or one start. Milliseconds. */
 const TOGETHER_MS = 10_000;
