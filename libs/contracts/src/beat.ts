@@ -78,7 +78,7 @@ export const faultedSchema = z.object({
   windowMs: z.number().min(0),
   count,
   failed: count,
-  /** The commonest HTTP status of the failures. */
+  /** The HTTP status of the latest failure. */
   status: httpStatus.optional(),
   latencyMs: z.number().min(0),
   /** The other members of its service, together. */
