@@ -30,8 +30,7 @@ const updated = (index: number, reason: string, ...marks: MemberMark[]): Change 
   reason,
 });
 
-/** What is told of the marks of a member that has some now, from the changes that are still kept. */
-function marked(forgottenIndex: number, now: readonly MemberMark[], ...changes: readonly Change[]): unknown {
+function whyOf(hasQuorum: boolean, forgottenIndex: number, now: readonly MemberMark[], changes: readonly Change[]) {
   const member = { record: record(now) };
   const membership = {
     forgottenIndex,
@@ -43,12 +42,23 @@ function marked(forgottenIndex: number, now: readonly MemberMark[], ...changes: 
     damping: () => ({ penalty: 0, untilUnixMs: null }),
   };
   const views = new Views(
-    { membership } as unknown as Cluster,
+    { membership, status: () => ({ hasQuorum }) } as unknown as Cluster,
     { pulse: () => null, next: () => null, why: () => null },
     { nowMs: () => 0, nowUnixMs: () => 0, wakeAfter: () => ({ cancel() {} }), every: () => ({ cancel() {} }) },
   );
-  return views.why('a')?.marked;
+  return views.why('a');
 }
+
+/** What is told of the marks of a member that has some now, from the changes that are still kept. */
+const marked = (forgottenIndex: number, now: readonly MemberMark[], ...changes: readonly Change[]): unknown =>
+  whyOf(true, forgottenIndex, now, changes)?.marked;
+
+test('without a majority, why says that nobody leads', () => {
+  expect([true, false].map((hasQuorum) => whyOf(hasQuorum, 0, [], [])?.withheld)).toEqual([
+    '',
+    'leaderless: this coordinator has no contact with a majority',
+  ]);
+});
 
 test('a mark is told with the latest change that brought it, not with those that merely found it', () => {
   expect(
