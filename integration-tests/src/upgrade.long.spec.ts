@@ -88,7 +88,7 @@ async function saidWithoutData(seat: Seat): Promise<string> {
   await fleet.group.start(seat);
   const { detail } = await until(`${seat.nodeId} to ask for its place`, LIMIT_MS, async () => {
     const status = await seat.raft();
-    return status.detail.includes('has not taken this coordinator in yet') ? status : undefined;
+    return /has not (taken|admitted) this coordinator/.test(status.detail) ? status : undefined;
   });
   await seat.stop();
   rmSync(seat.dataDir, { recursive: true });
