@@ -5,6 +5,8 @@ export { whileAllowed } from './access/while-allowed.js';
 export { type ApiDocument } from './api-document.js';
 export { AppError, type AppErrorOptions } from './app-error.js';
 export { AppErrorFilter } from './app-error.filter.js';
+export { type Claim } from './bodies/byte-budget.js';
+export { builtBytesOf, roomToBuild } from './bodies/held-bodies.js';
 export { liftRequestTimeout } from './client-errors.js';
 export { errorResponse, type ErrorResponse } from './error-response.js';
 export { type CheckState, HealthRegistry, type NamedCheckState, type Readiness } from './health-registry.js';

@@ -16,6 +16,7 @@ import { Counter } from 'prom-client';
 import { AppErrorFilter, type Reply } from './app-error.filter.js';
 import { serveApiDocs } from './api-docs.js';
 import type { ApiDocument } from './api-document.js';
+import { holdBodies } from './bodies/held-bodies.js';
 import { errorResponse } from './error-response.js';
 import { HealthRegistry } from './health-registry.js';
 import { HostModule } from './host.module.js';
@@ -197,6 +198,7 @@ async function createApp(front: HttpFront, root: DynamicModule, host: ServiceHos
     bodyParser: false,
   });
   app.useGlobalFilters(new AppErrorFilter(host.logger));
+  holdBodies(app, host.metrics);
   readJsonBodies(app, BODY_BYTES_MAX);
   nameOtherMethods(app);
   if (host.tracer !== undefined) traceRoutes(app);

@@ -1,0 +1,178 @@
+/**
+ * Bounds the memory that the request bodies of one service take together, from their first byte until their handler has
+ * answered.
+ *
+ * There are two budgets: one for the bytes as they arrive, and one for what parsers build from them. A request claims
+ * them in this order, so two requests never wait for each other.
+ */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { Readable } from 'node:stream';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Counter, Gauge, type Registry } from 'prom-client';
+import { ByteBudget, type Claim } from './byte-budget.js';
+
+const [KIB, MIB] = [1024, 1024 * 1024];
+const WAITING = { waitingMax: 128, waitMsMax: 5000 };
+const RECEIVED = { smallBytes: 64 * KIB, smallBytesMax: 8 * MIB, largeBytesMax: 16 * MIB, ...WAITING };
+const BUILT = { smallBytes: 256 * KIB, smallBytesMax: 8 * MIB, largeBytesMax: 24 * MIB, ...WAITING };
+/** What V8 takes for an empty object, the largest value for its length. Bytes. */
+const VALUE_BYTES = 64;
+/** While requests wait, a body must arrive at this rate after a grace period, or its connection is closed. */
+const SLOW = { bytesPerMsMin: 256, graceMs: 2000, checkMs: 500 };
+/** How long the claims of a handler outlast its connection, if it never answers. Milliseconds. */
+const ORPHAN_MS_MAX = 30_000;
+
+/** The part of Fastify's request that is used here. */
+interface Request {
+  readonly raw: IncomingMessage;
+  readonly body?: unknown;
+}
+
+const holdings = new WeakMap<IncomingMessage, Holding>();
+
+/** An estimate of the heap that a parsed text takes, together with the text. */
+export const builtBytesOf = (chars: number, values: number): number => 2 * chars + VALUE_BYTES * values;
+
+/** Waits until `bytes` may be built from the body of `request`. The claim ends with the request at the latest. */
+export async function roomToBuild(request: IncomingMessage, bytes: number): Promise<Claim> {
+  const holding = holdings.get(request);
+  if (holding === undefined) throw new Error('the body of this request was not admitted by holdBodies');
+  return await holding.claim(holding.bodies.built, bytes);
+}
+
+/** To be called before the routes are made. */
+export function holdBodies(app: NestFastifyApplication, metrics: Registry): void {
+  const server = app.getHttpAdapter().getInstance();
+  const bodies = new Bodies(metrics);
+  server.addHook('preParsing', async (request, reply, payload) => {
+    if (request.method === 'GET' || request.method === 'HEAD') return payload;
+    const holding = new Holding(bodies, request, reply.raw);
+    holdings.set(request.raw, holding);
+    const { bodyLimit } = request.routeOptions;
+    const isChunked = request.headers['transfer-encoding'] !== undefined;
+    const bytes = isChunked ? RECEIVED.smallBytes : Number(request.headers['content-length'] ?? 0);
+    // The parser refuses a longer body without reading it.
+    if (!isChunked && bytes > bodyLimit) return payload;
+    await holding.receive(bytes);
+    return isChunked ? streamOf(holding.chunksOf(payload, bodyLimit)) : payload;
+  });
+  server.addHook('onSend', (request, _reply, _payload, done) => {
+    holdings.get(request.raw)?.release();
+    done();
+  });
+}
+
+/** A parser that has refused a body no longer listens for errors. */
+const streamOf = (chunks: AsyncIterable<Buffer>): Readable =>
+  Readable.from(chunks, { objectMode: false }).on('error', () => undefined);
+
+class Bodies {
+  readonly received = new ByteBudget(RECEIVED);
+  readonly built = new ByteBudget(BUILT);
+  /** Requests that have room for their body, until they are answered. */
+  readonly admitted = new Set<Holding>();
+  readonly refused: Counter<'reason'>;
+  private slowCheck: NodeJS.Timeout | undefined;
+
+  constructor(metrics: Registry) {
+    this.refused = new Counter({
+      name: 'http_bodies_refused_total',
+      help: 'Requests that found no room for their body (no-room), or sent it too slowly while others waited (slow).',
+      labelNames: ['reason'],
+      registers: [metrics],
+    });
+    for (const reason of ['no-room', 'slow']) this.refused.inc({ reason }, 0);
+    const held: Gauge = new Gauge({
+      name: 'http_bodies_held_bytes',
+      help: 'Memory that is set aside for the bodies of requests under way, and for what is parsed from them.',
+      registers: [metrics],
+      collect: () => held.set(this.received.heldBytes + this.built.heldBytes),
+    });
+  }
+
+  /** Runs only while requests wait: otherwise a slow sender harms nobody. */
+  watchSlowSenders(): void {
+    this.slowCheck ??= setTimeout(() => {
+      this.slowCheck = undefined;
+      if (this.received.waiting === 0) return;
+      for (const holding of this.admitted) holding.cutIfSlow();
+      this.watchSlowSenders();
+    }, SLOW.checkMs).unref();
+  }
+}
+
+/** The claims of one request. */
+class Holding {
+  private readonly claims: Claim[] = [];
+  private isReleased = false;
+  private since = { atMs: 0, bytesRead: 0 };
+
+  constructor(
+    readonly bodies: Bodies,
+    private readonly request: Request,
+    response: ServerResponse,
+  ) {
+    response.once('close', () => {
+      // A handler goes on without its caller, and still holds the body.
+      if (this.isReleased || response.writableEnded || request.body === undefined) this.release();
+      else setTimeout(() => this.release(), ORPHAN_MS_MAX).unref();
+    });
+    if (response.destroyed) this.release();
+  }
+
+  async claim(budget: ByteBudget, bytes: number): Promise<Claim> {
+    const claim = budget.claim(bytes);
+    this.claims.push(claim);
+    if (!claim.isGranted()) this.bodies.watchSlowSenders();
+    if (this.isReleased) claim.release();
+    await claim.granted.catch((error: unknown) => {
+      if (!this.isReleased) this.bodies.refused.inc({ reason: 'no-room' });
+      throw error;
+    });
+    if (this.isReleased) throw Object.assign(new Error('the connection was closed'), { statusCode: 400 });
+    return claim;
+  }
+
+  async receive(bytes: number): Promise<Claim> {
+    this.bodies.admitted.delete(this);
+    const claim = await this.claim(this.bodies.received, bytes);
+    this.since = { atMs: performance.now(), bytesRead: this.request.raw.socket.bytesRead };
+    if (!this.isReleased) this.bodies.admitted.add(this);
+    return claim;
+  }
+
+  /** A body of unknown length counts as small until it proves larger; then as the largest that its route takes. */
+  async *chunksOf(payload: Readable, bytesMax: number): AsyncGenerator<Buffer> {
+    let [bytes, isSmall] = [0, true];
+    try {
+      for await (const chunk of payload.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+        bytes += chunk.length;
+        if (isSmall && bytes > RECEIVED.smallBytes && bytes <= bytesMax) {
+          await this.receive(bytesMax);
+          this.claims.shift()?.release();
+          isSmall = false;
+        }
+        yield chunk;
+      }
+      this.claims[0]?.resize(bytes);
+    } finally {
+      // The rest is discarded: many clients read the answer only after they have sent everything.
+      payload.resume();
+    }
+  }
+
+  cutIfSlow(): void {
+    const { complete, socket } = this.request.raw;
+    const dueBytes = (performance.now() - this.since.atMs - SLOW.graceMs) * SLOW.bytesPerMsMin;
+    if (complete || socket.bytesRead - this.since.bytesRead >= dueBytes) return;
+    this.bodies.refused.inc({ reason: 'slow' });
+    socket.destroy();
+    this.release();
+  }
+
+  release(): void {
+    this.isReleased = true;
+    this.bodies.admitted.delete(this);
+    for (const claim of this.claims.splice(0)) claim.release();
+  }
+}
