@@ -22,10 +22,10 @@ const producer = z.strictObject({
     range: '1 to 1000000',
     raising: 'Longer stalls of the bus are bridged; more memory.',
   }),
-  bodyBytesMax: z.int().min(1024).max(16_777_216).default(8_388_608).meta({
-    doc: 'Largest body of `POST /logs` and `POST /v1/logs`.',
+  bodyBytesMax: z.int().min(1024).max(67_108_864).default(20_971_520).meta({
+    doc: 'Largest body of `POST /logs` and `POST /v1/logs`, before and after decompression.',
     unit: 'bytes',
-    range: '1024 to 16777216',
+    range: '1024 to 67108864',
     raising: 'More memory per request.',
   }),
   file: z.string().min(1).optional().meta({

@@ -259,6 +259,12 @@ export const httpSection = (defaultPort: number) =>
         doc: 'Further host names under which people open this service in a browser without HTTPS. Pages reached by another name can read, and change nothing. Addresses, names without a dot, the host name and `node.advertiseHost` need no entry.',
         range: 'at most 32',
       }),
+    idleConnectionsMax: z.int().min(16).max(1_000_000).default(2048).meta({
+      doc: 'Connections without a request under way, per thread. Beyond it, each new connection closes the one that has been idle longest. Lanes and streams do not count.',
+      unit: 'count',
+      range: '16 to 1000000',
+      raising: 'More clients keep their connection between requests; more memory and open files.',
+    }),
   });
 
 export const sections = {

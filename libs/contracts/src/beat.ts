@@ -129,6 +129,8 @@ export const BEAT_FORMAT: Format<Beat> = {
   schema: beatSchema,
   read: readBeat,
   bytesMax: 131_072,
+  // The largest beat has about 550.
+  valuesMax: 2000,
 };
 
 export const encodeBeat = (beat: Beat): Uint8Array => encode(BEAT_FORMAT, beat);

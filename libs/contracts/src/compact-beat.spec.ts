@@ -1,6 +1,7 @@
+import { damaged } from '@muster/testing';
 import fc from 'fast-check';
 import { anyBeat, sampleBeat, sampleReportingBeat } from '../testing/samples.js';
-import { BeatDecoder, beatSchema, decodeBeat, encodeBeat, encodeCompactBeat } from './index.js';
+import { BeatDecoder, beatSchema, decodeBeat, decodeBeatJson, encodeBeat, encodeCompactBeat } from './index.js';
 
 const sample = encodeCompactBeat(sampleBeat);
 const described = (text: string): Uint8Array => Buffer.concat([sample.subarray(0, 74), Buffer.from(text)]);
@@ -90,4 +91,24 @@ describe('results and reports of gateways', () => {
       expect(decoder.decode(damaged)).toEqual(new BeatDecoder().decode(damaged));
     }
   });
+});
+
+test('a damaged beat of either form gives a valid beat or a short reason', () => {
+  const samples = [sampleBeat, sampleReportingBeat].flatMap((beat) => [encodeBeat(beat), encodeCompactBeat(beat)]);
+  const decoder = acquainted();
+  fc.assert(
+    fc.property(damaged(...samples), (bytes) => {
+      const decoded = decoder.decode(bytes);
+      return decoded.kind === 'ok' ? beatSchema.safeParse(decoded.value).success : decoded.reason.length < 4000;
+    }),
+    { numRuns: 3000 },
+  );
+});
+
+test('the values of a beat are counted before they are built or described', () => {
+  const faulted = Array.from({ length: 30_000 }, () => ({}));
+  const refusal = { kind: 'too-large', reason: 'beat has more than 2000 values' };
+  expect(decodeBeatJson({ ...sampleBeat, faulted })).toEqual(refusal);
+  for (const bytes of [Buffer.from(JSON.stringify({ ...sampleBeat, faulted })), described(JSON.stringify([faulted]))])
+    expect(acquainted().decode(bytes)).toEqual(refusal);
 });

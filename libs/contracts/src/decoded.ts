@@ -1,5 +1,6 @@
 /** The result of decoding untrusted bytes: a value or a reason, never an exception. */
 import { z } from 'zod';
+import { JSON_NESTING_MAX, surveyJson } from './json-survey.js';
 import { BusError } from './message-bus.js';
 
 export type Decoded<T> =
@@ -8,9 +9,16 @@ export type Decoded<T> =
   | { readonly kind: 'unknown-version'; readonly reason: string; readonly version: unknown }
   | { readonly kind: 'too-large'; readonly reason: string };
 
+const ISSUES_SHOWN_MAX = 10;
+const NAME_CHARS_SHOWN_MAX = 128;
+
 /** A value's fault, named by its path: `vitals.cpuProcess: Too big: expected number to be <=1`. */
-export function describeIssues(error: z.ZodError): string {
-  return error.issues.map((issue) => `${issue.path.join('.') || '(root)'}: ${issue.message}`).join('; ');
+export function describeIssues({ issues }: z.ZodError): string {
+  const shown = issues.slice(0, ISSUES_SHOWN_MAX).map(({ path, message }) => {
+    const name = path.map((step) => String(step).slice(0, NAME_CHARS_SHOWN_MAX)).join('.');
+    return `${name || '(root)'}: ${message}`;
+  });
+  return [...shown, ...(issues.length > shown.length ? [`and ${issues.length - shown.length} more`] : [])].join('; ');
 }
 
 /** A wire format with one number for its version, kept in the field `v`. */
@@ -22,6 +30,8 @@ export interface Format<T> {
   readonly read?: (json: unknown) => T | null;
   /** Largest encoding that is accepted. Bytes. */
   readonly bytesMax: number;
+  /** Most values that the schema is given. It describes every fault, at about a kilobyte each. Default: no limit. */
+  readonly valuesMax?: number;
 }
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
@@ -38,13 +48,27 @@ export function encode<T>(format: Format<T>, value: T): Uint8Array {
 const sizeReason = ({ name, bytesMax }: { name: string; bytesMax: number }, byteLength: number): string =>
   `${name} of ${byteLength} bytes, at most ${bytesMax} are taken`;
 
+const valuesReason = ({ name, valuesMax }: Format<unknown>): string => `${name} has more than ${valuesMax} values`;
+
+/** Counts before anything is built. Null if the text may be parsed. */
+export function whyTooManyValues(format: Format<unknown>, text: string): string | null {
+  // Each value takes two characters, so ordinary texts need no count.
+  if (format.valuesMax === undefined || text.length <= 2 * format.valuesMax) return null;
+  const { isTooDeep, values } = surveyJson(text);
+  if (isTooDeep) return `${format.name} is nested more than ${JSON_NESTING_MAX} levels deep`;
+  return values > format.valuesMax ? valuesReason(format) : null;
+}
+
 export function decode<T>(format: Format<T>, bytes: Uint8Array): Decoded<T> {
   if (bytes.byteLength > format.bytesMax) {
     return { kind: 'too-large', reason: sizeReason(format, bytes.byteLength) };
   }
   let json: unknown;
   try {
-    json = JSON.parse(utf8.decode(bytes));
+    const text = utf8.decode(bytes);
+    const reason = whyTooManyValues(format, text);
+    if (reason !== null) return { kind: 'too-large', reason };
+    json = JSON.parse(text);
   } catch (error) {
     return {
       kind: 'malformed',
@@ -66,7 +90,20 @@ export function decodeJson<T>(format: Format<T>, json: unknown): Decoded<T> {
       reason: `${format.name} has version ${version}, this build reads version ${format.version}: upgrade the reader first`,
     };
   }
+  if (format.valuesMax !== undefined && hasMoreValues(json, format.valuesMax))
+    return { kind: 'too-large', reason: valuesReason(format) };
   const parsed = format.schema.safeParse(json);
   if (parsed.success) return { kind: 'ok', value: parsed.data };
   return { kind: 'malformed', reason: `${format.name}: ${describeIssues(parsed.error)}` };
+}
+
+function hasMoreValues(json: unknown, valuesMax: number): boolean {
+  const values = [json];
+  for (const value of values) {
+    if (typeof value !== 'object' || value === null) continue;
+    const inner: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
+    if (values.length + inner.length > valuesMax) return true;
+    values.push(...inner);
+  }
+  return false;
 }

@@ -19,7 +19,7 @@ export {
   MEMBERSHIP_TOPIC,
   type TopicSpec,
 } from './topics.js';
-export { decode, type Decoded, decodeJson, describeIssues, encode, type Format } from './decoded.js';
+export { decode, type Decoded, decodeJson, describeIssues, encode, type Format, whyTooManyValues } from './decoded.js';
 export { type Brake, BRAKE_STEPS, type BrakeStep, brakeSchema } from './brake.js';
 export {
   EVIDENCE_CLASSES,

@@ -96,6 +96,7 @@ export const AGENT_MESSAGE_FORMAT: Format<AgentMessage> = {
   schema: agentMessageSchema,
   read: readBeatMessage,
   bytesMax: LANE_LINE_BYTES_MAX,
+  valuesMax: 2000,
 };
 export const COORDINATOR_MESSAGE_FORMAT: Format<CoordinatorMessage> = {
   name: 'lane message of a coordinator',

@@ -11,7 +11,8 @@ import type { Duplex } from 'node:stream';
 import type { Tracer } from '@muster/base';
 import type { TlsFiles } from '@muster/config';
 import type { Logger } from '@muster/contracts';
-import { Histogram } from 'prom-client';
+import { Counter, Histogram } from 'prom-client';
+import { IDLE_CONNECTIONS_MAX, IdleConnections } from './bodies/idle-connections.js';
 import { answerClientError } from './client-errors.js';
 import { errorResponse } from './error-response.js';
 import { whyForeign } from './foreign-page.js';
@@ -68,6 +69,8 @@ interface InThread {
 
 /** Longer than the usual proxy idle timeout (60 s), so that the proxy closes first. Milliseconds. */
 const KEEP_ALIVE_MS = 72_000;
+/** The deadline for the head of a request, also on a connection that never sends a byte. Milliseconds. */
+const HEAD_MS_MAX = 60_000;
 /**
  * How long in-flight requests may continue after shutdown begins. Milliseconds. The rest of the shutdown time is for
  * later steps, such as closing the bus.
@@ -94,6 +97,7 @@ export class HttpFront {
   private readonly connections = new Map<Duplex, ServerResponse | null>();
   /** The raw sockets of the HTTPS server. `closeAllConnections` misses those still in the handshake. */
   private readonly beneathTls = new Set<Socket>();
+  private readonly idle: IdleConnections;
   private threads: FrontThreads | null = null;
   private inThread: InThread | null = null;
   /** Connections that another thread accepted. Closing the server does not wait for them. */
@@ -103,7 +107,9 @@ export class HttpFront {
   constructor(
     private readonly drainMs = DRAIN_MS,
     private readonly tls: FrontTls | null = null,
+    idleConnectionsMax = IDLE_CONNECTIONS_MAX,
   ) {
+    this.idle = new IdleConnections(idleConnectionsMax);
     const listener: RequestListener = (request, response) => {
       this.track(request.socket, response);
       toOriginForm(request);
@@ -116,7 +122,7 @@ export class HttpFront {
       toOriginForm(request);
       return !isToHttp2(request.headers.upgrade) && this.takesUpgrade(request);
     };
-    const http = { keepAliveTimeout: KEEP_ALIVE_MS, shouldUpgradeCallback };
+    const http = { keepAliveTimeout: KEEP_ALIVE_MS, headersTimeout: HEAD_MS_MAX, shouldUpgradeCallback };
     this.server = tls === null ? createServer(http, listener) : this.secured(tls, http, listener);
     this.server.on('clientError', (error, socket) =>
       answerClientError(error, socket, this.connections.get(socket) ?? undefined),
@@ -172,6 +178,12 @@ export class HttpFront {
       buckets: [0.005, 0.025, 0.1, 0.5, 2.5, 10],
       registers: [identity.metrics],
     });
+    const closed = new Counter({
+      name: 'http_idle_connections_closed_total',
+      help: 'Idle connections that were closed for a new one, at http.idleConnectionsMax.',
+      registers: [identity.metrics],
+    });
+    this.idle.onClosed = () => closed.inc();
   }
 
   /** `admitsForeign` names the requests of the data path that may come from a page of another origin. */
@@ -184,6 +196,7 @@ export class HttpFront {
   offerUpgrades(handler: UpgradeHandler, takes: (request: IncomingMessage) => boolean = () => true): void {
     this.takesUpgrade = takes;
     this.server.on('upgrade', (request: IncomingMessage, stream: Duplex, head: Buffer) => {
+      this.idle.busy(request.socket);
       toOriginForm(request);
       if (this.inThread?.takes(request) === false) return relayUpgrade(request, stream, head, this.inThread.toMain);
       const refuse = this.refusalOf(request, true);
@@ -192,7 +205,7 @@ export class HttpFront {
       const response = new ServerResponse(request);
       response.shouldKeepAlive = false;
       response.assignSocket(stream as Socket);
-      response.once('finish', () => stream.end());
+      response.once('finish', () => stream.end(() => stream.destroy()));
       refuse(response);
     });
   }
@@ -253,6 +266,7 @@ export class HttpFront {
     const server = httpsServer({ texts, asksCallers: clientCerts !== 'off', http }, listener);
     files.listen({ onChange: (state) => server.setSecureContext(state.texts) });
     server.on('connection', (socket: Socket) => {
+      this.idle.beginsHandshake(socket);
       this.beneathTls.add(socket);
       socket.once('close', () => this.beneathTls.delete(socket));
     });
@@ -260,6 +274,8 @@ export class HttpFront {
   }
 
   private greet(socket: Socket): void {
+    if (this.tls !== null) this.idle.endsHandshake(socket);
+    this.idle.opened(socket);
     this.connections.set(socket, null);
     socket.once('close', () => this.connections.delete(socket));
   }
@@ -268,8 +284,11 @@ export class HttpFront {
     // A plain connection to the HTTPS server.
     if (!this.connections.has(socket)) this.greet(socket);
     this.connections.set(socket, response);
+    this.idle.busy(socket);
     response.on('close', () => {
-      if (this.connections.get(socket) === response) this.connections.set(socket, null);
+      if (this.connections.get(socket) !== response) return;
+      this.connections.set(socket, null);
+      this.idle.rests(socket);
     });
   }
 

@@ -8,7 +8,12 @@ import type { HealthRegistry } from './health-registry.js';
 
 /** The part of a service's configuration that the host reads. */
 export interface HostedConfig {
-  readonly http: { readonly host: string; readonly port: number; readonly names?: readonly string[] | undefined };
+  readonly http: {
+    readonly host: string;
+    readonly port: number;
+    readonly names?: readonly string[] | undefined;
+    readonly idleConnectionsMax?: number | undefined;
+  };
   readonly node: { readonly id?: string | undefined; readonly advertiseHost?: string | undefined };
   readonly tls?: Partial<TlsSettings> | undefined;
   readonly log: { readonly level: string; readonly format: 'json' | 'pretty' };

@@ -86,7 +86,7 @@ const BODY_BYTES_MAX = 16 * 1024 * 1024;
 export async function startService<C extends HostedConfig>(definition: ServiceDefinition<C>): Promise<RunningService> {
   const config = loadConfig(definition.schema, { env: definition.env });
   const tls = tlsFilesOf(config.tls ?? {});
-  const front = new HttpFront(definition.requestsEndMs, frontTls(config, tls));
+  const front = new HttpFront(definition.requestsEndMs, frontTls(config, tls), config.http.idleConnectionsMax);
   const port = await front.listen(config.http.host, config.http.port).catch((error: unknown) => {
     throw listenFailure(error, config.http);
   });

@@ -9,3 +9,4 @@ export { failureOf } from './failure-of.js';
 export { checkLinearizable, HistoryCheck } from './linearizability/history-check.js';
 export { type Operation } from './linearizability/operation.js';
 export { expectedOf, STORED_SETS, storedFile, unpackStored } from './stored-data.js';
+export { damaged } from './damaged.js';

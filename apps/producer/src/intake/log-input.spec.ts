@@ -1,7 +1,10 @@
 import { decodeLog, encodeLog, logInputSchema, type LogRecord } from '@muster/contracts';
+import { damaged } from '@muster/testing';
 import fc from 'fast-check';
+import { parseJson } from '../reader/json.js';
 import { itemsOf } from './items.js';
-import { type Intake, type IntakeContext, takeIn } from './log-input.js';
+import { type IntakeContext, takeIn } from './log-input.js';
+import { ReceivedBody } from './received-body.js';
 
 const ID = '0190a1b2-0000-7000-8000-000000000000';
 const context: IntakeContext = {
@@ -12,9 +15,15 @@ const context: IntakeContext = {
 };
 const good = { level: 'info', service: 'orders', message: 'hello' };
 
+type Intake = { kind: 'accepted'; records: LogRecord[] } | { kind: 'rejected'; reason: string };
+
 function takeText(text: string, isLines = false, more: Partial<IntakeContext> = {}): Intake {
-  const items = itemsOf({ text, isLines });
-  return items.kind === 'items' ? takeIn(items, { ...context, ...more }) : { kind: 'rejected', reason: items.reason };
+  const items = itemsOf(new ReceivedBody(Buffer.from(text), isLines ? 'lines' : 'json'));
+  if (items.kind !== 'items') return { kind: 'rejected', reason: items.reason };
+  const [taken, records] = [takeIn(items, { ...context, ...more }), [] as LogRecord[]];
+  let next = taken.next();
+  for (; next.done !== true; next = taken.next()) records.push(next.value);
+  return next.value === null ? { kind: 'accepted', records } : { kind: 'rejected', reason: next.value.reason };
 }
 const takeBody = (body: unknown): Intake => takeText(JSON.stringify(body) ?? '');
 
@@ -70,7 +79,7 @@ const faults: ReadonlyArray<{ name: string; body: unknown; names: RegExp }> = [
   {
     name: 'too many records',
     body: Array.from({ length: 1001 }, () => good),
-    names: /1001 records: send at most 1000/,
+    names: /more than 1000 records: send at most 1000/,
   },
   { name: 'no body', body: undefined, names: /the body is empty: send a record/ },
   { name: 'a string', body: 'hello', names: /\(body\): is "hello"/ },
@@ -121,6 +130,11 @@ test.each(faults)('$name is refused, and the answer says what and where', ({ bod
 const iso = '2026-01-02T03:04:05.678Z';
 const taken: ReadonlyArray<{ name: string; body: object; is: Partial<LogRecord> }> = [
   { name: 'a level in capitals', body: { ...good, level: 'WARNING' }, is: { level: 'warn' } },
+  ...['2026-01-02T03:04:05.678+0000', '2026-01-02T04:04:05,678+01', '2026-01-01T22:04:05.678-0500'].map((time) => ({
+    name: `the time ${time}`,
+    body: { ...good, time },
+    is: { timeUnixMs: Date.parse(iso) },
+  })),
   { name: 'no level', body: { service: 'a', message: 'm' }, is: { level: 'info' } },
   { name: 'a time as a number', body: { ...good, time: Date.parse(iso) }, is: { timeUnixMs: Date.parse(iso) } },
   {
@@ -232,5 +246,43 @@ test('what the schema of an input takes becomes a record with the same values, v
         expect(decodeLog(encodeLog(record))).toMatchObject({ kind: 'ok' });
       }
     }),
+  );
+});
+
+const many = (count: number, value: unknown): object =>
+  Object.fromEntries(Array.from({ length: count }, (_, n) => [`k${n}`, value]));
+
+test('a record is counted before it is built, and of many faulty attributes the first is named', () => {
+  expect(takeBody({ ...good, a: Array(200_000).fill(0) })).toMatchObject({ reason: expect.stringMatching(/values/) });
+  expect(takeText(JSON.stringify({ ...good, attributes: many(100_000, 7) }).replaceAll(':7', ':1e999'))).toMatchObject({
+    reason: expect.stringMatching(/^nothing was accepted: attributes\.k0: [^;]*$/),
+  });
+});
+
+test.each([
+  ['a template that repeats a large value', { '@mt': '{a}'.repeat(10_000), a: 'x'.repeat(1_000_000) }],
+  ['a long name above many values', { msg: 'm', ['x'.repeat(1_000_000)]: many(20_000, 0) }],
+])('%s is cut, not multiplied', (_, body) => {
+  expect(recordsOf(takeBody({ service: 'a', ...body }))).toMatchObject([{ attributes: { truncated: true } }]);
+});
+
+test('an array is taken exactly if it is valid JSON, however it is damaged', () => {
+  const body = JSON.stringify(
+    [
+      { ...good, a: [1, { b: '],"\\' }] },
+      { ...good, c: '}' },
+    ],
+    null,
+    1,
+  );
+  const isJson = (text: string): boolean => parseJson(text).kind === 'ok';
+  fc.assert(
+    fc.property(damaged(Buffer.from(body)), (bytes) => {
+      const text = bytes.toString();
+      const intake = takeText(text);
+      if (!text.trimStart().startsWith('[')) return;
+      expect(intake.kind === 'rejected' && intake.reason.includes('not valid JSON')).toBe(!isJson(text));
+    }),
+    { numRuns: 2000 },
   );
 });

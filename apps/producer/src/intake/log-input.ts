@@ -7,15 +7,19 @@
 import { LOG_FORMAT, LOG_LEVELS, logInputSchema, type LogRecord } from '@muster/contracts';
 import { eachLeaf, setAttribute } from '../reader/attributes.js';
 import { fitted } from '../reader/fitted.js';
+import { parseJsonBytes } from '../reader/json.js';
 import { levelOfNumber, levelOfWord } from '../reader/levels.js';
 import { readParsed } from '../reader/line.js';
 import type { Attributes } from '../reader/reading.js';
 import { TIME_UNIX_MS_MAX, timeOf } from '../reader/times.js';
-import type { Items } from './items.js';
+import { type Items, placeOf, type Refusal } from './items.js';
 
 const PROBLEMS_SHOWN_MAX = 5;
 const VALUE_CHARS_SHOWN_MAX = 60;
+const NAME_CHARS_SHOWN_MAX = 200;
 const SOURCE_CHARS_MAX = 256;
+/** More attributes are checked one by one: the schema would describe every fault among them. */
+const ATTRIBUTES_AT_ONCE_MAX = 1000;
 
 export interface IntakeContext {
   /** Time of arrival. Milliseconds since 1970. */
@@ -25,10 +29,6 @@ export interface IntakeContext {
   readonly service: string | undefined;
   readonly newId: () => string;
 }
-
-export type Intake =
-  | { readonly kind: 'accepted'; readonly records: readonly LogRecord[] }
-  | { readonly kind: 'rejected'; readonly reason: string };
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -47,16 +47,22 @@ const RULES: Readonly<Record<string, string>> = {
   level: `must be one of ${LOG_LEVELS.join(', ')}, or what common loggers call them`,
 };
 
-export function takeIn({ items, isList }: Items & { readonly kind: 'items' }, context: IntakeContext): Intake {
-  const records: LogRecord[] = [];
+/** Yields the records one by one. Returns null if all are valid; otherwise none of them may be used. */
+export function* takeIn(
+  items: Items & { readonly kind: 'items' },
+  context: IntakeContext,
+): Generator<LogRecord, Refusal | null> {
   const problems: string[] = [];
-  for (const [index, item] of items.entries()) {
-    const taken = take(item, context);
-    if ('id' in taken) records.push(taken);
-    else problems.push(...taken.map((problem) => describe(isList ? `[${index}]` : '', problem)));
+  for (const [index, span] of items.spans.entries()) {
+    const parsed = parseJsonBytes(items.bytes.subarray(...span));
+    if (parsed.kind === 'rejected')
+      return { kind: 'unreadable', reason: `${placeOf(items, index)} is ${parsed.reason}` };
+    const taken = take(parsed.value, context);
+    if ('id' in taken) yield taken;
+    else problems.push(...taken.map((problem) => describe(items.form === 'one' ? '' : `[${index}]`, problem)));
     if (problems.length > PROBLEMS_SHOWN_MAX) break;
   }
-  if (problems.length === 0) return { kind: 'accepted', records };
+  if (problems.length === 0) return null;
   const shown = problems.slice(0, PROBLEMS_SHOWN_MAX).join('; ');
   const more = problems.length > PROBLEMS_SHOWN_MAX ? '; and more' : '';
   return { kind: 'rejected', reason: `nothing was accepted: ${shown}${more}` };
@@ -70,7 +76,7 @@ function take(item: unknown, context: IntakeContext): LogRecord | readonly Probl
 }
 
 function takeOwn(item: Fields, context: IntakeContext): LogRecord | readonly Problem[] {
-  const parsed = logInputSchema.safeParse(canonical(item, context));
+  const parsed = logInputSchema.safeParse(withFirstFaultOnly(canonical(item, context)));
   if (!parsed.success)
     return parsed.error.issues.map((issue) => {
       const path = issue.path.map(String);
@@ -99,6 +105,18 @@ function takeOwn(item: Fields, context: IntakeContext): LogRecord | readonly Pro
     : record;
 }
 
+function withFirstFaultOnly(item: Fields): Fields {
+  const { attributes } = item;
+  if (typeof attributes !== 'object' || attributes === null) return item;
+  const names = Object.keys(attributes);
+  if (names.length <= ATTRIBUTES_AT_ONCE_MAX) return item;
+  for (const name of names) {
+    const one = { [name]: (attributes as Fields)[name] };
+    if (!logInputSchema.shape.attributes.safeParse(one).success) return { ...item, attributes: one };
+  }
+  return item;
+}
+
 /** Normalises level, time and attributes for the schema, where their meaning is unambiguous. */
 function canonical(item: Fields, { nowUnixMs, service }: IntakeContext): Fields {
   const { level = 'info', time, attributes } = item;
@@ -123,7 +141,8 @@ const NO_SERVICE: Problem = {
   path: ['service'],
   text: 'is missing: name it in the record, or set a default with ?service=NAME',
 };
-const ISO = /^\d{4}-\d\d-\d\dT/;
+/** The form that the schema takes. Others, such as `+0000` or a comma before the fraction, are converted. */
+const ISO = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
 
 function flat(nested: Fields): Attributes {
   const attributes: Attributes = {};
@@ -156,7 +175,9 @@ function isTooLarge(record: LogRecord): boolean {
 }
 
 function describe(where: string, { path, text }: Problem): string {
-  const name = [...(where === '' ? [] : [where]), ...path].join('.') || '(body)';
+  const name =
+    [...(where === '' ? [] : [where]), ...path.map((step) => step.slice(0, NAME_CHARS_SHOWN_MAX))].join('.') ||
+    '(body)';
   return `${name}: ${text}`;
 }
 

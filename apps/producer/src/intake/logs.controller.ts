@@ -3,9 +3,10 @@ import { BusError, type LogRecord, serviceSchema } from '@muster/contracts';
 import { AppError, SERVICE_HOST, type ServiceHost } from '@muster/observability';
 import { Body, Controller, HttpCode, Inject, Post, Query } from '@nestjs/common';
 import { LogPublisher } from '../publish/log-publisher.js';
+import { publishRequest } from '../publish/publish-request.js';
 import { timeOrderedId } from '../publish/record-id.js';
-import { itemsOf } from './items.js';
-import { takeIn } from './log-input.js';
+import { itemsOf, type Refusal } from './items.js';
+import { type IntakeContext, takeIn } from './log-input.js';
 import { ReceivedBody } from './received-body.js';
 
 export interface LogsAccepted {
@@ -24,37 +25,49 @@ export class LogsController {
   @Post()
   @HttpCode(202)
   async take(@Body() body: unknown, @Query('service') service: unknown): Promise<LogsAccepted> {
-    const records = this.recordsOf(body, service);
+    const received = jsonOf(body);
+    const items = itemsOf(received);
+    if (items.kind !== 'items') throw errorOf(items);
+    const context = this.contextOf(service);
+    const records = (): Iterable<LogRecord> => orThrow(takeIn(items, context));
     try {
-      await this.publisher.publish(records, 'http');
+      const { bytes, claim } = received;
+      const ids = await publishRequest(this.publisher, { origin: 'http', bytes: bytes.length, records, claim });
+      return { accepted: ids.length, ids };
     } catch (error) {
       throw withAdvice(error);
     }
-    return { accepted: records.length, ids: records.map((record) => record.id) };
   }
 
-  private recordsOf(body: unknown, service: unknown): readonly LogRecord[] {
-    if (Buffer.isBuffer(body))
-      throw new AppError('UNSUPPORTED_MEDIA_TYPE', 'this path takes JSON: send OTLP to /v1/logs', { statusCode: 415 });
-    // Any other body came from a default parser, for forms or plain text.
-    if (!(body instanceof ReceivedBody) && body !== undefined && body !== null)
-      throw new AppError('UNSUPPORTED_MEDIA_TYPE', 'records are JSON: send Content-Type: application/json', {
-        statusCode: 415,
-      });
-    const items = itemsOf(body ?? new ReceivedBody('', false));
-    if (items.kind === 'unreadable') throw new AppError('BAD_REQUEST', items.reason, { statusCode: 400 });
+  private contextOf(service: unknown): IntakeContext {
     const nowUnixMs = Date.now();
-    const context = {
+    return {
       nowUnixMs,
       producerId: this.host.nodeId,
       service: serviceOfQuery(service),
       newId: () => timeOrderedId(nowUnixMs),
     };
-    const intake = items.kind === 'rejected' ? items : takeIn(items, context);
-    if (intake.kind === 'rejected') throw new AppError('LOG_INPUT_INVALID', intake.reason, { statusCode: 400 });
-    return intake.records;
   }
 }
+
+function jsonOf(body: unknown): ReceivedBody {
+  if (body === undefined || body === null) return new ReceivedBody(Buffer.alloc(0), 'json');
+  if (body instanceof ReceivedBody && body.form !== 'protobuf') return body;
+  // Any other body came from a default parser, for forms or plain text.
+  const advice =
+    body instanceof ReceivedBody
+      ? 'this path takes JSON: send OTLP to /v1/logs'
+      : 'records are JSON: send Content-Type: application/json';
+  throw new AppError('UNSUPPORTED_MEDIA_TYPE', advice, { statusCode: 415 });
+}
+
+function* orThrow(records: Generator<LogRecord, Refusal | null>): Generator<LogRecord> {
+  const refusal = yield* records;
+  if (refusal !== null) throw errorOf(refusal);
+}
+
+const errorOf = ({ kind, reason }: Refusal): AppError =>
+  new AppError(kind === 'unreadable' ? 'BAD_REQUEST' : 'LOG_INPUT_INVALID', reason, { statusCode: 400 });
 
 function serviceOfQuery(service: unknown): string | undefined {
   if (service === undefined) return undefined;

@@ -1,17 +1,22 @@
-/** Decompresses request bodies within the size limit and decodes their charset. `items` parses the text. */
-import type { IncomingHttpHeaders } from 'node:http';
+/** Decompresses request bodies within the limits on size and memory, and converts their text to UTF-8. */
+import { isUtf8 } from 'node:buffer';
+import type { IncomingMessage } from 'node:http';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip, inflate, inflateRaw, zstdDecompress } from 'node:zlib';
-import { AppError } from '@muster/observability';
+import { AppError, type Claim, roomToBuild } from '@muster/observability';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { errorCode } from '../error-code.js';
-import { decoderOf, decodeText } from '../reader/encoding.js';
+import { SMALL_BODY_BYTES, workBytesOf } from '../publish/publish-request.js';
+import { decoderOf, decodeText, wideEncodingOf } from '../reader/encoding.js';
 
 export class ReceivedBody {
   constructor(
-    readonly text: string,
-    /** True for a type that promises a record per line. */
-    readonly isLines: boolean,
+    /** Decompressed; text is in UTF-8. */
+    readonly bytes: Buffer,
+    /** `lines` for a type that promises a record per line. */
+    readonly form: 'json' | 'lines' | 'protobuf',
+    /** Waits until the request may take this much more memory. */
+    readonly claim: (bytes: number) => Promise<unknown> = () => Promise.resolve(),
   ) {}
 }
 
@@ -29,12 +34,13 @@ export const LINE_TYPES = [
   'application/vnd.serilog.clef',
 ];
 
-/** A body of this type stays a `Buffer`. */
 export const PROTOBUF_TYPE = 'application/x-protobuf';
 
-interface Asked {
-  readonly headers: IncomingHttpHeaders;
-}
+/** What a compressed body is first assumed to expand by. One that expands more waits for room for the largest. */
+const RATIO_USUAL = 16;
+/** A body that is not in UTF-8 is converted as a whole, to up to three times its size. Bytes. */
+const CONVERTED_BYTES_MAX = 8 * 1024 * 1024;
+const UTF8_MARK = Buffer.from('\uFEFF');
 
 type Unpack = (body: Buffer, options: { readonly maxOutputLength: number }) => Promise<Buffer>;
 
@@ -56,16 +62,17 @@ export const UNPACKERS: Readonly<Record<string, Unpack>> = {
 export function receiveBodies(app: NestFastifyApplication, bodyBytesMax: number): void {
   const server = app.getHttpAdapter().getInstance();
   server.removeContentTypeParser('application/json');
-  const bytesOf = ({ headers }: Asked, body: Buffer): Promise<Buffer> =>
-    unpacked(body, (headers['content-encoding'] ?? 'identity').trim().toLowerCase(), bodyBytesMax);
-  app.useBodyParser(PROTOBUF_TYPE, { bodyLimit: bodyBytesMax }, bytesOf);
-  for (const [types, isLines] of [
-    [['application/json'], false],
-    [LINE_TYPES, true],
+  for (const [types, form] of [
+    [[PROTOBUF_TYPE], 'protobuf'],
+    [['application/json'], 'json'],
+    [LINE_TYPES, 'lines'],
   ] as const)
-    app.useBodyParser([...types], { bodyLimit: bodyBytesMax }, async (request: Asked, body: Buffer) => {
-      const bytes = await bytesOf(request, body);
-      return new ReceivedBody(textOf(bytes, request.headers['content-type'] ?? ''), isLines);
+    app.useBodyParser([...types], { bodyLimit: bodyBytesMax }, async (request: object, body: Buffer) => {
+      const { raw } = request as { readonly raw: IncomingMessage };
+      const { bytes, room } = await unpacked(raw, body, bodyBytesMax);
+      const plain = form === 'protobuf' ? bytes : utf8Of(bytes, raw.headers['content-type'] ?? '');
+      room.resize(workBytesOf(plain.length));
+      return new ReceivedBody(plain, form, (more) => roomToBuild(raw, more));
     });
   server.addHook('onRequest', (request, _reply, done) => {
     const bytes = Number(request.headers['content-length'] ?? 0);
@@ -81,8 +88,13 @@ const tooLarge = (size: string, bodyBytesMax: number): AppError =>
     { statusCode: 413 },
   );
 
-async function unpacked(body: Buffer, packing: string, bodyBytesMax: number): Promise<Buffer> {
-  if (packing === 'identity') return body;
+async function unpacked(
+  request: IncomingMessage,
+  body: Buffer,
+  bodyBytesMax: number,
+): Promise<{ readonly bytes: Buffer; readonly room: Claim }> {
+  const packing = (request.headers['content-encoding'] ?? 'identity').trim().toLowerCase();
+  if (packing === 'identity') return { bytes: body, room: await roomToBuild(request, workBytesOf(body.length)) };
   const unpack = Object.hasOwn(UNPACKERS, packing) ? UNPACKERS[packing] : undefined;
   if (unpack === undefined)
     throw new AppError(
@@ -90,20 +102,26 @@ async function unpacked(body: Buffer, packing: string, bodyBytesMax: number): Pr
       `Content-Encoding is ${JSON.stringify(packing.slice(0, 60))}: one of ${Object.keys(UNPACKERS).join(', ')} is taken`,
       { statusCode: 415 },
     );
-  try {
-    return await unpack(body, { maxOutputLength: bodyBytesMax });
-  } catch (error) {
-    if (errorCode(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLarge('more bytes when it is unpacked', bodyBytesMax);
-    throw new AppError('BAD_REQUEST', `the body is not in ${packing}, as its header says: ${String(error)}`, {
-      statusCode: 400,
-      cause: error,
-    });
+  const usualBytes = Math.min(bodyBytesMax, Math.max(SMALL_BODY_BYTES, RATIO_USUAL * body.length));
+  for (const maxOutputLength of new Set([usualBytes, bodyBytesMax])) {
+    const room = await roomToBuild(request, workBytesOf(maxOutputLength));
+    try {
+      return { bytes: await unpack(body, { maxOutputLength }), room };
+    } catch (error) {
+      room.release();
+      if (errorCode(error) !== 'ERR_BUFFER_TOO_LARGE')
+        throw new AppError('BAD_REQUEST', `the body is not in ${packing}, as its header says: ${String(error)}`, {
+          statusCode: 400,
+          cause: error,
+        });
+    }
   }
+  throw tooLarge('more bytes when it is unpacked', bodyBytesMax);
 }
 
 const CHARSET = /;\s*charset\s*=\s*"?([^\s;"]+)/i;
 
-function textOf(bytes: Buffer, contentType: string): string {
+function utf8Of(bytes: Buffer, contentType: string): Buffer {
   const charset = CHARSET.exec(contentType)?.[1];
   // Detect the encoding even if it is declared as UTF-8: most clients declare that without checking.
   const decoder = charset === undefined || /^utf-?8$/i.test(charset) ? null : decoderOf(charset);
@@ -111,5 +129,13 @@ function textOf(bytes: Buffer, contentType: string): string {
     throw new AppError('UNSUPPORTED_MEDIA_TYPE', `charset is ${JSON.stringify(charset)}: send UTF-8`, {
       statusCode: 415,
     });
-  return decodeText(bytes, decoder).text;
+  if (decoder === null && wideEncodingOf(bytes) === null && isUtf8(bytes))
+    return UTF8_MARK.equals(bytes.subarray(0, UTF8_MARK.length)) ? bytes.subarray(UTF8_MARK.length) : bytes;
+  if (bytes.length > CONVERTED_BYTES_MAX)
+    throw new AppError(
+      'BODY_TOO_LARGE',
+      `the body is not in UTF-8 and has ${bytes.length} bytes, at most ${CONVERTED_BYTES_MAX} are converted: send UTF-8`,
+      { statusCode: 413 },
+    );
+  return Buffer.from(decodeText(bytes, decoder).text);
 }

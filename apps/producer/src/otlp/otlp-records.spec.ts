@@ -1,11 +1,17 @@
 import { decodeLog, encodeLog } from '@muster/contracts';
+import { AppError } from '@muster/observability';
+import { damaged } from '@muster/testing';
 import fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';
 import { ReceivedBody } from '../intake/received-body.js';
-import { otlpRecords } from './otlp-records.js';
+import { otlpRecords as eachRecord } from './otlp-records.js';
 
 const context = { nowUnixMs: 5, producerId: 'p', recordsMax: 1000 };
-const json = (value: unknown) => new ReceivedBody(JSON.stringify(value), false);
+const json = (value: unknown) => new ReceivedBody(Buffer.from(JSON.stringify(value)), 'json');
+const otlpRecords = (body: Buffer | ReceivedBody, limits: typeof context) =>
+  [...eachRecord(Buffer.isBuffer(body) ? new ReceivedBody(body, 'protobuf') : body, limits)].filter(
+    (one) => one !== null,
+  );
 const text = (stringValue: string) => ({ stringValue });
 const request = (logRecords: readonly unknown[], attributes: readonly object[] = []) =>
   json({ resourceLogs: [{ resource: { attributes }, scopeLogs: [{ logRecords }] }] });
@@ -61,10 +67,14 @@ test.each([
     nested([1, 2, 2, ...Array.from({ length: 60 }, () => [5, 1]).flat()].toSpliced(3, 0, 5)),
     'levels deep',
   ],
+  ['a record of very many values', request([{ attributes: Array(200_000).fill({}) }]), 'more than the 131072 values'],
+  ['a record of very many fields', nested([1, 2, 2], Buffer.alloc(400_000, Buffer.from([0x32, 0]))), '131072 fields'],
+  ['very many resources', Buffer.alloc(400_000, Buffer.from([0x0a, 0])), 'resources and scopes'],
+  ['records that are no list', json({ resourceLogs: [{ scopeLogs: [{ logRecords: {} }] }] }), 'must be a list'],
   ['too many records', request(Array(1001).fill({})), 'more than 1000 records'],
   [
     'a large resource in many records',
-    request(Array(600).fill({}), [{ key: 'a', value: text('x'.repeat(30_000)) }]),
+    request(Array(600).fill({}), [{ key: 'a', value: text('x'.repeat(60_000)) }]),
     'characters',
   ],
 ])('a request with %s is refused with the reason', (_name, body, reason) => {
@@ -85,4 +95,24 @@ test('whatever the values are, consumers can read the record', () => {
       ]);
     }),
   );
+});
+
+test.each(['json', 'protobuf'] as const)('a damaged request in %s gives readable records, or a refusal', (form) => {
+  const pair = Buffer.concat([nested([1], Buffer.from('key')), nested([2, 5, 1, 1], Buffer.from('value'))]);
+  const record = Buffer.concat([nested([5, 1], Buffer.from('text')), nested([6], pair)]);
+  const sample =
+    form === 'json'
+      ? request([{ body: text('a') }, { attributes: [{ key: 'k', value: text('v') }] }]).bytes
+      : nested([1], Buffer.concat([nested([2, 2], record), nested([1, 1], pair)]));
+  const isSound = (bytes: Buffer): boolean => {
+    try {
+      return otlpRecords(new ReceivedBody(bytes, form), context).every(
+        (one) => decodeLog(encodeLog(one)).kind === 'ok',
+      );
+    } catch (error) {
+      return error instanceof AppError && error.statusCode === 400;
+    }
+  };
+  expect(otlpRecords(new ReceivedBody(sample, form), context).length).toBeGreaterThan(0);
+  fc.assert(fc.property(damaged(sample), isSound), { numRuns: 1500 });
 });

@@ -1,10 +1,10 @@
-/** Turns the body of an OTLP request into records, either all or none. */
+/** Turns the body of an OTLP request into records, one at a time. */
 import type { LogRecord } from '@muster/contracts';
 import { AppError } from '@muster/observability';
-import { ReceivedBody } from '../intake/received-body.js';
+import type { ReceivedBody } from '../intake/received-body.js';
 import { charsOf, newRecord } from '../publish/new-record.js';
-import { parseJson } from '../reader/json.js';
 import { decodeRequest } from './decode-request.js';
+import { parseRequest } from './parse-request.js';
 import { readRequest } from './read-request.js';
 
 export interface OtlpContext {
@@ -15,41 +15,43 @@ export interface OtlpContext {
 }
 
 /** Every record repeats the attributes of its resource, so records can be far larger than their request. */
-const CHARS_MAX = 16_000_000;
+const CHARS_MAX = 32_000_000;
+/** Resources and scopes in one request. Each record may have its own. */
+const GROUPS_PER_RECORD_MAX = 2;
+const GROUPS_MAX_MIN = 100_000;
 /** The attributes that can name the source, in order of preference. */
 const SOURCES = ['k8s.pod.name', 'host.name', 'service.instance.id'];
 
-export function otlpRecords(
-  body: Buffer | ReceivedBody,
+/** Yields null for each resource and scope. Throws at the first fault; then none of the records may be used. */
+export function* otlpRecords(
+  { bytes, form }: ReceivedBody,
   { nowUnixMs, producerId, recordsMax }: OtlpContext,
-): LogRecord[] {
-  const records: LogRecord[] = [];
-  let chars = 0;
+): Generator<LogRecord | null> {
+  const groupsMax = Math.max(GROUPS_MAX_MIN, GROUPS_PER_RECORD_MAX * recordsMax);
+  let [records, groups, chars] = [0, 0, 0];
   try {
-    for (const reading of readRequest(requestOf(body), { nowUnixMs, isLocal: false })) {
-      if (records.length === recordsMax) throw tooLarge(`${recordsMax} records (producer.inFlightMax)`);
+    const request = form === 'protobuf' ? decodeRequest(bytes) : parseRequest(bytes);
+    for (const reading of readRequest(request, { nowUnixMs, isLocal: false })) {
+      if (reading === null) {
+        if (++groups > groupsMax) throw tooLarge(`${groupsMax} resources and scopes`);
+        yield null;
+        continue;
+      }
+      if (++records > recordsMax) throw tooLarge(`${recordsMax} records (producer.inFlightMax)`);
       chars += charsOf(reading);
       if (chars > CHARS_MAX)
         throw tooLarge(`${CHARS_MAX} characters, with the attributes of the resource in each record`);
       const source = SOURCES.map((name) => reading.attributes[name]).find(Boolean);
-      records.push(newRecord(reading, { nowUnixMs, producerId, source, service: 'otlp', isCut: false }));
+      yield newRecord(reading, { nowUnixMs, producerId, source, service: 'otlp', isCut: false });
     }
   } catch (error) {
     if (error instanceof AppError) throw error;
-    const form = body instanceof ReceivedBody ? 'JSON' : 'protobuf';
-    throw new AppError('BAD_REQUEST', `the body cannot be read as OTLP logs in ${form}: ${(error as Error).message}`, {
+    const name = form === 'protobuf' ? form : 'JSON';
+    throw new AppError('BAD_REQUEST', `the body cannot be read as OTLP logs in ${name}: ${(error as Error).message}`, {
       statusCode: 400,
       cause: error,
     });
   }
-  return records;
-}
-
-function requestOf(body: Buffer | ReceivedBody): unknown {
-  if (!(body instanceof ReceivedBody)) return decodeRequest(body);
-  const parsed = parseJson(body.text);
-  if (parsed.kind === 'rejected') throw new Error(`it is ${parsed.reason}`);
-  return parsed.value;
 }
 
 const tooLarge = (limit: string): AppError =>

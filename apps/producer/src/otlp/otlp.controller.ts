@@ -4,6 +4,7 @@ import { Body, Controller, HttpCode, Inject, Post, Res } from '@nestjs/common';
 import type { ProducerConfig } from '../config.js';
 import { PROTOBUF_TYPE, ReceivedBody } from '../intake/received-body.js';
 import { LogPublisher } from '../publish/log-publisher.js';
+import { publishRequest } from '../publish/publish-request.js';
 
 @Controller('v1/logs')
 export class OtlpController {
@@ -20,15 +21,17 @@ export class OtlpController {
     @Body() body: unknown,
     @Res({ passthrough: true }) reply: { type(type: string): unknown },
   ): Promise<Buffer> {
-    if (!(body instanceof ReceivedBody) && !Buffer.isBuffer(body))
+    if (!(body instanceof ReceivedBody))
       throw new AppError('UNSUPPORTED_MEDIA_TYPE', `send Content-Type: ${PROTOBUF_TYPE} or application/json`, {
         statusCode: 415,
       });
     const { otlpRecords } = await import('./otlp-records.js');
     const recordsMax = this.config.producer.inFlightMax;
-    const records = otlpRecords(body, { nowUnixMs: Date.now(), producerId: this.host.nodeId, recordsMax });
-    if (records.length > 0) await this.publisher.publish(records, 'otlp');
-    const isJson = body instanceof ReceivedBody;
+    const context = { nowUnixMs: Date.now(), producerId: this.host.nodeId, recordsMax };
+    const { bytes, claim } = body;
+    const records = () => otlpRecords(body, context);
+    await publishRequest(this.publisher, { origin: 'otlp', bytes: bytes.length, records, claim });
+    const isJson = body.form !== 'protobuf';
     reply.type(isJson ? 'application/json' : PROTOBUF_TYPE);
     return Buffer.from(isJson ? '{}' : '');
   }

@@ -8,21 +8,30 @@ import { type TimeContext, timeOf } from '../reader/times.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
+/** The lists that lead from a request to its records. */
+export const LEVELS = ['resourceLogs', 'scopeLogs', 'logRecords'] as const;
+
+/** A request, resource, scope or record. The next level is decoded only while it is read, and is not in `fields`. */
+export interface Part {
+  readonly fields: Fields;
+  readonly parts: Iterable<Part>;
+}
+
 const NO_MESSAGE = '(no message)';
 
-/** Throws an error with the reason if the request has another shape. */
-export function* readRequest(request: unknown, context: TimeContext): Generator<Reading> {
-  if (!isObject(request) || (!('resourceLogs' in request) && Object.keys(request).length > 0))
-    throw new Error('it has no resourceLogs');
-  for (const resourceLogs of listIn(request, 'resourceLogs')) {
-    const resource = attributesOf(objectIn(resourceLogs, 'resource'));
+/** Yields null for each resource and scope. Throws an error with the reason if the request has another shape. */
+export function* readRequest(request: Part, context: TimeContext): Generator<Reading | null> {
+  for (const resourceLogs of request.parts) {
+    yield null;
+    const resource = attributesOf(objectIn(resourceLogs.fields, 'resource'));
     const { 'service.name': name, ...unnamed } = resource;
     const service = String(name).startsWith('unknown_service') ? undefined : serviceOf(name);
-    for (const scopeLogs of listIn(resourceLogs, 'scopeLogs')) {
-      const scope = objectIn(scopeLogs, 'scope');
+    for (const scopeLogs of resourceLogs.parts) {
+      yield null;
+      const scope = objectIn(scopeLogs.fields, 'scope');
       const ofScope = { ...attributesOf(scope), ...texts({ 'otel.scope.name': scope['name'] }) };
-      for (const record of listIn(scopeLogs, 'logRecords')) {
-        const reading = readRecord(record, context);
+      for (const record of scopeLogs.parts) {
+        const reading = readRecord(record.fields, context);
         const attributes = { ...(service === name ? unnamed : resource), ...ofScope, ...reading.attributes };
         yield { ...reading, service: service ?? reading.service, attributes };
       }
@@ -87,7 +96,7 @@ function valueOf(value: Fields): unknown {
   return stringValue ?? boolValue ?? bytesValue ?? null;
 }
 
-const isObject = (value: unknown): value is Fields =>
+export const isObject = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function objectIn(owner: Fields, name: string): Fields {

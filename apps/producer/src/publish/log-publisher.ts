@@ -34,6 +34,8 @@ export interface PublishCounts {
   readonly failed: number;
 }
 
+type Slices = Iterable<readonly OutgoingRecord[]> | AsyncIterable<readonly OutgoingRecord[]>;
+
 export class LogPublisher {
   private inFlight = 0;
   private readonly counts = { produced: 0, acknowledged: 0, failed: 0 };
@@ -44,28 +46,33 @@ export class LogPublisher {
   }
 
   /** Resolves when the bus has acknowledged every record; rejects with a `BusError` when it has not. */
-  async publish(records: readonly LogRecord[], origin: Origin): Promise<void> {
-    this.counts.produced += records.length;
-    this.metrics.produced.inc({ origin }, records.length);
+  publish(records: readonly LogRecord[], origin: Origin): Promise<void> {
+    return this.publishSlices(records.length, oneSlice(records), origin);
+  }
+
+  /** The same for `count` records that come in slices. A slice is made when the bus has the one before it. */
+  async publishSlices(count: number, slices: Slices, origin: Origin): Promise<void> {
+    this.counts.produced += count;
+    this.metrics.produced.inc({ origin }, count);
     const stopTimer = this.metrics.seconds.startTimer();
-    this.inFlight += records.length;
+    this.inFlight += count;
     try {
-      this.refuseAboveLimit(records.length);
-      await this.send(records, origin);
+      this.refuseAboveLimit(count);
+      for await (const slice of slices) await this.send(slice, origin);
     } catch (error) {
-      this.counts.failed += records.length;
+      this.counts.failed += count;
       this.metrics.failed.inc(
         { origin, reason: error instanceof BusError ? error.code.toLowerCase() : 'other' },
-        records.length,
+        count,
       );
       this.options.operation(false);
       throw error;
     } finally {
-      this.inFlight -= records.length;
+      this.inFlight -= count;
     }
     stopTimer();
-    this.counts.acknowledged += records.length;
-    this.metrics.acknowledged.inc({ origin }, records.length);
+    this.counts.acknowledged += count;
+    this.metrics.acknowledged.inc({ origin }, count);
     this.options.operation(true);
   }
 
@@ -84,9 +91,9 @@ export class LogPublisher {
   }
 
   /** Posted records continue the trace of their request. Others begin one per batch. */
-  private send(records: readonly LogRecord[], origin: Origin): Promise<void> {
+  private send(records: readonly OutgoingRecord[], origin: Origin): Promise<void> {
     const { bus, tracer } = this.options;
-    const publish = (span?: Span): Promise<void> => bus.publish(LOGS_TOPIC.name, outgoing(records, span));
+    const publish = (span?: Span): Promise<void> => bus.publish(LOGS_TOPIC.name, traced(records, span));
     if (origin === 'http' || origin === 'otlp') return publish(activeSpan());
     const span = tracer?.start(`${origin} records`, 'internal') ?? null;
     return span === null ? publish() : endAfter([span], () => publish(span));
@@ -102,14 +109,21 @@ export class LogPublisher {
   }
 }
 
+export const outgoingOf = (record: LogRecord): OutgoingRecord => ({ key: record.source, value: encodeLog(record) });
+
+/** Lazy, so that nothing is encoded for a call that is refused. */
+function* oneSlice(records: readonly LogRecord[]): Generator<readonly OutgoingRecord[]> {
+  yield records.map(outgoingOf);
+}
+
 /** The first record of each source carries the trace, so that it reaches every partition that gets records. */
-function outgoing(records: readonly LogRecord[], span: Span | undefined): OutgoingRecord[] {
-  const traced = new Set<string>();
+function traced(records: readonly OutgoingRecord[], span: Span | undefined): readonly OutgoingRecord[] {
+  if (span === undefined) return records;
+  const keys = new Set<OutgoingRecord['key']>();
   return records.map((record) => {
-    const plain = { key: record.source, value: encodeLog(record) };
-    if (span === undefined || traced.has(plain.key)) return plain;
-    traced.add(plain.key);
-    return { ...plain, headers: span.headers() };
+    if (keys.has(record.key)) return record;
+    keys.add(record.key);
+    return { ...record, headers: span.headers() };
   });
 }
 

@@ -3,6 +3,8 @@ import type { Attributes } from './reading.js';
 
 /** Maximum parts of a dotted name such as `http.headers.host`. Deeper values and arrays become JSON text. */
 const DEPTH_MAX = 3;
+/** Each leaf repeats the names above it. A longer prefix would be cut off with the name anyway. */
+const PREFIX_CHARS_MAX = 128;
 
 type Leaf = Attributes[string];
 
@@ -23,7 +25,8 @@ export function eachLeaf(
   for (const key of Object.keys(object)) {
     const name = prefix === '' ? key : `${prefix}.${key}`;
     const value = object[key];
-    if (depth < DEPTH_MAX && isObject(value) && !isWhole(name, value)) eachLeaf(value, take, isWhole, name, depth + 1);
+    if (depth < DEPTH_MAX && isObject(value) && !isWhole(name, value))
+      eachLeaf(value, take, isWhole, name.slice(0, PREFIX_CHARS_MAX), depth + 1);
     else take(name, value);
   }
 }

@@ -42,8 +42,13 @@ function isBrokenUtf8(bytes: Uint8Array, text: string, isCut: boolean): boolean 
   while (continuations < CONTINUATIONS_MAX && isContinuation(bytes.at(-1 - continuations))) continuations++;
   // One byte alone at the end may as well be the é of café.
   if ((isCut || continuations > 0) && isUtf8(bytes.subarray(0, -1 - continuations))) return true;
-  const broken = text.match(/\uFFFD/g)?.length ?? 0;
-  const whole = text.match(/[^\0-\x7F\uFFFD]/gu)?.length ?? 0;
+  let [broken, whole] = [0, 0];
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code === 0xfffd) broken++;
+    // The second half of a surrogate pair is no character of its own.
+    else if (code > 0x7f && (code < 0xdc00 || code > 0xdfff)) whole++;
+  }
   return whole > broken;
 }
 

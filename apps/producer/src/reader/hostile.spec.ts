@@ -1,6 +1,10 @@
 /** Pathological lines must neither crash the reader nor take more than linear time. */
+import { decodeLog, encodeLog } from '@muster/contracts';
+import { damaged } from '@muster/testing';
 import fc from 'fast-check';
-import { readLine } from './line.js';
+import { newRecord } from '../publish/new-record.js';
+import { decodeText } from './encoding.js';
+import { isBlank, readLine } from './line.js';
 
 const context = { nowUnixMs: 1_767_323_045_678, isLocal: true };
 
@@ -12,6 +16,27 @@ test('no line makes the reader throw', () => {
       .concat(' ');
   const line = fc.array(fc.oneof(fc.constantFrom(...pieces), fc.string({ maxLength: 5 })), { maxLength: 12 });
   fc.assert(fc.property(line, (parts) => typeof readLine(parts.join(''), context).message === 'string'));
+});
+
+const SAMPLES = [
+  '{"level":50,"time":1767323045678,"req":{"id":12345678901234567890},"service":"shop","msg":"no"}',
+  '{"@t":"2026-01-02T03:04:05Z","@mt":"{a:0.0} of {b}","@r":["1.0"],"a":1,"b":[2]}',
+  '{"log":"level=warn msg=\\"a b\\" n=1\\n","stream":"stdout","time":"2026-01-02T03:04:05.678Z"}',
+  '<165>1 2003-10-11T22:14:15.003Z host app 7 ID47 [a@1 b="c\\]"] \uFEFFtext',
+  "<34>Oct 11 22:14:15 host su[7]: 'su root' failed#012again",
+  'E0102 03:04:05.678901   12345 server.go:99] "failed" err="no"',
+  '2026-01-02T03:04:05.678901234Z stdout F \u001B[31mERROR\u001B[0m 02/Jan/2026:03:04:05 +0100',
+];
+
+test('a damaged line of any format becomes a record that consumers can read', () => {
+  const arrival = { ...context, producerId: 'p', source: undefined, service: 'lines', isCut: false };
+  fc.assert(
+    fc.property(damaged(...SAMPLES.map((line) => Buffer.from(line))), (bytes) => {
+      const reading = readLine(decodeText(bytes, null).text, context);
+      return isBlank(reading) || decodeLog(encodeLog(newRecord(reading, arrival))).kind === 'ok';
+    }),
+    { numRuns: 3000 },
+  );
 });
 
 const LENGTH = 1_000_000;

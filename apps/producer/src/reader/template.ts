@@ -16,10 +16,14 @@ export function renderTemplate(
 ): string {
   // A longer template would be truncated anyway.
   if (template.length > TEMPLATE_CHARS_MAX) return template;
-  let formatted = 0;
+  let [formatted, filledChars] = [0, 0];
   return template.replaceAll(HOLE, (hole: string, name: string | undefined, format: string | undefined) => {
     if (name === undefined) return hole.slice(0, 1);
+    // A template can repeat a large value thousands of times.
+    if (filledChars > TEMPLATE_CHARS_MAX) return hole;
     const rendering = format === undefined ? undefined : renderings[formatted++];
-    return typeof rendering === 'string' ? rendering : (valueOf(name) ?? hole);
+    const text = typeof rendering === 'string' ? rendering : valueOf(name);
+    filledChars += text?.length ?? 0;
+    return text ?? hole;
   });
 }

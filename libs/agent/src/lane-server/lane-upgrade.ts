@@ -66,5 +66,7 @@ export function refuseUpgrade(stream: Duplex, body: ErrorBody): void {
   const more = MORE[body.statusCode] ?? '';
   stream.end(
     `HTTP/1.1 ${body.statusCode} ${REASONS[body.statusCode] ?? 'Error'}\r\nContent-Type: application/json; charset=utf-8\r\nContent-Length: ${Buffer.byteLength(text)}\r\n${more}Connection: close\r\n\r\n${text}`,
+    // Otherwise the connection would stay half open for as long as the caller likes.
+    () => stream.destroy(),
   );
 }

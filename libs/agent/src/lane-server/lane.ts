@@ -5,11 +5,13 @@
  */
 import type { Socket } from 'node:net';
 import {
+  AGENT_MESSAGE_FORMAT,
   type AgentMessage,
   type CoordinatorMessage,
   decodeAgentMessage,
   LANE_LINE_BYTES_MAX,
   type ProbeTarget,
+  whyTooManyValues,
 } from '@muster/contracts';
 import { LineSplitter } from '../lane/line-splitter.js';
 import { LaneRate } from './lane-rate.js';
@@ -59,6 +61,15 @@ const KEEP_ALIVE_MS = 15_000;
 /** A lane idle for this long is cut: a live agent sends a beat at least once a minute. Milliseconds. */
 const IDLE_MS_MAX = 180_000;
 
+/** Unfinished lines of all lanes together. Beyond it, a lane that holds more than an ordinary beat is cut. Bytes. */
+const UNFINISHED_BYTES_MAX = 16 * 1024 * 1024;
+const ORDINARY_LINE_BYTES = 4096;
+
+/** What the lanes of one server hold together. */
+export interface LaneMemory {
+  unfinishedBytes: number;
+}
+
 export class Lane {
   /** The node at the other end; null before its hello. */
   identity: LaneIdentity | null = null;
@@ -78,6 +89,7 @@ export class Lane {
     private readonly listener: LaneListener,
     /** The credential that it was opened with. */
     readonly authorization?: string,
+    private readonly memory: LaneMemory = { unfinishedBytes: 0 },
   ) {
     this.helloTimer = setTimeout(() => {
       if (this.identity === null) this.cut('no-hello');
@@ -133,8 +145,13 @@ export class Lane {
   }
 
   private read(bytes: Buffer): void {
+    if (!this.isOpen) return;
+    const before = this.lines.unfinishedBytes;
     const lines = this.lines.push(bytes);
+    this.memory.unfinishedBytes += this.lines.unfinishedBytes - before;
     if (lines === null) return this.cut('line-too-long');
+    if (this.memory.unfinishedBytes > UNFINISHED_BYTES_MAX && this.lines.unfinishedBytes > ORDINARY_LINE_BYTES)
+      return this.cut('flood');
     if (!this.rate.take(lines.length, bytes.length, performance.now())) return this.cut('flood');
     for (const line of lines) {
       if (!this.isOpen) return;
@@ -143,6 +160,8 @@ export class Lane {
   }
 
   private take(line: string): void {
+    const tooMany = whyTooManyValues(AGENT_MESSAGE_FORMAT, line);
+    if (tooMany !== null) return this.skip(tooMany);
     let json: unknown;
     try {
       json = JSON.parse(line);
@@ -155,13 +174,18 @@ export class Lane {
       if (this.identity === null && message.value.kind !== 'hello') return this.cut('no-hello');
       return this.listener.message(this, message.value);
     }
-    this.listener.unreadable(this, message.reason);
+    this.skip(message.reason);
+  }
+
+  private skip(reason: string): void {
+    this.listener.unreadable(this, reason);
     if (++this.unreadableCount >= UNREADABLE_MAX) this.cut('unreadable');
   }
 
   private end(): void {
     if (!this.isOpen) return;
     this.isOpen = false;
+    this.memory.unfinishedBytes -= this.lines.unfinishedBytes;
     clearTimeout(this.helloTimer);
     for (const id of this.asked.keys()) this.answered(id, null);
     this.listener.closed(this, this.cutReason);

@@ -57,6 +57,7 @@ export interface LanesOptions {
 }
 
 export class Lanes implements LaneListener {
+  private readonly memory = { unfinishedBytes: 0 };
   private readonly connected = new Set<Lane>();
   /** Identified lanes by node id and incarnation: the newest of each process. */
   private readonly byNode = new Map<string, Map<number, Lane>>();
@@ -100,7 +101,7 @@ export class Lanes implements LaneListener {
       return refuseUpgrade(stream, refusal);
     }
     acceptUpgrade(stream);
-    const lane = new Lane(stream as Socket, this, authorization);
+    const lane = new Lane(stream as Socket, this, authorization, this.memory);
     this.connected.add(lane);
     lane.begin(head);
   }

@@ -15,6 +15,11 @@ export class LineSplitter {
     return this.parts.length;
   }
 
+  /** Size of the unfinished line. */
+  get unfinishedBytes(): number {
+    return this.byteCount;
+  }
+
   /** The lines that this piece completes, or null when one is too long: what follows cannot be read then. */
   push(piece: Buffer): string[] | null {
     const lines: string[] = [];

@@ -15,6 +15,8 @@ const [KIB, MIB] = [1024, 1024 * 1024];
 const WAITING = { waitingMax: 128, waitMsMax: 5000 };
 const RECEIVED = { smallBytes: 64 * KIB, smallBytesMax: 8 * MIB, largeBytesMax: 16 * MIB, ...WAITING };
 const BUILT = { smallBytes: 256 * KIB, smallBytesMax: 8 * MIB, largeBytesMax: 24 * MIB, ...WAITING };
+/** The least that a request counts for, which limits their number. Bytes. */
+const REQUEST_BYTES_MIN = 2 * KIB;
 /** What V8 takes for an empty object, the largest value for its length. Bytes. */
 const VALUE_BYTES = 64;
 /** While requests wait, a body must arrive at this rate after a grace period, or its connection is closed. */
@@ -135,7 +137,7 @@ class Holding {
 
   async receive(bytes: number): Promise<Claim> {
     this.bodies.admitted.delete(this);
-    const claim = await this.claim(this.bodies.received, bytes);
+    const claim = await this.claim(this.bodies.received, Math.max(REQUEST_BYTES_MIN, bytes));
     this.since = { atMs: performance.now(), bytesRead: this.request.raw.socket.bytesRead };
     if (!this.isReleased) this.bodies.admitted.add(this);
     return claim;
@@ -154,7 +156,7 @@ class Holding {
         }
         yield chunk;
       }
-      this.claims[0]?.resize(bytes);
+      this.claims[0]?.resize(Math.max(REQUEST_BYTES_MIN, bytes));
     } finally {
       // The rest is discarded: many clients read the answer only after they have sent everything.
       payload.resume();

@@ -29,7 +29,11 @@ export interface ThreadFront {
 export async function startThreadFront(options: ThreadFrontOptions): Promise<ThreadFront> {
   const { config, env, host } = options;
   const tracing = await startTracing(env, host);
-  const front = new HttpFront(undefined, frontTls(config, tlsFilesOf(config.tls ?? {})));
+  const front = new HttpFront(
+    undefined,
+    frontTls(config, tlsFilesOf(config.tls ?? {})),
+    config.http.idleConnectionsMax,
+  );
   front.identify({ ...host, health: new HealthRegistry(), ownNames: ownNamesOf(config), tracer: tracing?.tracer });
   front.offerRaw(options.handle, options.admitsForeign);
   front.offerUpgrades(options.upgrade);

@@ -10,8 +10,8 @@ import type { CompressionCodecs } from 'kafkajs';
 import { type Compression, COMPRESSIONS } from '../../shared/kafka-options.js';
 import { lz4BytesMax, snappyBlocks } from './packed-sizes.js';
 
-/** Limit for one decompressed batch, about a hundred times what producers send. Bytes. */
-export const UNPACKED_BYTES_MAX = 128 * 1024 * 1024;
+/** Limit for one decompressed batch, about thirty times what producers send. Bytes. */
+export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024;
 
 /** This process cannot read the codec at all, whatever is in the batch. */
 export class CodecMissing extends Error {

@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { damaged as damagedBytes } from '@muster/testing';
 import fc from 'fast-check';
 import { type Compression, COMPRESSIONS } from '../../shared/kafka-options.js';
 import { codecOf, teachCodecs } from './codecs.js';
@@ -178,4 +179,44 @@ describe('a batch that cannot be read', () => {
       expect(await read([batch])).toHaveLength(1);
     }
   });
+});
+
+describe('a fetch that unpacks to very much', () => {
+  async function repeated(count: number): Promise<Buffer> {
+    const single = await batchOf([one]);
+    const records = await codecOf('gzip').pack(Buffer.alloc(count * (single.length - 61), single.subarray(61)));
+    const batch = Buffer.concat([single.subarray(0, 61), records]);
+    batch.writeInt32BE(batch.length - 12, 8);
+    batch.writeInt16BE(1, 21);
+    batch.writeInt32BE(count, 57);
+    return batch;
+  }
+
+  it('has its records counted before they are built', async () => {
+    const records = await read([await repeated(300_000)]);
+    expect(records.map(({ unreadable }) => unreadable).slice(0, 2)).toEqual([
+      expect.stringContaining('more than 250000'),
+    ]);
+  });
+
+  it('leaves further batches for the next fetch', async () => {
+    expect((await read(Array<Buffer>(10).fill(await repeated(30_000)))).length).toBe(60_000);
+  });
+});
+
+it('a batch with any damage in its records gives whole offsets, and spares the next one', async () => {
+  const made = [{ ...one, headers: { a: ['b', 'c'] } }, one];
+  const samples = await Promise.all(COMPRESSIONS.map((_, compression) => batchOf(made, { compression })));
+  const next = await batchOf([one], { firstOffset: 2 });
+  const bodies = fc
+    .constantFrom(...samples)
+    .chain((sample) => fc.tuple(fc.constant(sample), damagedBytes(sample.subarray(61))));
+  await fc.assert(
+    fc.asyncProperty(bodies, async ([sample, body]) => {
+      const batch = Buffer.concat([sample.subarray(0, 61), body]);
+      batch.writeInt32BE(batch.length - 12, 8);
+      expect(offsets(await read([batch, next])).join()).toMatch(/^(-?\d+,){1,2}2$/);
+    }),
+    { numRuns: 1500 },
+  );
 });

@@ -48,6 +48,18 @@ const LOG_APPEND_TIME_FLAG = 0x08;
 const TRANSACTIONAL_FLAG = 0x10;
 const CONTROL_FLAG = 0x20;
 
+/** Records and headers in one batch. Each takes some hundred bytes of heap, and as few as two in the batch. */
+const ENTRIES_MAX = 250_000;
+/** Once a partition has yielded this much, its further batches are left for the next fetch. */
+const FETCH_MAX = { entries: 50_000, bytes: 8 * 1024 * 1024 };
+const VARINT_SCALE_MAX = 128 ** 9;
+
+/** What the batches of one partition have taken so far. */
+interface Taken {
+  entries: number;
+  bytes: number;
+}
+
 /** Shared by all records without headers: an object without a prototype is dear to make and to list. */
 const NO_HEADERS = Object.freeze({});
 
@@ -66,29 +78,42 @@ export function fetchReader(original: FetchReader): FetchReader {
 /** The last batch may be cut off by the limit of the fetch: it comes whole the next time. */
 async function readBatches(bytes: Buffer): Promise<readonly FetchedRecord[]> {
   const records: FetchedRecord[] = [];
+  const taken: Taken = { entries: 0, bytes: 0 };
   for (let at = 0; at + HEAD_BYTES + FACTS_BYTES <= bytes.length;) {
     const end = at + HEAD_BYTES + bytes.readInt32BE(at + 8);
     if (end > bytes.length || end < at + HEAD_BYTES + FACTS_BYTES) break;
+    if (records.length > 0 && (taken.entries > FETCH_MAX.entries || taken.bytes > FETCH_MAX.bytes)) break;
     // No spreading: a packed batch may hold more records than a call takes arguments.
-    for (const record of await readBatch(bytes.subarray(at, end))) records.push(record);
+    for (const record of await readBatch(bytes.subarray(at, end), taken)) records.push(record);
     at = end;
   }
   return records;
 }
 
-async function readBatch(bytes: Buffer): Promise<readonly FetchedRecord[]> {
+async function readBatch(bytes: Buffer, taken: Taken): Promise<readonly FetchedRecord[]> {
   const attributes = bytes.readInt16BE(21);
   const facts = factsOf(bytes, attributes);
   const count = bytes.readInt32BE(57);
   const packed = bytes.subarray(HEAD_BYTES + FACTS_BYTES);
   const codec = attributes & COMPRESSION_MASK;
   try {
+    checkEntries(count);
     const plain = codec === 0 || count <= 0 ? packed : await unpack(codec, packed);
-    return new RecordReader(plain, facts).read(Math.max(0, count));
+    taken.bytes += plain.length;
+    const reader = new RecordReader(plain, facts);
+    const records = reader.read(Math.max(0, count));
+    taken.entries += reader.entries;
+    return records;
   } catch (error) {
     if (error instanceof CodecMissing) throw error;
+    // The work was done in vain, and may have been much.
+    if (codec !== 0) taken.bytes += FETCH_MAX.bytes / 4;
     return [unreadable(bytes, facts, error)];
   }
+}
+
+function checkEntries(entries: number): void {
+  if (entries > ENTRIES_MAX) throw new RangeError(`it has more than ${ENTRIES_MAX} records and headers`);
 }
 
 function factsOf(bytes: Buffer, attributes: number): BatchFacts {
@@ -125,6 +150,7 @@ function unreadable(bytes: Buffer, facts: BatchFacts, error: unknown): FetchedRe
 }
 
 class RecordReader {
+  entries = 0;
   private readonly firstOffset: number;
   private readonly firstTimestamp: number;
   private readonly batchContext: object;
@@ -140,6 +166,7 @@ class RecordReader {
   }
 
   read(count: number): FetchedRecord[] {
+    this.entries = count;
     const records: FetchedRecord[] = [];
     for (let position = 0; position < count; position++) records.push(this.record());
     return records;
@@ -154,6 +181,7 @@ class RecordReader {
     this.at += 1;
     const timestamp = this.varint();
     const offset = this.varint();
+    if (Math.abs(offset) > 2 ** 31) throw new RangeError('an offset lies outside its batch');
     const key = this.bytes();
     const value = this.bytes();
     const headers = this.headers();
@@ -179,6 +207,7 @@ class RecordReader {
   private headers(): Record<string, Buffer | null | (Buffer | null)[]> {
     const count = this.varint();
     if (count <= 0) return NO_HEADERS;
+    checkEntries((this.entries += count));
     // No prototype: header names are untrusted.
     const headers = Object.create(null) as Record<string, Buffer | null | (Buffer | null)[]>;
     for (let left = count; left > 0; left--) {
@@ -186,7 +215,8 @@ class RecordReader {
       const value = this.bytes();
       const before = headers[name];
       if (before === undefined) headers[name] = value;
-      else headers[name] = Array.isArray(before) ? [...before, value] : [before, value];
+      else if (Array.isArray(before)) before.push(value);
+      else headers[name] = [before, value];
     }
     return headers;
   }
@@ -207,6 +237,7 @@ class RecordReader {
     let scale = 128;
     do {
       if (this.at >= this.buffer.length) throw new RangeError('it ends within a number');
+      if (scale > VARINT_SCALE_MAX) throw new RangeError('a number has more than 64 bits');
       byte = this.buffer[this.at++] as number;
       value += (byte & 0x7f) * scale;
       scale *= 128;
