@@ -3,15 +3,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { digestsIn, until } from '@muster/testing';
-import { claimFormat, type Format, OWN } from '../src/database/format.js';
+import { claimFormat, type Format, KEPT_TABLE, OWN } from '../src/database/format.js';
 import { ENGINE_MAJOR, noteFormat } from '../src/database/pglite/folder-format.js';
 import type { Database } from '../src/database/database.js';
 import { ConsumerProcess } from '../testing/consumer-process.js';
 import { DATABASE_KINDS, newDatabase, newEmbedded, type TestDatabase } from '../testing/databases.js';
 import { openDatabase, rowsOf, unopened } from '../testing/sink-fixture.js';
 
-const LATER: Format = { format: OWN.format + 2, readableFrom: OWN.format + 1 };
-const HARMLESS: Format = { format: OWN.format + 2, readableFrom: OWN.format };
+const LATER: Format = { format: KEPT_TABLE.format + 2, readableFrom: KEPT_TABLE.format + 1 };
+const HARMLESS: Format = { format: KEPT_TABLE.format + 2, readableFrom: OWN.format };
 
 const claim = (database: Database, own: Format): Promise<void> =>
   database.use((dataSource) => claimFormat((sql, parameters) => dataSource.query(sql, parameters), own));
@@ -28,8 +28,9 @@ test('each migration belongs to a format', async () => {
       { name: 'LogBlocks1764000000000' },
       { name: 'MemberHistory1766700000000' },
       { name: 'MemberLives1766800000000' },
-      // Adds an optional column only, which every release of format 2 ignores.
+      // From here on they add only what every release of format 2 ignores.
       { name: 'FailingMembers1766900000000' },
+      { name: 'ColumnGrants1767000000000' },
     ],
   ]);
   await database.stop();
@@ -60,7 +61,7 @@ describe.each(DATABASE_KINDS)('a database on %s that a later release changed', (
     await before.stop();
     const { detail } = await unopened(target.url);
     expect(detail).toMatch(
-      /^the database has format 4, which takes a release of format 3 or later, and this one has format 2: start the newer release again, or go back to a copy from before it, see docs\/stored-data\.md/,
+      /^the database has format 5, which takes a release of format 4 or later, and this one has format 3: start the newer release again, or go back to a copy from before it, see docs\/stored-data\.md/,
     );
     expect(detail).not.toContain('\n');
   });
@@ -70,7 +71,7 @@ test.each([
   {
     name: 'tables of a later release',
     change: (folder: string) => noteFormat(folder, LATER),
-    says: /^the database in \S+ has format 4, which takes a release of format 3 or later, and this one has format 2: start/,
+    says: /^the database in \S+ has format 5, which takes a release of format 4 or later, and this one has format 3: start/,
   },
   {
     name: 'another PostgreSQL',

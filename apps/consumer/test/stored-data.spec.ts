@@ -1,15 +1,13 @@
 /** This release reads all data of earlier releases, and resumes at their positions. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { encodeLog, EVENTS_TOPIC, type LogRecord, LOGS_TOPIC } from '@muster/contracts';
-import { expectedOf, storedFile, unpackStored, until } from '@muster/testing';
+import { expectedOf, storedFile, until } from '@muster/testing';
 import { Conversion } from '../src/blocks/conversion.js';
 import type { Database } from '../src/database/database.js';
 import { LogReader } from '../src/query/log-reader.js';
 import { LOG_TABLE } from '../src/sink/log-table.js';
 import { batchOf, logRecord } from '../testing/batches.js';
-import { DATABASE_KINDS, newOnServer, onServer } from '../testing/databases.js';
+import { DATABASE_KINDS, newOnServer, onServer, storedDatabase, type TestDatabase } from '../testing/databases.js';
 import { pagedIds, store } from '../testing/log-fixture.js';
 import { countOf, openDatabase, replica, rowsOf } from '../testing/sink-fixture.js';
 
@@ -19,25 +17,11 @@ const FORMAT = 1;
 const GROUP = 'muster-consumer';
 const expected = expectedOf<Readonly<Record<string, readonly Row[]>>>(FORMAT, 'consumer');
 
-async function stored(
-  kind: 'pglite' | 'postgres',
-  set: number | string = FORMAT,
-): Promise<{ readonly url: string; drop(): Promise<void> }> {
-  if (kind === 'postgres')
-    return newOnServer(process.env['DATABASE_URL'] ?? '', readFileSync(storedFile(set, 'consumer.sql'), 'utf8'));
-  const folder = mkdtempSync(join(tmpdir(), 'muster-stored-'));
-  unpackStored(set, 'consumer', folder);
-  return {
-    url: `pglite://${join(folder, 'consumer', 'pglite')}`,
-    drop: async () => rmSync(folder, { recursive: true, force: true }),
-  };
-}
-
 describe.each(DATABASE_KINDS)('the database of the first release on %s', (kind) => {
-  let target: Awaited<ReturnType<typeof stored>>;
+  let target: TestDatabase;
   let database: Database;
   beforeAll(async () => {
-    target = await stored(kind);
+    target = await storedDatabase(kind);
     database = await openDatabase(target.url);
   });
   afterAll(async () => {
@@ -108,7 +92,7 @@ describe.each(DATABASE_KINDS)('the database of the first release on %s', (kind) 
 });
 
 test.each(DATABASE_KINDS)('the database of commit 831d973a on %s has each row, and takes new ones', async (kind) => {
-  const target = await stored(kind, '831d973a');
+  const target = await storedDatabase(kind, '831d973a');
   const database = await openDatabase(target.url);
   for (const [table, before] of Object.entries(expectedOf<typeof expected>('831d973a', 'consumer'))) {
     const rows = JSON.parse(JSON.stringify(await rowsOf(database, `SELECT * FROM ${table} ORDER BY 1, 2, 3`))) as Row[];
@@ -137,7 +121,7 @@ if (DATABASE_KINDS.includes('postgres')) {
   });
 
   test('views, grants and the comment on the log table of the first release apply to the records stored later', async () => {
-    const target = await stored('postgres');
+    const target = await storedDatabase('postgres');
     await onServer(
       target.url,
       `CREATE VIEW greeting AS SELECT * FROM log_record WHERE service = 'greeter';

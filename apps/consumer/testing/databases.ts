@@ -3,10 +3,11 @@
  *
  * A prepared embedded folder is kept in the temp folder of the machine and copied: preparing takes seconds of CPU.
  */
-import { cpSync, existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ownDatabase } from '@muster/test-servers';
+import { storedFile, unpackStored } from '@muster/testing';
 import pg from 'pg';
 import { openEngine } from '../src/database/pglite/open-engine.js';
 
@@ -41,6 +42,41 @@ export async function newEmbedded(): Promise<TestDatabase> {
     url: `pglite://${join(folder, 'pglite')}`,
     drop: async () => rmSync(folder, { recursive: true, force: true }),
   };
+}
+
+/** A database as an earlier release left it; `set` names its folder in the test data. `sql`: what its user then ran. */
+export async function storedDatabase(
+  kind: 'pglite' | 'postgres',
+  set: number | string = 1,
+  sql = '',
+): Promise<TestDatabase> {
+  let target: TestDatabase;
+  if (kind === 'postgres')
+    target = await newOnServer(
+      process.env['DATABASE_URL'] ?? '',
+      readFileSync(storedFile(set, 'consumer.sql'), 'utf8'),
+    );
+  else {
+    const folder = mkdtempSync(join(tmpdir(), 'muster-stored-'));
+    unpackStored(set, 'consumer', folder);
+    target = {
+      url: `pglite://${join(folder, 'consumer', 'pglite')}`,
+      drop: async () => rmSync(folder, { recursive: true, force: true }),
+    };
+  }
+  if (sql !== '') await asUser(target.url, sql);
+  return target;
+}
+
+/** Runs SQL without a consumer. An embedded database must be closed. */
+export async function asUser(url: string, sql: string): Promise<void> {
+  if (!url.startsWith('pglite://')) return onServer(url, sql);
+  const engine = await openEngine(url.slice('pglite://'.length));
+  try {
+    await engine.pglite.exec(sql);
+  } finally {
+    await engine.close();
+  }
 }
 
 /** `sql`: what to begin with, such as a dump. */

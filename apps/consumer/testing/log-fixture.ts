@@ -24,7 +24,9 @@ export const recordsOf = (count: number, facts: (n: number) => Partial<LogRecord
 
 /** Returns how many of them were new. */
 export async function store(database: Database, records: readonly LogRecord[], table = LOG_TABLE): Promise<number> {
-  const { positions, writer, metrics } = replica(database, table, randomUUID());
+  // Each call begins at offset 0, and the table of format 1 takes an offset of a topic only once.
+  const prefix = database.layout.kind === 'table' ? randomUUID() : '';
+  const { positions, writer, metrics } = replica(database, table, randomUUID(), prefix);
   await positions.assign([{ topic: LOGS_TOPIC.name, partition: 0 }]);
   await writer.write(batchOf({ values: records.map(encodeLog) }));
   return metrics.totals().stored[LOGS_TOPIC.name] ?? 0;

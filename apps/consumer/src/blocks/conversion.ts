@@ -1,5 +1,6 @@
 /** Moves the records of format 1 into blocks, one transaction at a time, so that it can be interrupted anywhere. */
 import type { Database } from '../database/database.js';
+import { obstaclesOn } from '../database/layout/obstacles.js';
 import { queryRows } from '../sink/position-store.js';
 import { pack, UNCONVERTED } from './pack.js';
 import { roundBytesOf } from './packer.js';
@@ -23,12 +24,21 @@ export class Conversion {
     private readonly roundBytes = roundBytesOf(database),
   ) {}
 
-  /** Converts one round. Returns false when there is nothing to do for now. */
+  /** Converts one round. Returns false when there is nothing to do for now, or users have built on the table. */
   async step(): Promise<boolean> {
     const { database, from } = this;
     if ((await database.use((manager) => queryRows(manager, IS_DUE, []))).length === 0) return false;
     const round = { table: UNCONVERTED, bytesMin: 1, bytesMax: this.roundBytes, from };
-    const packed = await database.use((manager) => pack(manager, round), { transaction: 'write' });
+    const packed = await database.use(
+      async (manager) => {
+        // Nobody can add a trigger or a foreign key between the check and the round.
+        await manager.query('LOCK TABLE log_unconverted IN ROW EXCLUSIVE MODE');
+        const obstacles = await obstaclesOn((sql, parameters) => manager.query(sql, parameters), 'log_unconverted');
+        return obstacles.length > 0 ? 'obstructed' : pack(manager, round);
+      },
+      { transaction: 'write' },
+    );
+    if (packed === 'obstructed') return false;
     this.from = packed?.until;
     if (packed !== null) return true;
     const { name } = UNCONVERTED;

@@ -54,7 +54,7 @@ export async function dropEmptyPartitions(database: Database): Promise<void> {
 
 /**
  * Runs a statement under an exclusive lock if `table` exists and is empty. Queries queue behind the lock, so it is
- * given up quickly while another transaction uses the table. Returns true if the table was found empty or gone.
+ * given up quickly while another transaction uses the table. A table that others depend on stays. Returns true if the table was found empty or gone.
  */
 export async function ifEmpty(
   database: Database,
@@ -68,7 +68,7 @@ export async function ifEmpty(
         SET LOCAL lock_timeout = '100ms';
         LOCK TABLE ONLY ${lock};
         ${run};
-      EXCEPTION WHEN lock_not_available THEN NULL;
+      EXCEPTION WHEN lock_not_available OR dependent_objects_still_exist THEN NULL;
       END $$`);
     return true;
   };

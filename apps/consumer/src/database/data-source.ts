@@ -5,13 +5,15 @@ import type { PostgresDataSourceOptions } from 'typeorm/driver/postgres/Postgres
 import { BusPositionEntity } from './entities/bus-position.entity.js';
 import { ClusterEventEntity } from './entities/cluster-event.entity.js';
 import { MemberStateEntity } from './entities/member-state.entity.js';
-import { claimFormat } from './format.js';
+import { claimFormat, type Query } from './format.js';
+import { type Layout, settleLayout } from './layout/layout.js';
 import { LogStore1763500000000 } from './migrations/1763500000000-log-store.js';
 import { SeveralChangesPerEntry1763700000000 } from './migrations/1763700000000-several-changes-per-entry.js';
 import { LogBlocks1764000000000 } from './migrations/1764000000000-log-blocks.js';
 import { MemberHistory1766700000000 } from './migrations/1766700000000-member-history.js';
 import { MemberLives1766800000000 } from './migrations/1766800000000-member-lives.js';
 import { FailingMembers1766900000000 } from './migrations/1766900000000-failing-members.js';
+import { ColumnGrants1767000000000 } from './migrations/1767000000000-column-grants.js';
 
 /** Any number, the same in all replicas. */
 const MIGRATION_LOCK = 7_316_508_312;
@@ -28,6 +30,7 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
     MemberHistory1766700000000,
     MemberLives1766800000000,
     FailingMembers1766900000000,
+    ColumnGrants1767000000000,
   ],
   migrationsTableName: 'consumer_migration',
   installExtensions: false,
@@ -44,18 +47,21 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
 export async function migrate(
   dataSource: DataSource,
   { begin = '', whenMade = '' }: { readonly begin?: string; readonly whenMade?: string | undefined },
-): Promise<void> {
+): Promise<Layout> {
   const runner = dataSource.createQueryRunner();
+  const query: Query = (sql, parameters) => runner.query(sql, parameters);
   try {
-    await runner.startTransaction();
+    await runner.startTransaction('READ COMMITTED');
     // Migrating a large table can be slow.
     await runner.query(`${begin}; SET LOCAL statement_timeout = 0`);
     await runner.query('SELECT pg_advisory_xact_lock($1)', [MIGRATION_LOCK]);
-    await claimFormat((sql, parameters) => runner.query(sql, parameters));
+    await claimFormat(query);
     const done = await new MigrationExecutor(dataSource, runner).executePendingMigrations();
     const isNew = done.some(({ name }) => name === LogStore1763500000000.name);
+    const layout = await settleLayout(query, isNew);
     if (isNew && whenMade !== '') await runner.query(whenMade);
     await runner.commitTransaction();
+    return layout;
   } catch (error) {
     await runner.rollbackTransaction().catch(() => undefined);
     throw error;

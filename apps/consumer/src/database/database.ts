@@ -11,6 +11,7 @@ import type { Logger } from '@muster/contracts';
 import { AppError } from '@muster/observability';
 import { FailedWrites } from './failed-writes.js';
 import { faultOf, isDamage, reasonOf } from './error-facts.js';
+import { BLOCKS, type Layout } from './layout/layout.js';
 import { type DatabaseKind, databaseKind, type DatabaseSettings, openDatabase } from './open.js';
 import { isOfDatabase, MAY_WRITE, type OpenDatabase, type Transaction, type Work } from './open-database.js';
 import { Precedence } from './precedence.js';
@@ -68,6 +69,8 @@ export class Database {
   private closed: Promise<void> | null = null;
 
   readonly precedence = new Precedence();
+  /** As found at the last opening. `LogUpkeep` notices when another consumer has changed it. */
+  layout: Layout = BLOCKS;
   /** The probe. It runs after each opening, and every two seconds while the database is open. */
   look: Work<unknown> = (manager) => manager.query(MAY_WRITE);
   /** Called after each opening, so that waiting batches can resume. */
@@ -218,6 +221,7 @@ export class Database {
         damage: this.damage,
         onDamaged: (facts) => this.logger.warn(facts, DAMAGED),
       });
+      this.layout = this.opened.layout;
       this.openedAtMs = performance.now();
       this.damage = null;
       await this.lookAt();

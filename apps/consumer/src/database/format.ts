@@ -22,6 +22,12 @@ export const FIRST: Format = { format: 1, readableFrom: 1 };
  */
 export const OWN: Format = { format: 2, readableFrom: 1 };
 
+/**
+ * The format while `log_record` stays a table because users have built on it. Releases of format 2 would miss its
+ * records. It is the newest format that this release can use.
+ */
+export const KEPT_TABLE: Format = { format: 3, readableFrom: 3 };
+
 export type Query = (sql: string, parameters?: unknown[]) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
 /** Throws `DATABASE_FORMAT` if the format is too new for this release. `what` names the database in the message. */
@@ -46,7 +52,7 @@ export function raised(found: Format, own: Format): Format | null {
  */
 export async function claimFormat(query: Query, own = OWN): Promise<void> {
   const found = await formatIn(query);
-  refuseNewer('the database', found, own);
+  refuseNewer('the database', found, own.format > KEPT_TABLE.format ? own : KEPT_TABLE);
   const next = raised(found, own);
   if (next === null) return;
   await query(`CREATE TABLE IF NOT EXISTS consumer_format (
@@ -60,8 +66,21 @@ export async function claimFormat(query: Query, own = OWN): Promise<void> {
   );
 }
 
+/** Records `KEPT_TABLE`, or takes it back. The format of a later release stays. */
+export async function noteKeptTable(query: Query, isKept: boolean): Promise<void> {
+  const [from, to] = isKept ? [OWN, KEPT_TABLE] : [KEPT_TABLE, OWN];
+  await query('UPDATE consumer_format SET format = $1, readable_from = $2 WHERE format = $3', [
+    to.format,
+    to.readableFrom,
+    from.format,
+  ]);
+}
+
+/** Looks in the own schema only, because the search path may lead to the tables of another cluster. */
 async function formatIn(query: Query): Promise<Format> {
-  const [table] = await query(`SELECT to_regclass('consumer_format') IS NOT NULL AS found`);
+  const [table] = await query(
+    `SELECT to_regclass(quote_ident(current_schema()) || '.consumer_format') IS NOT NULL AS found`,
+  );
   if (table?.['found'] !== true) return FIRST;
   const [row] = await query('SELECT format, readable_from FROM consumer_format');
   return row === undefined ? FIRST : { format: Number(row['format']), readableFrom: Number(row['readable_from']) };

@@ -4,6 +4,7 @@
  */
 import { type DataSource, type EntityManager, type QueryRunner, TypeORMError } from 'typeorm';
 import { reasonOf, sqlState } from './error-facts.js';
+import type { Layout } from './layout/layout.js';
 
 export type Work<T> = (manager: EntityManager) => Promise<T>;
 
@@ -13,7 +14,10 @@ export type Work<T> = (manager: EntityManager) => Promise<T>;
  * - `none`: no transaction even behind a pooler, where the session then lacks our settings.
  */
 export type Transaction = 'write' | 'snapshot' | 'none';
-const BEGIN = { write: 'BEGIN', snapshot: 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY' };
+const BEGIN = {
+  write: 'BEGIN ISOLATION LEVEL READ COMMITTED',
+  snapshot: 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY',
+};
 
 /** Begins a constant statement that runs all the time, and whose best plan does not depend on its parameters. */
 export const FREQUENT = '/* frequent */';
@@ -41,6 +45,7 @@ export interface OpenFacts {
   readonly checkRoom?: () => void;
   /** The engine runs in this process and blocks it while working, so timeouts do not apply. */
   readonly isEmbedded: boolean;
+  readonly layout: Layout;
 }
 
 export class OpenDatabase {
@@ -51,6 +56,10 @@ export class OpenDatabase {
 
   get isPooled(): boolean {
     return this.facts.isPooled;
+  }
+
+  get layout(): Layout {
+    return this.facts.layout;
   }
 
   checkRoom(): void {

@@ -3,6 +3,7 @@ import type { ClusterStatus } from '@muster/contracts';
 import type { Database } from '../database/database.js';
 import { queryRows } from '../sink/position-store.js';
 import { storableJson } from '../sink/postgres-text.js';
+import { CHANGE_COLUMNS } from './history-sql.js';
 
 /** $1 source, $2 term, $3 time, $4 index of the newest change. Does nothing while that change is not stored. */
 const CONFIRM = `WITH confirmed AS (
@@ -21,7 +22,7 @@ const RECONCILE = `WITH listed AS (
     SELECT DISTINCT ON (node_id) * FROM member_change WHERE source = $1
     ORDER BY node_id DESC, incarnation DESC, log_index DESC, log_ordinal DESC
   )
-  INSERT INTO member_change
+  INSERT INTO member_change (${CHANGE_COLUMNS})
   SELECT "nodeId", $1, incarnation, index, 0, to_timestamp(GREATEST("changedAtUnixMs", (failing ->> 'sinceUnixMs')::float8) / 1000),
     service, zone, NULL, status, marks, reason, true, failing
   FROM listed WHERE NOT EXISTS (SELECT FROM latest WHERE node_id = "nodeId" AND log_index >= index)

@@ -1,8 +1,9 @@
 /**
  * Deletes history that is older than its retention, by the database's clock. The last change of each member stays with
- * its event, however old it is, unless the member has left.
+ * its event, however old it is, unless the member has left. So do rows that a foreign key of a user protects.
  */
 import type { Database } from '../database/database.js';
+import { unreferenced } from '../database/layout/references.js';
 import { queryRows } from '../sink/position-store.js';
 
 const BATCH_ROWS = 5000;
@@ -18,26 +19,27 @@ const ADVANCE = `WITH advanced AS (
  * A change is obsolete if a newer one replaced it before $1, or if the member had left by then. The latest change of a
  * service stays, because it shows that the service existed.
  */
-const OLD_CHANGES = `
-  SELECT *, ctid AS row_id, lead(time) OVER life IS NOT NULL OR to_status = 'LEFT' AND (source, log_index) NOT IN (
+const oldChanges = (isFree: string): string => `
+  SELECT node_id, source, incarnation, log_index, log_ordinal, ctid AS row_id, ${isFree} AS is_free,
+    lead(time) OVER life IS NOT NULL OR to_status = 'LEFT' AND (source, log_index) NOT IN (
       SELECT source, max(log_index) FROM member_change WHERE time < $1 GROUP BY source, service
     ) AS is_obsolete
-  FROM member_change WHERE time < $1
+  FROM member_change e WHERE time < $1
   WINDOW life AS (PARTITION BY node_id, source ORDER BY incarnation, log_index, log_ordinal)`;
 
-/** The rows of each table that expire before $1. Changes go in log order, so an older one never becomes the last. */
-const EXPIRED = {
-  member_change: `SELECT row_id FROM (${OLD_CHANGES}) AS changes WHERE is_obsolete
+/** The rows `e` of each table that expire before $1. Changes go in log order, so an older one never becomes the last. */
+const EXPIRED: Readonly<Record<string, (isFree: string) => string>> = {
+  member_change: (isFree) => `SELECT row_id FROM (${oldChanges(isFree)}) AS changes WHERE is_obsolete AND is_free
     ORDER BY node_id, source, incarnation, log_index, log_ordinal`,
-  cluster_event: `SELECT ctid FROM cluster_event e WHERE time < $1 AND NOT EXISTS (
+  cluster_event: (isFree) => `SELECT ctid FROM cluster_event e WHERE ${isFree} AND time < $1 AND NOT EXISTS (
     SELECT FROM member_change c WHERE c.node_id = e.node_id AND c.log_index = e.log_index AND c.time = e.time)`,
-  member_state: `SELECT ctid FROM member_state s WHERE updated_at < $1 AND NOT EXISTS (
-    SELECT FROM member_change c WHERE c.node_id = s.node_id)`,
-  member_life: `SELECT ctid FROM member_life l WHERE left_at < $1 AND NOT EXISTS (
-    SELECT FROM member_change c WHERE c.node_id = l.node_id AND c.source = l.source)`,
+  member_state: (isFree) => `SELECT ctid FROM member_state e WHERE ${isFree} AND updated_at < $1 AND NOT EXISTS (
+    SELECT FROM member_change c WHERE c.node_id = e.node_id)`,
+  member_life: (isFree) => `SELECT ctid FROM member_life e WHERE ${isFree} AND left_at < $1 AND NOT EXISTS (
+    SELECT FROM member_change c WHERE c.node_id = e.node_id AND c.source = e.source)`,
   // The newest term has the index up to which events are stored.
-  history_term: `SELECT ctid FROM history_term t WHERE last_seen < $1 AND EXISTS (
-    SELECT FROM history_term later WHERE later.source = t.source AND later.term > t.term AND later.first_seen < $1)`,
+  history_term: (isFree) => `SELECT ctid FROM history_term e WHERE ${isFree} AND last_seen < $1 AND EXISTS (
+    SELECT FROM history_term later WHERE later.source = e.source AND later.term > e.term AND later.first_seen < $1)`,
 };
 
 /** `keepDays`: 0 keeps everything, null leaves it to the database. Returns the number of deleted rows. */
@@ -45,7 +47,8 @@ export async function expireHistory(database: Database, keepDays: number | null)
   const [retention] = await database.use((manager) => queryRows<{ cutoff: Date }>(manager, ADVANCE, [keepDays]));
   if (retention === undefined) return 0;
   let total = 0;
-  for (const [table, rows] of Object.entries(EXPIRED)) {
+  for (const [table, rowsIf] of Object.entries(EXPIRED)) {
+    const rows = rowsIf(await database.use((manager) => unreferenced(manager, table, 'e')));
     const sql = `WITH gone AS (DELETE FROM ${table} WHERE ctid = ANY (ARRAY(${rows} LIMIT ${BATCH_ROWS})) RETURNING 1)
       SELECT count(*)::int AS count FROM gone`;
     for (let count = BATCH_ROWS; count === BATCH_ROWS; total += count) {

@@ -1,10 +1,11 @@
 /** Saves and restores the parts of the history that do not follow from events: confirmations, snapshots, retention. */
 import type { Database } from '../database/database.js';
 import { queryRows } from '../sink/position-store.js';
+import { CHANGE_COLUMNS } from './history-sql.js';
 
 const SAVE = `SELECT
   (SELECT COALESCE(jsonb_agg(t), '[]') FROM history_term t) AS terms,
-  (SELECT COALESCE(jsonb_agg(c), '[]') FROM member_change c WHERE is_snapshot) AS snapshots,
+  (SELECT COALESCE(jsonb_agg(c), '[]') FROM (SELECT ${CHANGE_COLUMNS} FROM member_change WHERE is_snapshot) c) AS snapshots,
   (SELECT to_jsonb(r) FROM history_retention r) AS retention`;
 
 /** `last_index` is left to the restored events. Of two retentions the longer one holds; 0 is unlimited. */
@@ -20,8 +21,8 @@ const RESTORE = `WITH terms AS (
   FROM jsonb_populate_record(NULL::history_retention, $1::jsonb -> 'retention') AS saved`;
 
 /** A statement of its own, because a batch of events locks members before terms. */
-const RESTORE_SNAPSHOTS = `INSERT INTO member_change
-  SELECT * FROM jsonb_populate_recordset(NULL::member_change, $1::jsonb -> 'snapshots') ON CONFLICT DO NOTHING`;
+const RESTORE_SNAPSHOTS = `INSERT INTO member_change (${CHANGE_COLUMNS})
+  SELECT ${CHANGE_COLUMNS} FROM jsonb_populate_recordset(NULL::member_change, $1::jsonb -> 'snapshots') ON CONFLICT DO NOTHING`;
 
 /** The result is plain JSON. */
 export async function saveHistory(database: Database): Promise<object> {

@@ -48,3 +48,7 @@ export const changesOf = (kind: keyof typeof LIVES): string => `
     SELECT * ${OF_LIFE} AND (${PLACE}) BETWEEN ${placeOf('at_start')} AND ${placeOf('at_end')}
     UNION ALL (SELECT * ${OF_LIFE} AND (${PLACE}) > ${placeOf('at_end')} ORDER BY ${PLACE} LIMIT 1)
   ) AS c`;
+
+/** Writers name them, because users may have added columns in between. */
+export const CHANGE_COLUMNS = `node_id, source, incarnation, log_index, log_ordinal, time, service, zone, from_status,
+  to_status, marks, reason, is_snapshot, failing`;

@@ -35,7 +35,7 @@ export class LogReader {
   constructor(private readonly database: Database) {}
 
   async logs({ limit, ...search }: LogFilter & Page): Promise<ListOf<LogItem>> {
-    const searching = this.search((run) => newestMatches(run, search, limit + 1));
+    const searching = this.search((run) => newestMatches(run, search, limit + 1, this.database.layout));
     this.database.precedence.grant(searching);
     const rows = await searching;
     const last = rows.length > limit ? rows[limit - 1] : undefined;
@@ -46,7 +46,7 @@ export class LogReader {
   }
 
   count(filter: LogFilter): Promise<number> {
-    return this.search((run) => countMatches(run, filter));
+    return this.search((run) => countMatches(run, filter, this.database.layout));
   }
 
   async events({ limit, cursor, ...filter }: EventFilter & Page): Promise<ListOf<ClusterEvent>> {

@@ -6,6 +6,7 @@
  */
 import type { LogLevel, LogRecord } from '@muster/contracts';
 import { RECENT, UNCONVERTED } from '../blocks/pack.js';
+import { BLOCKS, type Layout } from '../database/layout/layout.js';
 import {
   blockCount,
   type BlockPlace,
@@ -39,7 +40,13 @@ const LISTED = { first: 256, most: 16_384 };
 /** A search counts as rare if a smaller share of the blocks may match. */
 const RARE_SHARE = 1 / 64;
 
-export async function newestMatches(run: Run, search: Search, limit: number): Promise<LogRow[]> {
+export async function newestMatches(
+  run: Run,
+  search: Search,
+  limit: number,
+  layout: Layout = BLOCKS,
+): Promise<LogRow[]> {
+  if (layout.kind === 'table') return run<LogRow>(newestRecords('log_record', search, limit));
   let page: LogRow[] = [];
   const narrowed = (): Search => ({ ...search, from: page[limit - 1]?.time ?? search.from });
   for await (const source of sourcesOf(run, narrowed, (read) => blocksToRead(read, page.length, limit))) {
@@ -55,7 +62,8 @@ function blocksToRead(read: number, found: number, limit: number): number {
   return Math.max(READ.least, read === 0 ? Math.min(limit, READ.first) : Math.min(needed, READ.most));
 }
 
-export async function countMatches(run: Run, search: Search): Promise<number> {
+export async function countMatches(run: Run, search: Search, layout: Layout): Promise<number> {
+  if (layout.kind === 'table') return countIn(run, 'log_record', search);
   let total = 0;
   let sources: AsyncIterable<Source> | Source[] = sourcesOf(
     run,
@@ -71,11 +79,13 @@ export async function countMatches(run: Run, search: Search): Promise<number> {
       ...(whole === undefined || whole.edges.length === 0 ? [] : [whole.edges]),
     ];
   }
-  for await (const source of sources) {
-    const [row] = await run<{ count: string }>(recordCount(source, search));
-    total += Number(row?.count);
-  }
+  for await (const source of sources) total += await countIn(run, source, search);
   return total;
+}
+
+async function countIn(run: Run, source: Source, search: Search): Promise<number> {
+  const [row] = await run<{ count: string }>(recordCount(source, search));
+  return Number(row?.count);
 }
 
 /** How many blocks to read next, after `read` of them. */

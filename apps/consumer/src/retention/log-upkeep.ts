@@ -12,9 +12,18 @@ import { dropEmptyPartitions } from '../blocks/partitions.js';
 import { vacuum } from '../blocks/vacuum.js';
 import type { Database } from '../database/database.js';
 import { reasonOf } from '../database/error-facts.js';
+import { reviewLayout } from '../database/layout/review.js';
 import type { LogIntake } from '../sink/log-table.js';
 import { queryRows } from '../sink/position-store.js';
-import { deleteBatch, OLD_BLOCKS, OLD_RECENT, OLD_UNCONVERTED, sizeCutoff } from './deletions.js';
+import {
+  deleteBatch,
+  type Deletion,
+  OLD_BLOCKS,
+  OLD_KEPT,
+  OLD_RECENT,
+  OLD_UNCONVERTED,
+  sizeCutoff,
+} from './deletions.js';
 import { describeLimits, hoursKept, keptFromUnixMs, LIMIT_OF_DATABASE } from './keeping.js';
 import { StorageMetrics } from './storage-metrics.js';
 
@@ -42,6 +51,9 @@ export class LogUpkeep implements LogIntake {
   private readonly warned = new Set<string>();
   private isTold = false;
   private isConverted = true;
+  /** Warnings about objects of users. Each is logged once, and again when it changes. */
+  private layoutWarnings: readonly string[] = [];
+  private isConversionHeld = false;
   private unreclaimed = 0;
 
   constructor(private readonly parts: LogUpkeepParts) {
@@ -75,10 +87,11 @@ export class LogUpkeep implements LogIntake {
   async sweep(): Promise<number> {
     const { database, limits } = this.parts;
     let deleted = 0;
+    await this.review();
     const tooOld = await this.ageCutoff();
     if (tooOld !== null)
-      for (const statement of [OLD_UNCONVERTED, OLD_BLOCKS, OLD_RECENT])
-        deleted += await this.delete(statement, tooOld, 'expired');
+      for (const deletion of database.layout.kind === 'table' ? [OLD_KEPT] : [OLD_BLOCKS, OLD_RECENT, OLD_UNCONVERTED])
+        deleted += await this.delete(deletion, tooOld, 'expired');
     const tooMuch =
       limits.logsKeepMegabytes === 0 ? null : await sizeCutoff(database, limits.logsKeepMegabytes * MEGABYTE);
     if (tooMuch !== null) deleted += await this.delete(OLD_BLOCKS, tooMuch, 'evicted');
@@ -100,6 +113,18 @@ export class LogUpkeep implements LogIntake {
     }
   }
 
+  private async review(): Promise<void> {
+    const { database, logger } = this.parts;
+    const { layout, warnings, obstacleCount, isConversionHeld } = await database.use((manager) =>
+      reviewLayout((sql, parameters) => manager.query(sql, parameters), database.layout),
+    );
+    database.layout = layout;
+    this.isConversionHeld = isConversionHeld;
+    this.metrics.obstacles.set(obstacleCount);
+    for (const warning of warnings) if (!this.layoutWarnings.includes(warning)) logger.warn({}, warning);
+    this.layoutWarnings = warnings;
+  }
+
   /** Uses the database's clock: a local clock that runs ahead must not cause deletions. */
   private async ageCutoff(): Promise<string | null> {
     const { database, limits, logger } = this.parts;
@@ -114,10 +139,10 @@ export class LogUpkeep implements LogIntake {
     return hours === null ? null : new Date(keptFromUnixMs(hours, row?.now_unix_ms ?? 0)).toISOString();
   }
 
-  private async delete(statement: string, cutoff: string, counter: 'expired' | 'evicted'): Promise<number> {
+  private async delete(deletion: Deletion, cutoff: string, counter: 'expired' | 'evicted'): Promise<number> {
     let [total, from] = [0, '-infinity'];
     await this.paced(async () => {
-      const { records, until } = await deleteBatch(this.parts.database, statement, cutoff, from);
+      const { records, until } = await deleteBatch(this.parts.database, deletion, cutoff, from);
       total += records;
       this.metrics[counter].inc(records);
       from = until ?? from;
@@ -127,7 +152,8 @@ export class LogUpkeep implements LogIntake {
   }
 
   private convert(untilMs: number): Promise<void> {
-    return this.paced(async () => !this.isConverted && performance.now() < untilMs && (await this.conversion.step()));
+    const isDue = !this.isConverted && !this.isConversionHeld;
+    return this.paced(async () => isDue && performance.now() < untilMs && (await this.conversion.step()));
   }
 
   /** Repeats `step` while it returns true. */
@@ -141,7 +167,7 @@ export class LogUpkeep implements LogIntake {
 
   private async measure(): Promise<void> {
     const { isConverted } = await this.metrics.measure(this.parts.database);
-    if (isConverted === this.isConverted) return;
+    if (isConverted === this.isConverted || this.isConversionHeld) return;
     this.isConverted = isConverted;
     this.parts.logger.info(
       {},

@@ -3,7 +3,7 @@ import { Counter, Gauge, type Registry } from 'prom-client';
 import type { Database } from '../database/database.js';
 import { queryRows } from '../sink/position-store.js';
 
-const LOG_TABLES = ['log_id', 'log_recent', 'log_block', 'log_unconverted'];
+const LOG_TABLES = ['log_id', 'log_recent', 'log_block'];
 const OTHER_TABLES = ['cluster_event', 'member_state', 'member_change'];
 
 const SIZES = `
@@ -15,7 +15,7 @@ const SIZES = `
 
 const BACKLOG = `
   SELECT (SELECT count(*) FROM log_recent)::float8 AS unpacked,
-    CASE pg_relation_size('log_unconverted') WHEN 0 THEN 0 ELSE pg_total_relation_size('log_unconverted') END::float8 AS unconverted`;
+    CASE pg_relation_size($1::regclass) WHEN 0 THEN 0 ELSE pg_total_relation_size($1::regclass) END::float8 AS unconverted`;
 
 export class StorageMetrics {
   readonly keptSeconds: Gauge;
@@ -23,6 +23,7 @@ export class StorageMetrics {
   readonly expired: Counter;
   readonly evicted: Counter;
   readonly future: Counter;
+  readonly obstacles: Gauge;
   private readonly tableBytes: Gauge;
   private readonly unpacked: Gauge;
   private readonly unconverted: Gauge;
@@ -54,6 +55,11 @@ export class StorageMetrics {
       help: 'Log records read whose time lies more than a day ahead.',
       registers,
     });
+    this.obstacles = new Gauge({
+      name: 'consumer_logs_obstacles',
+      help: 'Objects of users, such as policies and triggers, that conflict with storing log records in blocks.',
+      registers,
+    });
     this.tableBytes = new Gauge({
       name: 'consumer_table_bytes',
       help: 'Space that a table takes with its indexes.',
@@ -73,12 +79,13 @@ export class StorageMetrics {
   }
 
   async measure(database: Database): Promise<{ readonly isConverted: boolean }> {
+    const oldTable = database.layout.kind === 'table' ? 'log_record' : 'log_unconverted';
     const sizes = await database.use((manager) =>
-      queryRows<{ name: string; bytes: number }>(manager, SIZES, [LOG_TABLES, OTHER_TABLES]),
+      queryRows<{ name: string; bytes: number }>(manager, SIZES, [[...LOG_TABLES, oldTable], OTHER_TABLES]),
     );
     for (const { name, bytes } of sizes) this.tableBytes.set({ table: name }, bytes);
     const [backlog] = await database.use((manager) =>
-      queryRows<{ unpacked: number; unconverted: number }>(manager, BACKLOG, []),
+      queryRows<{ unpacked: number; unconverted: number }>(manager, BACKLOG, [oldTable]),
     );
     const { unpacked, unconverted } = backlog ?? { unpacked: 0, unconverted: 0 };
     this.unpacked.set(unpacked);

@@ -139,7 +139,7 @@ export class BatchWriter {
     const first = records[0]?.offset ?? 0n;
     const next = (records.at(-1)?.offset ?? -1n) + 1n;
     const values = rows.flatMap((decoded) => (decoded.kind === 'row' ? [decoded.row] : []));
-    const insert = this.table.insertOf(values);
+    const insert = this.table.insertOf(values, this.database.layout);
     const parameters = [
       this.positions.group,
       this.positions.topicOf(batch),

@@ -4,6 +4,7 @@ import { textArray } from '../blocks/binary-arrays.js';
 import { columnsOf, selectSlices, sliceParameters, writeBlocks } from '../blocks/block-writing.js';
 import { HAS_THIS_WEEK, THIS_WEEK } from '../blocks/partitions.js';
 import { type LogEntry, RECORD_BYTES_MIN, slicesOf } from '../blocks/slices.js';
+import type { Layout } from '../database/layout/layout.js';
 import { storableJson } from './postgres-text.js';
 import type { DecodedRow, Insert, SinkTable } from './sink-table.js';
 
@@ -55,13 +56,28 @@ const INSERT_RECENT = `fresh AS MATERIALIZED (SELECT topic_generation, log_id_ad
 /** `INSERT_RECENT` compares each id with all others. */
 const RECENT_ROWS_MAX = 100;
 
-function insertOf(rows: readonly LogEntry[]): Insert {
+/** For a table of format 1 that is kept. It also works on the view, should another consumer replace the table. */
+const INSERT_ROWS = `stored AS (
+    INSERT INTO log_record (id, time, topic_offset, source, producer_id, message, attributes, level, service, topic_generation, topic, topic_partition)
+    SELECT records.*, topic_generation, $2::text, $3::int FROM moved,
+      unnest($8::uuid[], $9::timestamptz[], $10::bigint[], $11::text[], $12::text[], $13::text[], $14::text[]::jsonb[], $15::text[], $16::text[])
+        AS records
+    ON CONFLICT DO NOTHING RETURNING 1
+  )`;
+
+function insertOf(rows: readonly LogEntry[], layout: Layout): Insert {
+  if (layout.kind === 'table') return { sql: INSERT_ROWS, parameters: rowParameters(rows) };
   const slices = slicesOf(rows);
   if (rows.length > RECENT_ROWS_MAX || slices.some(({ bytes }) => bytes >= BLOCK_BYTES_MIN))
     return { sql: INSERT, parameters: sliceParameters(slices, BLOCK_BYTES_MIN) };
-  const kinds = [textArray(rows.map(({ level }) => level)), textArray(rows.map(({ service }) => service))];
-  return { sql: INSERT_RECENT, parameters: [...columnsOf(rows), ...kinds], isFrequent: true };
+  return { sql: INSERT_RECENT, parameters: rowParameters(rows), isFrequent: true };
 }
+
+const rowParameters = (rows: readonly LogEntry[]): unknown[] => [
+  ...columnsOf(rows),
+  textArray(rows.map(({ level }) => level)),
+  textArray(rows.map(({ service }) => service)),
+];
 
 export const logTable = (intake: LogIntake): SinkTable => ({
   decode: (record) => decodeLogRow(record, intake),

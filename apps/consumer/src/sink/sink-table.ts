@@ -1,5 +1,6 @@
 /** What the writer must know of a table that a topic is stored in. */
 import type { BusRecord } from '@muster/contracts';
+import type { Layout } from '../database/layout/layout.js';
 
 export type DecodedRow =
   | { readonly kind: 'row'; readonly row: Readonly<Record<string, unknown>> }
@@ -12,7 +13,7 @@ export interface SinkTable {
   readonly decode: (record: BusRecord) => DecodedRow;
   /** Resolves when the table is ready for these records. */
   readonly admit?: (records: readonly BusRecord[]) => Promise<void>;
-  insertOf(rows: readonly Readonly<Record<string, unknown>>[]): Insert;
+  insertOf(rows: readonly Readonly<Record<string, unknown>>[], layout: Layout): Insert;
 }
 
 export interface Insert {

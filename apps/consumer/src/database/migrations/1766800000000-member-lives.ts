@@ -21,6 +21,19 @@ const deriveFrom = (changes: string): string => `
     ${takenIf('excluded.first_place <= known.first_place', 'first_place', 'has_arrived')},
     ${takenIf('excluded.last_place >= known.last_place', 'last_place', 'left_at', 'service')};`;
 
+/** Default privileges must not open the derived tables to a role that may not read all events. */
+const AS_CLOSED_AS_EVENTS = `DO $$
+  DECLARE statement text;
+  BEGIN
+    FOR statement IN
+      SELECT DISTINCT format('REVOKE ALL ON %s FROM %s', c.oid::regclass, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
+      FROM pg_class c, aclexplode(c.relacl), pg_class events
+      WHERE c.oid IN ('member_change'::regclass, 'member_life'::regclass)
+        AND events.oid = 'cluster_event'::regclass AND grantee <> c.relowner
+        AND (events.relrowsecurity OR NOT has_table_privilege(grantee, events.oid, 'SELECT'))
+    LOOP EXECUTE statement; END LOOP;
+  END $$`;
+
 const STATEMENTS = [
   `CREATE TABLE member_life (
     node_id text COLLATE "C" NOT NULL,
@@ -42,6 +55,7 @@ const STATEMENTS = [
   'CREATE INDEX member_life_service ON member_life (service, source, left_at)',
   // With the time in the index, a search for the last change before a moment reads none of the later rows.
   'CREATE INDEX member_change_order ON member_change (node_id, source, incarnation, log_index, log_ordinal, time)',
+  AS_CLOSED_AS_EVENTS,
 ];
 
 export class MemberLives1766800000000 implements MigrationInterface {

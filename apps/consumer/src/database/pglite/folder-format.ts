@@ -5,14 +5,14 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AppError } from '@muster/observability';
-import { FIRST, type Format, OWN, raised, refuseNewer } from '../format.js';
+import { FIRST, type Format, KEPT_TABLE, OWN, raised, refuseNewer } from '../format.js';
 
 /** The PostgreSQL inside the engine: it opens folders of this major version only. */
 export const ENGINE_MAJOR = '18';
 const FORMAT_FILE = 'MUSTER_FORMAT';
 
 /** Throws `DATABASE_FORMAT` for an incompatible folder, without changing it. A missing folder passes. */
-export function refuseOtherFormat(folder: string, own = OWN): void {
+export function refuseOtherFormat(folder: string, own = KEPT_TABLE): void {
   const major = textIn(folder, 'PG_VERSION');
   // A file without a number is damaged, which the engine finds out.
   if (major !== null && /^\d+$/.test(major) && major !== ENGINE_MAJOR)

@@ -4,6 +4,7 @@ import { DataSource } from 'typeorm';
 import type { PostgresDataSourceOptions } from 'typeorm/driver/postgres/PostgresDataSourceOptions.js';
 import { migrate, SHARED_OPTIONS } from '../data-source.js';
 import { OpenDatabase } from '../open-database.js';
+import { REQUIRED_SETTINGS, setAll } from '../session.js';
 import { refuseWithoutReserve } from './disk-reserve.js';
 import { EngineSocket } from './engine-socket.js';
 import { type Engine, type EngineOptions, openEngine } from './open-engine.js';
@@ -45,12 +46,14 @@ export async function openEmbedded({
     throw error;
   }
   try {
-    await migrate(dataSource, { whenMade });
+    await dataSource.query(setAll('session', REQUIRED_SETTINGS));
+    const layout = await migrate(dataSource, { whenMade });
     return new OpenDatabase(dataSource, {
       isPooled: false,
       localSettings: '',
       checkRoom: () => refuseWithoutReserve(folder),
       isEmbedded: true,
+      layout,
     });
   } catch (error) {
     await dataSource.destroy();

@@ -1,9 +1,9 @@
 /** Connects to the first writable server in a URL, trying each host with each encryption mode that the URL allows. */
-import pg from 'pg';
 import { DataSource } from 'typeorm';
 import { migrate, SHARED_OPTIONS } from '../data-source.js';
 import { reasonOf } from '../error-facts.js';
 import { MAY_WRITE, OpenDatabase } from '../open-database.js';
+import { refuseOtherEncoding, REQUIRED_SETTINGS, setAll } from '../session.js';
 import { advised, isAboutEncryption } from './advice.js';
 import { type Encryption, parseServerUrl, type ServerUrl, type SessionSettings, toOptions } from './server-url.js';
 import { sslOption } from './tls-options.js';
@@ -64,6 +64,7 @@ async function openWith(
   const session: SessionSettings = {
     statement_timeout: String(settings.statementTimeoutMs),
     ...address.session,
+    ...REQUIRED_SETTINGS,
     // Extensions are usually in `public`.
     ...(schema === null ? {} : { search_path: `"${schema}",public` }),
   };
@@ -80,14 +81,15 @@ async function openWith(
     new DataSource({ ...options, extra: { ...extra, options: startOptions } }).initialize(),
   );
   try {
+    await refuseOtherEncoding((sql) => dataSource.query(sql));
     const isPooled = !(await keeps(dataSource, session));
-    const localSettings = setLocal({
+    const localSettings = setAll('transaction', {
       ...session,
       idle_in_transaction_session_timeout: String(IDLE_IN_TRANSACTION_MS_MAX),
     });
     if (schema !== null) await makeSchema(dataSource, schema);
-    await migrate(dataSource, { begin: setLocal(session), whenMade: settings.whenMade });
-    const database = new OpenDatabase(dataSource, { isPooled, localSettings, isEmbedded: false });
+    const layout = await migrate(dataSource, { begin: setAll('transaction', session), whenMade: settings.whenMade });
+    const database = new OpenDatabase(dataSource, { isPooled, localSettings, isEmbedded: false, layout });
     await database.run((manager) => manager.query(MAY_WRITE), CONNECT_MS_MAX);
     return database;
   } catch (error) {
@@ -118,11 +120,6 @@ async function keeps(dataSource: DataSource, session: SessionSettings): Promise<
   const current = new Map(rows.map(({ name, setting }) => [name, setting]));
   return Object.entries(session).every(([name, value]) => current.get(name) === value);
 }
-
-const setLocal = (session: SessionSettings): string =>
-  `SELECT ${Object.entries(session)
-    .map(([name, value]) => `set_config(${pg.escapeLiteral(name)}, ${pg.escapeLiteral(value)}, true)`)
-    .join(', ')}`;
 
 /** Creates the schema if it is missing. Without the privilege, the server's error says so. */
 async function makeSchema(dataSource: DataSource, schema: string): Promise<void> {
