@@ -1,8 +1,7 @@
 /** The consumer's service definition: settings, modules, subscription. Used by `main` and by in-process tests. */
 import { holdNodeId } from '@muster/agent';
 import { serviceBus } from '@muster/messaging';
-import type { ServiceDefinition } from '@muster/observability';
-import { guardBackup } from './backup/backup-access.js';
+import { dataGate, type ServiceDefinition } from '@muster/observability';
 import { type ConsumerConfig, consumerSchema, databaseUrlOf } from './config.js';
 import { type ConsumerApp, consumerApp } from './consumer.module.js';
 import { databaseKind } from './database/open.js';
@@ -26,8 +25,8 @@ export function consumerService(env: Readonly<Record<string, string | undefined>
       const { describeConsumerApi } = await import('./api-description.js');
       describeConsumerApi(document);
     },
-    configure: (app, config, host) => {
-      guardBackup(app, config, host.logger);
+    gate: (_app, config, host) => dataGate(config, host),
+    configure: (app) => {
       if (consumer !== undefined) app.connectMicroservice({ strategy: consumer.strategy });
     },
   };

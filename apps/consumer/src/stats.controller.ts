@@ -1,4 +1,5 @@
 /** `GET /stats`: what this consumer has stored since it started, and how far behind it is. */
+import { Allow } from '@muster/observability';
 import { Controller, Get, Inject } from '@nestjs/common';
 import type { DatabaseState } from './database/database.js';
 import { ConsumerState } from './consumer-state.js';
@@ -16,6 +17,7 @@ export class StatsController {
   constructor(@Inject(ConsumerState) private readonly state: ConsumerState) {}
 
   @Get()
+  @Allow('reader')
   stats(): ConsumerStats {
     return this.state.stats();
   }

@@ -12,7 +12,16 @@ import {
 } from '@muster/contracts';
 import { gossipProvider } from '@muster/gossip-node';
 import { MessageBusStrategy, MessagingModule, serviceBus, whyRefused } from '@muster/messaging';
-import { Access, accessOf, AppError, guardRoutes, type ServiceHost, type UpgradeHandler } from '@muster/observability';
+import {
+  Access,
+  accessOf,
+  AGENT_LANE,
+  AppError,
+  type Gate,
+  type ServiceHost,
+  tokenGate,
+  type UpgradeHandler,
+} from '@muster/observability';
 import { RaftGroup } from '@muster/raft-node';
 import { whyNoPart } from '@muster/replicated-log';
 import {
@@ -33,7 +42,6 @@ import { Coordinator, type CoordinatorParts } from './coordinator.js';
 import { Detection } from './detection/detection.js';
 import { linkGossip } from './detection/gossip-link.js';
 import { GroupCredentials, requireNamed } from './connections/group-credentials.js';
-import { roleFor } from './http/access.js';
 import { coordinatorHttp } from './http/coordinator-http.js';
 import { GroupsController } from './http/groups.controller.js';
 import { Operators } from './http/operators.js';
@@ -171,6 +179,10 @@ export class AppModule {
     };
   }
 
+  static gateOf(app: NestFastifyApplication, { access }: CoordinatorConfig): Gate {
+    return { ...tokenGate(app.get(Access), access), outside: [AGENT_LANE] };
+  }
+
   /** Direct lanes are upgrades on the port of the service. */
   static lanesOf(app: NestFastifyApplication): UpgradeHandler {
     const { lanes } = app.get(Coordinator);
@@ -183,11 +195,10 @@ export class AppModule {
    */
   static listenTo(
     app: NestFastifyApplication,
-    { coordinator: { stateBytesMax, beatPartitions }, access: { openReads } }: CoordinatorConfig,
+    { coordinator: { stateBytesMax, beatPartitions } }: CoordinatorConfig,
     bus: MessageBus,
     host: ServiceHost,
   ): void {
-    guardRoutes(app, app.get(Access), (method, route, headers) => roleFor(method, route, openReads, headers));
     const operators = app.get(Operators);
     keepRawBodies(app, { stateBytesMax, mayRestore: (headers) => operators.check({ headers }) });
     app.connectMicroservice<MicroserviceOptions>({

@@ -172,7 +172,7 @@ export class Coordinator {
     this.lanes = new Lanes({
       coordinatorId: nodeId,
       ...laneLimit(config.coordinator.lanesMax, logger),
-      whyNot: (authorization, nodeIds) => parts.access.whyBody('agent', authorization, nodeIds),
+      whyNot: (authorization, subjects) => parts.access.whyBody('agent', authorization, subjects),
       beat: (beat, authorization) => this.intake.fromLane(beat, authorization),
       knownIncarnation: (id) => this.detection.incarnation(id),
       isGone: (id, incarnation) => hasEnded(this.cluster.membership.member(id), incarnation),

@@ -14,6 +14,7 @@ await runService({
     const { describeCoordinatorApi } = await import('./http/api/api-description.js');
     describeCoordinatorApi(document);
   },
+  gate: (app, config) => AppModule.gateOf(app, config),
   configure: (app, config, host) => AppModule.listenTo(app, config, app.get(MESSAGE_BUS), host),
   upgradeHandler: (app) => AppModule.lanesOf(app),
 });

@@ -46,6 +46,7 @@ async function start(nodeIds: readonly string[]) {
     service: 'coordinator',
     schema: coordinatorSchema,
     build: (config, host) => AppModule.forRoot(config, host, { bus }),
+    gate: (app, config) => AppModule.gateOf(app, config),
     configure: (app, config, host) => AppModule.listenTo(app, config, bus, host),
     upgradeHandler: (app) => AppModule.lanesOf(app),
   });

@@ -49,6 +49,7 @@ export async function start(bus = new MemoryBus(), env: Record<string, string> =
     schema: coordinatorSchema,
     build: (config, host) => AppModule.forRoot(config, host, { bus }),
     describeApi: describeCoordinatorApi,
+    gate: (app, config) => AppModule.gateOf(app, config),
     configure: (app, config, host) => AppModule.listenTo(app, config, bus, host),
     upgradeHandler: (app) => AppModule.lanesOf(app),
   });

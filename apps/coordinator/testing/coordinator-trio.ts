@@ -93,6 +93,7 @@ export class CoordinatorTrio {
           onFailed: (reason) => void (this.mayFail.has(nodeId) || this.failed.push(`${nodeId}: ${reason}`)),
           discover: () => Promise.resolve(this.urls()),
         }),
+      gate: (app, config) => AppModule.gateOf(app, config),
       configure: (app, config, host) => AppModule.listenTo(app, config, this.bus, host),
       upgradeHandler: (app) => AppModule.lanesOf(app),
     });

@@ -3,7 +3,7 @@
  * with `endFleet`.
  */
 import type { MemberCommand } from '@muster/membership';
-import { type RunningService, startService } from '@muster/observability';
+import { Access, type RunningService, startService, tokenGate } from '@muster/observability';
 import type { DynamicModule } from '@nestjs/common';
 import type { AtLeaderOptions } from '../src/http/at-leader.js';
 import { describeCoordinatorApi } from '../src/http/api/api-description.js';
@@ -96,6 +96,7 @@ async function start(world: FakeWorld, nodeId: string, { secret, limits, stateBy
     schema: coordinatorSchema,
     build,
     describeApi: describeCoordinatorApi,
+    gate: (app, config) => tokenGate(app.get(Access), config.access),
     configure: (app) =>
       keepRawBodies(app, { stateBytesMax, mayRestore: (headers) => app.get(Operators).check({ headers }) }),
   });

@@ -1,14 +1,13 @@
 /** The gateway as a service that `runService` or a test can start. */
 import type { Socket } from 'node:net';
 import { holdNodeId } from '@muster/agent';
-import { type Access, isLoopback, type ServiceDefinition } from '@muster/observability';
+import { type Access, type Gate, isLoopback, type ServiceDefinition } from '@muster/observability';
 import { gatewayAccess } from './access/gateway-access.js';
-import { guardReads } from './access/guard-reads.js';
+import { gatewayGate } from './access/gateway-gate.js';
 import { TokenCallers } from './access/token-callers.js';
 import { type GatewayConfig, gatewaySchema } from './config.js';
 import { describeApi } from './describe-api.js';
 import { Discovery } from './discovery/discovery.js';
-import { takeConsulTokens } from './discovery/serve-consul.js';
 import { createChecks } from './fleet/create-checks.js';
 import { createProxy, createRoutes, GatewayModule } from './gateway.module.js';
 import type { MembershipSource } from './membership-source.js';
@@ -62,13 +61,10 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
       proxy = createProxy({ config, host, ways, threads }, source.view, { callers: signIn.callers, routes });
       return GatewayModule.forRoot({ config, host, source, checks, proxy, threads, ways, signIn, discovery });
     },
-    configure: async (app, config) => {
+    gate: (_app, config) => gateOf(built, config),
+    configure: async (app) => {
       if (built === null) return;
-      const { access, source, signIn, discovery } = built;
-      takeConsulTokens(app);
-      const { hasUsers, provider } = signIn.signIn.options;
-      const hasSignIn = (): boolean => provider !== null || hasUsers();
-      guardReads(app, { access, callers: signIn.callers, areReadsOpen: config.access.openReads, hasSignIn });
+      const { source, signIn, discovery } = built;
       serveSignIn(app, signIn);
       serveOrders(app, signIn, source.reads);
       servePage(app);
@@ -87,4 +83,17 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
     admitsForeign: (request) => proxy?.admitsForeign(request) === true,
     rawHandler: () => (request, response) => proxy?.handle(request, response) ?? false,
   };
+}
+
+function gateOf(built: Built | null, config: GatewayConfig): Gate {
+  if (built === null) throw new Error('the gate is made after the gateway was built');
+  const { access, source, signIn } = built;
+  const { hasUsers, provider } = signIn.signIn.options;
+  return gatewayGate({
+    access,
+    callers: signIn.callers,
+    openness: config.access,
+    hasSignIn: () => provider !== null || hasUsers(),
+    takesLanes: source.lanes !== undefined,
+  });
 }

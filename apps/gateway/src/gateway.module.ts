@@ -14,6 +14,7 @@ import { HistoryController } from './history/history.controller.js';
 import type { MembershipSource } from './membership-source.js';
 import { Proxy } from './proxy/proxy.js';
 import { proxySettings } from './proxy/proxy-settings.js';
+import { builtInRoutes } from './proxy/route.js';
 import { RouteSource } from './proxy/route-source.js';
 import type { GatewaySignIn } from './sign-in/create-sign-in.js';
 import { Credentials } from './sign-in/credentials.js';
@@ -84,9 +85,9 @@ export class GatewayModule {
 }
 
 export const createRoutes = (
-  { gateway }: Pick<GatewayConfig, 'gateway'>,
+  { gateway, access }: Pick<GatewayConfig, 'gateway' | 'access'>,
   { metrics, logger }: Pick<ServiceHost, 'metrics' | 'logger'>,
-): RouteSource => new RouteSource({ path: gateway.routesFile, metrics, logger });
+): RouteSource => new RouteSource({ path: gateway.routesFile, builtIn: builtInRoutes(access), metrics, logger });
 
 export function createProxy(
   { config, host, ways, threads }: Pick<GatewayParts, 'config' | 'host' | 'ways' | 'threads'>,

@@ -1,7 +1,7 @@
 /** The producer's service definition: settings, modules, limits. Used by `main` and by in-process tests. */
 import { holdNodeId } from '@muster/agent';
 import { serviceBus } from '@muster/messaging';
-import type { ServiceDefinition } from '@muster/observability';
+import { dataGate, type ServiceDefinition } from '@muster/observability';
 import { type ProducerConfig, producerSchema } from './config.js';
 import { receiveBodies } from './intake/received-body.js';
 import { ProducerModule } from './producer.module.js';
@@ -21,5 +21,6 @@ export const producerService = (
     const { describeProducerApi } = await import('./api-description.js');
     describeProducerApi(document);
   },
+  gate: (_app, config, host) => dataGate(config, host),
   configure: (app, config) => receiveBodies(app, config.producer.bodyBytesMax),
 });

@@ -1,6 +1,6 @@
 /** `GET /stats`: what this producer has done since it started. */
 import { Controller, Get, Inject } from '@nestjs/common';
-import { SERVICE_CONFIG } from '@muster/observability';
+import { Allow, SERVICE_CONFIG } from '@muster/observability';
 import type { ProducerConfig } from './config.js';
 import { FollowService } from './follow/follow.service.js';
 import { LogPublisher } from './publish/log-publisher.js';
@@ -29,6 +29,7 @@ export class StatsController {
   ) {}
 
   @Get()
+  @Allow('reader')
   stats(): ProducerStats {
     return {
       ...this.publisher.totals(),

@@ -7,10 +7,13 @@ const TOKEN_CHARACTERS_MIN = 16;
 
 export const access = z.strictObject({
   rolesFile: z.string().min(1).optional().meta({
-    doc: 'File of accepted tokens, with a role and a token per line; reloaded when it changes. Without it no token is required. Coordinators and gateways accept these tokens; reading the state of the cluster needs one only if `access.openReads` is false. See [security](security.md).',
+    doc: 'File of accepted tokens, with a role and a token per line; reloaded when it changes. Without it no token is required. Reading needs one only if `access.openReads` is false. See [security](security.md).',
   }),
   openReads: z.boolean().default(true).meta({
-    doc: 'Whether the state of the cluster can be read without a token. False requires `access.rolesFile`.',
+    doc: 'Whether members, events, history and log records can be read without a token. Set it at every service. False requires `access.rolesFile`.',
+  }),
+  openPosts: z.boolean().default(true).meta({
+    doc: 'Whether log records can be posted without a token. Set it at gateways and producers. False requires `access.rolesFile`.',
   }),
   token: z
     .string()
@@ -19,7 +22,7 @@ export const access = z.strictObject({
     .max(512)
     .optional()
     .meta({
-      doc: 'Token that this service sends to coordinators.',
+      doc: 'Token that this service sends to coordinators. Producers and consumers get a pass made from it.',
       range: '16 to 512 characters',
       env: 'MUSTER_TOKEN',
     }),

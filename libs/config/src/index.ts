@@ -18,6 +18,7 @@ export {
 } from './tls-files.js';
 export { type TlsSettings } from './tls-section.js';
 export { type ListedLine, listedLines } from './listed-lines.js';
+export { passFor, passOfDigest, type PassRole } from './pass.js';
 export { variableOf } from './placeholders.js';
 export { type ReadDocument, readDocument } from './read-document.js';
 export { WatchedText, type WatchedTextOptions } from './watched-text.js';

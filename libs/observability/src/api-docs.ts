@@ -7,6 +7,8 @@
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { describeRules } from './access/describe-rules.js';
+import { allow, type StatedRoute } from './access/route-rule.js';
 import { type ApiDocument, complete, operationsOf } from './api-document.js';
 import { assetsFolder } from './api-docs-assets.js';
 import { OWN_PATHS } from './own-paths.js';
@@ -20,20 +22,21 @@ const ASSETS: Readonly<Record<string, string>> = {
 export function serveApiDocs(
   app: NestFastifyApplication,
   host: ServiceHost,
+  stated: readonly StatedRoute[],
   describe?: (document: ApiDocument) => void | Promise<void>,
 ): void {
   const server = app.getHttpAdapter().getInstance();
   const routes: ApiDocument['paths'] = {};
   let document: Promise<object> | null = null;
-  server.get('/', () => ({
+  server.get('/', allow('anyone'), () => ({
     service: host.service,
     nodeId: host.nodeId,
     version: host.version,
     links: linksOf((url) => server.hasRoute({ method: 'GET', url })),
   }));
-  server.get('/docs-json', () => (document ??= createDocument(routes, host, describe)));
-  server.get('/docs', (_, reply) => reply.type('text/html; charset=utf-8').send(page(host.service)));
-  server.get<{ Params: { asset: string } }>('/docs/:asset', (request, reply) => {
+  server.get('/docs-json', allow('anyone'), () => (document ??= createDocument(routes, stated, host, describe)));
+  server.get('/docs', allow('anyone'), (_, reply) => reply.type('text/html; charset=utf-8').send(page(host.service)));
+  server.get<{ Params: { asset: string } }>('/docs/:asset', allow('anyone'), (request, reply) => {
     const type = ASSETS[request.params.asset];
     // `/docs/` with a trailing slash.
     if (request.params.asset === '') return reply.redirect('../docs');
@@ -70,6 +73,7 @@ function linksOf(hasRoute: (url: string) => boolean): Record<string, string> {
 
 async function createDocument(
   routes: ApiDocument['paths'],
+  stated: readonly StatedRoute[],
   { service, version }: ServiceHost,
   describe?: (document: ApiDocument) => void | Promise<void>,
 ): Promise<object> {
@@ -81,6 +85,7 @@ async function createDocument(
     for (const tag of operation.tags) groups.add(tag);
   }
   groups.delete(COMMON);
+  describeRules(document, stated);
   complete(document);
   return {
     openapi: '3.0.0',
@@ -89,6 +94,8 @@ async function createDocument(
     ...document,
     // The group common to all services comes last.
     tags: [...groups, COMMON].map((name) => ({ name })),
+    // Also the routes that `paths` leaves out, such as aliases and files of the page.
+    'x-muster-routes': stated,
   };
 }
 

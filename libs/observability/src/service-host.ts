@@ -15,6 +15,7 @@ export interface HostedConfig {
     readonly idleConnectionsMax?: number | undefined;
   };
   readonly node: { readonly id?: string | undefined; readonly advertiseHost?: string | undefined };
+  readonly access?: { readonly openReads: boolean; readonly openPosts?: boolean };
   readonly tls?: Partial<TlsSettings> | undefined;
   readonly log: { readonly level: string; readonly format: 'json' | 'pretty' };
 }

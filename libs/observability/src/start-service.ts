@@ -13,6 +13,9 @@ import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { Logger as PinoLogger } from 'pino';
 import { Counter } from 'prom-client';
+import { enforce, type Gate } from './access/gate.js';
+import { StatedRoutes } from './access/stated-routes.js';
+import { exposeOpenness } from './access/token-gate.js';
 import { AppErrorFilter, type Reply } from './app-error.filter.js';
 import { serveApiDocs } from './api-docs.js';
 import type { ApiDocument } from './api-document.js';
@@ -44,6 +47,8 @@ export interface ServiceDefinition<C extends HostedConfig> {
   readonly build: (config: C, host: ServiceHost) => Type | DynamicModule | Promise<Type | DynamicModule>;
   /** Adds what modules cannot: microservice strategies, hooks, pipes. Strategies are started after the HTTP routes. */
   readonly configure?: (app: NestFastifyApplication, config: C, host: ServiceHost) => void | Promise<void>;
+  /** Tells who a caller is. A service with a gate starts only if each of its routes states a rule. */
+  readonly gate?: (app: NestFastifyApplication, config: C, host: ServiceHost) => Gate;
   /** A data path in front of Nest. */
   readonly rawHandler?: (config: C, host: ServiceHost) => RawHandler;
   /** Whether the data path takes this request also from a page of another origin. Default: never. */
@@ -80,7 +85,7 @@ export interface RunningService {
   closeLog(): Promise<void>;
 }
 
-/** Largest request body that is taken. Bytes. */
+/** Largest request body of a route that states no limit, in a service without a gate. Bytes. */
 const BODY_BYTES_MAX = 16 * 1024 * 1024;
 
 export async function startService<C extends HostedConfig>(definition: ServiceDefinition<C>): Promise<RunningService> {
@@ -141,12 +146,7 @@ async function startBehind<C extends HostedConfig>(
   if (definition.rawHandler !== undefined)
     front.offerRaw(definition.rawHandler(config, host), definition.admitsForeign);
   const app = await createApp(front, { module: HostModule, imports: [HostModule.forRoot(host, config), module] }, host);
-  serveApiDocs(app, host, definition.describeApi);
-  await definition.configure?.(app, config, host);
-  if (definition.upgradeHandler !== undefined)
-    front.offerUpgrades(definition.upgradeHandler(app, config), definition.takesUpgrade);
-  await app.init();
-  await app.getHttpAdapter().getInstance().ready();
+  await addRoutes(app, front, definition, { config, host });
   const threads = definition.threads?.();
   if (threads !== undefined) await front.shareWith(threads);
   front.openApplication();
@@ -167,6 +167,30 @@ async function startBehind<C extends HostedConfig>(
         .finally(() => (unwatch?.(), tls?.close())),
     closeLog,
   };
+}
+
+async function addRoutes<C extends HostedConfig>(
+  app: NestFastifyApplication,
+  front: HttpFront,
+  definition: ServiceDefinition<C>,
+  { config, host }: { readonly config: C; readonly host: ServiceHost },
+): Promise<void> {
+  const { rawHandler, upgradeHandler } = definition;
+  const routes = new StatedRoutes(app, config);
+  const gate = definition.gate?.(app, config, host);
+  if (gate !== undefined) enforce(app, gate, host.logger);
+  if (config.access !== undefined) exposeOpenness(host, config.access);
+  serveApiDocs(app, host, routes.all, definition.describeApi);
+  await definition.configure?.(app, config, host);
+  if (upgradeHandler !== undefined) front.offerUpgrades(upgradeHandler(app, config), definition.takesUpgrade);
+  await app.init();
+  await app.getHttpAdapter().getInstance().ready();
+  try {
+    routes.complete(gate, (rawHandler ?? upgradeHandler) !== undefined);
+  } catch (error) {
+    await app.close();
+    throw error;
+  }
 }
 
 /** All packages of the workspace carry one version. */

@@ -4,10 +4,15 @@
  * A gateway lists coordinators by the addresses that members announce. Without this rule, anyone who can write to the
  * bus could have an operator's token sent to a host of their own.
  */
+import { passFor } from '@muster/config';
 import type { Token } from './http-json.js';
 
 export const tokenAt = (url: string, named: readonly string[], token: Token): Token =>
   named.some((one) => hostOf(one) === hostOf(url)) ? token : null;
+
+/** For reading at a producer or consumer: hosts that the user did not name get a pass. */
+export const readTokenAt = (url: string, named: readonly string[], token: Token): Token =>
+  typeof token === 'string' ? (tokenAt(url, named, token) ?? passFor(token, 'viewer', url)) : null;
 
 const hostOf = (url: string): string => {
   const { hostname = '' } = URL.parse(url) ?? {};

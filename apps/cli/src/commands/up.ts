@@ -54,9 +54,10 @@ export async function runUp(context: CliContext, options: UpOptions): Promise<Ex
   if (!options.fresh) refuseMinority(home, options.coordinators);
   const sockets = inFolder(home, () => socketFolder(home));
   try {
+    const secret = inFolder(home, () => secretOf(home));
     const specs = planCluster({
       coordinatorCount: options.coordinators,
-      secret: inFolder(home, () => secretOf(home)),
+      secret,
       nodeCount: options.nodes,
       producerCount: options.producers,
       gatewayCount: options.gateways,
@@ -76,6 +77,7 @@ export async function runUp(context: CliContext, options: UpOptions): Promise<Ex
       socketFolder: sockets.folder,
       gatewayUrl: gatewayUrlAt(options.portOffset),
       coordinatorUrls,
+      secret,
       stop,
     });
   } finally {
@@ -121,6 +123,8 @@ interface Running {
   readonly socketFolder: string;
   readonly gatewayUrl: string;
   readonly coordinatorUrls: readonly string[];
+  /** Lets `up` watch its own coordinators, whichever tokens they have. */
+  readonly secret: string;
   readonly stop: AbortSignal;
 }
 
@@ -172,6 +176,7 @@ async function runCluster(context: CliContext, running: Running): Promise<ExitCo
       onLost: (_url, why) => view.lostSight(why),
     },
     stop,
+    running.secret,
   );
   const code = await startAndWait(cluster, view, stop);
   down.abort();

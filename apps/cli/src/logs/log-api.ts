@@ -1,6 +1,6 @@
 /** Reaches the log API: through a gateway if one serves it, otherwise at a consumer. */
 import { getJson, type Token } from '../cluster-client/http-json.js';
-import { tokenAt } from '../cluster-client/token-rule.js';
+import { readTokenAt } from '../cluster-client/token-rule.js';
 import { CliError, EXIT, messageOf } from '../exit-codes.js';
 import { ANSWER_MS_MAX, bodyOf, consumersOf, PAGE_BYTES_MAX, Refusal } from './consumers.js';
 
@@ -22,7 +22,7 @@ export class LogApi {
     const faults: string[] = [];
     for await (const base of this.bases()) {
       try {
-        return await ask(base, tokenAt(base, this.urls, this.token));
+        return await ask(base, readTokenAt(base, this.urls, this.token));
       } catch (error) {
         const status = error instanceof Refusal ? error.status : 0;
         if ([400, 401, 403].includes(status))

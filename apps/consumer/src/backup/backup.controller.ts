@@ -5,7 +5,7 @@
  * positions, without a long transaction. It may have later ones too, which are recognised by their ids.
  */
 import { type BackupHead, EVENTS_TOPIC, type Imported, LOGS_TOPIC, type RestoreTarget } from '@muster/contracts';
-import { AppError } from '@muster/observability';
+import { Allow, AppError } from '@muster/observability';
 import { Body, Controller, Get, HttpCode, Inject, Post } from '@nestjs/common';
 import type { z } from 'zod';
 import type { Database } from '../database/database.js';
@@ -15,6 +15,9 @@ import type { Several } from '../several/several.js';
 import type { StoredOffsets } from '../sink/stored-offsets.js';
 import type { Importer } from './importer.js';
 import { restoreBodies } from './schemas.js';
+
+/** The largest piece of a backup in one request. Bytes. */
+const PIECE_BYTES_MAX = 16 * 1024 * 1024;
 
 export const BACKUP_PARTS = Symbol('BACKUP_PARTS');
 export interface BackupParts {
@@ -31,6 +34,7 @@ export class BackupController {
   constructor(@Inject(BACKUP_PARTS) private readonly parts: BackupParts) {}
 
   @Get('backup')
+  @Allow('reader')
   async head(): Promise<BackupHead> {
     const { database, offsets, several } = this.parts;
     const logs = await answered(several?.backupOffsets() ?? offsets.read(LOGS_TOPIC.name));
@@ -40,6 +44,7 @@ export class BackupController {
 
   /** Answers only if the database does, so that a restore can check all its targets before it begins. */
   @Get('restore')
+  @Allow('operator')
   async target(): Promise<RestoreTarget> {
     const { offsets, several } = this.parts;
     await answered(offsets.read(LOGS_TOPIC.name));
@@ -49,6 +54,7 @@ export class BackupController {
   }
 
   @Post('restore/history')
+  @Allow('operator', PIECE_BYTES_MAX)
   @HttpCode(200)
   async history(@Body() body: unknown): Promise<object> {
     await answered(this.parts.importer.history(checked(restoreBodies.history, body)));
@@ -56,18 +62,21 @@ export class BackupController {
   }
 
   @Post('restore/logs')
+  @Allow('operator', PIECE_BYTES_MAX)
   @HttpCode(200)
   logs(@Body() body: unknown): Promise<Imported> {
     return answered(this.parts.importer.logs(checked(restoreBodies.logs, body).items));
   }
 
   @Post('restore/events')
+  @Allow('operator', PIECE_BYTES_MAX)
   @HttpCode(200)
   events(@Body() body: unknown): Promise<Imported> {
     return answered(this.parts.importer.events(checked(restoreBodies.events, body).items));
   }
 
   @Post('restore/positions')
+  @Allow('operator', PIECE_BYTES_MAX)
   @HttpCode(200)
   async positions(@Body() body: unknown): Promise<object> {
     const { logs, events } = checked(restoreBodies.positions, body);

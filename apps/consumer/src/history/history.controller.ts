@@ -8,6 +8,7 @@ import {
   servicesHistory,
   type StoredHistory,
 } from '@muster/history';
+import { Allow } from '@muster/observability';
 import { Controller, Get, Inject, Param, Query } from '@nestjs/common';
 import { accepted, answered } from '../query/answers.js';
 import { parseMoment, parseName, parsePeriod } from './history-query.js';
@@ -18,21 +19,25 @@ export class HistoryController {
   constructor(@Inject(HistoryReader) private readonly reader: HistoryReader) {}
 
   @Get('services')
+  @Allow('reader')
   async services(@Query() query: unknown): Promise<ServicesHistory> {
     return servicesHistory(...(await this.read(query)));
   }
 
   @Get('services/:name')
+  @Allow('reader')
   async service(@Param('name') name: string, @Query() query: unknown): Promise<ServiceHistory> {
     return serviceHistory(name, ...(await this.read(query, { kind: 'service', name: accepted(parseName(name)) })));
   }
 
   @Get('members/:name')
+  @Allow('reader')
   async member(@Param('name') name: string, @Query() query: unknown): Promise<MemberHistory> {
     return memberHistory(name, ...(await this.read(query, { kind: 'member', name: accepted(parseName(name)) })));
   }
 
   @Get('at')
+  @Allow('reader')
   async at(@Query() query: unknown): Promise<MembersAt> {
     const nowUnixMs = Date.now();
     const atUnixMs = accepted(parseMoment(query, nowUnixMs));

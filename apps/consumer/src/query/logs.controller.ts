@@ -1,5 +1,6 @@
 /** `GET /logs`, `GET /logs/count`, `GET /events`: what was stored. `GET /logs/databases`: where. */
 import type { ClusterEvent } from '@muster/contracts';
+import { Allow } from '@muster/observability';
 import { Controller, Get, Inject, Query } from '@nestjs/common';
 import type { Overview } from '../several/schemas.js';
 import { Several } from '../several/several.js';
@@ -17,6 +18,7 @@ export class LogsController {
   ) {}
 
   @Get('logs')
+  @Allow('reader')
   logs(@Query() { consistency, ...query }: Record<string, string>): Promise<ListOf<object>> {
     const page = accepted(parseLogPage(query));
     const wanted = accepted(parseConsistency(consistency));
@@ -27,6 +29,7 @@ export class LogsController {
   }
 
   @Get('logs/count')
+  @Allow('reader')
   async count(@Query() { consistency, ...query }: Record<string, string>): Promise<{ count: number }> {
     const filter = accepted(parseLogFilter(query));
     const wanted = accepted(parseConsistency(consistency));
@@ -38,11 +41,13 @@ export class LogsController {
   }
 
   @Get('logs/databases')
+  @Allow('reader')
   async databases(): Promise<Overview> {
     return this.several?.overview() ?? { databases: [] };
   }
 
   @Get('events')
+  @Allow('reader')
   events(@Query() query: unknown): Promise<ListOf<ClusterEvent>> {
     return answered(this.reader.events(accepted(parseEventPage(query))));
   }

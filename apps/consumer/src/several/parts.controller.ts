@@ -1,6 +1,6 @@
 /** `GET /parts` and below: what consumers of other databases ask about this one. */
 import { PART_COUNT } from '@muster/log-query';
-import { AppError } from '@muster/observability';
+import { Allow, AppError } from '@muster/observability';
 import { Controller, Get, Inject, Query } from '@nestjs/common';
 import { Database } from '../database/database.js';
 import { saveHistory } from '../history/history-backup.js';
@@ -16,21 +16,25 @@ export class PartsController {
   ) {}
 
   @Get()
+  @Allow('reader')
   report(): Promise<Report> {
     return answered(this.several.report());
   }
 
   @Get('history')
+  @Allow('reader')
   history(): Promise<object> {
     return answered(saveHistory(this.database));
   }
 
   @Get('logs')
+  @Allow('reader')
   logs(@Query() { parts, ...query }: Record<string, unknown>): Promise<object> {
     return this.several.reader.ownLogs(query, partsIn(parts));
   }
 
   @Get('count')
+  @Allow('reader')
   count(@Query() { parts, ...query }: Record<string, unknown>): Promise<object> {
     return this.several.reader.ownCount(query, partsIn(parts));
   }

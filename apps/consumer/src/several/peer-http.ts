@@ -2,20 +2,29 @@
 import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import type { ClientTls } from '@muster/agent';
+import { passFor } from '@muster/config';
 
 export type QueryParameters = Readonly<Record<string, string>>;
 
 export interface PeerRequest {
   readonly signal: AbortSignal;
   readonly query?: QueryParameters;
+  /** For a coordinator. Other consumers get a pass instead. */
   readonly token?: string | undefined;
 }
 
 export class PeerHttp {
-  constructor(private readonly tls: ClientTls) {}
+  constructor(
+    private readonly tls: ClientTls,
+    private readonly ownToken: () => string | undefined = () => undefined,
+  ) {}
 
   /** Rejects with the server's message unless the status is 200. */
-  async get(base: string, path: string, { signal, query = {}, token }: PeerRequest): Promise<unknown> {
+  async get(
+    base: string,
+    path: string,
+    { signal, query = {}, token = this.passAt(base) }: PeerRequest,
+  ): Promise<unknown> {
     const url = new URL(base.replace(/\/+$/, '') + path);
     url.search = new URLSearchParams(query).toString();
     const options = { signal, headers: token === undefined ? {} : { authorization: `Bearer ${token}` } };
@@ -29,5 +38,10 @@ export class PeerHttp {
     const body = await json(response);
     if (response.statusCode === 200) return body;
     throw new Error((body as { message?: string } | null)?.message ?? `answered ${response.statusCode}`);
+  }
+
+  private passAt(url: string): string | undefined {
+    const token = this.ownToken();
+    return token === undefined ? undefined : passFor(token, 'viewer', url);
   }
 }

@@ -57,7 +57,8 @@ export class Several implements OnApplicationBootstrap, BeforeApplicationShutdow
     const { nodeId, logger, metrics: registry } = host;
     const { databases } = holdings;
     const statementMsMax = config.database.statementTimeoutMs;
-    const http = new PeerHttp(new ClientTls(config.tls));
+    const token = tokenSource(config.access);
+    const http = new PeerHttp(new ClientTls(config.tls), token);
     const reader = new PartReader(parts.reader, holdings, http);
     const peers = new Peers({
       nodeId,
@@ -65,7 +66,7 @@ export class Several implements OnApplicationBootstrap, BeforeApplicationShutdow
       databases,
       ownReport: () => this.report(),
       coordinators: coordinatorSource(config.cluster.coordinators),
-      token: tokenSource(config.access),
+      token,
       http,
       logger,
     });

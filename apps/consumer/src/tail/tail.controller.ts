@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { Offsets } from '@muster/log-query';
-import { AppError } from '@muster/observability';
+import { Allow, AppError } from '@muster/observability';
 import {
   type BeforeApplicationShutdown,
   Controller,
@@ -48,6 +48,7 @@ export class TailController implements BeforeApplicationShutdown, OnApplicationS
   }
 
   @Get('logs/tail')
+  @Allow('reader')
   async tail(
     @Query() query: unknown,
     @Req() { headers, method }: Pick<IncomingMessage, 'headers' | 'method'>,

@@ -3,7 +3,7 @@
  * before their first beat.
  */
 import { type BeatsResponse, FORWARDED_HEADER, type KnownIncarnation, nodeIdSchema } from '@muster/contracts';
-import { Access, AppError } from '@muster/observability';
+import { Access, Allow, AppError, BEATS_BODY_BYTES, type MemberClaim } from '@muster/observability';
 import { Body, Controller, Get, Headers, HttpCode, Param, Post } from '@nestjs/common';
 import { Detection } from '../detection/detection.js';
 import { BeatIntake } from './beat-intake.js';
@@ -22,6 +22,7 @@ export class BeatsController {
   ) {}
 
   @Post('beats')
+  @Allow('agent', BEATS_BODY_BYTES)
   @HttpCode(200)
   beats(
     @Body() body: unknown,
@@ -38,13 +39,14 @@ export class BeatsController {
         `the body holds ${body.length} beats, it must hold 1 to ${BEATS_MAX}: send the rest in another request`,
         { statusCode: 400 },
       );
-    this.access.check('agent', authorization, nodesOf(body));
+    this.access.check('agent', authorization, claimsOf(body));
     const results = this.intake.fromHttp(body, authorization);
     if (handedOnBy === undefined) this.relay.handOn(body, results, authorization);
     return { results };
   }
 
   @Get('incarnations/:nodeId')
+  @Allow('agent-reader')
   incarnation(@Param('nodeId') nodeId: string): KnownIncarnation {
     const named = nodeIdSchema.safeParse(nodeId);
     if (!named.success)
@@ -57,12 +59,9 @@ export class BeatsController {
   }
 }
 
-/** The node ids in the beats. Beats without one are rejected individually later. */
-const nodesOf = (beats: readonly unknown[]): string[] => [
-  ...new Set(
-    beats.flatMap((beat) => {
-      const { nodeId } = (beat ?? {}) as { readonly nodeId?: unknown };
-      return typeof nodeId === 'string' ? [nodeId] : [];
-    }),
-  ),
-];
+/** Who the beats say they are from. Beats that do not say it are rejected individually later. */
+const claimsOf = (beats: readonly unknown[]): (string | MemberClaim)[] =>
+  beats.flatMap((beat) => {
+    const { nodeId, service } = (beat ?? {}) as { readonly nodeId?: unknown; readonly service?: unknown };
+    return typeof nodeId !== 'string' ? [] : [typeof service === 'string' ? { nodeId, service } : nodeId];
+  });

@@ -46,8 +46,8 @@ export class Vouched {
   judgeAgain(): void {
     // What gateways knew may rest on a token that is gone.
     this.startEndsAtMs = Number.NEGATIVE_INFINITY;
-    for (const [nodeId, { authorization }] of this.claims)
-      if (this.access.why('agent', authorization, [nodeId]) !== null) this.claims.delete(nodeId);
+    for (const [nodeId, { authorization, service }] of this.claims)
+      if (this.access.why('agent', authorization, [{ nodeId, service }]) !== null) this.claims.delete(nodeId);
   }
 
   forget(nodeId: string): void {

@@ -9,7 +9,9 @@ import {
   type Why,
 } from '@muster/contracts';
 import {
+  Allow,
   AppError,
+  knownAsked,
   memberQuery,
   pageOf,
   type PastAsked,
@@ -17,7 +19,6 @@ import {
   refuseForeign,
   type StatusPart,
   statusQuery,
-  knownAsked,
   watchAsked,
 } from '@muster/observability';
 import { clusterEvent, unknownMember } from '@muster/registry';
@@ -49,18 +50,21 @@ export class ClusterController {
   ) {}
 
   @Get('status')
+  @Allow('reader')
   async status(@Ask() asked: Asked): Promise<StatusPart> {
     const partOf = statusQuery(asked.url);
     return this.reads.answer(asked, (stamp) => partOf(this.views.status(stamp)));
   }
 
   @Get('members')
+  @Allow('reader')
   async members(@Ask() asked: Asked): Promise<{ members: MemberStatusView[] }> {
     const isAsked = memberQuery(asked.url);
     return this.reads.answer(asked, () => ({ members: this.views.members().filter(isAsked) }));
   }
 
   @Get('members/:nodeId')
+  @Allow('reader')
   member(@Ask() asked: Asked, @Param('nodeId') nodeId: string): Promise<MemberStatusView> {
     return this.reads.answer(asked, () => {
       const member = this.views.member(nodeId);
@@ -71,6 +75,7 @@ export class ClusterController {
 
   /** The observations are those of the answering coordinator. */
   @Get('members/:nodeId/why')
+  @Allow('reader')
   why(@Ask() asked: Asked, @Param('nodeId') nodeId: string): Promise<Why> {
     return this.reads.answer(asked, () => {
       const why = this.views.why(nodeId);
@@ -80,6 +85,7 @@ export class ClusterController {
   }
 
   @Get('events')
+  @Allow('reader')
   async events(
     @Ask() asked: Asked,
     @Headers('last-event-id') lastEventId: string | undefined,
@@ -105,6 +111,7 @@ export class ClusterController {
   }
 
   @Get('watch')
+  @Allow('reader')
   watch(@Ask() asked: Asked, @Res() reply: StreamReply): void {
     this.reads.refuseSurer(asked);
     const { detail, place } = watchAsked(asked);

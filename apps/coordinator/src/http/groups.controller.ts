@@ -1,6 +1,6 @@
 /** Consumer groups, and turns for the remedy of stuck members. Both are the leader's to answer. */
 import { type ConsumerGroups, describeIssues, remedyAskedSchema, type RemedyTurn } from '@muster/contracts';
-import { Access, AppError } from '@muster/observability';
+import { Access, Allow, AppError, SMALL_BODY_BYTES } from '@muster/observability';
 import { Body, Controller, Get, HttpCode, Post } from '@nestjs/common';
 import { GroupWatch } from '../consumer-groups/group-watch.js';
 import type { Asked } from './asked.js';
@@ -18,12 +18,14 @@ export class GroupsController {
   ) {}
 
   @Get()
+  @Allow('reader')
   groups(@Ask() asked: Asked): Promise<ConsumerGroups> {
     const answer = () => this.reads.answer(asked, () => this.watch.view(queryOf(asked, 'group') || null));
     return queryOf(asked, 'consistency') === 'stale' ? answer() : this.atLeader.perform(asked, answer);
   }
 
   @Post('remedy')
+  @Allow('agent', SMALL_BODY_BYTES)
   @HttpCode(200)
   remedy(@Ask() asked: Asked, @Body() body: unknown): Promise<RemedyTurn> {
     const { data, error } = remedyAskedSchema.safeParse(body);

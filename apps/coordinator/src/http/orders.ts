@@ -2,7 +2,7 @@
 import type { MemberStatusView, OperatorOrder, OperatorResult } from '@muster/contracts';
 import { describeRejection, type Outcome } from '@muster/membership';
 import { AppError } from '@muster/observability';
-import { isCarriedOut, ORDERED, orderReason, stillBeats, unknownMember } from '@muster/registry';
+import { isCarriedOut, ORDERED, stillBeats, unknownMember } from '@muster/registry';
 import type { Proposed } from '@muster/replicated-log';
 import type { Clock } from '../time/clock.js';
 import type { Cluster } from '../agreement/cluster.js';
@@ -15,14 +15,6 @@ export class Orders {
     private readonly views: Views,
     private readonly clock: Pick<Clock, 'nowUnixMs'>,
   ) {}
-
-  /**
-   * Returns the reason to store with the change; throws an `AppError` for an invalid body. `speaksFor`, the user named
-   * by a gateway, overrides the name in the body.
-   */
-  read(order: OperatorOrder, body: unknown, speaksFor?: string): string {
-    return orderReason(order, body, speaksFor);
-  }
 
   /** Resolves when the order is committed. Throws `NotNow` if it may be retried, else an `AppError`. */
   async give(order: OperatorOrder, nodeId: string, reason: string): Promise<OperatorResult> {

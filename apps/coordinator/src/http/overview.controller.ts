@@ -1,7 +1,7 @@
 /** Summaries: the state of services, the recent history of the cluster, and its coordinators. */
 import type { ClusterHistory, ClusterServices, CoordinatorsView } from '@muster/contracts';
 import { type Change, servicesOf } from '@muster/membership';
-import { coordinatorsOf, historyOf, minutesAsked, type Turn } from '@muster/observability';
+import { Allow, coordinatorsOf, historyOf, minutesAsked, type Turn } from '@muster/observability';
 import { Controller, Get, Inject } from '@nestjs/common';
 import { CLOCK, type Clock } from '../time/clock.js';
 import { Cluster } from '../agreement/cluster.js';
@@ -20,6 +20,7 @@ export class OverviewController {
   ) {}
 
   @Get('services')
+  @Allow('reader')
   async services(@Ask() asked: Asked): Promise<ClusterServices> {
     return this.reads.answer(asked, () => ({
       hasQuorum: this.cluster.status().hasQuorum,
@@ -28,6 +29,7 @@ export class OverviewController {
   }
 
   @Get('history')
+  @Allow('reader')
   async history(@Ask() asked: Asked): Promise<ClusterHistory> {
     const minutes = minutesAsked(asked.url);
     return this.reads.answer(asked, () => {
@@ -40,6 +42,7 @@ export class OverviewController {
 
   /** Prefers the leader's view, since only it hears all coordinators. Falls back to the local view. */
   @Get('coordinators')
+  @Allow('reader')
   async coordinators(@Ask() asked: Asked): Promise<CoordinatorsView> {
     const here = (): CoordinatorsView => coordinatorsOf(this.group.status());
     const { hasQuorum, leaderId } = this.group.status();

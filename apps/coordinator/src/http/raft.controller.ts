@@ -11,10 +11,13 @@ import {
   type SavedState,
   SIGNATURE_HEADER,
 } from '@muster/contracts';
+import { Allow, SMALL_BODY_BYTES } from '@muster/observability';
 import { Controller, Delete, Get, HttpCode, Param, Post, StreamableFile } from '@nestjs/common';
+import type { CoordinatorConfig } from '../config.js';
 import { Ask } from './asked.js';
 import type { Asked } from './asked.js';
 import { GroupOrders } from './group-orders.js';
+import { JOIN_BYTES_MAX, restoreBytesOf } from './raw-bodies.js';
 import { Reads } from './reads.js';
 import { Snapshots } from './snapshots.js';
 
@@ -27,16 +30,19 @@ export class RaftController {
   ) {}
 
   @Get('status')
+  @Allow('reader')
   status(@Ask() asked: Asked): Promise<RaftStatus> {
     return this.reads.answer(asked, () => this.orders.status());
   }
 
   @Get('peers')
+  @Allow('reader')
   peers(@Ask() asked: Asked): Promise<{ peers: readonly RaftPeer[] }> {
     return this.reads.answer(asked, () => ({ peers: this.orders.status().peers }));
   }
 
   @Get('introduction')
+  @Allow('signed')
   introduction(@Ask() asked: Asked): object {
     const { body, signature } = this.orders.introduce(asked);
     asked.tell(SIGNATURE_HEADER, signature);
@@ -44,46 +50,54 @@ export class RaftController {
   }
 
   @Get('join-nonce')
+  @Allow('signed')
   joinNonce(@Ask() asked: Asked): Promise<RaftJoinNonce> {
     return this.orders.joinNonce(asked);
   }
 
   @Post('join')
+  @Allow('signed', JOIN_BYTES_MAX)
   @HttpCode(200)
   join(@Ask() asked: Asked): Promise<RaftJoinAnswer> {
     return this.orders.join(asked);
   }
 
   @Post('peers')
+  @Allow('operator', SMALL_BODY_BYTES)
   @HttpCode(200)
   add(@Ask() asked: Asked): Promise<RaftStatus> {
     return this.orders.add(asked);
   }
 
   @Delete('peers/:nodeId')
+  @Allow('operator', SMALL_BODY_BYTES)
   remove(@Ask() asked: Asked, @Param('nodeId') nodeId: string): Promise<RaftStatus> {
     return this.orders.remove(asked, nodeId);
   }
 
   @Post('peers/:nodeId/replace')
+  @Allow('operator', SMALL_BODY_BYTES)
   @HttpCode(200)
   replace(@Ask() asked: Asked, @Param('nodeId') nodeId: string): Promise<RaftStatus> {
     return this.orders.replace(asked, nodeId);
   }
 
   @Post('transfer')
+  @Allow('operator', SMALL_BODY_BYTES)
   @HttpCode(200)
   transfer(@Ask() asked: Asked): Promise<RaftTransferAnswer> {
     return this.orders.transfer(asked);
   }
 
   @Post('upgrade')
+  @Allow('operator', SMALL_BODY_BYTES)
   @HttpCode(200)
   upgrade(@Ask() asked: Asked): Promise<RaftUpgradeAnswer> {
     return this.orders.upgrade(asked);
   }
 
   @Post('snapshot')
+  @Allow('operator', SMALL_BODY_BYTES)
   @HttpCode(200)
   compact(@Ask() asked: Asked): Promise<{ readonly nodeId: string; readonly index: number }> {
     return this.orders.compact(asked);
@@ -91,6 +105,7 @@ export class RaftController {
 
   /** Returns a backup. The read is linearizable by default. */
   @Get('snapshot')
+  @Allow('reader')
   async save(@Ask() asked: Asked): Promise<SavedState | StreamableFile> {
     const saved = await this.reads.answer<Promise<Readable | SavedState>>(
       asked,
@@ -102,6 +117,7 @@ export class RaftController {
   }
 
   @Post('restore')
+  @Allow('operator', ({ coordinator }: CoordinatorConfig) => restoreBytesOf(coordinator.stateBytesMax))
   @HttpCode(200)
   restore(@Ask() asked: Asked): Promise<RaftRestoreAnswer> {
     return this.snapshots.restore(asked);

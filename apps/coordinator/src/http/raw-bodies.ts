@@ -7,11 +7,13 @@ import { Readable } from 'node:stream';
 import type { INestApplication } from '@nestjs/common';
 
 /** Longest request to join. Bytes. */
-const JOIN_BYTES_MAX = 16 * 1024;
+export const JOIN_BYTES_MAX = 16 * 1024;
 /** Allowance for the rest of a restore request, besides the state. Bytes. */
 const AROUND_STATE_BYTES = 64 * 1024;
 /** An oversized body is drained up to this multiple of the limit: some clients read the answer only after sending. */
 const HEARD_MAX = 4;
+
+export const restoreBytesOf = (stateBytesMax: number): number => stateBytesMax + AROUND_STATE_BYTES;
 
 export interface RawBodies {
   /** Longest state that is restored. Bytes. */
@@ -29,12 +31,7 @@ type Keep = (request: Request, reply: unknown, payload: Stream) => Promise<Async
 interface Parsers {
   addHook(
     name: 'onRoute',
-    hook: (route: {
-      readonly url: string;
-      readonly method: string | string[];
-      preParsing?: unknown;
-      bodyLimit?: number;
-    }) => void,
+    hook: (route: { readonly url: string; readonly method: string | string[]; preParsing?: unknown }) => void,
   ): unknown;
 }
 interface Stream extends AsyncIterable<Buffer> {
@@ -44,7 +41,7 @@ interface Stream extends AsyncIterable<Buffer> {
 /** To be called before the routes are made. */
 export function keepRawBodies(app: INestApplication, { stateBytesMax, mayRestore }: RawBodies): void {
   const server = app.getHttpAdapter().getInstance() as unknown as Parsers;
-  const restoreBytesMax = stateBytesMax + AROUND_STATE_BYTES;
+  const restoreBytesMax = restoreBytesOf(stateBytesMax);
   const keepJoin: Keep = async (request, _, payload) => {
     const { body, bytes } = await collected(
       payload,
@@ -67,8 +64,7 @@ export function keepRawBodies(app: INestApplication, { stateBytesMax, mayRestore
   };
   server.addHook('onRoute', (route) => {
     if (route.url === '/raft/join') route.preParsing = keepJoin;
-    if (route.url === '/raft/restore')
-      Object.assign(route, { preParsing: keepRestore, bodyLimit: HEARD_MAX * restoreBytesMax });
+    if (route.url === '/raft/restore') route.preParsing = keepRestore;
   });
 }
 

@@ -7,6 +7,8 @@ export interface Caller {
   /** For logs, and for the services behind the gateway. */
   readonly name: string;
   readonly roles: readonly Role[];
+  /** Set if the caller brought a token. */
+  readonly token?: { readonly name: string | undefined };
 }
 
 export interface Callers {

@@ -1,6 +1,6 @@
 /**
- * The tokens that this gateway accepts. An unusable token file is fatal if reads are closed. Otherwise it only disables
- * sign-in by token.
+ * The tokens that this gateway accepts. An unusable token file is fatal if reads or posts are closed. Otherwise it only
+ * disables sign-in by token.
  */
 import { clusterSecrets, ConfigError } from '@muster/config';
 import type { Logger } from '@muster/contracts';
@@ -16,7 +16,7 @@ export function gatewayAccess(
   try {
     return accessOf(config, logger, changed);
   } catch (error) {
-    if (!(error instanceof ConfigError) || !config.access.openReads) throw error;
+    if (!(error instanceof ConfigError) || !config.access.openReads || !config.access.openPosts) throw error;
     logger.error({ problems: error.problems }, 'nobody can sign in at this gateway with a token');
     return new Access({ tokens: () => [], secrets: clusterSecrets(config.cluster) });
   }

@@ -13,11 +13,12 @@ export function whyNotAllowed(allow: Allowed, caller: Caller | undefined): Error
       message:
         'that is for callers who are signed in: open /login, or send Authorization: Bearer and an API key (`muster user add NAME --api-key`) or a token that this gateway knows from access.rolesFile',
     };
-  if (allow === 'signed-in' || caller.roles.includes(allow)) return null;
-  if (allow === 'viewer' && caller.roles.includes('operator')) return null;
+  // Every person is at least a viewer. A token that may only post log records is not signed in.
+  const role = allow === 'signed-in' ? 'viewer' : allow;
+  if (caller.roles.includes(role) || caller.roles.includes('operator')) return null;
   return {
     statusCode: 403,
     code: 'FORBIDDEN',
-    message: `that takes the role ${allow}, and ${caller.name} has ${caller.roles.join(', ')}`,
+    message: `that takes the role ${role}, and ${caller.name} has ${caller.roles.join(', ')}`,
   };
 }

@@ -1,7 +1,7 @@
-/** Callers that bring a token of Muster with the role `viewer` or a higher one. */
+/** Callers that bring a token of Muster with the role `viewer`, `writer` or `operator`. */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
-import { type Access, type Role, ROLES } from '@muster/observability';
+import { type Access, nameOf, type Role } from '@muster/observability';
 import type { Caller, Callers } from './caller.js';
 
 export interface TokenCallersOptions {
@@ -10,11 +10,11 @@ export interface TokenCallersOptions {
   readonly isLocal: boolean;
 }
 
-const LOCAL: Caller = { name: 'local', roles: ROLES };
+const LOCAL: Caller = { name: 'local', roles: ['agent', 'viewer', 'operator', 'gateway'] };
 const AUTHORIZATION = /^authorization$/i;
 /** Saves parsing a URL for each request. */
 const USUAL_HOST = /^(?:127\.0\.0\.1|localhost):\d+$/;
-const SIGNED_IN: readonly Role[] = ['viewer', 'operator'];
+const OF_CALLERS: readonly Role[] = ['viewer', 'operator', 'writer'];
 
 export class TokenCallers implements Callers {
   constructor(private readonly options: TokenCallersOptions) {}
@@ -23,10 +23,10 @@ export class TokenCallers implements Callers {
     const { access, isLocal } = this.options;
     // As at a coordinator: if no tokens are configured, local callers have every role.
     if (access.isOpen && isLocal && isFromHere(headers)) return LOCAL;
-    const roles = access.grant(headers.authorization)?.roles.filter((role) => SIGNED_IN.includes(role)) ?? [];
-    return roles.length === 0
-      ? undefined
-      : { name: `token:${roles.includes('operator') ? 'operator' : 'viewer'}`, roles };
+    const grant = access.grant(headers.authorization);
+    const roles = grant?.roles.filter((role) => OF_CALLERS.includes(role)) ?? [];
+    if (grant === null || roles.length === 0) return undefined;
+    return { name: nameOf({ ...grant, roles }), roles, token: { name: grant.name } };
   }
 
   withoutProof(rawHeaders: readonly string[]): readonly string[] {

@@ -2,8 +2,9 @@
  * Serves Consul's service queries from the view. The API is under `/v1`, where clients expect it, unless an operator's
  * route takes that prefix. It is also under a reserved path, for clients with a configurable prefix.
  */
+import type { IncomingHttpHeaders } from 'node:http';
 import { readQuery } from '@muster/discovery';
-import { AppError } from '@muster/observability';
+import { allow, AppError } from '@muster/observability';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { type AnswerParts, answersOf, CONSUL_PATHS } from './consul-answers.js';
 import type { BlockingQueries } from './blocking-queries.js';
@@ -13,16 +14,11 @@ export interface ConsulParts extends AnswerParts {
   readonly cluster: string;
 }
 
-/** Treats `X-Consul-Token` as a bearer token. Call it before `guardReads`. */
-export function takeConsulTokens(app: NestFastifyApplication): void {
-  app
-    .getHttpAdapter()
-    .getInstance()
-    .addHook('onRequest', async ({ routeOptions: { url = '' }, raw: { headers } }) => {
-      const token = headers['x-consul-token'];
-      if (typeof token === 'string' && token !== '' && CONSUL_PATHS.some((path) => url.startsWith(`${path}/`)))
-        headers.authorization ??= `Bearer ${token}`;
-    });
+/** Treats `X-Consul-Token` as a bearer token, on the routes of this API. */
+export function takeConsulToken(route: string, headers: IncomingHttpHeaders): void {
+  const token = headers['x-consul-token'];
+  if (typeof token === 'string' && token !== '' && CONSUL_PATHS.some((path) => route.startsWith(`${path}/`)))
+    headers.authorization ??= `Bearer ${token}`;
 }
 
 /** To be called before the application starts. */
@@ -32,25 +28,29 @@ export function serveConsul(app: NestFastifyApplication, parts: ConsulParts): vo
   const server = app.getHttpAdapter().getInstance();
   for (const base of CONSUL_PATHS)
     for (const [path, { waitsFor, body }] of Object.entries(answersOf(parts, datacenter)))
-      server.get<{ Params: { name?: string } }>(base + path, async ({ url, params: { name = '' }, raw }, reply) => {
-        const read = readQuery(new URL(url, 'http://gateway').searchParams, datacenter);
-        if (read.kind === 'refused') throw new AppError('QUERY_INVALID', read.reason, { statusCode: 400 });
-        const { query } = read;
-        const service = waitsFor === 'service' ? name : null;
-        if (waitsFor !== 'nothing') await waiting.until({ service, ...query, request: raw });
-        const listing = catalogue.listing();
-        const { hasQuorum, ageMs } = catalogue.vouched();
-        return reply
-          .headers({
-            'X-Consul-Index': String(listing.changes.of(service)),
-            'X-Consul-KnownLeader': String(hasQuorum),
-            // Clients refuse a fraction.
-            'X-Consul-LastContact': String(Math.round(ageMs)),
-            'X-Consul-Effective-Consistency': 'stale',
-          })
-          .type('application/json')
-          .send(JSON.stringify(body({ listing, query, name })));
-      });
+      server.get<{ Params: { name?: string } }>(
+        base + path,
+        allow('reader'),
+        async ({ url, params: { name = '' }, raw }, reply) => {
+          const read = readQuery(new URL(url, 'http://gateway').searchParams, datacenter);
+          if (read.kind === 'refused') throw new AppError('QUERY_INVALID', read.reason, { statusCode: 400 });
+          const { query } = read;
+          const service = waitsFor === 'service' ? name : null;
+          if (waitsFor !== 'nothing') await waiting.until({ service, ...query, request: raw });
+          const listing = catalogue.listing();
+          const { hasQuorum, ageMs } = catalogue.vouched();
+          return reply
+            .headers({
+              'X-Consul-Index': String(listing.changes.of(service)),
+              'X-Consul-KnownLeader': String(hasQuorum),
+              // Clients refuse a fraction.
+              'X-Consul-LastContact': String(Math.round(ageMs)),
+              'X-Consul-Effective-Consistency': 'stale',
+            })
+            .type('application/json')
+            .send(JSON.stringify(body({ listing, query, name })));
+        },
+      );
 }
 
 /** Replaces characters that a datacenter name may not contain. */

@@ -1,6 +1,6 @@
 /** Serves members as Prometheus targets. Prometheus polls about once a minute. */
 import { targetGroups } from '@muster/discovery';
-import { memberQuery } from '@muster/observability';
+import { allow, memberQuery } from '@muster/observability';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { Catalogue } from './catalogue.js';
 
@@ -9,7 +9,7 @@ export const TARGETS_PATH = '/cluster/discovery/prometheus';
 /** To be called before the application starts. */
 export function serveTargets(app: NestFastifyApplication, catalogue: Catalogue): void {
   const server = app.getHttpAdapter().getInstance();
-  server.get(TARGETS_PATH, ({ url }, reply) => {
+  server.get(TARGETS_PATH, allow('reader'), ({ url }, reply) => {
     const isAsked = memberQuery(url);
     return reply.send(targetGroups(catalogue.instances().filter(({ member }) => isAsked(member))));
   });

@@ -1,6 +1,6 @@
 /** OpenAPI description of the fleet routes, repeated for both path prefixes. */
 import { answerOf, fleetHealthSchema } from '@muster/contracts';
-import { FLEET_PATHS } from './fleet-access.js';
+import { FLEET_PATHS } from './fleet-prefixes.js';
 
 interface Described {
   /** In camel case; the second path gets a name of its own, because ids are unique. */

@@ -1,10 +1,10 @@
 /** The fleet API, in the format of its existing clients. Each route has a second path, which some of them use. */
-import { AppError, SERVICE_HOST, type ServiceHost } from '@muster/observability';
+import { Allow, AppError, SERVICE_HOST, type ServiceHost } from '@muster/observability';
 import { Controller, Get, Inject, Param, Query, Res } from '@nestjs/common';
 import { balancerHealth } from './balancer-health.js';
 import { clusterStatus, type ClusterStatusAnswer } from './cluster-status.js';
 import { type Fleet, FLEET } from './fleet.js';
-import { FLEET_PATHS } from './fleet-access.js';
+import { FLEET_PATHS } from './fleet-prefixes.js';
 import type { HealthCheckAnswer } from './health-check.js';
 import { HealthChecks } from './health-checks.js';
 import type { SyncAnswer } from './sync-check.js';
@@ -26,6 +26,7 @@ export class FleetController {
 
   /** Reads only memory, because every balancer polls it each second. */
   @Get('health')
+  @Allow('anyone')
   health(@Res() reply: Reply): void {
     const error = this.fleet.fault();
     const fault = error === null ? null : { type: this.fleet.type, error };
@@ -34,16 +35,19 @@ export class FleetController {
   }
 
   @Get('status')
+  @Allow('viewer')
   status(): ClusterStatusAnswer {
     return clusterStatus(this.fleet, this.host.nodeId, Date.now());
   }
 
   @Get('nodes')
+  @Allow('viewer')
   nodes(): Pick<ClusterStatusAnswer, 'nodes'> {
     return { nodes: this.status().nodes.filter(({ status }) => status === 'active') };
   }
 
   @Get('health-check')
+  @Allow('viewer')
   async healthCheck(@Query('fresh') fresh: string | undefined): Promise<HealthCheckAnswer> {
     // The first release checked anew each time.
     if (fresh === undefined || fresh === '' || fresh === 'true') return this.checks.run();
@@ -57,6 +61,7 @@ export class FleetController {
 
   /** Other gateways call this without a token. Only the writer of the probe value knows its random key. */
   @Get('sync/:probe')
+  @Allow('anyone')
   async sync(@Param('probe') probe: string): Promise<SyncAnswer> {
     try {
       return await this.checks.answer(probe);

@@ -1,5 +1,5 @@
 /** `GET /cluster/history/…`: answered by a consumer, under the same access rules as every other cluster query. */
-import { AppError } from '@muster/observability';
+import { Allow, AppError } from '@muster/observability';
 import { Controller, Get, Inject, Optional, Param, Req } from '@nestjs/common';
 import { knownStatus } from '../view/known-status.js';
 import { StoredEvents } from '../status/stored-events.js';
@@ -18,21 +18,25 @@ export class HistoryController {
   ) {}
 
   @Get('services')
+  @Allow('reader')
   services(@Req() request: Request): Promise<unknown> {
     return this.ask('services', request);
   }
 
   @Get('services/:name')
+  @Allow('reader')
   service(@Param('name') name: string, @Req() request: Request): Promise<unknown> {
     return this.ask(`services/${encodeURIComponent(name)}`, request);
   }
 
   @Get('members/:name')
+  @Allow('reader')
   member(@Param('name') name: string, @Req() request: Request): Promise<unknown> {
     return this.ask(`members/${encodeURIComponent(name)}`, request);
   }
 
   @Get('at')
+  @Allow('reader')
   at(@Req() request: Request): Promise<unknown> {
     return this.ask('at', request);
   }

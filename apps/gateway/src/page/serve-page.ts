@@ -1,7 +1,7 @@
 /** Serves the web page at `/ui/` and below. A browser that opens `/` is redirected there; programs get JSON at `/`. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { fileURLToPath } from 'node:url';
-import { AppError } from '@muster/observability';
+import { allow, AppError } from '@muster/observability';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { chooseEncoding } from './choose-encoding.js';
 import { type PageFile, PageFiles } from './page-files.js';
@@ -48,9 +48,10 @@ export function servePage(app: NestFastifyApplication, folder = BUILT): void {
     void reply.header('vary', 'Accept');
     return isBrowser(headers) && files.document() !== null ? reply.redirect(PAGE, 302) : undefined;
   });
-  for (const path of ['/dashboard', '/dashboard/*']) server.get(path, (_, reply) => reply.redirect(PAGE, 302));
-  server.get('/ui', (_, reply) => reply.redirect(PAGE, 302));
-  server.get<{ Params: { '*': string } }>('/ui/*', ({ params, headers }, reply) => {
+  for (const path of ['/dashboard', '/dashboard/*'])
+    server.get(path, allow('anyone'), (_, reply) => reply.redirect(PAGE, 302));
+  server.get('/ui', allow('anyone'), (_, reply) => reply.redirect(PAGE, 302));
+  server.get<{ Params: { '*': string } }>('/ui/*', allow('anyone'), ({ params, headers }, reply) => {
     const name = params['*'];
     if (!name.startsWith('assets/')) return answer(files.document() ?? notBuilt(), headers, reply, 'no-cache');
     const file = files.asset(name);

@@ -9,7 +9,6 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { Span } from '@muster/base';
-import { whileAllowed } from '@muster/observability';
 import type { Dispatcher } from 'undici';
 import { atEndOfTurn } from './end-of-turn.js';
 import { requestHeaders, responseHeaders } from './headers.js';
@@ -86,6 +85,7 @@ function dispatch(connection: Connection, input: AttemptInput, handler: Streamin
           httpVersion: request.httpVersion,
           prefix: cutOff(route),
           caller,
+          authorization: input.passage.passAt?.(input.httpUrl),
           keepsHost: route.keepHost === true,
         }),
         body: bodyUse.whole ?? (hasBody(request) && upgrade === null ? new RequestBody(request, bodyUse) : null),
@@ -218,7 +218,6 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     queueMicrotask(() => this.input.pool.uncount(this.lease));
     // Node holds the head back until the body begins, and the first event may be far off.
     passage.response.flushHeaders();
-    if (passage.isStillAllowed !== null) whileAllowed(passage.response, passage.isStillAllowed);
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {

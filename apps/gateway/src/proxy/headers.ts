@@ -34,6 +34,8 @@ export interface Client {
   /** Beginning of the path that the member does not get. */
   readonly prefix?: string;
   readonly keepsHost?: boolean;
+  /** Takes the place of the client's `Authorization`. */
+  readonly authorization?: string | undefined;
   readonly caller?: { readonly name: string; readonly roles: readonly string[] } | undefined;
 }
 
@@ -64,6 +66,9 @@ export function requestHeaders(raw: readonly string[], client: Client): string[]
       case 'x-forwarded-host':
         forwardedHost ??= value;
         continue;
+      case 'authorization':
+        if (client.authorization !== undefined) continue;
+        break;
       case PREFIX_HEADER:
         outerPrefix ??= value;
         if (prefix !== '') continue;
@@ -77,6 +82,7 @@ export function requestHeaders(raw: readonly string[], client: Client): string[]
   if (forwardedHost !== undefined) headers.push('x-forwarded-host', forwardedHost);
   if (prefix !== '' && prefix !== '/') headers.push(PREFIX_HEADER, (outerPrefix ?? '').replace(/\/$/, '') + prefix);
   headers.push('Via', via(client.httpVersion));
+  if (client.authorization !== undefined) headers.push('authorization', client.authorization);
   if (caller !== undefined) headers.push(USER_HEADER, encodeURI(caller.name), ROLES_HEADER, caller.roles.join(','));
   return headers;
 }

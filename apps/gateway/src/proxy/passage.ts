@@ -15,6 +15,8 @@ export interface Passage {
   readonly bodyUse: BodyUse;
   /** Set only if the route requires sign-in. */
   readonly caller: Caller | undefined;
+  /** Gives the `Authorization` header for a producer or consumer at this address. Null for other members. */
+  readonly passAt: ((httpUrl: string) => string) | null;
   /** Checks the caller's credential again, for a connection that stays open. Null if the route needs none. */
   readonly isStillAllowed: (() => Promise<boolean>) | null;
   /** The protocol that the connection is to speak instead of HTTP, such as `websocket`. */

@@ -1,6 +1,7 @@
 /** The options of a proxy that follow from the configuration. They are the same in every thread. */
 import { availableParallelism } from 'node:os';
 import { ClientTls } from '@muster/agent';
+import { tokenSource } from '@muster/config';
 import { isLoopback } from '@muster/observability';
 import type { GatewayConfig } from '../config.js';
 import { connectorFor } from '../connector.js';
@@ -10,7 +11,9 @@ import type { ProxyOptions } from './proxy.js';
 export const threadCountOf = ({ threads, connectionsPerMember }: GatewayConfig['gateway']): number =>
   Math.min(threads === 0 ? availableParallelism() : threads, connectionsPerMember);
 
-export function proxySettings(config: GatewayConfig): Pick<ProxyOptions, 'isLocal' | 'limits' | 'connect' | 'zone'> {
+export function proxySettings(
+  config: GatewayConfig,
+): Pick<ProxyOptions, 'isLocal' | 'limits' | 'connect' | 'zone' | 'token'> {
   const { gateway } = config;
   return {
     isLocal: isLoopback(config.http.host),
@@ -20,6 +23,7 @@ export function proxySettings(config: GatewayConfig): Pick<ProxyOptions, 'isLoca
       connectionsPerMember: Math.floor(gateway.connectionsPerMember / threadCountOf(gateway)),
     },
     connect: connectorFor(new ClientTls(config.tls), gateway.connectTimeoutMs),
+    token: tokenSource(config.access),
     zone: config.node.zone,
   };
 }

@@ -5,7 +5,7 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Brake, ErrorBody, MemberStatusView } from '@muster/contracts';
-import { AppError, errorResponse, liftRequestTimeout } from '@muster/observability';
+import { AppError, errorResponse, liftRequestTimeout, whileAllowed } from '@muster/observability';
 import type { Finding } from '@muster/routing';
 import type { Registry } from 'prom-client';
 import type { Caller, Callers } from '../access/caller.js';
@@ -13,6 +13,7 @@ import { whyNotAllowed } from '../access/may-call.js';
 import { atEndOfTurn } from './end-of-turn.js';
 import { upgradeHead } from './headers.js';
 import { Occupancy, type SharedCounts } from './occupancy.js';
+import { passAt } from './pass-at.js';
 import type { Passage } from './passage.js';
 import { Places } from './places.js';
 import { ProxyMetrics } from './proxy-metrics.js';
@@ -36,6 +37,8 @@ import { type TunnelLimits, Tunnels } from './tunnels.js';
 export interface ProxyOptions extends SenderOptions {
   readonly routes: Pick<RouteSource, 'table' | 'close'>;
   readonly callers: Callers;
+  /** The gateway's own token. */
+  readonly token?: () => string | undefined;
   readonly limits: SenderLimits &
     TunnelLimits & { readonly inflightMax: number; readonly streamsMax: number; readonly threadCount?: number };
   /** Makes the limits count the proxies of other threads too. */
@@ -194,6 +197,7 @@ export class Proxy {
           bytesMax: route.bodyBytesMax ?? Number.POSITIVE_INFINITY,
         },
         caller,
+        passAt: passAt(route, caller, this.options.token),
         isStillAllowed: caller === undefined ? null : () => this.isStillAllowed(route, request),
         upgrade: upgrade?.protocol ?? null,
         triedCount: 0,
@@ -205,6 +209,8 @@ export class Proxy {
           return true;
         },
       };
+      // Any answer may turn out to be a stream. `Tunnels` checks upgraded connections.
+      if (passage.isStillAllowed !== null && upgrade === null) whileAllowed(response, passage.isStillAllowed);
       if (!request.complete) liftRequestTimeout(response);
       const outcome = this.conclude(passage, await this.sender.send(passage), upgrade);
       this.metrics.count(service, outcome);

@@ -2,12 +2,14 @@
 import { ConfigError, WatchedText } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import { Counter, type Registry } from 'prom-client';
+import { DEFAULT_ROUTES, type Route } from './route.js';
 import { RouteTable } from './route-table.js';
 import { readRoutes } from './routes-file.js';
 
 export interface RouteSourceOptions {
   /** Undefined: the built-in ones alone. */
   readonly path: string | undefined;
+  readonly builtIn?: readonly Route[];
   readonly metrics: Registry;
   readonly logger: Logger;
   readonly intervalMs?: number;
@@ -15,11 +17,12 @@ export interface RouteSourceOptions {
 
 export class RouteSource {
   private readonly file: WatchedText<RouteTable> | null;
-  private readonly builtIn = new RouteTable();
+  private readonly builtIn: RouteTable;
   private readonly listeners = new Set<(table: RouteTable) => void>();
 
   /** Throws a `ConfigError` if the configured file is unusable. */
-  constructor({ path, metrics, logger, ...rest }: RouteSourceOptions) {
+  constructor({ path, metrics, logger, builtIn = DEFAULT_ROUTES, ...rest }: RouteSourceOptions) {
+    this.builtIn = new RouteTable([], builtIn);
     const readings = new Counter({
       name: 'gateway_routes_readings_total',
       help: 'Reloads of the routes file: taken, or refused as invalid.',
@@ -33,7 +36,7 @@ export class RouteSource {
     try {
       this.file = new WatchedText({
         path,
-        read: tableIn,
+        read: (text) => tableIn(text, builtIn),
         onChange: (table) => {
           readings.inc({ outcome: 'taken' });
           logger.info({ path, routes: table.routes.length }, 'the routes were reloaded');
@@ -67,8 +70,8 @@ export class RouteSource {
   }
 }
 
-function tableIn(text: string): RouteTable {
+function tableIn(text: string, builtIn: readonly Route[]): RouteTable {
   const read = readRoutes(text);
-  if (read.kind === 'routes') return new RouteTable(read.routes);
+  if (read.kind === 'routes') return new RouteTable(read.routes, builtIn);
   throw new Error(read.problems.join('; '));
 }

@@ -23,10 +23,10 @@ export class RouteTable {
   private readonly groups: readonly (readonly Route[])[];
 
   /** `own`: routes of the operator, which take the place of built-in ones with the same prefix. */
-  constructor(own: readonly Route[] = []) {
+  constructor(own: readonly Route[] = [], builtIn = DEFAULT_ROUTES) {
     const groups = new Map<string, Route[]>();
     const taken = new Set(own.map(({ prefix }) => prefix));
-    for (const route of [...own, ...DEFAULT_ROUTES.filter(({ prefix }) => !taken.has(prefix))])
+    for (const route of [...own, ...builtIn.filter(({ prefix }) => !taken.has(prefix))])
       groups.set(route.prefix, [...(groups.get(route.prefix) ?? []), route]);
     this.groups = [...groups.values()].toSorted((one, other) => prefixOf(other).length - prefixOf(one).length);
   }

@@ -1,7 +1,7 @@
 /** The response of `GET /cluster/routes`: the routes, and this gateway's statistics for their members. Pure. */
 import type { Standing } from '@muster/routing';
 import type { Experience } from './experiences.js';
-import { DEFAULT_ROUTES, type Route, TAGGED_PREFIX } from './route.js';
+import { type Route, TAGGED_PREFIX } from './route.js';
 import type { ServiceLook } from './service-routers.js';
 
 export interface RouteView {
@@ -52,7 +52,7 @@ export function routesView(
         path: route.target,
         methods: route.methods ?? null,
         allow: route.allow,
-        from: DEFAULT_ROUTES.includes(route) ? 'built-in' : 'file',
+        from: route.isBuiltIn === true ? 'built-in' : 'file',
       })),
       ...services
         .filter(({ isOpen }) => isOpen)

@@ -10,7 +10,7 @@ import {
   type Decoded,
   type KnownIncarnation,
 } from '@muster/contracts';
-import { Access, AppError } from '@muster/observability';
+import { Access, Allow, AppError, BEATS_BODY_BYTES } from '@muster/observability';
 import { Body, Controller, Get, Headers, HttpCode, Param, Post } from '@nestjs/common';
 import { BackendView } from './backend-view.js';
 
@@ -25,6 +25,7 @@ export class BackendController {
   ) {}
 
   @Post('beats')
+  @Allow('agent', BEATS_BODY_BYTES)
   @HttpCode(200)
   beats(@Body() body: unknown, @Headers('authorization') authorization?: string): BeatsResponse {
     if (!Array.isArray(body) || body.length === 0 || body.length > BEATS_MAX)
@@ -32,12 +33,13 @@ export class BackendController {
         statusCode: 400,
       });
     const beats = body.map((json: unknown) => decodeBeatJson(json));
-    const nodeIds = beats.flatMap((beat) => (beat.kind === 'ok' ? [beat.value.nodeId] : []));
-    this.access.check('agent', authorization, nodeIds);
+    const claims = beats.flatMap((beat) => (beat.kind === 'ok' ? [beat.value] : []));
+    this.access.check('agent', authorization, claims);
     return { results: beats.map((beat) => this.take(beat)) };
   }
 
   @Get('incarnations/:nodeId')
+  @Allow('agent')
   incarnation(@Param('nodeId') nodeId: string): KnownIncarnation {
     return { nodeId, knownIncarnation: this.view.members.member(nodeId)?.record.incarnation ?? null };
   }

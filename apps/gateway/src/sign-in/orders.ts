@@ -1,7 +1,8 @@
 /** `POST /cluster/members/:nodeId/<order>` at the gateway: forwarded on behalf of the signed-in user. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { OPERATOR_ORDERS } from '@muster/contracts';
-import { AppError, errorResponse } from '@muster/observability';
+import { allow, AppError, errorResponse, SMALL_BODY_BYTES } from '@muster/observability';
+import { holderOf } from '@muster/registry';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { SurerReads } from '../status/surer-reads.js';
 import { whyNotAllowed } from '../access/may-call.js';
@@ -24,16 +25,20 @@ export function serveOrders(app: NestFastifyApplication, signIn: GatewaySignIn, 
       return reply.status(body.statusCode).send(body);
     });
     for (const order of OPERATOR_ORDERS)
-      scope.post(`/cluster/members/:nodeId/${order}`, async ({ raw, url, body }, reply) => {
-        const given = await givenBy(signIn, raw, reply.raw, body);
-        const answer = await keeper.order(url, given);
-        return reply.code(answer.statusCode).headers(answer.headers).send(answer.body);
-      });
+      scope.post(
+        `/cluster/members/:nodeId/${order}`,
+        allow('operator', SMALL_BODY_BYTES),
+        async ({ raw, url, body }, reply) => {
+          const given = await givenBy(signIn, raw, reply.raw, body);
+          const answer = await keeper.order(url, given);
+          return reply.code(answer.statusCode).headers(answer.headers).send(answer.body);
+        },
+      );
     done();
   });
 }
 
-/** Throws an `AppError` if the caller may not give orders. */
+/** Throws an `AppError` if the caller may not give orders, or if a session comes without its CSRF token. */
 async function givenBy(
   { signIn, callers, credentials }: GatewaySignIn,
   request: IncomingMessage,
@@ -41,19 +46,25 @@ async function givenBy(
   body: unknown,
 ): Promise<Given> {
   const { people } = signIn.options;
+  const { authorization } = request.headers;
+  const caller = await callers.caller(request);
+  if (caller?.token !== undefined && caller.roles.includes('operator')) {
+    // Coordinators may have no tokens, or there may be none, so the claim is marked here too.
+    const { by: claimed = '' } = (body ?? {}) as { readonly by?: unknown };
+    const marked = typeof claimed === 'string' ? withBy(body, holderOf(caller.token.name, claimed)) : body;
+    return { headers: authorization === undefined ? {} : { authorization }, body: marked };
+  }
   const session = signIn.session(request, response);
   const program = people.program(request.headers);
-  // An `Authorization` header takes precedence over cookies.
-  const person = program ?? (request.headers.authorization === undefined ? await people.signedIn(session) : null);
-  const caller = person === null ? await callers.caller(request) : { name: person.name, roles: [person.role] };
-  const refusal = whyNotAllowed('operator', caller);
+  const person = program ?? (await people.signedIn(session));
+  // On the machine of a gateway without tokens, everybody is an operator but who has signed in as somebody else.
+  const refusal = whyNotAllowed('operator', person === null ? caller : { name: person.name, roles: [person.role] });
   if (refusal !== null) throw new AppError(refusal.code, refusal.message, { statusCode: refusal.statusCode });
-  if (person !== null && program === null) signIn.checkCsrf(session, request.headers['x-csrf-token']);
-  if (person === null) {
-    const { authorization } = request.headers;
-    return { headers: authorization === undefined ? {} : { authorization }, body };
-  }
+  if (person === null) return { headers: authorization === undefined ? {} : { authorization }, body };
+  if (program === null) signIn.checkCsrf(session, request.headers['x-csrf-token']);
   // Older coordinators know the name from the body only.
-  const named = typeof body === 'object' && body !== null ? { ...body, by: person.name } : body;
-  return { headers: credentials.toSpeakFor(person.name), body: named };
+  return { headers: credentials.toSpeakFor(person.name), body: withBy(body, person.name) };
 }
+
+const withBy = (body: unknown, by: string): unknown =>
+  typeof body === 'object' && body !== null && !Array.isArray(body) ? { ...body, by } : body;

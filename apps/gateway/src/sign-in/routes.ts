@@ -1,7 +1,7 @@
 /** `/login`, `/logout` and `/api/session`. Forms are taken here and nowhere else. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { asSentence } from '@muster/explain';
-import { errorResponse } from '@muster/observability';
+import { allow, errorResponse } from '@muster/observability';
 import { cameOverHttps, readCookie, setCookie } from '@muster/sessions';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { safeNext } from './next-target.js';
@@ -43,12 +43,12 @@ export function serveSignIn(app: NestFastifyApplication, { signIn, close }: Gate
     );
     const routes = new SignInRoutes(signIn);
     scope.setErrorHandler((error: unknown, request, reply) => routes.fail(error, request, reply));
-    scope.get('/login', (request, reply) => routes.form(request, reply));
-    scope.post('/login', (request, reply) => routes.signIn(request, reply));
-    scope.post('/logout', (request, reply) => routes.signOut(request, reply));
-    scope.get('/login/oidc', (request, reply) => routes.leave(request, reply));
-    scope.get('/login/oidc/callback', (request, reply) => routes.comeBack(request, reply));
-    scope.get('/api/session', (request, reply) => routes.session(request, reply));
+    scope.get('/login', allow('anyone'), (request, reply) => routes.form(request, reply));
+    scope.post('/login', allow('anyone', FORM_BYTES_MAX), (request, reply) => routes.signIn(request, reply));
+    scope.post('/logout', allow('anyone', FORM_BYTES_MAX), (request, reply) => routes.signOut(request, reply));
+    scope.get('/login/oidc', allow('anyone'), (request, reply) => routes.leave(request, reply));
+    scope.get('/login/oidc/callback', allow('anyone'), (request, reply) => routes.comeBack(request, reply));
+    scope.get('/api/session', allow('anyone'), (request, reply) => routes.session(request, reply));
     done();
   });
 }

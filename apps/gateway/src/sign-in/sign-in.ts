@@ -6,6 +6,7 @@ import { AppError } from '@muster/observability';
 import { cameOverHttps, type RequestSession } from '@muster/sessions';
 import { Counter, type Registry } from 'prom-client';
 import type { Callers } from '../access/caller.js';
+import { whyNotAllowed } from '../access/may-call.js';
 import { type People, storeIsAway } from './people.js';
 import type { Person } from './proofs.js';
 import type { Journey, Provider } from './provider.js';
@@ -57,7 +58,7 @@ export class SignIn {
       return { user: name, role, csrfToken: session.csrfToken ?? '', expiresAtUnixMs: found.expiresUnixMs };
     }
     const caller = await this.options.callers.caller(request);
-    if (caller === undefined) return null;
+    if (caller === undefined || whyNotAllowed('viewer', caller) !== null) return null;
     const role = caller.roles.includes('operator') ? 'operator' : 'viewer';
     return { user: caller.name, role, csrfToken: '', expiresAtUnixMs: null };
   }

@@ -10,7 +10,15 @@ import {
   consistencySchema,
   READ_HEADERS,
 } from '@muster/contracts';
-import { AppError, memberQuery, SERVICE_HOST, type ServiceHost, statusQuery, watchAsked } from '@muster/observability';
+import {
+  Allow,
+  AppError,
+  memberQuery,
+  SERVICE_HOST,
+  type ServiceHost,
+  statusQuery,
+  watchAsked,
+} from '@muster/observability';
 import { unknownMember } from '@muster/registry';
 import { Controller, Get, Inject, Param, Query, Req, Res } from '@nestjs/common';
 import { Credentials } from '../sign-in/credentials.js';
@@ -50,6 +58,7 @@ export class ClusterController {
   }
 
   @Get('status')
+  @Allow('reader')
   status(
     @Query('consistency') consistency: string | undefined,
     @Req() request: Request,
@@ -62,6 +71,7 @@ export class ClusterController {
   }
 
   @Get('members')
+  @Allow('reader')
   members(
     @Query('consistency') consistency: string | undefined,
     @Req() request: Request,
@@ -74,6 +84,7 @@ export class ClusterController {
   }
 
   @Get('members/:id')
+  @Allow('reader')
   member(
     @Param('id') nodeId: string,
     @Query('consistency') consistency: string | undefined,
@@ -88,6 +99,7 @@ export class ClusterController {
   }
 
   @Get('services')
+  @Allow('reader')
   services(
     @Query('consistency') consistency: string | undefined,
     @Req() request: Request,
@@ -97,11 +109,13 @@ export class ClusterController {
   }
 
   @Get('members/:id/why')
+  @Allow('reader')
   why(@Req() request: Request, @Res() reply: Reply): Promise<void> {
     return this.passOn(request, reply);
   }
 
   @Get('events')
+  @Allow('reader')
   events(@Query('format') format: string | undefined, @Req() request: Request, @Res() reply: Reply): Promise<void> {
     if (format !== 'json')
       throw new AppError(
@@ -113,21 +127,25 @@ export class ClusterController {
   }
 
   @Get('history')
+  @Allow('reader')
   history(@Req() request: Request, @Res() reply: Reply): Promise<void> {
     return this.passOn(request, reply);
   }
 
   @Get('coordinators')
+  @Allow('reader')
   coordinators(@Req() request: Request, @Res() reply: Reply): Promise<void> {
     return this.passOn(request, reply);
   }
 
   @Get('groups')
+  @Allow('reader')
   groups(@Req() request: Request, @Res() reply: Reply): Promise<void> {
     return this.passOn(request, reply);
   }
 
   @Get('watch')
+  @Allow('reader')
   watch(@Req() { url, raw }: Request, @Res() reply: Reply): void {
     const { detail, place } = watchAsked({ url, headers: raw.headers });
     const status = knownStatus(this.view);

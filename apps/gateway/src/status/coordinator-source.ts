@@ -45,7 +45,7 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
     gossip === null
       ? agreed
       : new GossipView({ agreed, rumours: () => gossip.rumours(), cluster, quorumDoubtMs, metrics, logger });
-  const stored = new StoredEvents(tls);
+  const stored = new StoredEvents(tls, config.access.openReads ? undefined : token);
   const reads = new OverviewReads({
     reads: new CoordinatorReads({ coordinators: () => agreed.coordinatorUrls(), metrics, tls }),
     view,

@@ -1,4 +1,5 @@
 /** Reports the routes, with this gateway's request counts for each member. */
+import { Allow } from '@muster/observability';
 import { Controller, Get, Inject } from '@nestjs/common';
 import { Proxy } from '../proxy/proxy.js';
 import type { RoutesView } from '../proxy/routes-view.js';
@@ -12,6 +13,7 @@ export class RoutesController {
   ) {}
 
   @Get('routes')
+  @Allow('reader')
   routes(): Promise<RoutesView> {
     return this.threads.addTo(this.proxy.look());
   }

@@ -1,5 +1,6 @@
 /** Fetches from consumers the events that coordinators no longer keep, and the history that follows from them. */
 import type { ClientTls } from '@muster/agent';
+import { passFor } from '@muster/config';
 import { type ClusterStatus, clusterEventSchema, EVENTS_LIMIT_MAX, type PastEvents } from '@muster/contracts';
 import { AppError, indexOf, NEWEST, pageOf, type PastAsked } from '@muster/observability';
 import { Agent } from '../undici-parts.js';
@@ -20,7 +21,11 @@ const refusalSchema = z.object({ code: z.string().optional(), message: z.string(
 export class StoredEvents {
   private readonly agent: Agent;
 
-  constructor(tls: ClientTls) {
+  /** `token` gives the gateway's own token, if its readers have had to prove who they are. */
+  constructor(
+    tls: ClientTls,
+    private readonly token: () => string | undefined = () => undefined,
+  ) {
     this.agent = new Agent({
       connect: connectorFor(tls, CONNECT_MS_MAX),
       headersTimeout: ANSWER_MS_MAX,
@@ -66,11 +71,13 @@ export class StoredEvents {
 
   /** Throws an `AppError` only if every consumer would refuse the query. */
   private async get(url: URL): Promise<unknown> {
+    const token = this.token();
+    const pass = token === undefined ? {} : { authorization: `Bearer ${passFor(token, 'viewer', url.origin)}` };
     const { statusCode, body } = await this.agent.request({
       origin: url.origin,
       path: url.pathname + url.search,
       method: 'GET',
-      headers: { accept: 'application/json' },
+      headers: { accept: 'application/json', ...pass },
     });
     const answer: unknown = await body.json();
     if (statusCode === 200) return answer;

@@ -7,6 +7,7 @@ import { startThreadFront } from '@muster/observability';
 import { Registry } from 'prom-client';
 import { Proxy } from '../proxy/proxy.js';
 import { proxySettings } from '../proxy/proxy-settings.js';
+import { builtInRoutes } from '../proxy/route.js';
 import { RouteTable } from '../proxy/route-table.js';
 import type { OnWay } from '../proxy/way.js';
 import { Calls } from './calls.js';
@@ -22,7 +23,7 @@ const FINDINGS_EVERY_MS = 250;
 async function serve(main: Main, { config, env, identity, shared }: ThreadSetup): Promise<void> {
   const metrics = new Registry();
   const logger = loggerVia(main);
-  const routes = { table: new RouteTable(), close: () => {} };
+  const routes = { table: new RouteTable([], builtInRoutes(config.access)), close: () => {} };
   let viewAsOfMs = Number.NEGATIVE_INFINITY;
   const proxy = new Proxy({
     ...proxySettings(config),

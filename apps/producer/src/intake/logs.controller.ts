@@ -1,7 +1,8 @@
 /** `POST /logs`: one record, an array of them, or one per line; answered only when the bus has them all. */
 import { BusError, type LogRecord, serviceSchema } from '@muster/contracts';
-import { AppError, SERVICE_HOST, type ServiceHost } from '@muster/observability';
+import { Allow, AppError, SERVICE_HOST, type ServiceHost } from '@muster/observability';
 import { Body, Controller, HttpCode, Inject, Post, Query } from '@nestjs/common';
+import type { ProducerConfig } from '../config.js';
 import { LogPublisher } from '../publish/log-publisher.js';
 import { publishRequest } from '../publish/publish-request.js';
 import { timeOrderedId } from '../publish/record-id.js';
@@ -23,6 +24,7 @@ export class LogsController {
   ) {}
 
   @Post()
+  @Allow('poster', ({ producer }: ProducerConfig) => producer.bodyBytesMax)
   @HttpCode(202)
   async take(@Body() body: unknown, @Query('service') service: unknown): Promise<LogsAccepted> {
     const received = jsonOf(body);

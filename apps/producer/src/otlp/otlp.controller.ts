@@ -1,5 +1,5 @@
 /** `POST /v1/logs`: logs by OTLP/HTTP, answered only when the bus has them all. */
-import { AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/observability';
+import { Allow, AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/observability';
 import { Body, Controller, HttpCode, Inject, Post, Res } from '@nestjs/common';
 import type { ProducerConfig } from '../config.js';
 import { PROTOBUF_TYPE, ReceivedBody } from '../intake/received-body.js';
@@ -16,6 +16,7 @@ export class OtlpController {
 
   /** Success is an empty `ExportLogsServiceResponse`, in the encoding of the request. */
   @Post()
+  @Allow('poster', ({ producer }: ProducerConfig) => producer.bodyBytesMax)
   @HttpCode(200)
   async take(
     @Body() body: unknown,

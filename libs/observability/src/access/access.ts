@@ -2,25 +2,43 @@
 import type { ErrorBody } from '@muster/contracts';
 import { AppError } from '../app-error.js';
 import { errorResponse } from '../error-response.js';
-import { type Grant, grantFor, mayAct, maySpeakFor, type Role, type Token, tokensOfSecret } from './tokens.js';
+import {
+  type MemberClaim,
+  type Grant,
+  grantFor,
+  mayAct,
+  mayClaim,
+  maySpeakFor,
+  passesOf,
+  type Role,
+  type Token,
+  tokensOfSecret,
+} from './tokens.js';
 
 export interface AccessOptions {
   /** The current tokens; null if access is open. */
   readonly tokens: () => readonly Token[] | null;
   /** The current cluster secrets, if the service has any. */
   readonly secrets?: () => readonly string[];
+  /** The address that this service announces, if it takes passes. */
+  readonly ownUrl?: string | undefined;
 }
+
+/** A node id, or a member with its service. */
+type Subject = string | MemberClaim;
 
 const WHERE_FROM: Readonly<Record<Role, string>> = {
   agent: 'set MUSTER_TOKEN or access.tokenFile at the member, or the option token of its agent',
   viewer: 'send Authorization: Bearer and a token; muster takes it from MUSTER_TOKEN or --token-file',
   operator: 'send Authorization: Bearer and a token; muster takes it from MUSTER_TOKEN or --token-file',
+  writer: 'send Authorization: Bearer and a token',
   gateway: 'set MUSTER_TOKEN or access.tokenFile at the gateway',
 };
 
 export class Access {
-  private secrets: readonly string[] = [];
-  private ofSecrets: readonly Token[] = [];
+  private known:
+    | { tokens: readonly Token[]; secrets: readonly string[] | undefined; all: readonly Token[] }
+    | undefined;
 
   constructor(private readonly options: AccessOptions) {}
 
@@ -33,24 +51,24 @@ export class Access {
   grant(authorization: string | undefined): Grant | null {
     const tokens = this.options.tokens();
     if (tokens === null || authorization === undefined || authorization === '') return null;
-    return grantFor([...tokens, ...this.tokensOfSecrets()], authorization);
+    return grantFor(this.withDerived(tokens), authorization);
   }
 
-  /** Throws unless `authorization` grants the role, and for an agent the nodes. */
-  check(role: Role, authorization: string | undefined, nodeIds: readonly string[] = []): void {
-    const refusal = this.why(role, authorization, nodeIds);
+  /** Throws unless `authorization` grants the role, and for an agent the nodes and their services. */
+  check(role: Role, authorization: string | undefined, subjects: readonly Subject[] = []): void {
+    const refusal = this.why(role, authorization, subjects);
     if (refusal !== null) throw refusal;
   }
 
   /** The refusal, or null if access is granted. */
-  why(role: Role, authorization: string | undefined, nodeIds: readonly string[] = []): AppError | null {
+  why(role: Role, authorization: string | undefined, subjects: readonly Subject[] = []): AppError | null {
     const tokens = this.options.tokens();
     if (tokens === null) return null;
     if (authorization === undefined || authorization === '')
       return new AppError('UNAUTHENTICATED', `that takes a token with the role ${role}: ${WHERE_FROM[role]}`, {
         statusCode: 401,
       });
-    const grant: Grant | null = grantFor([...tokens, ...this.tokensOfSecrets()], authorization);
+    const grant: Grant | null = grantFor(this.withDerived(tokens), authorization);
     if (grant === null)
       return new AppError('UNAUTHENTICATED', `that token is unknown or was revoked: ${WHERE_FROM[role]}`, {
         statusCode: 401,
@@ -59,26 +77,39 @@ export class Access {
       return new AppError('FORBIDDEN', `that takes the role ${role}, and the token has ${grant.roles.join(', ')}`, {
         statusCode: 403,
       });
-    const other = nodeIds.find((nodeId) => !maySpeakFor(grant, nodeId));
+    const other = subjects
+      .map((one) => (typeof one === 'string' ? one : one.nodeId))
+      .find((nodeId) => !maySpeakFor(grant, nodeId));
     if (other !== undefined)
       return new AppError(
         'FORBIDDEN',
         `the token is one for ${grant.nodes?.join(', ')}, and not for '${other.slice(0, 128)}'`,
         { statusCode: 403 },
       );
-    return null;
+    const claim = subjects.filter((one) => typeof one !== 'string').find((one) => !mayClaim(grant, one));
+    if (claim === undefined) return null;
+    const service = claim.service.slice(0, 64);
+    return new AppError(
+      'FORBIDDEN',
+      `the token is not one for the service '${service}': if it should be, add service:${service} to its line in access.rolesFile`,
+      { statusCode: 403 },
+    );
   }
 
   /** Like `why`, as a response body. */
-  whyBody(role: Role, authorization: string | undefined, nodeIds: readonly string[] = []): ErrorBody | null {
-    const refusal = this.why(role, authorization, nodeIds);
+  whyBody(role: Role, authorization: string | undefined, subjects: readonly Subject[] = []): ErrorBody | null {
+    const refusal = this.why(role, authorization, subjects);
     return refusal === null ? null : errorResponse(refusal).body;
   }
 
-  private tokensOfSecrets(): readonly Token[] {
-    const secrets = this.options.secrets?.() ?? [];
-    if (secrets !== this.secrets) this.ofSecrets = secrets.flatMap(tokensOfSecret);
-    this.secrets = secrets;
-    return this.ofSecrets;
+  /** The tokens of the file, those that follow from the secrets, and the passes of both. */
+  private withDerived(tokens: readonly Token[]): readonly Token[] {
+    const { ownUrl } = this.options;
+    const secrets = this.options.secrets?.();
+    if (this.known?.tokens === tokens && this.known.secrets === secrets) return this.known.all;
+    const own = [...tokens, ...(secrets ?? []).flatMap(tokensOfSecret)];
+    const all = ownUrl === undefined ? own : [...own, ...own.flatMap((token) => passesOf(token, ownUrl))];
+    this.known = { tokens, secrets, all };
+    return all;
   }
 }

@@ -18,12 +18,33 @@ export const unknownMember = (nodeId: string): AppError =>
     { statusCode: 404 },
   );
 
+/** What is known of the giver of an order, beside its body. Empty where nobody needs a credential. */
+export interface Giver {
+  /** The user that a gateway names; overrides the body. */
+  readonly person?: string | undefined;
+  /** The token that came with the order. */
+  readonly token?: { readonly name?: string | undefined } | undefined;
+}
+
+const UNVERIFIED = ' (unverified)';
+/** With the mark and the longest name of a token, this fits the 128 characters of `by`. */
+const CLAIM_CHARACTERS_MAX = 48;
+
+/** Names the holder of a token. Its own result passes unchanged, so a gateway and a coordinator may both apply it. */
+export function holderOf(tokenName: string | undefined, claimed: string): string {
+  const token = tokenName === undefined ? '' : `token ${tokenName}`;
+  if (claimed === '' || claimed === token) return token;
+  const [name = ''] = claimed.split(UNVERIFIED, 1);
+  // A colon would make the mark look like a part of the reason.
+  const claim = name.slice(0, CLAIM_CHARACTERS_MAX).toWellFormed().replaceAll(':', ' ');
+  return `${claim}${UNVERIFIED}${token === '' ? '' : ` with ${token}`}`;
+}
+
 /**
- * The reason to store with the change. Throws an `AppError` for an invalid body. `speaksFor`: the user that a gateway
- * names; overrides the body. A JSON body is always required, because any web page can make a browser send a request
- * without one.
+ * The reason to store with the change. Throws an `AppError` for an invalid body. A JSON body is always required,
+ * because any web page can make a browser send a request without one.
  */
-export function orderReason(order: OperatorOrder, body: unknown, speaksFor?: string): string {
+export function orderReason(order: OperatorOrder, body: unknown, { person, token }: Giver = {}): string {
   if (typeof body !== 'object' || body === null)
     throw new AppError(
       'ORDER_INVALID',
@@ -38,7 +59,7 @@ export function orderReason(order: OperatorOrder, body: unknown, speaksFor?: str
       { statusCode: 400 },
     );
   const { reason } = parsed.data;
-  const by = speaksFor?.slice(0, 128) ?? parsed.data.by;
+  const by = person?.slice(0, 128) ?? (token === undefined ? parsed.data.by : holderOf(token.name, parsed.data.by));
   return `${ORDERED[order]} by ${by === '' ? 'an operator' : by}${reason === '' ? '' : `: ${reason}`}`;
 }
 

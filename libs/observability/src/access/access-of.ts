@@ -1,0 +1,55 @@
+/** Reads the tokens of a service from the file that its settings name. */
+import { clusterSecrets, ConfigError, WatchedText } from '@muster/config';
+import type { Logger } from '@muster/contracts';
+import { Access } from './access.js';
+import { readTokens, type Token } from './tokens.js';
+
+export interface AccessConfig {
+  readonly access: {
+    readonly rolesFile?: string | undefined;
+    readonly openReads: boolean;
+    readonly openPosts?: boolean;
+  };
+  readonly cluster: { readonly secret?: string | undefined; readonly secretFile?: string | undefined };
+}
+
+/**
+ * `onChange` is called after the tokens were reloaded. With `ownUrl`, passes for that address count too. Throws a
+ * `ConfigError` if the file is unusable.
+ */
+export function accessOf(
+  { access, cluster }: AccessConfig,
+  logger: Logger,
+  onChange = (): void => {},
+  ownUrl?: string,
+): Access {
+  const { rolesFile: path, openReads, openPosts = true } = access;
+  if (path === undefined) {
+    if (openReads && openPosts) return new Access({ tokens: () => null });
+    const [setting, verb] = openReads ? ['openPosts', 'post'] : ['openReads', 'read'];
+    throw new ConfigError([
+      `access.rolesFile (MUSTER_ACCESS_ROLES_FILE) is not set: access.${setting}=false needs it, or nobody could ${verb}`,
+    ]);
+  }
+  try {
+    const file = new WatchedText({
+      path,
+      read: tokensIn,
+      onChange: (tokens) => {
+        logger.info({ path, tokens: tokens.length }, 'the tokens were reloaded');
+        onChange();
+      },
+      onFault: (reason) =>
+        logger.error({ path, reason }, 'the tokens cannot be reloaded: the previous ones stay valid'),
+    });
+    return new Access({ tokens: () => file.value, secrets: clusterSecrets(cluster), ownUrl });
+  } catch (error) {
+    throw new ConfigError([`access.rolesFile (MUSTER_ACCESS_ROLES_FILE) cannot be used: ${(error as Error).message}`]);
+  }
+}
+
+function tokensIn(text: string): readonly Token[] {
+  const read = readTokens(text);
+  if (read.kind === 'tokens') return read.tokens;
+  throw new Error(read.problems.join('; '));
+}

@@ -1,0 +1,97 @@
+/** The one place that enforces the rules of routes. It runs before a body is read, and logs every order. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { FORWARDED_HEADER, type Logger } from '@muster/contracts';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { AppError } from '../app-error.js';
+import { errorResponse } from '../error-response.js';
+import { type Audience, isRead, ruleIn, type StatedRoute } from './route-rule.js';
+import { whileAllowed } from './while-allowed.js';
+
+export interface Admission {
+  /** Null if the caller may go on. */
+  readonly refusal: AppError | null;
+  /** Who the credential shows the caller to be, for the log. */
+  readonly caller?: string | undefined;
+  /** The person whom a gateway names. */
+  readonly speaksFor?: string | undefined;
+}
+
+export interface Entry {
+  readonly allow: Audience;
+  /** The matched pattern, so that no spelling of a path matters. */
+  readonly path: string;
+  readonly request: IncomingMessage;
+  /** True for the repeated checks of a response that stays open. They must not extend a session. */
+  readonly isRecheck: boolean;
+}
+
+/** How one service tells who a caller is. */
+export interface Gate {
+  /** Null if the settings leave this route open to everybody. */
+  admit(entry: Entry): Admission | null | Promise<Admission>;
+  /** The routes of the raw and upgrade handlers, which check their callers themselves. */
+  readonly outside?: readonly StatedRoute[];
+}
+
+/** The part of Fastify's request that the log of an order needs. */
+interface OrderRequest {
+  readonly raw: IncomingMessage;
+  readonly params: unknown;
+  readonly body: unknown;
+}
+
+const TEXT_CHARACTERS_MAX = 256;
+
+export function enforce(app: NestFastifyApplication, gate: Gate, logger: Logger): void {
+  const server = app.getHttpAdapter().getInstance();
+  const orders = new WeakMap<IncomingMessage, object>();
+  const note = (request: IncomingMessage, facts: object): void => {
+    if (orders.has(request)) orders.set(request, { ...orders.get(request), ...facts });
+  };
+  server.addHook('onError', ({ raw }, _reply, error, done) => {
+    note(raw, { code: errorResponse(error).body.code });
+    done();
+  });
+  server.addHook('onRequest', async (request, reply) => {
+    const { raw, method, routeOptions } = request;
+    const allow = ruleIn(routeOptions.config)?.allow ?? 'anyone';
+    if (allow === 'anyone' || allow === 'signed') return;
+    const entry: Entry = { allow, path: routeOptions.url ?? '', request: raw, isRecheck: false };
+    if (allow.startsWith('operator') && !isRead(method)) {
+      orders.set(raw, { order: `${method} ${entry.path}`, address: raw.socket.remoteAddress });
+      reply.raw.once('close', () => logOrder(logger, request, reply.raw, orders.get(raw)));
+    }
+    const admission = await gate.admit(entry);
+    if (admission === null) return;
+    const { refusal, ...who } = admission;
+    note(raw, who);
+    if (refusal !== null) throw refusal;
+    if (isRead(method))
+      whileAllowed(
+        reply.raw,
+        async () => ((await gate.admit({ ...entry, isRecheck: true }))?.refusal ?? null) === null,
+      );
+  });
+}
+
+function logOrder(logger: Logger, { raw, params, body }: OrderRequest, response: ServerResponse, known?: object): void {
+  const statusCode = response.headersSent ? response.statusCode : null;
+  const outcome = statusCode === null || statusCode >= 500 ? 'unknown' : statusCode >= 400 ? 'refused' : 'done';
+  const facts = {
+    ...known,
+    // `nodeId` is the field of the process that writes the log.
+    member: textIn(params, 'nodeId') ?? textIn(body, 'nodeId') ?? textIn(body, 'to'),
+    claimedBy: textIn(body, 'by'),
+    reason: textIn(body, 'reason'),
+    forwardedBy: textIn(raw.headers, FORWARDED_HEADER),
+    outcome,
+    statusCode,
+  };
+  if (outcome === 'done') logger.info(facts, 'an order was carried out');
+  else logger.warn(facts, outcome === 'refused' ? 'an order was refused' : 'an order got no result');
+}
+
+function textIn(fields: unknown, name: string): string | undefined {
+  const value = (fields as Readonly<Record<string, unknown>> | null | undefined)?.[name];
+  return typeof value === 'string' && value !== '' ? value.slice(0, TEXT_CHARACTERS_MAX) : undefined;
+}

@@ -1,0 +1,70 @@
+/** What every route states about itself: who may call it, and how large its body may be. */
+import { LANE_PATH, LANE_PROTOCOL } from '@muster/contracts';
+import { RouteConfig } from '@nestjs/platform-fastify';
+
+/** Who may call a route. Where a service has no tokens, its gate decides what remains of a rule. */
+export type Audience =
+  | 'anyone'
+  /** The handler checks a signature made with the secret of the cluster. */
+  | 'signed'
+  /** Anyone while `access.openReads` is true, otherwise a viewer. */
+  | 'reader'
+  /** Anyone while `access.openReads` is true, otherwise an agent. */
+  | 'agent-reader'
+  /** Anyone while `access.openPosts` is true, otherwise a writer. */
+  | 'poster'
+  | 'viewer'
+  | 'agent'
+  | 'operator'
+  /** An operator, or a gateway that names the person for whom it speaks. */
+  | 'operator-or-gateway';
+
+/** Bytes, > 0; or a function that reads them from the configuration of the service. */
+export type BodyLimit = number | ((config: never) => number);
+
+export interface RouteRule {
+  readonly allow: Audience;
+  /** Required for every method but GET and HEAD, whose bodies are never read. */
+  readonly bodyBytesMax: BodyLimit | undefined;
+}
+
+/** A route of a running service. */
+export interface StatedRoute {
+  readonly method: string;
+  /** The pattern, with `:name` and `*`. */
+  readonly path: string;
+  readonly allow: Audience;
+  /** Bytes; 0 where no body is read. */
+  readonly bodyBytesMax: number;
+  /** The protocol, for a route that is reached only by an upgrade. */
+  readonly upgrade?: string;
+}
+
+/** Enough for a form, an order or another request of a few fields. Bytes. */
+export const SMALL_BODY_BYTES = 16 * 1024;
+/** Enough for the 1,000 heartbeats that one request may hold, at 8 KiB each. Bytes. */
+export const BEATS_BODY_BYTES = 8 * 1024 * 1024;
+
+/** Direct lanes, at whichever service keeps the members. */
+export const AGENT_LANE: StatedRoute = {
+  method: 'GET',
+  path: LANE_PATH,
+  allow: 'agent',
+  bodyBytesMax: 0,
+  upgrade: LANE_PROTOCOL,
+};
+
+/** The rule of a Nest handler. */
+export const Allow = (audience: Audience, bodyBytesMax?: BodyLimit): MethodDecorator =>
+  RouteConfig(allow(audience, bodyBytesMax).config);
+
+/** The rule of a plain Fastify route, as its options. */
+export const allow = (
+  audience: Audience,
+  bodyBytesMax?: BodyLimit,
+): { readonly config: { readonly rule: RouteRule } } => ({ config: { rule: { allow: audience, bodyBytesMax } } });
+
+export const ruleIn = (routeConfig: unknown): RouteRule | undefined =>
+  (routeConfig as { readonly rule?: RouteRule } | undefined)?.rule;
+
+export const isRead = (method: string): boolean => method === 'GET' || method === 'HEAD';

@@ -1,0 +1,113 @@
+/** The gates of the services that know callers by their tokens alone: coordinators, producers and consumers. */
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { ConfigError } from '@muster/config';
+import { SPEAKS_FOR_HEADER } from '@muster/contracts';
+import { Gauge } from 'prom-client';
+import { AppError } from '../app-error.js';
+import type { ServiceHost } from '../service-host.js';
+import type { Access } from './access.js';
+import { type AccessConfig, accessOf } from './access-of.js';
+import type { Admission, Entry, Gate } from './gate.js';
+import type { Audience } from './route-rule.js';
+import { nameOf, type Role } from './tokens.js';
+
+export type Openness = Pick<AccessConfig['access'], 'openReads' | 'openPosts'>;
+
+/** The role that a rule requires under these settings; null for none. */
+export function roleFor(allow: Audience, { openReads, openPosts = true }: Openness): Exclude<Role, 'gateway'> | null {
+  switch (allow) {
+    case 'anyone':
+    case 'signed':
+      return null;
+    case 'reader':
+      return openReads ? null : 'viewer';
+    case 'agent-reader':
+      return openReads ? null : 'agent';
+    case 'poster':
+      return openPosts ? null : 'writer';
+    case 'operator-or-gateway':
+      return 'operator';
+    default:
+      return allow;
+  }
+}
+
+/** The user on whose behalf a gateway calls; undefined for a direct caller. */
+export function speaksFor(headers: IncomingHttpHeaders): string | undefined {
+  const name = headers[SPEAKS_FOR_HEADER];
+  if (typeof name !== 'string') return undefined;
+  try {
+    return decodeURIComponent(name);
+  } catch {
+    return name;
+  }
+}
+
+/** Without tokens, everybody may do everything. */
+export const tokenGate = (access: Access, openness: Openness): Gate => ({
+  admit: (entry) => byToken(access, openness, entry),
+});
+
+/**
+ * For producers and consumers, whose port is often open to a whole network: without tokens, what needs a role is
+ * allowed only from their own machine. An unusable token file closes those routes, and stops nothing else, because
+ * shared settings may name a file that only coordinators and gateways have.
+ */
+export function dataGate(config: AccessConfig, host: ServiceHost): Gate {
+  let access: Access | undefined;
+  const tokens = (): Access | string => {
+    try {
+      return (access ??= accessOf(config, host.logger, undefined, host.httpUrl));
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      return error.problems.join('; ');
+    }
+  };
+  const { rolesFile, openReads, openPosts = true } = config.access;
+  const problem = openReads && openPosts ? null : tokens();
+  if (typeof problem === 'string')
+    host.logger.error({ problem }, 'access is closed, and no token is known: closed routes refuse other machines');
+  const onlyLocal = `this ${host.service} has no tokens, so it allows that only from its own machine or container: run the command there, or set access.rolesFile at the ${host.service}`;
+  return {
+    admit: (entry) => {
+      if (roleFor(entry.allow, config.access) === null) return null;
+      if (rolesFile === undefined) return isLocal(entry.request) ? { refusal: null } : forbidden(onlyLocal);
+      const known = tokens();
+      return typeof known === 'string' ? forbidden(known) : byToken(known, config.access, entry);
+    },
+  };
+}
+
+/** Lets `muster doctor` find the service at which a setting was forgotten. */
+export function exposeOpenness({ metrics }: ServiceHost, { openReads, openPosts = true }: Openness): void {
+  const open = new Gauge({
+    name: 'access_open',
+    help: '1 if this service needs no credential for reads (access.openReads), or for posted log records (access.openPosts).',
+    labelNames: ['to'],
+    registers: [metrics],
+  });
+  open.set({ to: 'reads' }, openReads ? 1 : 0);
+  open.set({ to: 'posts' }, openPosts ? 1 : 0);
+}
+
+function byToken(access: Access, openness: Openness, { allow, request: { headers } }: Entry): Admission | null {
+  const person = allow === 'operator-or-gateway' ? speaksFor(headers) : undefined;
+  const role = person === undefined ? roleFor(allow, openness) : 'gateway';
+  if (role === null) return null;
+  const grant = access.grant(headers.authorization);
+  return {
+    refusal: access.why(role, headers.authorization),
+    caller: grant === null ? undefined : nameOf(grant),
+    speaksFor: person?.slice(0, 128),
+  };
+}
+
+const forbidden = (message: string): Admission => ({
+  refusal: new AppError('FORBIDDEN', message, { statusCode: 403 }),
+});
+
+const isLocal = ({ socket, headers }: IncomingMessage): boolean =>
+  socket.remoteAddress !== undefined &&
+  socket.remoteAddress === socket.localAddress &&
+  headers['x-forwarded-for'] === undefined &&
+  headers.forwarded === undefined;
