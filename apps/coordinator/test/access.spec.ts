@@ -98,7 +98,7 @@ test('reading takes a token where that is set', async () => {
 
 test('beats and good-byes are posted by agents, each for its own nodes', async () => {
   const { post, status } = await closed();
-  const beats = [beat({ nodeId: 'n1' })];
+  const beats = [beat({ nodeId: 'n1', service: 'billing' })];
   expect((await post('/cluster/beats', undefined, beats)).code).toBe(401);
   expect((await post('/cluster/beats', OPERATOR, beats)).code).toBe(403);
   expect(
@@ -109,6 +109,46 @@ test('beats and good-byes are posted by agents, each for its own nodes', async (
   });
   expect((await status()).membership).not.toHaveProperty('n1');
   for (const token of [N1, AGENT]) expect((await post('/cluster/beats', token, beats)).code).toBe(200);
+});
+
+test('a token for some nodes announces no service of Muster, by HTTP or on a lane', async () => {
+  const { post, url, status } = await closed();
+  expect(await post('/cluster/beats', N1, [beat({ nodeId: 'n1', service: 'consumer' })])).toMatchObject({
+    code: 403,
+    body: { message: expect.stringContaining('add service:consumer') },
+  });
+  const said: string[] = [];
+  const log = (facts: object, message: string): void => void said.push(message + JSON.stringify(facts));
+  const agent = new Agent({
+    nodeId: 'n1',
+    service: 'producer',
+    coordinators: [url],
+    token: N1,
+    heartbeat: { intervalMs: 100 },
+    worker: false,
+    logger: { debug: () => {}, info: log, warn: log, error: log },
+  });
+  try {
+    await agent.start();
+    await until('the agent says why', () => said.some((line) => line.includes('add service:producer')));
+    expect((await status()).membership).not.toHaveProperty('n1');
+  } finally {
+    agent.stop();
+  }
+});
+
+test('an order is stored with the name of its token, and a name in its body is marked', async () => {
+  writeFileSync(rolesFile, `${ROLES}operator,name:deploy the-token-of-deploy\n`);
+  const { post, json, bus, until: becomes } = await closed();
+  beating({ nodeId: 'n1' }, overBus(bus));
+  await becomes('n1', 'HEALTHY');
+  await post('/cluster/members/n1/cordon', OPERATOR, { by: 'ada' });
+  await post('/cluster/members/n1/uncordon', 'the-token-of-deploy', { by: 'ada', reason: 'done' });
+  await post('/cluster/members/n1/drain', 'the-token-of-deploy');
+  const events = JSON.stringify((await json('/cluster/events?format=json')).body);
+  expect(events).toContain('cordoned by ada (unverified)"');
+  expect(events).toContain('uncordoned by ada (unverified) with token deploy: done');
+  expect(events).toContain('drained by token deploy');
 });
 
 test('a lane is for an agent with a token, which can be renewed while both run', async () => {

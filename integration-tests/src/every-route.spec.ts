@@ -1,0 +1,204 @@
+/** Walks every route that the running services say they have, as nobody and in each role. */
+import { request } from 'node:http';
+import { until } from '@muster/testing';
+import { GuardedCluster, TOKEN_ROLES, tokenOf } from '../testing/guarded-cluster.js';
+
+interface Route {
+  readonly method: string;
+  readonly path: string;
+  readonly allow: string;
+  readonly bodyBytesMax: number;
+  readonly upgrade?: string;
+}
+type Headers = Readonly<Record<string, string>>;
+interface ApiDocument {
+  readonly 'x-muster-routes': readonly Route[];
+  readonly paths: Record<string, Record<string, { readonly responses: object; readonly security?: object }>>;
+}
+
+const SERVICES = ['coordinator', 'gateway', 'gateway without coordinators', 'producer', 'consumer'] as const;
+const CALLER_ROLES: Readonly<Record<string, readonly string[]>> = {
+  reader: ['viewer', 'operator'],
+  viewer: ['viewer', 'operator'],
+  poster: ['writer', 'operator'],
+  'agent-reader': ['agent'],
+  agent: ['agent'],
+  operator: ['operator'],
+  'operator-or-gateway': ['operator'],
+};
+const OPEN_BY_DEFAULT = ['reader', 'agent-reader', 'poster'];
+/** All that may stay open when everything is closed. A route that states a wrong rule fails here. */
+const PUBLIC =
+  /^\/($|(actuator\/)?health|metrics$|docs|ui|dashboard|log(in|out)|api\/session$|api\/(fleet\/)?cluster\/(health$|sync\/)|raft\/(join|introduction))/;
+/** Open routes whose own answer is a refusal: nobody is signed in, no sign-in was begun, or no signature came. */
+const REFUSES_ITSELF = /^\/(api\/session|login\/oidc\/callback|raft\/.*)$/;
+
+const bearer = (role: string): Headers => ({ authorization: `Bearer ${tokenOf(role)}` });
+const documentOf = async (url: string): Promise<ApiDocument> =>
+  (await (await fetch(`${url}/docs-json`)).json()) as ApiDocument;
+const isRead = ({ method }: Route): boolean => method === 'GET' || method === 'HEAD';
+
+/** The default body is no JSON, so that an allowed request changes nothing. A number only announces so many bytes. */
+function statusOf(url: string, route: Route, headers: Headers, body: string | number = '{'): Promise<number> {
+  const path = route.path.replaceAll(/:\w+/g, 'x').replace('*', 'count');
+  const length = typeof body === 'number' ? body : body.length;
+  const more = {
+    ...(isRead(route) ? {} : { 'content-type': 'application/json', 'content-length': String(length) }),
+    ...(route.upgrade === undefined ? {} : { connection: 'Upgrade', upgrade: route.upgrade }),
+  };
+  return new Promise((resolve, reject) => {
+    const options = {
+      method: route.method,
+      headers: { ...headers, ...more },
+      agent: false,
+      signal: AbortSignal.timeout(30_000),
+    };
+    const sent = request(url + path, options).on('error', reject);
+    for (const event of ['response', 'upgrade'] as const)
+      sent.on(event, ({ statusCode = 0, socket }) => {
+        resolve(statusCode);
+        socket.destroy();
+      });
+    if (typeof body === 'number') sent.flushHeaders();
+    else sent.end(isRead(route) ? undefined : body);
+  });
+}
+
+describe.each([
+  ['open', {}],
+  ['closed', { MUSTER_ACCESS_OPEN_READS: 'false', MUSTER_ACCESS_OPEN_POSTS: 'false' }],
+])('with reads and posts %s', (mode, settings) => {
+  const cluster = new GuardedCluster();
+  const { urls } = cluster;
+  beforeAll(() => cluster.start(settings), 180_000);
+  afterAll(() => cluster.stop(), 60_000);
+
+  test.each(SERVICES)(
+    'every route of the %s admits those whom it names, and nobody else',
+    async (service) => {
+      const url = urls[service];
+      const callers: [role: string, headers: Headers][] = [
+        ['nobody', {}],
+        ['nobody', bearer('stranger')],
+      ];
+      for (const role of TOKEN_ROLES) callers.push([role, bearer(role)]);
+      if (service.startsWith('gateway'))
+        for (const role of ['viewer', 'operator']) callers.push([role, await cluster.signIn(url, role)]);
+      const routes = (await documentOf(url))['x-muster-routes'];
+      const wrong: string[] = [];
+      for (const route of routes) {
+        const roles = mode === 'open' && OPEN_BY_DEFAULT.includes(route.allow) ? undefined : CALLER_ROLES[route.allow];
+        if (mode === 'closed' && roles === undefined && !PUBLIC.test(route.path)) wrong.push(`${route.path} is open`);
+        if (roles === undefined && REFUSES_ITSELF.test(route.path) && route.allow !== 'reader') continue;
+        for (const [role, headers] of callers) {
+          const status = await statusOf(url, route, headers);
+          const isRefused = status === 401 || status === 403;
+          const isAllowed = roles?.includes(role) ?? true;
+          if (isRefused === isAllowed || status === 500 || (isRefused && role === 'nobody' && status !== 401))
+            wrong.push(`${route.method} ${route.path} (${route.allow}) gives ${role} ${status}`);
+        }
+      }
+      expect(wrong).toEqual([]);
+      expect(routes.filter(({ allow }) => allow !== 'anyone').length).toBeGreaterThan(2);
+    },
+    120_000,
+  );
+
+  if (mode === 'open') {
+    test.each(SERVICES)(
+      'every route of the %s refuses a body above its limit, and no other path reads one',
+      async (service) => {
+        const routes = (await documentOf(urls[service]))['x-muster-routes'].filter((route) => !isRead(route));
+        for (const route of routes) {
+          const headers = bearer(route.allow === 'agent' ? 'agent' : 'operator');
+          // These read a little beyond the limit before they answer.
+          const body = /^\/raft\/(join|restore)$/.test(route.path)
+            ? ' '.repeat(route.bodyBytesMax + 1)
+            : route.bodyBytesMax + 1;
+          expect([route.path, await statusOf(urls[service], route, headers, body)]).toEqual([route.path, 413]);
+          if (route.allow === 'anyone' || route.allow === 'signed')
+            expect(route.bodyBytesMax).toBeLessThanOrEqual(16_384);
+        }
+        const nowhere = { method: 'POST', path: '/nowhere', allow: 'anyone', bodyBytesMax: 0 };
+        expect(await statusOf(urls[service], nowhere, {}, 1_000_000)).toBe(404);
+      },
+    );
+
+    test('the walk covers every route that the gateway proxies', async () => {
+      const walked = (await documentOf(urls.gateway))['x-muster-routes'].map(({ method, path }) => `${method} ${path}`);
+      const { routes } = (await (await fetch(`${urls.gateway}/cluster/routes`)).json()) as {
+        routes: { prefix: string; methods: string[] }[];
+      };
+      const proxied = routes.flatMap(({ prefix, methods }) => methods.map((method) => `${method} ${prefix}`));
+      expect(proxied).toContain('POST /api/logs');
+      expect(walked).toEqual(expect.arrayContaining(proxied));
+    });
+    return;
+  }
+
+  test.each(SERVICES)(
+    'the document of the %s names a credential and both refusals wherever nobody is refused',
+    async (service) => {
+      const undocumented: string[] = [];
+      for (const [pattern, operations] of Object.entries((await documentOf(urls[service])).paths))
+        for (const [method, { responses, security }] of Object.entries(operations)) {
+          const path = pattern.replaceAll(/\{.*?\}/g, 'x');
+          const status = await statusOf(
+            urls[service],
+            { method: method.toUpperCase(), path, allow: '', bodyBytesMax: 0 },
+            {},
+          );
+          const isGuarded = status === 401 && !PUBLIC.test(path);
+          if (!(status in responses) || (isGuarded && (security === undefined || !(403 in responses))))
+            undocumented.push(`${method} ${pattern}: ${status}`);
+        }
+      expect(undocumented).toEqual([]);
+    },
+  );
+
+  test('those who are allowed post and read records and history through the gateway, and with `muster`', async () => {
+    const headers = { ...bearer('writer'), 'content-type': 'application/json' };
+    const body = JSON.stringify({ service: 'shop', message: 'a closed record' });
+    expect((await fetch(`${urls.gateway}/api/logs`, { method: 'POST', headers, body })).status).toBe(202);
+    const session = await cluster.signIn(urls.gateway, 'viewer');
+    const read = async (path: string): Promise<string> =>
+      (await fetch(urls.gateway + path, { headers: session })).text();
+    await until('the record is stored', async () => (await read('/api/logs')).includes('a closed record'));
+    await until('the history is known', async () => (await read('/cluster/history/services')).includes('producer'));
+    for (const url of [urls.gateway, urls.coordinator])
+      expect(await cluster.muster(tokenOf('viewer'), 'logs', '--url', url)).toContain('a closed record');
+    await expect(cluster.muster('', 'logs')).rejects.toThrow(/signed in|token/);
+  }, 120_000);
+
+  test('a tail ends when its reader signs out', async () => {
+    const headers = await cluster.signIn(urls.gateway, 'viewer');
+    const tail = await fetch(`${urls.gateway}/api/logs/tail`, { headers, signal: AbortSignal.timeout(20_000) });
+    expect(tail.status).toBe(200);
+    expect((await fetch(`${urls.gateway}/logout`, { method: 'POST', headers })).status).toBe(204);
+    await expect(tail.text()).rejects.toThrow('terminated');
+  }, 30_000);
+
+  test('an order by token is not mistaken for one of the person it names, and leaves a line at each service', async () => {
+    await cluster.muster(tokenOf('operator'), 'cordon', 'producer-1', '--reason', 'new kernel', '--url', urls.gateway);
+    const events = await cluster.muster(tokenOf('viewer'), 'events', '--json');
+    expect(events).toContain('cordoned by ada (unverified): new kernel');
+    const line = { member: 'producer-1', caller: 'token:operator', reason: 'new kernel', outcome: 'done' };
+    for (const name of ['gateway-1', 'coordinator-1']) {
+      const lines = (): object[] =>
+        cluster
+          .log(name)
+          .filter(({ member }) => member === 'producer-1')
+          .filter((one) => 'order' in one);
+      await until('the order is logged', () => lines().length > 0);
+      expect(lines()).toMatchObject([line]);
+    }
+    expect(cluster.log('coordinator-1')).toContainEqual(
+      expect.objectContaining({
+        order: 'POST /raft/transfer',
+        caller: 'token:viewer',
+        outcome: 'refused',
+        code: 'FORBIDDEN',
+      }),
+    );
+  }, 60_000);
+});

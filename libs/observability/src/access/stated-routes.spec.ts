@@ -1,0 +1,73 @@
+import { httpSection, sections } from '@muster/config';
+import { Controller, Get, Module, Post } from '@nestjs/common';
+import { z } from 'zod';
+import { type ServiceDefinition, startService } from '../start-service.js';
+import { Allow } from './route-rule.js';
+import { dataGate } from './token-gate.js';
+
+const schema = z.strictObject({ node: sections.node, log: sections.log, http: httpSection(0) });
+type Definition = ServiceDefinition<z.output<typeof schema>>;
+
+@Controller()
+class Unstated {
+  @Get('secrets') secrets(): void {}
+}
+@Controller()
+class Unlimited {
+  @Post('upload') @Allow('anyone') upload(): void {}
+}
+@Controller()
+class Stated {
+  @Get('records') @Allow('reader') records(): void {}
+}
+@Module({})
+class Root {}
+
+const gate: NonNullable<Definition['gate']> = () => ({ admit: () => null });
+const start = (controller: new () => object, more: Partial<Definition> = {}) =>
+  startService({
+    env: { MUSTER_HTTP_HOST: '127.0.0.1', MUSTER_LOG_LEVEL: 'silent' },
+    service: 'stated',
+    schema,
+    build: () => ({ module: Root, controllers: [controller] }),
+    ...more,
+  });
+
+test.each<[string, new () => object, Partial<Definition>]>([
+  ['GET /secrets states no access rule', Unstated, { gate }],
+  ['POST /upload states no body limit', Unlimited, { gate }],
+  [
+    'GET /plain states no access rule',
+    Stated,
+    {
+      gate,
+      configure: (app) =>
+        void app
+          .getHttpAdapter()
+          .getInstance()
+          .get('/plain', () => ''),
+    },
+  ],
+  ['the gate names no route of the raw or upgrade handler', Stated, { gate, rawHandler: () => () => false }],
+  ["GET /records is for 'reader', and the service has no gate", Stated, {}],
+])('a service does not start if %s', (problem, controller, more) =>
+  expect(start(controller, more)).rejects.toThrow(problem),
+);
+
+test('a service that has neither gate nor closed route is not refused for its own routes', async () => {
+  const service = await start(Unstated);
+  expect((await fetch(`http://127.0.0.1:${service.port}/secrets`)).status).toBe(200);
+  await service.close();
+});
+
+test.each([
+  ['has no token file', undefined, 200],
+  ['cannot read its token file', '/nonexistent/roles', 403],
+])('a consumer with closed reads that %s starts, and refuses other machines', async (_, rolesFile, here) => {
+  const config = { access: { openReads: false, rolesFile }, cluster: {} };
+  const service = await start(Stated, { gate: (_app, _config, host) => dataGate(config, host) });
+  const url = `http://127.0.0.1:${service.port}/records`;
+  expect((await fetch(url, { headers: { 'x-forwarded-for': '192.0.2.1' } })).status).toBe(403);
+  expect((await fetch(url)).status).toBe(here);
+  await service.close();
+});
