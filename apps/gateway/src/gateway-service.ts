@@ -2,6 +2,7 @@
 import type { Socket } from 'node:net';
 import { holdNodeId } from '@muster/agent';
 import { type Access, type Gate, isLoopback, type ServiceDefinition } from '@muster/observability';
+import { reportForwarded } from './access/forwarded.js';
 import { gatewayAccess } from './access/gateway-access.js';
 import { gatewayGate } from './access/gateway-gate.js';
 import { TokenCallers } from './access/token-callers.js';
@@ -48,6 +49,7 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
         host,
         new TokenCallers({ access, isLocal: isLoopback(config.http.host) }),
       );
+      reportForwarded(config, host);
       const place = backendPlace(config);
       const source = await (place === null
         ? coordinatorSource(config, host)

@@ -123,7 +123,7 @@ test('programs give orders by API key in their name, and by token as before', as
     expect((await as(token)).status).toBe(status);
   expect(orders.map(({ headers, body }) => [headers.authorization, headers['x-muster-speaks-for'], body])).toEqual([
     [`Bearer ${OWN}`, 'ci', { by: 'ci' }],
-    [`Bearer ${OPERATOR}`, undefined, { by: 'a script' }],
+    [`Bearer ${OPERATOR}`, undefined, { by: 'a script (unverified)' }],
   ]);
 });
 

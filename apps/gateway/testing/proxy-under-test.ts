@@ -50,6 +50,7 @@ export class ProxyUnderTest {
     const proxy = new Proxy({
       routes: { table: new RouteTable(routes), close: () => {} },
       callers,
+      sessionCookie: 'muster-session',
       isLocal,
       // Long timeouts tolerate a stalled machine. Tests of timeouts set their own.
       limits: {

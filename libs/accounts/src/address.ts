@@ -29,6 +29,9 @@ export function clientAddress(peer: string, forwardedFor: string | undefined, pr
   return hops[0] ?? '';
 }
 
+/** Whether the address of a connection is that of a trusted proxy. */
+export const isProxy = (peer: string, proxies: BlockList): boolean => isListed(plainAddress(peer), proxies);
+
 /** The rate-limit key of an address. An IPv6 /64 counts as one, since it belongs to one customer. */
 export function sourceOf(address: string): string {
   if (isIP(address) !== 6) return address;

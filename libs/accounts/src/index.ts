@@ -1,5 +1,5 @@
 export { Accounts, type Attempt, type Judged } from './accounts.js';
-export { clientAddress, proxyList } from './address.js';
+export { clientAddress, isProxy, proxyList } from './address.js';
 export { editUsers, textOf } from './edit-users.js';
 export { digestOfKey, drawApiKey, drawPassword, hashPassword, ownerOfKey, whyNoPassword } from './passwords.js';
 export { Tries } from './tries.js';

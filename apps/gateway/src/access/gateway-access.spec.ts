@@ -13,7 +13,10 @@ test('a file of tokens that is of no use leaves the secrets of the cluster good,
   const secretFile = join(folder, 'secrets');
   writeFileSync(secretFile, `# the new one\n${SECRET}\n`);
   const cluster = { secretFile } as Parameters<typeof gatewayAccess>[0]['cluster'];
-  const access = gatewayAccess({ access: { rolesFile: join(folder, 'none'), openReads: true }, cluster }, silent);
+  const access = gatewayAccess(
+    { access: { rolesFile: join(folder, 'none'), openReads: true, openPosts: true }, cluster },
+    silent,
+  );
   expect(access.why('agent', `Bearer ${coordinatorToken(SECRET)}`)).toBeNull();
   expect(access.why('agent', 'Bearer somebody-elses-token')).not.toBeNull();
 });

@@ -12,6 +12,7 @@ export interface TokenCallersOptions {
 
 const LOCAL: Caller = { name: 'local', roles: ['agent', 'viewer', 'operator', 'gateway'] };
 const AUTHORIZATION = /^authorization$/i;
+const CONSUL_TOKEN = /^x-consul-token$/i;
 /** Saves parsing a URL for each request. */
 const USUAL_HOST = /^(?:127\.0\.0\.1|localhost):\d+$/;
 const OF_CALLERS: readonly Role[] = ['viewer', 'operator', 'writer'];
@@ -32,8 +33,11 @@ export class TokenCallers implements Callers {
   withoutProof(rawHeaders: readonly string[]): readonly string[] {
     const { access } = this.options;
     if (access.isOpen) return rawHeaders;
-    const isProof = (index: number): boolean =>
-      AUTHORIZATION.test(rawHeaders[index] ?? '') && access.grant(rawHeaders[index + 1]) !== null;
+    const isProof = (index: number): boolean => {
+      const [name = '', value] = [rawHeaders[index], rawHeaders[index + 1]];
+      if (CONSUL_TOKEN.test(name)) return access.grant(`Bearer ${value}`) !== null;
+      return AUTHORIZATION.test(name) && access.grant(value) !== null;
+    };
     // Few requests carry a token, so avoid the copy.
     if (!rawHeaders.some((_, index) => index % 2 === 0 && isProof(index))) return rawHeaders;
     return rawHeaders.filter((_, index) => !isProof(index - (index % 2)));

@@ -10,6 +10,7 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { Span } from '@muster/base';
 import type { Dispatcher } from 'undici';
+import { withoutOwnCookies } from '../access/own-cookies.js';
 import { atEndOfTurn } from './end-of-turn.js';
 import { requestHeaders, responseHeaders } from './headers.js';
 import { memberPath, rewritePaths } from './member-paths.js';
@@ -204,8 +205,10 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
       return controller.abort(new Error('too many streams'));
     }
     this.statusCode = statusCode;
-    const forwarded = responseHeaders(rawHeadersOf(controller), member);
-    if (headers['location'] !== undefined || headers['set-cookie'] !== undefined)
+    const raw = rawHeadersOf(controller);
+    const setsCookie = headers['set-cookie'] !== undefined;
+    const forwarded = responseHeaders(setsCookie ? withoutOwnCookies(raw, passage.sessionCookie) : raw, member);
+    if (headers['location'] !== undefined || setsCookie)
       rewritePaths(forwarded, {
         ...passage,
         httpUrl,

@@ -2,6 +2,7 @@
  * Decides which headers are forwarded. Pure. Works on raw `[name, value, name, value, …]` lists, which preserve
  * repeated headers, order and case.
  */
+import { SPEAKS_FOR_HEADER } from '@muster/contracts';
 
 /** Headers that apply to one connection only (RFC 9110, 7.6.1), plus `Expect` and the proxy headers. */
 const HOP_BY_HOP = [
@@ -23,7 +24,10 @@ const TIER_HEADER = 'X-Muster-Tier';
 const USER_HEADER = 'X-Muster-User';
 const ROLES_HEADER = 'X-Muster-Roles';
 /** Only the gateway may set these headers. */
-const OURS = [NODE_HEADER, TIER_HEADER, USER_HEADER, ROLES_HEADER].map((name) => name.toLowerCase());
+const OURS = [NODE_HEADER, TIER_HEADER, USER_HEADER, ROLES_HEADER, SPEAKS_FOR_HEADER]
+  .map((name) => name.toLowerCase().slice('x-muster-'.length))
+  // Servers in the tradition of CGI read `_` as `-`.
+  .flatMap((rest) => ['x-muster-', 'x_muster_', 'x-muster_', 'x_muster-'].map((start) => start + rest));
 const ENDING = new Set([...HOP_BY_HOP, ...OURS]);
 const NONE: ReadonlySet<string> = new Set();
 

@@ -12,6 +12,8 @@ export interface Passage {
   /** Headers to forward, still including the hop-by-hop ones. */
   readonly rawHeaders: readonly string[];
   readonly response: ServerResponse;
+  /** The name of the session cookie, which no member may set. */
+  readonly sessionCookie: string;
   readonly bodyUse: BodyUse;
   /** Set only if the route requires sign-in. */
   readonly caller: Caller | undefined;

@@ -2,9 +2,10 @@
 import { availableParallelism } from 'node:os';
 import { ClientTls } from '@muster/agent';
 import { tokenSource } from '@muster/config';
-import { isLoopback } from '@muster/observability';
+import { isLoopback, ownNamesOf } from '@muster/observability';
 import type { GatewayConfig } from '../config.js';
 import { connectorFor } from '../connector.js';
+import { sessionCookieOf } from '../sign-in/proofs.js';
 import type { ProxyOptions } from './proxy.js';
 
 /** Includes the main thread. Each needs at least one connection to a member. */
@@ -13,7 +14,7 @@ export const threadCountOf = ({ threads, connectionsPerMember }: GatewayConfig['
 
 export function proxySettings(
   config: GatewayConfig,
-): Pick<ProxyOptions, 'isLocal' | 'limits' | 'connect' | 'zone' | 'token'> {
+): Pick<ProxyOptions, 'isLocal' | 'limits' | 'connect' | 'zone' | 'token' | 'sessionCookie' | 'proxies' | 'ownNames'> {
   const { gateway } = config;
   return {
     isLocal: isLoopback(config.http.host),
@@ -23,6 +24,9 @@ export function proxySettings(
       connectionsPerMember: Math.floor(gateway.connectionsPerMember / threadCountOf(gateway)),
     },
     connect: connectorFor(new ClientTls(config.tls), gateway.connectTimeoutMs),
+    sessionCookie: sessionCookieOf(config),
+    proxies: config.accounts.proxies,
+    ownNames: ownNamesOf(config),
     token: tokenSource(config.access),
     zone: config.node.zone,
   };

@@ -5,11 +5,13 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Brake, ErrorBody, MemberStatusView } from '@muster/contracts';
-import { AppError, errorResponse, liftRequestTimeout, whileAllowed } from '@muster/observability';
+import { AppError, errorResponse, liftRequestTimeout, whileAllowed, whyForeign } from '@muster/observability';
 import type { Finding } from '@muster/routing';
 import type { Registry } from 'prom-client';
 import type { Caller, Callers } from '../access/caller.js';
+import { forwardedFilter } from '../access/forwarded.js';
 import { whyNotAllowed } from '../access/may-call.js';
+import { withoutOwnCookies } from '../access/own-cookies.js';
 import { atEndOfTurn } from './end-of-turn.js';
 import { upgradeHead } from './headers.js';
 import { Occupancy, type SharedCounts } from './occupancy.js';
@@ -28,6 +30,7 @@ import {
   refuseRest,
   unanswered,
 } from './refusals.js';
+import { hasBody } from './request-body.js';
 import { OWN_SERVICES, type Route } from './route.js';
 import type { RouteSource } from './route-source.js';
 import { type RoutesView, routesView } from './routes-view.js';
@@ -37,6 +40,11 @@ import { type TunnelLimits, Tunnels } from './tunnels.js';
 export interface ProxyOptions extends SenderOptions {
   readonly routes: Pick<RouteSource, 'table' | 'close'>;
   readonly callers: Callers;
+  readonly sessionCookie: string;
+  /** `accounts.proxies`. Default: none. */
+  readonly proxies?: readonly string[];
+  /** Host names under which browsers reach the gateway. Default: none. */
+  readonly ownNames?: readonly string[];
   /** The gateway's own token. */
   readonly token?: () => string | undefined;
   readonly limits: SenderLimits &
@@ -56,11 +64,13 @@ interface Upgrade {
 /** Without it a client that breaks off while nothing is being sent would be an uncaught error. */
 const ignore = (): void => {};
 
-/** A browser sends no credentials with a preflight. */
-const isListedPreflight = ({ origins }: Route, { method, headers }: IncomingMessage): boolean =>
-  method === 'OPTIONS' &&
-  headers['access-control-request-method'] !== undefined &&
-  origins?.includes(headers.origin ?? '') === true;
+/** A browser sends no credentials with a preflight. Any program can imitate one, so it may carry nothing. */
+const isListedPreflight = ({ origins }: Route, request: IncomingMessage): boolean =>
+  request.method === 'OPTIONS' &&
+  request.headers['access-control-request-method'] !== undefined &&
+  origins?.includes(request.headers.origin ?? '') === true &&
+  request.headers.upgrade === undefined &&
+  !hasBody(request);
 
 export class Proxy {
   private readonly requests: Places;
@@ -68,8 +78,10 @@ export class Proxy {
   private readonly sender: Sender;
   private readonly metrics: ProxyMetrics;
   private readonly tunnels: Tunnels;
+  private readonly dropForeignForwarded: (request: IncomingMessage) => void;
 
   constructor(private readonly options: ProxyOptions) {
+    this.dropForeignForwarded = forwardedFilter(options.proxies ?? []);
     this.sender = new Sender(options, () => this.metrics);
     this.metrics = new ProxyMetrics(options.metrics, {
       inflight: () => this.requests.count + this.streams.count,
@@ -134,6 +146,8 @@ export class Proxy {
   }
 
   private take(request: IncomingMessage, response: ServerResponse, upgrade: Upgrade | null): boolean {
+    // Every request comes by here, also those for the gateway's own routes.
+    this.dropForeignForwarded(request);
     const match = this.options.routes.table.match(request.method ?? '', request.url ?? '/');
     switch (match.kind) {
       case 'not-ours':
@@ -150,6 +164,7 @@ export class Proxy {
         });
         return true;
       case 'route':
+        this.ignoreForeignCookie(match.route, request, upgrade !== null);
         if (upgrade === null) atEndOfTurn(() => void this.pass(match, request, response, upgrade));
         else void this.pass(match, request, response, upgrade);
         return true;
@@ -190,6 +205,7 @@ export class Proxy {
         request,
         rawHeaders: this.options.callers.withoutProof(request.rawHeaders),
         response,
+        sessionCookie: this.options.sessionCookie,
         bodyUse: {
           pauseMsMax: route.bodyTimeoutMs ?? this.options.limits.bodyTimeoutMs,
           isUsed: false,
@@ -226,6 +242,15 @@ export class Proxy {
         this.metrics.seconds.add(service, (performance.now() - startedMs) / 1000);
       }
     }
+  }
+
+  /**
+   * A browser adds the session cookie by itself, so it proves nothing about a change that a page of another origin
+   * sends. Such a page needs a token or an API key. The member still gets its own cookies, from the raw headers.
+   */
+  private ignoreForeignCookie({ origins }: Route, { method = '', headers }: IncomingMessage, isUpgrade: boolean): void {
+    if (origins === undefined || headers.cookie === undefined) return;
+    if (whyForeign({ method, headers, isUpgrade }, this.options.ownNames ?? []) !== null) delete headers.cookie;
   }
 
   private whyRefused(route: Route, request: IncomingMessage, caller: Caller | undefined): ErrorBody | null {
@@ -268,7 +293,10 @@ export class Proxy {
         this.sender.lasting(sent.member, 1);
         client.once('close', () => this.sender.lasting(sent.member, -1));
         response.detachSocket(client);
-        client.write(upgradeHead(sent.rawHeaders, { nodeId, tier: sent.tier }, protocol), 'latin1');
+        client.write(
+          upgradeHead(withoutOwnCookies(sent.rawHeaders, passage.sessionCookie), { nodeId, tier: sent.tier }, protocol),
+          'latin1',
+        );
         const member = sent.stream as Socket;
         if (head.length > 0) member.write(head);
         this.tunnels.join(

@@ -62,7 +62,7 @@ test.each<[what: string, text: string, problem: RegExp]>([
   [
     'an unknown role',
     'routes:\n  - {service: a, prefix: /a, allow: admin}',
-    /"admin": .*anyone, signed-in, viewer, operator/,
+    /"admin": .*anyone, signed-in, viewer, writer, operator/,
   ],
   [
     'the same twice',

@@ -1,7 +1,7 @@
 /** Finds API keys and the session cookie in the headers of a request. Needs no store. */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { User, UserRole } from '@muster/accounts';
-import { withoutCookie } from '@muster/sessions';
+import { isOwnCookie } from '../access/own-cookies.js';
 import type { GatewayConfig } from '../config.js';
 
 export interface Person {
@@ -10,7 +10,7 @@ export interface Person {
 }
 
 /** Headers that may carry credentials. */
-const PROVING = /^(?:cookie|authorization)$/i;
+const PROVING = /^(?:cookie|authorization|x-consul-token)$/i;
 
 export const sessionCookieOf = ({ cluster }: Pick<GatewayConfig, 'cluster'>): string => `${cluster.name}-session`;
 
@@ -43,7 +43,13 @@ export class Proofs {
   }
 
   private passedOn(name: string, value: string, cookie: string): string | undefined {
-    if (name === 'cookie' && value.includes(cookie)) return withoutCookie(value, cookie);
+    if (name === 'cookie') {
+      const pairs = value.split(';');
+      const others = pairs.filter((pair) => !isOwnCookie(pair, cookie));
+      return others.length === pairs.length ? value : others.join(';').trim() || undefined;
+    }
+    if (name === 'x-consul-token')
+      return this.program({ authorization: `Bearer ${value}` }) === null ? value : undefined;
     return name === 'authorization' && this.program({ authorization: value }) !== null ? undefined : value;
   }
 }

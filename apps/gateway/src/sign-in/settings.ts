@@ -55,7 +55,7 @@ export const accounts = z.strictObject({
     defaultDoc: '`<node.dataDir>/users`',
   }),
   proxies: z.array(z.string().min(1)).max(64).default([]).meta({
-    doc: 'Addresses and networks of trusted proxies in front of the gateways, such as `10.0.0.0/8`. Only their `X-Forwarded-For` is used to count sign-in attempts per client.',
+    doc: 'Addresses and networks of trusted proxies in front of the gateways, such as `10.0.0.0/8`. Only their forwarded headers count: for sign-in attempts per client, for sticky routes, and for your services. If empty, your services get those of every caller.',
     range: 'at most 64',
   }),
 });

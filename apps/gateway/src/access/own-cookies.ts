@@ -1,0 +1,19 @@
+/** Keeps members from setting or deleting the cookies of a sign-in. Pure. */
+
+/** The cookies of a sign-in at a provider begin with this. */
+const JOURNEY = 'muster-journey';
+
+/** `pair` is a cookie as `Cookie` or `Set-Cookie` has it. `session` is the name of the session cookie. */
+export function isOwnCookie(pair: string, session: string): boolean {
+  // A browser sends a cookie without a name, `=a=b`, back as `a=b`.
+  const [written = ''] = pair.replace(/^[\s=]+/, '').split(/[=;]/, 1);
+  const name = written.trim().replace(/^__(?:Host|Secure)-/i, '');
+  return name === session || name.startsWith(JOURNEY);
+}
+
+/** A member's raw headers, without those that set one of our cookies. */
+export function withoutOwnCookies(rawHeaders: readonly string[], session: string): readonly string[] {
+  const isOwn = (at: number): boolean =>
+    rawHeaders[at]?.toLowerCase() === 'set-cookie' && isOwnCookie(rawHeaders[at + 1] ?? '', session);
+  return rawHeaders.filter((_, at) => !isOwn(at - (at % 2)));
+}
