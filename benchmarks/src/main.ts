@@ -110,7 +110,7 @@ program
   .description('a backlog of log records from Kafka into PostgreSQL: records a second, CPU and bytes for each')
   .option('--records <n>', 'size of the backlog', count, 1_000_000)
   .option('--random-ids', 'ids of version 4, as clients may choose them, instead of time-ordered ones')
-  .option('--release <commit>', 'a past release to measure on the same records')
+  .option('--release <commit...>', 'past releases to measure on the same records')
   .option('--json', 'machine-readable')
   .action(async (options: { records: number; json?: boolean }) =>
     print(await (await import('./storage/sink.js')).sink(options), options.json),

@@ -14,11 +14,14 @@ export function declareLogs(program: Command, context: CliContext, done: (code: 
     program
       .command('logs')
       .description('show the newest stored log records')
-      .argument('[text...]', 'only messages that contain this text')
+      .argument('[text...]', 'only records with this text in their message or an attribute')
       .addOption(new Option('-f, --follow', 'keep printing new records, until Ctrl-C').conflicts('until'))
       .option('-n, --last <count>', 'how many', atLeast(0), 20)
       .option('--level <levels>', 'only these levels, such as warn,error', levels)
       .option('--service <service>', 'only records of this service', service)
+      .option('--source <source>', 'only records from this host, pod or file')
+      .option('--trace <id>', 'only records of this trace')
+      .option('--attribute <name=value>', 'only records with this attribute; may be repeated', attributes)
       .option('--since <time>', 'from then on: 15m, 2d, or a time such as "2026-01-02 03:04"', time)
       .option('--until <time>', 'before then', time)
       .option('--quorum', 'with several databases: ask two holders of each record'),
@@ -58,6 +61,11 @@ export function declareLogs(program: Command, context: CliContext, done: (code: 
 
 const levels = (text: string, before?: string): string =>
   (before === undefined ? '' : `${before},`) + text.toLowerCase().replaceAll(/\bwarning\b/g, 'warn');
+
+function attributes(text: string, before: readonly string[] = []): string[] {
+  if (!/^[^=]+=/.test(text)) throw new InvalidArgumentError('Give it a name and a value, such as orderId=A-4711.');
+  return [...before, text];
+}
 
 /** Logs that arrive from `My_App` are stored under `my-app`. */
 function service(text: string, before?: string): string {

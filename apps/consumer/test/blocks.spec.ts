@@ -4,41 +4,20 @@ import { Conversion } from '../src/blocks/conversion.js';
 import { pack, RECENT, UNCONVERTED } from '../src/blocks/pack.js';
 import { Packer } from '../src/blocks/packer.js';
 import { dropEmptyPartitions, ensurePartition, weekOf } from '../src/blocks/partitions.js';
-import { BY_INDEX } from '../src/blocks/planner.js';
 import { RECORD_BYTES_MIN } from '../src/blocks/slices.js';
 import type { Database } from '../src/database/database.js';
 import { LogReader } from '../src/query/log-reader.js';
 import { newestMatches } from '../src/query/log-search.js';
 import type { Search } from '../src/query/log-statements.js';
 import { logTable } from '../src/sink/log-table.js';
-import { matches } from '../src/tail/tail-rules.js';
+import { matcherOf } from '../src/tail/tail-rules.js';
 import { DATABASE_KINDS, newDatabase, onServer, type TestDatabase } from '../testing/databases.js';
 import { emptyLogs, makeUnconverted, packRecent, pagedIds, recordsOf, store } from '../testing/log-fixture.js';
-import { type Plan, planOf, rowsRead } from '../testing/plans.js';
+import { explained, rowsRead } from '../testing/plans.js';
 import { countOf, openDatabase, rowsOf } from '../testing/sink-fixture.js';
 
 const DAY_MS = 86_400_000;
 const ROUND_BYTES = 100 * RECORD_BYTES_MIN;
-
-/** Reads a page, and explains each statement of the search. */
-function explained(database: Database, search: Search, limit = 5): Promise<{ found: number; nodes: Plan[] }> {
-  return database.use(
-    async (manager) => {
-      const nodes: Plan[] = [];
-      await manager.query(BY_INDEX);
-      const page = await newestMatches(
-        async ([sql, parameters]) => {
-          nodes.push(...(await planOf(manager, sql, parameters)));
-          return manager.query(sql, parameters);
-        },
-        search,
-        limit,
-      );
-      return { found: page.length, nodes };
-    },
-    { transaction: 'snapshot' },
-  );
-}
 
 describe.each(DATABASE_KINDS)('on %s', (kind) => {
   let target: TestDatabase;
@@ -107,7 +86,7 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
         for (const group of groups)
           for (const q of group) {
             const { items } = await new LogReader(database).logs({ q, limit: 10 });
-            for (const found of [items, records.filter((record) => matches({ q }, record))])
+            for (const found of [items, records.filter(matcherOf({ q }))])
               expect(found.map(({ message }) => message)).toEqual(group);
           }
       }
@@ -365,7 +344,11 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
     });
 
     test('a search that outlasts the statement timeout ends with advice, and the database stays up', async () => {
-      const impatient = { statementTimeoutMs: 0, use: database.use.bind(database) } as Database;
+      const impatient = {
+        statementTimeoutMs: 0,
+        layout: database.layout,
+        use: database.use.bind(database),
+      } as Database;
       await expect(new LogReader(impatient).count({ q: 'order' })).rejects.toMatchObject({
         code: 'QUERY_TIMEOUT',
         message: expect.stringContaining('narrow it by from and to'),

@@ -31,6 +31,7 @@ test('each migration belongs to a format', async () => {
       // From here on they add only what every release of format 2 ignores.
       { name: 'FailingMembers1766900000000' },
       { name: 'ColumnGrants1767000000000' },
+      { name: 'LogLookups1767100000000' },
     ],
   ]);
   await database.stop();

@@ -63,10 +63,10 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
         await manager.query('ROLLBACK');
       }
     });
-  const seenBy = (role: string): Promise<unknown> =>
+  const seenBy = (role: string, records = 'log_record'): Promise<unknown> =>
     rolledBack(async (query) => {
       await query(`SET LOCAL ROLE ${role}`);
-      return (await query('SELECT count(id)::int FROM log_record'))[0]?.['count'];
+      return (await query(`SELECT count(id)::int FROM ${records}`))[0]?.['count'];
     });
   const counts = (...tables: string[]): Promise<number[]> => Promise.all(tables.map((one) => countOf(database, one)));
 
@@ -93,7 +93,8 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
         ),
       ]);
       expect(await counts('note', 'archive', 'log_record')).toEqual([before, 0, before + 150]);
-      expect(await seenBy(TEAM)).toBe(3);
+      expect([await seenBy(TEAM), await seenBy(TEAM, 'log_records()')]).toEqual([3, 3]);
+      expect(await seenBy(TEAM, `log_record_by_id('${records[3]?.id}')`)).toBe(0);
       expect(await pagedIds(database, { service: 'team' }, 2)).toEqual(records.slice(0, 3).map(({ id }) => id));
       expect(await new LogReader(database).count({})).toBe(before + 150);
       expect(await rowsOf(database, 'SELECT format, readable_from FROM consumer_format')).toEqual([

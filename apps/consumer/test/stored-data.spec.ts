@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { encodeLog, EVENTS_TOPIC, type LogRecord, LOGS_TOPIC } from '@muster/contracts';
 import { expectedOf, storedFile, until } from '@muster/testing';
 import { Conversion } from '../src/blocks/conversion.js';
+import { reindex } from '../src/blocks/reindexing.js';
 import type { Database } from '../src/database/database.js';
 import { LogReader } from '../src/query/log-reader.js';
 import { LOG_TABLE } from '../src/sink/log-table.js';
@@ -91,18 +92,33 @@ describe.each(DATABASE_KINDS)('the database of the first release on %s', (kind) 
   });
 });
 
-test.each(DATABASE_KINDS)('the database of commit 831d973a on %s has each row, and takes new ones', async (kind) => {
-  const target = await storedDatabase(kind, '831d973a');
-  const database = await openDatabase(target.url);
-  for (const [table, before] of Object.entries(expectedOf<typeof expected>('831d973a', 'consumer'))) {
-    const rows = JSON.parse(JSON.stringify(await rowsOf(database, `SELECT * FROM ${table} ORDER BY 1, 2, 3`))) as Row[];
-    // Migrations may have come since.
-    expect(table === 'consumer_migration' ? rows.slice(0, before.length) : rows).toMatchObject(before);
-  }
-  expect(await store(database, [logRecord()])).toBe(1);
-  await database.stop();
-  await target.drop();
-});
+test.each(DATABASE_KINDS)(
+  'the database of commit 831d973a on %s has each row, finds it, and takes new ones',
+  async (kind) => {
+    const target = await storedDatabase(kind, '831d973a');
+    const database = await openDatabase(target.url);
+    for (const [table, before] of Object.entries(expectedOf<typeof expected>('831d973a', 'consumer'))) {
+      const rows = JSON.parse(
+        JSON.stringify(await rowsOf(database, `SELECT * FROM ${table} ORDER BY 1, 2, 3`)),
+      ) as Row[];
+      // Migrations may have come since.
+      expect(table === 'consumer_migration' ? rows.slice(0, before.length) : rows).toMatchObject(before);
+    }
+    const records = await rowsOf<LogRecord>(database, 'SELECT * FROM log_record');
+    for (const unindexed of [await countOf(database, 'log_block'), 0]) {
+      expect(await countOf(database, 'log_block WHERE id_terms IS NULL')).toBe(unindexed);
+      for (const { id, source, attributes } of records) {
+        const attribute = Object.entries(attributes).map(([name, value]) => ({ name, value: String(value) }));
+        expect(await pagedIds(database, { source, attribute }, 100)).toContain(id);
+        expect(await countOf(database, `log_record_by_id('${id}')`)).toBe(1);
+      }
+      await reindex(database);
+    }
+    expect(await store(database, [logRecord()])).toBe(1);
+    await database.stop();
+    await target.drop();
+  },
+);
 
 if (DATABASE_KINDS.includes('postgres')) {
   test('a dump of format 2 has each log record with each value, finds it by its text, and takes new ones', async () => {

@@ -48,6 +48,14 @@ export async function makeUnconverted(database: Database): Promise<void> {
   );
 }
 
+/** Turns the blocks into blocks as commit 831d973a wrote them. The terms of attributes begin at 2^28. */
+export async function makeUnindexed(database: Database): Promise<void> {
+  await rowsOf(
+    database,
+    `UPDATE log_block SET id_terms = NULL, terms = ARRAY(SELECT term FROM unnest(terms) AS term WHERE term < 2 ^ 28)`,
+  );
+}
+
 /** Follows the cursor to the last page. */
 export async function pagedIds(database: Database, filter: LogFilter, limit: number): Promise<string[]> {
   const found: string[] = [];

@@ -1,5 +1,9 @@
 /** Runs statements under EXPLAIN, and counts the rows that they read. */
 import type { EntityManager } from 'typeorm';
+import { BY_INDEX } from '../src/blocks/planner.js';
+import type { Database } from '../src/database/database.js';
+import { newestMatches } from '../src/query/log-search.js';
+import type { Search } from '../src/query/log-statements.js';
 
 export interface Plan {
   readonly 'Node Type': string;
@@ -8,6 +12,7 @@ export interface Plan {
   readonly 'Actual Loops': number;
   readonly 'Rows Removed by Filter'?: number;
   readonly 'Shared Hit Blocks': number;
+  readonly 'Shared Read Blocks': number;
   readonly Plans?: readonly Plan[];
 }
 const nodesOf = (plan: Plan): Plan[] => [plan, ...(plan.Plans ?? []).flatMap(nodesOf)];
@@ -27,4 +32,24 @@ export async function planOf(manager: EntityManager, sql: string, parameters: un
     parameters,
   );
   return nodesOf(row['QUERY PLAN'][0].Plan);
+}
+
+/** Reads a page, and explains each statement of the search. */
+export function explained(database: Database, search: Search, limit = 5): Promise<{ found: number; nodes: Plan[] }> {
+  return database.use(
+    async (manager) => {
+      const nodes: Plan[] = [];
+      await manager.query(BY_INDEX);
+      const page = await newestMatches(
+        async ([sql, parameters]) => {
+          nodes.push(...(await planOf(manager, sql, parameters)));
+          return manager.query(sql, parameters);
+        },
+        search,
+        limit,
+      );
+      return { found: page.length, nodes };
+    },
+    { transaction: 'snapshot' },
+  );
 }

@@ -4,6 +4,7 @@
  *
  * The first of 24 services writes 45 % of the records, and one more service writes 1 in 100,000. 1 in 100 is an error,
  * and 1 in 50,000 is fatal. Records 200,000 to 400,000 are an incident with a message that never occurs again.
+ * Each record has a request id of its own, and shares its trace id with seven others.
  */
 import type { LogLevel, LogRecord } from '@muster/contracts';
 
@@ -56,8 +57,17 @@ export function recordOf(n: number, timeUnixMs: number, ids: IdKind): LogRecord 
     source: `${service}-${1 + pick(6)}`,
     producerId: `producer-${1 + pick(3)}`,
     message: isIncident ? `replica lagging by ${pick(600)} s` : line(pick),
-    attributes: { requestId: `${hex6(pick)}${hex6(pick)}${hex(pick(2 ** 16), 4)}`, durationMs: 1 + pick(250) },
+    attributes: {
+      requestId: `${hex6(pick)}${hex6(pick)}${hex(pick(2 ** 16), 4)}`,
+      durationMs: 1 + pick(250),
+      trace_id: traceIdOf(n),
+    },
   };
+}
+
+function traceIdOf(n: number): string {
+  const pick = pickerOf(~(n >> 3));
+  return `${hex6(pick)}${hex6(pick)}${hex6(pick)}${hex6(pick)}${hex6(pick)}${hex(pick(256), 2)}`;
 }
 
 function pickerOf(seed: number): Pick {

@@ -44,6 +44,9 @@ const RESUMABLE_RECORDS = 500_000;
 const WARM_UP_MS = 8000;
 const WRITE_EVERY_MS = 100;
 
+/** An early one, so that a search has to look through all later blocks. */
+const { requestId, trace_id: traceId } = recordOf(4711, 0, 'ordered').attributes;
+
 const CASES = {
   'no filter': '',
   'an hour long ago': 'from=2025-01-02T10:00:00Z&to=2025-01-02T11:00:00Z',
@@ -60,6 +63,11 @@ const CASES = {
   'common word, absent at its level': 'q=accepted&level=info',
   'one of 9,000 users': 'q=u-4711',
   'absent hexadecimal id': 'q=5f3a9c01d7e2',
+  'trace id': `traceId=${traceId}`,
+  'trace id as text': `q=${traceId}`,
+  'attribute, one record': `attribute=requestId=${requestId}`,
+  'attribute, common': 'attribute=durationMs=17',
+  'rare source': 'source=archive-1',
 };
 
 /** Continues where an earlier run stopped. */

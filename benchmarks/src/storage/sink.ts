@@ -1,4 +1,4 @@
-/** How fast a consumer stores a backlog from Kafka, and how much disk the records take. A past release can run beside. */
+/** How fast a consumer stores a backlog from Kafka, how much disk the records take, and what SQL reads of them. */
 import { OwnPostgres } from '@muster/test-servers';
 import { machineConditions } from '../conditions.js';
 import { built } from '../intake.js';
@@ -6,13 +6,14 @@ import { cpuSecondsOf, memoryOf, processTree } from '../processes.js';
 import { tell } from '../progress.js';
 import type { BenchReport, BenchResult } from '../report.js';
 import { recordOf } from './records.js';
+import { sqlBuffers } from './sql-buffers.js';
 import { Consumer, Feed, logBytes, running } from './stage.js';
 
 export interface SinkOptions {
   readonly records: number;
   readonly randomIds?: boolean;
-  /** A commit. */
-  readonly release?: string;
+  /** Commits of past releases, which then store the same records. */
+  readonly release?: readonly string[];
 }
 
 async function measure(
@@ -40,21 +41,25 @@ async function measure(
   ].map((result) => ({ ...result, case: name, n: 1 }));
 }
 
-export function sink({ records, randomIds = false, release }: SinkOptions): Promise<BenchReport> {
+export function sink({ records, randomIds = false, release = [] }: SinkOptions): Promise<BenchReport> {
   const ids = randomIds ? 'random' : 'ordered';
   const builds = new Map<string, string | undefined>([['this checkout', undefined]]);
-  if (release !== undefined) builds.set(release, built(release));
+  for (const commit of release) builds.set(commit, built(commit));
   const conditions = { ...machineConditions(), ids, postgres: 'default settings, commits are synced' };
   return running(Feed.start(), async (feed) => {
     tell(`sink: publishing ${records} records`);
     const firstUnixMs = Date.now() - records;
-    await feed.publish(0, records, (n) => recordOf(n, firstUnixMs + n, ids));
+    const recordAt = (n: number) => recordOf(n, firstUnixMs + n, ids);
+    await feed.publish(0, records, recordAt);
     const results: BenchResult[] = [];
     for (const [name, build] of builds) {
       tell(`sink: ${name} stores them`);
-      const measured = await running(OwnPostgres.start(), (postgres) =>
-        running(Consumer.start(feed, postgres, build), (consumer) => measure(consumer, postgres, records, name)),
-      );
+      const measured = await running(OwnPostgres.start(), async (postgres) => [
+        ...(await running(Consumer.start(feed, postgres, build), (consumer) =>
+          measure(consumer, postgres, records, name),
+        )),
+        ...(await sqlBuffers(postgres, name, records, recordAt)),
+      ]);
       results.push(...measured);
     }
     return { bench: 'sink', conditions, results };

@@ -14,6 +14,10 @@ export interface LogsFlags {
   readonly follow?: boolean;
   readonly level?: string;
   readonly service?: string;
+  readonly source?: string;
+  readonly trace?: string;
+  /** Each as `name=value`. */
+  readonly attribute?: readonly string[];
   /** ISO 8601. */
   readonly since?: string;
   readonly until?: string;
@@ -81,9 +85,11 @@ async function showStored(context: CliContext, api: LogApi, options: LogsOptions
 const show = ({ terminal }: CliContext, { json }: LogsOptions, record: StoredLog): void =>
   terminal.print(json ? JSON.stringify(record) : logLine(terminal.colours, record));
 
-function filterOf({ level, service, since: from, until: to, text }: LogsOptions): URLSearchParams {
+function filterOf(options: LogsOptions): URLSearchParams {
+  const { level, service, source, trace: traceId, attribute = [], since: from, until: to, text } = options;
   const query = new URLSearchParams(text === '' ? {} : { q: text });
-  for (const [name, value] of Object.entries({ level, service, from, to }))
+  for (const [name, value] of Object.entries({ level, service, source, traceId, from, to }))
     if (value !== undefined) query.set(name, value);
+  for (const one of attribute) query.append('attribute', one);
   return query;
 }

@@ -5,6 +5,7 @@
  */
 import { storableText } from '../sink/postgres-text.js';
 import { bigintArray, intArray, textArray, timeArray, uuidArray } from './binary-arrays.js';
+import { fieldTermsIn, idTerm } from './field-terms.js';
 import type { LogEntry, Slice } from './slices.js';
 import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsIn } from './terms.js';
 
@@ -14,9 +15,9 @@ import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsIn } from './terms.js';
  */
 const TERMS_MIN = 512;
 /** What a row of `log_id`, a term and a row of `log_block` take on disk, with their indexes. */
-const DISK_BYTES = { id: 85, term: 7, block: 1000 };
+export const DISK_BYTES = { id: 85, term: 7, block: 1000 };
 
-/** The nine parameters of `selectSlices`; the first holds the ids. Slices below `bytesMin` get no terms. */
+/** The ten parameters of `selectSlices`; the first holds the ids. Slices below `bytesMin` get no terms. */
 export function sliceParameters(slices: readonly Slice[], bytesMin = 0): unknown[] {
   const terms = slices.map((slice) => (slice.bytes < bytesMin ? new Int32Array() : termsOf(slice)));
   let [last, lastTerm] = [0, 0];
@@ -29,7 +30,8 @@ export function sliceParameters(slices: readonly Slice[], bytesMin = 0): unknown
     last_term: (lastTerm += terms[index]!.length),
   }));
   const all = ([] as LogEntry[]).concat(...slices.map(({ entries }) => entries));
-  return [...columnsOf(all), intArray(terms), JSON.stringify(bounds)];
+  const idTerms = new Int32Array(all.map(({ id }) => idTerm(id)));
+  return [...columnsOf(all), intArray(terms), JSON.stringify(bounds), intArray([idTerms])];
 }
 
 /** One array for each field that differs within a slice. */
@@ -50,7 +52,8 @@ export const selectSlices = (at: number): string => `
   SELECT service, level, first, last, ($${at}::uuid[])[first:last] AS ids, ($${at + 1}::timestamptz[])[first:last] AS times,
     ($${at + 2}::bigint[])[first:last] AS topic_offsets, ($${at + 3}::text[])[first:last] AS sources,
     ($${at + 4}::text[])[first:last] AS producer_ids, ($${at + 5}::text[])[first:last] AS messages,
-    ($${at + 6}::text[])[first:last] AS attributes, ($${at + 7}::int[])[first_term:last_term] AS terms
+    ($${at + 6}::text[])[first:last] AS attributes, ($${at + 7}::int[])[first_term:last_term] AS terms,
+    ($${at + 9}::int[])[first:last] AS id_terms
   FROM json_to_recordset($${at + 8}) AS bounds(service text, level text, first int, last int, first_term int, last_term int)`;
 
 /**
@@ -65,10 +68,10 @@ export const writeBlocks = (select: string): string => `
       topic_partitions, topic_offsets
     FROM blocks RETURNING 1
   ), indexed AS (
-    INSERT INTO log_block
+    INSERT INTO log_block (block, newest, oldest, stored_at, week, records, bytes, level, service, terms, id_terms)
     SELECT block, times[records], times[1], stored_at, week, records,
-      log_block_data_bytes(block, week) + ${DISK_BYTES.block} + ${DISK_BYTES.id} * records + ${DISK_BYTES.term} * cardinality(terms),
-      level, service, terms || array_fill(${NEIGHBOURS_TERM}, ARRAY[greatest(1, ${TERMS_MIN} - cardinality(terms))])
+      log_block_data_bytes(block, week) + ${DISK_BYTES.block} + ${DISK_BYTES.id} * records + ${DISK_BYTES.term} * (records + cardinality(terms)),
+      level, service, terms || array_fill(${NEIGHBOURS_TERM}, ARRAY[greatest(1, ${TERMS_MIN} - cardinality(terms))]), id_terms
     FROM blocks WHERE (SELECT count(*) FROM data) > 0
   )`;
 
@@ -76,5 +79,10 @@ export const writeBlocks = (select: string): string => `
 function termsOf({ entries }: Slice): Int32Array {
   const terms = termsIn(storableText(entries.map(({ message }) => message).join('\n')));
   terms.push(serviceTerm(entries[0]!.service), levelTerm(entries[0]!.level));
-  return new Int32Array(terms).toSorted();
+  const attributes = entries.map((entry) => entry.attributes).join(' ');
+  const ofFields = fieldTermsIn(
+    attributes,
+    entries.map(({ source }) => storableText(source)),
+  );
+  return new Int32Array(terms.concat(ofFields)).toSorted();
 }

@@ -14,6 +14,7 @@ import { MemberHistory1766700000000 } from './migrations/1766700000000-member-hi
 import { MemberLives1766800000000 } from './migrations/1766800000000-member-lives.js';
 import { FailingMembers1766900000000 } from './migrations/1766900000000-failing-members.js';
 import { ColumnGrants1767000000000 } from './migrations/1767000000000-column-grants.js';
+import { LogLookups1767100000000 } from './migrations/1767100000000-log-lookups.js';
 
 /** Any number, the same in all replicas. */
 const MIGRATION_LOCK = 7_316_508_312;
@@ -31,6 +32,7 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
     MemberLives1766800000000,
     FailingMembers1766900000000,
     ColumnGrants1767000000000,
+    LogLookups1767100000000,
   ],
   migrationsTableName: 'consumer_migration',
   installExtensions: false,

@@ -9,6 +9,7 @@ import {
   zoneSchema,
 } from '@muster/contracts';
 import { z } from 'zod';
+import type { AttributeFilter } from './attribute-rules.js';
 import { type Cursor, decodeCursor } from './cursor.js';
 import { TIME_FORMS, unixMsOf } from './times.js';
 
@@ -21,6 +22,8 @@ export const EVENT_STATUSES: readonly string[] = [
   ...BRAKE_STEPS.map((step) => `BRAKE_${step.toUpperCase()}`),
 ];
 const TEXT_CHARS_MAX = 200;
+const FIELD_CHARS_MAX = 512;
+export const ATTRIBUTES_MAX = 8;
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 export type Parsed<T> =
@@ -59,6 +62,15 @@ const cursor = (isId: (id: string) => boolean) =>
     return z.NEVER;
   });
 
+const field = z
+  .string()
+  .min(1, 'must not be empty')
+  .max(FIELD_CHARS_MAX, `must have at most ${FIELD_CHARS_MAX} characters`);
+const attribute = field.regex(/^[^=]+=/, 'must have the form NAME=VALUE').transform((text): AttributeFilter => {
+  const at = text.indexOf('=');
+  return { name: text.slice(0, at), value: text.slice(at + 1) };
+});
+
 const range = { from: instant.optional(), to: instant.optional() };
 const inOrder = ({ from, to }: { from?: Date | undefined; to?: Date | undefined }): boolean =>
   from === undefined || to === undefined || from < to;
@@ -72,6 +84,17 @@ const logFilter = {
     .string()
     .min(1, 'must not be empty')
     .max(TEXT_CHARS_MAX, `must have at most ${TEXT_CHARS_MAX} characters`)
+    .optional(),
+  source: field.optional(),
+  traceId: z
+    .string()
+    .regex(/^[0-9A-Za-z][\w-]{0,127}$/, 'must be an id of letters and digits')
+    .optional(),
+  attribute: z
+    .preprocess(
+      (given) => [given].flat(),
+      z.array(attribute).max(ATTRIBUTES_MAX, `may be given at most ${ATTRIBUTES_MAX} times`),
+    )
     .optional(),
 };
 const logCount = z.strictObject(logFilter).refine(inOrder, ORDER);
@@ -101,8 +124,12 @@ export interface LogFilter {
   readonly to?: Date | undefined;
   readonly level?: readonly LogLevel[] | undefined;
   readonly service?: string | undefined;
-  /** Text that the message contains, upper and lower case alike. */
+  /** Text that the message or an attribute contains, upper and lower case alike; see `textRules`. */
   readonly q?: string | undefined;
+  readonly source?: string | undefined;
+  readonly traceId?: string | undefined;
+  /** All of them must match. */
+  readonly attribute?: readonly AttributeFilter[] | undefined;
   /** Only records of these parts; see `partOf`. Not a parameter of the public API. */
   readonly parts?: readonly number[] | undefined;
 }
@@ -138,7 +165,7 @@ function describe(issue: z.core.$ZodIssue, query: unknown): string {
   if (issue.code === 'unrecognized_keys') return `${issue.keys.join(', ')}: is not a parameter of this query`;
   const name = String(issue.path[0] ?? 'query');
   const value: unknown = typeof query === 'object' && query !== null ? Reflect.get(query, name) : undefined;
-  if (Array.isArray(value)) return `${name}: is given ${value.length} times: give it once`;
+  if (Array.isArray(value) && name !== 'attribute') return `${name}: is given ${value.length} times: give it once`;
   const text = JSON.stringify(value) ?? 'missing';
   return `${name}: is ${text.length > 80 ? `${text.slice(0, 80)}…` : text}: ${issue.message}`;
 }

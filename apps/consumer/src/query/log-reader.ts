@@ -11,7 +11,7 @@ import { ClusterEventEntity } from '../database/entities/cluster-event.entity.js
 import { queryTimeout } from './answers.js';
 import { encodeCursor } from './cursor.js';
 import type { EventFilter, LogFilter, Page } from './filters.js';
-import { countMatches, type LogRow, newestMatches, type Run } from './log-search.js';
+import { countMatches, isOversize, type LogRow, newestMatches, type Run } from './log-search.js';
 
 export interface LogItem {
   readonly id: string;
@@ -38,9 +38,10 @@ export class LogReader {
     const searching = this.search((run) => newestMatches(run, search, limit + 1, this.database.layout));
     this.database.precedence.grant(searching);
     const rows = await searching;
-    const last = rows.length > limit ? rows[limit - 1] : undefined;
+    const page = rows.slice(0, limit);
+    const last = rows.length > limit || isOversize(rows) ? page.at(-1) : undefined;
     return {
-      items: rows.slice(0, limit).map((row) => itemOf(row)),
+      items: page.map((row) => itemOf(row)),
       nextCursor: last === undefined ? null : encodeCursor({ timeUnixMs: last.time.getTime(), id: last.id }),
     };
   }

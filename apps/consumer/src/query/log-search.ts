@@ -13,7 +13,9 @@ import {
   blocksByTerms,
   blocksByTime,
   type FoundBlock,
+  isByContent,
   newestRecords,
+  PAGE_BYTES_MAX,
   recordCount,
   type Search,
   type Source,
@@ -31,6 +33,8 @@ export interface LogRow {
   readonly producer_id: string;
   readonly message: string;
   readonly attributes: LogRecord['attributes'];
+  /** What it counts towards `PAGE_BYTES_MAX`. */
+  readonly bytes: number;
 }
 
 /** Blocks that one statement reads. On a busy machine, a round trip costs as much as dozens of blocks. */
@@ -48,12 +52,22 @@ export async function newestMatches(
 ): Promise<LogRow[]> {
   if (layout.kind === 'table') return run<LogRow>(newestRecords('log_record', search, limit));
   let page: LogRow[] = [];
-  const narrowed = (): Search => ({ ...search, from: page[limit - 1]?.time ?? search.from });
+  const narrowed = (): Search =>
+    page.length === limit || isOversize(page) ? { ...search, from: page.at(-1)?.time } : search;
   for await (const source of sourcesOf(run, narrowed, (read) => blocksToRead(read, page.length, limit))) {
     const rows = await run<LogRow>(newestRecords(source, narrowed(), limit));
-    page = [...page, ...rows].toSorted(newestFirst).slice(0, limit);
+    page = withinBytes([...page, ...rows].toSorted(newestFirst).slice(0, limit));
   }
   return page;
+}
+
+/** Such a page may have ended before its limit although more records match. */
+export const isOversize = (page: readonly LogRow[]): boolean =>
+  page.reduce((sum, { bytes }) => sum + bytes, 0) >= PAGE_BYTES_MAX;
+
+function withinBytes(rows: readonly LogRow[]): LogRow[] {
+  let total = 0;
+  return rows.filter(({ bytes }) => (total += bytes) - bytes < PAGE_BYTES_MAX);
 }
 
 /** As many blocks as should fill the page, judging by the records found in those read so far. */
@@ -70,7 +84,7 @@ export async function countMatches(run: Run, search: Search, layout: Layout): Pr
     () => search,
     () => READ.most,
   );
-  if (search.q === undefined && search.parts === undefined) {
+  if (!isByContent(search) && search.parts === undefined) {
     const [whole] = await run<{ count: string; edges: BlockPlace[] }>(blockCount(search));
     total = Number(whole?.count);
     sources = [

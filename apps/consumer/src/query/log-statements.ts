@@ -1,7 +1,10 @@
 /** The SQL that finds log records in rows and in blocks. Pure. */
+import { attributeSought, sourceTerm, wordsSought } from '../blocks/field-terms.js';
 import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsSought } from '../blocks/terms.js';
 import { storableText } from '../sink/postgres-text.js';
+import { textRules, traceRule } from './attribute-rules.js';
 import type { Cursor } from './cursor.js';
+import { type Bind, equalsAttribute, matchesRule } from './field-conditions.js';
 import type { LogFilter } from './filters.js';
 import { spellingsOf, withOneSigma } from './spellings.js';
 
@@ -20,9 +23,6 @@ export interface FoundBlock extends BlockPlace {
   readonly is_last: boolean;
 }
 
-/** Adds a parameter, and returns its placeholder. */
-type Bind = (value: unknown) => string;
-
 const ITEM = 'id, time, level, service, source, producer_id, message';
 const PLACE = `block, to_char(week, 'YYYY-MM-DD') AS week, newest`;
 const NEWEST_BLOCKS = 'ORDER BY newest DESC, block DESC';
@@ -30,18 +30,31 @@ const NEWEST_BLOCKS = 'ORDER BY newest DESC, block DESC';
 /** The name of a table of rows, or at least one block. */
 export type Source = string | readonly BlockPlace[];
 
+/** A page ends with the record that reaches this size, so that 1,000 of the largest records need not fit into memory. */
+export const PAGE_BYTES_MAX = 4 * 2 ** 20;
+/** An estimate of the memory for a record, in which each attribute costs more than its text. */
+const BYTES = `octet_length(to_json(message)::text) + octet_length(attributes::text)
+  + 48 * (octet_length(attributes::text) - octet_length(replace(attributes::text, '":', ':')))`;
+
 export const newestRecords = (source: Source, search: Search, limit: number): Statement =>
   statement(
-    (bind) => `SELECT ${ITEM}, attributes::jsonb FROM (
-      SELECT * FROM (
-        SELECT ${ITEM}, attributes FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}
-        ${isReadForward(source, search) ? 'ORDER BY time OFFSET 0' : ''}) AS matches
-      ORDER BY time DESC, id DESC LIMIT ${limit}) AS page`,
+    (bind) => `SELECT ${ITEM}, attributes::jsonb, bytes FROM (
+      SELECT *, sum(bytes) OVER (ORDER BY time DESC, id DESC) - bytes AS before FROM (
+        SELECT *, ${BYTES} AS bytes FROM (
+          SELECT * FROM (
+            SELECT ${ITEM}, attributes FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}
+            ${isReadForward(source, search) ? 'ORDER BY time OFFSET 0' : ''}) AS matches
+          ORDER BY time DESC, id DESC LIMIT ${limit}) AS newest OFFSET 0) AS sized) AS page
+      WHERE before < ${PAGE_BYTES_MAX} ORDER BY time DESC, id DESC`,
   );
 
+/** Whether a search asks for more than the time, service and level, which a block states for all its records. */
+export const isByContent = ({ q, attribute, traceId, source }: Search): boolean =>
+  (q ?? attribute ?? traceId ?? source) !== undefined;
+
 /** A filter may need all recent rows. The system reads ahead only if they are read in the order of their writing. */
-const isReadForward = (source: Source, { q, service, level }: Search): boolean =>
-  source === 'log_recent' && (q ?? service ?? level) !== undefined;
+const isReadForward = (source: Source, search: Search): boolean =>
+  source === 'log_recent' && (isByContent(search) || (search.service ?? search.level) !== undefined);
 
 export const recordCount = (source: Source, search: Search): Statement =>
   statement((bind) => `SELECT count(*) FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}`);
@@ -52,24 +65,28 @@ export const recordCount = (source: Source, search: Search): Statement =>
  */
 export const blocksByTime = (search: Search, after: FoundBlock | undefined, limit: number): Statement =>
   statement((bind) => {
-    const mayHaveText =
-      search.q &&
-      `block IN (SELECT block FROM log_block WHERE ${hasTerms(search, bind)}
-        AND terms OPERATOR(pg_catalog.&&) ARRAY(SELECT DISTINCT ${NEIGHBOURS_TERM} FROM next) OFFSET 0)`;
+    const mayHaveContent = !isByContent(search)
+      ? undefined
+      : `(is_unindexed OR block IN (SELECT block FROM log_block WHERE ${hasTerms(search, bind)}
+        AND terms OPERATOR(pg_catalog.&&) ARRAY(SELECT DISTINCT ${NEIGHBOURS_TERM} FROM next) OFFSET 0))`;
     return `WITH next AS (
-        SELECT block, week, newest, service, level FROM log_block
+        SELECT block, week, newest, service, level, id_terms IS NULL AS is_unindexed FROM log_block
         WHERE ${blockInRange(search, after, bind)} ${NEWEST_BLOCKS} LIMIT (SELECT ${limit})
       ), judged AS (
-        SELECT *, ${all(kindMatches(search, bind), mayHaveText)} AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM next
+        SELECT *, ${all(kindMatches(search, bind), mayHaveContent)} AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM next
       )
       SELECT ${PLACE}, is_wanted, is_last FROM judged WHERE is_wanted OR is_last ${NEWEST_BLOCKS}`;
   });
 
-/** The next blocks that have the terms of the search. `OFFSET 0` leaves the planner no index but that of the terms. */
+/**
+ * The next blocks that have the terms of the search, or still lack those of their attributes. `OFFSET 0` leaves the
+ * planner no index but those for these conditions.
+ */
 export const blocksByTerms = (search: Search, after: FoundBlock | undefined, limit: number): Statement =>
   statement(
     (bind) => `SELECT ${PLACE}, true AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM (
-      SELECT * FROM (SELECT block, week, newest, oldest, service, level FROM log_block WHERE ${hasTerms(search, bind)} OFFSET 0) AS found
+      SELECT * FROM (SELECT block, week, newest, oldest, service, level FROM log_block
+        WHERE ${hasTerms(search, bind)} ${isByContent(search) ? 'OR id_terms IS NULL' : ''} OFFSET 0) AS found
       WHERE ${kindMatches(search, bind)} AND ${blockInRange(search, after, bind)} ${NEWEST_BLOCKS} LIMIT ${limit}) AS next`,
   );
 
@@ -111,14 +128,23 @@ function recordsOf(source: Source, bind: Bind): string {
 }
 
 function recordMatches(search: Search, bind: Bind): string {
-  const { from, to, cursor, parts, q } = search;
+  const { from, to, cursor, parts, q, source, traceId, attribute = [] } = search;
   return all(
     kindMatches(search, bind),
     from && `time >= ${bind(from)}`,
     to && `time < ${bind(to)}`,
     cursor && `(time, id) < (${bind(new Date(cursor.timeUnixMs))}, ${bind(cursor.id)})`,
     parts && `(get_byte(uuid_send(id), 15) & 63) = ANY (${bind(parts)})`,
-    q && inAnySpelling(q, (text) => contains(withOneSigma(text), bind)),
+    source && `source = ${bind(storableText(source))}`,
+    traceId && matchesRule(traceRule(traceId), bind),
+    ...attribute.map(({ name, value }) =>
+      inAnySpelling(value, (text) => equalsAttribute({ name: storableText(name), value: text }, bind)),
+    ),
+    q &&
+      any(
+        inAnySpelling(q, (text) => contains(withOneSigma(text), bind)),
+        ...textRules(storableText(q)).map((rule) => matchesRule(rule, bind)),
+      ),
   );
 }
 
@@ -159,16 +185,34 @@ function blockInRange({ from, to, cursor }: Search, after: FoundBlock | undefine
 }
 
 /** The operators are qualified because the extension intarray defines others, which cannot use the index. */
-function hasTerms({ level, service, q = '' }: Search, bind: Bind): string {
-  const hasAll = (text: string): string => {
-    const terms = termsSought(text).concat(service === undefined ? [] : serviceTerm(service));
+function hasTerms({ level, service, q, source, traceId, attribute = [] }: Search, bind: Bind): string {
+  const required = [
+    ...(service === undefined ? [] : [serviceTerm(service)]),
+    ...(source === undefined ? [] : [sourceTerm(storableText(source))]),
+    ...wordsSought(traceId ?? ''),
+  ];
+  const hasAll = (sought: readonly number[]): string => {
+    const terms = [...sought, ...required];
     return terms.length > 0 ? `terms OPERATOR(pg_catalog.@>) ${bind(terms)}::int[]` : 'true';
   };
-  return all(inAnySpelling(q, hasAll), level && `terms OPERATOR(pg_catalog.&&) ${bind(level.map(levelTerm))}::int[]`);
+  const conditions = attribute.map(({ name, value }) =>
+    inAnySpelling(value, (text) => hasAll(attributeSought(storableText(name), text))),
+  );
+  if (q !== undefined)
+    conditions.push(
+      any(
+        inAnySpelling(q, (text) => hasAll(termsSought(text))),
+        ...textRules(storableText(q)).map(({ text }) => hasAll(wordsSought(text))),
+      ),
+    );
+  if (conditions.length === 0) conditions.push(hasAll([]));
+  return all(...conditions, level && `terms OPERATOR(pg_catalog.&&) ${bind(level.map(levelTerm))}::int[]`);
 }
 
-const inAnySpelling = (q: string, condition: (text: string) => string): string =>
-  `(${spellingsOf(storableText(q)).map(condition).join(' OR ')})`;
+const inAnySpelling = (text: string, condition: (spelling: string) => string): string =>
+  any(...spellingsOf(storableText(text)).map(condition));
+
+const any = (...conditions: readonly string[]): string => `(${conditions.join(' OR ')})`;
 
 const all = (...conditions: readonly (string | undefined)[]): string =>
   conditions.filter(Boolean).join(' AND ') || 'true';

@@ -1,5 +1,5 @@
 /**
- * The background work on stored log records: retention, packing, conversion of format 1, and measuring.
+ * The background work on stored log records: retention, packing, conversion and indexing of what earlier releases wrote, and measuring.
  *
  * Work is done in small transactions with pauses between them. Several consumers may do it on one database.
  */
@@ -9,6 +9,7 @@ import type { Registry } from 'prom-client';
 import { Conversion, QUIET_MINUTES } from '../blocks/conversion.js';
 import { Packer } from '../blocks/packer.js';
 import { dropEmptyPartitions } from '../blocks/partitions.js';
+import { reindex } from '../blocks/reindexing.js';
 import { vacuum } from '../blocks/vacuum.js';
 import type { Database } from '../database/database.js';
 import { reasonOf } from '../database/error-facts.js';
@@ -38,7 +39,7 @@ export interface LogUpkeepParts {
 const SWEEP_EVERY_MS = 60_000;
 /** Share of the time that may be spent deleting or converting. */
 const DUTY = 0.3;
-/** Number of deleted records that triggers a vacuum of the embedded database. A vacuum blocks it. */
+/** Number of deleted or reindexed records that triggers a vacuum of the embedded database. A vacuum blocks it. */
 const RECLAIM_AFTER_RECORDS = 20_000;
 const MEGABYTE = 1_000_000;
 
@@ -108,6 +109,7 @@ export class LogUpkeep implements LogIntake {
       this.warned.clear();
       await this.sweep().catch((error: unknown) => this.failed('deleted', error));
       void this.packer.packWhatIsDue();
+      await this.reindex(nextMs).catch((error: unknown) => this.failed('indexed', error));
       await this.convert(nextMs).catch((error: unknown) => this.failed('converted', error));
       await this.pause(this.isTold ? nextMs - performance.now() : 1000);
     }
@@ -149,6 +151,14 @@ export class LogUpkeep implements LogIntake {
       return records > 0;
     });
     return total;
+  }
+
+  private reindex(untilMs: number): Promise<void> {
+    return this.paced(async () => {
+      const records = performance.now() < untilMs ? await reindex(this.parts.database) : 0;
+      this.unreclaimed += records;
+      return records > 0;
+    });
   }
 
   private convert(untilMs: number): Promise<void> {

@@ -14,7 +14,7 @@ const SIZES = `
   ) AS relations WHERE relation IS NOT NULL GROUP BY name`;
 
 const BACKLOG = `
-  SELECT (SELECT count(*) FROM log_recent)::float8 AS unpacked,
+  SELECT (SELECT count(*) FROM log_recent)::float8 AS unpacked, (SELECT count(*) FROM log_block WHERE id_terms IS NULL)::float8 AS unindexed,
     CASE pg_relation_size($1::regclass) WHEN 0 THEN 0 ELSE pg_total_relation_size($1::regclass) END::float8 AS unconverted`;
 
 export class StorageMetrics {
@@ -26,6 +26,7 @@ export class StorageMetrics {
   readonly obstacles: Gauge;
   private readonly tableBytes: Gauge;
   private readonly unpacked: Gauge;
+  private readonly unindexed: Gauge;
   private readonly unconverted: Gauge;
 
   constructor(registry: Registry) {
@@ -71,6 +72,11 @@ export class StorageMetrics {
       help: 'Log records that are not packed into blocks yet.',
       registers,
     });
+    this.unindexed = new Gauge({
+      name: 'consumer_logs_unindexed_blocks',
+      help: 'Blocks of an earlier release whose attributes and ids are not indexed yet.',
+      registers,
+    });
     this.unconverted = new Gauge({
       name: 'consumer_logs_unconverted_bytes',
       help: 'Space of the log table of format 1; 0 once it is converted.',
@@ -85,10 +91,11 @@ export class StorageMetrics {
     );
     for (const { name, bytes } of sizes) this.tableBytes.set({ table: name }, bytes);
     const [backlog] = await database.use((manager) =>
-      queryRows<{ unpacked: number; unconverted: number }>(manager, BACKLOG, [oldTable]),
+      queryRows<{ unpacked: number; unindexed: number; unconverted: number }>(manager, BACKLOG, [oldTable]),
     );
-    const { unpacked, unconverted } = backlog ?? { unpacked: 0, unconverted: 0 };
+    const { unpacked, unindexed, unconverted } = backlog ?? { unpacked: 0, unindexed: 0, unconverted: 0 };
     this.unpacked.set(unpacked);
+    this.unindexed.set(unindexed);
     this.unconverted.set(unconverted);
     return { isConverted: unconverted === 0 };
   }

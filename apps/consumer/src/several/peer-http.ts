@@ -4,7 +4,7 @@ import { json } from 'node:stream/consumers';
 import type { ClientTls } from '@muster/agent';
 import { passFor } from '@muster/config';
 
-export type QueryParameters = Readonly<Record<string, string>>;
+export type QueryParameters = Readonly<Record<string, string | readonly string[]>>;
 
 export interface PeerRequest {
   readonly signal: AbortSignal;
@@ -26,7 +26,8 @@ export class PeerHttp {
     { signal, query = {}, token = this.passAt(base) }: PeerRequest,
   ): Promise<unknown> {
     const url = new URL(base.replace(/\/+$/, '') + path);
-    url.search = new URLSearchParams(query).toString();
+    for (const [name, given] of Object.entries(query))
+      for (const value of [given].flat()) url.searchParams.append(name, value);
     const options = { signal, headers: token === undefined ? {} : { authorization: `Bearer ${token}` } };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const request =

@@ -7,6 +7,7 @@ import { withinMs } from '@muster/base';
 import {
   type BusRecord,
   decodeLog,
+  type LogRecord,
   LOGS_TOPIC,
   type MessageBus,
   partitionKey,
@@ -16,7 +17,7 @@ import type { Offsets } from '@muster/log-query';
 import { EventStream, frame } from '@muster/observability';
 import type { LogFilter } from '../query/filters.js';
 import type { LogItem } from '../query/log-reader.js';
-import { matches, tailId } from './tail-rules.js';
+import { matcherOf, tailId } from './tail-rules.js';
 
 const PULSE_EVERY_MS = 5000;
 /** A client that takes nothing for this long is disconnected, and can resume. Milliseconds. */
@@ -28,15 +29,17 @@ export class Tail {
   private readonly stream: EventStream;
   private readonly closed = Promise.withResolvers<void>();
   private readonly offsets: Record<string, number>;
+  private readonly matches: (record: LogRecord) => boolean;
   private shown = new Set<string>();
   private shownBefore = new Set<string>();
   private isEnded = false;
 
   constructor(
     private readonly response: ServerResponse,
-    private readonly filter: LogFilter,
+    filter: LogFilter,
     start: Offsets,
   ) {
+    this.matches = matcherOf(filter);
     this.offsets = { ...start };
     this.stream = new EventStream(response, () => this.end());
   }
@@ -93,7 +96,7 @@ export class Tail {
   /** Null if the record does not match, or is invalid; the sink makes a dead letter of such a record. */
   private itemOf({ value }: BusRecord): LogItem | null {
     const decoded = value === null ? null : decodeLog(value);
-    if (decoded?.kind !== 'ok' || !matches(this.filter, decoded.value)) return null;
+    if (decoded?.kind !== 'ok' || !this.matches(decoded.value)) return null;
     const { id, timeUnixMs, level, service, source, producerId, message, attributes } = decoded.value;
     const time = new Date(timeUnixMs);
     return time.getUTCFullYear() <= 9999
