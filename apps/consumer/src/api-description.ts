@@ -29,7 +29,10 @@ const LOG_FILTERS = [
   ...TIMES,
   parameter('level', `One or several of ${LOG_LEVELS.join(',')}`),
   parameter('service', 'Service that wrote the record'),
-  parameter('q', 'Text that the message contains'),
+  parameter('q', 'Text that the message or an attribute contains'),
+  parameter('source', 'Host, pod or file that the record came from'),
+  parameter('traceId', 'Value of the attribute `trace_id`, `traceId` or `trace.id`'),
+  parameter('attribute', '`NAME=VALUE`: an attribute has exactly this value. May be given up to eight times'),
 ];
 const PAGE = [
   parameter('limit', `Items per page, 1 to ${LIMIT_MAX}, default ${LIMIT_DEFAULT}`),

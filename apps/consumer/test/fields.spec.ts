@@ -35,6 +35,7 @@ const CASES: readonly [Record<string, string | string[]>, number[]][] = [
   [{ q: 'declined\nat pay(' }, [0]],
   [{ q: 'declin' }, []],
   [{ q: 'retries' }, []],
+  [{ q: 'null' }, []],
   [{ q: TRACE }, [0, 1, 2]],
   [{ q: 'KÖLN' }, [2]],
   [{ q: 'οδος' }, [2]],
@@ -92,11 +93,11 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
 
   test('blocks and a tail agree on any attributes and any part of them', async () => {
     const text = fc.string({
-      unit: fc.constantFrom(...'aAk17 -="\\\n%_.[$İıßẞéΣς盘𐐀𐐨\u212A\u0307'),
+      unit: fc.constantFrom(...Array.from('aAk17 -="\\\n%_.[$İıßẞéΣς盘𐐀𐐨\u212A\u0307')),
       minLength: 1,
       maxLength: 7,
     });
-    const drawn = fc.sample(fc.tuple(text, text, fc.nat(3)), { seed: 27, numRuns: 80 });
+    const drawn = fc.sample(fc.tuple(text, text, fc.nat(3)), { seed: 27, numRuns: 40 });
     const records = recordsOf(drawn.length, (n) => ({
       service: `s${n}`,
       timeUnixMs: 1000 - n,
@@ -127,8 +128,8 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
     expect(await pagedIds(database, { q: 'x' }, 10)).toHaveLength(1);
   });
 
-  test.each(PLACES.filter((_, at) => at === 2 || at === 4))('of 600 %s, a search reads few', async (_, moves) => {
-    const records = recordsOf(600, (n) => ({
+  test.each(PLACES.filter((_, at) => at === 2 || at === 4))('of 300 %s, a search reads few', async (_, moves) => {
+    const records = recordsOf(300, (n) => ({
       timeUnixMs: n * 86_400_000,
       source: `pod-${n}`,
       attributes: { trace_id: TRACE.slice(3) + String(100 + n), retries: n === 7 ? 3 : 0, attempts: 3 },

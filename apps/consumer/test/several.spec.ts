@@ -30,7 +30,8 @@ onServer('several databases', () => {
     for (const name of names) await fleet.untilStates(name, 'current', 'current', 'current');
 
     cables[0]?.cut();
-    await fleet.publish(100);
+    const marked = await fleet.publish(10, { attributes: { orderId: 'A-4711', paid: true } });
+    await fleet.publish(90, { attributes: { paid: true } });
     for (const name of ['b', 'c']) await fleet.untilCount(name, 300, OWN_COUNT);
     // On a slow machine, an answer may be marked as behind until the next reports arrive.
     const listed = (name: string, query: string) =>
@@ -43,6 +44,7 @@ onServer('several databases', () => {
       expect((await listed(name, '')).ids).toEqual(fleet.ids);
       expect((await listed(name, '&consistency=quorum')).ids).toEqual(fleet.ids);
       expect(await fleet.get(name, '/logs/count?consistency=quorum')).toMatchObject({ count: 300 });
+      expect((await listed(name, '&attribute=paid=true&attribute=orderId=A-4711')).ids.toSorted()).toEqual(marked);
     }
 
     cables[1]?.cut();

@@ -60,6 +60,15 @@ describe('muster logs', () => {
     expect(asked[0]).toBe('GET /api/logs?q=disk+full&level=warn,error&from=2026-01-02T00:00:00.000Z&limit=20');
   });
 
+  test('asks for a source, a trace and attributes', async () => {
+    answer = () => page();
+    await muster('logs', '--source', 'pod-1', '--trace', '4bf9', '--attribute', 'a=1', '--attribute', 'b=x=y');
+    expect(asked).toEqual(['GET /api/logs?source=pod-1&traceId=4bf9&attribute=a=1&attribute=b=x=y&limit=20']);
+    expect(await muster('logs', '--attribute', 'orderId')).toMatchObject({
+      err: expect.stringContaining('such as orderId=A-4711'),
+    });
+  });
+
   test('takes an age in weeks', async () => {
     answer = () => page();
     await muster('logs', '--since', '1w');

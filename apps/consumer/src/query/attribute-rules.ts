@@ -12,7 +12,7 @@ export interface AttributeFilter {
   readonly value: string;
 }
 
-/** One attribute must match both expressions. */
+/** One attribute must match both expressions. A null has no text, and never matches. */
 export interface AttributeRule {
   readonly namePattern: string;
   readonly valuePattern: string;

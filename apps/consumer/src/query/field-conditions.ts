@@ -4,13 +4,13 @@ import type { AttributeFilter, AttributeRule } from './attribute-rules.js';
 /** Adds a parameter, and returns its placeholder. */
 export type Bind = (value: unknown) => string;
 
-const VALUE = `coalesce(value #>> '{}', 'null')`;
+const VALUE = `value #>> '{}'`;
 
 export const matchesRule = ({ namePattern, valuePattern, text }: AttributeRule, bind: Bind): string =>
   hasAttribute(text, `key ~ ${bind(namePattern)} AND ${VALUE} ~ ${bind(valuePattern)}`, bind);
 
 export const equalsAttribute = ({ name, value }: AttributeFilter, bind: Bind): string =>
-  hasAttribute(value, `key = ${bind(name)} AND ${VALUE} = ${bind(value)}`, bind);
+  hasAttribute(value, `key = ${bind(name)} AND coalesce(${VALUE}, 'null') = ${bind(value)}`, bind);
 
 /** Parsing is slow, so most records are ruled out by a word of the value first. SQL may have stored any JSON. */
 function hasAttribute(text: string, condition: string, bind: Bind): string {

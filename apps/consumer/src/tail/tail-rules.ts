@@ -44,7 +44,8 @@ export function matcherOf(filter: LogFilter): (record: LogRecord) => boolean {
 
 function testOf({ namePattern, valuePattern }: AttributeRule): (record: LogRecord) => boolean {
   const [name, value] = [new RegExp(namePattern), new RegExp(valuePattern)];
-  return ({ attributes }) => Object.entries(attributes).some((one) => name.test(one[0]) && value.test(String(one[1])));
+  return ({ attributes }) =>
+    Object.entries(attributes).some((one) => one[1] !== null && name.test(one[0]) && value.test(String(one[1])));
 }
 
 const folded = (text: string): string => withOneSigma(text).toLowerCase();
