@@ -194,9 +194,17 @@ test('the token of an agent opens its service by tag beyond loopback, and speaks
     (text) => text === 'from shop-1',
   );
   const headers = { 'content-type': 'application/json', authorization: `Bearer ${token}` };
-  const beatAs = async (nodeId: string): Promise<number> =>
-    (await ask(one, '/cluster/beats', { method: 'POST', headers, body: JSON.stringify([beatOf(nodeId)]) })).status;
-  expect([await beatAs('shop-2'), await beatAs('billing-1')]).toEqual([200, 403]);
+  const beatAs = async (nodeId: string, service = 'shop'): Promise<number> =>
+    (
+      await ask(one, '/cluster/beats', {
+        method: 'POST',
+        headers,
+        body: JSON.stringify([{ ...beatOf(nodeId), service }]),
+      })
+    ).status;
+  expect([await beatAs('shop-2'), await beatAs('billing-1'), await beatAs('shop-3', 'consumer')]).toEqual([
+    200, 403, 403,
+  ]);
   expect(await read(one, '/cluster/status')).not.toHaveProperty('isExposed');
 });
 

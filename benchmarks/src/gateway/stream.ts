@@ -1,8 +1,10 @@
 /** Downloads and uploads gigabytes through the gateway, whose memory must not grow. Compared with HAProxy and nginx. */
+import { rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { TestCluster } from '@muster/test-cluster';
+import { scratchFolder, TestCluster } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
 import { memoryOf, processTree } from '../processes.js';
 import { tell } from '../progress.js';
@@ -37,6 +39,7 @@ export async function stream({ gigabytes, peers }: StreamOptions): Promise<Bench
   const results: BenchResult[] = [];
   const bytes = gigabytes * 1e9;
   const cluster = await TestCluster.start({ isApart: false, env: {} });
+  const folder = scratchFolder('stream');
   const run = async (name: string, url: string, pid: number): Promise<void> => {
     for (const way of WAYS) {
       const rows = await carried(`${name}, ${way.name}`, way, { url, bytes, pid });
@@ -47,10 +50,18 @@ export async function stream({ gigabytes, peers }: StreamOptions): Promise<Bench
     }
   };
   try {
-    // The gateway passes GET to a consumer and POST to a producer; to the others they are alike.
-    for (const service of ['consumer', 'producer'])
-      await cluster.join({ nodeId: service, service, intervalMs: 1000, linkSlot: null });
-    await run('our gateway', `${cluster.gatewayUrl}/api/logs`, cluster.services.gateway.pid);
+    await cluster.join({ nodeId: 'consumer', service: 'consumer', intervalMs: 1000, linkSlot: null });
+    // The built-in route limits the size of a body.
+    const routesFile = join(folder, 'routes.yaml');
+    writeFileSync(
+      routesFile,
+      JSON.stringify({ routes: [{ prefix: '/logs', path: '/logs', service: 'consumer', allow: 'anyone' }] }),
+    );
+    const gateway = await cluster.startGateway({
+      nodeId: 'gateway-2',
+      env: { MUSTER_GATEWAY_ROUTES_FILE: routesFile },
+    });
+    await run('our gateway', `${gateway.url}/logs`, gateway.service.pid);
     for (const peer of peers ? PEERS : []) {
       const version = peer.version();
       if (version === null) continue;
@@ -63,6 +74,7 @@ export async function stream({ gigabytes, peers }: StreamOptions): Promise<Bench
     }
   } finally {
     await cluster.stop();
+    rmSync(folder, { recursive: true });
   }
   return { bench: 'gateway-stream', conditions: { ...conditions, body: `${gigabytes} GB in one request` }, results };
 }

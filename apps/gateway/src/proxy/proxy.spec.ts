@@ -87,12 +87,13 @@ test('bodies far greater than any buffer stream in both directions and arrive un
   const block = randomBytes(1024 * 1024);
   const blocks = 48;
   const echo = await upstream((request, response) => request.pipe(response));
-  const proxy = await proxyTo([at('producer-1', echo, { service: 'producer' })]);
+  const routes = [{ prefix: '/files', target: '/', service: 'files', allow: 'anyone' } as const];
+  const proxy = await proxyTo([at('files-1', echo, { service: 'files' })], {}, { routes });
   const [sent, received] = [createHash('sha256'), createHash('sha256')];
   let receivedBytes = 0;
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const outgoing = httpRequest(
-    { host: '127.0.0.1', port: proxy.port, path: '/api/logs', method: 'POST', agent: false },
+    { host: '127.0.0.1', port: proxy.port, path: '/files', method: 'POST', agent: false },
     (answer) => {
       answer.on('data', (chunk: Buffer) => {
         received.update(chunk);

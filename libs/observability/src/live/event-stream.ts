@@ -2,7 +2,7 @@
  * One client of a stream of server-sent events, with a bounded buffer. A slow client is disconnected, and can resume
  * with `Last-Event-ID`.
  */
-import type { ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 
 /** Buffer limit for a slow reader, on top of its largest message, so that one message always fits. Bytes. */
 const WAITING_BYTES_MAX = 1024 * 1024;
@@ -56,6 +56,11 @@ export class EventStream {
     }
     // A reader that went away is no fault of ours; `close` follows.
     response.on('error', () => undefined);
+    // Node sends the headers of an answer to HEAD only when it ends.
+    if ((response.req as IncomingMessage | undefined)?.method === 'HEAD') {
+      this.isOpenNow = false;
+      response.end();
+    }
   }
 
   /** The parts of a list count as one message. */
