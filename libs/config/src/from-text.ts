@@ -32,6 +32,20 @@ export function fromText(kind: LeafKind, text: string): unknown {
   }
 }
 
+/** `INFO` is `info`. */
+export function choiceOf(choices: readonly string[], text: string): string | undefined {
+  const word = text.toLowerCase();
+  return choices.find((choice) => choice.toLowerCase() === (word === 'warning' ? 'warn' : word));
+}
+
+const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** `15s` is 15000; undefined for text without a unit. */
+export function millisecondsOf(text: string): number | undefined {
+  const [, amount, unit = ''] = /^(\d+(?:\.\d+)?) ?(ms|s|m|h|d)$/.exec(text) ?? [];
+  return amount === undefined ? undefined : Math.round(Number(amount) * (UNITS_MS[unit] ?? 1));
+}
+
 const items = (text: string): string[] =>
   text
     .split(',')

@@ -23,3 +23,4 @@ export { variableOf } from './placeholders.js';
 export { type ReadDocument, readDocument } from './read-document.js';
 export { WatchedText, type WatchedTextOptions } from './watched-text.js';
 export { httpSection, LOG_SETTING_LEVELS, sections } from './sections.js';
+export { savedText } from './saved-text.js';

@@ -48,6 +48,7 @@ interface AnyDef {
   readonly out?: z.ZodType;
   readonly shape?: Readonly<Record<string, z.ZodType>>;
   readonly defaultValue?: unknown;
+  readonly entries?: Readonly<Record<string, string>>;
 }
 
 const defOf = (schema: z.ZodType): AnyDef => schema.def as unknown as AnyDef;
@@ -96,6 +97,10 @@ function leafOf(section: string, name: string, schema: z.ZodType): Leaf {
     defaultValue: withDefault?.defaultValue,
   };
 }
+
+/** The words that a setting takes; empty if it takes any text. */
+export const choicesOf = ({ schema }: Leaf): string[] =>
+  layersOf(schema).flatMap((layer) => Object.values(defOf(layer).entries ?? {}));
 
 /** The settings of an object of sections, in the order they are written in. */
 export function leavesOf(schema: z.ZodType): Leaf[] {

@@ -179,9 +179,9 @@ describe('A7: one clear line for', () => {
       'heartbeat.intervalMs (MUSTER_HEARTBEAT_INTERVAL_MS) is "fast" from MUSTER_HEARTBEAT_INTERVAL_MS: must be a number (allowed: 10 to 60000)',
     ],
     [
-      'a unit behind a number',
-      { env: { MUSTER_FAILURE_TIMEOUT_MS: '15s' } },
-      'failure.timeoutMs (MUSTER_FAILURE_TIMEOUT_MS) is "15s" from MUSTER_FAILURE_TIMEOUT_MS: must be a number (allowed: 100 to 600000, sensible 10000 to 30000)',
+      'an unknown unit behind a number',
+      { env: { MUSTER_FAILURE_TIMEOUT_MS: '15y' } },
+      'failure.timeoutMs (MUSTER_FAILURE_TIMEOUT_MS) is "15y" from MUSTER_FAILURE_TIMEOUT_MS: must be a number (allowed: 100 to 600000, sensible 10000 to 30000)',
     ],
     [
       'a number in hexadecimal',
@@ -290,8 +290,8 @@ describe('A7: one clear line for', () => {
     ],
     [
       'a misspelt setting in the file',
-      { file: 'heartbeat: { intervalms: 5 }' },
-      'heartbeat.intervalms in muster.yaml: no setting has this name (did you mean "intervalMs"?)',
+      { file: 'heartbeat: { intervlMs: 5 }' },
+      'heartbeat.intervlMs in muster.yaml: no setting has this name (did you mean "intervalMs"?)',
     ],
     [
       'a misspelt section in the file',

@@ -5,24 +5,28 @@
  * environment comes in, the file is read by the given function.
  */
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import type { z } from 'zod';
 import { ConfigError } from './config-error.js';
 import { didYouMean } from './did-you-mean.js';
 import { type Environment, plainEnvironment } from './environment.js';
-import { fromText } from './from-text.js';
+import { fileSettings, isMap, sectionOf } from './file-settings.js';
+import { choiceOf, fromText, millisecondsOf } from './from-text.js';
 import { isToolVariable, KNOWN_SECTIONS } from './known-names.js';
-import { type Leaf, leavesOf, sectionsOf } from './leaf.js';
+import { choicesOf, type Leaf, leavesOf, sectionsOf } from './leaf.js';
 import { filled } from './placeholders.js';
 import { RELATIONS } from './relations.js';
+import { savedText } from './saved-text.js';
 import { ruleOf, shown } from './wording.js';
+import { parseYaml, valueOf } from './yaml-document.js';
 
 export interface ConfigSource {
   readonly env: Environment;
-  /** Reads the file that `MUSTER_CONFIG` names. Default: from disk, as UTF-8. */
+  /** Reads the file that `MUSTER_CONFIG` names. Default: from disk, in UTF-8 or UTF-16. */
   readonly readFile?: (path: string) => string;
 }
 
+/** By the key of the setting. */
+type FileValues = ReadonlyMap<string, unknown>;
 type Values = Record<string, Record<string, unknown>>;
 
 /** Where a value was written, for the message. */
@@ -82,13 +86,12 @@ function parseWhole<S extends z.ZodType>(
 }
 
 /** The first place that names a setting. An empty variable counts as absent: compose files pass `${X:-}`. */
-function find(leaf: Leaf, env: Environment, file: Values): Given | null {
+function find(leaf: Leaf, env: Environment, file: FileValues): Given | null {
   for (const name of [leaf.env, leaf.meta.env]) {
     const text = name === undefined ? undefined : env[name];
     if (name !== undefined && text !== undefined && text !== '') return givenBy(leaf, text, name, env);
   }
-  const [section, name] = leaf.path;
-  const value = file[section]?.[name];
+  const value = file.get(leaf.key);
   return value === undefined || value === null ? null : givenBy(leaf, value, 'the file', env);
 }
 
@@ -98,7 +101,7 @@ const ALIASES: Readonly<Record<string, string>> = {
   'node.advertiseHost': 'cluster.hostname',
 };
 
-function findAlias({ key }: Leaf, leaves: readonly Leaf[], env: Environment, file: Values): Given | null {
+function findAlias({ key }: Leaf, leaves: readonly Leaf[], env: Environment, file: FileValues): Given | null {
   const alias = leaves.find((leaf) => leaf.key === ALIASES[key]);
   const found = alias === undefined ? null : find(alias, env, file);
   return found === null || found.value === 'auto' ? null : found;
@@ -109,7 +112,12 @@ function givenBy(leaf: Leaf, written: unknown, from: string, env: Environment): 
   const { value, missing } = filled(written, env);
   if (value === '' && value !== written) return null;
   const isText = from !== 'the file' || value !== written || leaf.kind === 'list' || leaf.kind === 'map';
-  const read = typeof value === 'string' && isText ? fromText(leaf.kind, value) : value;
+  const read =
+    typeof value === 'string'
+      ? (choiceOf(choicesOf(leaf), value) ??
+        (leaf.kind === 'number' && leaf.key.endsWith('Ms') ? millisecondsOf(value) : undefined) ??
+        (isText ? fromText(leaf.kind, value) : value))
+      : value;
   return { value: read, from, written: value === written ? read : written, missing };
 }
 
@@ -163,60 +171,27 @@ function unknownVariables(schema: z.ZodType, leaves: readonly Leaf[], env: Confi
     );
 }
 
-function readSections(schema: z.ZodType, source: ConfigSource, problems: string[]): Values {
+function readSections(schema: z.ZodType, source: ConfigSource, problems: string[]): FileValues {
   const path = source.env['MUSTER_CONFIG'];
-  if (path === undefined || path === '') return {};
-  const document = readYaml(path, source.readFile ?? ((from) => readFileSync(from, 'utf8')), problems);
-  if (document === null || document === undefined) return {};
+  if (path === undefined || path === '') return new Map();
+  const own = sectionsOf(schema).map(([section]) => section);
+  const document = readYaml(path, { source, own }, problems) ?? {};
   if (!isMap(document)) {
     problems.push(
       `MUSTER_CONFIG names ${path}, which holds ${shown(document)}: it must hold sections, such as "heartbeat:"`,
     );
-    return {};
+    return new Map();
   }
-  const own = new Map(sectionsOf(schema));
-  const leaves = leavesOf(schema);
-  for (const [section, settings] of Object.entries(document)) {
-    if (!own.has(section)) {
-      if (!KNOWN_SECTIONS.includes(section))
-        problems.push(
-          `${section} in ${path}: no section has this name${didYouMean(section, [...own.keys(), ...KNOWN_SECTIONS])}`,
-        );
-      continue;
-    }
-    if (settings === null || settings === undefined) continue;
-    if (!isMap(settings)) {
-      problems.push(`${section} in ${path} is ${shown(settings)}: a section holds "name: value" lines`);
-      delete document[section];
-      continue;
-    }
-    const names = leaves.filter((leaf) => leaf.path[0] === section).map((leaf) => leaf.path[1]);
-    const flat = (document[section] = flattened(settings, names));
-    for (const name of Object.keys(flat)) {
-      if (!names.includes(name))
-        problems.push(`${section}.${name} in ${path}: no setting has this name${didYouMean(name, names)}`);
-    }
-  }
-  return document as Values;
+  const found = fileSettings(document, { leaves: leavesOf(schema), own, path });
+  problems.push(...found.problems);
+  return found.values;
 }
 
-/** `redis: {host: …}` becomes `redis.host`, where settings have such names. */
-function flattened(settings: Record<string, unknown>, names: readonly string[]): Record<string, unknown> {
-  return Object.fromEntries(
-    Object.entries(settings).flatMap(([name, value]): [string, unknown][] =>
-      isMap(value) && names.some((known) => known.startsWith(`${name}.`))
-        ? Object.entries(value).map(([inner, held]) => [`${name}.${inner}`, held])
-        : [[name, value]],
-    ),
-  );
-}
-
-function readYaml(path: string, readFile: (path: string) => string, problems: string[]): unknown {
+function readYaml(path: string, { source, own }: { source: ConfigSource; own: string[] }, problems: string[]): unknown {
   try {
-    // Loaded only when there is a file: most processes are set up by their environment, and the parser costs start
-    // time.
-    const yaml = createRequire(import.meta.url)('yaml') as typeof import('yaml');
-    return yaml.parse(readFile(path)) as unknown;
+    const document = parseYaml(source.readFile?.(path) ?? savedText(readFileSync(path)));
+    if (document.errors[0] !== undefined) throw document.errors[0];
+    return valueOf(document, (key) => sectionOf(key, own) !== undefined);
   } catch (error) {
     // By shape: an error of the parser or the disk may come from another realm.
     const why = (error as { message?: string }).message ?? String(error);
@@ -224,9 +199,6 @@ function readYaml(path: string, readFile: (path: string) => string, problems: st
     return null;
   }
 }
-
-const isMap = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function deepFreeze<T>(value: T): T {
   if (typeof value === 'object' && value !== null && !Object.isFrozen(value)) {

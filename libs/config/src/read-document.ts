@@ -1,9 +1,9 @@
 /** Parses YAML text against a schema. Returns its value, or every problem with its line number. */
-import { createRequire } from 'node:module';
 import type { Document, LineCounter } from 'yaml';
 import type { z } from 'zod';
 import { didYouMean } from './did-you-mean.js';
 import { ruleOf, shown } from './wording.js';
+import { parseYaml, valueOf, yamlLibrary } from './yaml-document.js';
 
 export type ReadDocument<T> =
   | {
@@ -25,10 +25,9 @@ export function readDocument<S extends z.ZodType>(
       kind: 'unreadable',
       problems: ['it is not in UTF-8: save it as UTF-8, which some editors call plain text'],
     };
-  // Loaded only when there is something to read: the parser costs start time.
-  const yaml = createRequire(import.meta.url)('yaml') as typeof import('yaml');
+  const yaml = yamlLibrary();
   const lines = new yaml.LineCounter();
-  const document = yaml.parseDocument(text, { lineCounter: lines, prettyErrors: false });
+  const document = parseYaml(text, { lineCounter: lines, prettyErrors: false });
   if (document.errors.length > 0)
     return {
       kind: 'unreadable',
@@ -37,7 +36,13 @@ export function readDocument<S extends z.ZodType>(
   const lineOf = (path: readonly PropertyKey[]): number => lineIn(document, lines, path);
   if (!yaml.isMap(document.contents))
     return { kind: 'unreadable', problems: [`line 1: it must hold "${names[0]}:", and below that what belongs to it`] };
-  const parsed = schema.safeParse(document.toJS());
+  let value: unknown;
+  try {
+    value = valueOf(document, (key) => key === names[0]);
+  } catch (error) {
+    return { kind: 'unreadable', problems: [`an alias cannot be used: ${(error as Error).message}`] };
+  }
+  const parsed = schema.safeParse(value);
   if (parsed.success) return { kind: 'read', value: parsed.data, lineOf };
   return {
     kind: 'unreadable',
@@ -66,7 +71,7 @@ function valueAt(document: Document, path: readonly PropertyKey[]): string {
 
 /** The line of the key or, if it is missing, of its nearest ancestor. */
 function lineIn(document: Document, lines: LineCounter, path: readonly PropertyKey[]): number {
-  const yaml = createRequire(import.meta.url)('yaml') as typeof import('yaml');
+  const yaml = yamlLibrary();
   for (let length = path.length; length > 0; length -= 1) {
     const around = length === 1 ? document.contents : document.getIn(path.slice(0, length - 1), true);
     const name = path[length - 1];

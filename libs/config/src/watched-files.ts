@@ -4,6 +4,7 @@
  */
 import { type BigIntStats, readFileSync, statSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
+import { savedText } from './saved-text.js';
 
 export interface WatchedFilesOptions<T> {
   readonly paths: readonly string[];
@@ -32,7 +33,7 @@ export class WatchedFiles<T> {
   constructor(private readonly options: WatchedFilesOptions<T>) {
     const { paths, read, intervalMs = LOOK_MS } = options;
     this.seen = paths.map((path) => stampOf(statSync(path, { bigint: true }))).join('\n');
-    this.current = read(paths.map((path) => readFileSync(path, 'utf8')));
+    this.current = read(paths.map((path) => savedText(readFileSync(path))));
     this.timer = setInterval(() => void this.look(), intervalMs).unref();
   }
 
@@ -60,7 +61,7 @@ export class WatchedFiles<T> {
   private async readAgain(isNew: boolean): Promise<void> {
     const { paths, read, onChange, onFault } = this.options;
     try {
-      this.current = read(await Promise.all(paths.map((path) => readFile(path, 'utf8'))));
+      this.current = read(await Promise.all(paths.map(async (path) => savedText(await readFile(path)))));
       this.isInDoubt = false;
     } catch (error) {
       this.isInDoubt = isNew;

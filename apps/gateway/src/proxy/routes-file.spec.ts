@@ -88,3 +88,14 @@ test.each<[what: string, text: string, problem: RegExp]>([
 ])('refused with line and remedy: %s', (_, text, problem) => {
   expect(readRoutes(text)).toEqual({ kind: 'unreadable', problems: [expect.stringMatching(problem)] });
 });
+
+test('routes share settings through anchors, however many they are', () => {
+  const routes = Array.from({ length: 200 }, (_, n) => `  - { <<: *shop, prefix: /shop-${n} }\n`).join('');
+  const read = readRoutes(`defaults: &shop { service: shop, sticky: true }\nroutes:\n${routes}`);
+  expect(read.kind === 'routes' && read.routes[199]).toMatchObject({
+    prefix: '/shop-199',
+    service: 'shop',
+    sticky: true,
+  });
+  expect(readRoutes('routes:\n  - <<: *nowhere\n')).toMatchObject({ kind: 'unreadable' });
+});
