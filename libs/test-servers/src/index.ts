@@ -19,3 +19,4 @@ export { PostgresPair } from './postgres-pair.js';
 export { RedisGroup, whyNoRedisGroup } from './redis-group.js';
 export { type OwnDatabase, ownDatabase } from './own-database.js';
 export { OwnPostgres } from './own-postgres.js';
+export { RedisCluster, type RedisClusterTls } from './redis-cluster.js';

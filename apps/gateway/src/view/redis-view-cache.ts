@@ -38,13 +38,11 @@ export class RedisViewCache implements ViewCache {
     this.key = `muster:{${cluster}}:gateway-view`;
     this.besideKey = `${this.key}:format-${VIEW_FORMAT}`;
     let isReported = false;
-    connection.redis.on('error', (error: Error) => {
-      if (!isReported) logger.warn({ err: error }, 'Redis is unavailable: the view is not kept for the next start');
-      isReported = true;
-    });
-    connection.redis.on('ready', () => {
-      isReported = false;
-    });
+    connection.onFault = (error) => {
+      if (error !== null && !isReported)
+        logger.warn({ err: error }, 'Redis is unavailable: the view is not kept for the next start');
+      isReported = error !== null;
+    };
   }
 
   async load(): Promise<SavedView | null> {

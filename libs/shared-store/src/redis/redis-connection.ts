@@ -1,18 +1,33 @@
-/** A Redis connection that fails fast instead of queueing commands, and reconnects by itself. */
+/**
+ * A Redis connection that fails fast instead of queueing commands, and reconnects by itself. If the server turns out to
+ * be a node of a Redis Cluster, a client for the whole cluster takes over.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Redis } from 'ioredis';
-import { redisAddress } from './redis-address.js';
+import { type Cluster, Redis } from 'ioredis';
+import { redisAddress, type RedisNode } from './redis-address.js';
+import { clusterClient, clusterNodesOf } from './redis-cluster.js';
 
 const RECONNECT_MS_MAX = 2000;
 /** Limits the wait for a dead socket to close, which would delay process exit. Milliseconds. */
 const DISCONNECT_MS_MAX = 100;
 
+const retryStrategy = (attempt: number): number => Math.min(RECONNECT_MS_MAX, 50 * 2 ** Math.min(attempt, 10));
+
+/** The commands that a single server and a cluster both take. All keys of one command must share a hash tag. */
+export type RedisClient = Redis | Cluster;
+
 export class RedisConnection {
+  /** The client for the address in the URL. Commands go to what `connected` gives. */
   readonly redis: Redis;
   /** For display; without passwords. */
   readonly place: string;
   /** The last connection error. A failed command itself only reports that there is no connection. */
   lastFault: Error | null = null;
+  /** Called for each connection error, and with null when the connection is ready. */
+  onFault: (error: Error | null) => void = () => undefined;
+  private cluster: Cluster | null = null;
+  private mayBeCluster: boolean;
+  private asking: Promise<void> | null = null;
   private connecting: Promise<void> | null = null;
   private isClosed = false;
 
@@ -34,30 +49,64 @@ export class RedisConnection {
       socketTimeout: timeoutMs,
       connectTimeout: timeoutMs,
       disconnectTimeout: DISCONNECT_MS_MAX,
-      retryStrategy: (attempt) => Math.min(RECONNECT_MS_MAX, 50 * 2 ** Math.min(attempt, 10)),
+      retryStrategy,
       // After a failover the old primary is a replica: the name leads elsewhere now.
       reconnectOnError: (error) => error.message.startsWith('READONLY'),
     });
-    this.redis.on('error', (error: Error) => (this.lastFault = error));
-    this.redis.on('ready', () => (this.lastFault = null));
+    this.redis.on('error', (error: Error) => this.cluster ?? this.note(error));
+    this.redis.on('ready', () => this.note(null));
+    this.mayBeCluster = !('sentinels' in address.options);
+    if (address.nodes !== undefined) this.useCluster(address.nodes);
   }
 
   /**
    * The first use connects, and concurrent callers wait for it. Later the client reconnects by itself, except that it
    * gives up (`end`) if Sentinels announce a new primary while it is looking for the old one.
    */
-  async connected(): Promise<Redis> {
-    const { status } = this.redis;
-    if (status === 'wait' || (status === 'end' && !this.isClosed))
-      this.connecting = this.redis.connect().finally(() => (this.connecting = null));
-    // While no Sentinel answers, `connect` retries without end.
-    if (this.connecting !== null) await Promise.race([this.connecting, this.tooLate()]);
-    return this.redis;
+  async connected(): Promise<RedisClient> {
+    if (this.mayBeCluster) {
+      await this.connect(this.redis);
+      await (this.asking ??= this.askForCluster().finally(() => (this.asking = null)));
+    }
+    const client = this.cluster ?? this.redis;
+    await this.connect(client);
+    // The client of a cluster would queue the command.
+    if (client === this.cluster && client.status !== 'ready') throw new Error('no node of the cluster answers');
+    return client;
   }
 
   close(): void {
     this.isClosed = true;
     this.redis.disconnect();
+    this.cluster?.disconnect();
+  }
+
+  private async connect(client: RedisClient): Promise<void> {
+    const { status } = client;
+    if (status === 'wait' || (status === 'end' && !this.isClosed))
+      this.connecting = client.connect().finally(() => (this.connecting = null));
+    // While no Sentinel answers, `connect` retries without end.
+    if (this.connecting !== null) await Promise.race([this.connecting, this.tooLate()]);
+  }
+
+  private async askForCluster(): Promise<void> {
+    const nodes = await clusterNodesOf(this.redis);
+    if (nodes === null) this.mayBeCluster = false;
+    else if (!this.isClosed) this.useCluster(nodes);
+  }
+
+  private useCluster(nodes: readonly RedisNode[]): void {
+    this.mayBeCluster = false;
+    this.cluster = clusterClient(this.redis.options, nodes, retryStrategy);
+    // Of "Failed to refresh slots cache" only the cause says what to do.
+    this.cluster.on('error', (error: Error & { lastNodeError?: Error }) => this.note(error.lastNodeError ?? error));
+    this.cluster.on('ready', () => this.note(null));
+    this.redis.disconnect();
+  }
+
+  private note(fault: Error | null): void {
+    this.lastFault = fault;
+    this.onFault(fault);
   }
 
   private async tooLate(): Promise<never> {

@@ -1,5 +1,4 @@
 /** Shared values in Redis: every operation is one script, timed by the clock of Redis. */
-import type { Redis } from 'ioredis';
 import { messageOf } from '../fault-facts.js';
 import { checkDelete, checkKey, checkList, checkPut, checkTtl } from '../limits.js';
 import { newVersion, safeName } from '../names.js';
@@ -14,7 +13,7 @@ import type {
   StoredValue,
 } from '../shared-store.js';
 import { refused, unavailable } from '../store-error.js';
-import { RedisConnection } from './redis-connection.js';
+import { type RedisClient, RedisConnection } from './redis-connection.js';
 import { DELETE, GET, INCREMENT, LIST, PUT, type Script, TOUCH } from './scripts.js';
 
 export interface RedisStoreOptions {
@@ -88,7 +87,8 @@ export class RedisStore implements SharedStore {
   }
 
   async ping(): Promise<void> {
-    await this.asked((redis) => redis.ping());
+    // With a key, so that in a cluster the node that holds this store answers.
+    await this.asked((redis) => redis.exists(`${this.root}:keys`));
   }
 
   async close(): Promise<void> {
@@ -108,7 +108,7 @@ export class RedisStore implements SharedStore {
     });
   }
 
-  private async asked<T>(work: (redis: Redis) => Promise<T>): Promise<T> {
+  private async asked<T>(work: (redis: RedisClient) => Promise<T>): Promise<T> {
     try {
       return await work(await this.connection.connected());
     } catch (error) {

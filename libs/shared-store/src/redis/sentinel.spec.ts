@@ -15,7 +15,8 @@ else
     const group = await RedisGroup.start();
     const connection = await openRedis(group.url);
     try {
-      const redis = await connection.connected();
+      await connection.connected();
+      const { redis } = connection;
       await redis.set('a', '1');
       const connector = Reflect.get(redis, 'connector') as Connector;
       const resolve = connector.resolve.bind(connector);
