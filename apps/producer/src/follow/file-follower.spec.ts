@@ -308,6 +308,8 @@ describe('what a file is written in', () => {
 
   test.each([
     ['UTF-16 as PowerShell writes it', Buffer.from(`\uFEFF${texts.join('\r\n')}\r\n`, 'utf16le')],
+    ['carriage returns alone', Buffer.from(`${texts.join('\r')}\r`)],
+    ['UTF-16 with carriage returns alone', Buffer.from(`\uFEFF${texts.join('\r')}\r`, 'utf16le')],
     ['UTF-16, big end first', Buffer.from(`\uFEFF${texts.join('\n')}\n`, 'utf16le').swap16()],
     ['UTF-8 with a mark', Buffer.from(`\uFEFF${texts.join('\n')}\n`)],
   ])('%s is read, also after a restart', async (_, bytes) => {

@@ -18,6 +18,8 @@ const cases = [
   { name: 'an unfinished line at the end', chunks: ['ab\ncd'], lines: ['0-3 ab', '3-5 cd'] },
   { name: 'empty lines', chunks: ['\n\n'], lines: ['0-1 ', '1-2 '] },
   { name: 'line breaks of another system', chunks: ['ab\r', '\ncd\r\n'], lines: ['0-4 ab', '4-8 cd'] },
+  { name: 'carriage returns alone', chunks: ['ab\r', 'cd\ref\r'], lines: ['0-3 ab', '3-6 cd', '6-9 ef'] },
+  { name: 'a progress bar among line feeds', chunks: ['a\n1%\r2%\n'], lines: ['0-2 a', '2-8 1%\r2%'] },
   { name: 'nothing', chunks: [''], lines: [] },
 ];
 test.each(cases)('$name', ({ chunks, lines }) => {
@@ -87,4 +89,10 @@ test('every byte belongs to exactly one line', () => {
       expect(at).toBe(7 + content.length);
     }),
   );
+});
+
+test('after a restart, the line break before the position says whether a carriage return ends a line', () => {
+  const linesAfter = (before: string) =>
+    new LineSplitter(9, 100, null, Buffer.from(before)).push(Buffer.from('a\rb\r'));
+  expect([linesAfter('x\r').length, linesAfter('x\n').length]).toEqual([2, 0]);
 });

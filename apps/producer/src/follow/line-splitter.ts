@@ -3,6 +3,9 @@
  *
  * A line above the length limit is truncated. Leading NULs are dropped: they appear when a program keeps writing at its
  * old offset in a truncated file. An unfinished line is buffered until more bytes arrive.
+ *
+ * A carriage return alone ends a line only before the first line feed. After that it belongs to its line, as in a
+ * progress bar.
  */
 import type { WideEncoding } from '../reader/encoding.js';
 
@@ -20,11 +23,11 @@ export interface Line {
 
 const CARRIAGE_RETURN = 0x0d;
 
-/** Line feeds, and how many bytes each character has at least. */
-const LINE_FEEDS = {
-  narrow: { lineFeed: 0x0a, width: 1 },
-  'utf-16le': { lineFeed: Buffer.from([0x0a, 0]), width: 2 },
-  'utf-16be': { lineFeed: Buffer.from([0, 0x0a]), width: 2 },
+/** Line breaks, and how many bytes each character has at least. */
+const BREAKS = {
+  narrow: { lineFeed: Buffer.from([0x0a]), carriageReturn: Buffer.from([CARRIAGE_RETURN]), width: 1 },
+  'utf-16le': { lineFeed: Buffer.from([0x0a, 0]), carriageReturn: Buffer.from([CARRIAGE_RETURN, 0]), width: 2 },
+  'utf-16be': { lineFeed: Buffer.from([0, 0x0a]), carriageReturn: Buffer.from([0, CARRIAGE_RETURN]), width: 2 },
 } as const;
 
 export class LineSplitter {
@@ -33,17 +36,24 @@ export class LineSplitter {
   private isCut = false;
   private lineStart: number;
   private position: number;
-  private readonly lineFeed: number | Buffer;
+  /** What has ended lines so far. `return-or-feed`: a first carriage return is held, and the next character decides. */
+  private ending: 'unknown' | 'return-or-feed' | 'return' | 'feed';
+  private readonly lineFeed: Buffer;
+  private readonly carriageReturn: Buffer;
   private readonly width: number;
 
+  /** `before` are the bytes in front of `start`. */
   constructor(
     start: number,
     private readonly lineBytesMax: number,
     private readonly wide: WideEncoding | null = null,
+    before: Buffer = Buffer.alloc(0),
   ) {
     this.lineStart = start;
     this.position = start;
-    ({ lineFeed: this.lineFeed, width: this.width } = LINE_FEEDS[wide ?? 'narrow']);
+    ({ lineFeed: this.lineFeed, carriageReturn: this.carriageReturn, width: this.width } = BREAKS[wide ?? 'narrow']);
+    this.ending =
+      start === 0 ? 'unknown' : before.subarray(-this.width).equals(this.carriageReturn) ? 'return' : 'feed';
   }
 
   /** Where the next chunk must begin. */
@@ -58,8 +68,9 @@ export class LineSplitter {
   push(given: Buffer): Line[] {
     const chunk = given.subarray(0, given.byteLength - (given.byteLength % this.width));
     const lines: Line[] = [];
-    let from = 0;
-    for (let at = this.nextBreak(chunk, 0); at !== -1; at = this.nextBreak(chunk, from)) {
+    let from = this.ending === 'feed' ? 0 : this.splitAtReturns(chunk, lines);
+    for (let at = this.find(this.lineFeed, chunk, from); at !== -1; at = this.find(this.lineFeed, chunk, from)) {
+      this.ending = 'feed';
       this.hold(chunk.subarray(from, at));
       from = at + this.width;
       lines.push(this.finish(this.position + from));
@@ -74,10 +85,29 @@ export class LineSplitter {
     return this.position === this.lineStart ? null : this.finish(this.position);
   }
 
-  private nextBreak(chunk: Buffer, from: number): number {
-    let at = chunk.indexOf(this.lineFeed, from);
+  /** Takes the lines before the first line feed, and returns how far it got. */
+  private splitAtReturns(chunk: Buffer, lines: Line[]): number {
+    const feedAt = this.find(this.lineFeed, chunk, 0);
+    const part = feedAt === -1 ? chunk : chunk.subarray(0, feedAt);
+    for (let from = 0; ;) {
+      if (this.ending === 'return-or-feed' && from < part.length) {
+        this.ending = 'return';
+        lines.push(this.finish(this.position + from));
+      }
+      const at = this.find(this.carriageReturn, part, from);
+      if (at === -1) return from;
+      this.hold(part.subarray(from, at + this.width));
+      from = at + this.width;
+      if (this.ending === 'return') lines.push(this.finish(this.position + from));
+      else this.ending = 'return-or-feed';
+    }
+  }
+
+  private find(character: Buffer, chunk: Buffer, from: number): number {
+    if (this.width === 1) return chunk.indexOf(character[0]!, from);
+    let at = chunk.indexOf(character, from);
     // The same two bytes may be halves of two characters.
-    while (at % this.width > 0) at = chunk.indexOf(this.lineFeed, at + 1);
+    while (at % this.width > 0) at = chunk.indexOf(character, at + 1);
     return at;
   }
 

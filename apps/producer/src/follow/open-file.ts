@@ -47,7 +47,7 @@ export class OpenFile {
   ) {
     this.modifiedUnixNs = modifiedUnixNs;
     this.seen = { bytes: Buffer.from(anchor), start: offset - anchor.length };
-    this.splitter = new LineSplitter(offset, options.lineBytesMax, this.wideEncoding(head));
+    this.splitter = new LineSplitter(offset, options.lineBytesMax, this.wideEncoding(head), this.seen.bytes);
   }
 
   static async open(facts: FileFacts, place: Place, options: OpenFileOptions): Promise<OpenFile> {

@@ -1,4 +1,5 @@
 /** Parses lines with a syslog priority (RFC 5424, RFC 3164, systemd), and Kubernetes' CRI and klog lines. Pure. */
+import { withoutColours } from './colours.js';
 import { levelOfSyslog } from './levels.js';
 import { parseLogfmt } from './logfmt.js';
 import { serviceOf, unwrapped } from './fields.js';
@@ -9,12 +10,16 @@ type ReadInner = (text: string) => Reading;
 
 const PRIORITY = /^<(\d{1,3})>(1 )?/;
 const PRIORITY_MAX = 191;
-/** Time, host, program, process, kind of message, structured data, message. */
+/** Time, host, program, process, kind of message, structured data, message. rsyslog puts two blanks before the last. */
 const RFC5424 =
-  /^(\S{1,64}) (\S{1,255}) (\S{1,48}) (\S{1,128}) (\S{1,32}) (-|(?:\[[^"\]]*(?:"[^"\\]*(?:\\.[^"\\]*)*"[^"\]]*)*\])+)(?: \uFEFF?|$)/s;
-/** Time, host, program, process. Go and rsyslog write the time in ISO 8601, and C libraries leave out the host. */
-const RFC3164 =
-  /^([A-Z][a-z]{2} [ \d]?\d \d\d:\d\d:\d\d|\d{4}-\d\d-\d\dT\S{8,30}) (?:(\S{0,254}[^\s:]) )?([^\s:[]{1,64})(?:\[([^\]]{1,32})\])?: ?/;
+  /^(\S{1,64}) (\S{1,255}) (\S{1,48}) (\S{1,128}) (\S{1,32}) (-|(?:\[[^"\]]*(?:"[^"\\]*(?:\\.[^"\\]*)*"[^"\]]*)*\])+)(?: {1,2}\uFEFF?|$)/s;
+/** Go and rsyslog may write the time in ISO 8601. Some senders add a fraction, or a zone and a year. */
+const STAMP = String.raw`([A-Z][a-z]{2} [ \d]?\d \d\d:\d\d:\d\d(?:\.\d{1,9})?(?: [A-Z]{3,4} \d{4})?|\d{4}-\d\d-\d\dT\S{8,30})`;
+const HOST = String.raw`(\S{0,254}[^\s:])`;
+/** Time, host, program, process. C libraries leave out the host. */
+const RFC3164 = new RegExp(String.raw`^${STAMP} (?:${HOST} )?([^\s:[]{1,64})(?:\[([^\]]{1,32})\])?:(?!//) ?`);
+/** Time and host, as a relay puts them in front of any text. */
+const RFC3164_RELAYED = new RegExp(String.raw`^${STAMP} ([\w.:-]{1,255}) `);
 
 /** Null for a text that begins with no priority. */
 export function readSyslog(text: string, context: TimeContext, readInner: ReadInner): Reading | null {
@@ -22,19 +27,55 @@ export function readSyslog(text: string, context: TimeContext, readInner: ReadIn
   if (priority === undefined || Number(priority) > PRIORITY_MAX) return null;
   const level = levelOfSyslog(Number(priority) % 8);
   const rest = text.slice(head.length);
-  const match = (version === undefined ? RFC3164 : RFC5424).exec(rest);
-  if (match === null) return unwrapped({ level, attributes: {} }, readInner(rest));
-  const [whole, time = '', host, program, process, kind, data] = match;
-  const reading = timeOfText(time, context);
+  const match = version === undefined ? (RFC3164.exec(rest) ?? RFC3164_RELAYED.exec(rest)) : RFC5424.exec(rest);
+  if (match === null) return unwrapped({ level, attributes: {} }, readInner(text.slice(priority.length + 2)));
+  const [whole, stamp = '', host, program, process, kind, data = '-'] = match;
+  const { timeUnixMs, time } = timeOfHeader(stamp, context);
   const service = serviceOf(program);
-  const outer: Reading = {
-    timeUnixMs: typeof reading === 'number' ? reading : undefined,
-    level,
-    service,
-    attributes: withoutNil({ host, program: service === undefined ? program : undefined, process, kind, data }),
-  };
-  return unwrapped(outer, readInner(rest.slice(whole.length)));
+  const attributes = withoutNil({
+    host,
+    program: service === undefined ? program : undefined,
+    process,
+    kind,
+    data,
+    time,
+  });
+  const message = unescaped(rest.slice(whole.length));
+  const inner = readInner(message === '' && data !== '-' ? data : message);
+  const reading = unwrapped({ timeUnixMs, level, service, attributes }, inner);
+  // Plain text may begin with any time. A field of JSON or logfmt says when the event happened.
+  const isPlain = Object.keys(inner.attributes).length === 0 && inner.message === withoutColours(message).trimEnd();
+  return isPlain && timeUnixMs !== undefined ? { ...reading, timeUnixMs } : reading;
 }
+
+const SKEW_MS_MAX = 60_000;
+const ZONE_STEP_MS = 30 * 60_000;
+const ZONES_APART_MS_MAX = 26 * 3_600_000;
+
+/**
+ * A time without a zone is read in the zone of this process. If it then lies in the future, or a whole number of half
+ * hours in the past, its sender is in another zone: the time of arrival is closer, and the stamp is kept as `time`.
+ */
+function timeOfHeader(stamp: string, context: TimeContext): { timeUnixMs: number | undefined; time?: string } {
+  const text = stamp.replace(/ [A-Z]{3,4}(?= \d{4}$)/, '');
+  const reading = timeOfText(text, context);
+  if (typeof reading === 'number') return { timeUnixMs: reading };
+  const local = context.isLive === true ? timeOfText(text, { ...context, isLocal: true }) : undefined;
+  if (typeof local !== 'number') return { timeUnixMs: undefined };
+  const ageMs = context.nowUnixMs - local;
+  const steps = Math.round(ageMs / ZONE_STEP_MS);
+  const isZoneApart = steps > 0 && ageMs < ZONES_APART_MS_MAX && Math.abs(ageMs - steps * ZONE_STEP_MS) < SKEW_MS_MAX;
+  return ageMs < -SKEW_MS_MAX || isZoneApart ? { timeUnixMs: context.nowUnixMs, time: stamp } : { timeUnixMs: local };
+}
+
+/** rsyslog writes tab, line feed, carriage return and escape in octal. `ticket #012` and `#0123` are left alone. */
+const ESCAPED = /(?<=[^\s(])#01[125]|#01[125](?=[^\d\s.,;:)]|\s\s)|#033(?=\[)/g;
+
+/** JSON has escapes of its own, so there `#012` is text. */
+const unescaped = (text: string): string =>
+  text.includes('#0') && !text.startsWith('{"')
+    ? text.replaceAll(ESCAPED, (escape) => String.fromCharCode(Number.parseInt(escape.slice(1), 8)))
+    : text;
 
 const withoutNil = (fields: Readonly<Record<string, string | undefined>>): Attributes =>
   Object.fromEntries(Object.entries(fields).filter((field): field is [string, string] => (field[1] ?? '-') !== '-'));

@@ -13,6 +13,8 @@ export interface TimeContext {
   readonly nowUnixMs: number;
   /** Whether texts without a zone are in the zone of this process; otherwise they are `zoneless`. */
   readonly isLocal: boolean;
+  /** True for a syslog message that was just received, from a sender whose zone is unknown. */
+  readonly isLive?: boolean;
 }
 
 export const TIME_UNIX_MS_MAX = Date.UTC(9999, 11, 31, 23, 59, 59, 999);

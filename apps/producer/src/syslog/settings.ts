@@ -13,7 +13,7 @@ export const syslog = z.strictObject({
     .default('127.0.0.1')
     .meta({ doc: 'IP address on which syslog is received. Syslog has no authentication: use a trusted network.' }),
   connectionsMax: z.int().min(1).max(100_000).default(256).meta({
-    doc: 'Maximum number of TCP connections; further ones are closed.',
+    doc: 'Maximum number of TCP connections; a further one replaces one that was silent for a minute, or is closed.',
     unit: 'count',
     range: '1 to 100000',
     raising: 'More memory while the bus is away.',

@@ -3,12 +3,14 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { loadConfig } from '@muster/config';
-import { BusError, type LogRecord } from '@muster/contracts';
-import { freePort, until } from '@muster/testing';
+import { BusError, decodeLog, encodeLog, type LogRecord } from '@muster/contracts';
+import { damaged, freePort, until } from '@muster/testing';
+import fc from 'fast-check';
 import { Registry } from 'prom-client';
 import { producerSchema } from '../config.js';
 import { SyslogServer } from './syslog-server.js';
 
+const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };
 const ignore = (): void => undefined;
 const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 let [port, metrics, stored] = [0, new Registry(), [] as LogRecord[]];
@@ -108,4 +110,109 @@ test('connections beyond the limit are closed, and a shutdown still reads the op
 
 test('a port that is taken is named with its setting', async () => {
   await expect(newServer(new Registry()).onModuleInit()).rejects.toThrow(/is taken.*MUSTER_SYSLOG_PORT/);
+});
+
+const DATA = '[exampleSDID@32473 iut="3" eventSource="Application" eventID="1011"]';
+const PRIORITY = '[examplePriority@32473 class="high"]';
+const EVENT = '<165>1 2003-10-11T22:14:15.003Z mymachine.example.com evntslog - ID47';
+const SU = "'su root' failed for lonvick on /dev/pts/8";
+const DONUTS = "%% It's time to make the do-nuts.";
+const FOLKS = "1990 Oct 22 10:52:01 TZ-6 scapegoat.dmz.example.org 10.1.2.3 sched[0]: That's All Folks!";
+const OCTOBER = Date.parse('2003-10-11T22:14:15.003Z');
+
+/** RFC 5424, sections 6.2.3.1, 6.3.5 and 6.5; RFC 3164, section 5.4; then what real senders write. */
+const EXAMPLES: readonly (readonly [string, object])[] = [
+  [
+    `<34>1 2003-10-11T22:14:15.003Z mymachine.example.com su - ID47 - \uFEFF${SU}`,
+    { message: SU, service: 'su', timeUnixMs: OCTOBER },
+  ],
+  [
+    `<165>1 2003-08-24T05:14:15.000003-07:00 192.0.2.1 myproc 8710 - - ${DONUTS}`,
+    { message: DONUTS, source: '192.0.2.1', timeUnixMs: Date.parse('2003-08-24T12:14:15Z') },
+  ],
+  [
+    `${EVENT} ${DATA} \uFEFFAn application event log entry...`,
+    { message: 'An application event log entry...', attributes: { data: DATA } },
+  ],
+  [`${EVENT} ${DATA}${PRIORITY}`, { message: DATA + PRIORITY, service: 'evntslog', timeUnixMs: OCTOBER }],
+  [`${EVENT} ${DATA} ${PRIORITY}`, { message: PRIORITY, attributes: { data: DATA } }],
+  [`${EVENT} [ ${DATA.slice(1)}${PRIORITY}`, { service: 'evntslog' }],
+  ['<14>1 1985-04-12T23:20:50.52Z h a - - - m', { timeUnixMs: Date.parse('1985-04-12T23:20:50.520Z') }],
+  ['<14>1 1985-04-12T19:20:50.52-04:00 h a - - - m', { timeUnixMs: Date.parse('1985-04-12T23:20:50.520Z') }],
+  ['<14>1 2003-08-24T05:14:15.000000003-07:00 h a - - - m', { message: 'm' }],
+  [`<34>Oct 11 22:14:15 mymachine su: ${SU}`, { message: SU, service: 'su', source: 'mymachine', level: 'fatal' }],
+  ['Use the BFG!', { message: 'Use the BFG!', source: '127.0.0.1' }],
+  ['<13>Feb  5 17:32:18 10.0.0.99 Use the BFG!', { message: 'Use the BFG!', source: '10.0.0.99' }],
+  [
+    `<165>Aug 24 05:34:00 CST 1987 mymachine myproc[10]: ${DONUTS}`,
+    { message: DONUTS, source: 'mymachine', service: 'myproc', timeUnixMs: new Date(1987, 7, 24, 5, 34).getTime() },
+  ],
+  [`<0>${FOLKS}`, { message: FOLKS, level: 'fatal' }],
+  [`<0>Oct 22 10:52:12 scapegoat ${FOLKS}`, { message: FOLKS, source: 'scapegoat' }],
+  ['<14>1 - - - - - -', { message: '(no message)' }],
+  ['<14>Oct 11 22:14:15 web cron[7]:', { message: '(no message)', service: 'cron' }],
+  [`${EVENT} -  {"msg":"from rsyslog"}`, { message: 'from rsyslog' }],
+  ['<14>1 of 3 disks failed', { message: '1 of 3 disks failed' }],
+  [`${EVENT} - 2019-03-01T10:00:00Z was the last good backup`, { timeUnixMs: OCTOBER }],
+  [`${EVENT} - {"time":"2019-03-01T10:00:00Z","msg":"a#012b"}`, { message: 'a#012b', timeUnixMs: 1_551_434_400_000 }],
+  [`${EVENT} - Error: no#012#011at a.js #012  at #033[31mb.js`, { message: 'Error: no\n\tat a.js \n  at b.js' }],
+  [`${EVENT} - tickets #012, #0123 (#011) and #015`, { message: 'tickets #012, #0123 (#011) and #015' }],
+];
+
+test.each(EXAMPLES)('%j is stored', async (text, expected) => {
+  sendUdp(text);
+  await messages(1);
+  expect(stored).toMatchObject([expected]);
+});
+
+test.each([
+  ['a delayed message keeps it', -7, true],
+  ['a sender in a zone to the west gets the time of arrival', -300, false],
+  ['a sender in a zone to the east gets the time of arrival', 345, false],
+])('a time without a zone: %s', async (_claim, minutes, isKept) => {
+  const [beforeMs, written] = [Date.now(), new Date(Date.now() + minutes * 60_000)];
+  const stamp = `${written.toString().slice(4, 10)} ${written.toTimeString().slice(0, 8)}`;
+  sendUdp(`<14>${stamp} web app: 2019-03-01T10:00:00Z was the last good backup`);
+  await messages(1);
+  const { timeUnixMs, attributes } = stored[0]!;
+  expect([timeUnixMs === written.setMilliseconds(0), timeUnixMs >= beforeMs]).toEqual([isKept, !isKept]);
+  expect(attributes['time']).toBe(isKept ? undefined : stamp);
+});
+
+async function dropped(): Promise<number> {
+  const counted = await metrics.getSingleMetric('producer_syslog_dropped_total')?.get();
+  return counted?.values.reduce((sum, { value }) => sum + value, 0) ?? 0;
+}
+
+test('of damaged and blank messages each is stored or counted', async () => {
+  const samples = [...EXAMPLES.map(([text]) => Buffer.from(text)), Buffer.from(' ')];
+  const sent = fc
+    .sample(damaged(...samples), 3000)
+    .map((bytes) => (bytes[0] === 0x3c ? bytes : Buffer.concat([Buffer.from('<'), bytes])));
+  open().end(Buffer.concat([...sent.flatMap((bytes) => [Buffer.from(`${bytes.length} `), bytes]), Buffer.from(' \n')]));
+  await shows('dropped_total{reason="empty"} 1');
+  await messages(sent.length);
+  expect(stored.filter((record) => decodeLog(encodeLog(record)).kind === 'ok')).toHaveLength(sent.length);
+});
+
+if (process.platform === 'linux')
+  test('a burst of UDP that overflows the buffer of the kernel is counted', async () => {
+    const [socket, count] = [createSocket('udp4'), 500];
+    socket.connect(port, '127.0.0.1');
+    await once(socket, 'connect');
+    // A connected socket sends at once, so the server cannot read in between.
+    for (let at = 0; at < count; at++) socket.send(`<14>${'x'.repeat(60_000)}`);
+    await until('each is stored or counted', async () => stored.length + (await dropped()) === count);
+    socket.close();
+    expect(await metrics.metrics()).toMatch(/reason="receive-buffer"\} [1-9]/);
+  });
+
+test('at the limit, a connection that was silent for a minute gives way', async () => {
+  const silent = open();
+  silent.write('<14>first\n');
+  await messages(1);
+  const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now() + 61_000);
+  open().end('<14>second\n');
+  await once(silent, 'close').finally(() => clock.mockRestore());
+  expect(await messages(2)).toEqual(['first', 'second']);
 });

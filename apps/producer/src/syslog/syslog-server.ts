@@ -2,6 +2,7 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, isIPv6, type Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LogThrottle, withinMs } from '@muster/base';
 import type { LogRecord } from '@muster/contracts';
 import { listenFailure, type ServiceHost } from '@muster/observability';
@@ -13,10 +14,16 @@ import { newRecord } from '../publish/new-record.js';
 import { decodeText } from '../reader/encoding.js';
 import { isBlank, readLine } from '../reader/line.js';
 import { type Frame, FrameSplitter } from './frame-splitter.js';
+import { kernelDrops } from './kernel-drops.js';
 import { RecordQueue } from './record-queue.js';
 
 const MESSAGE_BYTES_MAX = 65_536;
 const BATCH_MAX = 1000;
+/** Messages of one connection after which the event loop gets a turn. */
+const TURN_MESSAGES = 200;
+/** At `syslog.connectionsMax`, a connection that was silent this long gives way to a new one. Milliseconds. */
+const SILENT_MS_MAX = 60_000;
+const NO_MESSAGE = '(no message)';
 const FLUSH_MS_MAX = 2000;
 /** For bursts. The system may grant less (`net.core.rmem_max`). */
 const UDP_BUFFER_BYTES = 4 * 1024 * 1024;
@@ -29,14 +36,21 @@ const TLS_HANDSHAKE = '\x16\x03';
 const DROPS = {
   'queue-full': 'UDP messages are dropped because the bus is slow or away; use TCP, or raise syslog.queueMax',
   'too-large': 'a message is dropped because it is larger than the bus allows',
+  empty: 'a message is dropped because it is blank',
+  'receive-buffer':
+    'the kernel drops UDP messages because they come faster than they are read; use TCP, or raise net.core.rmem_max',
+  silent: 'a silent connection is closed for a new one; raise syslog.connectionsMax',
   'connections-max': 'a connection is closed because too many are open; raise syslog.connectionsMax',
   'not-syslog': 'a connection is closed because it speaks HTTP or TLS; this port takes plain syslog',
 } as const;
 
 export class SyslogServer implements OnModuleInit, OnModuleDestroy {
-  private readonly tcp = createServer(KEEP_ALIVE, (socket) => this.connections.set(socket, this.read(socket)));
+  private readonly tcp = createServer(KEEP_ALIVE, (socket) => this.accept(socket));
   private readonly udp: UdpSocket;
   private readonly connections = new Map<Socket, Promise<void>>();
+  /** When each connection last sent something, by the monotonic clock. */
+  private readonly activeMs = new Map<Socket, number>();
+  private kernelDropped = 0;
   private readonly queue: RecordQueue;
   private readonly dropped: Counter<'reason'>;
   private readonly throttle = new LogThrottle();
@@ -60,13 +74,12 @@ export class SyslogServer implements OnModuleInit, OnModuleDestroy {
       );
       if (record !== null && !this.queue.offer(record)) this.drop('queue-full', address);
     });
-    this.tcp.maxConnections = config.syslog.connectionsMax;
-    this.tcp.on('drop', (from) => this.drop('connections-max', from?.remoteAddress));
     this.dropped = new Counter({
       name: 'producer_syslog_dropped_total',
-      help: 'Syslog messages (queue-full, too-large) and connections (connections-max, not-syslog) that were dropped.',
+      help: 'Syslog messages (queue-full, too-large, empty, receive-buffer) and connections (connections-max, silent, not-syslog) that were dropped.',
       labelNames: ['reason'],
       registers: [host.metrics],
+      collect: async () => this.noteKernelDrops(await kernelDrops(type, config.syslog.port)),
     });
     for (const reason of Object.keys(DROPS)) this.dropped.inc({ reason }, 0);
     const queued: Gauge = new Gauge({
@@ -109,13 +122,40 @@ export class SyslogServer implements OnModuleInit, OnModuleDestroy {
       });
   }
 
+  private accept(socket: Socket): void {
+    if (this.activeMs.size >= this.config.syslog.connectionsMax && !this.closeSilent()) {
+      this.drop('connections-max', socket.remoteAddress);
+      socket.destroy();
+      return;
+    }
+    this.activeMs.set(socket, performance.now());
+    this.connections.set(socket, this.read(socket));
+  }
+
+  /** Below the limit, silent connections stay: a sender loses the message with which it finds one closed. */
+  private closeSilent(): boolean {
+    for (const [socket, activeMs] of this.activeMs) {
+      // While the queue is full, nobody is read.
+      if (performance.now() - activeMs < SILENT_MS_MAX || socket.readableLength > 0) continue;
+      this.drop('silent', socket.remoteAddress);
+      this.activeMs.delete(socket);
+      socket.destroy();
+      return true;
+    }
+    return false;
+  }
+
   private async read(socket: Socket): Promise<void> {
     const { remoteAddress = '' } = socket;
+    let count = 0;
     for await (const frame of this.framesOf(socket)) {
-      const record = this.recordOf(frame, remoteAddress);
+      // Nothing between two ends of a message is framing, such as a line feed and a NUL.
+      const record = frame.bytes.length === 0 ? null : this.recordOf(frame, remoteAddress);
       if (record !== null) await this.queue.put(record);
+      if (++count % TURN_MESSAGES === 0) await nextTurn();
     }
     this.connections.delete(socket);
+    this.activeMs.delete(socket);
   }
 
   private async *framesOf(socket: Socket): AsyncGenerator<Frame> {
@@ -125,6 +165,7 @@ export class SyslogServer implements OnModuleInit, OnModuleDestroy {
       for await (const chunk of socket as AsyncIterable<Buffer>) {
         if (isFirst && isOtherProtocol(chunk.toString('latin1'))) return this.drop('not-syslog', socket.remoteAddress);
         isFirst = false;
+        this.activeMs.set(socket, performance.now());
         yield* splitter.push(chunk);
       }
     } catch (error) {
@@ -133,14 +174,25 @@ export class SyslogServer implements OnModuleInit, OnModuleDestroy {
     yield splitter.rest();
   }
 
-  /** Null for an empty message. */
+  /** Null for a blank message. A header without text is kept. */
   private recordOf({ bytes, isCut }: Frame, address: string): LogRecord | null {
     const nowUnixMs = Date.now();
-    // The sender's time zone is unknown, and the time of arrival is closer than a guess.
-    const reading = readLine(decodeText(bytes, null, isCut).text, { nowUnixMs, isLocal: false });
-    if (isBlank(reading)) return null;
+    const { text } = decodeText(bytes, null, isCut);
+    if (text.trim() === '') {
+      this.drop('empty', address);
+      return null;
+    }
+    const read = readLine(text, { nowUnixMs, isLocal: false, isLive: true });
+    const reading = isBlank(read) ? { ...read, message: NO_MESSAGE } : read;
     const source = reading.attributes['host'] ?? address;
     return newRecord(reading, { nowUnixMs, producerId: this.host.nodeId, source, service: 'syslog', isCut });
+  }
+
+  private noteKernelDrops(total: number): void {
+    if (total <= this.kernelDropped) return;
+    this.dropped.inc({ reason: 'receive-buffer' }, total - this.kernelDropped);
+    this.kernelDropped = total;
+    this.warn(DROPS['receive-buffer'], {});
   }
 
   private drop(reason: keyof typeof DROPS, from?: string): void {
