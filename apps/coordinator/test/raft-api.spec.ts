@@ -309,6 +309,17 @@ describe('a saved state', () => {
     });
   });
 
+  test('is restored after its keys were sorted, as by jq -S', async () => {
+    const { at } = await fleet(1);
+    const { body } = await at('c1').get('/raft/snapshot');
+    const snapshot: unknown = JSON.parse(JSON.stringify(body), (_, value: unknown) =>
+      typeof value === 'object' && value !== null && !Array.isArray(value)
+        ? Object.fromEntries(Object.entries(value).toSorted(([one], [other]) => one.localeCompare(other)))
+        : value,
+    );
+    expect(await at('c1').operate('POST', '/raft/restore', { confirm: 'test', snapshot })).toMatchObject({ code: 200 });
+  });
+
   test('takes the place of what is agreed, at the leader, once it was confirmed by the name of the cluster', async () => {
     const { at } = await fleet();
     await at('c1').send('POST', '/cluster/members/n1/cordon', { body: {} });

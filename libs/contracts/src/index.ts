@@ -288,3 +288,4 @@ export {
   type ServiceState,
   type ServiceStatus,
 } from './service-status.js';
+export { sortedJsonPieces } from './sorted-json.js';

@@ -187,6 +187,11 @@ export const savedStateSchema = z.object({
   savedBy: nodeIdSchema,
   /** SHA-256 of the JSON of `state`. Hex. */
   digest: z.string().regex(/^[0-9a-f]{64}$/),
+  /** SHA-256 of the state with sorted keys; either digest vouches for it. Absent in snapshots of earlier releases. */
+  sortedDigest: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .optional(),
   state: z.looseObject({ v: z.int(), members: z.array(z.looseObject({})) }),
 });
 export type SavedState = z.infer<typeof savedStateSchema>;

@@ -1,8 +1,9 @@
 /** `muster raft snapshot`: saves and restores the agreed state, and inspects a snapshot or a Raft store. */
 import { closeSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { savedText } from '@muster/config';
 import type { RaftRestoreAnswer, SavedState } from '@muster/contracts';
-import { stateDigest } from '../backup/state-digest.js';
+import { sortedStateDigest, stateDigest } from '../backup/state-digest.js';
 import { askFirst } from '../cluster-client/cluster-client.js';
 import { getJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
@@ -176,7 +177,7 @@ function isStore(path: string, name: string): boolean {
 function readSaved(path: string, name: string): SavedState {
   let saved: unknown;
   try {
-    saved = JSON.parse(readFileSync(path, 'utf8'));
+    saved = JSON.parse(savedText(readFileSync(path)));
   } catch (error) {
     throw new CliError(EXIT.usage, `${name} is not a snapshot: ${messageOf(error)}`);
   }
@@ -188,12 +189,14 @@ function readSaved(path: string, name: string): SavedState {
     );
   if (!looksSaved(saved))
     throw new CliError(EXIT.usage, `${name} is not a snapshot: it is not what \`muster raft snapshot save\` writes`);
-  if (stateDigest(saved.state) !== saved.digest)
-    throw new CliError(
-      EXIT.failed,
-      `${name} is damaged: its state is not the one that was saved at index ${saved.index}. Take another copy`,
-    );
-  return saved;
+  const digest = stateDigest(saved.state);
+  // Coordinators of earlier releases know only the digest that depends on the order of keys.
+  if (digest === saved.digest || sortedStateDigest(saved.state) === saved.sortedDigest) return { ...saved, digest };
+  const order = saved.sortedDigest === undefined ? ', or its keys were reordered' : '';
+  throw new CliError(
+    EXIT.failed,
+    `${name} is damaged: its state is not the one that was saved at index ${saved.index}${order}. Take another copy`,
+  );
 }
 
 function looksSaved(body: unknown): body is SavedState {

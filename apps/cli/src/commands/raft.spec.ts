@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FakeRaft } from '../../testing/fake-raft.js';
 import { runMuster } from '../../testing/run-muster.js';
+import { sortedStateDigest, stateDigest } from '../backup/state-digest.js';
 import { EXIT } from '../exit-codes.js';
 import { secretOf } from '../local-cluster/cluster-secret.js';
 
@@ -387,6 +388,15 @@ describe('snapshots', () => {
     expect(JSON.parse((await runMuster({ cwd }, 'raft', 'snapshot', 'inspect', 'a.json', '--json')).out)).toMatchObject(
       { index: 90, members: 3, statuses: { HEALTHY: 2, DOWN: 1 } },
     );
+  });
+
+  test.each(['utf8', 'utf16le'] as const)('are restored with sorted keys and a mark, in %s', async (encoding) => {
+    const { v, index, members } = state;
+    const sorted = { ...saved, sortedDigest: sortedStateDigest(state), state: { index, members, v } };
+    writeFileSync(path(), `\uFEFF${JSON.stringify(sorted, null, 2)}`, encoding);
+    raft.answer = () => [200, { index: 120, term: 7, members: 3 }];
+    expect(await muster('snapshot', 'restore', 'a.json', '--confirm', 'muster')).toMatchObject({ code: EXIT.ok });
+    expect(raft.changes).toMatchObject([{ body: { snapshot: { state, digest: stateDigest(sorted.state) } } }]);
   });
 
   test('are restored by the name of the cluster: given, or typed by somebody', async () => {

@@ -4,6 +4,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { Readable } from 'node:stream';
+import { JSON_NESTING_MAX, surveyJson } from '@muster/contracts';
 import type { INestApplication } from '@nestjs/common';
 
 /** Longest request to join. Bytes. */
@@ -12,6 +13,8 @@ export const JOIN_BYTES_MAX = 16 * 1024;
 const AROUND_STATE_BYTES = 64 * 1024;
 /** An oversized body is drained up to this multiple of the limit: some clients read the answer only after sending. */
 const HEARD_MAX = 4;
+/** A state has more bytes than this for each of its values. */
+const VALUE_BYTES_MIN = 12;
 
 export const restoreBytesOf = (stateBytesMax: number): number => stateBytesMax + AROUND_STATE_BYTES;
 
@@ -58,7 +61,15 @@ export function keepRawBodies(app: INestApplication, { stateBytesMax, mayRestore
       restoreBytesMax,
       `the body has more than ${restoreBytesMax} bytes, and a state of at most ${stateBytesMax} is restored: raise coordinator.stateBytesMax at all coordinators, and restart them`,
     );
-    request.rawText = body.toString('utf8');
+    // Unlike `toString`, the decoder drops a byte order mark.
+    const text = new TextDecoder().decode(body);
+    const valuesMax = Math.ceil(restoreBytesMax / VALUE_BYTES_MIN);
+    const { values, isTooDeep } = surveyJson(text);
+    if (isTooDeep || values > valuesMax) {
+      const reason = `the body has more than ${valuesMax} values or ${JSON_NESTING_MAX} levels, which no state of its size has`;
+      throw Object.assign(new Error(reason), { statusCode: 413 });
+    }
+    request.rawText = text;
     // Only the coordinator that restores the state parses it.
     return standingFor(Buffer.from('{}'), bytes);
   };

@@ -17,7 +17,7 @@ import type { Operators } from './operators.js';
 import type { RaftControl } from './raft-control.js';
 import type { Stamp } from './reads.js';
 import { faultOf, savedVersionOf } from './restorable-state.js';
-import { savedDocument, stateDigest } from './saved-document.js';
+import { isAsSaved, savedDocument } from './saved-document.js';
 
 export interface SavedSource {
   readonly name: string;
@@ -110,7 +110,7 @@ export class Snapshots {
       );
     // Hash the original: schema parsing reorders the fields.
     const { state } = (body as { readonly snapshot: SavedState }).snapshot;
-    if ((await stateDigest(state)) !== snapshot.digest)
+    if (!(await isAsSaved(state, snapshot)))
       throw new AppError(
         'SNAPSHOT_INVALID',
         `the snapshot of index ${snapshot.index} is not as it was saved: its digest is not that of its state. Take another copy`,
