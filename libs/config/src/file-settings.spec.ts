@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), 'muster-config-'));
 const path = join(folder, 'muster.yaml');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function load(content: string | Buffer, schema: z.ZodType = z.strictObject(sections), env = {}): unknown {
+function load(content: string | Uint8Array, schema: z.ZodType = z.strictObject(sections), env = {}): unknown {
   writeFileSync(path, content);
   return loadConfig(schema, { env: { MUSTER_CONFIG: path, ...env } });
 }
@@ -34,7 +34,7 @@ test.each([
     'through anchors',
     'x-slow: &slow { timeoutMs: 20000 }\nfailure: { <<: *slow }\ngossip.fanout: 4\nphi.threshold: 6\n',
   ],
-  ...WIDE.map((bytes): [string, Buffer] => [`in UTF-16 that begins with ${bytes.toString('hex', 0, 2)}`, bytes]),
+  ...WIDE.map((bytes): [string, Uint8Array] => [`in UTF-16 that begins with ${bytes.toString('hex', 0, 2)}`, bytes]),
 ])('settings written %s are those of the clean form', (_, content) => {
   expect(load(content)).toEqual(load(CLEAN));
 });

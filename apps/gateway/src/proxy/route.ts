@@ -42,7 +42,7 @@ export interface BuiltInRoute extends Omit<Route, 'allow'> {
 }
 
 /** The highest value of `producer.bodyBytesMax`. Each producer applies its own. Bytes. */
-const POST_BYTES_MAX = 16 * 1024 * 1024;
+const POST_BYTES_MAX = 64 * 1024 * 1024;
 
 /** These apply unless an operator's route has the same prefix. */
 export const BUILT_IN_ROUTES: readonly BuiltInRoute[] = [

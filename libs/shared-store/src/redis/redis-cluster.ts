@@ -25,7 +25,8 @@ export function clusterClient(
 ): Cluster {
   const { host = '127.0.0.1', port = 6379, username, password, family, tls } = first;
   const { commandTimeout, socketTimeout, connectTimeout, disconnectTimeout } = first;
-  const reached = (node: RedisNode): RedisNode => (tls ? { ...node, ...{ tls: tlsTo(node.host, host) } } : node);
+  const reached = (node: RedisNode): RedisNode & { tls?: ConnectionOptions } =>
+    tls ? { ...node, tls: tlsTo(node.host, host) } : node;
   const limits = { commandTimeout, socketTimeout, connectTimeout, disconnectTimeout, maxRetriesPerRequest: 0 };
   return new Cluster([{ host, port }, ...nodes.filter((node) => node.host)].map(reached), {
     lazyConnect: true,
