@@ -11,6 +11,7 @@ export {
   type ServerKind,
 } from './found-server.js';
 export { type OwnKafka, startOwnKafka } from './local-kafka.js';
+export { type BrokerHost, type ClusterBroker, KafkaCluster } from './kafka-cluster.js';
 export { IMAGES } from './docker.js';
 export { type Certificate, TestAuthority } from '@muster/testing';
 export { SECURED_USERS, type SecuredKafka, startSecuredKafka } from './secured-kafka.js';

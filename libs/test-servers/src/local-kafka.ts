@@ -4,30 +4,26 @@
  *
  * Made for tests: starts fast and forgets everything. It is not a model of how to run Kafka in production.
  */
-import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { freePort } from '@muster/testing';
 import { becomesTrue } from './deadline.js';
 import type { PlaceAnswer, SearchOptions } from './found-server.js';
-import { kafkaJars } from './kafka-jars.js';
-import { OwnedProcess, programIn } from './owned-process.js';
+import {
+  formatStorage,
+  type KafkaProgram,
+  kafkaProgram,
+  launchBroker,
+  newClusterId,
+  propertiesText,
+} from './kafka-program.js';
 import { whyNotServing } from './serving.js';
 
-const JAVA_MAJOR_MIN = 17;
-const FORMAT_WITHIN_MS = 60_000;
 const START_WITHIN_MS = 90_000;
 /** A port may be taken between the moment it was found free and the broker's start. */
 const START_TRIES = 3;
-/** Tests want a quick start more than peak speed. */
-const JVM = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Djava.awt.headless=true'];
 
-interface Broker {
-  readonly java: string;
-  readonly jars: string;
-  readonly env: SearchOptions['env'];
-  readonly folder: string;
+interface Broker extends KafkaProgram {
   readonly extras: BrokerExtras;
 }
 
@@ -73,28 +69,15 @@ export async function startOwnKafka(
 }
 
 export async function startLocalBroker(options: SearchOptions, extras: BrokerExtras): Promise<BrokerAnswer> {
-  const java = await usableJava(options);
-  if ('reason' in java) return java;
-  const jars = await kafkaJars(options);
-  if ('reason' in jars) return jars;
-  const folder = await mkdtemp(join(tmpdir(), 'muster-kafka-'));
-  const broker: Broker = { java: java.program, jars: jars.folder, env: options.env, folder, extras };
+  const program = await kafkaProgram(options);
+  if ('reason' in program) return program;
+  const { folder } = program;
+  const broker: Broker = { ...program, extras };
   let answer: BrokerAnswer = { reason: 'not tried' };
   for (let tries = 0; tries < START_TRIES && 'reason' in answer; tries++)
     answer = await start(broker, join(folder, `data-${tries}`));
   if ('reason' in answer) await rm(folder, { recursive: true, force: true });
   return answer;
-}
-
-async function usableJava({ env }: SearchOptions): Promise<{ readonly program: string } | { readonly reason: string }> {
-  const home = env['JAVA_HOME'];
-  const program = programIn('java', env, home === undefined ? [] : [join(home, 'bin')]);
-  const remedy = `Kafka needs Java ${JAVA_MAJOR_MIN} or later (Debian: apt-get install default-jre-headless)`;
-  if (program === null) return { reason: `no java on the PATH; ${remedy}` };
-  const run = new OwnedProcess(program, ['-version'], { env });
-  await run.succeeds(60_000);
-  const major = Number(/version "(\d+)/.exec(run.report())?.[1] ?? 0);
-  return major >= JAVA_MAJOR_MIN ? { program } : { reason: `${program} is Java ${major}; ${remedy}` };
 }
 
 async function start(broker: Broker, data: string): Promise<BrokerAnswer> {
@@ -104,18 +87,9 @@ async function start(broker: Broker, data: string): Promise<BrokerAnswer> {
   for (const name of Object.keys(listeners)) more[name] = await freePort();
   const settings = join(broker.folder, 'server.properties');
   await writeFile(settings, properties(data, { port, controllerPort: await freePort(), more }, broker.extras));
-  await writeFile(join(broker.folder, 'log4j2.properties'), LOGGING);
-  const format = java(broker, '128m', 'kafka.tools.StorageTool', [
-    'format',
-    '--cluster-id',
-    randomBytes(16).toString('base64url'),
-    '--config',
-    settings,
-    ...formatArgs,
-  ]);
-  if (!(await format.succeeds(FORMAT_WITHIN_MS)))
-    return { reason: `formatting Kafka's storage failed: ${format.report()}` };
-  const launch = () => java(broker, '384m', 'kafka.Kafka', [settings]);
+  const fault = await formatStorage(broker, { settings, clusterId: newClusterId(), more: formatArgs });
+  if (fault !== null) return { reason: fault };
+  const launch = () => launchBroker(broker, settings);
   let server = launch();
   const url = `127.0.0.1:${port}`;
   const serves = () =>
@@ -146,19 +120,6 @@ async function start(broker: Broker, data: string): Promise<BrokerAnswer> {
   };
 }
 
-function java(
-  { java: program, jars, env, folder }: Broker,
-  heap: string,
-  main: string,
-  args: readonly string[],
-): OwnedProcess {
-  const logging = `-Dlog4j2.configurationFile=${join(folder, 'log4j2.properties')}`;
-  return new OwnedProcess(program, [`-Xmx${heap}`, ...JVM, logging, '-cp', join(jars, '*'), main, ...args], {
-    cwd: folder,
-    env,
-  });
-}
-
 interface Ports {
   readonly port: number;
   readonly controllerPort: number;
@@ -172,7 +133,7 @@ function properties(
 ): string {
   const added = Object.entries(more).map(([name, at]) => `,${name}://127.0.0.1:${at}`);
   const protocols = Object.entries(listeners).map(([name, protocol]) => `,${name}:${protocol}`);
-  return Object.entries({
+  return propertiesText({
     'node.id': 1,
     'process.roles': 'broker,controller',
     'controller.quorum.voters': `1@127.0.0.1:${controllerPort}`,
@@ -193,16 +154,5 @@ function properties(
     'log.cleaner.dedupe.buffer.size': 16_777_216,
     'log.cleaner.threads': 1,
     ...settings,
-  })
-    .map(([key, value]) => `${key}=${value}\n`)
-    .join('');
+  });
 }
-
-const LOGGING = `status=warn
-appender.out.type=Console
-appender.out.name=OUT
-appender.out.layout.type=PatternLayout
-appender.out.layout.pattern=%p %m (%c{1})%n
-rootLogger.level=warn
-rootLogger.appenderRef.out.ref=OUT
-`;

@@ -3,10 +3,14 @@
  *
  * The client library goes on retrying after its caller gave up, and would write old records behind newer ones. After
  * `retire` its sockets are gone and it gets no new ones, so nothing it still tries can leave the process.
+ *
+ * It is also cut off from brokers that Kafka has given up. A frozen or unreachable broker then looks like a killed one,
+ * which the library replaces at once.
  */
 import { Socket } from 'node:net';
 import type { Kafka, KafkaConfig, logCreator } from 'kafkajs';
 import type { Logger } from '@muster/contracts';
+import { correctClusters } from './clusters.js';
 import type { OpenSocket } from './security/sockets.js';
 
 export type KafkaLibrary = typeof import('kafkajs');
@@ -15,7 +19,16 @@ export interface FencedClient {
   readonly kafka: Kafka;
   /** The latest authorization error. kafkajs logs it but does not pass it on. */
   refusal(): string | null;
+  /** Ends the connections to the broker at `host:port`. */
+  cut(address: string): void;
   retire(): void;
+}
+
+export interface FenceParts {
+  readonly openSocket: OpenSocket;
+  readonly logger: Logger;
+  readonly isLost: (address: string) => boolean;
+  readonly onRetired: () => void;
 }
 
 const KEEP_ALIVE_MS = 30_000;
@@ -24,9 +37,9 @@ const LISTENERS_MAX = 256;
 export function fencedClient(
   library: KafkaLibrary,
   config: Omit<KafkaConfig, 'socketFactory' | 'logCreator' | 'ssl'>,
-  { openSocket, logger }: { readonly openSocket: OpenSocket; readonly logger: Logger },
+  { openSocket, logger, isLost, onRetired }: FenceParts,
 ): FencedClient {
-  const sockets = new Set<Socket>();
+  const sockets = new Map<Socket, string>();
   let isRetired = false;
   let refusal: string | null = null;
   const kafka = new library.Kafka({
@@ -34,32 +47,42 @@ export function fencedClient(
     logLevel: library.logLevel.WARN,
     logCreator: logsTo(logger, (words) => (refusal = words)),
     socketFactory: ({ host, port, onConnect }) => {
-      if (isRetired) return deadSocket();
+      const address = `${host}:${port}`;
+      if (isRetired) return deadSocket(retired());
+      if (isLost(address)) return deadSocket(lost(address));
       const socket = openSocket({ host, port, onConnect });
       socket.setKeepAlive(true, KEEP_ALIVE_MS);
       // Each request that waits for the connection adds a listener.
       socket.setMaxListeners(LISTENERS_MAX);
-      sockets.add(socket);
+      sockets.set(socket, address);
       socket.once('close', () => sockets.delete(socket));
       return socket;
     },
   });
+  correctClusters(kafka, isLost);
   return {
     kafka,
     refusal: () => refusal,
+    cut: (address) => {
+      for (const [socket, to] of sockets) if (to === address) socket.destroy(lost(address));
+    },
     retire: () => {
       isRetired = true;
       // With an error: the library cleans up after errors only, and would keep its timers after a silent end.
-      for (const socket of sockets) socket.destroy(retired());
+      for (const socket of sockets.keys()) socket.destroy(retired());
+      onRetired();
     },
   };
 }
 
 const retired = (): Error => new Error('this client was retired');
+/** By this code the library knows that it should ask for the new leaders and try again. */
+const lost = (address: string): Error =>
+  Object.assign(new Error(`Kafka no longer lists the broker at ${address}`), { code: 'ECONNREFUSED' });
 
-function deadSocket(): Socket {
+function deadSocket(error: Error): Socket {
   const socket = new Socket();
-  process.nextTick(() => socket.destroy(retired()));
+  process.nextTick(() => socket.destroy(error));
   return socket;
 }
 

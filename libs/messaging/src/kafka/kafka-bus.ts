@@ -20,6 +20,7 @@ import { KafkaLink } from './kafka-link.js';
 import { KafkaPublisher } from './kafka-publisher.js';
 import { KafkaSubscription } from './kafka-subscription.js';
 import { ensureKafkaTopics } from './topics/kafka-topics.js';
+import { ReplicaWatch } from './topics/replica-watch.js';
 
 /** What the headers of a dead letter may add to a record of the largest size. Bytes. */
 const DEAD_LETTER_ROOM_BYTES = 64 * 1024;
@@ -29,6 +30,7 @@ export class KafkaBus implements MessageBus {
   readonly #metrics: BusMetrics;
   readonly #link: KafkaLink;
   readonly #publisher: KafkaPublisher;
+  readonly #replicas: ReplicaWatch;
   readonly #subscriptions = new Set<KafkaSubscription>();
   readonly #deadLetterTopics = new Map<string, Promise<void>>();
   #wasUp = false;
@@ -40,7 +42,9 @@ export class KafkaBus implements MessageBus {
     this.#metrics = busMetrics(options.metrics, (name) => withoutPrefix(name, prefix));
     this.#link = new KafkaLink(brokers, settings, (state) => this.#onChange(state));
     this.#publisher = new KafkaPublisher(this.#link, this.#metrics);
+    this.#replicas = new ReplicaWatch(this.#link);
     this.#metrics.observe({
+      replicasMissing: () => this.#replicas.missing(),
       isUp: () => this.#link.isUp(),
       queued: () => this.#publisher.queued,
       clockAheadMs: () => this.#publisher.clock.aheadMs,
@@ -52,7 +56,7 @@ export class KafkaBus implements MessageBus {
     await this.#link.untilUp();
     const names = topics.map(({ name }) => name);
     try {
-      await ensureKafkaTopics(this.#link, topics);
+      this.#replicas.watch(await ensureKafkaTopics(this.#link, topics));
       this.#link.refusals.clear('create', names);
     } catch (error) {
       const { retriable, message } = busErrorOf(error, 'preparing topics');
@@ -90,6 +94,7 @@ export class KafkaBus implements MessageBus {
     await Promise.all([...this.#subscriptions].map((subscription) => subscription.close()));
     this.#isClosed = true;
     await this.#publisher.close();
+    this.#replicas.close();
     this.#link.close();
   }
 
@@ -127,12 +132,14 @@ export class KafkaBus implements MessageBus {
   #ensureDeadLetterTopic(spec: TopicSpec): Promise<void> {
     const known = this.#deadLetterTopics.get(spec.name);
     if (known !== undefined) return known;
-    const ensured = ensureKafkaTopics(this.#link, [spec]).catch((error: unknown) => {
-      // A topic with other settings will do, as long as it stores the dead letter.
-      if (error instanceof BusError && error.code === 'BUS_TOPIC_SHAPE') return;
-      this.#deadLetterTopics.delete(spec.name);
-      throw error;
-    });
+    const ensured = ensureKafkaTopics(this.#link, [spec])
+      .then((topics) => this.#replicas.watch(topics))
+      .catch((error: unknown) => {
+        // A topic with other settings will do, as long as it stores the dead letter.
+        if (error instanceof BusError && error.code === 'BUS_TOPIC_SHAPE') return;
+        this.#deadLetterTopics.delete(spec.name);
+        throw error;
+      });
     this.#deadLetterTopics.set(spec.name, ensured);
     return ensured;
   }

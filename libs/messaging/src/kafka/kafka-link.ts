@@ -1,7 +1,9 @@
 /**
- * Tracks whether the brokers are reachable: one small request every few seconds, more often while they are down.
+ * Tracks whether Kafka is reachable: one small request every few seconds, more often while there is trouble. It is up as
+ * long as any broker answers.
  *
- * Owns the admin client, and creates separate clients for producers and consumers.
+ * Owns the admin client, and creates separate clients for producers and consumers. Each starts at a broker that answers,
+ * and loses its connections to a broker that Kafka has given up.
  */
 import { type BackOff, jitteredBackOffMs, withinMsOrThrow } from '@muster/base';
 import { BusError, type BusStatus } from '@muster/contracts';
@@ -9,6 +11,7 @@ import type { Admin, KafkaConfig } from 'kafkajs';
 import type { BusSettings } from '../shared/options.js';
 import { Refusals } from '../shared/refusals.js';
 import { Signal } from '../shared/signal.js';
+import { BrokerProbes } from './broker-probes.js';
 import { type FencedClient, fencedClient, type KafkaLibrary } from './fenced-client.js';
 import { restIdleQueues } from './idle-queues.js';
 import { busErrorOf, withRemedy } from './kafka-errors.js';
@@ -19,6 +22,8 @@ import { type OpenSocket, seedOf, socketOpener } from './security/sockets.js';
 import type { BrokerFacts } from './topics/wanted-topic.js';
 
 const PROBE_EVERY_MS = 3000;
+/** After a failure or a slow answer, for longer than Kafka needs to give a broker up (9 s by default). */
+const TROUBLE = { probeEveryMs: 500, forMs: 15_000 } as const;
 const PROBE_TIMEOUT_MS_MAX = 3000;
 const RETURN: BackOff = { pauseMsMin: 200, pauseMsMax: 2000 };
 /** A log-in that was refused is repeated slowly: accounts are locked after a few of them. */
@@ -29,6 +34,12 @@ interface AdminClient {
   readonly admin: Admin;
 }
 
+interface Retry {
+  readonly initialRetryTime: number;
+  readonly maxRetryTime: number;
+  readonly retries: number;
+}
+
 export class KafkaLink {
   readonly changed = new Signal();
   readonly refusals = new Refusals();
@@ -37,8 +48,11 @@ export class KafkaLink {
   readonly #library: Promise<KafkaLibrary>;
   readonly #openSocket: OpenSocket;
   readonly #logIn: Pick<KafkaConfig, 'sasl'>;
-  #admin: AdminClient | null = null;
-  #brokerCount = 1;
+  readonly #probes: BrokerProbes;
+  readonly #clients = new Set<FencedClient>();
+  #admin: Promise<AdminClient> | null = null;
+  /** Monotonic. */
+  #troubleEndsMs = 0;
   #isClosed = false;
 
   constructor(
@@ -55,6 +69,12 @@ export class KafkaLink {
       teachCodecs(library.CompressionCodecs);
       return library;
     });
+    this.#probes = new BrokerProbes({
+      seeds: brokers,
+      timeoutMs: Math.min(PROBE_TIMEOUT_MS_MAX, settings.requestTimeoutMs),
+      open: (address) => this.#client([address], { initialRetryTime: 50, maxRetryTime: 50, retries: 0 }, () => false),
+      onLost: (address) => this.#cut(address),
+    });
     void this.#watch();
   }
 
@@ -69,7 +89,7 @@ export class KafkaLink {
   brokerFacts(): BrokerFacts {
     return {
       addresses: this.brokers.join(','),
-      count: this.#brokerCount,
+      count: this.#probes.roster.listed.length,
       copies: this.settings.kafka.replicationFactor,
     };
   }
@@ -80,7 +100,9 @@ export class KafkaLink {
 
   /** Probes the brokers now, because a caller saw a failure. */
   suspect(): void {
-    this.#suspicion.ring();
+    const wasTroubled = this.#isTroubled();
+    this.#troubleEndsMs = performance.now() + TROUBLE.forMs;
+    if (!wasTroubled || !this.isUp()) this.#suspicion.ring();
   }
 
   downError(): BusError {
@@ -111,34 +133,20 @@ export class KafkaLink {
   }
 
   /** Creates a dedicated client, which the caller must retire. */
-  async client(retry: {
-    readonly initialRetryTime: number;
-    readonly maxRetryTime: number;
-    readonly retries: number;
-  }): Promise<FencedClient> {
-    const { clientId, requestTimeoutMs, logger } = this.settings;
-    return fencedClient(
-      await this.#library,
-      {
-        ...this.#logIn,
-        clientId,
-        brokers: this.brokers.map(seedOf),
-        connectionTimeout: Math.min(3000, requestTimeoutMs),
-        requestTimeout: requestTimeoutMs,
-        retry: { ...retry, factor: 0.2, multiplier: 2 },
-      },
-      { openSocket: this.#openSocket, logger },
-    );
+  client(retry: Retry): Promise<FencedClient> {
+    const { roster } = this.#probes;
+    return this.#client(null, retry, (address) => roster.lost.has(address));
   }
 
   /** Runs `work` on the administrative client, no longer than a request may take. Rejects with a `BusError`. */
   async withAdmin<T>(doing: string, work: (admin: Admin) => Promise<T>): Promise<T> {
     await this.untilUp();
-    const current = this.#admin;
-    if (current === null) throw this.downError();
     try {
       return await withinMsOrThrow(
-        work(current.admin),
+        (this.#admin ??= this.#openAdmin()).then(async ({ admin }) => {
+          await admin.connect();
+          return work(admin);
+        }),
         this.settings.requestTimeoutMs,
         () => new BusError('BUS_TIMEOUT', true, `${doing}: no answer within ${this.settings.requestTimeoutMs} ms`),
       );
@@ -150,6 +158,7 @@ export class KafkaLink {
 
   close(): void {
     this.#isClosed = true;
+    this.#probes.close();
     this.#drop();
     this.#set('down', 'the bus was closed by this process');
     this.#suspicion.ring();
@@ -159,55 +168,73 @@ export class KafkaLink {
   async #watch(): Promise<void> {
     for (let failures = 0, back = RETURN; !this.#isClosed;) {
       try {
-        await this.#probe();
+        await this.#probes.round(this.#isTroubled());
         if (this.#isClosed) return;
         failures = 0;
         this.#set('up', '');
       } catch (error) {
         if (this.#isClosed) return;
-        this.#drop();
         failures++;
         const fault = busErrorOf(error, 'asking the brokers');
-        // One late answer may come from a busy machine: a new connection gets a second chance at once.
-        if (failures === 1 && this.isUp() && fault.code === 'BUS_TIMEOUT') continue;
+        // A late answer may come from a busy machine, and a proxy may end an old connection: a new one is tried at once.
+        if (failures === 1 && this.isUp()) continue;
+        this.#drop();
+        this.#probes.roster.reset();
         this.#set('down', withRemedy(fault.message));
         back = fault.code === 'BUS_FAILED' ? RETURN_REFUSED : RETURN;
       }
-      await this.#suspicion.wait(failures === 0 ? PROBE_EVERY_MS : jitteredBackOffMs(back, failures - 1));
+      const everyMs = this.#isTroubled() ? TROUBLE.probeEveryMs : PROBE_EVERY_MS;
+      await this.#suspicion.wait(failures === 0 ? everyMs : jitteredBackOffMs(back, failures - 1));
     }
   }
 
-  async #probe(): Promise<void> {
-    const timeoutMs = Math.min(PROBE_TIMEOUT_MS_MAX, this.settings.requestTimeoutMs);
-    const late = (): Error => new BusError('BUS_TIMEOUT', true, `no answer within ${timeoutMs} ms`);
-    if (this.#admin === null) {
-      const client = await this.client({
-        initialRetryTime: 50,
-        maxRetryTime: 200,
-        retries: Math.max(2, this.brokers.length * 2),
-      });
-      const opened = { client, admin: client.kafka.admin() };
-      try {
-        await withinMsOrThrow(opened.admin.connect(), timeoutMs, late);
-      } catch (error) {
-        client.retire();
-        throw error;
-      }
-      this.#admin = opened;
-      if (this.#isClosed) this.#drop();
-    }
-    const admin = this.#admin?.admin;
-    if (admin === undefined) return;
-    const { brokers } = await withinMsOrThrow(admin.describeCluster(), timeoutMs, late);
-    this.#brokerCount = brokers.length;
+  #isTroubled(): boolean {
+    return performance.now() < this.#troubleEndsMs;
+  }
+
+  #cut(address: string): void {
+    this.settings.logger.warn({ broker: address }, 'Kafka has given up a broker: the others are used');
+    for (const client of this.#clients) client.cut(address);
+  }
+
+  /** Starts at `addresses`, or with null at the brokers that answer at that time. */
+  async #client(
+    addresses: readonly string[] | null,
+    retry: Retry,
+    isLost: (address: string) => boolean,
+  ): Promise<FencedClient> {
+    const { clientId, requestTimeoutMs, logger } = this.settings;
+    const client = fencedClient(
+      await this.#library,
+      {
+        ...this.#logIn,
+        clientId,
+        brokers: () => (addresses ?? this.#probes.roster.candidates()).map(seedOf),
+        connectionTimeout: Math.min(3000, requestTimeoutMs),
+        requestTimeout: requestTimeoutMs,
+        retry: { ...retry, factor: 0.2, multiplier: 2 },
+      },
+      { openSocket: this.#openSocket, logger, isLost, onRetired: () => this.#clients.delete(client) },
+    );
+    if (addresses === null) this.#clients.add(client);
+    return client;
+  }
+
+  async #openAdmin(): Promise<AdminClient> {
+    const retries = Math.max(2, this.brokers.length * 2);
+    const client = await this.client({ initialRetryTime: 50, maxRetryTime: 200, retries });
+    return { client, admin: client.kafka.admin() };
   }
 
   #drop(): void {
     const dropped = this.#admin;
     this.#admin = null;
-    if (dropped === null) return;
-    dropped.admin.disconnect().catch(() => undefined);
-    dropped.client.retire();
+    dropped
+      ?.then(({ admin, client }) => {
+        admin.disconnect().catch(() => undefined);
+        client.retire();
+      })
+      .catch(() => undefined);
   }
 
   #set(state: BusStatus['state'], detail: string): void {

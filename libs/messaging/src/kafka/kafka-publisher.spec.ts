@@ -89,3 +89,32 @@ test('after a failure the topic gets a new producer, and the others keep theirs'
   await publisher.close();
   expect(retired()).toBe(3);
 });
+
+describe('a call that is too large for one request', () => {
+  const records = Array.from({ length: 2000 }, () => ({ key: 'k', value: Buffer.alloc(1000) }));
+  const failingAt = (request: number, facts: object) => {
+    let sent = 0;
+    const { link } = fakeLink(() =>
+      ++sent === request ? Promise.reject(Object.assign(new Error('no'), facts)) : Promise.resolve(),
+    );
+    return { publisher: publisherOn(link), sent: () => sent };
+  };
+
+  it('sends no part after one that failed, so that none overtakes it', async () => {
+    const { publisher, sent } = failingAt(1, { type: 'MESSAGE_TOO_LARGE' });
+    expect(await failureOf(publisher.publish('t', records))).toMatchObject({
+      code: 'BUS_RECORD_TOO_LARGE',
+      message: expect.stringMatching(/; nothing was stored$/),
+    });
+    await publisher.close();
+    expect(sent()).toBe(1);
+  });
+
+  it('says how many records were stored, and how many may have been', async () => {
+    const { publisher } = failingAt(2, { type: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' });
+    expect(await failureOf(publisher.publish('t', records))).toMatchObject({
+      retriable: true,
+      message: expect.stringMatching(/; of 2000 records 865 were stored, 865 may have been, and 270 were not$/),
+    });
+  });
+});

@@ -15,26 +15,21 @@ import type { Message, Producer } from 'kafkajs';
 import type { BusMetrics } from '../shared/bus-metrics.js';
 import { COMPRESSIONS } from '../shared/kafka-options.js';
 import { placeOf } from '../shared/partitioner.js';
-import { checkedBytes, recordBytes } from '../shared/record-size.js';
-import { nextTurn, Signal } from '../shared/signal.js';
+import { checkedBytes } from '../shared/record-size.js';
+import { deferred, nextTurn, Signal } from '../shared/signal.js';
 import type { FencedClient } from './fenced-client.js';
 import { BrokerClock } from './broker-clock.js';
 import { busErrorOf, isForbidden, rootFault } from './kafka-errors.js';
 import type { KafkaLink } from './kafka-link.js';
+import { type Part, partsOf, PublishCall, takeBatch } from './publish-call.js';
 import { PartitionCounts } from './topics/partition-counts.js';
 import { codecOf } from './records/codecs.js';
 
-/** Records of one call for one partition, or a part of them. */
-interface Part {
-  readonly partition: number;
-  readonly messages: readonly Message[];
-  readonly bytes: number;
-}
-
 interface Entry extends Part {
+  readonly call: PublishCall;
   readonly dueMs: number;
-  resolve(): void;
-  reject(error: BusError): void;
+  wasSent: boolean;
+  isSettled: boolean;
 }
 
 interface Lane {
@@ -48,23 +43,20 @@ interface Lane {
 interface Generation {
   readonly topic: string;
   readonly producer: Promise<Producer>;
-  /** Requests under way. Count. */
-  inFlight: number;
+  /** Ends each request that is under way. Without connections, the library would go on retrying it. */
+  readonly inFlight: Set<(error: BusError) => void>;
   isRetired: boolean;
   /** Destroys the producer's connections immediately. */
   fence(): void;
 }
 
-/** Brokers take about 1 MiB per partition in one request. */
-const SEND_BYTES_MAX = 900 * 1024;
-const SEND_RECORDS_MAX = 10_000;
 /** A slower acknowledgement triggers a probe of the brokers. Milliseconds. */
 const SLOW_MS = 500;
 /** A producer that takes longer to disconnect is cut off. Milliseconds. */
 const CLOSE_MS_MAX = 1000;
 /** The protocol's value for "no timestamp". */
 const NO_TIME = '-1';
-const RETRY_MS = { first: 100, longest: 1000 };
+const RETRY_MS = { first: 100, longest: 250 };
 
 export class KafkaPublisher {
   readonly queued = { records: 0, bytes: 0 };
@@ -115,7 +107,7 @@ export class KafkaPublisher {
   /** Rejects all queued records that are not yet in flight. */
   rejectWaiting(): void {
     for (const lane of this.#lanes.values())
-      for (const entry of lane.queue.splice(0)) entry.reject(this.link.downError());
+      for (const entry of lane.queue.splice(0)) settle(entry, this.link.downError());
   }
 
   /** Flushes the queue, then closes the producers. */
@@ -167,71 +159,76 @@ export class KafkaPublisher {
     await this.link.untilDecided(this.link.settings.requestTimeoutMs);
     const count = await this.counts.of(topic);
     const parts = partsOf(records, (record) => placeOf(record, { topic, partitionCount: count }, () => this.#spread++));
-    await Promise.all(parts.map((part) => this.#enqueue(topic, part, dueMs)));
+    await new Promise<void>((resolve, reject) => {
+      const call = new PublishCall(parts.length, (failure) => (failure === null ? resolve() : reject(failure)));
+      for (const part of parts) this.#enqueue(topic, { ...part, call, dueMs, wasSent: false, isSettled: false });
+    });
   }
 
-  #enqueue(topic: string, part: Part, dueMs: number): Promise<void> {
-    const key = `${topic}/${part.partition}`;
+  #enqueue(topic: string, entry: Entry): void {
+    const key = `${topic}/${entry.partition}`;
     const lane = this.#lanes.get(key) ?? { key, topic, queue: [], isBusy: false };
     this.#lanes.set(key, lane);
-    const done = new Promise<void>((resolve, reject) => lane.queue.push({ ...part, dueMs, resolve, reject }));
+    lane.queue.push(entry);
     if (!lane.isBusy) void this.#pump(lane);
-    return done;
   }
 
   /** Never rejects. */
   async #pump(lane: Lane): Promise<void> {
+    const { topic, queue } = lane;
     lane.isBusy = true;
     await new Promise((resolve) => setTimeout(resolve, this.link.settings.lingerMs));
-    while (lane.queue.length > 0) {
-      const batch = takeBatch(lane.queue);
-      let failure = await this.#send(lane.topic, batch);
-      if (isTimeRefused(failure) && !this.#timeless.has(lane.topic)) {
-        this.#sendWithoutTime(lane.topic, failure);
-        failure = await this.#send(lane.topic, batch);
+    while (queue.length > 0) {
+      const batch = takeBatch(queue).filter((entry) => this.#admit(topic, entry));
+      if (batch.length === 0) continue;
+      let failure = await this.#send(topic, batch);
+      if (isTimeRefused(failure) && !this.#timeless.has(topic)) {
+        this.#sendWithoutTime(topic, failure);
+        failure = await this.#send(topic, batch);
       }
-      if (failure === null) for (const entry of batch) entry.resolve();
+      if (failure === null || failure.retriable || batch.length === 1)
+        for (const entry of batch) settle(entry, failure);
       // One record may have failed the whole batch, so retry each entry separately.
-      else if (failure.retriable || batch.length === 1) for (const entry of batch) entry.reject(failure);
-      else for (const entry of batch) settle(entry, await this.#send(lane.topic, [entry]));
+      else for (const entry of batch) if (this.#admit(topic, entry)) settle(entry, await this.#send(topic, [entry]));
     }
     lane.isBusy = false;
     this.#lanes.delete(lane.key);
   }
 
-  /** What went wrong, or null. */
+  /** Fails an entry that is too late, or that would overtake a failed one. True if it may be sent. */
+  #admit(topic: string, entry: Entry): boolean {
+    const obstacle = entry.call.obstacleFor(entry);
+    if (obstacle !== undefined) settle(entry, obstacle);
+    else if (entry.dueMs <= performance.now()) settle(entry, this.#lateError(topic, 'no turn to be sent'));
+    return !entry.isSettled;
+  }
+
+  #lateError(topic: string, missing: string): BusError {
+    const { requestTimeoutMs } = this.link.settings;
+    return new BusError('BUS_TIMEOUT', true, `publishing to '${topic}': ${missing} within ${requestTimeoutMs} ms`);
+  }
+
+  /** What went wrong, or null. The request may take until its youngest entry is due. */
   async #send(topic: string, batch: readonly Entry[]): Promise<BusError | null> {
-    const timeoutMs = this.link.settings.requestTimeoutMs;
-    const leftMs = (batch[0]?.dueMs ?? 0) - performance.now();
+    const leftMs = (entry: Entry | undefined): number => (entry?.dueMs ?? 0) - performance.now();
+    const late = (): BusError => this.#lateError(topic, 'no acknowledgement');
     let generation: Generation | null = null;
     let isLate = false;
-    const slow = setTimeout(() => this.link.suspect(), SLOW_MS);
+    const onSlow = (): void => {
+      this.link.suspect();
+      for (const entry of batch.slice(0, -1)) if (leftMs(entry) <= 0) settle(entry, late());
+    };
+    const slow = setInterval(onSlow, SLOW_MS);
+    const cut = deferred<never>();
     try {
-      if (leftMs <= 0)
-        throw new BusError('BUS_TIMEOUT', true, `publishing to '${topic}': waited ${timeoutMs} ms for a turn`);
-      await this.link.untilDecided(leftMs);
+      await this.link.untilDecided(leftMs(batch.at(-1)));
       generation = this.#current(topic);
-      generation.inFlight++;
-      const sentUnixMs = Date.now();
-      const sent = generation.producer.then((producer) =>
-        producer.send({
-          topic,
-          acks: -1,
-          timeout: timeoutMs,
-          compression: this.#compression,
-          messages: this.#messagesOf(topic, batch),
-        }),
-      );
-      const [stored] = await withinMsOrThrow(sent, leftMs, () => {
+      generation.inFlight.add(cut.reject);
+      const sent = Promise.race([this.#request(generation, batch), cut.promise]);
+      await withinMsOrThrow(sent, leftMs(batch.at(-1)), () => {
         isLate = true;
-        return new BusError(
-          'BUS_TIMEOUT',
-          true,
-          `publishing to '${topic}': no acknowledgement within ${timeoutMs} ms; it may or may not have been stored`,
-        );
+        return late();
       });
-      const brokerUnixMs = Number(stored?.logAppendTime ?? -1);
-      if (brokerUnixMs >= 0) this.clock.told(sentUnixMs, Date.now(), brokerUnixMs);
       return null;
     } catch (error) {
       this.link.suspect();
@@ -239,9 +236,25 @@ export class KafkaPublisher {
       if (generation !== null) this.#retire(generation, isLate);
       return busErrorOf(error, `publishing to '${topic}'`);
     } finally {
-      clearTimeout(slow);
-      if (generation !== null) this.#landed(generation);
+      clearInterval(slow);
+      generation?.inFlight.delete(cut.reject);
+      if (generation?.isRetired === true && generation.inFlight.size === 0) generation.fence();
     }
+  }
+
+  async #request({ topic, producer }: Generation, batch: readonly Entry[]): Promise<void> {
+    const opened = await producer;
+    for (const entry of batch) entry.wasSent = true;
+    const sentUnixMs = Date.now();
+    const [stored] = await opened.send({
+      topic,
+      acks: -1,
+      timeout: this.link.settings.requestTimeoutMs,
+      compression: this.#compression,
+      messages: this.#messagesOf(topic, batch),
+    });
+    const brokerUnixMs = Number(stored?.logAppendTime ?? -1);
+    if (brokerUnixMs >= 0) this.clock.told(sentUnixMs, Date.now(), brokerUnixMs);
   }
 
   #messagesOf(topic: string, batch: readonly Entry[]): Message[] {
@@ -255,11 +268,6 @@ export class KafkaPublisher {
       { topic, error: failure.message },
       'Kafka refuses the time of this machine, whose clock is probably ahead: records go without a time',
     );
-  }
-
-  #landed(generation: Generation): void {
-    generation.inFlight--;
-    if (generation.isRetired && generation.inFlight === 0) generation.fence();
   }
 
   /** Lets in-flight requests of other partitions finish, unless this request timed out. */
@@ -277,11 +285,15 @@ export class KafkaPublisher {
       maxRetryTime: RETRY_MS.longest,
       retries: retriesWithin(this.link.settings.requestTimeoutMs),
     });
-    const fence = (): void => void client.then((it) => it.retire()).catch(() => undefined);
+    const inFlight: Generation['inFlight'] = new Set();
+    const fence = (): void => {
+      client.then((it) => it.retire()).catch(() => undefined);
+      for (const end of inFlight) end(this.#lateError(topic, 'no acknowledgement for another partition'));
+    };
     const producer = client.then((it) => this.#open(it));
     // Senders get the failure; this prevents an unhandled rejection when there are none.
     producer.catch(() => undefined);
-    const next: Generation = { topic, producer, inFlight: 0, isRetired: false, fence };
+    const next: Generation = { topic, producer, inFlight, isRetired: false, fence };
     this.#generations.set(topic, next);
     return next;
   }
@@ -303,51 +315,11 @@ export class KafkaPublisher {
 const isTimeRefused = (failure: BusError | null): failure is BusError =>
   failure !== null && rootFault(failure).type === 'INVALID_TIMESTAMP';
 
+/** The first outcome counts: a caller whose time is over has its answer while the request goes on. */
 function settle(entry: Entry, failure: BusError | null): void {
-  if (failure === null) entry.resolve();
-  else entry.reject(failure);
-}
-
-/** The records by partition, cut where a request would grow too large; order within a partition stays. */
-function partsOf(records: readonly OutgoingRecord[], partitionFor: (record: OutgoingRecord) => number): Part[] {
-  const parts: { partition: number; messages: Message[]; bytes: number }[] = [];
-  const open = new Map<number, { partition: number; messages: Message[]; bytes: number }>();
-  for (const record of records) {
-    const [partition, bytes] = [partitionFor(record), recordBytes(record)];
-    let part = open.get(partition);
-    if (part === undefined || part.bytes + bytes > SEND_BYTES_MAX || part.messages.length >= SEND_RECORDS_MAX) {
-      part = { partition, messages: [], bytes: 0 };
-      open.set(partition, part);
-      parts.push(part);
-    }
-    part.messages.push(messageOf(record, partition));
-    part.bytes += bytes;
-  }
-  return parts;
-}
-
-function messageOf({ key, value, headers }: OutgoingRecord, partition: number): Message {
-  return {
-    key,
-    partition,
-    value: value === null ? null : asBuffer(value),
-    ...(headers === undefined ? {} : { headers: { ...headers } }),
-  };
-}
-
-const asBuffer = (value: Uint8Array): Buffer =>
-  Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-
-function takeBatch(queue: Entry[]): Entry[] {
-  let [bytes, records] = [0, 0];
-  let count = 0;
-  for (const entry of queue) {
-    bytes += entry.bytes;
-    records += entry.messages.length;
-    if (count > 0 && (bytes > SEND_BYTES_MAX || records > SEND_RECORDS_MAX)) break;
-    count++;
-  }
-  return queue.splice(0, count);
+  if (entry.isSettled) return;
+  entry.isSettled = true;
+  entry.call.settle(entry, failure, entry.wasSent);
 }
 
 /** As many retries as fit into most of the time a caller may wait. */
@@ -355,7 +327,7 @@ function retriesWithin(timeoutMs: number): number {
   let retries = 0;
   for (
     let sum = 0, pause = RETRY_MS.first;
-    sum + pause <= timeoutMs * 0.7;
+    sum + pause <= timeoutMs * 0.9;
     pause = Math.min(RETRY_MS.longest, pause * 2)
   ) {
     sum += pause;

@@ -25,6 +25,8 @@ export interface LiveState {
   lags(): ReadonlyMap<string, number | null>;
   /** How far our clock is ahead of the brokers'; null where that is not known. Milliseconds. */
   clockAheadMs?(): number | null;
+  /** For each topic, how many more replicas it should have. */
+  replicasMissing?(): ReadonlyMap<string, number>;
 }
 
 const nothing = (): void => undefined;
@@ -120,6 +122,10 @@ function observeLive(registry: Registry, live: LiveState, own: (name: string) =>
     gauge('messaging_clock_ahead_seconds', 'How far the clock of this machine is ahead of the brokers', [], (it) =>
       it.set((live.clockAheadMs?.() ?? 0) / 1000),
     );
+  if (live.replicasMissing !== undefined)
+    gauge('messaging_topic_replicas_missing', 'How many more replicas the topic should have', ['topic'], (it) => {
+      for (const [topic, count] of live.replicasMissing?.() ?? []) it.set({ topic: own(topic) }, count);
+    });
   gauge(
     'messaging_consumer_lag_records',
     'Records of the partitions held that were not handled yet',

@@ -2,9 +2,10 @@
  * Single brokers, as kafkajs has them inside. Its admin client asks about one group or topic at a time, and fails a whole
  * answer for one bad entry; here many are asked about at once, and each entry keeps its error code.
  *
- * This file alone knows the inside of kafkajs 2.2.4; `kafka-groups.spec.ts` fails if that changes.
+ * This file knows the inside of kafkajs 2.2.4; `kafka-groups.spec.ts` fails if that changes.
  */
-import type { Cluster, Kafka } from 'kafkajs';
+import type { Cluster } from 'kafkajs';
+import { withRequests } from '../clusters.js';
 import { type Commits, decodeCommits, encodeCommitsRequest, OFFSET_FETCH, type TopicOffsets } from './many-commits.js';
 
 interface Coded {
@@ -43,8 +44,6 @@ export interface Broker {
   fetch(request: object): Promise<{ responses: { partitions: Fetched[] }[] }>;
 }
 
-type Lookup = (...api: unknown[]) => (request: unknown) => { readonly response: object };
-
 const asItIs = (answer: unknown): unknown => answer;
 const asEncoder = (buffer: Buffer): object => ({ buf: buffer, buffer });
 
@@ -53,23 +52,9 @@ export const UNKNOWN_TOPIC = 3;
 /** Authorization failed for a topic, a group or the cluster. */
 export const isRefusal = (errorCode: number): boolean => errorCode >= 29 && errorCode <= 31;
 
-export function clusterOf(kafka: Kafka): Cluster {
-  const key = Object.getOwnPropertySymbols(kafka).find((it) => it.description === 'private:Kafka:createCluster');
-  if (key === undefined) throw new Error('this version of kafkajs gives no access to single brokers');
-  const create = Reflect.get(kafka, key) as (options: object) => Cluster;
-  return create({ allowAutoTopicCreation: false });
-}
-
 export async function brokerOf(cluster: Cluster, nodeId: number): Promise<Broker> {
-  const broker = await cluster.findBroker({ nodeId: String(nodeId) });
-  const strict = Reflect.get(broker, 'lookupRequest') as Lookup;
-  const lenient: Lookup =
-    (...api) =>
-    (request) => {
-      const exchange = strict(...api)(request);
-      return { ...exchange, response: { ...exchange.response, parse: asItIs } };
-    };
-  return Object.create(broker, { lookupRequest: { value: lenient } }) as Broker;
+  const broker = (await cluster.findBroker({ nodeId: String(nodeId) })) as unknown as Broker;
+  return withRequests(broker, ({ request, response }) => ({ request, response: { ...response, parse: asItIs } }));
 }
 
 /** Brokers before Kafka 3.0 take one request for each group. */

@@ -15,7 +15,7 @@ const LITERAL = '.ipv6-literal.net';
 
 /** kafkajs splits an address at its first colon, so IPv6 addresses are passed as Windows-style literal names. */
 export const seedOf = (broker: string): string =>
-  broker.replace(/^\[(.*)\]/, (_, address: string) => `${address.replaceAll(':', '-')}${LITERAL}`);
+  broker.replace(/^\[?(.*:.*?)\]?(?=:\d+$)/, (_, address: string) => `${address.replaceAll(':', '-')}${LITERAL}`);
 const addressOf = (host: string): string =>
   host.endsWith(LITERAL) ? host.slice(0, -LITERAL.length).replaceAll('-', ':') : host;
 

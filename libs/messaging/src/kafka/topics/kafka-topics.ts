@@ -5,11 +5,11 @@
 import { BusError, type TopicSpec } from '@muster/contracts';
 import type { Admin, ITopicMetadata } from 'kafkajs';
 import { Signal } from '../../shared/signal.js';
-import { rootFault } from '../kafka-errors.js';
+import { isForbidden, rootFault } from '../kafka-errors.js';
 import type { KafkaLink } from '../kafka-link.js';
 import {
   type BrokerFacts,
-  copiesFor,
+  copiesToTry,
   createCommand,
   type ExistingTopic,
   missingSettings,
@@ -25,9 +25,12 @@ const SET_FOR_THE_TOPIC = 1;
 /** Topics already reported, per link. */
 const told = new WeakMap<KafkaLink, Set<string>>();
 
-export async function ensureKafkaTopics(link: KafkaLink, topics: readonly TopicSpec[]): Promise<void> {
-  if (topics.length === 0) return;
-  const listed = new Set(await link.withAdmin('listing topics', (admin) => admin.listTopics()));
+/** Resolves with the topics as they are. */
+export async function ensureKafkaTopics(link: KafkaLink, topics: readonly TopicSpec[]): Promise<ExistingTopic[]> {
+  if (topics.length === 0) return [];
+  const listed = new Set<string>();
+  for (const { name } of topics)
+    if (await link.withAdmin(`looking for '${name}'`, (admin) => exists(admin, name))) listed.add(name);
   const brokers = link.brokerFacts();
   const missing = topics.filter((topic) => !listed.has(topic.name));
   if (missing.length > 0) await create(link, missing, brokers);
@@ -40,15 +43,30 @@ export async function ensureKafkaTopics(link: KafkaLink, topics: readonly TopicS
     if (fault !== null) throw new BusError('BUS_TOPIC_SHAPE', false, fault);
     tell(link, topic, as, brokers);
   }
+  return [...existing.values()];
+}
+
+/** Asks by name: a list of all topics fails while any topic of anybody lacks a leader. */
+async function exists(admin: Admin, name: string): Promise<boolean> {
+  try {
+    await admin.fetchTopicMetadata({ topics: [name] });
+    return true;
+  } catch (error) {
+    const { type = '' } = rootFault(error);
+    if (type === 'LEADER_NOT_AVAILABLE') return true;
+    if (['UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION'].includes(type) || isForbidden(error)) return false;
+    throw error;
+  }
 }
 
 async function create(link: KafkaLink, missing: readonly TopicSpec[], brokers: BrokerFacts): Promise<void> {
-  const faults = await tryToCreate(link, missing, copiesFor(brokers));
-  const unfit = missing.filter(({ name }) => faults.get(name)?.type === 'INVALID_REPLICATION_FACTOR');
-  if (unfit.length > 0 && brokers.copies === undefined) {
-    // Some Kafka services dictate the replication factor, so retry with their default.
-    for (const { name } of unfit) faults.delete(name);
-    for (const [name, fault] of await tryToCreate(link, unfit, -1)) faults.set(name, fault);
+  const faults = new Map<string, { readonly type: string; readonly message: string }>();
+  let left = missing;
+  for (const copies of copiesToTry(brokers)) {
+    for (const { name } of left) faults.delete(name);
+    for (const [name, fault] of await tryToCreate(link, left, copies)) faults.set(name, fault);
+    left = left.filter(({ name }) => faults.get(name)?.type === 'INVALID_REPLICATION_FACTOR');
+    if (left.length === 0) break;
   }
   const refused = missing.filter(({ name }) => faults.has(name));
   if (refused.length === 0) return;
@@ -164,8 +182,11 @@ const existingTopic = (
   name,
   settings,
   partitionCount: partitions.length,
-  replicaCount: Math.min(...partitions.map(({ replicas }) => replicas.length)),
+  replicaCount: replicaCountOf(partitions),
 });
+
+export const replicaCountOf = (partitions: ITopicMetadata['partitions']): number =>
+  Math.min(...partitions.map(({ replicas }) => replicas.length));
 
 /** Null while one of them cannot be used yet. */
 async function readyTopics(admin: Admin, names: readonly string[]): Promise<readonly ITopicMetadata[] | null> {

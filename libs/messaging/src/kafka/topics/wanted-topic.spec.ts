@@ -1,10 +1,12 @@
 import { HEARTBEATS_TOPIC, LOGS_TOPIC, MEMBERSHIP_TOPIC } from '@muster/contracts';
 import {
   copiesFor,
+  copiesToTry,
   createCommand,
   type ExistingTopic,
   missingSettings,
   remarksOn,
+  replicasMissing,
   settingsFor,
   whyUnusable,
 } from './wanted-topic.js';
@@ -30,6 +32,12 @@ describe('a topic that is made', () => {
     expect([copiesFor(three), copiesFor(one), copiesFor({ ...three, copies: 2 })]).toEqual([3, -1, 2]);
     expect(settingsFor(LOGS_TOPIC, 3)).toMatchObject({ 'min.insync.replicas': '2' });
     expect(settingsFor(LOGS_TOPIC, -1)).not.toHaveProperty('min.insync.replicas');
+  });
+
+  it('asks for three replicas also while brokers are down, and takes fewer only if it must', () => {
+    expect(copiesToTry({ ...three, count: 2 })).toEqual([3, 2, -1]);
+    expect(copiesToTry(one)).toEqual([3, -1]);
+    expect(copiesToTry({ ...three, copies: 2 })).toEqual([2]);
   });
 
   it('takes records from machines with any clock, and keeps them packed as they came', () => {
@@ -68,13 +76,17 @@ describe('a topic that exists', () => {
       one,
       ['it has fewer partitions than usual (3 instead of 12)'],
     ],
-    ['one copy on three brokers', logs(asWanted), three, ['it has one replica']],
     ['settings that nobody may read', logs(null), one, []],
   ])('with %s is used, and people are told what they may want to change', (_, existing, brokers, remarks) => {
     expect(remarksOn(LOGS_TOPIC, existing, brokers)).toEqual(
       remarks.map((remark) => expect.stringContaining(remark) as unknown),
     );
     expect(whyUnusable(LOGS_TOPIC, existing, brokers)).toBeNull();
+  });
+
+  it('lacks the replicas that the brokers could hold, unless fewer are configured', () => {
+    const cases = [three, { ...three, count: 30 }, { ...three, count: 2 }, one, { ...three, copies: 1 }];
+    expect(cases.map((brokers) => replicasMissing(1, brokers))).toEqual([2, 2, 1, 0, 0]);
   });
 
   it.each(['compact', 'compact,delete'])(

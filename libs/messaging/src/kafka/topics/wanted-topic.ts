@@ -32,6 +32,19 @@ const COPIES = { wanted: 3, inSyncMin: 2 } as const;
 export const copiesFor = ({ count, copies }: BrokerFacts): number =>
   copies ?? (count >= COPIES.wanted ? COPIES.wanted : -1);
 
+/**
+ * Replication factors to ask for, until Kafka takes one. It also places replicas on brokers that are down, which it does
+ * not list. Some Kafka services dictate the factor, so their default comes last.
+ */
+export function copiesToTry({ count, copies }: BrokerFacts): readonly number[] {
+  if (copies !== undefined) return [copies];
+  return count === 2 ? [COPIES.wanted, 2, -1] : [COPIES.wanted, -1];
+}
+
+/** How many more replicas the brokers could hold for the topic. A configured factor is the operator's decision. */
+export const replicasMissing = (replicaCount: number, { count, copies }: BrokerFacts): number =>
+  Math.max(0, (copies ?? Math.min(COPIES.wanted, count)) - replicaCount);
+
 export function settingsFor(spec: TopicSpec, copies: number): Readonly<Record<string, string>> {
   return {
     'cleanup.policy': spec.cleanup,
@@ -64,14 +77,12 @@ export function whyUnusable(spec: TopicSpec, { name, settings }: ExistingTopic, 
 
 /** Warnings about an existing topic that is used unchanged. */
 export function remarksOn(spec: TopicSpec, existing: ExistingTopic, brokers: BrokerFacts): readonly string[] {
-  const { name, partitionCount, replicaCount, settings } = existing;
+  const { name, partitionCount, settings } = existing;
   const remarks: string[] = [];
   if (partitionCount < spec.partitionCount)
     remarks.push(
       `it has fewer partitions than usual (${partitionCount} instead of ${spec.partitionCount}): no more consumers than that share its records`,
     );
-  if (replicaCount === 1 && brokers.count >= COPIES.wanted)
-    remarks.push('it has one replica, and is unavailable while that broker is down');
   const wanted = settingsFor(spec, -1);
   for (const [setting, value] of Object.entries(wanted)) {
     const has = settings?.get(setting)?.value;
