@@ -1,6 +1,8 @@
 /** `npm run bench -- NAME [--json]`: runs one benchmark; without a name, lists them. */
 import { Command, InvalidArgumentError } from 'commander';
 import { INSIDE, runInside } from '@muster/test-cluster';
+import type { BrokersOptions } from './brokers/brokers.js';
+import { HARMS } from './brokers/harms.js';
 import { addConsumerBenchmarks } from './consumers/commands.js';
 import { HARM_KEYS } from './coordinators/harms.js';
 import { CASE_KEYS } from './detection/plan.js';
@@ -217,6 +219,21 @@ program
         options.json,
       );
     else process.exitCode = code;
+  });
+
+const BROKER_HARMS = HARMS.map(({ key }) => key);
+program
+  .command('brokers')
+  .description(`logs and heartbeats on three Kafka brokers, each harmed in turn: ${BROKER_HARMS.join(', ')}`)
+  .option('--only <harms>', 'some of them, with commas between', someOf(BROKER_HARMS), [])
+  .option('--brokers <n>', 'how many of the brokers are harmed in turn', count, 3)
+  .option('--json', 'machine-readable')
+  .action(async (options: BrokersOptions & { json?: boolean }) => {
+    if (process.env[INSIDE] !== undefined)
+      return print(await (await import('./brokers/brokers.js')).brokers(options), options.json);
+    const code = await runInside(process.env);
+    if (code === null) throw new Error('this needs Linux with `unshare`, `nsenter` and `ip`');
+    process.exitCode = code;
   });
 
 addConsumerBenchmarks(program, count, print);

@@ -45,6 +45,11 @@ export const killed: Harm = async (cluster, member) => {
   return untilDown(cluster, member, sinceMs);
 };
 
+export const killedContainer: Harm = (cluster, member) => {
+  member.hideAddress();
+  return killed(cluster, member);
+};
+
 export const stoppedFor =
   (forMs: number): Harm =>
   async (cluster, member) => {

@@ -1,5 +1,5 @@
 /** The detection cases, their guarantees, and how many trials may run at once without engaging the brake. */
-import { frozen, type Harm, killed, stoppedFor, stoppedForGood, vanished } from './cases.js';
+import { frozen, type Harm, killed, killedContainer, stoppedFor, stoppedForGood, vanished } from './cases.js';
 import { QUAKES } from './quakes.js';
 
 export interface DetectionCase {
@@ -32,6 +32,16 @@ export const CASES: readonly DetectionCase[] = [
     intervalMs: BEAT_MS,
     isFatal: true,
     needsLink: false,
+    width: 4,
+    pauseTolerated: UNTIL_TIMEOUT,
+  },
+  {
+    key: 'container',
+    title: 'kill -9, address gone',
+    harm: killedContainer,
+    intervalMs: BEAT_MS,
+    isFatal: true,
+    needsLink: true,
     width: 4,
     pauseTolerated: UNTIL_TIMEOUT,
   },

@@ -57,6 +57,7 @@ export class Link {
     private readonly pid: number,
     /** Address of the process. */
     readonly address: string,
+    private readonly hub: string,
   ) {}
 
   /** `slot` is 1..250, unique among existing links. The process must be started by `unshare --net`. */
@@ -67,7 +68,7 @@ export class Link {
     ip('link', 'add', `hub${slot}`, 'type', 'veth', 'peer', 'name', 'up0', 'netns', String(pid));
     ip('addr', 'add', `${hub}/30`, 'dev', `hub${slot}`);
     ip('link', 'set', `hub${slot}`, 'up');
-    const link = new Link(pid, leaf);
+    const link = new Link(pid, leaf, hub);
     link.within(
       'ip link set lo up',
       `ip addr add ${leaf}/30 dev up0`,
@@ -84,6 +85,16 @@ export class Link {
   /** Silently drops all traffic. */
   cut(): void {
     this.within('ip link set up0 down');
+  }
+
+  /** Drops new connections to the process. Open ones go on, and can still be closed. */
+  dropNewConnections(): void {
+    this.within('iptables -A INPUT -p tcp --syn -j DROP');
+  }
+
+  /** Ends a `cut`. */
+  mend(): void {
+    this.within('ip link set up0 up', `ip route replace default via ${this.hub}`);
   }
 
   /** Drops packets to `address`. Packets from there still arrive. */

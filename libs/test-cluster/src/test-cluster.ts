@@ -103,6 +103,11 @@ export class Member {
     this.pause();
   }
 
+  /** Makes its address silent for new connections. A `kill` then looks like that of a container. */
+  hideAddress(): void {
+    this.link?.dropNewConnections();
+  }
+
   /** Blocks only the main loop. */
   block(forMs: number): void {
     this.tell({ kind: 'block', forMs });

@@ -1,0 +1,65 @@
+/** Three Kafka brokers, each in a network namespace of its own, and what an outside client sees of them. */
+import { connect } from 'node:net';
+import { isApart, Link, Service, until } from '@muster/test-cluster';
+import { type ClusterBroker, KafkaCluster } from '@muster/test-servers';
+import kafkajs, { type PartitionMetadata } from 'kafkajs';
+
+const SLOTS = [101, 102, 103];
+const WITHIN_MS = 120_000;
+
+export interface BrokerHost {
+  readonly broker: ClusterBroker;
+  readonly link: Link;
+}
+
+export class BrokerHosts {
+  private constructor(
+    readonly kafka: KafkaCluster,
+    readonly hosts: readonly BrokerHost[],
+    private readonly keepers: readonly Service[],
+  ) {}
+
+  static async start(): Promise<BrokerHosts> {
+    // A namespace lasts as long as a process is in it, and brokers are killed.
+    const keepers = SLOTS.map((slot) => Service.run(`host ${slot}`, 'unshare', ['--net', 'sleep', 'infinity'], {}));
+    await until('hosts with networks of their own', WITHIN_MS, () =>
+      Promise.resolve(keepers.every(({ pid }) => isApart(pid)) || undefined),
+    );
+    const links = keepers.map(({ pid }, at) => Link.plugIn(pid, SLOTS[at]!));
+    const kafka = await KafkaCluster.prepare(
+      process.env,
+      keepers.map(({ pid }, at) => ({ address: links[at]!.address, before: ['nsenter', `--target=${pid}`, '--net'] })),
+    );
+    await Promise.all(kafka.brokers.map((broker) => broker.start()));
+    const hosts = kafka.brokers.map((broker, at) => ({ broker, link: links[at]! }));
+    return new BrokerHosts(kafka, hosts, keepers);
+  }
+
+  /** Waits until every partition of the topic is as `holds` says, by the word of a broker other than `harmed`. */
+  async untilPartitions(
+    what: string,
+    { topic, harmed }: { readonly topic: string; readonly harmed: ClusterBroker },
+    holds: (partition: PartitionMetadata) => boolean,
+  ): Promise<void> {
+    const witness = this.kafka.brokers.find((broker) => broker !== harmed)!;
+    const kafka = new kafkajs.Kafka({
+      brokers: [witness.url],
+      logLevel: kafkajs.logLevel.NOTHING,
+      // kafkajs asks any broker that it knows. Sending all its connections to the witness keeps the harmed one out.
+      socketFactory: ({ onConnect }) => {
+        const [host, port] = witness.url.split(':');
+        return connect({ host, port: Number(port) }, onConnect);
+      },
+    });
+    const admin = kafka.admin();
+    await admin.connect();
+    const look = async (): Promise<true | undefined> =>
+      (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]?.partitions.every(holds) || undefined;
+    await until(what, WITHIN_MS, look, 100).finally(() => admin.disconnect());
+  }
+
+  async stop(): Promise<void> {
+    await this.kafka.stop();
+    await Promise.all(this.keepers.map((keeper) => keeper.stop()));
+  }
+}
