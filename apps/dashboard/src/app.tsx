@@ -1,6 +1,7 @@
 /** Which address shows which page. */
 import type { ReactNode } from 'react';
 import { Route, Router, Switch } from 'wouter';
+import { PAGE } from './data/paths.js';
 import { Frame } from './frame/frame.js';
 import { LostPage } from './frame/lost.js';
 import { ConsumersPage } from './pages/consumers/page.js';
@@ -13,7 +14,7 @@ import { MembersPage } from './pages/members/page.js';
 import { OverviewPage } from './pages/overview/page.js';
 
 export const App = (): ReactNode => (
-  <Router base="/ui">
+  <Router base={PAGE}>
     <Frame>
       <Switch>
         <Route path="/" component={OverviewPage} />

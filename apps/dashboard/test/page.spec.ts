@@ -1,4 +1,5 @@
 /** The page as people see it: a real gateway, a real browser, made-up members. */
+import { createServer, request } from 'node:http';
 import { freePort, until } from '@muster/testing';
 import type { Browser } from 'playwright-core';
 import { findChromium, launch, open, seriousFindings } from '../testing/browser.ts';
@@ -38,6 +39,34 @@ else
       await page.getByRole('heading', { name: '3 members are down.' }).waitFor();
       expect(await page.title()).toBe('(4) Overview · Muster');
       expect(complaints).toEqual([]);
+    });
+
+    test('below a path of a proxy, the page loads, follows the cluster and links only below that path', async () => {
+      const outside: string[] = [];
+      const proxy = createServer(({ url = '', headers }, response) => {
+        if (!url.startsWith('/muster/')) return void (outside.push(url), response.writeHead(404).end());
+        const options = { headers: { ...headers, 'x-forwarded-prefix': '/muster' } };
+        const upstream = request(gateway.url + url.slice('/muster'.length), options, (answer) =>
+          answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+        );
+        upstream.on('error', () => response.destroy()).end();
+        response.on('close', () => upstream.destroy());
+      });
+      const port = await freePort();
+      await new Promise<void>((resolve) => proxy.listen(port, '127.0.0.1', resolve));
+      try {
+        const { page, complaints } = await open(browser, `http://127.0.0.1:${port}/muster/`);
+        await page.getByRole('heading', { name: /members are down/ }).waitFor();
+        const links = await page.locator('a[href^="/"]').evaluateAll((all) => all.map((a) => a.getAttribute('href')));
+        expect(links.filter((link) => !link?.startsWith('/muster/'))).toEqual([]);
+        await page.goto(`http://127.0.0.1:${port}/muster/ui/members/orders-1`);
+        await page.getByRole('link', { name: 'All members' }).click();
+        expect(new URL(page.url()).pathname).toBe('/muster/ui/members');
+        expect([outside, complaints]).toEqual([[], []]);
+      } finally {
+        proxy.closeAllConnections();
+        proxy.close();
+      }
     });
 
     test('the overview names a failing member and its cause, and the service that is down by it', async () => {

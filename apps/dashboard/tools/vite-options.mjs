@@ -21,6 +21,8 @@ export const viteOptions = {
   publicDir: false,
   // Libraries of this repository are read from their sources, so that the page needs nothing compiled.
   resolve: { conditions: ['@muster/source', ...defaultClientConditions] },
+  // Scripts find each other below any path of a proxy. The gateway adapts the document itself.
+  experimental: { renderBuiltUrl: (_, { hostType }) => (hostType === 'html' ? undefined : { relative: true }) },
   worker: { format: 'es' },
   css: { modules: { localsConvention: 'camelCaseOnly' } },
   build: {

@@ -1,36 +1,33 @@
 import 'reflect-metadata';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer, type Server } from 'node:http';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type RunningService, startService } from '@muster/observability';
+import { startService } from '@muster/observability';
 import { freePort } from '@muster/testing';
 import { Provider } from 'oidc-provider';
 import { gatewayService } from '../src/gateway-service.js';
 import { Browser } from '../testing/browser.js';
 
-let folder = '';
-let gateway: RunningService;
-let provider: Server;
-let issuer = '';
+const SECRET = 'secret of+the/gateways';
 const { warn, info } = console;
+let issuer = '';
+let close = async (): Promise<void> => {};
 
-beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'muster-oidc-'));
+// The provider warns that it is set up for a test.
+beforeAll(() => void (console.warn = console.info = () => {}));
+afterAll(() => void Object.assign(console, { warn, info }));
+afterEach(() => close());
+
+/** A provider with its defaults, where groups and address come from UserInfo, and a browser at a gateway. */
+async function start({ provider = {}, env = {}, prefix = '' } = {}): Promise<Browser> {
+  const folder = mkdtempSync(join(tmpdir(), 'muster-oidc-'));
   const [port, gatewayPort] = [await freePort(), await freePort()];
+  const base = `http://127.0.0.1:${gatewayPort}`;
   issuer = `http://127.0.0.1:${port}`;
-  // It warns that it is set up for a test.
-  console.warn = console.info = () => {};
   const oidc = new Provider(issuer, {
-    clients: [
-      {
-        client_id: 'muster',
-        client_secret: 'secret-of-the-gateways',
-        redirect_uris: [`http://127.0.0.1:${gatewayPort}/login/oidc/callback`],
-      },
-    ],
+    clients: [{ client_id: 'muster', client_secret: SECRET, redirect_uris: [`${base}${prefix}/login/oidc/callback`] }],
     claims: { openid: ['sub'], email: ['email', 'email_verified'], profile: ['groups'] },
-    conformIdTokenClaims: false,
     findAccount: (_: unknown, id: string) => ({
       accountId: id,
       claims: () => ({
@@ -40,10 +37,11 @@ beforeAll(async () => {
         groups: id === 'ada' ? ['admins'] : [],
       }),
     }),
+    ...provider,
   });
-  provider = createServer(oidc.callback());
-  await new Promise<void>((resolve) => provider.listen(port, '127.0.0.1', resolve));
-  gateway = await startService(
+  const server = createServer(oidc.callback());
+  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+  const gateway = await startService(
     gatewayService({
       MUSTER_NODE_DATA_DIR: folder,
       MUSTER_HTTP_HOST: '127.0.0.1',
@@ -52,25 +50,26 @@ beforeAll(async () => {
       MUSTER_BUS_URL: `embedded:${join(folder, 'nobody.sock')}`,
       MUSTER_CLUSTER_COORDINATORS: 'http://127.0.0.1:1',
       MUSTER_OIDC_ISSUER: issuer,
-      MUSTER_OIDC_CLIENT_SECRET: 'secret-of-the-gateways',
+      MUSTER_OIDC_CLIENT_SECRET: SECRET,
       MUSTER_OIDC_OPERATORS: 'admins',
+      ...env,
     }),
   );
-});
-afterAll(async () => {
-  Object.assign(console, { warn, info });
-  await gateway.close();
-  provider.closeAllConnections();
-  await new Promise((resolve) => provider.close(resolve));
-  rmSync(folder, { recursive: true, force: true });
-});
+  close = async () => {
+    await gateway.close();
+    server.closeAllConnections();
+    await new Promise((resolve) => server.close(resolve));
+    rmSync(folder, { recursive: true, force: true });
+  };
+  return new Browser(base);
+}
 
 const locationOf = (answer: Response, base: string): string => new URL(answer.headers.get('location') ?? '', base).href;
 
 /** Signs in through the provider's pages under this name. Returns the callback URL. */
-async function throughProvider(start: string, name: string): Promise<string> {
+async function throughProvider(first: string, name: string): Promise<string> {
   const there = new Browser(issuer);
-  let url = start;
+  let url = first;
   for (let step = 0; step < 12; step++) {
     if (!url.startsWith(issuer)) return url;
     const page = await there.get(url);
@@ -86,24 +85,74 @@ async function throughProvider(start: string, name: string): Promise<string> {
   throw new Error(`the provider leads nowhere: ${url}`);
 }
 
+const begin = async (browser: Browser, query = ''): Promise<string> =>
+  locationOf(await browser.get(`/login/oidc${query}`), browser.base);
+const signIn = async (browser: Browser, name: string): Promise<Response> =>
+  browser.get(await throughProvider(await begin(browser), name));
+const sessionOf = async (browser: Browser): Promise<unknown> => (await browser.get('/api/session')).json();
+
 test('B7: people sign in at a provider and come back to where they wanted to go', async () => {
-  const browser = new Browser(`http://127.0.0.1:${gateway.port}`);
+  const browser = await start();
   expect(await (await browser.get('/login?next=/ui/x')).text()).toContain('href="/login/oidc?next=%2Fui%2Fx"');
-  const start = locationOf(await browser.get('/login/oidc?next=/ui/x'), browser.base);
-  const back = await throughProvider(start, 'ada');
+  const back = await throughProvider(await begin(browser, '?next=/ui/x'), 'ada');
   const stranger = new Browser(browser.base);
   expect((await stranger.get(back)).status).toBe(401);
   const arrived = await browser.get(back);
   expect([arrived.status, arrived.headers.get('location')]).toEqual([303, '/ui/x']);
-  expect(await (await browser.get('/api/session')).json()).toMatchObject({ user: 'ada@example.com', role: 'operator' });
+  expect(await sessionOf(browser)).toMatchObject({ user: 'ada@example.com', role: 'operator' });
   expect((await browser.get(back)).status).toBe(401);
 });
 
+test.each([
+  ['puts the claims into the ID token', { conformIdTokenClaims: false }],
+  ['takes the secret only by HTTP Basic', { clientAuthMethods: ['client_secret_basic'] }],
+])('a provider that %s signs people in', async (_, provider) => {
+  const browser = await start({ provider });
+  await signIn(browser, 'ada');
+  expect(await sessionOf(browser)).toMatchObject({ user: 'ada@example.com', role: 'operator' });
+});
+
+test("a wrong client secret is reported in the provider's words", async () => {
+  const answer = await signIn(await start({ env: { MUSTER_OIDC_CLIENT_SECRET: 'wrong' } }), 'ada');
+  expect(answer.status).toBe(401);
+  expect(await answer.text()).toContain('invalid_client: client authentication failed');
+});
+
 test('whom the provider knows and nobody let in is told so', async () => {
-  const browser = new Browser(`http://127.0.0.1:${gateway.port}`);
-  const start = locationOf(await browser.get('/login/oidc'), browser.base);
-  const answer = await browser.get(await throughProvider(start, 'eve'));
+  const browser = await start();
+  const answer = await signIn(browser, 'eve');
   expect(answer.status).toBe(403);
   expect(await answer.text()).toContain('have no role here');
   expect(browser.cookies.size).toBe(0);
+});
+
+test('two tabs that begin to sign in both arrive, and abandoned beginnings do not pile up', async () => {
+  const browser = await start();
+  for (let abandoned = 0; abandoned < 40; abandoned++) await begin(browser);
+  expect([...browser.cookies].flat().join('').length).toBeLessThan(4500);
+  const tabs = [await begin(browser, '?next=/ui/a'), await begin(browser, '?next=/ui/b')];
+  const arrivals = [];
+  for (const tab of tabs) arrivals.push((await browser.get(await throughProvider(tab, 'ada'))).headers.get('location'));
+  expect(arrivals).toEqual(['/ui/a', '/ui/b']);
+});
+
+test('below a path of a proxy, the provider sends people back to that path', async () => {
+  const browser = await start({ prefix: '/muster' });
+  const proxied = { 'x-forwarded-prefix': '/muster/' };
+  expect(await (await browser.get('/login', proxied)).text()).toContain('href="/muster/login/oidc"');
+  const back = await throughProvider(
+    locationOf(await browser.get('/login/oidc?next=/ui/x', proxied), browser.base),
+    'ada',
+  );
+  expect((await browser.get(back.replace('/muster', ''), proxied)).headers.get('location')).toBe('/muster/ui/x');
+});
+
+test('a browser that opens a closed route is sent to sign in, and a program gets 401', async () => {
+  const { base } = await start({ env: { MUSTER_HTTP_HOST: '0.0.0.0' } });
+  const open = (path: string, accept: string) => fetch(base + path, { headers: { accept }, redirect: 'manual' });
+  for (const path of ['/svc/shop/orders/7?a=b', '/api/cluster/health-check']) {
+    const answer = await open(path, 'text/html,application/xhtml+xml,*/*;q=0.8');
+    expect([answer.status, answer.headers.get('location')]).toEqual([303, `/login?next=${encodeURIComponent(path)}`]);
+    expect((await open(path, 'text/html, image/gif, */*')).status).toBe(401);
+  }
 });

@@ -1,5 +1,6 @@
 /** HTTP requests to the gateway that served the page. */
 import type { ErrorBody } from '@muster/contracts';
+import { atGateway } from './paths.js';
 import { heardDate } from './clock.js';
 
 /** `statusCode` 0 with an empty code means no usable response. `message` is for display. */
@@ -21,7 +22,7 @@ export async function ask<T>(path: string, init: Init = {}): Promise<Asked<T>> {
   const timer = setTimeout(() => limit.abort(), ANSWER_MS_MAX);
   init.signal?.addEventListener('abort', () => limit.abort());
   try {
-    const response = await fetch(path, {
+    const response = await fetch(atGateway(path), {
       ...init,
       signal: limit.signal,
       headers: { accept: 'application/json', ...init.headers },

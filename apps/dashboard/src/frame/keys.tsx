@@ -1,6 +1,7 @@
 /** Keyboard shortcuts. `?` opens a list, where they can be switched off (WCAG 2.1.4). */
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
+import { PAGE } from '../data/paths.js';
 import { Button } from '../parts/button.js';
 import { isTyping } from './finder.js';
 import styles from './keys.module.css';
@@ -48,7 +49,7 @@ export function Keys(): ReactNode {
       if (page !== undefined) go(page);
       else if (event.key === 'j') step(1);
       else if (event.key === 'k') step(-1);
-      else if (event.key === 'Escape' && location.search !== '') go(location.pathname.replace(/^\/ui\/?/, '/'));
+      else if (event.key === 'Escape' && location.search !== '') go(location.pathname.slice(PAGE.length) || '/');
     };
     addEventListener('keydown', press);
     return () => removeEventListener('keydown', press);

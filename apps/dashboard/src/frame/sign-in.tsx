@@ -1,6 +1,7 @@
 /** A sign-in dialog, shown when reading requires it or the session has ended. The page behind it stays put. */
 import { asSentence } from '@muster/explain';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
+import { signInLink } from '../data/paths.js';
 import { useLink } from '../data/hooks.js';
 import { signIn, staySignedOut, useHasSessionEnded } from '../data/session.js';
 import { Button, Field } from '../parts/button.js';
@@ -46,7 +47,7 @@ function SignIn({ isRequired, hasEnded }: { readonly isRequired: boolean; readon
           Sign in
         </Button>
         {isRequired ? null : <Button onClick={staySignedOut}>Read without signing in</Button>}
-        <a className={styles.other} href={`/login?next=${encodeURIComponent(location.pathname + location.search)}`}>
+        <a className={styles.other} href={signInLink()}>
           Other ways to sign in
         </a>
       </form>

@@ -1,5 +1,6 @@
 /** Shows the current user, with sign-in and sign-out. */
 import { type ReactNode, useState } from 'react';
+import { signInLink } from '../data/paths.js';
 import { signOut, useSession } from '../data/session.js';
 import { Button } from '../parts/button.js';
 import styles from './who.module.css';
@@ -10,7 +11,7 @@ export function Who(): ReactNode {
   if (session === undefined) return null;
   if (session === null)
     return (
-      <a className={styles.who} href={`/login?next=${encodeURIComponent(location.pathname + location.search)}`}>
+      <a className={styles.who} href={signInLink()}>
         Sign in
       </a>
     );

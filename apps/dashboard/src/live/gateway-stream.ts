@@ -3,10 +3,11 @@
  * reopens one that is silent or was refused.
  */
 import type { WatchMessage } from '@muster/contracts';
+import { atGateway } from '../data/paths.js';
 import type { BriefMessage } from './brief-message.js';
 import type { Link } from './link.js';
 
-const PATH = '/cluster/watch?detail=brief';
+const PATH = atGateway('/cluster/watch?detail=brief');
 const KINDS = ['snapshot', 'member', 'brakes', 'removed', 'pulse'] as const;
 /** Pulses come each second. Milliseconds. */
 const SILENCE_MS_MAX = 5000;

@@ -47,6 +47,15 @@ export class PageFiles {
   }
 }
 
+/** The document for a gateway below a path of a proxy. The scripts find that path in their own URL. */
+export function below(prefix: string, document: PageFile): PageFile {
+  if (prefix === '') return document;
+  const plain = Buffer.from(document.plain.toString().replaceAll(/ (src|href)="\//g, ` $1="${prefix}/`));
+  return { type: document.type, digest: digestOf(plain), plain, compressed: {} };
+}
+
+const digestOf = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('base64url').slice(0, 22);
+
 function readFiles(folder: string): Map<string, PageFile> {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   const files = new Map<string, PageFile>();
@@ -59,7 +68,7 @@ function readFiles(folder: string): Map<string, PageFile> {
       .map(([encoding, ending]) => [encoding, readFileSync(join(folder, name + ending))]);
     files.set(name.replaceAll('\\', '/'), {
       type,
-      digest: createHash('sha256').update(plain).digest('base64url').slice(0, 22),
+      digest: digestOf(plain),
       plain,
       compressed: Object.fromEntries(compressed) as PageFile['compressed'],
     });

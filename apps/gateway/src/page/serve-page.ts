@@ -4,7 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { allow, AppError } from '@muster/observability';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { chooseEncoding } from './choose-encoding.js';
-import { type PageFile, PageFiles } from './page-files.js';
+import { below, type PageFile, PageFiles } from './page-files.js';
+import { prefixOf } from './path-prefix.js';
 
 /** The parts of Fastify's reply that are used here. */
 interface Reply {
@@ -46,14 +47,13 @@ export function servePage(app: NestFastifyApplication, folder = BUILT): void {
   server.addHook('onRequest', async ({ url, method, headers }, reply) => {
     if (url !== '/' || (method !== 'GET' && method !== 'HEAD')) return undefined;
     void reply.header('vary', 'Accept');
-    return isBrowser(headers) && files.document() !== null ? reply.redirect(PAGE, 302) : undefined;
+    return isBrowser(headers) && files.document() !== null ? toPage({ headers }, reply) : undefined;
   });
-  for (const path of ['/dashboard', '/dashboard/*'])
-    server.get(path, allow('anyone'), (_, reply) => reply.redirect(PAGE, 302));
-  server.get('/ui', allow('anyone'), (_, reply) => reply.redirect(PAGE, 302));
+  for (const path of ['/dashboard', '/dashboard/*', '/ui']) server.get(path, allow('anyone'), toPage);
   server.get<{ Params: { '*': string } }>('/ui/*', allow('anyone'), ({ params, headers }, reply) => {
     const name = params['*'];
-    if (!name.startsWith('assets/')) return answer(files.document() ?? notBuilt(), headers, reply, 'no-cache');
+    if (!name.startsWith('assets/'))
+      return answer(below(prefixOf(headers), files.document() ?? notBuilt()), headers, reply, 'no-cache');
     const file = files.asset(name);
     if (file === null)
       throw new AppError('NOT_FOUND', `this gateway has no ${name.slice(0, 100)}: load the page again`, {
@@ -62,6 +62,9 @@ export function servePage(app: NestFastifyApplication, folder = BUILT): void {
     return answer(file, headers, reply, FOR_EVER);
   });
 }
+
+const toPage = ({ headers }: { readonly headers: IncomingHttpHeaders }, reply: Reply): Reply =>
+  reply.redirect(prefixOf(headers) + PAGE, 302);
 
 const isBrowser = ({ accept }: IncomingHttpHeaders): boolean => accept?.includes('text/html') === true;
 

@@ -12,6 +12,7 @@ import type { Caller, Callers } from '../access/caller.js';
 import { forwardedFilter } from '../access/forwarded.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import { withoutOwnCookies } from '../access/own-cookies.js';
+import { signInFor } from '../sign-in/next-target.js';
 import { atEndOfTurn } from './end-of-turn.js';
 import { upgradeHead } from './headers.js';
 import { Occupancy, type SharedCounts } from './occupancy.js';
@@ -193,6 +194,8 @@ export class Proxy {
       const asked = route.allow === 'anyone' ? undefined : this.options.callers.caller(request);
       const caller = asked instanceof Promise ? await asked : asked;
       const refusal = this.whyRefused(route, request, caller) ?? (upgrade === null ? null : this.whyNoUpgrade());
+      const location = refusal?.statusCode === 401 ? signInFor(request) : null;
+      if (location !== null) return void response.writeHead(303, { location, 'cache-control': 'no-store' }).end();
       if (refusal !== null) return refuse(response, refusal);
       if (!this.requests.enter(service)) {
         this.metrics.count(service, 'refused');

@@ -44,7 +44,7 @@ export async function createSignIn(config: GatewayConfig, host: ServiceHost, tok
   const accounts = new Accounts({ users: () => users.users, tries: new Tries(store) });
   const people = new People({ sessions, accounts, cookie: sessionCookieOf(config) });
   const callers = anyOf([tokens, people]);
-  const provider = await providerOf(config.oidc);
+  const provider = await providerOf(config.oidc, logger);
   const signIn = new SignIn({
     people,
     accounts,
@@ -73,10 +73,10 @@ const journalFor = async (store: SharedStore, dataDir: string): Promise<SharedSt
   store.kind === 'redis' ? openStore({ url: `sqlite:${join(dataDir, 'sign-outs.db')}`, namespace: 'sign-outs' }) : null;
 
 /** The OIDC client is imported only if a provider is configured. */
-async function providerOf(settings: GatewayConfig['oidc']): Promise<Provider | null> {
+async function providerOf(settings: GatewayConfig['oidc'], logger: ServiceHost['logger']): Promise<Provider | null> {
   if (settings.issuer === undefined) return null;
   const { Provider: AtProvider } = await import('./provider.js');
-  return new AtProvider(settings, settings.issuer);
+  return new AtProvider(settings, settings.issuer, logger);
 }
 
 function proxiesOf(proxies: readonly string[]): ReturnType<typeof proxyList> {

@@ -1,4 +1,6 @@
 /** Where to go after signing in: a path of this gateway and nothing else. Pure. */
+import type { IncomingMessage } from 'node:http';
+import { prefixOf } from '../page/path-prefix.js';
 
 const CHARACTERS_MAX = 2000;
 const HERE = 'http://gateway.invalid';
@@ -14,4 +16,17 @@ export function safeNext(given: unknown): string {
   // `/.//host` normalises to `//host`, which names another host.
   const isElsewhere = origin !== HERE || pathname.startsWith('//') || /^\/(login|logout)(\/|$)/.test(pathname);
   return isElsewhere ? '/' : pathname + search + hash;
+}
+
+/** Where to send a browser that opens a closed route without a session. Null for programs, which get 401. */
+export function signInFor({
+  method,
+  url,
+  headers,
+}: Pick<IncomingMessage, 'method' | 'url' | 'headers'>): string | null {
+  // Some HTTP libraries accept HTML first too, as Java's does, but then name no XHTML.
+  const isNavigation =
+    headers['sec-fetch-mode'] === 'navigate' || /^text\/html,\s*application\/xhtml/.test(headers.accept ?? '');
+  if (method !== 'GET' || !isNavigation || headers.authorization !== undefined) return null;
+  return `${prefixOf(headers)}/login?next=${encodeURIComponent(safeNext(url))}`;
 }

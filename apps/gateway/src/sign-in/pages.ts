@@ -11,12 +11,15 @@ export interface LoginPage {
   readonly hasUsers: boolean;
   /** Text of the button for another provider. */
   readonly provider?: string;
+  /** The path of a proxy in front, already checked by `prefixOf`. */
+  readonly prefix: string;
 }
 
 export interface SignedInPage {
   readonly user: string;
   readonly role: string;
   readonly csrfToken: string;
+  readonly prefix: string;
 }
 
 /** Allows no external resources, scripts or framing. Forms may post only to this origin. */
@@ -30,9 +33,9 @@ export const PAGE_HEADERS = {
   'referrer-policy': 'same-origin',
 } as const;
 
-export function loginPage({ next, name = '', fault, notice, hasUsers, provider }: LoginPage): string {
+export function loginPage({ next, name = '', fault, notice, hasUsers, provider, prefix }: LoginPage): string {
   const target = next === '/' ? '' : `<input type="hidden" name="next" value="${escaped(next)}">`;
-  const form = `<form method="post" action="/login">
+  const form = `<form method="post" action="${prefix}/login">
 ${target}<label for="name">Name</label>
 <input id="name" name="name" value="${escaped(name)}" autocomplete="username" autocapitalize="none" spellcheck="false" required${name === '' ? ' autofocus' : ''}${describedBy(fault)}>
 <label for="password">Password</label>
@@ -42,7 +45,7 @@ ${target}<label for="name">Name</label>
   const other =
     provider === undefined
       ? ''
-      : `<p><a class="button" href="/login/oidc${next === '/' ? '' : `?next=${encodeURIComponent(next)}`}">${escaped(provider)}</a></p>`;
+      : `<p><a class="button" href="${prefix}/login/oidc${next === '/' ? '' : `?next=${encodeURIComponent(next)}`}">${escaped(provider)}</a></p>`;
   const nobody = `<p>Nobody can sign in here yet. Whoever runs this gateway adds the first one:</p>
 <pre>muster user add NAME --role operator</pre>`;
   return page(
@@ -56,12 +59,12 @@ ${target}<label for="name">Name</label>
   );
 }
 
-export const signedInPage = ({ user, role, csrfToken }: SignedInPage): string =>
+export const signedInPage = ({ user, role, csrfToken, prefix }: SignedInPage): string =>
   page(
     'Signed in',
     `<p>You are signed in as <strong>${escaped(user)}</strong>, ${role === 'operator' ? 'an operator' : 'a viewer'}.</p>
-<p><a class="button" href="/ui/">See the cluster</a></p>
-<form method="post" action="/logout"><input type="hidden" name="csrfToken" value="${escaped(csrfToken)}"><button>Sign out</button></form>`,
+<p><a class="button" href="${prefix}/ui/">See the cluster</a></p>
+<form method="post" action="${prefix}/logout"><input type="hidden" name="csrfToken" value="${escaped(csrfToken)}"><button>Sign out</button></form>`,
   );
 
 const describedBy = (fault: string | undefined): string =>

@@ -2,9 +2,11 @@
  * Sign-in at an OpenID Connect provider: authorization code with PKCE. The state of the flow is kept in a cookie, so
  * only the browser that began it can complete it.
  */
+import type { Logger } from '@muster/contracts';
 import { AppError } from '@muster/observability';
 import * as client from 'openid-client';
 import type { z } from 'zod';
+import { areComplete, type Claims, factsOf, merged, personOf } from './claims.js';
 import type { Person } from './proofs.js';
 import type { oidc } from './settings.js';
 
@@ -27,13 +29,14 @@ export class Provider {
   constructor(
     private readonly settings: ProviderSettings,
     private readonly issuer: string,
+    private readonly logger: Logger,
   ) {}
 
   get label(): string {
     return this.settings.label;
   }
 
-  /** The provider URL and the state for the callback. `here`: the gateway's origin as the browser sees it. */
+  /** The provider URL and the state for the callback. `here`: the gateway's URL as the browser sees it. */
   async begin(here: string, next: string): Promise<{ readonly url: string; readonly journey: Journey }> {
     const journey = {
       verifier: client.randomPKCECodeVerifier(),
@@ -63,12 +66,33 @@ export class Provider {
         idTokenExpected: true,
       })
       .catch((error: unknown) => {
-        throw new AppError('PROVIDER_REFUSED', `the provider did not sign you in (${messageOf(error)}): begin again`, {
+        const reason = messageOf(error);
+        this.logger.warn({ issuer: this.issuer, reason }, 'the provider did not sign somebody in');
+        throw new AppError('PROVIDER_REFUSED', `the provider did not sign you in (${reason}): begin again`, {
           statusCode: 401,
           cause: error,
         });
       });
-    return personOf(tokens.claims() ?? {}, this.settings);
+    const claims = await this.withUserInfo(configuration, tokens.claims() ?? {}, tokens.access_token);
+    const person = personOf(claims, this.settings);
+    if (person === null)
+      this.logger.warn(
+        factsOf(claims, this.settings.groupsClaim),
+        'somebody signed in at the provider, but no entry of oidc.operators or oidc.viewers matches these claims',
+      );
+    return person;
+  }
+
+  /** By the standard, groups and address come from the UserInfo endpoint. Many providers also put them in the token. */
+  private async withUserInfo(configuration: client.Configuration, claims: Claims, token: string): Promise<Claims> {
+    const hasEndpoint = configuration.serverMetadata().userinfo_endpoint !== undefined;
+    if (!hasEndpoint || areComplete(claims, this.settings.groupsClaim)) return claims;
+    try {
+      return merged(claims, await client.fetchUserInfo(configuration, token, String(claims['sub'])));
+    } catch (error) {
+      this.logger.warn({ reason: messageOf(error) }, 'UserInfo cannot be read: only the claims of the ID token count');
+      return claims;
+    }
   }
 
   private redirectUrl(here: string): string {
@@ -80,7 +104,7 @@ export class Provider {
     const { clientId, clientSecret } = this.settings;
     const issuer = new URL(this.issuer);
     this.known ??= client
-      .discovery(issuer, clientId, clientSecret, undefined, {
+      .discovery(issuer, clientId, clientSecret, clientSecret === undefined ? undefined : bySecret(clientSecret), {
         timeout: ANSWER_S_MAX,
         // The operator opted in by configuring an http:// issuer.
         execute: issuer.protocol === 'http:' ? [client.allowInsecureRequests] : [],
@@ -97,21 +121,31 @@ export class Provider {
   }
 }
 
-/** Assigns a role by groups, `sub:<subject>` or verified e-mail address. Null if no list matches. Pure. */
-export function personOf(
-  claims: Readonly<Record<string, unknown>>,
-  { groupsClaim, operators, viewers }: Pick<ProviderSettings, 'groupsClaim' | 'operators' | 'viewers'>,
-): Person | null {
-  const word = (name: string): string[] => (typeof claims[name] === 'string' ? [claims[name]] : []);
-  const email = claims['email_verified'] === true ? word('email') : [];
-  const groups = [claims[groupsClaim]].flat().filter((group) => typeof group === 'string');
-  const [sub = ''] = word('sub');
-  const words = new Set([...groups, `sub:${sub}`, ...email]);
-  const isIn = (list: readonly string[]): boolean => list.some((one) => words.has(one));
-  const role = isIn(operators) ? 'operator' : viewers.includes('*') || isIn(viewers) ? 'viewer' : null;
-  // Orders are attributed to this name, so a self-chosen username always gets the subject appended.
-  const [name] = [...email, ...word('preferred_username').map((chosen) => `${chosen} (${sub})`), sub];
-  return role === null || name === undefined || sub === '' ? null : { name: name.slice(0, 128), role };
-}
+/** Sends the secret in the form where the provider takes that, else by HTTP Basic, which every provider must take. */
+const bySecret =
+  (secret: string): client.ClientAuth =>
+  (server, ...request) => {
+    const isPosted = server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true;
+    return (isPosted ? client.ClientSecretPost(secret) : client.ClientSecretBasic(secret))(server, ...request);
+  };
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const REASON_CHARACTERS_MAX = 300;
+
+/** The provider's own words where it gave any. The library's messages only name the kind of failure. */
+function messageOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const said =
+    error instanceof client.WWWAuthenticateChallengeError
+      ? error.cause[0]?.parameters
+      : error instanceof client.ResponseBodyError || error instanceof client.AuthorizationResponseError
+        ? error
+        : undefined;
+  const words =
+    said?.error === undefined
+      ? [error.message, error.cause instanceof Error ? error.cause.message : undefined]
+      : [said.error, said.error_description];
+  return words
+    .filter((word) => word !== undefined)
+    .join(': ')
+    .slice(0, REASON_CHARACTERS_MAX);
+}

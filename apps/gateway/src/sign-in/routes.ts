@@ -2,11 +2,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { asSentence } from '@muster/explain';
 import { allow, errorResponse } from '@muster/observability';
-import { cameOverHttps, readCookie, setCookie } from '@muster/sessions';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { safeNext } from './next-target.js';
+import { prefixOf } from '../page/path-prefix.js';
+import { dropJourney, journeyIn, keepJourney } from './journey-cookies.js';
+import { safeNext, signInFor } from './next-target.js';
 import { loginPage, type LoginPage, PAGE_HEADERS, signedInPage } from './pages.js';
-import type { Journey } from './provider.js';
 import type { GatewaySignIn } from './create-sign-in.js';
 import { type SignIn, TooManyTries } from './sign-in.js';
 
@@ -28,15 +28,17 @@ interface Reply {
 
 const FORM = 'application/x-www-form-urlencoded';
 const FORM_BYTES_MAX = 16 * 1024;
-/** The cookie that holds the state of an OIDC sign-in. */
-const JOURNEY = 'muster-journey';
-/** Time to sign in at a provider. Seconds. */
-const JOURNEY_S = 900;
 
 /** To be called before the application starts. */
 export function serveSignIn(app: NestFastifyApplication, { signIn, close }: GatewaySignIn): void {
   const server = app.getHttpAdapter().getInstance();
   server.addHook('onClose', close);
+  server.addHook('onSend', ({ raw, routeOptions }, reply, payload, done) => {
+    const isClosed = reply.statusCode === 401 && routeOptions.url?.startsWith('/login') !== true;
+    const location = isClosed ? signInFor(raw) : null;
+    if (location !== null) void reply.code(303).header('location', location);
+    done(null, payload);
+  });
   void server.register((scope, _options, done) => {
     scope.addContentTypeParser(FORM, { parseAs: 'string', bodyLimit: FORM_BYTES_MAX }, (_request, body, parsed) =>
       parsed(null, Object.fromEntries(new URLSearchParams(String(body)))),
@@ -60,12 +62,17 @@ class SignInRoutes {
     const session = this.signInHere.session(raw, reply.raw);
     const person = await this.signInHere.options.people.signedIn(session).catch(() => null);
     const next = safeNext(fieldOf(query, 'next'));
-    if (person !== null && next !== '/') return reply.redirect(next, 303);
+    if (person !== null && next !== '/') return redirect(reply, next);
     if (person !== null)
       return page(
         reply,
         200,
-        signedInPage({ user: person.name, role: person.role, csrfToken: session.csrfToken ?? '' }),
+        signedInPage({
+          user: person.name,
+          role: person.role,
+          csrfToken: session.csrfToken ?? '',
+          prefix: prefixOf(raw.headers),
+        }),
       );
     const { callers } = this.signInHere.options;
     const isKnown = (await Promise.resolve(callers.caller(raw)).catch(() => undefined)) !== undefined;
@@ -84,7 +91,7 @@ class SignInRoutes {
     const session = this.signInHere.session(request.raw, reply.raw);
     await this.signInHere.byPassword(request.raw, session, name, password);
     const next = safeNext(fieldOf(request.body, 'next'));
-    if (isForm(request)) return reply.redirect(next, 303);
+    if (isForm(request)) return redirect(reply, next);
     return reply.header('cache-control', 'no-store').send(await this.signInHere.current(request.raw, session));
   }
 
@@ -94,7 +101,7 @@ class SignInRoutes {
     if (session.csrfToken !== undefined)
       this.signInHere.checkCsrf(session, fieldOf(request.body, 'csrfToken') ?? request.headers['x-csrf-token']);
     await session.signOut();
-    return isForm(request) ? reply.redirect('/login?out', 303) : reply.status(204).send();
+    return isForm(request) ? redirect(reply, '/login?out') : reply.status(204).send();
   }
 
   async session({ raw }: Request, reply: Reply): Promise<Reply> {
@@ -107,16 +114,16 @@ class SignInRoutes {
 
   async leave({ raw, query }: Request, reply: Reply): Promise<Reply> {
     const { url, journey } = await this.signInHere.beginAtProvider(raw, safeNext(fieldOf(query, 'next')));
-    const value = Buffer.from(JSON.stringify(journey)).toString('base64url');
-    return reply.header('set-cookie', journeyCookie(raw, value, JOURNEY_S)).redirect(url, 303);
+    reply.raw.appendHeader('set-cookie', keepJourney(raw, journey));
+    return reply.redirect(url, 303);
   }
 
-  async comeBack({ raw }: Request, reply: Reply): Promise<Reply> {
-    const journey = journeyIn(raw);
-    reply.raw.appendHeader('set-cookie', journeyCookie(raw, '', 0));
+  async comeBack({ raw, query }: Request, reply: Reply): Promise<Reply> {
+    const journey = journeyIn(raw, fieldOf(query, 'state') ?? '');
+    if (journey !== null) reply.raw.appendHeader('set-cookie', dropJourney(raw, journey.state));
     await this.signInHere.endAtProvider(raw, this.signInHere.session(raw, reply.raw), journey);
     const next = safeNext(journey?.next);
-    return reply.redirect(next, 303);
+    return redirect(reply, next);
   }
 
   /** People get the page again, with what is wrong; programs get JSON. */
@@ -136,15 +143,22 @@ class SignInRoutes {
     });
   }
 
-  private page(reply: Reply, statusCode: number, content: Omit<LoginPage, 'hasUsers' | 'provider'>): Reply {
+  private page(reply: Reply, statusCode: number, content: Omit<LoginPage, 'hasUsers' | 'provider' | 'prefix'>): Reply {
     const { provider, hasUsers } = this.signInHere.options;
     const other = provider === null ? {} : { provider: provider.label };
-    return page(reply, statusCode, loginPage({ ...content, ...other, hasUsers: hasUsers() }));
+    return page(
+      reply,
+      statusCode,
+      loginPage({ ...content, ...other, hasUsers: hasUsers(), prefix: prefixOf(reply.raw.req.headers) }),
+    );
   }
 }
 
 const page = (reply: Reply, statusCode: number, html: string): Reply =>
   reply.headers(PAGE_HEADERS).status(statusCode).send(html);
+
+/** `path` is a path of this gateway. */
+const redirect = (reply: Reply, path: string): Reply => reply.redirect(prefixOf(reply.raw.req.headers) + path, 303);
 
 const isForm = ({ headers }: Pick<Request, 'headers'>): boolean => headers['content-type']?.startsWith(FORM) === true;
 
@@ -152,20 +166,4 @@ function fieldOf(fields: unknown, name: string): string | undefined {
   if (typeof fields !== 'object' || fields === null || !Object.hasOwn(fields, name)) return undefined;
   const value = (fields as Record<string, unknown>)[name];
   return typeof value === 'string' ? value : undefined;
-}
-
-const journeyCookie = (request: IncomingMessage, value: string, ageS: number): string =>
-  `${setCookie(JOURNEY, value, cameOverHttps(request))}; Max-Age=${ageS}`;
-
-function journeyIn(request: IncomingMessage): Journey | null {
-  const value = readCookie(request.headers.cookie, JOURNEY, cameOverHttps(request));
-  if (value === undefined) return null;
-  try {
-    const found = JSON.parse(Buffer.from(value, 'base64url').toString()) as unknown;
-    const [verifier, state, nonce] = ['verifier', 'state', 'nonce'].map((field) => fieldOf(found, field));
-    if (verifier === undefined || state === undefined || nonce === undefined) return null;
-    return { verifier, state, nonce, next: fieldOf(found, 'next') ?? '/' };
-  } catch {
-    return null;
-  }
 }

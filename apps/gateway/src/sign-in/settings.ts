@@ -78,7 +78,11 @@ export const oidc = z.strictObject({
       doc: 'Where the provider sends people back to: the address of the gateways as browsers know it, with `/login/oidc/callback`.',
     }),
   scope: z.string().min(1).default('openid profile email').meta({ doc: 'Scopes to request from the provider.' }),
-  groupsClaim: z.string().min(1).default('groups').meta({ doc: 'Claim that lists the groups of a person.' }),
+  groupsClaim: z
+    .string()
+    .min(1)
+    .default('groups')
+    .meta({ doc: 'Claim that lists the groups of a person, or a path to it, such as `realm_access.roles`.' }),
   operators: words.meta({
     doc: 'Who gets the role operator: groups, e-mail addresses that the provider has verified, or `sub:` and a subject.',
     range: 'at most 1000',

@@ -7,6 +7,7 @@ import { cameOverHttps, type RequestSession } from '@muster/sessions';
 import { Counter, type Registry } from 'prom-client';
 import type { Callers } from '../access/caller.js';
 import { whyNotAllowed } from '../access/may-call.js';
+import { prefixOf } from '../page/path-prefix.js';
 import { type People, storeIsAway } from './people.js';
 import type { Person } from './proofs.js';
 import type { Journey, Provider } from './provider.js';
@@ -162,8 +163,8 @@ export class TooManyTries extends AppError {
   }
 }
 
-/** The gateway's origin as the browser sees it. A forged one gives a redirect URL that the provider rejects. */
+/** The gateway's URL as the browser sees it. A forged one gives a redirect URL that the provider rejects. */
 function hereOf(request: IncomingMessage): string {
   const { host = 'localhost', 'x-forwarded-host': forwarded } = request.headers;
-  return `${cameOverHttps(request) ? 'https' : 'http'}://${[forwarded].flat()[0]?.split(',', 1)[0]?.trim() ?? host}`;
+  return `${cameOverHttps(request) ? 'https' : 'http'}://${[forwarded].flat()[0]?.split(',', 1)[0]?.trim() ?? host}${prefixOf(request.headers)}`;
 }

@@ -1,5 +1,6 @@
 /** Whether this gateway's backend, its peers and the failover are sound, checked now. */
 import { type ReactNode, useState } from 'react';
+import { signInLink } from '../../data/paths.js';
 import { useAnswer, useEachSecond } from '../../data/hooks.js';
 import { byName } from '../../data/store.js';
 import { Button } from '../../parts/button.js';
@@ -37,7 +38,7 @@ export function HealthPage(): ReactNode {
     >
       {fault?.statusCode === 401 ? (
         <p className={styles.signIn}>
-          <a href={`/login?next=${encodeURIComponent('/ui/health')}`}>Sign in</a> to check the gateways.
+          <a href={signInLink()}>Sign in</a> to check the gateways.
         </p>
       ) : (
         <FaultLine fault={fault} what="The check could not be run" />

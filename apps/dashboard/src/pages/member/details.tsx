@@ -10,6 +10,7 @@ import {
   spellUnreached,
 } from '@muster/explain';
 import type { ReactNode } from 'react';
+import { atGateway } from '../../data/paths.js';
 import { nowUnixMs } from '../../data/clock.js';
 import styles from './details.module.css';
 
@@ -43,7 +44,7 @@ export function Details({ why, path }: { readonly why: Why; readonly path: strin
             </div>
           ))}
       </dl>
-      <a href={`${path}/why`} target="_blank" rel="noreferrer">
+      <a href={atGateway(`${path}/why`)} target="_blank" rel="noreferrer">
         As JSON
       </a>
     </details>

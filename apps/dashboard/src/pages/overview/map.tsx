@@ -13,6 +13,7 @@ import {
   useState,
 } from 'react';
 import { useLocation } from 'wouter';
+import { PAGE } from '../../data/paths.js';
 import { type Filter, matches } from '../../data/filter.js';
 import { useMember, useMembers, useNow } from '../../data/hooks.js';
 import { Hidden } from '../../parts/page.js';
@@ -177,7 +178,7 @@ const Tile = memo(function Tile({ nodeId, isNamed, isFirst, isOff }: TileProps):
   const score = member.status === 'DOWN' || member.status === 'LEFT' ? state : String(member.healthScore);
   const className = isOff ? (isServing(member) ? styles.off : styles.faint) : undefined;
   const place = {
-    href: `/ui/members/${encodeURIComponent(nodeId)}`,
+    href: `${PAGE}/members/${encodeURIComponent(nodeId)}`,
     'data-node': nodeId,
     tabIndex: isFirst ? 0 : -1,
     className,
