@@ -29,3 +29,12 @@ test('axios posts objects and streams, and tells faults as its own', async () =>
   await instances[0]?.close();
   expect(await failureOf(billing.get('/'))).toMatchObject({ isAxiosError: true, code: 'NO_MEMBER' });
 });
+
+test('axios hands retryOn on in its fetchOptions', async () => {
+  const { teller, instances } = await clusterOf(2);
+  if (instances[0] !== undefined) instances[0].behaviour = 'failing';
+  const billing = axios.create({ ...clientOf(teller.url).service('billing').axios, fetchOptions: { retryOn: [500] } });
+  const answers = await Promise.all(Array.from({ length: 8 }, () => billing.get('/')));
+  expect(new Set(answers.map(({ data }) => data))).toEqual(new Set(['billing-2']));
+  expect(instances[0]?.seen).not.toEqual([]);
+});

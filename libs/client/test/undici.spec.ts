@@ -38,6 +38,19 @@ describe.each([
     expect(new Set(await Promise.all(Array.from({ length: 8 }, ask)))).toEqual(new Set(['billing-2']));
   });
 
+  test('tries a status of retryOn at another instance, and a POST only where it is idempotent', async () => {
+    const statuses = async (options: object) => {
+      const { instances, dispatcher } = await billingThrough(undici, 2);
+      if (instances[0] !== undefined) instances[0].behaviour = 'failing';
+      const ask = async () => (await undici.request('http://billing/', { dispatcher, ...options })).statusCode;
+      return new Set(await Promise.all(Array.from({ length: 8 }, ask)));
+    };
+    expect(await statuses({})).toEqual(new Set([200, 500]));
+    expect(await statuses({ retryOn: [500] })).toEqual(new Set([200]));
+    expect(await statuses({ retryOn: [500], method: 'POST', body: 'x' })).toEqual(new Set([200, 500]));
+    expect(await statuses({ retryOn: [500], method: 'POST', body: 'x', idempotent: true })).toEqual(new Set([200]));
+  });
+
   test('sends a POST once, but elsewhere when an instance is gone', async () => {
     const { instances, dispatcher } = await billingThrough(undici, 2);
     await instances[0]?.close();

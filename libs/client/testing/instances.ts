@@ -5,6 +5,8 @@ import { TestServer } from './servers.js';
 
 export type Behaviour =
   | 'well'
+  /** Answers 500. */
+  | 'failing'
   /** Takes requests and says nothing. */
   | 'silent'
   /** Cuts the connection once it has the request. */
@@ -50,6 +52,8 @@ export class Instance {
     switch (this.behaviour) {
       case 'well':
         return void response.end(name);
+      case 'failing':
+        return void response.writeHead(500).end(name);
       case 'silent':
         return;
       case 'cutting':

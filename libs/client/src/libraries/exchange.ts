@@ -47,6 +47,11 @@ export class Exchange implements Running<Exchange>, DispatchHandler {
     this.controller?.abort(new Error(fault));
   }
 
+  /** Ends an answer that nobody will read. */
+  discard(): void {
+    this.controller?.abort(new Error('its status is tried at another instance'));
+  }
+
   /** Forwards buffered and future events to the caller's handler. */
   passTo(relay: Relay): void {
     relay.follow(this.controller);

@@ -64,6 +64,8 @@ function carrierOf(dispatch: Dispatch, options: DispatchOptions): Carrier<Exchan
   const body = isOnce(options.body) ? whenAsked(options.body, () => (isBodyUsed = true)) : options.body;
   return {
     method: options.method,
+    policy: options,
+    discard: (exchange) => exchange.discard(),
     isBodyUsed: () => isBodyUsed,
     begin: (instance, onHead) =>
       new Exchange(dispatch, { ...options, body, origin: instance.url, path: pathAt(instance, options.path) }, onHead),

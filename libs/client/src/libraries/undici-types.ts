@@ -1,4 +1,5 @@
 /** The interceptor interface of undici 7 and later, declared here so that users need not install undici. */
+import type { RetryPolicy } from '@muster/routing';
 export interface DispatchController {
   readonly aborted: boolean;
   readonly paused: boolean;
@@ -20,7 +21,8 @@ export interface DispatchHandler {
 
 export type DispatchHeaders = Record<string, string | string[] | undefined>;
 
-export interface DispatchOptions {
+/** `idempotent` is undici's own option, and the rest of the policy is ours. */
+export interface DispatchOptions extends RetryPolicy {
   readonly origin?: string | URL | undefined;
   readonly path: string;
   readonly method: string;
