@@ -23,7 +23,7 @@ const ALLOWED = {
 const CORE_EDGES = {
   '@muster/raft-group': ['@muster/raft'],
   '@muster/history': ['@muster/membership'],
-  '@muster/evidence': ['@muster/failure-detector', '@muster/health-score', '@muster/membership'],
+  '@muster/evidence': ['@muster/explain', '@muster/failure-detector', '@muster/health-score', '@muster/membership'],
 };
 /** The only edges between shells: these keep data in the shared store, and the registry also builds responses. */
 const SHELL_EDGES = {

@@ -5,13 +5,11 @@
  * requests could not show its recovery, so each caller pauses it and tries it again by itself.
  */
 import type { CheckResult, Faulted } from '@muster/contracts';
+import { isConsumerCheck } from '@muster/explain';
 import type { Fault } from '@muster/membership';
 import { spellErrors, spellSlowness } from './fault-text.js';
 import { FAULT_DETAIL_LENGTH_MAX, OWN_RESULTS, REPORTING_SHARE, TOTAL_SHARE } from './policy.js';
 import { type Figures, shareOf, type Tally } from './result-history.js';
-
-/** The name of a watched Kafka consumer's check begins with this. */
-const CONSUMER_CHECK = 'consumes:';
 
 export interface Peers extends Tally {
   readonly members: number;
@@ -37,7 +35,7 @@ export function faultOf(evidence: ServingEvidence): Fault | null {
   const critical = failed.find((check) => check.critical === true);
   if (critical !== undefined) return total('check', withDetail(`it fails the check ${critical.name}`, critical), true);
   if (evidence.unreached !== '') return total('unreached', evidence.unreached, true);
-  const stuck = failed.find(({ name }) => name.startsWith(CONSUMER_CHECK));
+  const stuck = failed.find(({ name }) => isConsumerCheck(name));
   if (stuck !== undefined) return total('stuck', withDetail('a consumer is stuck', stuck), false);
   return errorsOf(evidence) ?? slownessOf(evidence);
 }

@@ -3,7 +3,7 @@ import type { Failing, MemberMark, MemberStatus, MemberStatusView } from '@muste
 import { type Cause, causeOf } from './cause.js';
 import { markSentence } from './marks.js';
 import { asSentence, plain, spellSeconds, withStop } from './spelling.js';
-import { type Readings, spellSymptom, STUCK, type Symptom, worstSymptom } from './symptom.js';
+import { isConsumerCheck, type Readings, spellSymptom, STUCK, type Symptom, worstSymptom } from './symptom.js';
 
 /** What a list knows of a member. What older coordinators and slim streams leave out may be missing. */
 export interface Listed
@@ -70,7 +70,7 @@ export function briefly(member: Listed, nowUnixMs: number): string {
 
 /** The mark has the figures of the time at which it was set. The member's readings have the present ones. */
 function presentMark(failing: Failing, { vitals }: Listed): Failing {
-  const stuck = vitals?.checks.find(({ name, ok }) => !ok && name.startsWith('consumes:'));
+  const stuck = vitals?.checks.find(({ name, ok }) => !ok && isConsumerCheck(name));
   return failing.cause === 'stuck' && stuck?.detail !== undefined
     ? { ...failing, detail: `${STUCK}: ${stuck.detail}` }
     : failing;

@@ -12,7 +12,7 @@ export {
 } from './spelling.js';
 export { briefly, isServing, type State, stateOf, STATES } from './brief.js';
 export { EVIDENCE_WORDS, ORDERED } from './cause.js';
-export { spellSymptom, type Symptom, WELL_FROM, worstTerm, worstSymptom } from './symptom.js';
+export { isConsumerCheck, spellSymptom, type Symptom, WELL_FROM, worstTerm, worstSymptom } from './symptom.js';
 export { brakeSentences, brakeTitle, type ListedMember, together, type IncidentRow, incidentRows } from './many.js';
 export { brakeHappened, happened, happenedTogether } from './event.js';
 export {

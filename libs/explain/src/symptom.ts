@@ -140,7 +140,7 @@ const readingIn = (symptom: Symptom): number => (symptom.kind === 'check' ? 0 : 
 function spelled(symptom: Symptom, words: typeof ONE, before: string): string {
   if (symptom.kind === 'check') {
     const named = symptom.name === '' ? 'a check fails' : `the check "${plain(symptom.name)}" fails`;
-    const check = symptom.name.startsWith('consumes:') ? STUCK : named;
+    const check = isConsumerCheck(symptom.name) ? STUCK : named;
     return symptom.detail === '' || words === MANY ? check : `${check}: ${plain(symptom.detail)}`;
   }
   const [exact, vague] = words[symptom.kind];
@@ -149,3 +149,6 @@ function spelled(symptom: Symptom, words: typeof ONE, before: string): string {
   const reading = symptom.kind === 'eventLoop' ? spellShort(symptom.reading) : spellShare(symptom.reading);
   return exact.replace('#', () => `${before}${reading}`);
 }
+
+/** True for the check of a watched Kafka consumer, which is named `consumes:GROUP`. */
+export const isConsumerCheck = (name: string): boolean => name.startsWith('consumes:');
