@@ -37,8 +37,8 @@ done
 down_ms_max=${DOWN_MS_MAX:-15000}
 stabilisation_ms=${MUSTER_STABILISATION_PERIOD_MS:-30000}
 readonly QUORUM_S_MAX=30 JOIN_MS_MAX=60000
-# Looking ten times a second, a change is seen this much late at most, plus the answer's way.
-readonly LOOK_MS=400
+# The stabilisation period may begin this long before the change to JOINING is agreed.
+readonly AGREEMENT_MS=400
 
 $as_json && exec 3>&1 1>&2 || exec 3>/dev/null
 now_ms() { date +%s%3N; }
@@ -99,10 +99,10 @@ for ((run = 1; run <= runs; run++)); do
   kept "DOWN after $(seconds "$down_ms") (promised within $(seconds "$down_ms_max"))"
 
   live=$(status | json "Object.values(d.membership).filter((m) => !['DOWN', 'LEFT'].includes(m.status)).map((m) => m.nodeId).join(' ')")
-  evicted_ms=$(($(now_ms) - since))
+  # One change of the cluster does both. The time of this check says nothing about the cluster.
+  evicted_ms=$down_ms
   case " $live " in *" $victim "*) broken "$victim is still in the live set" ;; esac
   [ "$(status | json "d.healthyNodes === Object.values(d.membership).filter((m) => m.status === 'HEALTHY').length")" = true ] || broken 'healthyNodes does not agree with the membership'
-  [ "$evicted_ms" -le $((down_ms_max + LOOK_MS)) ] || broken "evicted after $(seconds "$evicted_ms")"
   kept "out of the live set after $(seconds "$evicted_ms"); $(wc -w <<<"$live") members go on"
 
   since_start=$(now_ms)
@@ -129,7 +129,7 @@ for victim in "${!rejoined_at[@]}"; do
   seen=$(probe follow "$BASE_URL" "$victim" --until HEALTHY --within "$limit_ms" --since "${rejoined_at[$victim]}") ||
     broken "$victim is $(printf '%s' "$seen" | json 'd.status') and not HEALTHY, $(seconds "$limit_ms") later"
   took_ms=$(printf '%s' "$seen" | json "d.seen.at(-1).changedAtUnixMs - ${rejoined_at[$victim]}")
-  [ "$took_ms" -ge $((stabilisation_ms - LOOK_MS)) ] || broken "$victim was HEALTHY again after $(seconds "$took_ms"), before the stabilisation period of $(seconds "$stabilisation_ms") was over"
+  [ "$took_ms" -ge $((stabilisation_ms - AGREEMENT_MS)) ] || broken "$victim was HEALTHY again after $(seconds "$took_ms"), before the stabilisation period of $(seconds "$stabilisation_ms") was over"
   kept "$victim HEALTHY $(seconds "$took_ms") after it rejoined"
   stabilised+=("{\"node\":\"$victim\",\"kills\":${kills[$victim]},\"stabilisedMs\":$took_ms}")
 done

@@ -39,7 +39,7 @@ async function follow() {
     const member = status?.membership[nodeId];
     const now = status === null ? last : (member?.status ?? 'GONE');
     if (status !== null && now !== last) {
-      const atMs = changedAfterMs(member, sinceUnixMs, last === undefined);
+      const atMs = changedAfterMs(member, sinceUnixMs);
       const { healthyNodes, totalNodes } = status;
       seen.push({
         status: now,
@@ -61,13 +61,10 @@ async function follow() {
   }
 }
 
-/**
- * When a change is seen, after `--since`. What a member was before the first look is dated by the cluster: a busy Docker
- * takes seconds to say that a container is gone.
- */
-function changedAfterMs(member, sinceUnixMs, isFirstLook) {
+/** When the cluster made the change, after `--since`. On a busy machine this program sees it much later. */
+function changedAfterMs(member, sinceUnixMs) {
   const seenMs = Date.now() - sinceUnixMs;
-  if (!isFirstLook || member?.changedAtUnixMs === undefined) return seenMs;
+  if (member?.changedAtUnixMs === undefined) return seenMs;
   return Math.min(seenMs, Math.max(0, member.changedAtUnixMs - sinceUnixMs));
 }
 

@@ -123,16 +123,21 @@ container_of() {
   return 1
 }
 
-# SIGKILL, and nothing starts it again by itself. Sets KILLED_AT_MS to when the process ended (milliseconds since 1970):
+# SIGKILL, and nothing starts it again by itself. Sets KILLED_AT_MS to the time of the signal (milliseconds since 1970):
 # the command may take a second to get that far, which is no business of the cluster.
 kill_node() {
   case $MODE in
     local) KILLED_AT_MS=$(cd "${MUSTER_CWD:-$root}" && muster kill "$1" --json | json d.atUnixMs) ;;
     compose)
-      local container
-      container=$(container_of "$1") && docker kill "$container" >/dev/null || return 1
+      local container began_ms signalled_ns
+      container=$(container_of "$1") || return 1
+      began_ms=$(date +%s%3N)
+      docker kill "$container" >/dev/null || return 1
       docker wait "$container" >/dev/null
-      KILLED_AT_MS=$(date -d "$(docker inspect -f '{{.State.FinishedAt}}' "$container")" +%s%3N)
+      # The time of the signal. Docker may notice the end of the container later than the cluster does.
+      signalled_ns=$(docker events --since "${began_ms%???}.${began_ms: -3}" --until "$(date +%s.%3N)" \
+        --filter "container=$container" --filter event=kill --format '{{.TimeNano}}' | head -n 1)
+      if [ -n "$signalled_ns" ]; then KILLED_AT_MS=$((signalled_ns / 1000000)); else KILLED_AT_MS=$began_ms; fi
       ;;
   esac
 }
