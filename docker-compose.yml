@@ -11,7 +11,8 @@ x-bounded-logs: &bounded-logs
 # `npm run release` writes the version here, so that an upgraded checkout builds an image of its own.
 x-service: &service
   image: ${MUSTER_IMAGE:-muster:0.2.0-dev}
-  build: { context: ., dockerfile: docker/Dockerfile, tags: ['muster:local'] }
+  # `secrets` builds or pulls it for all.
+  pull_policy: never
   entrypoint: [docker/start.sh]
   init: true
   restart: unless-stopped
@@ -41,6 +42,7 @@ x-coordinator-environment: &coordinator-environment
   <<: *environment
   MUSTER_GROUPS_KAFKA: kafka:9092
   MUSTER_HTTP_PORT: 8081
+  MUSTER_ACCESS_PUBLISHED_ON: ${COORDINATOR_HOST:-127.0.0.1}
   MUSTER_RAFT_PORT: 7081
   MUSTER_RAFT_EXPECT: 3
   MUSTER_CLUSTER_SECRET_FILE: /run/muster/cluster/secret
@@ -58,6 +60,9 @@ services:
   # Makes what services share and nobody else may know, at the first start.
   secrets:
     <<: *service
+    # Only here: compose labels an image with the service that builds it, and would recreate the containers of the others.
+    build: { context: ., dockerfile: docker/Dockerfile, tags: ['muster:local'] }
+    pull_policy: missing
     entrypoint: [node, docker/secrets.mjs]
     restart: 'no'
     healthcheck: { disable: true }
@@ -136,6 +141,7 @@ services:
       # A database that is there already keeps everything, until the other one of these is set.
       MUSTER_CONSUMER_NEW_LOGS_KEEP_HOURS: 72
       MUSTER_CONSUMER_LOGS_KEEP_HOURS: ${MUSTER_CONSUMER_LOGS_KEEP_HOURS:-}
+    deploy: { replicas: 2 }
     volumes: ['database-secrets:/run/muster/database:ro', 'gossip-secrets:/run/muster/gossip:ro']
     depends_on:
       kafka: { condition: service_healthy }

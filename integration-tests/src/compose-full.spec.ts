@@ -3,14 +3,14 @@ import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { repositoryFile } from './repository.js';
 
-type Services = Record<string, { build?: object; restart?: string; ports?: string[]; environment?: object }>;
+type Services = Record<string, { image?: string; restart?: string; ports?: string[]; environment?: object }>;
 
 const text = (name: string): string => readFileSync(repositoryFile(name), 'utf8');
 const read = (name: string) => parse(text(name), { merge: true }) as { services: Services; datasources: object[] };
 
 test('every lasting service of Muster sends traces to Jaeger and logs to Loki', () => {
   const own = Object.entries(read('docker-compose.yml').services).filter(
-    ([, { build, restart }]) => build !== undefined && restart !== 'no',
+    ([, { image, restart }]) => image?.includes('MUSTER_IMAGE') === true && restart !== 'no',
   );
   expect(own.length).toBeGreaterThan(0);
   for (const [name] of own)

@@ -26,7 +26,8 @@ const services = Object.entries(compose.services);
 /** Makes secrets, and ends. */
 const ONCE = 'secrets';
 const lasting = services.filter(([name]) => name !== ONCE);
-const own = lasting.filter(([, service]) => service.build !== undefined);
+const isOwn = ({ image }: Service): boolean => image === compose.services[ONCE]?.image;
+const own = lasting.filter(([, service]) => isOwn(service));
 const COORDINATORS = ['coordinator-1', 'coordinator-2', 'coordinator-3'];
 const dockerfile = readFileSync(repositoryFile('docker/Dockerfile'), 'utf8');
 
@@ -59,9 +60,7 @@ describe('A11: the compose stack', () => {
 
   test.each(lasting)('%s says whether it is healthy', (_name, service) => {
     const fromImage =
-      service.build !== undefined &&
-      dockerfile.includes('HEALTHCHECK') &&
-      service.environment?.['MUSTER_HTTP_PORT'] !== undefined;
+      isOwn(service) && dockerfile.includes('HEALTHCHECK') && service.environment?.['MUSTER_HTTP_PORT'] !== undefined;
     expect(fromImage || service.healthcheck !== undefined).toBe(true);
   });
 
@@ -74,6 +73,15 @@ describe('A11: the compose stack', () => {
     const expected = on === ONCE ? 'completed_successfully' : COORDINATORS.includes(on) ? 'started' : 'healthy';
     expect(condition).toBe(`service_${expected}`);
     expect(compose.services).toHaveProperty([on]);
+  });
+
+  test('one service builds the image, so that a later `up` finds every container current', () => {
+    expect(services.filter(([, { build }]) => build !== undefined).map(([name]) => name)).toEqual([ONCE]);
+    for (const [, service] of own) expect(service).toHaveProperty('pull_policy', 'never');
+  });
+
+  test('consumers and gateways come in pairs, so that a rollout fails no query', () => {
+    for (const name of ['consumer', 'gateway']) expect(compose.services[name]).toHaveProperty('deploy.replicas', 2);
   });
 
   test('only gateways are open to other machines unless it is said', () => {
@@ -131,7 +139,7 @@ describe('A11: the compose stack', () => {
   });
 
   test('images are pinned to a version, and tests in containers use the same ones', () => {
-    const pulled = lasting.filter(([, service]) => service.build === undefined).map(([, service]) => service.image);
+    const pulled = lasting.filter(([, service]) => !isOwn(service)).map(([, service]) => service.image);
     expect(pulled.filter((image) => !/:v?\d+(\.\d+)*(-alpine)?$/.test(image))).toEqual([]);
     expect(SERVER_KINDS.map((kind) => compose.services[kind]?.image)).toEqual(SERVER_KINDS.map((kind) => IMAGES[kind]));
   });

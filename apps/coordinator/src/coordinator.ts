@@ -163,7 +163,8 @@ export class Coordinator {
     const isExposed = parts.access.isOpen && config.tls.clientCerts !== 'require' && !isLoopback(config.http.host);
     if (isExposed) logger.warn({ host: config.http.host }, EXPOSED);
     this.vouched = new Vouched(parts.access, config.coordinator.membersMax);
-    this.views = new Views(this.cluster, this.detection, clock, { isExposed, vouched: this.vouched });
+    const isLoopbackOnly = isLoopback(config.access.publishedOn ?? '');
+    this.views = new Views(this.cluster, this.detection, clock, { isExposed, isLoopbackOnly, vouched: this.vouched });
     this.streams = new Streams(this.cluster, this.views, config.coordinator.watchersMax);
     this.orders = new Orders(this.cluster, this.views, clock);
     this.intake = this.intakeOf(canary);

@@ -15,6 +15,9 @@ export const access = z.strictObject({
   openPosts: z.boolean().default(true).meta({
     doc: 'Whether log records can be posted without a token. Set it at gateways and producers. False requires `access.rolesFile`.',
   }),
+  publishedOn: z.string().min(1).optional().meta({
+    doc: 'For a coordinator in a container: the address of the host on which its port is published. On a loopback address, `muster doctor` reports open access as a note instead of a problem. It changes no access rule.',
+  }),
   token: z
     .string()
     .regex(/^\S+$/, 'must have no blanks in it')

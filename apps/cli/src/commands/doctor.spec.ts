@@ -20,6 +20,7 @@ async function cluster(facts: {
   /** The HTTP status of a program that has no readiness report. */
   readonly readyStatus?: number;
   readonly isExposed?: boolean;
+  readonly isLoopbackOnly?: boolean;
   readonly lag?: number;
   /** Metrics in addition to those of a healthy service. */
   readonly metrics?: string;
@@ -29,7 +30,7 @@ async function cluster(facts: {
 }) {
   const raft = await FakeRaft.start();
   visit.afterwards(() => raft.stop());
-  const { status = 'HEALTHY', marks = [], isReady = true, isExposed = false, lag = 0 } = facts;
+  const { status = 'HEALTHY', marks = [], isReady = true, isExposed = false, isLoopbackOnly, lag = 0 } = facts;
   const url = await visit.serve(({ path }) => {
     if (path === '/health/ready' && facts.readyStatus !== undefined) return [facts.readyStatus, 'plain text'];
     if (path === '/health/ready')
@@ -54,7 +55,17 @@ async function cluster(facts: {
       ...facts.member,
     };
     return path === '/cluster/status'
-      ? [200, { totalNodes: 1, healthyNodes: 1, hasQuorum: true, isExposed, membership: { 'consumer-1': member } }]
+      ? [
+          200,
+          {
+            totalNodes: 1,
+            healthyNodes: 1,
+            hasQuorum: true,
+            isExposed,
+            isLoopbackOnly,
+            membership: { 'consumer-1': member },
+          },
+        ]
       : [404, { code: 'NOT_FOUND' }];
   });
   return ['--url', ...raft.urls, url];
@@ -92,11 +103,22 @@ test.each([
     { metrics: 'coordinator_canary_age_seconds{partition="1"} +Inf' },
     /✗ topics +1 of 2 heartbeat .*→ check that the bus runs/,
   ],
+  [
+    { metrics: 'messaging_topic_replicas_missing{topic="logs.records"} 2' },
+    /✗ topics +too few replicas .*logs\.records/,
+  ],
   [{ isExposed: true }, /✗ access .*→ set tokens/],
 ])('%j is told with what to do', async (facts, line) => {
   expect(await visit.muster(['doctor', ...(await cluster(facts))])).toMatchObject({
     code: EXIT.unhealthy,
     out: expect.stringMatching(line),
+  });
+});
+
+test('open access that is published on loopback only is a note', async () => {
+  expect(await visit.muster(['doctor', ...(await cluster({ isExposed: true, isLoopbackOnly: true }))])).toMatchObject({
+    code: EXIT.ok,
+    out: expect.stringMatching(/✓ access +open to the host .*→ set tokens before/),
   });
 });
 

@@ -36,6 +36,8 @@ export async function runRollout(context: CliContext, options: RolloutCommandOpt
   const leader = processes.find((one) => place.nodeIdOf(one, sight) === leaderId)?.name ?? null;
   const plan = planRollout({ processes, names: options.names, leader });
   requireSense(context, plan, processes, options);
+  const obstacle = plan.steps.map(({ process }) => place.whyNot?.(process)).find((why) => typeof why === 'string');
+  if (obstacle !== undefined) throw new CliError(EXIT.failed, `nothing was restarted: ${obstacle}`);
   const how = options.recreate ? ' --recreate' : options.compose ? ' --compose' : '';
   const command = (words: string): string =>
     sameCluster(terminal.command, words.startsWith('rollout ') ? `${words}${how}` : words, options);

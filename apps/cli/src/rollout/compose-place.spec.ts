@@ -48,11 +48,12 @@ test('--recreate puts new containers in place of old ones, one at a time, up to 
   expect(images).toEqual(['new', 'new', 'new', 'new']);
 });
 
-test('--recreate refuses the second of three, which compose could replace only together with others', async () => {
+test('--recreate says before it begins that three containers can be replaced only together', async () => {
   const compose = new FakeCompose(scale);
-  compose.image = 'new';
-  await expect(restartAll(compose, 'producer', true)).rejects.toThrow(/--scale producer=2/);
-  expect(compose.ended).toEqual([]);
+  const place = new ComposePlace(compose.run, true);
+  const refused = (await place.processes(compose.sight())).filter((process) => place.whyNot(process) !== null);
+  expect(refused.map(({ service }) => service)).toEqual(['producer', 'producer', 'producer']);
+  expect(place.whyNot(refused[0]!)).toMatch(/--scale producer=2/);
 });
 
 test('both forms of `docker compose ps --format json` are read', () => {

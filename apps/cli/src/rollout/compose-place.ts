@@ -62,6 +62,13 @@ export class ComposePlace implements Place {
     return container === undefined ? null : nodeIdIn(sight, container);
   }
 
+  whyNot({ name }: Process): string | null {
+    const { service } = this.containerOf(name);
+    const count = this.containers.filter((one) => one.service === service).length;
+    if (!this.recreates || count <= TOGETHER_MAX) return null;
+    return `compose can replace ${count} containers of ${service} only together. Leave two of them, and scale up afterwards: docker compose up -d --no-deps --no-recreate --scale ${service}=2 ${service}`;
+  }
+
   async restart({ name }: Process): Promise<void> {
     const container = this.containerOf(name);
     const { service, number } = container;
@@ -88,11 +95,6 @@ export class ComposePlace implements Place {
    * only the first is then outdated, so a plain `up` replaces only that one.
    */
   private async replace({ name, service, number, id }: Container, count: number): Promise<void> {
-    if (count > TOGETHER_MAX)
-      throw new CliError(
-        EXIT.failed,
-        `compose can replace ${count} containers of ${service} only together. Leave two of them, and scale up afterwards: docker compose up -d --no-deps --no-recreate --scale ${service}=2 ${service}`,
-      );
     const up = (...args: readonly string[]): Promise<string> => this.compose('up', '-d', '--no-deps', ...args, service);
     if (count === 1) await up('--force-recreate');
     else if (

@@ -23,12 +23,14 @@ export class RolloutView implements Listener {
   }
 
   begin(): void {
-    const { bold, dim } = this.colours;
+    const { bold, dim, yellow } = this.colours;
     const count = this.plan.steps.length;
     this.print();
     this.print(
       `  ${bold(`Restarting ${spellCount(count, 'process', 'processes')}`)}${count === 1 ? '' : dim(', one after the other')}`,
     );
+    for (const { process } of this.plan.steps.filter(({ isAlone }) => isAlone))
+      this.print(`  ${yellow(`${process.name} is alone: ${whatPauses(process.service)} for some seconds`)}`);
     this.tellIdle();
     this.print();
   }
@@ -84,7 +86,7 @@ export class RolloutView implements Listener {
   private halted({ done, left, stillDrained, requests }: Outcome, halt: NonNullable<Outcome['halt']>): void {
     const { terminal } = this.context;
     const { red, dim } = this.colours;
-    const { process, why, isRestarted } = halt;
+    const { process, nodeId, why, isRestarted } = halt;
     const again = this.command(`rollout ${namesFor(left, this.all).join(' ')}`);
     const fact = (name: string, value: string): void => terminal.complain(`    ${dim(padRight(name, 9))}${value}`);
     terminal.complain(`  ${red('✗')} ${padRight(process.name, this.width)}  ${why}`);
@@ -97,7 +99,7 @@ export class RolloutView implements Listener {
     if (requests.failed > 0) fact('requests', `${requests.failed} of ${requests.total} failed`);
     if (stillDrained === null) fact('drained', 'none');
     else fact('drained', red(`${stillDrained} still gets no work: ${this.command(`uncordon ${stillDrained}`)}`));
-    if (isRestarted) fact('look', this.command(`why ${process.name}`));
+    if (isRestarted && nodeId !== null) fact('look', this.command(`why ${nodeId}`));
     fact('go on', again);
     const renewed = isRestarted ? [...done, process] : done;
     if (renewed.length > 0)

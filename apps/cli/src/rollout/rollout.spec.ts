@@ -39,6 +39,12 @@ test('a member is stopped when its requests have ended, and a gateway not before
   expect((drainedMs.get('gateway-2') ?? 0) - (restartedMs.get('gateway-1') ?? 0)).toBeGreaterThanOrEqual(8000);
 });
 
+test('requests that fail while the only consumer restarts do not stop the rollout', async () => {
+  const fleet = new FakeFleet('gateway-1', 'gateway-2', 'consumer-1');
+  fleet.onRestart = () => (fleet.requests = { total: 1075, failed: 48 });
+  expect(await fleet.run()).toMatchObject({ halt: null, left: [], requests: { total: 75, failed: 48 } });
+});
+
 test('requests that do not end are given up after their time', async () => {
   const fleet = new FakeFleet('gateway-1', 'producer-1', 'producer-2');
   fleet.work.set('producer-1', 1);
@@ -100,6 +106,7 @@ test.each([
   const { halt, left, stillDrained } = await fleet.run('producer');
   expect(halt).toEqual({
     process: expect.objectContaining({ name: at }),
+    nodeId: at,
     why: expect.stringMatching(why),
     isRestarted,
   });

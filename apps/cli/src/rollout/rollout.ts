@@ -1,6 +1,6 @@
 /** Restarts processes one by one, and stops if the cluster gets worse. `judge` decides, and a `Place` restarts. */
 import type { RaftStatus } from '@muster/contracts';
-import { spellDuration } from '@muster/explain';
+import { spellCount, spellDuration } from '@muster/explain';
 import { messageOf } from '../exit-codes.js';
 import {
   newlyMissed,
@@ -30,6 +30,8 @@ import {
 /** Where the processes run. */
 export interface Place {
   processes(sight: Sight): Promise<readonly Process[]>;
+  /** Why the process cannot be restarted by itself; null if it can. */
+  whyNot?(process: Process): string | null;
   /** Stops the process gracefully, and resolves once it has been started again. */
   restart(process: Process): Promise<void>;
   /** The node id of the process; null if it is not a member. */
@@ -80,7 +82,13 @@ export interface RolloutOptions {
 export interface Outcome {
   readonly done: readonly Process[];
   /** Where it stopped, and why; null when all are done. */
-  readonly halt: { readonly process: Process; readonly why: string; readonly isRestarted: boolean } | null;
+  readonly halt: {
+    readonly process: Process;
+    /** Of the process as it runs now; null if it is no member. */
+    readonly nodeId: string | null;
+    readonly why: string;
+    readonly isRestarted: boolean;
+  } | null;
   /** The unfinished processes, including the one at which the rollout stopped. */
   readonly left: readonly Process[];
   /** A node that is still drained because the drain could not be undone. */
@@ -128,7 +136,9 @@ export class Rollout {
         if (next === process.service) await this.untilBalanced(step);
       } catch (error) {
         const next = this.done.includes(process) ? (steps[at + 1]?.process ?? process) : process;
-        halt = { process: next, why: messageOf(error), isRestarted: this.isRestarted && next === process };
+        const sight = await this.options.cluster.look().catch(() => null);
+        const nodeId = sight === null ? null : this.options.place.nodeIdOf(next, sight);
+        halt = { process: next, nodeId, why: messageOf(error), isRestarted: this.isRestarted && next === process };
         break;
       }
     }
@@ -165,7 +175,9 @@ export class Rollout {
     this.isRestarted = true;
     await place.restart(process);
     this.drained = null;
-    if (nodeId !== null) await this.untilBack(process, before, member?.incarnation ?? 0);
+    if (nodeId !== null) await this.untilBack(step, before, member?.incarnation ?? 0);
+    const { failed } = since(this.atRestart, this.tallies.sum);
+    if (isAlone && failed > 0) notes.push(`${spellCount(failed, 'request')} failed while it was away`);
     return notes;
   }
 
@@ -246,7 +258,7 @@ export class Rollout {
       .reduce((sum, one) => (sum === null || one === null ? null : bothOf(sum, one)), NO_WORK);
   }
 
-  private async untilBack(process: Process, before: Sight, incarnation: number): Promise<void> {
+  private async untilBack({ process, isAlone }: Step, before: Sight, incarnation: number): Promise<void> {
     const { cluster, place, patience } = this.options;
     await this.until(process, patience.returnMs, async () => {
       const sight = await cluster.look();
@@ -254,7 +266,8 @@ export class Rollout {
       this.throwIfWorse(before, sight, nodeId);
       await this.count();
       const failing = whyTooManyFail(this.usual, since(this.atRestart, this.tallies.sum));
-      if (failing !== null) throw new Halt(failing);
+      // Requests to the only process of a service are bound to fail, and the operator has accepted that.
+      if (failing !== null && !isAlone) throw new Halt(failing);
       const member = nodeId === null ? undefined : sight.membership[nodeId];
       const verdict = verdictOnReturn(member, incarnation);
       if (verdict.kind !== 'done' || process.service !== 'coordinator') return verdict;

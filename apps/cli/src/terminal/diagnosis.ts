@@ -60,6 +60,7 @@ export function diagnose(
     ...ofClocks(reports),
     ...ofDisks(reports),
     ...ofTopics(reports),
+    ...ofReplicas(reports),
     ...ofLag(reports),
     ...ofAccess(status),
     ...ofTokens(status),
@@ -233,6 +234,14 @@ function ofTopics(reports: readonly SelfReport[]): Finding[] {
   return all === 0 ? [] : ok('topics', `heartbeats pass through all ${all} partitions`);
 }
 
+function ofReplicas(reports: readonly SelfReport[]): Finding[] {
+  const short = samplesIn(reports, 'messaging_topic_replicas_missing').filter(({ value }) => value > 0);
+  const topics = [...new Set(short.map(({ labels }) => /\btopic="([^"]*)"/.exec(labels)?.[1] ?? ''))].toSorted();
+  if (topics.length === 0) return [];
+  const text = `too few replicas to lose a broker safely: ${someOf(topics)}`;
+  return [wrong('topics', text, 'add replicas: docs/kafka.md#replicas')];
+}
+
 function ofLag(reports: readonly SelfReport[]): Finding[] {
   const consumers = reports.filter((one): one is SelfReport & { lag: number } => one.lag !== null);
   const behind = consumers.filter(({ lag }) => lag > LAG_MAX);
@@ -258,7 +267,10 @@ function ofTokens({ membership, hasQuorum }: ClusterStatus): Finding[] {
   ];
 }
 
-const ofAccess = ({ isExposed }: ClusterStatus): Finding[] =>
-  isExposed === true
-    ? [wrong('access', 'whoever reaches the cluster can change members', 'set tokens: docs/security.md')]
-    : ok('access', 'orders need a token, or come from this machine');
+function ofAccess({ isExposed, isLoopbackOnly }: ClusterStatus): Finding[] {
+  if (isExposed !== true) return ok('access', 'orders need a token, or come from this machine');
+  if (isLoopbackOnly !== true)
+    return [wrong('access', 'whoever reaches the cluster can change members', 'set tokens: docs/security.md')];
+  const text = 'open to the host and its containers only: the ports of coordinators are published on loopback';
+  return [{ topic: 'access', state: 'ok', text, remedy: 'set tokens before you publish them: docs/security.md' }];
+}

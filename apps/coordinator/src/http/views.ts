@@ -29,6 +29,7 @@ export interface Sight {
 export interface ViewsOptions {
   /** Whoever reaches this coordinator can change members. */
   readonly isExposed?: boolean;
+  readonly isLoopbackOnly?: boolean;
   readonly vouched?: Pick<Vouched, 'holds'>;
 }
 
@@ -72,6 +73,7 @@ export class Views {
       ageMs: stamp?.ageMs ?? this.ageMs(),
       ...(stamp === undefined ? {} : { consistency: stamp.consistency, servedBy: stamp.servedBy }),
       ...(this.options.isExposed === true ? { isExposed: true } : {}),
+      ...(this.options.isExposed === true && this.options.isLoopbackOnly === true ? { isLoopbackOnly: true } : {}),
       brakes: [...this.cluster.membership.brakes()],
       clusterId: this.cluster.founding,
       // Must stay last: `slicedFrame` fills it.
