@@ -55,7 +55,11 @@ export class BrokerHosts {
     await admin.connect();
     const look = async (): Promise<true | undefined> =>
       (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]?.partitions.every(holds) || undefined;
-    await until(what, WITHIN_MS, look, 100).finally(() => admin.disconnect());
+    try {
+      await until(what, WITHIN_MS, look, 100);
+    } finally {
+      await admin.disconnect();
+    }
   }
 
   async stop(): Promise<void> {

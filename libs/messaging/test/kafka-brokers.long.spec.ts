@@ -39,11 +39,12 @@ async function withAdmin<T>(work: (admin: Admin) => Promise<T>): Promise<T> {
   };
   const admin = new kafkajs.Kafka(config).admin();
   await admin.connect();
-  return admin
-    .fetchTopicMetadata({ topics: ['early'] })
-    .catch(() => null)
-    .then(() => work(admin))
-    .finally(() => admin.disconnect());
+  try {
+    await admin.fetchTopicMetadata({ topics: ['early'] }).catch(() => null);
+    return await work(admin);
+  } finally {
+    await admin.disconnect();
+  }
 }
 
 const partitionsOf = async (topic: string) =>

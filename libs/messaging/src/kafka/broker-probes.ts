@@ -64,13 +64,13 @@ export class BrokerProbes {
       const serving = this.#serving();
       const found = serving.find((address) => answered.has(address));
       if (found !== undefined) return found;
-      const next = [...serving, ...this.roster.candidates()].find((address) => !asked.has(address));
-      if (next !== undefined) {
-        asked.add(next);
-        void this.#ask(next)
+      const untried = [...serving, ...this.roster.candidates()].find((address) => !asked.has(address));
+      if (untried !== undefined) {
+        asked.add(untried);
+        void this.#ask(untried)
           .then(
-            () => answered.add(next),
-            (error: unknown) => errors.set(next, error),
+            () => answered.add(untried),
+            (error: unknown) => errors.set(untried, error),
           )
           .then(() => settled.ring());
       } else if (answered.size + errors.size === asked.size) {
