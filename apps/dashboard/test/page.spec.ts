@@ -60,7 +60,8 @@ else
         const links = await page.locator('a[href^="/"]').evaluateAll((all) => all.map((a) => a.getAttribute('href')));
         expect(links.filter((link) => !link?.startsWith('/muster/'))).toEqual([]);
         await page.goto(`http://127.0.0.1:${port}/muster/ui/members/orders-1`);
-        await page.getByRole('link', { name: 'All members' }).click();
+        await page.getByRole('heading', { name: /orders-1/ }).waitFor();
+        await page.getByRole('link', { name: 'Members', exact: true }).first().click();
         expect(new URL(page.url()).pathname).toBe('/muster/ui/members');
         expect([outside, complaints]).toEqual([[], []]);
       } finally {
