@@ -151,6 +151,13 @@ test('an order is stored with the name of its token, and a name in its body is m
   expect(events).toContain('drained by token deploy');
 });
 
+test('the login in the address of a member is shown nowhere', async () => {
+  const { post, json, until: becomes } = await start();
+  beating({ nodeId: 'n1', httpUrl: 'http://me:hunter2@127.0.0.1:1/base?key=hunter2' }, (one) => post([one]));
+  expect((await becomes('n1', 'HEALTHY')).membership['n1']?.httpUrl).toBe('http://127.0.0.1:1/base');
+  expect(JSON.stringify((await json('/cluster/events?format=json')).body)).not.toContain('hunter2');
+});
+
 test('a lane is for an agent with a token, which can be renewed while both run', async () => {
   const { url, service, status } = await closed();
   const said: string[] = [];

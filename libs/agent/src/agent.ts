@@ -9,16 +9,17 @@ import { hostname } from 'node:os';
 import { withinMs } from '@muster/base';
 import {
   type Beat,
-  type CheckResult,
   beatSchema,
+  type CheckResult,
   describeIssues,
+  type Faulted,
   LANE_LINE_BYTES_MAX,
   LANE_PATH,
   LANE_PROTOCOL,
   type Logger,
-  readBeat,
   type MessageBus,
-  type Faulted,
+  publicUrl,
+  readBeat,
   type Unreached,
   urlSchema,
 } from '@muster/contracts';
@@ -445,7 +446,7 @@ function requireTls({ tls }: AgentOptions): void {
 function requireValid(beat: Beat): void {
   if (readBeat(beat) !== null) return;
   if (beat.httpUrl !== null && !urlSchema.safeParse(beat.httpUrl).success)
-    throw new Error(`httpUrl is '${beat.httpUrl}': write it as http://host:port`);
+    throw new Error(`httpUrl is '${publicUrl(beat.httpUrl)}': write it as http://host:port`);
   const parsed = beatSchema.safeParse(beat);
   if (!parsed.success) throw new Error(`this node cannot be a member: ${describeIssues(parsed.error)}`);
 }

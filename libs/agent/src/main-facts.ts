@@ -7,6 +7,7 @@ import {
   FAULTED_MAX,
   isPlainUrl,
   type Logger,
+  publicUrl,
   type Unreached,
   UNREACHED_MAX,
   urlSchema,
@@ -74,18 +75,19 @@ export class MainFactsSource {
   /** Null while unknown: a server has no port until it listens. */
   url(): string | null {
     const { httpUrl } = this;
-    if (typeof httpUrl !== 'function') return httpUrl ?? null;
+    if (typeof httpUrl !== 'function') return typeof httpUrl === 'string' ? publicUrl(httpUrl) : null;
     let url: string | undefined;
     try {
       url = httpUrl();
     } catch {
       return null;
     }
-    if (url === undefined || isPlainUrl(url) || urlSchema.safeParse(url).success) return url ?? null;
+    if (url === undefined || isPlainUrl(url)) return url ?? null;
+    if (urlSchema.safeParse(url).success) return publicUrl(url);
     // Coordinators reject a beat with an invalid URL. Getting no requests is better than being declared dead.
     if (!this.isUrlReported)
       this.logger.error(
-        { httpUrl: url },
+        { httpUrl: typeof url === 'string' ? publicUrl(url) : url },
         'httpUrl is not the URL of a server: this node gets no requests until it reads http://host:port',
       );
     this.isUrlReported = true;

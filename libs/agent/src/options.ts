@@ -1,6 +1,6 @@
 /** Agent options and their defaults. */
 import { inspect } from 'node:util';
-import type { Logger, MessageBus, Resources } from '@muster/contracts';
+import { type Logger, type MessageBus, publicUrl, type Resources } from '@muster/contracts';
 import type { Registry } from 'prom-client';
 import type { WatchOptions } from './consumers/port.js';
 import type { CoordinatorSource } from './coordinator-list.js';
@@ -101,7 +101,7 @@ export function intervalMsOf(options: AgentOptions): number {
 
 export function coordinatorUrl(text: string): string {
   if (/^https?:\/\//.test(text) && URL.canParse(text)) return text.endsWith('/') ? text : `${text}/`;
-  throw new Error(`'${text}' is no address of a coordinator: write it as http://host:port`);
+  throw new Error(`'${publicUrl(String(text))}' is no address of a coordinator: write it as http://host:port`);
 }
 
 /** Where to serve the probe port of a node that is reached at `httpUrl`; null for nowhere. */

@@ -16,6 +16,7 @@ import { choicesOf, type Leaf, leavesOf, sectionsOf } from './leaf.js';
 import { filled } from './placeholders.js';
 import { RELATIONS } from './relations.js';
 import { savedText } from './saved-text.js';
+import { withoutNamedSecrets } from './without-secrets.js';
 import { ruleOf, shown } from './wording.js';
 import { parseYaml, valueOf } from './yaml-document.js';
 
@@ -127,14 +128,22 @@ const whyMissing = (names: readonly string[]): string =>
 /** Their values stay out of messages, which end up in logs. */
 const SECRET = /(password|secret|token|key)s?$/i;
 
+/** A connection string of an unknown form cannot be masked in part. */
+const mayBeSecret = (key: string, value: unknown): boolean =>
+  SECRET.test(key) ||
+  (/^(database|redis)\.url$/.test(key) && typeof value === 'string' && !/^[\w+:]+:\/|^$/.test(value));
+/** A mistyped name does not tell whether its value is a secret, so only short numbers and switches are repeated. */
+const HARMLESS = /^(\d{0,6}|true|false)$/i;
+
 function problemOf(leaf: Leaf, given: Given | null, rule: string): string {
   const value =
     given === null
       ? leaf.defaultValue === undefined
         ? 'not set'
         : `${shown(leaf.defaultValue)} (default)`
-      : `${SECRET.test(leaf.key) ? 'a secret' : shown(given.written)} from ${given.from}`;
-  return `${leaf.key} (${leaf.env}) is ${value}: ${rule}`;
+      : `${mayBeSecret(leaf.key, given.written) ? 'a secret' : shown(given.written)} from ${given.from}`;
+  // The rule of an address may quote a part of it.
+  return `${leaf.key} (${leaf.env}) is ${value}: ${leaf.key.endsWith('.url') ? withoutNamedSecrets(rule) : rule}`;
 }
 
 function brokenRelations(
@@ -167,7 +176,7 @@ function unknownVariables(schema: z.ZodType, leaves: readonly Leaf[], env: Confi
     )
     .map(
       ([name, value]) =>
-        `${name} is ${SECRET.test(name) ? 'a secret' : shown(value)}: no setting has this name${didYouMean(name, known)}`,
+        `${name} is ${SECRET.test(name) ? 'a secret' : HARMLESS.test(String(value)) ? shown(value) : 'set'}: no setting has this name${didYouMean(name, known)}`,
     );
 }
 

@@ -1,16 +1,19 @@
 /** Says in plain words what is wrong with a value. */
 import type { z } from 'zod';
+import { withoutSecrets } from './without-secrets.js';
 
 type Issue = z.core.$ZodIssue;
 
 const VALUE_LENGTH_MAX = 120;
-const PASSWORD_ENTRY = /("[^"]*password":)(?:"(?:[^"\\]|\\.)*"|[^,}]*)/gi;
+const SECRET_ENTRY = /pass|pwd|secret|token|key$/i;
 
-/** Formats a value for a message; masks passwords in URLs and maps. */
+const masking = (name: string, value: unknown): unknown =>
+  SECRET_ENTRY.test(name) ? '***' : typeof value === 'string' ? withoutSecrets(value) : value;
+
+/** Formats a value for a message; masks secrets in addresses and maps. */
 export function shown(value: unknown): string {
   // JSON cannot represent NaN or infinities.
-  const text = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? String(value));
-  const covered = text.replaceAll(/(:\/\/[^:/@\s"]*):[^@\s"]+@/g, '$1:***@').replaceAll(PASSWORD_ENTRY, '$1"***"');
+  const covered = typeof value === 'number' ? String(value) : (JSON.stringify(value, masking) ?? String(value));
   return covered.length > VALUE_LENGTH_MAX ? `${covered.slice(0, VALUE_LENGTH_MAX)}…` : covered;
 }
 

@@ -11,6 +11,7 @@ import {
   incarnationSchema,
   nodeIdSchema,
   probeUrlSchema,
+  publicUrl,
   resourcesSchema,
   serviceSchema,
   tagsSchema,
@@ -107,7 +108,7 @@ export const beatSchema = z.object({
   tags: tagsSchema,
   resources: resourcesSchema,
   /** Where the member answers HTTP, `/health/live` included; null when it serves none. */
-  httpUrl: urlSchema.nullable(),
+  httpUrl: urlSchema.overwrite(publicUrl).nullable(),
   /** Where the node's probe port answers, beside its main loop; null when it has none. */
   probeUrl: probeUrlSchema.nullable().default(null),
   /** How long the main loop had been stalled when the beat was made. Milliseconds, >= 0; 0 while it runs. */

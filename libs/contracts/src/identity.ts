@@ -27,6 +27,9 @@ export const tagsSchema = z
 
 export const urlSchema = z.url({ protocol: /^https?$/ }).max(512);
 
+/** An address without user, password and query. Nothing uses them, and everybody who reads the cluster would see them. */
+export const publicUrl = (url: string): string => url.replace(/^((?:[^/@]*\/\/)?)[^/]*@/, '$1').replace(/[?#].*/s, '');
+
 /** A probe port: `tcp://host:port`. */
 export const probeUrlSchema = z.string().regex(PROBE_URL, 'must be tcp://host:port').max(512);
 

@@ -62,6 +62,7 @@ export {
   resourcesSchema,
   serviceSchema,
   tagsSchema,
+  publicUrl,
   urlSchema,
   zoneSchema,
 } from './identity.js';

@@ -1,4 +1,5 @@
 /** `muster-agent/gossip`: gossip for a service that embeds the agent. A service that does not import it pays nothing. */
+import { publicUrl } from '@muster/contracts';
 import { MemberGossip } from './member/member-gossip.js';
 import { ownResources } from './member/own-resources.js';
 import { GOSSIP_PORT, readAddress } from './member/seeds.js';
@@ -39,7 +40,7 @@ export function startGossip(
   const seeds = options.join.map(
     (text) => readAddress(text) ?? refuse(`cannot join '${text}': write host or host:port`),
   );
-  const lasting = { cluster, service, zone, tags, httpUrl, resources: ownResources() };
+  const lasting = { cluster, service, zone, tags, httpUrl: publicUrl(httpUrl), resources: ownResources() };
   const { hostname } = new URL(httpUrl);
   const gossip = new MemberGossip({
     nodeId: agent.nodeId,

@@ -21,7 +21,7 @@ export function parseBusUrl(url: string): BusAddress {
   const brokers = url.startsWith('kafka://') ? url.slice('kafka://'.length).split(',') : [];
   if (brokers.length > 0 && brokers.every((broker) => /^[^\s:/]+:\d{1,5}$|^\[[0-9a-fA-F:]+\]:\d{1,5}$/.test(broker)))
     return { kind: 'kafka', brokers };
-  throw new RangeError(`bus url '${url}' is neither embedded:/path/to/bus.sock nor kafka://host:port,host:port`);
+  throw new RangeError('the bus url is neither embedded:/path/to/bus.sock nor kafka://host:port,host:port');
 }
 
 /** Returns at once and connects behind the scenes; `status()` tells how that goes. */

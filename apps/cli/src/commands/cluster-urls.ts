@@ -1,5 +1,5 @@
 /** Decides which addresses a command queries. */
-import { variableOf } from '@muster/config';
+import { variableOf, withoutSecrets } from '@muster/config';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';
 import { COORDINATOR_COUNT, coordinatorUrlsAt, gatewayUrlAt } from '../local-cluster/cluster-plan.js';
@@ -55,13 +55,18 @@ export function sameCluster(
   words: string,
   { url = [], data }: { readonly url?: readonly string[]; readonly data: string | undefined },
 ): string {
-  const where = [...(url.length > 0 ? ['--url', ...url] : []), ...(data === undefined ? [] : ['--data', data])];
+  const where = [
+    ...(url.length > 0 ? ['--url', ...url.map(withoutSecrets)] : []),
+    ...(data === undefined ? [] : ['--data', data]),
+  ];
   return [command, words, ...where.map(quoted)].join(' ');
 }
 
 export function usableUrl(text: string, source: string): string {
   const { protocol } = URL.parse(text) ?? {};
   if (protocol === 'http:' || protocol === 'https:') return text.replace(/\/+$/, '');
-  const remedy = text.includes('://') ? 'it has to begin with http:// or https://' : `did you mean http://${text}?`;
-  throw new CliError(EXIT.usage, `${source} ${text} is not an address to ask: ${remedy}`);
+  const remedy = text.includes('://')
+    ? 'it has to begin with http:// or https://'
+    : `did you mean http://${withoutSecrets(text)}?`;
+  throw new CliError(EXIT.usage, `${source} ${withoutSecrets(text)} is not an address to ask: ${remedy}`);
 }
