@@ -86,7 +86,7 @@ export function declare(context: CliContext, done: (code: ExitCode) => void): Co
     .version(ownVersion())
     .exitOverride()
     .configureOutput({
-      writeOut: (text) => context.terminal.print(text.trimEnd()),
+      writeOut: (text) => context.terminal.print(...text.trimEnd().split('\n')),
       writeErr: (text) => context.terminal.complain(text.trimEnd()),
     })
     .addHelpText('after', EXIT_CODES_HELP)

@@ -25,7 +25,9 @@ export function declareSetup(program: Command, context: CliContext, done: (code:
     .addArgument(new Argument('<shell>', 'your shell').choices(['bash', 'zsh', 'fish']))
     .addHelpText('after', COMPLETION_HELP)
     .showHelpAfterError(COMPLETION_HELP)
-    .action(async (shell: Shell) => context.terminal.print((await import('./completion/scripts.js')).SCRIPTS[shell]));
+    .action(async (shell: Shell) =>
+      context.terminal.print(...(await import('./completion/scripts.js')).SCRIPTS[shell].split('\n')),
+    );
   program
     .command('__complete <line>', { hidden: true })
     .description('list completions for a command line; the completion scripts call it')

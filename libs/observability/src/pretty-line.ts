@@ -12,7 +12,9 @@ export function prettyLine(line: string): string {
   }
   const facts = Object.entries(entry)
     .filter(([key]) => !HIDDEN.has(key))
-    .map(([key, value]) => `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
+    .map(
+      ([key, value]) => `${key}=${typeof value === 'string' && !/\p{Cc}/u.test(value) ? value : JSON.stringify(value)}`,
+    );
   const error = entry['err'] as { message?: string; stack?: string } | undefined;
   const text = (key: string): string => (typeof entry[key] === 'string' ? entry[key] : '');
   const head = `${text('time').slice(11, 23)} ${text('level').toUpperCase().padEnd(5)} ${text('nodeId')}  ${text('msg')}`;

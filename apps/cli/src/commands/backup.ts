@@ -34,7 +34,7 @@ export async function runBackup(context: CliContext, options: BackupOptions): Pr
   );
   const bytes = statSync(path).size;
   if (options.json) terminal.print(JSON.stringify({ file: path, bytes, ...contentsJson(contents) }, null, 2));
-  else terminal.print([`Saved ${options.file} (${spellBytes(bytes)})`, ...contentsLines(contents)].join('\n'));
+  else terminal.print(`Saved ${options.file} (${spellBytes(bytes)})`, ...contentsLines(contents));
   return EXIT.ok;
 }
 

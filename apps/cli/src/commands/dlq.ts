@@ -48,7 +48,7 @@ export async function runList(
   else if (total === 0) terminal.print(`No dead letters${options.reason === undefined ? '' : ' with that reason'}.`);
   else {
     const hint = `${newest.length} of ${total}. To see one: ${sameCluster(terminal.command, 'dlq show ID', options)}`;
-    terminal.print([...listLines(newest), '', terminal.colours.dim(hint)].join('\n'));
+    terminal.print(...listLines(newest), '', terminal.colours.dim(hint));
   }
   return EXIT.ok;
 }
@@ -58,9 +58,7 @@ export function runShow(context: CliContext, id: string, options: ShowOptions): 
     for (const letter of await lettersCalled(box, [id])) {
       if (options.save !== undefined)
         writeFileSync(resolve(context.cwd, options.save), letter.record.value ?? '', { flag: 'wx' });
-      context.terminal.print(
-        options.json ? JSON.stringify(letterJson(letter), null, 2) : letterLines(letter).join('\n'),
-      );
+      context.terminal.print(...(options.json ? [JSON.stringify(letterJson(letter), null, 2)] : letterLines(letter)));
     }
     return EXIT.ok;
   });

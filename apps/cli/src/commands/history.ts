@@ -28,7 +28,7 @@ export async function runHistory(context: CliContext, options: HistoryOptions): 
   const { terminal } = context;
   const { name, at } = options;
   const show = <T>(answer: T, linesOf: (screen: typeof terminal, answer: T) => string[]): ExitCode => {
-    terminal.print(options.json ? JSON.stringify(answer, null, 2) : linesOf(terminal, answer).join('\n'));
+    terminal.print(...(options.json ? [JSON.stringify(answer, null, 2)] : linesOf(terminal, answer)));
     return EXIT.ok;
   };
   if (at !== undefined) return show(await readMoment(context, options, at), membersAtLines);

@@ -16,7 +16,7 @@ export interface InitOptions {
 export function runInit({ cwd, terminal }: CliContext, { file, force }: InitOptions): ExitCode {
   const text = startingConfig(SETTINGS);
   if (file === '-') {
-    terminal.print(text.trimEnd());
+    terminal.print(...text.trimEnd().split('\n'));
     return EXIT.ok;
   }
   let path = resolve(cwd, file);
@@ -32,6 +32,6 @@ export function runInit({ cwd, terminal }: CliContext, { file, force }: InitOpti
     throw new CliError(EXIT.failed, `cannot write ${path}: ${messageOf(error)}`);
   }
   terminal.print(`Wrote ${path}: ${SETTINGS.length} settings, each explained and at its default.`);
-  terminal.print(`Edit it, then try it with\n  ${terminal.command} up --config ${quoted(path)}`);
+  terminal.print('Edit it, then try it with', `  ${terminal.command} up --config ${quoted(path)}`);
   return EXIT.ok;
 }

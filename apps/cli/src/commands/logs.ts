@@ -83,7 +83,7 @@ async function showStored(context: CliContext, api: LogApi, options: LogsOptions
 }
 
 const show = ({ terminal }: CliContext, { json }: LogsOptions, record: StoredLog): void =>
-  terminal.print(json ? JSON.stringify(record) : logLine(terminal.colours, record));
+  terminal.print(...(json ? [JSON.stringify(record)] : logLine(terminal.colours, record).split('\n')));
 
 function filterOf(options: LogsOptions): URLSearchParams {
   const { level, service, source, trace: traceId, attribute = [], since: from, until: to, text } = options;

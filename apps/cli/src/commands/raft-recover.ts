@@ -22,7 +22,7 @@ export async function runRecover(context: CliContext, options: RecoverOptions): 
   if (!options.json) for (const line of describePlan(plan, terminal.colours)) terminal.print(line);
   if (options.dryRun) {
     if (options.json) terminal.print(JSON.stringify(plan, null, 2));
-    else terminal.print(terminal.colours.dim('\nThis was a dry run: nothing was changed.'));
+    else terminal.print('', terminal.colours.dim('This was a dry run: nothing was changed.'));
     return EXIT.ok;
   }
   await confirm(
@@ -37,7 +37,8 @@ export async function runRecover(context: CliContext, options: RecoverOptions): 
     return EXIT.ok;
   }
   terminal.print(
-    `\nDone: ${options.node} is a group of its own, ${done.newClusterId}. Its store as it was: ${done.backupPath}`,
+    '',
+    `Done: ${options.node} is a group of its own, ${done.newClusterId}. Its store as it was: ${done.backupPath}`,
   );
   terminal.print(
     `Start it. Then empty the data folders of ${done.dropsMembers.join(' and ')} and start them: they join it.`,

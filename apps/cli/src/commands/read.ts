@@ -73,7 +73,8 @@ export async function runMembers(context: CliContext, options: ClusterOptions): 
   else printMembers(context, members);
   if (!options.json && !status.hasQuorum && status.source === 'gossip')
     context.terminal.print(
-      '\nNo quorum: gossip updates the status of members that take part in it. The other columns are old.',
+      '',
+      'No quorum: gossip updates the status of members that take part in it. The other columns are old.',
     );
   return EXIT.ok;
 }

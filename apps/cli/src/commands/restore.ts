@@ -43,8 +43,7 @@ export async function runRestore(context: CliContext, options: RestoreOptions): 
   const { file, only, json } = options;
   terminal.progress(`checking ${file} …`);
   const contents = await readBackup(pathOf(context, options));
-  if (!json)
-    terminal.print([`${file} is intact, saved ${spellSavedAt(contents)}`, ...contentsLines(contents)].join('\n'));
+  if (!json) terminal.print(`${file} is intact, saved ${spellSavedAt(contents)}`, ...contentsLines(contents));
   if (options.check === true) {
     if (json) terminal.print(JSON.stringify(contentsJson(contents), null, 2));
     return EXIT.ok;
@@ -60,9 +59,9 @@ export async function runRestore(context: CliContext, options: RestoreOptions): 
   const rows =
     coordinators === null ? [] : [['coordinators', `${coordinators.members} members, at index ${coordinators.index}`]];
   terminal.print(
-    json
-      ? JSON.stringify({ coordinators, databases }, null, 2)
-      : ['Restored', ...indentedRows([...rows, ...targets.flatMap(rowsOf)])].join('\n'),
+    ...(json
+      ? [JSON.stringify({ coordinators, databases }, null, 2)]
+      : ['Restored', ...indentedRows([...rows, ...targets.flatMap(rowsOf)])]),
   );
   return targets.some(({ logs, events }) => logs.rejected + events.rejected > 0) ? EXIT.failed : EXIT.ok;
 }

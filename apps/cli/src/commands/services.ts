@@ -35,5 +35,5 @@ function print(terminal: Terminal, { hasQuorum, services }: ClusterServices): vo
   terminal.print(colours.dim(titles));
   for (const line of lines) terminal.print(line);
   if (services.length === 0) terminal.print(colours.dim('no services'));
-  if (!hasQuorum) terminal.print('\nNo quorum: these states may be out of date.');
+  if (!hasQuorum) terminal.print('', 'No quorum: these states may be out of date.');
 }

@@ -219,7 +219,7 @@ export class UpView {
   /** Shown once, when every member is HEALTHY. */
   private explain(rows: readonly ProcessRow[]): void {
     const { bold, dim, green, cyan } = this.colours;
-    const print = (line?: string): void => this.terminal.print(line);
+    const print = (line = ''): void => this.terminal.print(line);
     const leaderId = this.leadership.leaderId;
     const leader = this.expectsSeveral() ? rows.find(({ nodeId }) => nodeId === leaderId) : undefined;
     const victim =

@@ -69,13 +69,15 @@ export async function runUserAdd(context: CliContext, options: AddOptions): Prom
     if (parsed(path, text).some((user) => user.name === name)) throw taken(name, path);
     return withUser(text, { name, role: options.role, proof: proof.hash });
   });
-  const print = (text: string): void => context.terminal.print(text);
+  const print = (...lines: string[]): void => context.terminal.print(...lines);
   if (key === null) {
     print(`${name} can sign in as ${options.role}.`);
     if (proof.shown !== null) print(`Password: ${proof.shown}`);
   } else
     print(
-      `${name} may call gateways as ${options.role}, with the header\n  Authorization: Bearer ${key}\nThe key is not shown again.`,
+      `${name} may call gateways as ${options.role}, with the header`,
+      `  Authorization: Bearer ${key}`,
+      'The key is not shown again.',
     );
   return EXIT.ok;
 }

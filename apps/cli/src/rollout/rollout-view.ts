@@ -124,7 +124,7 @@ export class RolloutView implements Listener {
     return this.context.terminal.colours;
   }
 
-  private print(line?: string): void {
+  private print(line = ''): void {
     this.context.terminal.print(line);
   }
 }

@@ -1,3 +1,24 @@
-/** Escapes control characters, so that untrusted text cannot command the terminal. */
-export const printable = (text: string): string =>
-  text.replaceAll(/\p{Cc}/gu, (control) => `\\x${control.charCodeAt(0).toString(16).padStart(2, '0')}`);
+/** Control characters, line separators, and the marks that reorder the text around them. */
+const UNPRINTABLE = /[\p{Cc}\u2028\u2029\u202A-\u202E\u2066-\u2069]/gu;
+
+const hex = (character: string, digits: number): string => character.charCodeAt(0).toString(16).padStart(digits, '0');
+
+/** Escapes control characters but those in `kept`, so that untrusted text cannot command the terminal. */
+export const printableBut = (text: string, kept: string): string =>
+  text.replaceAll(UNPRINTABLE, (one) =>
+    kept.includes(one) ? one : one < '\u0100' ? `\\x${hex(one, 2)}` : `\\u${hex(one, 4)}`,
+  );
+
+export const printable = (text: string): string => printableBut(text, '');
+
+/** The same JSON value, with the characters escaped that `JSON.stringify` leaves as they are. Null for other text. */
+export function printableJson(text: string): string | null {
+  if (!/^[[{]/.test(text)) return null;
+  if (text.search(UNPRINTABLE) === -1) return text;
+  try {
+    JSON.parse(text);
+  } catch {
+    return null;
+  }
+  return text.replaceAll(UNPRINTABLE, (one) => (one === '\n' ? one : one < ' ' ? ' ' : `\\u${hex(one, 4)}`));
+}

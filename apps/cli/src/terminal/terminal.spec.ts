@@ -164,3 +164,38 @@ test.each([
   createTerminal(env, stream, stream).complain('Start one with `npm start`, or `npm start -- --fresh`');
   expect(said).toEqual([`${told}\n`]);
 });
+
+describe('text from outside', () => {
+  const reason = 'new kernel\u001B[31m\u001B]0;title\u0007\nproducer-9  DOWN\u009B2J\u202E';
+  const escaped = String.raw`new kernel\x1b[31m\x1b]0;title\x07\x0aproducer-9  DOWN\x9b2J\u202e`;
+
+  test.each([
+    [{}, escaped],
+    [{ FORCE_COLOR: '1' }, `\u001B[2m${escaped}\u001B[22m`],
+  ])('commands no terminal and begins no line, also within our colours (%j)', (env, shown) => {
+    const out = stream(false);
+    const terminal = createTerminal(env, out, out);
+    terminal.print(terminal.colours.dim(reason), 'next');
+    expect(out.text).toBe(`${shown}\nnext\n`);
+  });
+
+  test('keeps its value in JSON', () => {
+    const out = stream(false);
+    createTerminal({}, out, out).print(JSON.stringify({ reason }, null, 2));
+    expect(JSON.parse(out.text)).toEqual({ reason });
+    expect(out.text).toMatch(/^\{\n[ -~]+\n\}\n$/);
+  });
+
+  test('is escaped in errors, which repeat no password either', () => {
+    const out = stream(false);
+    createTerminal({}, out, out).complain('http://me:hunter2@gateway said \u001B[2J\nTry again.');
+    expect(out.text).toBe('http://me:***@gateway said \\x1b[2J\nTry again.\n');
+  });
+
+  test('our colours take no room in a column', () => {
+    const out = stream(false);
+    const terminal = createTerminal({ FORCE_COLOR: '1' }, out, out);
+    terminal.print(padRight(terminal.colours.red('ab'), 4));
+    expect(out.text).toBe('\u001B[31mab\u001B[39m  \n');
+  });
+});

@@ -1,9 +1,13 @@
-/** The output of commands. Colour is decided only here: by NO_COLOR and FORCE_COLOR, then by whether it is a TTY. */
+/**
+ * The output of commands. Colour is decided only here: by NO_COLOR and FORCE_COLOR, then by whether it is a TTY.
+ * Control characters are escaped here too, so that no command has to know which of its text came from outside.
+ */
 import { basename, delimiter, dirname, isAbsolute } from 'node:path';
-import pc from 'picocolors';
+import { type Colours, createPalette } from './colours.js';
+import { printableJson } from './printable.js';
 import { quoted } from './quoted.js';
 
-export type Colours = ReturnType<typeof pc.createColors>;
+export type { Colours };
 
 /** The part of a Node stream that is used here. */
 export interface OutputStream {
@@ -13,9 +17,9 @@ export interface OutputStream {
 }
 
 export interface Terminal {
-  /** One line to stdout. */
-  print(line?: string): void;
-  /** One line to stderr, with command names rewritten by `asCalledHere`. */
+  /** Each argument is one line of stdout, or a JSON text. A line break within a line is escaped. */
+  print(...lines: string[]): void;
+  /** A message of one or more lines to stderr, with command names rewritten by `asCalledHere`. */
   complain(line: string): void;
   /** A line that the next `print` or `progress` replaces; shown on a terminal only. */
   progress(line: string): void;
@@ -51,6 +55,8 @@ export function asCalledHere(text: string, command: string): string {
 }
 
 const ERASE_LINE = '\r\u001b[K';
+/** In an address that a message repeats. The word `password` is from an example. */
+const PASSWORD_IN_URL = /(:\/\/[^\s/:@]*:)(?!password@)\S*@/g;
 const COLUMNS_MIN = 60;
 
 export function isColourWanted(env: Readonly<Record<string, string | undefined>>, isTty: boolean): boolean {
@@ -67,27 +73,28 @@ export function createTerminal(
 ): Terminal {
   const isTty = stdout.isTTY === true;
   const isLive = isTty && env['TERM'] !== 'dumb';
+  const palette = createPalette(isColourWanted(env, isTty));
   let isProgressShown = false;
   const clear = (): void => {
     if (isProgressShown) stdout.write(ERASE_LINE);
     isProgressShown = false;
   };
   return {
-    print(line = '') {
+    print(...lines) {
       clear();
-      stdout.write(`${line}\n`);
+      stdout.write(`${lines.map((line) => printableJson(line) ?? palette.clean(line, '\t')).join('\n')}\n`);
     },
     complain(line) {
       clear();
-      stderr.write(`${asCalledHere(line, command)}\n`);
+      stderr.write(`${palette.clean(asCalledHere(line, command).replaceAll(PASSWORD_IN_URL, '$1***@'), '\t\n')}\n`);
     },
     progress(line) {
       if (!isLive) return;
-      stdout.write(`${ERASE_LINE}${line}`);
+      stdout.write(`${ERASE_LINE}${palette.clean(line, '')}`);
       isProgressShown = true;
     },
     command,
-    colours: pc.createColors(isColourWanted(env, isTty)),
+    colours: palette.colours,
     get columns() {
       return isTty ? Math.max(COLUMNS_MIN, stdout.columns ?? 80) : null;
     },
