@@ -116,9 +116,9 @@ describe.each([
             ? ' '.repeat(route.bodyBytesMax + 1)
             : route.bodyBytesMax + 1;
           expect([route.path, await statusOf(urls[service], route, headers, body)]).toEqual([route.path, 413]);
-          if (route.allow === 'anyone' || route.allow === 'signed')
-            expect(route.bodyBytesMax).toBeLessThanOrEqual(16_384);
         }
+        const open = routes.filter(({ allow }) => allow === 'anyone' || allow === 'signed');
+        expect(open.filter(({ bodyBytesMax }) => bodyBytesMax > 16_384)).toEqual([]);
         const nowhere = { method: 'POST', path: '/nowhere', allow: 'anyone', bodyBytesMax: 0 };
         expect(await statusOf(urls[service], nowhere, {}, 1_000_000)).toBe(404);
       },
@@ -192,6 +192,7 @@ describe.each([
       await until('the order is logged', () => lines().length > 0);
       expect(lines()).toMatchObject([line]);
     }
+    await expect(cluster.muster(tokenOf('viewer'), 'raft', 'transfer')).rejects.toThrow('operator');
     expect(cluster.log('coordinator-1')).toContainEqual(
       expect.objectContaining({
         order: 'POST /raft/transfer',

@@ -10,6 +10,7 @@ export interface ApiDocument {
 export interface Operation {
   tags?: string[];
   operationId?: string;
+  parameters?: readonly { readonly in: string }[];
   security?: readonly object[];
   responses?: Record<string, { readonly description: string; readonly content?: object }>;
 }

@@ -12,10 +12,10 @@ export interface StatusPart extends Omit<ClusterStatus, 'membership'> {
 
 /** For OpenAPI documents. */
 export const STATUS_PARAMETERS = [
-  ['fields', 'string', 'Only `nodeId` and these fields of each member; separate several with commas.'],
-  ['limit', 'integer', 'At most so many members, in the order of their names; 0 for none.'],
-  ['after', 'string', 'Only members whose name sorts after this one: `nextAfter` of the previous page.'],
-].map(([name, type, description]) => ({ name, in: 'query', required: false, description, schema: { type } }));
+  ['fields', { type: 'string' }, 'Only `nodeId` and these fields of each member; separate several with commas.'],
+  ['limit', { type: 'integer', minimum: 0 }, 'At most so many members, in the order of their names; 0 for none.'],
+  ['after', { type: 'string' }, 'Only members whose name sorts after this one: `nextAfter` of the previous page.'],
+].map(([name, schema, description]) => ({ name, in: 'query', required: false, description, schema }));
 
 /** Throws a 400 for an invalid value. Without any of the parameters, the function returns the status itself. */
 export function statusQuery(url: string): (status: ClusterStatus) => StatusPart {

@@ -21,6 +21,10 @@ const REFUSED = {
   403: { description: 'the role or X-CSRF-Token is missing, or a foreign page asks' },
   503: { description: 'the session store is unavailable' },
 };
+const NO_PROVIDER = {
+  404: { description: 'this gateway knows no provider' },
+  503: { description: 'the provider does not answer' },
+};
 const tags = ['sign-in'];
 
 export const signInPaths = (): Record<string, object> => ({
@@ -57,7 +61,7 @@ export const signInPaths = (): Record<string, object> => ({
       tags,
       operationId: 'signInAtProvider',
       summary: 'Redirects to the OpenID Connect provider.',
-      responses: { 303: { description: 'the page of the provider' } },
+      responses: { 303: { description: 'the page of the provider' }, ...NO_PROVIDER },
     },
   },
   '/login/oidc/callback': {
@@ -65,7 +69,7 @@ export const signInPaths = (): Record<string, object> => ({
       tags,
       operationId: 'returnFromProvider',
       summary: 'Where the provider sends people back to.',
-      responses: { 303: { description: 'signed in' }, ...REFUSED },
+      responses: { 303: { description: 'signed in' }, ...NO_PROVIDER, ...REFUSED },
     },
   },
   '/api/session': {
@@ -85,7 +89,12 @@ const orderPath = (order: string): object => ({
     operationId: `${order}Member`,
     summary: 'Forwarded to a coordinator on behalf of the signed-in user.',
     parameters: [{ name: 'nodeId', in: 'path', required: true, schema: text }],
-    requestBody: json(objectOf({ reason: text }, [])),
-    responses: { 200: answerOf('the member as it is now', operatorResultSchema), ...REFUSED },
+    requestBody: { required: true, ...json(objectOf({ reason: { ...text, maxLength: 256 } }, [])) },
+    responses: {
+      200: answerOf('the member as it is now', operatorResultSchema),
+      ...REFUSED,
+      404: { description: 'no member has that name' },
+      409: { description: 'the state of the member does not allow that' },
+    },
   },
 });

@@ -26,7 +26,7 @@ const query = (name: string, description: string, schema: object, required = fal
   schema,
 });
 const text = { type: 'string' };
-const whole = { type: 'integer' };
+const whole = (minimum: number, maximum = Number.MAX_SAFE_INTEGER): object => ({ type: 'integer', minimum, maximum });
 
 const CONSISTENCY = query(
   'consistency',
@@ -38,12 +38,12 @@ const UNKNOWN = { 404: { description: 'no member has that name' } };
 const SENSELESS = { 400: { description: 'a parameter is invalid; the message names it and its value' } };
 const EVENT_PARAMETERS = [
   query('format', '`json`: a gateway gives pages only.', { type: 'string', enum: ['json'] }, true),
-  query('before', 'Index before which to begin, newest first.', whole),
+  query('before', 'Index before which to begin, newest first.', whole(1)),
   ...['nodeId', 'service', 'zone', 'status'].map((name) =>
     query(name, 'Only events with this value, newest first; separate several with commas.', text),
   ),
-  query('since', 'Index after which to begin, oldest first.', whole),
-  query('limit', 'Changes on a page, 1 to 1000.', whole),
+  query('since', 'Index after which to begin, oldest first.', whole(0)),
+  query('limit', 'Changes on a page.', whole(1, 1000)),
 ];
 
 /** `GET /cluster/routes`. */
@@ -152,7 +152,7 @@ const pastPaths = (): Record<string, object> => ({
     operationId: 'getHistory',
     summary: 'The number of unhealthy and of DOWN members over time.',
     answer: answerOf('the maximum in each step; null where the history is no longer kept', clusterHistorySchema),
-    parameters: [query('minutes', 'How far back, 1 to 1440; 60 by default.', whole)],
+    parameters: [query('minutes', 'How far back; 60 by default.', whole(1, 1440))],
     refusals: SENSELESS,
   }),
   '/cluster/coordinators': read({

@@ -24,6 +24,7 @@ const OF_BODIES = {
   400: { description: 'The request is malformed; the message says where.' },
   403: { description: 'A web page of another origin sent the request.' },
   415: { description: 'The content type is not one that this route takes.' },
+  503: { description: 'The service holds too many bodies now: try again after Retry-After.' },
 };
 
 /** What a service has described itself stays as it is. */
@@ -41,6 +42,7 @@ export function describeRules(document: ApiDocument, routes: readonly StatedRout
     operation.responses = {
       // A segment may be too long, or hold a malformed escape.
       ...(path.includes('{') && { 400: OF_BODIES[400], 414: { description: 'A part of the path is too long.' } }),
+      ...(operation.parameters?.some((one) => one.in === 'query') === true && { 400: OF_BODIES[400] }),
       ...(!isRead(route.method) && {
         ...OF_BODIES,
         413: { description: `The body has more than ${route.bodyBytesMax} bytes.` },

@@ -27,7 +27,9 @@ export function roleFor(allow: Audience, { openReads, openPosts = true }: Openne
       return openPosts ? null : 'writer';
     case 'operator-or-gateway':
       return 'operator';
-    default:
+    case 'viewer':
+    case 'agent':
+    case 'operator':
       return allow;
   }
 }

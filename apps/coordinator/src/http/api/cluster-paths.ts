@@ -21,7 +21,7 @@ import {
   whySchema,
 } from '@muster/contracts';
 import { z } from 'zod';
-import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, query, read, schemaOf } from './openapi.js';
+import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, query, read, schemaOf, whole } from './openapi.js';
 import { groupsPaths } from './groups-paths.js';
 import { LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL, WATCH_KNOWN } from '@muster/observability';
 
@@ -150,11 +150,11 @@ function streamPaths(): Paths {
         description:
           'A page goes onwards from `since`. With `before` or a filter it goes back from there, or from the newest event.',
         parameters: [
-          query('since', 'Index after which to begin; the header Last-Event-ID does the same.', 'integer'),
-          query('before', 'Index before which to begin, newest first. With format=json only.', 'integer'),
+          whole('since', 'Index after which to begin; the header Last-Event-ID does the same.', 0),
+          whole('before', 'Index before which to begin, newest first. With format=json only.', 1),
           ...EVENT_FILTERS,
           query('format', '`json` for a page instead of a stream.', 'string'),
-          query('limit', 'Changes on a page, 1 to 1000; changes that were agreed together are never cut.', 'integer'),
+          whole('limit', 'Changes on a page; changes that were agreed together are never cut.', 1, 1000),
           { ...CONSISTENCY, description: `${CONSISTENCY.description} With format=json only.` },
         ],
         responses: {
@@ -209,7 +209,7 @@ function overviewPaths(): Paths {
       get: {
         operationId: 'getHistory',
         summary: 'The number of unhealthy and of DOWN members over time.',
-        parameters: [query('minutes', 'How far back, 1 to 1440; 60 by default.', 'integer'), CONSISTENCY],
+        parameters: [whole('minutes', 'How far back; 60 by default.', 1, 1440), CONSISTENCY],
         responses: {
           200: read('the maximum in each step; null where the history is no longer kept', clusterHistorySchema),
           400: ERROR,

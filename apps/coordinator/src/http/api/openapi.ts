@@ -37,6 +37,16 @@ export const query = (name: string, description: string, type: string): object =
   schema: { type },
 });
 
+export const whole = (
+  name: string,
+  description: string,
+  minimum: number,
+  maximum = Number.MAX_SAFE_INTEGER,
+): object => ({
+  ...query(name, description, 'integer'),
+  schema: { type: 'integer', minimum, maximum },
+});
+
 export const ERROR = json('What was wrong, and what to do.', errorBodySchema);
 export const CONSISTENCY = {
   name: 'consistency',
