@@ -82,6 +82,8 @@ export class WatchRelay implements OnModuleDestroy {
       'Cache-Control': 'no-store',
       'X-Accel-Buffering': 'no',
     });
+    // Node sends the headers of an answer to HEAD only when it ends.
+    if (response.req.method === 'HEAD') return void response.end();
     response.on('error', () => {}).on('close', () => this.readers.delete(response));
     response.write(frame({ event: 'snapshot', id: status.index, data: { kind: 'snapshot', status } }));
     this.readers.add(response);
