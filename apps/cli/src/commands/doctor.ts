@@ -1,9 +1,10 @@
 /** `muster doctor`: what is wrong with the cluster, and what to do about it. */
 import type { MemberStatusView } from '@muster/contracts';
 import { readStatus } from '../cluster-client/cluster-client.js';
-import { getText, type TextAnswer } from '../cluster-client/http-json.js';
+import { getText, type TextAnswer, type Token } from '../cluster-client/http-json.js';
 import { tryPort } from '../cluster-client/port-trial.js';
 import { readRaft } from '../cluster-client/raft-client.js';
+import { readTokenAt } from '../cluster-client/token-rule.js';
 import type { CliContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
 import { findHome, readState } from '../local-cluster/state-file.js';
@@ -26,7 +27,7 @@ export async function runDoctor(context: CliContext, options: ClusterOptions): P
   const ownFirst = [...living.filter(isOwn), ...living.filter((member) => !isOwn(member))];
   const [raft, reports] = await Promise.all([
     readRaft(urls, token).catch(() => null),
-    Promise.all(ownFirst.slice(0, ASKED_MAX).map((member) => reportOf(context, member))),
+    Promise.all(ownFirst.slice(0, ASKED_MAX).map((member) => reportOf(context, member, token))),
   ]);
   const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
   const processes = local !== null && local.urls[0] === urls[0] ? local.processes : [];
@@ -47,11 +48,11 @@ export async function runDoctor(context: CliContext, options: ClusterOptions): P
 
 const isOwn = ({ service }: MemberStatusView): boolean => OWN_SERVICES.includes(service);
 
-/** Sends no token, because health endpoints are public. */
-async function reportOf(context: CliContext, member: MemberStatusView): Promise<SelfReport> {
+/** Sends no token: health endpoints are public, and a consumer gets a pass. */
+async function reportOf(context: CliContext, member: MemberStatusView, token: Token): Promise<SelfReport> {
   const { httpUrl, probeUrl } = member;
   const [readiness, metrics, ports] = await Promise.all([
-    readinessOf(context, member),
+    readinessOf(context, member, token),
     httpUrl !== null && isOwn(member) ? getText(`${httpUrl}/metrics`, ANSWER_MS_MAX).catch(() => null) : null,
     Promise.all([httpUrl, probeUrl].filter((url) => typeof url === 'string').map((url) => tryPort(url, ANSWER_MS_MAX))),
   ]);
@@ -61,6 +62,7 @@ async function reportOf(context: CliContext, member: MemberStatusView): Promise<
 async function readinessOf(
   context: CliContext,
   member: MemberStatusView,
+  token: Token,
 ): Promise<Pick<SelfReport, 'failing' | 'aheadMs' | 'lag'>> {
   const none = { failing: null, aheadMs: null, lag: null };
   if (member.httpUrl === null) return none;
@@ -72,7 +74,7 @@ async function readinessOf(
       failing: failingIn(answer),
       // The `Date` header is rounded down to a second, so add half a second.
       aheadMs: answer.clockUnixMs === null ? null : answer.clockUnixMs + 500 - hereUnixMs,
-      lag: member.service === 'consumer' ? await lagOf(member.httpUrl) : null,
+      lag: member.service === 'consumer' ? await lagOf(member.httpUrl, token) : null,
     };
   } catch {
     return none;
@@ -91,8 +93,8 @@ function failingIn({ status, text }: TextAnswer): readonly string[] | null {
   return status < 500 ? null : [`it answers ${status}`];
 }
 
-async function lagOf(url: string): Promise<number | null> {
-  const { status, text } = await getText(`${url}/stats`, ANSWER_MS_MAX);
+async function lagOf(url: string, token: Token): Promise<number | null> {
+  const { status, text } = await getText(`${url}/stats`, ANSWER_MS_MAX, readTokenAt(url, [], token));
   const lag = status === 200 ? parsed(text)?.['lag'] : null;
   return typeof lag === 'number' ? lag : null;
 }

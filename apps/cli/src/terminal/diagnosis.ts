@@ -5,6 +5,7 @@ import { samplesOf } from '../cluster-client/metric-samples.js';
 import type { PortTrial } from '../cluster-client/port-trial.js';
 import type { RaftView } from '../cluster-client/raft-client.js';
 import type { ProcessRow } from '../local-cluster/state-file.js';
+import { ofOpenDoors } from './access-findings.js';
 import { spellBytes } from './layout.js';
 import { problems } from './raft-table.js';
 import { stateVersionsOf, upgradeAdvice } from './state-version.js';
@@ -64,6 +65,7 @@ export function diagnose(
     ...ofLag(reports),
     ...ofAccess(status),
     ...ofTokens(status),
+    ...ofOpenDoors(reports),
   ];
 }
 

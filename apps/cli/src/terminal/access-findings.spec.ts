@@ -1,0 +1,21 @@
+import { ofOpenDoors } from './access-findings.js';
+import type { SelfReport } from './diagnosis.js';
+
+const report = (service: string, metrics: string): SelfReport =>
+  ({ member: { nodeId: `${service}-1`, service }, metrics }) as SelfReport;
+const open = (reads: number, posts: number): string =>
+  `access_open{to="reads"} ${reads}\naccess_open{to="posts"} ${posts}\n`;
+
+test('a service that is still open while others are closed is named', () =>
+  expect(ofOpenDoors([report('gateway', open(0, 0)), report('consumer', open(1, 1))])).toMatchObject([
+    { state: 'wrong', text: 'anybody can read at consumer-1, although that is closed at gateway-1' },
+  ]));
+
+test.each([0, 1])('services that agree are no finding (%i)', (value) =>
+  expect(ofOpenDoors([report('gateway', open(value, value)), report('producer', open(value, value))])).toEqual([]),
+);
+
+test('a gateway without listed proxies gets a note', () =>
+  expect(ofOpenDoors([report('gateway', 'gateway_trusts_any_proxy 1\n')])).toMatchObject([
+    { state: 'ok', text: expect.stringContaining('gateway-1'), remedy: expect.stringContaining('accounts.proxies') },
+  ]));
