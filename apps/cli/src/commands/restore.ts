@@ -13,6 +13,7 @@ import {
   spellCount,
   spellSavedAt,
 } from '../backup/contents-view.js';
+import { historyPieces } from '../backup/history-pieces.js';
 import { mergedState } from '../backup/merged-state.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
@@ -104,7 +105,8 @@ async function restoreDatabase(
   { contents, head, targets }: { contents: Contents; head: BackupHead; targets: readonly Target[] },
 ): Promise<void> {
   const { terminal } = context;
-  for (const { link } of targets) await link.post('/restore/history', head.history);
+  for (const { link } of targets)
+    for (const piece of historyPieces(head.history)) await link.post('/restore/history', piece);
   const sent = { events: 0, logs: 0 };
   await readBackup(pathOf(context, options), async ({ kind, items }) => {
     await Promise.all(

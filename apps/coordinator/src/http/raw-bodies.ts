@@ -4,7 +4,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { Readable } from 'node:stream';
-import { JSON_NESTING_MAX, surveyJson } from '@muster/contracts';
+import { countJson } from '@muster/observability';
 import type { INestApplication } from '@nestjs/common';
 
 /** Longest request to join. Bytes. */
@@ -61,15 +61,9 @@ export function keepRawBodies(app: INestApplication, { stateBytesMax, mayRestore
       restoreBytesMax,
       `the body has more than ${restoreBytesMax} bytes, and a state of at most ${stateBytesMax} is restored: raise coordinator.stateBytesMax at all coordinators, and restart them`,
     );
+    countJson(body, Math.ceil(restoreBytesMax / VALUE_BYTES_MIN));
     // Unlike `toString`, the decoder drops a byte order mark.
-    const text = new TextDecoder().decode(body);
-    const valuesMax = Math.ceil(restoreBytesMax / VALUE_BYTES_MIN);
-    const { values, isTooDeep } = surveyJson(text);
-    if (isTooDeep || values > valuesMax) {
-      const reason = `the body has more than ${valuesMax} values or ${JSON_NESTING_MAX} levels, which no state of its size has`;
-      throw Object.assign(new Error(reason), { statusCode: 413 });
-    }
-    request.rawText = text;
+    request.rawText = new TextDecoder().decode(body);
     // Only the coordinator that restores the state parses it.
     return standingFor(Buffer.from('{}'), bytes);
   };
@@ -84,16 +78,16 @@ async function collected(
   bytesMax: number,
   tooLong: string,
 ): Promise<{ readonly body: Buffer; readonly bytes: number }> {
-  const chunks: Buffer[] = [];
+  // Pages that are never written take no memory, and the chunks need not be kept for a second copy.
+  const body = Buffer.allocUnsafe(bytesMax);
   let bytes = 0;
   for await (const chunk of payload) {
+    if (bytes < bytesMax) chunk.copy(body, bytes);
     bytes += chunk.length;
-    if (bytes <= bytesMax) chunks.push(chunk);
-    else chunks.length = 0;
     if (bytes > HEARD_MAX * bytesMax) break;
   }
   if (bytes > bytesMax) throw Object.assign(new Error(tooLong), { statusCode: 413 });
-  return { body: Buffer.concat(chunks), bytes };
+  return { body: body.subarray(0, bytes), bytes };
 }
 
 function standingFor(body: Buffer, receivedEncodedLength: number): AsyncIterable<Buffer> {

@@ -286,3 +286,9 @@ test('an array is taken exactly if it is valid JSON, however it is damaged', () 
     { numRuns: 2000 },
   );
 });
+
+test("of a logger's very many fields the first 4096 are kept, and the message wherever it stands", () => {
+  const [record] = recordsOf(takeBody({ ...many(10_000, 0), service: 'a', msg: 'last' }));
+  expect([record?.message, record?.attributes['truncated']]).toEqual(['last', true]);
+  expect(Object.keys(record?.attributes ?? {})).toHaveLength(4097);
+});

@@ -1,5 +1,5 @@
 /** Reads the JSON form of an OTLP `ExportLogsServiceRequest`. Unknown fields are ignored, as OTLP requires. Pure. */
-import { eachLeaf, leafOf, setAttribute } from '../reader/attributes.js';
+import { eachLeaf, leafOf, limitedSetter } from '../reader/attributes.js';
 import { serviceOf } from '../reader/fields.js';
 import { levelOfTelemetry, levelOfWord } from '../reader/levels.js';
 import { readLine, readParsed } from '../reader/line.js';
@@ -80,7 +80,7 @@ const texts = (fields: Fields): Record<string, string> =>
 
 function attributesOf(owner: Fields): Attributes {
   const attributes: Attributes = {};
-  eachLeaf(mapOf(listIn(owner, 'attributes')), (name, value) => setAttribute(attributes, name, value));
+  eachLeaf(mapOf(listIn(owner, 'attributes')), limitedSetter(attributes));
   return attributes;
 }
 

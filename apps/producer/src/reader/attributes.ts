@@ -41,3 +41,15 @@ export function leafOf(value: unknown): Leaf {
 export function setAttribute(into: Attributes, name: string, value: unknown): void {
   if (name !== '' && name !== '__proto__') into[name] = leafOf(value);
 }
+
+/** Tens of thousands of attributes would block the process for a second per record. */
+const ATTRIBUTES_MAX = 4096;
+
+/** Like `setAttribute`, up to `ATTRIBUTES_MAX` times; after that it marks the record as `truncated`. */
+export function limitedSetter(into: Attributes): (name: string, value: unknown) => void {
+  let count = 0;
+  return (name, value) => {
+    if (++count <= ATTRIBUTES_MAX) setAttribute(into, name, value);
+    else into['truncated'] = true;
+  };
+}

@@ -4,7 +4,7 @@
  * A field whose value cannot be read as what its name promises stays an attribute, as all others do.
  */
 import { serviceSchema } from '@muster/contracts';
-import { eachLeaf, setAttribute } from './attributes.js';
+import { eachLeaf, limitedSetter, setAttribute } from './attributes.js';
 import { withoutColours } from './colours.js';
 import { fieldOf, levelOfField, type Role } from './field-names.js';
 import type { Attributes, Reading } from './reading.js';
@@ -26,6 +26,7 @@ const TEMPLATES: ReadonlySet<string> = new Set(['@mt', 'MessageTemplate']);
 /** `readInner` reads the text of a line that the object wraps. */
 export function readObject(object: LogObject, context: TimeContext, readInner: (text: string) => Reading): Reading {
   const attributes: Attributes = {};
+  const set = limitedSetter(attributes);
   const candidates: Record<Role, Candidate[]> = { time: [], level: [], message: [], service: [] };
   const isTime = (name: string, value: unknown): boolean =>
     fieldOf(name)?.role === 'time' && timeOf(value, context) !== undefined;
@@ -34,7 +35,7 @@ export function readObject(object: LogObject, context: TimeContext, readInner: (
     (name, value) => {
       const field = fieldOf(name);
       if (field !== undefined) candidates[field.role].push({ rank: field.rank, name, value });
-      else if (name !== 'attributes') setAttribute(attributes, name, value);
+      else if (name !== 'attributes') set(name, value);
     },
     (name, value) => name === 'attributes' || isTime(name, value),
   );
@@ -82,10 +83,10 @@ function spread(value: unknown, attributes: Attributes): void {
   if (value === undefined) return;
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     setAttribute(attributes, 'attributes', value);
-  else
-    eachLeaf(value as LogObject, (name, inner) =>
-      setAttribute(attributes, name in attributes ? `attributes.${name}` : name, inner),
-    );
+  else {
+    const set = limitedSetter(attributes);
+    eachLeaf(value as LogObject, (name, inner) => set(name in attributes ? `attributes.${name}` : name, inner));
+  }
 }
 
 /**

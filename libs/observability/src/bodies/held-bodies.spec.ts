@@ -64,7 +64,7 @@ test('millions of small values are refused before they are built', async () => {
 test.each([
   ['many bytes', () => textOf(7 * MIB)],
   ['many bytes of unknown length', () => Readable.from([Buffer.from(textOf(7 * MIB))])],
-  ['many values', () => `[${'{},'.repeat(150_000)}{}]`],
+  ['many values', () => `[${'{},'.repeat(140_000)}{}]`],
 ])('bodies of %s take turns, and a small one passes them', async (_, body) => {
   const answers = Array.from({ length: 5 }, () => post('slow', body()));
   await until('a handler runs', () => entered > 0);
