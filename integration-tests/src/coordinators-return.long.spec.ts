@@ -46,3 +46,13 @@ test('no request fails, and no member is blamed for the gap in its heartbeats', 
   expect(events).toContain('hello-1');
   expect(events.split('\n').filter((line) => /irregular|hello-1 .*(SUSPECT|DOWN)/.test(line))).toEqual([]);
 }, 300_000);
+
+test('doctor names the address of an agent whose token is wrong', async () => {
+  await hello?.stop();
+  const program = repositoryFile('integration-tests/testing/exposed-service.mjs');
+  hello = Service.start('hello', [program, tokenOf('nobody'), cluster.urls.coordinator], {});
+  const diagnosis = () =>
+    cluster.muster(tokenOf('operator'), 'doctor').catch((error: { stdout: string }) => error.stdout);
+  const line = await until('a finding', 60_000, async () => /✗ access.*/.exec(await diagnosis())?.[0], 1000);
+  expect(line).toContain('agents at 127.0.0.1 are refused');
+}, 120_000);

@@ -107,6 +107,7 @@ test.each([
     { metrics: 'messaging_topic_replicas_missing{topic="logs.records"} 2' },
     /✗ topics +too few replicas .*logs\.records/,
   ],
+  [{ metrics: 'coordinator_agent_refused{address="10.0.0.7"} 1' }, /✗ access +agents at 10\.0\.0\.7 are refused/],
   [{ isExposed: true }, /✗ access .*→ set tokens/],
 ])('%j is told with what to do', async (facts, line) => {
   expect(await visit.muster(['doctor', ...(await cluster(facts))])).toMatchObject({

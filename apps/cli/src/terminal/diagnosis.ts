@@ -65,6 +65,7 @@ export function diagnose(
     ...ofLag(reports),
     ...ofAccess(status),
     ...ofTokens(status),
+    ...ofRefusedAgents(reports),
     ...ofOpenDoors(reports),
   ];
 }
@@ -267,6 +268,15 @@ function ofTokens({ membership, hasQuorum }: ClusterStatus): Finding[] {
       'give their agents a token with the role agent: docs/security.md',
     ),
   ];
+}
+
+/** An agent that is refused and has no bus never becomes a member, so only its address is known. */
+function ofRefusedAgents(reports: readonly SelfReport[]): Finding[] {
+  const refused = ['coordinator', 'gateway'].flatMap((service) => samplesIn(reports, `${service}_agent_refused`));
+  const addresses = [...new Set(refused.map(({ labels }) => /\baddress="([^"]*)"/.exec(labels)?.[1] ?? ''))].toSorted();
+  if (addresses.length === 0) return [];
+  const text = `agents at ${someOf(addresses)} are refused: their token is wrong or missing`;
+  return [wrong('access', text, 'give them a token with the role agent: docs/security.md')];
 }
 
 function ofAccess({ isExposed, isLoopbackOnly }: ClusterStatus): Finding[] {

@@ -31,7 +31,8 @@ export type LaneNews =
 /** Counts what happens on lanes. */
 export interface LaneCounts {
   laneMessage(kind: string, direction: 'received' | 'sent'): void;
-  laneRefused(code: string): void;
+  /** `address` is that of the agent. */
+  laneRefused(code: string, address?: string): void;
   /** We ended a lane ourselves. */
   laneCut(reason: CutReason): void;
 }
@@ -97,7 +98,7 @@ export class Lanes implements LaneListener {
       whyNoLane(request, { state: this.state, isFull: this.connected.size >= lanesMax, lanesMax, whenFull }) ??
       whyNot(authorization, []);
     if (refusal !== null) {
-      metrics.laneRefused(refusal.code);
+      metrics.laneRefused(refusal.code, request.socket.remoteAddress);
       return refuseUpgrade(stream, refusal);
     }
     acceptUpgrade(stream);
