@@ -9,6 +9,7 @@ export interface ConsumerProcessFacts {
   readonly busUrl: string;
   readonly databaseUrl: string;
   readonly dataDir: string;
+  readonly nodeArgs?: readonly string[];
 }
 
 const LOADER = resolve('../../libs/messaging/testing/run-source.mjs');
@@ -23,7 +24,7 @@ export class ConsumerProcess {
 
   async start(): Promise<void> {
     this.port = await freePort();
-    const { busUrl, databaseUrl, dataDir } = this.facts;
+    const { busUrl, databaseUrl, dataDir, nodeArgs = [] } = this.facts;
     const env = {
       PATH: process.env['PATH'],
       MUSTER_BUS_URL: busUrl,
@@ -34,10 +35,14 @@ export class ConsumerProcess {
       MUSTER_HTTP_PORT: String(this.port),
       MUSTER_CLUSTER_COORDINATORS: 'http://127.0.0.1:1',
     };
-    const child = spawn(process.execPath, ['--conditions=@muster/source', '--import', LOADER, resolve('src/main.ts')], {
-      env,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+    const child = spawn(
+      process.execPath,
+      [...nodeArgs, '--conditions=@muster/source', '--import', LOADER, resolve('src/main.ts')],
+      {
+        env,
+        stdio: ['ignore', 'pipe', 'pipe'],
+      },
+    );
     const note = (chunk: Buffer): void =>
       void (this.output = (this.output + chunk.toString()).slice(-OUTPUT_CHARS_MAX));
     child.stdout.on('data', note);
@@ -56,11 +61,15 @@ export class ConsumerProcess {
     return typeof code === 'number' ? code : null;
   }
 
+  get url(): string {
+    return `http://127.0.0.1:${this.port}`;
+  }
+
   /** The answer, or null while the process does not answer with success. */
   async get<T>(path: string): Promise<T | null> {
     if (this.child?.exitCode !== null) throw new Error(`the consumer ended by itself: ${this.output}`);
     try {
-      const response = await fetch(`http://127.0.0.1:${this.port}${path}`);
+      const response = await fetch(this.url + path);
       return response.ok ? ((await response.json()) as T) : null;
     } catch {
       return null;

@@ -11,8 +11,8 @@ const SAVE = `SELECT
 /** `last_index` is left to the restored events. Of two retentions the longer one holds; 0 is unlimited. */
 const RESTORE = `WITH terms AS (
     INSERT INTO history_term AS seen
-    SELECT source, term, first_seen, last_seen, 0 FROM jsonb_populate_recordset(NULL::history_term, $1::jsonb -> 'terms')
-    ORDER BY 1, 2
+    SELECT source, term, min(first_seen), max(last_seen), 0 FROM jsonb_populate_recordset(NULL::history_term, $1::jsonb -> 'terms')
+    GROUP BY 1, 2 ORDER BY 1, 2
     ON CONFLICT (source, term) DO UPDATE
     SET first_seen = LEAST(seen.first_seen, excluded.first_seen), last_seen = GREATEST(seen.last_seen, excluded.last_seen)
   )

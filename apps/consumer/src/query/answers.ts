@@ -1,6 +1,7 @@
 /** Turns invalid parameters and database faults into HTTP errors. */
 import { AppError } from '@muster/observability';
 import { faultOf, reasonOf } from '../database/error-facts.js';
+import { isOfDatabase } from '../database/open-database.js';
 import type { Parsed } from './filters.js';
 
 export function accepted<T>(parsed: Parsed<T>): T {
@@ -20,6 +21,11 @@ export async function answered<T>(reading: Promise<T>): Promise<T> {
   } catch (cause) {
     if (cause instanceof AppError) throw cause;
     if (faultOf(cause) === 'timeout') throw queryTimeout(cause);
+    if (isOfDatabase(cause) && faultOf(cause) === 'data')
+      throw new AppError('QUERY_INVALID', `the database cannot take a value of this request: ${reasonOf(cause)}`, {
+        statusCode: 400,
+        cause,
+      });
     throw new AppError('DATABASE_DOWN', `the database does not answer: ${reasonOf(cause)}; try again shortly`, {
       statusCode: 503,
       cause,

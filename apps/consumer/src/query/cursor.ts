@@ -6,6 +6,9 @@ export interface Cursor {
   readonly id: string;
 }
 
+/** PostgreSQL cannot compare with times much earlier than the year 0. */
+const EARLIEST_UNIX_MS = Date.parse('0000-01-01T00:00:00Z') - 86_400_000;
+
 export const encodeCursor = ({ timeUnixMs, id }: Cursor): string =>
   Buffer.from(JSON.stringify([timeUnixMs, id])).toString('base64url');
 
@@ -17,7 +20,8 @@ export function decodeCursor(text: string): Cursor | null {
     const [timeUnixMs, id]: unknown[] = value;
     return typeof timeUnixMs === 'number' &&
       Number.isSafeInteger(timeUnixMs) &&
-      Math.abs(timeUnixMs) <= 8.64e15 &&
+      timeUnixMs >= EARLIEST_UNIX_MS &&
+      timeUnixMs <= 8.64e15 &&
       typeof id === 'string'
       ? { timeUnixMs, id }
       : null;

@@ -8,10 +8,12 @@ import type { SelectQueryBuilder } from 'typeorm';
 import { BY_INDEX } from '../blocks/planner.js';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { ClusterEventEntity } from '../database/entities/cluster-event.entity.js';
+import { queryRows } from '../sink/position-store.js';
 import { queryTimeout } from './answers.js';
 import { encodeCursor } from './cursor.js';
 import type { EventFilter, LogFilter, Page } from './filters.js';
-import { countMatches, isOversize, type LogRow, newestMatches, type Run } from './log-search.js';
+import { countMatches, type LogRow, newestMatches, type Run } from './log-search.js';
+import { bytesOfJson, isOversize, withinPageBytes } from './page-bytes.js';
 
 export interface LogItem {
   readonly id: string;
@@ -31,19 +33,20 @@ export interface ListOf<T> {
   readonly nextCursor: string | null;
 }
 
+interface EventRow {
+  readonly id: string;
+  readonly time: Date;
+  readonly bytes: number;
+  readonly event: ClusterEvent;
+}
+
 export class LogReader {
   constructor(private readonly database: Database) {}
 
   async logs({ limit, ...search }: LogFilter & Page): Promise<ListOf<LogItem>> {
     const searching = this.search((run) => newestMatches(run, search, limit + 1, this.database.layout));
     this.database.precedence.grant(searching);
-    const rows = await searching;
-    const page = rows.slice(0, limit);
-    const last = rows.length > limit || isOversize(rows) ? page.at(-1) : undefined;
-    return {
-      items: page.map((row) => itemOf(row)),
-      nextCursor: last === undefined ? null : encodeCursor({ timeUnixMs: last.time.getTime(), id: last.id }),
-    };
+    return pageOf(await searching, limit, itemOf);
   }
 
   count(filter: LogFilter): Promise<number> {
@@ -58,17 +61,15 @@ export class LogReader {
           cursorTime: new Date(cursor.timeUnixMs),
           cursorId: cursor.id,
         });
-      return query
+      const [newest, parameters] = query
+        .select(['event.eventId AS id', 'event.time AS time', 'event.event AS event'])
         .orderBy('event.time', 'DESC')
         .addOrderBy('event.eventId', 'DESC')
         .limit(limit + 1)
-        .getMany();
+        .getQueryAndParameters();
+      return queryRows<EventRow>(manager, withinPageBytes(newest, bytesOfJson('event')), parameters);
     });
-    const last = rows.length > limit ? rows[limit - 1] : undefined;
-    return {
-      items: rows.slice(0, limit).map(({ event }) => event),
-      nextCursor: last === undefined ? null : encodeCursor({ timeUnixMs: last.time.getTime(), id: last.eventId }),
-    };
+    return pageOf(rows, limit, ({ event }) => event);
   }
 
   /** The statement timeout applies to a search as a whole. This also holds in the embedded database, which has none. */
@@ -88,6 +89,20 @@ export class LogReader {
       { transaction: 'snapshot', withinMs: 2 * statementTimeoutMs + SHORT_MS_MAX },
     );
   }
+}
+
+/** `rows` has one more than `limit` if another page follows, unless it ended because of its size. */
+function pageOf<Row extends Omit<EventRow, 'event'>, Item>(
+  rows: readonly Row[],
+  limit: number,
+  toItem: (row: Row) => Item,
+): ListOf<Item> {
+  const page = rows.slice(0, limit);
+  const last = rows.length > limit || isOversize(rows) ? page.at(-1) : undefined;
+  return {
+    items: page.map((row) => toItem(row)),
+    nextCursor: last === undefined ? null : encodeCursor({ timeUnixMs: last.time.getTime(), id: last.id }),
+  };
 }
 
 function eventsAsked(

@@ -15,12 +15,12 @@ import {
   type FoundBlock,
   isByContent,
   newestRecords,
-  PAGE_BYTES_MAX,
   recordCount,
   type Search,
   type Source,
   type Statement,
 } from './log-statements.js';
+import { isOversize, withinBytes } from './page-bytes.js';
 
 export type Run = <Row>(statement: Statement) => Promise<Row[]>;
 
@@ -59,15 +59,6 @@ export async function newestMatches(
     page = withinBytes([...page, ...rows].toSorted(newestFirst).slice(0, limit));
   }
   return page;
-}
-
-/** Such a page may have ended before its limit although more records match. */
-export const isOversize = (page: readonly LogRow[]): boolean =>
-  page.reduce((sum, { bytes }) => sum + bytes, 0) >= PAGE_BYTES_MAX;
-
-function withinBytes(rows: readonly LogRow[]): LogRow[] {
-  let total = 0;
-  return rows.filter(({ bytes }) => (total += bytes) - bytes < PAGE_BYTES_MAX);
 }
 
 /** As many blocks as should fill the page, judging by the records found in those read so far. */

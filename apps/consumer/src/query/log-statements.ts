@@ -6,6 +6,7 @@ import { textRules, traceRule } from './attribute-rules.js';
 import type { Cursor } from './cursor.js';
 import { type Bind, equalsAttribute, matchesRule } from './field-conditions.js';
 import type { LogFilter } from './filters.js';
+import { bytesOfJson, withinPageBytes } from './page-bytes.js';
 import { spellingsOf, withOneSigma } from './spellings.js';
 
 export type Statement = readonly [sql: string, parameters: unknown[]];
@@ -30,23 +31,16 @@ const NEWEST_BLOCKS = 'ORDER BY newest DESC, block DESC';
 /** The name of a table of rows, or at least one block. */
 export type Source = string | readonly BlockPlace[];
 
-/** A page ends with the record that reaches this size, so that 1,000 of the largest records need not fit into memory. */
-export const PAGE_BYTES_MAX = 4 * 2 ** 20;
-/** An estimate of the memory for a record, in which each attribute costs more than its text. */
-const BYTES = `octet_length(to_json(message)::text) + octet_length(attributes::text)
-  + 48 * (octet_length(attributes::text) - octet_length(replace(attributes::text, '":', ':')))`;
+const BYTES = `octet_length(to_json(message)::text) + ${bytesOfJson('attributes')}`;
 
 export const newestRecords = (source: Source, search: Search, limit: number): Statement =>
-  statement(
-    (bind) => `SELECT ${ITEM}, attributes::jsonb, bytes FROM (
-      SELECT *, sum(bytes) OVER (ORDER BY time DESC, id DESC) - bytes AS before FROM (
-        SELECT *, ${BYTES} AS bytes FROM (
-          SELECT * FROM (
-            SELECT ${ITEM}, attributes FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}
-            ${isReadForward(source, search) ? 'ORDER BY time OFFSET 0' : ''}) AS matches
-          ORDER BY time DESC, id DESC LIMIT ${limit}) AS newest OFFSET 0) AS sized) AS page
-      WHERE before < ${PAGE_BYTES_MAX} ORDER BY time DESC, id DESC`,
-  );
+  statement((bind) => {
+    const newest = `SELECT * FROM (
+        SELECT ${ITEM}, attributes FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}
+        ${isReadForward(source, search) ? 'ORDER BY time OFFSET 0' : ''}) AS matches
+      ORDER BY time DESC, id DESC LIMIT ${limit}`;
+    return withinPageBytes(newest, BYTES, `${ITEM}, attributes::jsonb, bytes`);
+  });
 
 /** Whether a search asks for more than the time, service and level, which a block states for all its records. */
 export const isByContent = ({ q, attribute, traceId, source }: Search): boolean =>
