@@ -5,6 +5,7 @@ import { dataGate, type ServiceDefinition } from '@muster/observability';
 import { type ConsumerConfig, consumerSchema, databaseUrlOf } from './config.js';
 import { type ConsumerApp, consumerApp } from './consumer.module.js';
 import { databaseKind } from './database/open.js';
+import { holdAnswers } from './query/held-answers.js';
 
 /** Large batches fill whole blocks. The embedded database blocks the process while it stores one. */
 const BATCH_RECORDS_MAX = { postgres: 5000, pglite: 1000 };
@@ -27,6 +28,7 @@ export function consumerService(env: Readonly<Record<string, string | undefined>
     },
     gate: (_app, config, host) => dataGate(config, host),
     configure: (app) => {
+      holdAnswers(app);
       if (consumer !== undefined) app.connectMicroservice({ strategy: consumer.strategy });
     },
   };

@@ -347,6 +347,7 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
       const impatient = {
         statementTimeoutMs: 0,
         layout: database.layout,
+        queries: database.queries,
         use: database.use.bind(database),
       } as Database;
       await expect(new LogReader(impatient).count({ q: 'order' })).rejects.toMatchObject({

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BackupHead } from '@muster/contracts';
-import { eventually } from '@muster/testing';
+import { eventually, until } from '@muster/testing';
 import { DATABASE_KINDS } from '../testing/databases.js';
 import { Fleet } from '../testing/fleet.js';
 
@@ -70,8 +70,11 @@ test('a restore takes a local caller, or an operator where there are tokens', as
   const file = join(fresh.folder, 'roles');
   writeFileSync(file, 'viewer viewer-0123456789\noperator operator-0123456789\n');
   await fresh.start('one', url, { MUSTER_ACCESS_ROLES_FILE: file, MUSTER_ACCESS_OPEN_READS: 'false' });
-  await fresh.untilCount('one', 0, '/logs/count?service=none');
   const as = (role: string) => ({ authorization: `Bearer ${role}-0123456789` });
+  await until(
+    'the database answers',
+    async () => (await fetch(`${fresh.url('one')}/logs/count`, { headers: as('viewer') })).ok,
+  );
   expect(await post('logs', none)).toMatchObject({ code: 'UNAUTHENTICATED' });
   expect(await post('logs', none, as('viewer'))).toMatchObject({ code: 'FORBIDDEN' });
   expect(await post('logs', none, as('operator'))).toMatchObject({ stored: 0 });

@@ -33,6 +33,12 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
     );
     await packRecent(database);
     await store(database, records);
+    await store(
+      database,
+      recordsOf(3000, (n) => ({ service: 'busy', timeUnixMs: n, message: 'x'.repeat(200) + n, level: 'debug' })).concat(
+        records[0]!,
+      ),
+    );
   });
   afterAll(async () => {
     await database.stop();
@@ -56,6 +62,7 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
 
   test.each([
     ['log_records', `'s1', max_rows => 5`],
+    ['log_records', `'busy', max_rows => 20`],
     ['log_records', `'s1', ${hour(100)}, ${hour(110)}`],
     ['log_record_by_id', `'${records[777]?.id}'`],
     ['log_record_by_id', `'${randomUUID()}'`],

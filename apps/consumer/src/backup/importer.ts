@@ -5,7 +5,7 @@
  * Each call poses as a partition of its own. The original offsets could collide with those of a new bus.
  */
 import { randomInt } from 'node:crypto';
-import { EVENTS_TOPIC, type Imported, type Logger, LOGS_TOPIC } from '@muster/contracts';
+import { type BusRecord, EVENTS_TOPIC, type Imported, type Logger, LOGS_TOPIC } from '@muster/contracts';
 import { Registry } from 'prom-client';
 import type { Database } from '../database/database.js';
 import { restoreHistory } from '../history/history-backup.js';
@@ -22,6 +22,8 @@ export interface ImporterParts {
   readonly logger: Logger;
 }
 
+/** Storing makes several copies of a batch, so a large import is stored in parts. */
+const BATCH_BYTES = 2 ** 20;
 const GROUP = 'muster-import';
 /** Also removes what interrupted imports left behind. */
 const FORGET = `DELETE FROM bus_position WHERE consumer_group = $1 AND (topic_partition = $2 OR updated_at < now() - interval '1 day')`;
@@ -60,23 +62,30 @@ export class Importer {
       operation: () => undefined,
     });
     await positions.assign([{ topic, partition }]);
-    await writer.write({
-      topic,
-      partition,
-      records: values.map((value, at) => ({
-        key: null,
-        value: Buffer.from(JSON.stringify(value)),
-        headers: {},
-        offset: BigInt(at),
-        timestampUnixMs: Date.now(),
-      })),
-      highWatermark: BigInt(values.length),
-      isStale: () => false,
-      heartbeat: () => Promise.resolve(),
-      deadLetter: async (_, reason) => void rejected.push(reason),
-    });
+    for (const records of batchesOf(values))
+      await writer.write({
+        topic,
+        partition,
+        records,
+        highWatermark: BigInt(values.length),
+        isStale: () => false,
+        heartbeat: () => Promise.resolve(),
+        deadLetter: async (_, reason) => void rejected.push(reason),
+      });
     await database.use((manager) => manager.query(FORGET, [GROUP, partition]));
     const { stored, duplicates } = metrics.totals();
     return { stored: stored[topic] ?? 0, duplicates, rejected };
+  }
+}
+
+function* batchesOf(values: readonly object[]): Generator<BusRecord[]> {
+  let [batch, bytes]: [BusRecord[], number] = [[], 0];
+  for (const [at, item] of values.entries()) {
+    const value = Buffer.from(JSON.stringify(item));
+    batch.push({ key: null, value, headers: {}, offset: BigInt(at), timestampUnixMs: Date.now() });
+    bytes += value.length;
+    if (bytes < BATCH_BYTES && at < values.length - 1) continue;
+    yield batch;
+    [batch, bytes] = [[], 0];
   }
 }

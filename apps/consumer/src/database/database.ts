@@ -9,6 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type BackOff, backOffMs, withinMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import { AppError } from '@muster/observability';
+import { QueryQueue } from '../query/query-queue.js';
 import { FailedWrites } from './failed-writes.js';
 import { faultOf, isDamage, reasonOf } from './error-facts.js';
 import { BLOCKS, type Layout } from './layout/layout.js';
@@ -68,6 +69,8 @@ export class Database {
   private running: Promise<void> | null = null;
   private closed: Promise<void> | null = null;
 
+  /** For the queries of clients. They get half of the connections. */
+  readonly queries: QueryQueue;
   readonly precedence = new Precedence();
   /** As found at the last opening. `LogUpkeep` notices when another consumer has changed it. */
   layout: Layout = BLOCKS;
@@ -80,6 +83,7 @@ export class Database {
     private readonly settings: DatabaseSettings,
     private readonly logger: Logger,
   ) {
+    this.queries = new QueryQueue(Math.ceil(settings.poolMax / 2), settings.statementTimeoutMs);
     this.current = { kind: databaseKind(settings.url), state: 'opening', detail: '', sinceUnixMs: Date.now() };
   }
 

@@ -4,6 +4,7 @@ import type { SeenTerm, StoredChange, StoredHistory } from '@muster/history';
 import { AppError } from '@muster/observability';
 import { BY_INDEX } from '../blocks/planner.js';
 import type { Database } from '../database/database.js';
+import { QueryQueue } from '../query/query-queue.js';
 import { queryRows } from '../sink/position-store.js';
 import { changesOf, unixMsOf } from './history-sql.js';
 
@@ -21,13 +22,22 @@ const TERMS = `SELECT source, ${unixMsOf('first_seen')} AS "fromUnixMs", ${unixM
 const KEPT_FROM = `SELECT ${unixMsOf('kept_from')} AS "unixMs" FROM history_retention`;
 
 export class HistoryReader {
+  /** One at a time, because the largest result takes a good part of the heap. */
+  private readonly queue: QueryQueue;
+
   constructor(
     private readonly database: Database,
     private readonly changesMax = CHANGES_MAX,
-  ) {}
+  ) {
+    this.queue = new QueryQueue(1, database.statementTimeoutMs);
+  }
 
   /** Without a subject, reads all members. */
-  async read(period: Period, nowUnixMs: number, subject?: Subject): Promise<StoredHistory> {
+  read(period: Period, nowUnixMs: number, subject?: Subject): Promise<StoredHistory> {
+    return this.queue.run(() => this.readNow(period, nowUnixMs, subject));
+  }
+
+  private async readNow(period: Period, nowUnixMs: number, subject?: Subject): Promise<StoredHistory> {
     const parameters = [
       new Date(period.fromUnixMs),
       new Date(period.toUnixMs),

@@ -8,6 +8,7 @@ import type { SelectQueryBuilder } from 'typeorm';
 import { BY_INDEX } from '../blocks/planner.js';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { ClusterEventEntity } from '../database/entities/cluster-event.entity.js';
+import type { Work } from '../database/open-database.js';
 import { queryRows } from '../sink/position-store.js';
 import { queryTimeout } from './answers.js';
 import { encodeCursor } from './cursor.js';
@@ -54,7 +55,7 @@ export class LogReader {
   }
 
   async events({ limit, cursor, ...filter }: EventFilter & Page): Promise<ListOf<ClusterEvent>> {
-    const rows = await this.database.use((manager) => {
+    const read: Work<EventRow[]> = (manager) => {
       const query = eventsAsked(manager.getRepository(ClusterEventEntity).createQueryBuilder('event'), filter);
       if (cursor !== undefined)
         query.andWhere('(event.time, event.eventId) < (:cursorTime, :cursorId)', {
@@ -68,12 +69,17 @@ export class LogReader {
         .limit(limit + 1)
         .getQueryAndParameters();
       return queryRows<EventRow>(manager, withinPageBytes(newest, bytesOfJson('event')), parameters);
-    });
+    };
+    const rows = await this.database.queries.run(() => this.database.use(read));
     return pageOf(rows, limit, ({ event }) => event);
   }
 
-  /** The statement timeout applies to a search as a whole. This also holds in the embedded database, which has none. */
   private search<T>(work: (run: Run) => Promise<T>): Promise<T> {
+    return this.database.queries.run(() => this.searchNow(work));
+  }
+
+  /** The statement timeout applies to a search as a whole. This also holds in the embedded database, which has none. */
+  private searchNow<T>(work: (run: Run) => Promise<T>): Promise<T> {
     const { statementTimeoutMs } = this.database;
     const endMs = performance.now() + statementTimeoutMs;
     return this.database.use(

@@ -6,6 +6,7 @@ import { AppError } from '@muster/observability';
 import { Counter, type Registry } from 'prom-client';
 import { reasonOf } from '../database/error-facts.js';
 import { decodeCursor, encodeCursor } from '../query/cursor.js';
+import { QueryQueue } from '../query/query-queue.js';
 import type { PartPage, PartReader } from './part-reader.js';
 import type { QueryParameters } from './peer-http.js';
 import type { Peer } from './peers.js';
@@ -33,12 +34,16 @@ type Read<T> = (ask: Ask<Peer>, signal: AbortSignal) => Promise<T>;
 const LATE_AFTER_MS = { page: 200, count: 1000 };
 /** The wait for a consumer that has already failed to report. Milliseconds. */
 const LAST_RESORT_MS_MAX = 5000;
+/** Pages that are gathered at once. Each holds an answer of every database that it asked. */
+const PAGES_MAX = 4;
 
 export class SpreadQuery {
   private readonly requests: Counter;
   private readonly incomplete: Counter;
+  private readonly pages: QueryQueue;
 
   constructor(private readonly parts: SpreadQueryParts) {
+    this.pages = new QueryQueue(PAGES_MAX, parts.statementMsMax);
     const registers = [parts.registry];
     this.requests = new Counter({
       name: 'consumer_part_requests_total',
@@ -53,7 +58,11 @@ export class SpreadQuery {
     });
   }
 
-  async logs(query: QueryParameters, limit: number, consistency: Consistency): Promise<PartPage & Missing> {
+  logs(query: QueryParameters, limit: number, consistency: Consistency): Promise<PartPage & Missing> {
+    return this.pages.run(() => this.page(query, limit, consistency));
+  }
+
+  private async page(query: QueryParameters, limit: number, consistency: Consistency): Promise<PartPage & Missing> {
     const scatter = new Scatter(await this.parts.peers(), ALL_PARTS, this.needed(consistency));
     const gathered = await this.gather(scatter, LATE_AFTER_MS.page, (ask, signal) =>
       this.parts.reader.logs(ask, query, signal),

@@ -32,11 +32,12 @@ const UNPACKED = `SELECT ${COLUMNS} FROM (
 
 /**
  * A function that reads the tables with its owner's rights, for callers who may read the view. Being stable, it reads
- * them all in one snapshot, while packing moves records between them.
+ * them all in one snapshot, while packing moves records between them. `log_recent` has no statistics, so the planner
+ * would rather sort all its rows than follow an index.
  */
 const reader = (signature: string, variables: string, body: string): string => `
   CREATE FUNCTION ${signature} RETURNS SETOF log_row LANGUAGE plpgsql STABLE SECURITY DEFINER
-    SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+    SET enable_seqscan = off SET enable_sort = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
   DECLARE listed record; packed record; ${variables}
   BEGIN
     IF NOT has_table_privilege(coalesce(nullif(current_setting('role'), 'none'), session_user), 'log_record', 'SELECT') THEN
