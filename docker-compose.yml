@@ -122,7 +122,8 @@ services:
 
   producer:
     <<: *service
-    command: [apps/producer/dist/main.js]
+    # Node would let garbage grow to the whole `mem_limit`; request bodies and buffers need the other half.
+    command: [--max-old-space-size=128, apps/producer/dist/main.js]
     environment:
       <<: *environment
       MUSTER_HTTP_PORT: 8082
@@ -134,7 +135,7 @@ services:
 
   consumer:
     <<: *service
-    command: [apps/consumer/dist/main.js]
+    command: [--max-old-space-size=128, apps/consumer/dist/main.js]
     environment:
       <<: *environment
       MUSTER_HTTP_PORT: 8083

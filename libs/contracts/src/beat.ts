@@ -6,7 +6,7 @@
  */
 import { z } from 'zod';
 import { readBeat } from './beat-reader.js';
-import { decode, type Decoded, decodeJson, encode, type Format } from './decoded.js';
+import { decode, type Decoded, decodeJson, encode, type Format, isValid } from './decoded.js';
 import {
   incarnationSchema,
   nodeIdSchema,
@@ -137,3 +137,18 @@ export const BEAT_FORMAT: Format<Beat> = {
 export const encodeBeat = (beat: Beat): Uint8Array => encode(BEAT_FORMAT, beat);
 export const decodeBeat = (bytes: Uint8Array): Decoded<Beat> => decode(BEAT_FORMAT, bytes);
 export const decodeBeatJson = (json: unknown): Decoded<Beat> => decodeJson(BEAT_FORMAT, json);
+
+/** Faulty beats of one request that get a reason of their own. Describing a fault costs a hundred times finding it. */
+const REASONS_MAX = 20;
+
+/** The beats of one request, in order. */
+export function decodeBeatsJson(values: readonly unknown[]): Decoded<Beat>[] {
+  let faulty = 0;
+  return values.map((json) => {
+    if (faulty >= REASONS_MAX && readBeat(json) === null && !isValid(BEAT_FORMAT, json))
+      return { kind: 'malformed', reason: `beat: not valid; only the first ${REASONS_MAX} such beats are explained` };
+    const decoded = decodeBeatJson(json);
+    if (decoded.kind !== 'ok') faulty++;
+    return decoded;
+  });
+}

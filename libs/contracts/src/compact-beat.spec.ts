@@ -1,7 +1,15 @@
 import { damaged } from '@muster/testing';
 import fc from 'fast-check';
 import { anyBeat, sampleBeat, sampleReportingBeat } from '../testing/samples.js';
-import { BeatDecoder, beatSchema, decodeBeat, decodeBeatJson, encodeBeat, encodeCompactBeat } from './index.js';
+import {
+  BeatDecoder,
+  beatSchema,
+  decodeBeat,
+  decodeBeatJson,
+  decodeBeatsJson,
+  encodeBeat,
+  encodeCompactBeat,
+} from './index.js';
 
 const sample = encodeCompactBeat(sampleBeat);
 const described = (text: string): Uint8Array => Buffer.concat([sample.subarray(0, 74), Buffer.from(text)]);
@@ -111,4 +119,13 @@ test('the values of a beat are counted before they are built or described', () =
   expect(decodeBeatJson({ ...sampleBeat, faulted })).toEqual(refusal);
   for (const bytes of [Buffer.from(JSON.stringify({ ...sampleBeat, faulted })), described(JSON.stringify([faulted]))])
     expect(acquainted().decode(bytes)).toEqual(refusal);
+});
+
+test('of many faulty beats in a request the first are explained, and valid ones behind them are taken', () => {
+  const decoded = decodeBeatsJson([...Array<object>(21).fill({ ...sampleBeat, seq: 0 }), sampleReportingBeat]);
+  expect(decoded.slice(19)).toMatchObject([
+    { reason: expect.stringContaining('seq') },
+    { reason: expect.stringContaining('first 20') },
+    { kind: 'ok', value: sampleReportingBeat },
+  ]);
 });

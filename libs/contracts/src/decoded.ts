@@ -97,6 +97,10 @@ export function decodeJson<T>(format: Format<T>, json: unknown): Decoded<T> {
   return { kind: 'malformed', reason: `${format.name}: ${describeIssues(parsed.error)}` };
 }
 
+/** Stops at the first fault, and describes none. */
+export const isValid = ({ schema, valuesMax }: Format<unknown>, json: unknown): boolean =>
+  (valuesMax === undefined || !hasMoreValues(json, valuesMax)) && schema.validate(json);
+
 function hasMoreValues(json: unknown, valuesMax: number): boolean {
   const values = [json];
   for (const value of values) {

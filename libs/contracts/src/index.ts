@@ -83,6 +83,7 @@ export {
   checkResultSchema,
   decodeBeat,
   decodeBeatJson,
+  decodeBeatsJson,
   encodeBeat,
   type Vitals,
   vitalsSchema,

@@ -12,6 +12,8 @@ export interface WholeClusterOptions {
   readonly databaseUrl: string;
   /** Additional variables for all services. */
   readonly env: Readonly<Record<string, string>>;
+  /** Arguments for Node itself, by app; not for coordinators. */
+  readonly nodeArgs?: (app: App) => readonly string[];
 }
 
 const START_MS_MAX = 120_000;
@@ -24,10 +26,17 @@ export class WholeCluster {
   private constructor(
     readonly group: CoordinatorGroup,
     private readonly env: WholeClusterOptions['env'],
+    private readonly nodeArgs: WholeClusterOptions['nodeArgs'],
   ) {}
 
   /** Resolves once the gateway reaches the producer and the consumer. Topics get a prefix of their own. */
-  static async start({ coordinators, brokers, databaseUrl, env }: WholeClusterOptions): Promise<WholeCluster> {
+  static async start({
+    coordinators,
+    brokers,
+    databaseUrl,
+    env,
+    nodeArgs,
+  }: WholeClusterOptions): Promise<WholeCluster> {
     const shared = { MUSTER_KAFKA_PREFIX: `${randomUUID().slice(0, 8)}.`, ...env };
     const group = await CoordinatorGroup.start({
       count: coordinators,
@@ -35,7 +44,7 @@ export class WholeCluster {
       busUrl: `kafka://${brokers}`,
       env: shared,
     });
-    const cluster = new WholeCluster(group, { ...shared, MUSTER_DATABASE_URL: databaseUrl });
+    const cluster = new WholeCluster(group, { ...shared, MUSTER_DATABASE_URL: databaseUrl }, nodeArgs);
     try {
       cluster.gatewayUrl = await cluster.add('gateway');
       await cluster.add('consumer');
@@ -68,7 +77,7 @@ export class WholeCluster {
       MUSTER_PRODUCER_RATE_PER_SECOND: '0',
       ...this.env,
     };
-    this.services.push(Service.start(nodeId, [programOf(app)], env));
+    this.services.push(Service.start(nodeId, [...(this.nodeArgs?.(app) ?? []), programOf(app)], env));
     return `http://127.0.0.1:${port}`;
   }
 

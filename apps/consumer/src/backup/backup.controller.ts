@@ -87,7 +87,17 @@ export class BackupController {
   }
 }
 
+/** Entries of a body, or of one of its lists. The schema would copy each of them, and describe each fault. */
+const ENTRIES_MAX = 20_000;
+
+const isWide = (value: unknown): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  (Array.isArray(value) ? value : Object.keys(value)).length > ENTRIES_MAX;
+
 function checked<T>(schema: z.ZodType<T>, body: unknown): T {
+  if (isWide(body) || (typeof body === 'object' && Object.values(body ?? {}).some(isWide)))
+    throw new AppError('BAD_REQUEST', `body: has a list of more than ${ENTRIES_MAX} entries`, { statusCode: 400 });
   const parsed = schema.safeParse(body);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;

@@ -2,7 +2,7 @@
  * Decodes beats from any lane and passes the newest of each node to detection. Unlike stale beats, unreadable ones are
  * the sender's fault and are reported.
  */
-import { type Beat, BeatDecoder, type BeatResult, decodeBeatJson, type Decoded } from '@muster/contracts';
+import { type Beat, BeatDecoder, type BeatResult, decodeBeatsJson, type Decoded } from '@muster/contracts';
 import { type Lane, type NewestBeat, newestBeats } from '@muster/evidence';
 import type { Detection } from '../detection/detection.js';
 import type { CoordinatorMetrics } from '../metrics/metrics.js';
@@ -54,7 +54,7 @@ export class BeatIntake {
 
   /** Takes the body of a request, and the credential that it came with: one result per beat, in order. */
   fromHttp(values: readonly unknown[], authorization?: string): BeatResult[] {
-    const decoded = values.map((value) => decodeBeatJson(value));
+    const decoded = decodeBeatsJson(values);
     const beats = decoded.flatMap((beat) => (beat.kind === 'ok' ? [beat.value] : []));
     this.options.metrics.beatsReceived('http', beats.length);
     for (const beat of beats) this.options.vouched?.note(beat, authorization);

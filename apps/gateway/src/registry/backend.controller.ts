@@ -6,7 +6,7 @@ import {
   type Beat,
   type BeatResult,
   type BeatsResponse,
-  decodeBeatJson,
+  decodeBeatsJson,
   type Decoded,
   type KnownIncarnation,
 } from '@muster/contracts';
@@ -32,7 +32,7 @@ export class BackendController {
       throw new AppError('BEATS_INVALID', `the body must be a JSON array of 1 to ${BEATS_MAX} beats`, {
         statusCode: 400,
       });
-    const beats = body.map((json: unknown) => decodeBeatJson(json));
+    const beats = decodeBeatsJson(body);
     const claims = beats.flatMap((beat) => (beat.kind === 'ok' ? [beat.value] : []));
     this.access.check('agent', authorization, claims);
     return { results: beats.map((beat) => this.take(beat)) };
