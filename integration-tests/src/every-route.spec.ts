@@ -11,9 +11,27 @@ interface Route {
   readonly upgrade?: string;
 }
 type Headers = Readonly<Record<string, string>>;
+interface Parameter {
+  readonly name: string;
+  readonly in: string;
+  readonly required?: boolean;
+  readonly schema: {
+    readonly type: string;
+    readonly minimum?: number;
+    readonly maximum?: number;
+    readonly enum?: string[];
+    readonly pattern?: string;
+    readonly format?: string;
+  };
+}
+interface Operation {
+  readonly responses: object;
+  readonly security?: object;
+  readonly parameters?: readonly Parameter[];
+}
 interface ApiDocument {
   readonly 'x-muster-routes': readonly Route[];
-  readonly paths: Record<string, Record<string, { readonly responses: object; readonly security?: object }>>;
+  readonly paths: Record<string, Record<string, Operation>>;
 }
 
 const SERVICES = ['coordinator', 'gateway', 'gateway without coordinators', 'producer', 'consumer'] as const;
@@ -63,6 +81,21 @@ function statusOf(url: string, route: Route, headers: Headers, body: string | nu
     else sent.end(isRead(route) ? undefined : body);
   });
 }
+
+/** Values for a parameter, each with whether its schema allows it. */
+function samplesOf({ schema }: Parameter): [value: string, isValid: boolean][] {
+  const { type, minimum = -1, maximum = Number.MAX_SAFE_INTEGER, pattern, format } = schema;
+  if (type === 'boolean') return [['true', true]];
+  if (type !== 'integer') {
+    const isFree = (schema.enum ?? pattern ?? format) === undefined;
+    return [['no such value!', isFree], ...(schema.enum ?? []).map((word): [string, boolean] => [word, true])];
+  }
+  const edges = maximum > 10_000 ? [minimum - 1, minimum] : [minimum - 1, minimum, maximum, maximum + 1];
+  return edges.map((value) => [String(value), value >= minimum && value <= maximum]);
+}
+
+/** What a request needs beside the parameter under test. */
+const BESIDE: Readonly<Record<string, string>> = { format: 'json', time: 'now', nonce: 'a-nonce-of-this-test' };
 
 describe.each([
   ['open', {}],
@@ -122,6 +155,30 @@ describe.each([
         const nowhere = { method: 'POST', path: '/nowhere', allow: 'anyone', bodyBytesMax: 0 };
         expect(await statusOf(urls[service], nowhere, {}, 1_000_000)).toBe(404);
       },
+    );
+
+    test.each(['coordinator', 'gateway', 'consumer'] as const)(
+      'the %s takes and refuses the parameters that its document says',
+      async (service) => {
+        const wrong: string[] = [];
+        for (const [pattern, { get }] of Object.entries((await documentOf(urls[service])).paths)) {
+          const parameters = get?.parameters?.filter((one) => one.in === 'query') ?? [];
+          const beside = Object.entries(BESIDE).filter(([name]) => parameters.some((one) => one.name === name));
+          for (const parameter of parameters)
+            for (const [value, isValid] of samplesOf(parameter)) {
+              const query = new URLSearchParams({ ...Object.fromEntries(beside), [parameter.name]: value });
+              const path = `${pattern.replaceAll(/\{.*?\}/g, 'any')}?${query.toString()}`;
+              const status = await statusOf(
+                urls[service],
+                { method: 'GET', path, allow: '', bodyBytesMax: 0 },
+                bearer('operator'),
+              );
+              if ((status === 400) === isValid || !(status in (get?.responses ?? {}))) wrong.push(`${path}: ${status}`);
+            }
+        }
+        expect(wrong).toEqual([]);
+      },
+      60_000,
     );
 
     test('the walk covers every route that the gateway proxies', async () => {

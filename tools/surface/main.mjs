@@ -85,7 +85,9 @@ async function endExceptions(version, text) {
   console.log(
     `Changed on purpose since ${last}:\n${listed(
       '-',
-      exceptions.map(({ loss, reason }) => `${loss}. ${reason}`),
+      exceptions.map(
+        ({ loss, reason }) => `${Array.isArray(loss) ? `${loss.length} changes, such as ${loss[0]}` : loss}. ${reason}`,
+      ),
     )}\n`,
   );
   writeFileSync(exceptionsFile, '[]\n');
@@ -95,7 +97,9 @@ const listed = (mark, lines) => lines.map((line) => `  ${mark} ${line}`).join('\
 
 /** Losses without an exception, and exceptions that are unused or lack a reason. */
 function problemsOf(losses) {
-  const exceptions = JSON.parse(readFileSync(exceptionsFile, 'utf8'));
+  const exceptions = JSON.parse(readFileSync(exceptionsFile, 'utf8')).flatMap(({ loss, reason }) =>
+    [loss].flat().map((one) => ({ loss: one, reason })),
+  );
   const excused = exceptions.map(({ loss }) => loss);
   return [
     ...losses.filter((loss) => !excused.includes(loss)),

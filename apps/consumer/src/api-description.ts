@@ -4,6 +4,7 @@ import {
   historyPaths,
   LOG_LEVELS,
   logCountSchema,
+  PARAMETER_SCHEMAS,
   storedEventsSchema,
   storedLogsSchema,
 } from '@muster/contracts';
@@ -13,43 +14,55 @@ import { describeBackup } from './backup/api-description.js';
 import { EVENT_STATUSES, LIMIT_DEFAULT, LIMIT_MAX } from './query/filters.js';
 import { overviewSchema } from './several/schemas.js';
 
-const parameter = (name: string, description: string): object => ({
+const parameter = (name: string, description: string, schema: object = { type: 'string' }): object => ({
   name,
   in: 'query',
   required: false,
   description,
-  schema: { type: 'string' },
+  schema,
 });
+const { whole, text, words, form } = PARAMETER_SCHEMAS;
 
 const TIMES = [
-  parameter('from', 'From this moment on: ISO 8601 with zone, a date, Unix time, `now`, or an age such as `1h`'),
-  parameter('to', 'Before this moment, in the same forms'),
+  parameter(
+    'from',
+    'From this moment on: ISO 8601 with zone, a date, Unix time, `now`, or an age such as `1h`',
+    form('moment'),
+  ),
+  parameter('to', 'Before this moment, in the same forms', form('moment')),
 ];
 const LOG_FILTERS = [
   ...TIMES,
-  parameter('level', `One or several of ${LOG_LEVELS.join(',')}`),
-  parameter('service', 'Service that wrote the record'),
-  parameter('q', 'Text that the message or an attribute contains'),
-  parameter('source', 'Host, pod or file that the record came from'),
-  parameter('traceId', 'Value of the attribute `trace_id`, `traceId` or `trace.id`'),
-  parameter('attribute', '`NAME=VALUE`: an attribute has exactly this value. May be given up to eight times'),
+  parameter('level', `One or several of ${LOG_LEVELS.join(',')}`, words(LOG_LEVELS)),
+  parameter('service', 'Service that wrote the record', PARAMETER_SCHEMAS.service()),
+  parameter('q', 'Text that the message or an attribute contains', text(200)),
+  parameter('source', 'Host, pod or file that the record came from', text(512)),
+  parameter('traceId', 'Value of the attribute `trace_id`, `traceId` or `trace.id`', {
+    type: 'string',
+    pattern: String.raw`^[0-9A-Za-z][\w-]{0,127}$`,
+  }),
+  parameter('attribute', '`NAME=VALUE`: an attribute has exactly this value. May be given up to eight times', {
+    ...text(512),
+    pattern: '^[^=]+=',
+  }),
 ];
 const PAGE = [
-  parameter('limit', `Items per page, 1 to ${LIMIT_MAX}, default ${LIMIT_DEFAULT}`),
-  parameter('cursor', '`nextCursor` of the page before'),
+  parameter('limit', `Items per page; default ${LIMIT_DEFAULT}`, whole(1, LIMIT_MAX)),
+  parameter('cursor', '`nextCursor` of the page before', form('cursor')),
 ];
 const CONSISTENCY = parameter(
   'consistency',
   'With several databases: `one` holder of each part answers (default), or a `quorum` of two',
+  { type: 'string', enum: ['one', 'quorum'] },
 );
 const EVENT_FILTERS = [
   ...TIMES,
-  parameter('nodeId', 'Member that the event is about, or several after commas'),
-  parameter('service', 'Service of the member, or several after commas'),
-  parameter('zone', 'Zone of the member or the brake, or several after commas'),
-  parameter('source', '`source` of the events: one cluster, since it was founded'),
-  parameter('before', 'Index of the log; only what was agreed before it'),
-  parameter('status', `One or several of ${EVENT_STATUSES.join(',')}`),
+  parameter('nodeId', 'Member that the event is about, or several after commas', PARAMETER_SCHEMAS.nodeIds()),
+  parameter('service', 'Service of the member, or several after commas', PARAMETER_SCHEMAS.services()),
+  parameter('zone', 'Zone of the member or the brake, or several after commas', text(512)),
+  parameter('source', '`source` of the events: one cluster, since it was founded', text(200)),
+  parameter('before', 'Index of the log; only what was agreed before it', whole(0, 10 ** 15 - 1)),
+  parameter('status', `One or several of ${EVENT_STATUSES.join(',')}`, words(EVENT_STATUSES)),
 ];
 
 const get = (

@@ -173,7 +173,8 @@ export class Coordinator {
     this.lanes = new Lanes({
       coordinatorId: nodeId,
       ...laneLimit(config.coordinator.lanesMax, logger),
-      whyNot: (authorization, subjects) => parts.access.whyBody('agent', authorization, subjects),
+      whyNot: (authorization, nodeIds) => parts.access.whyBody('agent', authorization, nodeIds),
+      whyNotBeat: (authorization, beat) => parts.access.whyBody('agent', authorization, [beat]),
       beat: (beat, authorization) => this.intake.fromLane(beat, authorization),
       knownIncarnation: (id) => this.detection.incarnation(id),
       isGone: (id, incarnation) => hasEnded(this.cluster.membership.member(id), incarnation),

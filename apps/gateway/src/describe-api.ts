@@ -9,7 +9,9 @@ import { DEFAULT_ROUTES, type Route } from './proxy/route.js';
 import { signInPaths } from './sign-in/sign-in-paths.js';
 import { clusterPaths } from './status/cluster-paths.js';
 
+const NO_PATH = { 404: { description: 'the member has no such path' } };
 const REFUSALS = {
+  400: { description: 'the member refuses a parameter or the body, or the path is ambiguous' },
   502: { description: 'the member closed the connection before it answered; it may have carried out the request' },
   503: { description: 'nobody can take the request now; Retry-After says when to come back' },
   504: { description: 'the member did not answer in time; it may have carried out the request' },
@@ -35,7 +37,8 @@ function passedOn({ target, service }: Route, rest: string, method: string): obj
     summary: `Passed on to a healthy ${service}, as ${target}${rest}; X-Muster-Node names the member that answered.`,
     tags: ['data path'],
     ...(rest === '' ? {} : { parameters: [{ name: 'path', in: 'path', required: true, schema: { type: 'string' } }] }),
-    responses: { ...answered(rest, method), ...REFUSALS },
+    ...(method === 'POST' && { requestBody: { required: true, content: { 'application/json': { schema: {} } } } }),
+    responses: { ...answered(rest, method), ...REFUSALS, ...(rest === '' ? {} : NO_PATH) },
   };
 }
 

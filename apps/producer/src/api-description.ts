@@ -1,5 +1,5 @@
 /** Request bodies and responses for `/docs` that Nest cannot infer. Loaded on the first request for the document. */
-import { answerOf, JSON_NESTING_MAX, logInputSchema, logsAcceptedSchema } from '@muster/contracts';
+import { answerOf, JSON_NESTING_MAX, logInputSchema, logsAcceptedSchema, PARAMETER_SCHEMAS } from '@muster/contracts';
 import type { ApiDocument } from '@muster/observability';
 import { z } from 'zod';
 import { ITEMS_MAX, LINES_MAX } from './intake/items.js';
@@ -46,7 +46,7 @@ export function describeProducerApi(document: ApiDocument): void {
           in: 'query',
           required: false,
           description: 'Service of the records that name none.',
-          schema: { type: 'string' },
+          schema: PARAMETER_SCHEMAS.service(),
         },
       ],
       requestBody: {

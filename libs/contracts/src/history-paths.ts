@@ -1,17 +1,22 @@
 /** The history queries in OpenAPI form. Consumers answer them, and gateways pass them on. */
 import { answerOf } from './api-schemas.js';
 import { memberHistorySchema, membersAtSchema, serviceHistorySchema, servicesHistorySchema } from './history.js';
+import { PARAMETER_SCHEMAS } from './parameter-schemas.js';
 
 export const HISTORY_LIMITS = { stepsMax: 120, limitMax: 1000, limitDefault: 100 } as const;
 
 const TIME = 'ISO 8601 with zone, a date (UTC), Unix time, `now`, or an age such as `30d`';
 
-const parameter = (name: string, description: string, { place = 'query', required = false } = {}): object => ({
+const parameter = (
+  name: string,
+  description: string,
+  { place = 'query', required = false, schema = PARAMETER_SCHEMAS.form('moment') } = {},
+): object => ({
   name,
   in: place,
   required,
   description,
-  schema: { type: 'string' },
+  schema,
 });
 
 const get = (operationId: string, summary: string, parameters: readonly object[], responses: object): object => ({
@@ -33,12 +38,14 @@ export function historyPaths(prefix: string): Record<string, object> {
   const period = [
     parameter('from', `${TIME}; default: 24 hours before \`to\``),
     parameter('to', 'Like `from`; default: now'),
-    parameter('steps', `Also give the period in this many equal parts, 0 to ${stepsMax}, default 0`),
+    parameter('steps', `Also give the period in this many equal parts; default 0`, {
+      schema: PARAMETER_SCHEMAS.whole(0, stepsMax),
+    }),
   ];
   const named = (description: string): object[] => [
-    parameter('name', description, { place: 'path', required: true }),
+    parameter('name', description, { place: 'path', required: true, schema: PARAMETER_SCHEMAS.nodeId() }),
     ...period,
-    parameter('limit', `Items in each list, 0 to ${limitMax}, default ${limitDefault}`),
+    parameter('limit', `Items in each list; default ${limitDefault}`, { schema: PARAMETER_SCHEMAS.whole(0, limitMax) }),
   ];
   const unknown = { 404: { description: 'Nothing is stored under that name.' } };
   return {

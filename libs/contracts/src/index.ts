@@ -174,6 +174,7 @@ export type {
   ServiceHistory,
   ServicesHistory,
 } from './history.js';
+export { PARAMETER_SCHEMAS } from './parameter-schemas.js';
 export { HISTORY_LIMITS, historyPaths } from './history-paths.js';
 export {
   type CoordinatorsView,

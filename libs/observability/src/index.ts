@@ -52,7 +52,7 @@ export { createLogging, type Logging, type LoggingOptions } from './logging.js';
 export { coordinatorsOf } from './past/coordinators.js';
 export { indexOf, NEWEST, type PastAsked, pastAsked, pageOf, refuseForeign } from './past/event-pages.js';
 export { historyOf, minutesAsked, type Turn } from './past/history.js';
-export { memberQuery, type MemberTest } from './member-query.js';
+export { filterSchema, memberQuery, type MemberTest } from './member-query.js';
 export { createMetrics, METRICS, type MetricsLabels } from './metrics.js';
 export { type ProcessPort, runService } from './run-service.js';
 export { type HostedConfig, isLoopback, ownNamesOf, SERVICE_HOST, type ServiceHost } from './service-host.js';

@@ -1,5 +1,5 @@
 /** Which members `GET /cluster/members?service=…&status=…` asks for: the same at coordinators and gateways. */
-import { MEMBER_STATUSES, type MemberStatusView } from '@muster/contracts';
+import { MEMBER_STATUSES, type MemberStatusView, PARAMETER_SCHEMAS } from '@muster/contracts';
 import { AppError } from './app-error.js';
 
 const FILTERS = ['service', 'status', 'zone'] as const;
@@ -7,6 +7,10 @@ type Filter = (typeof FILTERS)[number];
 
 /** Accepted parameters that are not filters. */
 const OTHERS: readonly string[] = ['consistency'];
+
+/** The OpenAPI schema of a filter of members or events. */
+export const filterSchema = (name: string): object =>
+  name === 'status' ? PARAMETER_SCHEMAS.words(MEMBER_STATUSES) : { type: 'string' };
 
 export type MemberTest = (member: Pick<MemberStatusView, Filter>) => boolean;
 

@@ -1,5 +1,10 @@
 /** The part of the status that `GET /cluster/status?fields=…&limit=…&after=…` asks for. Pure. */
-import { type ClusterStatus, type MemberStatusView, memberStatusViewSchema } from '@muster/contracts';
+import {
+  type ClusterStatus,
+  type MemberStatusView,
+  memberStatusViewSchema,
+  PARAMETER_SCHEMAS,
+} from '@muster/contracts';
 import { AppError } from './app-error.js';
 
 type Field = keyof MemberStatusView;
@@ -12,7 +17,11 @@ export interface StatusPart extends Omit<ClusterStatus, 'membership'> {
 
 /** For OpenAPI documents. */
 export const STATUS_PARAMETERS = [
-  ['fields', { type: 'string' }, 'Only `nodeId` and these fields of each member; separate several with commas.'],
+  [
+    'fields',
+    PARAMETER_SCHEMAS.words(Object.keys(memberStatusViewSchema.shape)),
+    'Only `nodeId` and these fields of each member; separate several with commas.',
+  ],
   ['limit', { type: 'integer', minimum: 0 }, 'At most so many members, in the order of their names; 0 for none.'],
   ['after', { type: 'string' }, 'Only members whose name sorts after this one: `nextAfter` of the previous page.'],
 ].map(([name, schema, description]) => ({ name, in: 'query', required: false, description, schema }));

@@ -1,4 +1,6 @@
 /** OpenAPI description of the Consul and Prometheus discovery routes. */
+import { PARAMETER_SCHEMAS } from '@muster/contracts';
+import { filterSchema } from '@muster/observability';
 import { CONSUL_PATHS } from './consul-answers.js';
 import { TARGETS_PATH } from './serve-targets.js';
 
@@ -8,24 +10,24 @@ const filter = (name: string): object => ({
   in: 'query',
   required: false,
   description: `Only members with this ${name}, or one of several after commas.`,
-  schema: text,
+  schema: filterSchema(name),
 });
 
-const consul = (name: string, kind: string, description = ''): object => ({
+const consul = (name: string, schema: object, description = ''): object => ({
   name,
   in: 'query',
   description,
-  schema: { type: kind },
+  schema,
 });
 const WAIT = [
-  consul('index', 'integer', 'The X-Consul-Index of an answer: waits until there is something newer.'),
-  consul('wait', 'string', 'How long to wait, such as 30s; 5m when left out, 10m at most.'),
+  consul('index', PARAMETER_SCHEMAS.whole(0), 'The X-Consul-Index of an answer: waits until there is something newer.'),
+  consul('wait', PARAMETER_SCHEMAS.form('duration'), 'How long to wait, such as 30s; 5m when left out, 10m at most.'),
 ];
 const CHOICE = [
-  consul('passing', 'boolean', 'Only instances that should get requests.'),
-  consul('tag', 'string', 'Only instances with this tag, written NAME=VALUE; may be repeated.'),
-  consul('node-meta', 'string', 'zone:NAME for those of one zone.'),
-  consul('near', 'string', 'Name of a member, or _agent for this gateway: those of its zone come first.'),
+  consul('passing', { type: 'boolean' }, 'Only instances that should get requests.'),
+  consul('tag', text, 'Only instances with this tag, written NAME=VALUE; may be repeated.'),
+  consul('node-meta', text, 'zone:NAME for those of one zone.'),
+  consul('near', text, 'Name of a member, or _agent for this gateway: those of its zone come first.'),
 ];
 
 interface Question {

@@ -98,7 +98,8 @@ function lanesOf(view: BackendView, { nodeId, metrics, logger }: ServiceHost, ac
     coordinatorId: nodeId,
     lanesMax: LANES_MAX,
     whenFull: 'use another gateway',
-    whyNot: (authorization, subjects) => access.whyBody('agent', authorization, subjects),
+    whyNot: (authorization, nodeIds) => access.whyBody('agent', authorization, nodeIds),
+    whyNotBeat: (authorization, beat) => access.whyBody('agent', authorization, [beat]),
     beat: (beat) => view.beat(beat),
     knownIncarnation: (id) => view.members.member(id)?.record.incarnation ?? null,
     isGone: (id, incarnation) => {

@@ -39,7 +39,10 @@ export const signInPaths = (): Record<string, object> => ({
       tags,
       operationId: 'signIn',
       summary: 'Signs in, by JSON or as a form.',
-      requestBody: json(objectOf({ name: text, password: text, next: text }, ['name', 'password'])),
+      requestBody: {
+        required: true,
+        ...json(objectOf({ name: text, password: text, next: text }, ['name', 'password'])),
+      },
       responses: {
         200: { description: 'signed in; the response sets the cookie', ...json(SESSION) },
         303: { description: 'the same for a form: leads to `next`' },
@@ -89,7 +92,13 @@ const orderPath = (order: string): object => ({
     operationId: `${order}Member`,
     summary: 'Forwarded to a coordinator on behalf of the signed-in user.',
     parameters: [{ name: 'nodeId', in: 'path', required: true, schema: text }],
-    requestBody: { required: true, ...json(objectOf({ reason: { ...text, maxLength: 256 } }, [])) },
+    requestBody: {
+      required: true,
+      ...json({
+        ...objectOf({ reason: { ...text, maxLength: 256 }, by: { ...text, maxLength: 128 } }, []),
+        additionalProperties: false,
+      }),
+    },
     responses: {
       200: answerOf('the member as it is now', operatorResultSchema),
       ...REFUSED,

@@ -11,11 +11,12 @@ import {
   coordinatorsViewSchema,
   eventPageSchema,
   memberStatusViewSchema,
+  PARAMETER_SCHEMAS,
   pastEventsSchema,
   watchMessageSchema,
   whySchema,
 } from '@muster/contracts';
-import { LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL } from '@muster/observability';
+import { filterSchema, LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL } from '@muster/observability';
 import { z } from 'zod';
 
 const query = (name: string, description: string, schema: object, required = false): object => ({
@@ -26,7 +27,7 @@ const query = (name: string, description: string, schema: object, required = fal
   schema,
 });
 const text = { type: 'string' };
-const whole = (minimum: number, maximum = Number.MAX_SAFE_INTEGER): object => ({ type: 'integer', minimum, maximum });
+const { whole } = PARAMETER_SCHEMAS;
 
 const CONSISTENCY = query(
   'consistency',
@@ -40,9 +41,9 @@ const EVENT_PARAMETERS = [
   query('format', '`json`: a gateway gives pages only.', { type: 'string', enum: ['json'] }, true),
   query('before', 'Index before which to begin, newest first.', whole(1)),
   ...['nodeId', 'service', 'zone', 'status'].map((name) =>
-    query(name, 'Only events with this value, newest first; separate several with commas.', text),
+    query(name, 'Only events with this value, newest first; separate several with commas.', filterSchema(name)),
   ),
-  query('since', 'Index after which to begin, oldest first.', whole(0)),
+  query('since', 'Index after which to begin, oldest first. Not together with `before` or a filter.', whole(0)),
   query('limit', 'Changes on a page.', whole(1, 1000)),
 ];
 
@@ -113,7 +114,7 @@ const memberPaths = (): Record<string, object> => ({
     answer: answerOf('the members', z.object({ members: z.array(memberStatusViewSchema) })),
     parameters: [
       ...['service', 'status', 'zone'].map((name) =>
-        query(name, 'Only members with this value; separate several with commas.', text),
+        query(name, 'Only members with this value; separate several with commas.', filterSchema(name)),
       ),
       CONSISTENCY,
     ],

@@ -43,8 +43,10 @@ export interface LanesOptions {
   readonly lanesMax: number;
   /** Advice for the error message when `lanesMax` is reached. Default: the advice for coordinators. */
   readonly whenFull?: string;
-  /** Why this credential may not open a lane or act for these nodes, or send these beats; null if it may. */
-  readonly whyNot: (authorization: string | undefined, subjects: readonly (string | Beat)[]) => ErrorBody | null;
+  /** Why this credential may not open a lane or act for these nodes; null if it may. */
+  readonly whyNot: (authorization: string | undefined, nodeIds: readonly string[]) => ErrorBody | null;
+  /** Why this credential may not announce what the beat says, such as its service; null if it may. Default: it may. */
+  readonly whyNotBeat?: (authorization: string | undefined, beat: Beat) => ErrorBody | null;
   /** Takes a beat that came over a lane, with the credential of the lane. */
   readonly beat: (beat: Beat, authorization: string | undefined) => BeatResult;
   readonly knownIncarnation: (nodeId: string) => number | null;
@@ -237,7 +239,7 @@ export class Lanes implements LaneListener {
   private take(lane: Lane, beat: Beat): BeatResult {
     const reason =
       beat.nodeId === lane.identity?.nodeId
-        ? this.options.whyNot(lane.authorization, [beat])?.message
+        ? this.options.whyNotBeat?.(lane.authorization, beat)?.message
         : `this lane belongs to '${lane.identity?.nodeId}': each node opens its own`;
     if (reason === undefined) return this.options.beat(beat, lane.authorization);
     return { nodeId: beat.nodeId, outcome: 'rejected', knownIncarnation: null, reason };

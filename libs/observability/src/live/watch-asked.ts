@@ -1,6 +1,6 @@
 /** Parses the detail level and resume position of a `/cluster/watch` request. Pure. */
 import type { IncomingHttpHeaders } from 'node:http';
-import { WATCH_DETAILS, type WatchDetail, watchDetailSchema } from '@muster/contracts';
+import { PARAMETER_SCHEMAS, WATCH_DETAILS, type WatchDetail, watchDetailSchema } from '@muster/contracts';
 import { AppError } from '../app-error.js';
 import { type Place, placeOf } from './place.js';
 
@@ -40,7 +40,7 @@ export const WATCH_KNOWN = {
   required: false,
   description:
     'For gateways, without `detail`: the index up to which the reader has all changes, and the first 8 characters of the cluster id, as in `4711-1f3a9c02`. The snapshot of a large cluster may then be `partial`.',
-  schema: { type: 'string' },
+  schema: PARAMETER_SCHEMAS.form('event-id'),
 };
 export const WATCH_DETAIL = {
   name: 'detail',

@@ -16,14 +16,15 @@ import {
   type OperatorOrder,
   operatorRequestSchema,
   operatorResultSchema,
+  PARAMETER_SCHEMAS,
   pastEventsSchema,
   watchMessageSchema,
   whySchema,
 } from '@muster/contracts';
 import { z } from 'zod';
-import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, query, read, schemaOf, whole } from './openapi.js';
+import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, query, read, schemaOf } from './openapi.js';
 import { groupsPaths } from './groups-paths.js';
-import { LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL, WATCH_KNOWN } from '@muster/observability';
+import { filterSchema, LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL, WATCH_KNOWN } from '@muster/observability';
 
 const ORDERS: Readonly<Record<OperatorOrder, string>> = {
   cordon: 'Gives the node no new work, even after restarts, until it is uncordoned.',
@@ -57,7 +58,7 @@ function memberPaths(): Paths {
         summary: 'All known members, ordered by name, or those that the filters name.',
         parameters: [
           ...['service', 'status', 'zone'].map((name) =>
-            query(name, 'Only members with this value; separate several with commas.', 'string'),
+            query(name, 'Only members with this value; separate several with commas.', filterSchema(name)),
           ),
           CONSISTENCY,
         ],
@@ -135,10 +136,10 @@ function beatPaths(): Paths {
 }
 
 const EVENT_FILTERS = [
-  query('nodeId', 'Only events about this member, or one of several after commas.', 'string'),
-  query('service', 'Only events about members of this service.', 'string'),
-  query('zone', 'Only events of this zone.', 'string'),
-  query('status', 'Only transitions to this status.', 'string'),
+  query('nodeId', 'Only events about this member, or one of several after commas.'),
+  query('service', 'Only events about members of this service.'),
+  query('zone', 'Only events of this zone.'),
+  query('status', 'Only transitions to this status.', filterSchema('status')),
 ];
 
 function streamPaths(): Paths {
@@ -148,13 +149,25 @@ function streamPaths(): Paths {
         operationId: 'listEvents',
         summary: 'What happened to members, and brakes, as server-sent events; a page of them with format=json.',
         description:
-          'A page goes onwards from `since`. With `before` or a filter it goes back from there, or from the newest event.',
+          'A page goes onwards from `since`. With `before` or a filter it goes back from there, or from the newest event, and takes no `since`. A stream heeds only `since`.',
         parameters: [
-          whole('since', 'Index after which to begin; the header Last-Event-ID does the same.', 0),
-          whole('before', 'Index before which to begin, newest first. With format=json only.', 1),
+          query(
+            'since',
+            'Index after which to begin; the header Last-Event-ID does the same.',
+            PARAMETER_SCHEMAS.whole(0),
+          ),
+          query(
+            'before',
+            'Index before which to begin, newest first. With format=json only.',
+            PARAMETER_SCHEMAS.whole(1),
+          ),
           ...EVENT_FILTERS,
-          query('format', '`json` for a page instead of a stream.', 'string'),
-          whole('limit', 'Changes on a page; changes that were agreed together are never cut.', 1, 1000),
+          query('format', '`json` for a page instead of a stream.'),
+          query(
+            'limit',
+            'Changes on a page; changes that were agreed together are never cut.',
+            PARAMETER_SCHEMAS.whole(1, 1000),
+          ),
           { ...CONSISTENCY, description: `${CONSISTENCY.description} With format=json only.` },
         ],
         responses: {
@@ -209,7 +222,7 @@ function overviewPaths(): Paths {
       get: {
         operationId: 'getHistory',
         summary: 'The number of unhealthy and of DOWN members over time.',
-        parameters: [whole('minutes', 'How far back; 60 by default.', 1, 1440), CONSISTENCY],
+        parameters: [query('minutes', 'How far back; 60 by default.', PARAMETER_SCHEMAS.whole(1, 1440)), CONSISTENCY],
         responses: {
           200: read('the maximum in each step; null where the history is no longer kept', clusterHistorySchema),
           400: ERROR,

@@ -7,7 +7,7 @@ export const groupsPaths = (): Paths => ({
     get: {
       operationId: 'listConsumerGroups',
       summary: 'How each consumer group gets on, as the leader knows it.',
-      parameters: [query('group', 'Only this group, with its partitions.', 'string'), CONSISTENCY],
+      parameters: [query('group', 'Only this group, with its partitions.'), CONSISTENCY],
       responses: { 200: read('the groups, worst first', consumerGroupsSchema), 503: ERROR },
     },
   },

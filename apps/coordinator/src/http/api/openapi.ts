@@ -1,5 +1,5 @@
 /** What the descriptions of the coordinator's routes have in common: parameters, bodies and answers in OpenAPI. */
-import { answerOf, CONSISTENCIES, errorBodySchema, READ_HEADERS } from '@muster/contracts';
+import { answerOf, CONSISTENCIES, errorBodySchema, PARAMETER_SCHEMAS, READ_HEADERS } from '@muster/contracts';
 import { z } from 'zod';
 
 export type Paths = Readonly<Record<string, object>>;
@@ -29,22 +29,12 @@ export const body = (schema: z.ZodType): object => ({
 /** The schema of a request. */
 export const schemaOf = (schema: z.ZodType): object => z.toJSONSchema(schema, { target: 'openapi-3.0', io: 'input' });
 export const json = (description: string, schema: z.ZodType): object => answerOf(description, schema);
-export const query = (name: string, description: string, type: string): object => ({
+export const query = (name: string, description: string, schema: object = { type: 'string' }): object => ({
   name,
   in: 'query',
   required: false,
   description,
-  schema: { type },
-});
-
-export const whole = (
-  name: string,
-  description: string,
-  minimum: number,
-  maximum = Number.MAX_SAFE_INTEGER,
-): object => ({
-  ...query(name, description, 'integer'),
-  schema: { type: 'integer', minimum, maximum },
+  schema,
 });
 
 export const ERROR = json('What was wrong, and what to do.', errorBodySchema);
@@ -56,4 +46,4 @@ export const CONSISTENCY = {
     'Read consistency: the state of this coordinator (stale), that of the leader, or one that includes every acknowledged change (linearizable).',
   schema: { type: 'string', enum: CONSISTENCIES },
 };
-export const NODE_ID = { name: 'nodeId', in: 'path', required: true, schema: { type: 'string' } };
+export const NODE_ID = { name: 'nodeId', in: 'path', required: true, schema: PARAMETER_SCHEMAS.nodeId() };

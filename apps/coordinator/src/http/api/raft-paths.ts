@@ -87,7 +87,7 @@ function statePaths(): Paths {
       post: {
         ...OPERATOR,
         summary: 'Raises the state version, once every coordinator supports it.',
-        requestBody: body(raftUpgradeSchema),
+        requestBody: { ...body(raftUpgradeSchema), required: false },
         responses: { 200: json('the version before, and now', raftUpgradeAnswerSchema), ...REFUSALS },
       },
     },
@@ -125,7 +125,12 @@ function joiningPaths(): Paths {
     '/raft/introduction': {
       get: {
         summary: `Who this coordinator is, for others; signed in the header ${SIGNATURE_HEADER}.`,
-        parameters: [query('nonce', '8 to 128 letters, digits, "_" or "-", different each time.', 'string')],
+        parameters: [
+          {
+            ...query('nonce', 'Different each time.', { type: 'string', pattern: '^[A-Za-z0-9_-]{8,128}$' }),
+            required: true,
+          },
+        ],
         responses: { 200: json('who it is', raftIntroductionSchema), 400: ERROR },
       },
     },

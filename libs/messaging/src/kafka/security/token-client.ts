@@ -1,4 +1,5 @@
 /** Fetches bearer tokens with the client credentials grant (RFC 6749, 4.4), and caches each while it is valid. */
+import { publicUrl } from '@muster/contracts';
 
 export interface TokenClientOptions {
   readonly url: string;
@@ -38,7 +39,7 @@ async function ask(options: TokenClientOptions): Promise<{ readonly token: strin
   const credentials = Buffer.from(`${encodeURIComponent(clientId)}:${encodeURIComponent(clientSecret())}`);
   const body = new URLSearchParams({ grant_type: 'client_credentials', ...(scope === undefined ? {} : { scope }) });
   const failed = (why: string, cause?: unknown): Error =>
-    new Error(`no token for Kafka from ${url}: ${why}`, { cause });
+    new Error(`no token for Kafka from ${publicUrl(url)}: ${why}`, { cause });
   let response: Response;
   try {
     response = await fetch(url, {
