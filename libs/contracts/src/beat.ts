@@ -130,13 +130,13 @@ export const BEAT_FORMAT: Format<Beat> = {
   schema: beatSchema,
   read: readBeat,
   bytesMax: 131_072,
-  // The largest beat has about 550.
-  valuesMax: 2000,
 };
+/** Values in a beat, or in a message on a lane. The largest beat has about 550. */
+export const BEAT_VALUES_MAX = 2000;
 
 export const encodeBeat = (beat: Beat): Uint8Array => encode(BEAT_FORMAT, beat);
-export const decodeBeat = (bytes: Uint8Array): Decoded<Beat> => decode(BEAT_FORMAT, bytes);
-export const decodeBeatJson = (json: unknown): Decoded<Beat> => decodeJson(BEAT_FORMAT, json);
+export const decodeBeat = (bytes: Uint8Array): Decoded<Beat> => decode(BEAT_FORMAT, bytes, BEAT_VALUES_MAX);
+export const decodeBeatJson = (json: unknown): Decoded<Beat> => decodeJson(BEAT_FORMAT, json, BEAT_VALUES_MAX);
 
 /** Faulty beats of one request that get a reason of their own. Describing a fault costs a hundred times finding it. */
 const REASONS_MAX = 20;
@@ -145,7 +145,7 @@ const REASONS_MAX = 20;
 export function decodeBeatsJson(values: readonly unknown[]): Decoded<Beat>[] {
   let faulty = 0;
   return values.map((json) => {
-    if (faulty >= REASONS_MAX && readBeat(json) === null && !isValid(BEAT_FORMAT, json))
+    if (faulty >= REASONS_MAX && readBeat(json) === null && !isValid(BEAT_FORMAT, json, BEAT_VALUES_MAX))
       return { kind: 'malformed', reason: `beat: not valid; only the first ${REASONS_MAX} such beats are explained` };
     const decoded = decodeBeatJson(json);
     if (decoded.kind !== 'ok') faulty++;

@@ -13,7 +13,7 @@
  * Every beat is complete: a reader may begin anywhere in the topic.
  */
 import { hasValidReadings, readBeat, readResults } from './beat-reader.js';
-import { type Beat, BEAT_FORMAT, beatSchema, decodeBeat, decodeBeatJson } from './beat.js';
+import { type Beat, BEAT_FORMAT, BEAT_VALUES_MAX, beatSchema, decodeBeat, decodeBeatJson } from './beat.js';
 import { type Decoded, whyTooManyValues } from './decoded.js';
 
 const MARK = 0xff;
@@ -77,7 +77,7 @@ export class BeatDecoder {
   private read({ buffer, byteOffset, length }: Uint8Array): Decoded<Beat> {
     const numbers = new DataView(buffer, byteOffset + NUMBERS_AT);
     const text = utf8.decode(new Uint8Array(buffer, byteOffset + DESCRIPTION_AT, length - DESCRIPTION_AT));
-    const reason = whyTooManyValues(BEAT_FORMAT, text);
+    const reason = whyTooManyValues(BEAT_FORMAT.name, text, BEAT_VALUES_MAX);
     if (reason !== null) return { kind: 'too-large', reason };
     const resultsAt = text.endsWith('}]') ? text.lastIndexOf(RESULTS_MARK) : -1;
     const description = resultsAt < 0 ? text : text.slice(0, resultsAt + 2);

@@ -30,8 +30,6 @@ export interface Format<T> {
   readonly read?: (json: unknown) => T | null;
   /** Largest encoding that is accepted. Bytes. */
   readonly bytesMax: number;
-  /** Most values that the schema is given. It describes every fault, at about a kilobyte each. Default: no limit. */
-  readonly valuesMax?: number;
 }
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
@@ -48,25 +46,26 @@ export function encode<T>(format: Format<T>, value: T): Uint8Array {
 const sizeReason = ({ name, bytesMax }: { name: string; bytesMax: number }, byteLength: number): string =>
   `${name} of ${byteLength} bytes, at most ${bytesMax} are taken`;
 
-const valuesReason = ({ name, valuesMax }: Format<unknown>): string => `${name} has more than ${valuesMax} values`;
+const valuesReason = (name: string, valuesMax: number): string => `${name} has more than ${valuesMax} values`;
 
 /** Counts before anything is built. Null if the text may be parsed. */
-export function whyTooManyValues(format: Format<unknown>, text: string): string | null {
+export function whyTooManyValues(name: string, text: string, valuesMax: number): string | null {
   // Each value takes two characters, so ordinary texts need no count.
-  if (format.valuesMax === undefined || text.length <= 2 * format.valuesMax) return null;
+  if (text.length <= 2 * valuesMax) return null;
   const { isTooDeep, values } = surveyJson(text);
-  if (isTooDeep) return `${format.name} is nested more than ${JSON_NESTING_MAX} levels deep`;
-  return values > format.valuesMax ? valuesReason(format) : null;
+  if (isTooDeep) return `${name} is nested more than ${JSON_NESTING_MAX} levels deep`;
+  return values > valuesMax ? valuesReason(name, valuesMax) : null;
 }
 
-export function decode<T>(format: Format<T>, bytes: Uint8Array): Decoded<T> {
+/** `valuesMax` limits what the schema is given: it describes every fault, at about a kilobyte each. */
+export function decode<T>(format: Format<T>, bytes: Uint8Array, valuesMax = Infinity): Decoded<T> {
   if (bytes.byteLength > format.bytesMax) {
     return { kind: 'too-large', reason: sizeReason(format, bytes.byteLength) };
   }
   let json: unknown;
   try {
     const text = utf8.decode(bytes);
-    const reason = whyTooManyValues(format, text);
+    const reason = whyTooManyValues(format.name, text, valuesMax);
     if (reason !== null) return { kind: 'too-large', reason };
     json = JSON.parse(text);
   } catch (error) {
@@ -75,11 +74,11 @@ export function decode<T>(format: Format<T>, bytes: Uint8Array): Decoded<T> {
       reason: `${format.name} is not JSON in UTF-8: ${error instanceof Error ? error.message : String(error)}`,
     };
   }
-  return decodeJson(format, json);
+  return decodeJson(format, json, valuesMax);
 }
 
 /** The same for a value that was already parsed, such as an HTTP body. */
-export function decodeJson<T>(format: Format<T>, json: unknown): Decoded<T> {
+export function decodeJson<T>(format: Format<T>, json: unknown, valuesMax = Infinity): Decoded<T> {
   const read = format.read?.(json) ?? null;
   if (read !== null) return { kind: 'ok', value: read };
   const version = typeof json === 'object' && json !== null && 'v' in json ? json.v : undefined;
@@ -90,16 +89,16 @@ export function decodeJson<T>(format: Format<T>, json: unknown): Decoded<T> {
       reason: `${format.name} has version ${version}, this build reads version ${format.version}: upgrade the reader first`,
     };
   }
-  if (format.valuesMax !== undefined && hasMoreValues(json, format.valuesMax))
-    return { kind: 'too-large', reason: valuesReason(format) };
+  if (valuesMax < Infinity && hasMoreValues(json, valuesMax))
+    return { kind: 'too-large', reason: valuesReason(format.name, valuesMax) };
   const parsed = format.schema.safeParse(json);
   if (parsed.success) return { kind: 'ok', value: parsed.data };
   return { kind: 'malformed', reason: `${format.name}: ${describeIssues(parsed.error)}` };
 }
 
 /** Stops at the first fault, and describes none. */
-export const isValid = ({ schema, valuesMax }: Format<unknown>, json: unknown): boolean =>
-  (valuesMax === undefined || !hasMoreValues(json, valuesMax)) && schema.validate(json);
+export const isValid = ({ schema }: Format<unknown>, json: unknown, valuesMax: number): boolean =>
+  !hasMoreValues(json, valuesMax) && schema.validate(json);
 
 function hasMoreValues(json: unknown, valuesMax: number): boolean {
   const values = [json];

@@ -69,6 +69,7 @@ export {
 export {
   type Beat,
   BEAT_FORMAT,
+  BEAT_VALUES_MAX,
   beatSchema,
   type Faulted,
   FAULTED_MAX,

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { readBeat } from './beat-reader.js';
-import { beatSchema } from './beat.js';
+import { BEAT_VALUES_MAX, beatSchema } from './beat.js';
 import { beatResultSchema } from './coordinator-api.js';
 import { type Decoded, decodeJson, type Format } from './decoded.js';
 import { incarnationSchema, nodeIdSchema, probeUrlSchema, urlSchema } from './identity.js';
@@ -96,7 +96,6 @@ export const AGENT_MESSAGE_FORMAT: Format<AgentMessage> = {
   schema: agentMessageSchema,
   read: readBeatMessage,
   bytesMax: LANE_LINE_BYTES_MAX,
-  valuesMax: 2000,
 };
 export const COORDINATOR_MESSAGE_FORMAT: Format<CoordinatorMessage> = {
   name: 'lane message of a coordinator',
@@ -104,6 +103,7 @@ export const COORDINATOR_MESSAGE_FORMAT: Format<CoordinatorMessage> = {
   schema: coordinatorMessageSchema,
   bytesMax: LANE_LINE_BYTES_MAX,
 };
-export const decodeAgentMessage = (json: unknown): Decoded<AgentMessage> => decodeJson(AGENT_MESSAGE_FORMAT, json);
+export const decodeAgentMessage = (json: unknown): Decoded<AgentMessage> =>
+  decodeJson(AGENT_MESSAGE_FORMAT, json, BEAT_VALUES_MAX);
 export const decodeCoordinatorMessage = (json: unknown): Decoded<CoordinatorMessage> =>
   decodeJson(COORDINATOR_MESSAGE_FORMAT, json);

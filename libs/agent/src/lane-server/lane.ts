@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import {
   AGENT_MESSAGE_FORMAT,
   type AgentMessage,
+  BEAT_VALUES_MAX,
   type CoordinatorMessage,
   decodeAgentMessage,
   LANE_LINE_BYTES_MAX,
@@ -160,7 +161,7 @@ export class Lane {
   }
 
   private take(line: string): void {
-    const tooMany = whyTooManyValues(AGENT_MESSAGE_FORMAT, line);
+    const tooMany = whyTooManyValues(AGENT_MESSAGE_FORMAT.name, line, BEAT_VALUES_MAX);
     if (tooMany !== null) return this.skip(tooMany);
     let json: unknown;
     try {
