@@ -121,20 +121,23 @@ test.each(DATABASE_KINDS)(
 );
 
 if (DATABASE_KINDS.includes('postgres')) {
-  test('a dump of format 2 has each log record with each value, finds it by its text, and takes new ones', async () => {
-    const target = await newOnServer(
-      process.env['DATABASE_URL'] ?? '',
-      readFileSync(storedFile(2, 'consumer.sql'), 'utf8'),
-    );
-    const database = await openDatabase(target.url);
-    const rows = await rowsOf<LogRecord>(database, 'SELECT * FROM log_record ORDER BY id');
-    expect(JSON.parse(JSON.stringify(rows))).toEqual(expected['log_record']);
-    for (const { id, service, level, message } of rows)
-      expect(await pagedIds(database, { service, level: [level], q: message.slice(0, 200) }, 100)).toContain(id);
-    expect(await store(database, [logRecord(), ...rows.map(({ id }) => logRecord({ id }))])).toBe(1);
-    await database.stop();
-    await target.drop();
-  });
+  test.each([2, 3])(
+    'a dump of format %d has each log record with each value, finds it by its text, and takes new ones',
+    async (format) => {
+      const target = await newOnServer(
+        process.env['DATABASE_URL'] ?? '',
+        readFileSync(storedFile(format, 'consumer.sql'), 'utf8'),
+      );
+      const database = await openDatabase(target.url);
+      const rows = await rowsOf<LogRecord>(database, 'SELECT * FROM log_record ORDER BY id');
+      expect(JSON.parse(JSON.stringify(rows))).toEqual(expected['log_record']);
+      for (const { id, service, level, message } of rows)
+        expect(await pagedIds(database, { service, level: [level], q: message.slice(0, 200) }, 100)).toContain(id);
+      expect(await store(database, [logRecord(), ...rows.map(({ id }) => logRecord({ id }))])).toBe(1);
+      await database.stop();
+      await target.drop();
+    },
+  );
 
   test('views, grants and the comment on the log table of the first release apply to the records stored later', async () => {
     const target = await storedDatabase('postgres');
