@@ -47,6 +47,13 @@ test('while there is no database, use fails at once with a reason, and the state
   await database.stop();
 });
 
+test('a query that comes while the database is first opened waits for that attempt', async () => {
+  const database = new Database({ ...SETTINGS, url: 'postgres://nobody@127.0.0.1:1/nothing' }, quiet);
+  database.start();
+  await expect(database.asQuery(() => database.use(() => Promise.resolve(1)))).rejects.toThrow(/ECONNREFUSED/);
+  await database.stop();
+});
+
 test('a stop does not wait for a new folder to be prepared, and leaves the folder free', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'muster-stop-'));
   const url = `pglite://${join(folder, 'pglite')}`;

@@ -63,6 +63,8 @@ export class Database {
   private readonly failedWrites = new FailedWrites();
   /** What was found wrong with the files of the embedded database. */
   private damage: string | null = null;
+  /** Resolves when the first attempt to open the database has ended, in whichever way. */
+  private readonly firstTry = Promise.withResolvers<void>();
   private readonly stopping = new AbortController();
   private readonly givenUp = new AbortController();
   private wake: () => void = () => undefined;
@@ -70,7 +72,7 @@ export class Database {
   private closed: Promise<void> | null = null;
 
   /** For the queries of clients. They get half of the connections. */
-  readonly queries: QueryQueue;
+  private readonly queries: QueryQueue;
   readonly precedence = new Precedence();
   /** As found at the last opening. `LogUpkeep` notices when another consumer has changed it. */
   layout: Layout = BLOCKS;
@@ -110,6 +112,17 @@ export class Database {
 
   state(): DatabaseState {
     return this.current;
+  }
+
+  /**
+   * Runs the query of a client in its turn. It waits a while for the first opening, because gateways send queries as
+   * soon as a restarted consumer has joined.
+   */
+  asQuery<T>(query: () => Promise<T>): Promise<T> {
+    return this.queries.run(async () => {
+      if (this.current.state === 'opening') await withinMs(this.firstTry.promise, SHORT_MS_MAX);
+      return query();
+    });
   }
 
   /** Runs `work` on its own connection and records failures. Fails at once while the database is not open. */
@@ -200,6 +213,7 @@ export class Database {
       if (this.opened === null) {
         if (this.failures > 0) await this.pause(backOffMs(OPEN_RETRY, this.failures - 1));
         if (!signal.aborted) await this.open();
+        this.firstTry.resolve();
       } else {
         await this.pause(LOOK_EVERY_MS);
         if (!signal.aborted) await this.lookAt();

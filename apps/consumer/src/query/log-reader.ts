@@ -70,12 +70,12 @@ export class LogReader {
         .getQueryAndParameters();
       return queryRows<EventRow>(manager, withinPageBytes(newest, bytesOfJson('event')), parameters);
     };
-    const rows = await this.database.queries.run(() => this.database.use(read));
+    const rows = await this.database.asQuery(() => this.database.use(read));
     return pageOf(rows, limit, ({ event }) => event);
   }
 
   private search<T>(work: (run: Run) => Promise<T>): Promise<T> {
-    return this.database.queries.run(() => this.searchNow(work));
+    return this.database.asQuery(() => this.searchNow(work));
   }
 
   /** The statement timeout applies to a search as a whole. This also holds in the embedded database, which has none. */
