@@ -7,6 +7,7 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { ByteBudget, type Claim } from './byte-budget.js';
@@ -15,6 +16,8 @@ const [KIB, MIB] = [1024, 1024 * 1024];
 const WAITING = { waitingMax: 128, waitMsMax: 5000 };
 const RECEIVED = { smallBytes: 64 * KIB, smallBytesMax: 8 * MIB, largeBytesMax: 16 * MIB, ...WAITING };
 const BUILT = { smallBytes: 256 * KIB, smallBytesMax: 8 * MIB, largeBytesMax: 24 * MIB, ...WAITING };
+/** What builds more than this gets a turn of the event loop to itself. Bytes. */
+const TURN_BYTES = MIB;
 /** The least that a request counts for, which limits their number. Bytes. */
 const REQUEST_BYTES_MIN = 2 * KIB;
 /** What V8 takes for an empty object, the largest value for its length. Bytes. */
@@ -39,7 +42,11 @@ export const builtBytesOf = (chars: number, values: number): number => 2 * chars
 export async function roomToBuild(request: IncomingMessage, bytes: number): Promise<Claim> {
   const holding = holdings.get(request);
   if (holding === undefined) throw new Error('the body of this request was not admitted by holdBodies');
-  return await holding.claim(holding.bodies.built, bytes);
+  const { bodies } = holding;
+  const claim = await holding.claim(bodies.built, bytes);
+  // Bodies that arrive together would be parsed back to back, and their sum would stall the event loop.
+  if (bytes > TURN_BYTES) await (bodies.turn = bodies.turn.then(() => nextTurn()));
+  return claim;
 }
 
 /** To be called before the routes are made. */
@@ -74,6 +81,8 @@ class Bodies {
   /** Requests that have room for their body, until they are answered. */
   readonly admitted = new Set<Holding>();
   readonly refused: Counter<'reason'>;
+  /** Resolves in the turn of the latest large body. */
+  turn: Promise<void> = Promise.resolve();
   private slowCheck: NodeJS.Timeout | undefined;
 
   constructor(metrics: Registry) {
