@@ -48,6 +48,7 @@ const CASES: readonly [Record<string, string | string[]>, number[]][] = [
   [{ attribute: 'orderId=a-4711' }, []],
   [{ attribute: 'url=/pay?orderId=B-1' }, [3]],
   [{ attribute: 'city=Köln' }, [2]],
+  [{ attribute: ['road=ΟΔΟΣ 5', 'city=Köln'], q: '磁' }, [2]],
   [{ attribute: 'empty=' }, [2]],
   [{ attribute: 'constructor=undefined' }, []],
   [{ attribute: ['retries=3', 'paid=false', 'coupon=null'] }, [1]],

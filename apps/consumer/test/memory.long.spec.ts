@@ -20,7 +20,7 @@ const CHANGES = `INSERT INTO member_change
 
 if (!DATABASE_KINDS.includes('postgres')) test.todo('bounded memory: no PostgreSQL server');
 else
-  describe('with a heap of 256 MB', () => {
+  describe('with a heap of 128 MB', () => {
     const dataDir = mkdtempSync(join(tmpdir(), 'muster-memory-'));
     let target: TestDatabase;
     let consumer: ConsumerProcess;
@@ -28,7 +28,8 @@ else
     const databaseState = async () => (await consumer.get<ConsumerStats>('/stats'))?.database;
     beforeAll(async () => {
       target = await newDatabase('postgres');
-      const nodeArgs = ['--max-heap-size=256'];
+      // The compiled program, because a loader of source would take its share of the heap.
+      const nodeArgs = ['--max-old-space-size=128', 'dist/main.js'];
       consumer = new ConsumerProcess({
         busUrl: 'embedded:/nowhere/bus.sock',
         databaseUrl: target.url,

@@ -9,10 +9,12 @@ export interface ConsumerProcessFacts {
   readonly busUrl: string;
   readonly databaseUrl: string;
   readonly dataDir: string;
+  /** What Node is started with. Default: the source, through a loader. */
   readonly nodeArgs?: readonly string[];
 }
 
 const LOADER = resolve('../../libs/messaging/testing/run-source.mjs');
+const FROM_SOURCE = ['--conditions=@muster/source', '--import', LOADER, resolve('src/main.ts')];
 const OUTPUT_CHARS_MAX = 20_000;
 
 export class ConsumerProcess {
@@ -24,7 +26,7 @@ export class ConsumerProcess {
 
   async start(): Promise<void> {
     this.port = await freePort();
-    const { busUrl, databaseUrl, dataDir, nodeArgs = [] } = this.facts;
+    const { busUrl, databaseUrl, dataDir, nodeArgs = FROM_SOURCE } = this.facts;
     const env = {
       PATH: process.env['PATH'],
       MUSTER_BUS_URL: busUrl,
@@ -35,14 +37,7 @@ export class ConsumerProcess {
       MUSTER_HTTP_PORT: String(this.port),
       MUSTER_CLUSTER_COORDINATORS: 'http://127.0.0.1:1',
     };
-    const child = spawn(
-      process.execPath,
-      [...nodeArgs, '--conditions=@muster/source', '--import', LOADER, resolve('src/main.ts')],
-      {
-        env,
-        stdio: ['ignore', 'pipe', 'pipe'],
-      },
-    );
+    const child = spawn(process.execPath, nodeArgs, { env, stdio: ['ignore', 'pipe', 'pipe'] });
     const note = (chunk: Buffer): void =>
       void (this.output = (this.output + chunk.toString()).slice(-OUTPUT_CHARS_MAX));
     child.stdout.on('data', note);

@@ -59,10 +59,11 @@ export const recordCount = (source: Source, search: Search): Statement =>
  */
 export const blocksByTime = (search: Search, after: FoundBlock | undefined, limit: number): Statement =>
   statement((bind) => {
-    const mayHaveContent = !isByContent(search)
-      ? undefined
-      : `(is_unindexed OR block IN (SELECT block FROM log_block WHERE ${hasTerms(search, bind)}
-        AND terms OPERATOR(pg_catalog.&&) ARRAY(SELECT DISTINCT ${NEIGHBOURS_TERM} FROM next) OFFSET 0))`;
+    const neighbours = `terms OPERATOR(pg_catalog.&&) ARRAY(SELECT DISTINCT ${NEIGHBOURS_TERM} FROM next)`;
+    const among = (condition: string): string => `SELECT block FROM log_block WHERE ${condition} AND ${neighbours}`;
+    const mayHaveContent = isByContent(search)
+      ? `(is_unindexed OR block IN (${termConditions(search, bind).map(among).join(' UNION ALL ')} OFFSET 0))`
+      : undefined;
     return `WITH next AS (
         SELECT block, week, newest, service, level, id_terms IS NULL AS is_unindexed FROM log_block
         WHERE ${blockInRange(search, after, bind)} ${NEWEST_BLOCKS} LIMIT (SELECT ${limit})
@@ -77,12 +78,14 @@ export const blocksByTime = (search: Search, after: FoundBlock | undefined, limi
  * planner no index but those for these conditions.
  */
 export const blocksByTerms = (search: Search, after: FoundBlock | undefined, limit: number): Statement =>
-  statement(
-    (bind) => `SELECT ${PLACE}, true AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM (
-      SELECT * FROM (SELECT block, week, newest, oldest, service, level FROM log_block
-        WHERE ${hasTerms(search, bind)} ${isByContent(search) ? 'OR id_terms IS NULL' : ''} OFFSET 0) AS found
-      WHERE ${kindMatches(search, bind)} AND ${blockInRange(search, after, bind)} ${NEWEST_BLOCKS} LIMIT ${limit}) AS next`,
-  );
+  statement((bind) => {
+    const found = [...termConditions(search, bind), ...(isByContent(search) ? ['id_terms IS NULL'] : [])].map(
+      (condition) => `SELECT block, week, newest, oldest, service, level FROM log_block WHERE ${condition}`,
+    );
+    return `SELECT ${PLACE}, true AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM (
+      SELECT * FROM (${found.join(' UNION ')} OFFSET 0) AS found
+      WHERE ${kindMatches(search, bind)} AND ${blockInRange(search, after, bind)} ${NEWEST_BLOCKS} LIMIT ${limit}) AS next`;
+  });
 
 /** Sums up the blocks that lie wholly in the time range, and lists those that cross one of its ends. */
 export const blockCount = (search: Search): Statement =>
@@ -178,29 +181,33 @@ function blockInRange({ from, to, cursor }: Search, after: FoundBlock | undefine
   );
 }
 
-/** The operators are qualified because the extension intarray defines others, which cannot use the index. */
-function hasTerms({ level, service, q, source, traceId, attribute = [] }: Search, bind: Bind): string {
+/**
+ * A block may match if it meets one of these conditions. Each needs a scan of its own: given an `OR`, the planner may
+ * ask the index for the level alone, and read the terms of all those blocks.
+ *
+ * The operators are qualified because the extension intarray defines others, which cannot use the index.
+ */
+function termConditions({ level, service, q, source, traceId, attribute = [] }: Search, bind: Bind): string[] {
+  // The value with the most spellings gives alternatives. Of the others, only the terms that all spellings share count.
+  const [spelled = [[]], ...others] = attribute
+    .map(({ name, value }) => spellingsOf(storableText(value)).map((text) => attributeSought(storableText(name), text)))
+    .toSorted((a, b) => b.length - a.length);
   const required = [
     ...(service === undefined ? [] : [serviceTerm(service)]),
     ...(source === undefined ? [] : [sourceTerm(storableText(source))]),
     ...wordsSought(traceId ?? ''),
+    ...others.flatMap((lists) => lists.reduce((shared, terms) => shared.filter((term) => terms.includes(term)))),
   ];
-  const hasAll = (sought: readonly number[]): string => {
+  const text = storableText(q ?? '');
+  const ofText = [...spellingsOf(text).map(termsSought), ...textRules(text).map((rule) => wordsSought(rule.text))];
+  const alternatives = ofText.flatMap((terms) => spelled.map((more) => [...terms, ...more]));
+  return alternatives.map((sought) => {
     const terms = [...sought, ...required];
-    return terms.length > 0 ? `terms OPERATOR(pg_catalog.@>) ${bind(terms)}::int[]` : 'true';
-  };
-  const conditions = attribute.map(({ name, value }) =>
-    inAnySpelling(value, (text) => hasAll(attributeSought(storableText(name), text))),
-  );
-  if (q !== undefined)
-    conditions.push(
-      any(
-        inAnySpelling(q, (text) => hasAll(termsSought(text))),
-        ...textRules(storableText(q)).map(({ text }) => hasAll(wordsSought(text))),
-      ),
+    return all(
+      terms.length > 0 ? `terms OPERATOR(pg_catalog.@>) ${bind(terms)}::int[]` : undefined,
+      level && `terms OPERATOR(pg_catalog.&&) ${bind(level.map(levelTerm))}::int[]`,
     );
-  if (conditions.length === 0) conditions.push(hasAll([]));
-  return all(...conditions, level && `terms OPERATOR(pg_catalog.&&) ${bind(level.map(levelTerm))}::int[]`);
+  });
 }
 
 const inAnySpelling = (text: string, condition: (spelling: string) => string): string =>
