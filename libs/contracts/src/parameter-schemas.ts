@@ -11,7 +11,11 @@ export const PARAMETER_SCHEMAS = {
   /** One or several of the words, after commas. */
   words: (words: readonly string[]): object => several(words.join('|')),
   /** A form that the description of the parameter explains. */
-  form: (format: 'moment' | 'duration' | 'cursor' | 'event-id'): object => ({ type: 'string', minLength: 1, format }),
+  form: (format: 'moment' | 'go-duration' | 'cursor' | 'event-id'): object => ({
+    type: 'string',
+    minLength: 1,
+    format,
+  }),
   service: (): object => ({ type: 'string', pattern: `^${patternOf(serviceSchema)}$` }),
   services: (): object => several(patternOf(serviceSchema)),
   nodeId: (): object => ({ type: 'string', pattern: `^${patternOf(nodeIdSchema)}$` }),

@@ -20,7 +20,7 @@ export const STATUS_PARAMETERS = [
   [
     'fields',
     PARAMETER_SCHEMAS.words(Object.keys(memberStatusViewSchema.shape)),
-    'Only `nodeId` and these fields of each member; separate several with commas.',
+    'Only `nodeId` and these fields of each member; separate several with commas. The others are left out, although the schema of the answer requires them.',
   ],
   ['limit', { type: 'integer', minimum: 0 }, 'At most so many members, in the order of their names; 0 for none.'],
   ['after', { type: 'string' }, 'Only members whose name sorts after this one: `nextAfter` of the previous page.'],

@@ -21,7 +21,11 @@ const consul = (name: string, schema: object, description = ''): object => ({
 });
 const WAIT = [
   consul('index', PARAMETER_SCHEMAS.whole(0), 'The X-Consul-Index of an answer: waits until there is something newer.'),
-  consul('wait', PARAMETER_SCHEMAS.form('duration'), 'How long to wait, such as 30s; 5m when left out, 10m at most.'),
+  consul(
+    'wait',
+    PARAMETER_SCHEMAS.form('go-duration'),
+    'How long to wait, such as 30s; 5m when left out, 10m at most.',
+  ),
 ];
 const CHOICE = [
   consul('passing', { type: 'boolean' }, 'Only instances that should get requests.'),
