@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { holdNodeId } from '@muster/agent';
 import { type Access, type Gate, isLoopback, type ServiceDefinition } from '@muster/observability';
 import { reportForwarded } from './access/forwarded.js';
-import { gatewayAccess } from './access/gateway-access.js';
+import { gatewayAccess, reportOwnToken } from './access/gateway-access.js';
 import { gatewayGate } from './access/gateway-gate.js';
 import { TokenCallers } from './access/token-callers.js';
 import { type GatewayConfig, gatewaySchema } from './config.js';
@@ -43,6 +43,7 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
     build: async (config, host) => {
       // Load the files that may be invalid first, while nothing would have to be closed.
       const access = gatewayAccess(config, host.logger, () => built?.source.lanes?.judgeAgain());
+      reportOwnToken(config.access, access, host.logger);
       const routes = createRoutes(config, host);
       const signIn = await createSignIn(
         config,

@@ -15,9 +15,11 @@ export interface StatusAnswer {
 export async function readStatus(urls: readonly string[], token?: Token): Promise<StatusAnswer> {
   const refusals: string[] = [];
   let alone: StatusAnswer | null = null;
+  let isClosed = false;
   for (const url of urls) {
     try {
       const { status, body } = await getJson(`${url}/cluster/status`, ANSWER_MS_MAX, { token });
+      isClosed ||= ['UNAUTHENTICATED', 'FORBIDDEN'].includes(codeOf(body));
       if (status !== 200 || !looksLikeStatus(body)) refusals.push(`${url}: answered ${status}${errorOf(body)}`);
       else if (body.hasQuorum) return { url, status: body };
       else alone ??= { url, status: body };
@@ -26,7 +28,7 @@ export async function readStatus(urls: readonly string[], token?: Token): Promis
     }
   }
   if (alone !== null) return alone;
-  throw nobodyAnswers(refusals);
+  throw isClosed ? clusterRefuses(refusals) : nobodyAnswers(refusals);
 }
 
 /**
@@ -100,6 +102,18 @@ export async function coordinatorsBehind(url: string, token?: Token): Promise<st
   } catch {
     return [];
   }
+}
+
+/** The exit code is that of an absent cluster: scripts depend on it. */
+function clusterRefuses(refusals: readonly string[]): CliError {
+  return new CliError(
+    EXIT.noCluster,
+    [
+      'the cluster refuses the request.',
+      ...refusals.map((line) => `  ${line}`),
+      'Give a token with the role viewer or operator: --token-file FILE, or MUSTER_TOKEN',
+    ].join('\n'),
+  );
 }
 
 function nobodyAnswers(refusals: readonly string[]): CliError {

@@ -185,6 +185,18 @@ test('the next address is asked when one fails, and all are named when none answ
   });
 });
 
+test.each([
+  [401, 'UNAUTHENTICATED'],
+  [403, 'FORBIDDEN'],
+])('a cluster that answers %d is reported as closed, not as absent', async (statusCode, code) => {
+  const url = await clusterThatSays({ statusCode, code, message: 'no' }, statusCode);
+  for (const command of ['status', 'doctor'])
+    expect(await muster(command, '--url', url)).toMatchObject({
+      code: EXIT.noCluster,
+      err: expect.stringMatching(/the cluster refuses[^]*--token-file FILE, or MUSTER_TOKEN/),
+    });
+});
+
 test('status counts the members that have left in one line, and lists a cordoned one', async () => {
   const left = Array.from({ length: 17 }, (_, at) => member(`gone-${at}`, 'LEFT'));
   const cordoned = { ...member('kept', 'LEFT'), marks: ['cordoned'] };

@@ -255,19 +255,16 @@ function ofLag(reports: readonly SelfReport[]): Finding[] {
   );
 }
 
+const TOKEN_REMEDY =
+  'give them a token with the role agent; gateways and consumers also need viewer, and gateways writer if posting is closed: docs/security.md';
+
 /** A member with a wrong token can still send its beats through the bus. */
 function ofTokens({ membership, hasQuorum }: ClusterStatus): Finding[] {
   const refused = Object.values(membership).filter(
     (member) => member.isAuthenticated === false && isServing(member) && member.tags['expose'] === 'true',
   );
   if (!hasQuorum || refused.length === 0) return [];
-  return [
-    wrong(
-      'access',
-      `no valid token came from ${nodesOf(refused)}`,
-      'give their agents a token with the role agent: docs/security.md',
-    ),
-  ];
+  return [wrong('access', `no valid token came from ${nodesOf(refused)}`, TOKEN_REMEDY)];
 }
 
 /** An agent that is refused and has no bus never becomes a member, so only its address is known. */
@@ -276,11 +273,11 @@ function ofRefusedAgents(reports: readonly SelfReport[]): Finding[] {
   const addresses = [...new Set(refused.map(({ labels }) => /\baddress="([^"]*)"/.exec(labels)?.[1] ?? ''))].toSorted();
   if (addresses.length === 0) return [];
   const text = `agents at ${someOf(addresses)} are refused: their token is wrong or missing`;
-  return [wrong('access', text, 'give them a token with the role agent: docs/security.md')];
+  return [wrong('access', text, TOKEN_REMEDY)];
 }
 
 function ofAccess({ isExposed, isLoopbackOnly }: ClusterStatus): Finding[] {
-  if (isExposed !== true) return ok('access', 'orders need a token, or come from this machine');
+  if (isExposed !== true) return ok('access', 'other machines cannot give orders without credentials');
   if (isLoopbackOnly !== true)
     return [wrong('access', 'whoever reaches the cluster can change members', 'set tokens: docs/security.md')];
   const text = 'open to the host and its containers only: the ports of coordinators are published on loopback';

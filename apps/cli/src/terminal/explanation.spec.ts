@@ -152,7 +152,7 @@ const sentences: ReadonlyArray<{ name: string; of: Why; says: RegExp }> = [
       marks: ['draining'],
       marked: [{ mark: 'draining', reason: 'drained by ada: release 7', atUnixMs: NOW - 5000 }],
     }),
-    says: /^ {2}marks {6}draining since \d\d:\d\d:\d\d: drained by ada: release 7$/m,
+    says: /^ {2}marks {6}draining since \d\d:\d\d:\d\d by ada: release 7$/m,
   },
   {
     name: 'a time of day',

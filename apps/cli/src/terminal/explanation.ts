@@ -62,6 +62,9 @@ export function explain(why: Why, options: ExplainOptions): string[] {
   ];
 }
 
+/** The reason of an order begins with its verb, which would repeat the mark. */
+const causeOf = (reason: string): string => /^(?:cordoned|drained)( by .*)$/s.exec(reason)?.[1] ?? `: ${reason}`;
+
 function factsOf(why: Why, nowUnixMs: number): Fact[] {
   const { now, lastVerdict, marked = [], doubled = null } = why;
   return [
@@ -71,7 +74,7 @@ function factsOf(why: Why, nowUnixMs: number): Fact[] {
       : [
           [
             'marks',
-            ...marked.map(({ mark, reason, atUnixMs }) => `${mark} since ${spellClock(atUnixMs)}: ${reason}`),
+            ...marked.map(({ mark, reason, atUnixMs }) => `${mark} since ${spellClock(atUnixMs)}${causeOf(reason)}`),
           ] as const,
         ]),
     ...(doubled === null ? [] : [['node id', spellDoubled(doubled, nowUnixMs)] as const]),

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { coordinatorToken } from '@muster/observability';
-import { gatewayAccess } from './gateway-access.js';
+import { gatewayAccess, reportOwnToken } from './gateway-access.js';
 
 const SECRET = 'a secret of the cluster';
 const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
@@ -19,4 +19,21 @@ test('a file of tokens that is of no use leaves the secrets of the cluster good,
   );
   expect(access.why('agent', `Bearer ${coordinatorToken(SECRET)}`)).toBeNull();
   expect(access.why('agent', 'Bearer somebody-elses-token')).not.toBeNull();
+});
+
+test.each([
+  [{ openReads: true, openPosts: true }, []],
+  [{}, [expect.stringMatching(/no token of its own.* has viewer and writer in/)]],
+  [{ token: 'the-token-that-reads' }, [expect.stringMatching(/own token lacks a role.* has writer in/)]],
+  [{ token: 'the-token-that-reads', openPosts: true }, []],
+  [{ token: 'the-token-that-does-both' }, []],
+])('a closed gateway checks its own token: %j', (more, expected) => {
+  const rolesFile = join(folder, 'roles');
+  writeFileSync(rolesFile, 'agent,viewer the-token-that-reads\nagent,viewer,writer the-token-that-does-both\n');
+  const settings = { rolesFile, openReads: false, openPosts: false, ...more };
+  const cluster = {} as Parameters<typeof gatewayAccess>[0]['cluster'];
+  const warnings: unknown[] = [];
+  const logger = { ...silent, warn: (...words: unknown[]) => void warnings.push(words.at(-1)) };
+  reportOwnToken(settings, gatewayAccess({ access: settings, cluster }, silent), logger);
+  expect(warnings).toEqual(expected);
 });

@@ -2,7 +2,7 @@
  * The tokens that this gateway accepts. An unusable token file is fatal if reads or posts are closed. Otherwise it only
  * disables sign-in by token.
  */
-import { clusterSecrets, ConfigError } from '@muster/config';
+import { clusterSecrets, ConfigError, tokenSource } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import { Access, accessOf } from '@muster/observability';
 import type { GatewayConfig } from '../config.js';
@@ -20,4 +20,22 @@ export function gatewayAccess(
     logger.error({ problems: error.problems }, 'nobody can sign in at this gateway with a token');
     return new Access({ tokens: () => [], secrets: clusterSecrets(config.cluster) });
   }
+}
+
+/** Closed producers and consumers accept what a gateway passes on only if its own token has the role. */
+export function reportOwnToken(settings: GatewayConfig['access'], access: Access, logger: Logger): void {
+  const needed = [
+    ...(settings.openReads ? [] : ['viewer' as const]),
+    ...(settings.openPosts ? [] : ['writer' as const]),
+  ];
+  if (needed.length === 0) return;
+  const token = tokenSource(settings)();
+  const roles = needed.filter((role) => token === undefined || access.why(role, `Bearer ${token}`) !== null);
+  if (roles.length === 0) return;
+  const problem =
+    token === undefined ? 'this gateway has no token of its own' : "this gateway's own token lacks a role";
+  logger.warn(
+    { roles },
+    `${problem}, so allowed callers of /api/logs will be refused: set access.tokenFile or MUSTER_TOKEN to a token that has ${roles.join(' and ')} in access.rolesFile (docs/security.md)`,
+  );
 }

@@ -11,7 +11,7 @@ export function whyNotAllowed(allow: Allowed, caller: Caller | undefined): Error
       statusCode: 401,
       code: 'UNAUTHENTICATED',
       message:
-        'that is for callers who are signed in: open /login, or send Authorization: Bearer and an API key (`muster user add NAME --api-key`) or a token that this gateway knows from access.rolesFile',
+        'that is for callers who are signed in: open /login, or send Authorization: Bearer and an API key (`muster user add NAME --api-key`) or a token that this gateway knows from access.rolesFile; muster takes either from MUSTER_TOKEN or --token-file',
     };
   // Every person is at least a viewer. A token that may only post log records is not signed in.
   const role = allow === 'signed-in' ? 'viewer' : allow;

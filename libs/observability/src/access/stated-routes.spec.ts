@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { httpSection, sections } from '@muster/config';
 import { Controller, Get, Module, Post } from '@nestjs/common';
 import { z } from 'zod';
@@ -70,4 +73,26 @@ test.each([
   expect((await fetch(url, { headers: { 'x-forwarded-for': '192.0.2.1' } })).status).toBe(403);
   expect((await fetch(url)).status).toBe(here);
   await service.close();
+});
+
+test("a missing or wrong pass is blamed on the gateway's token, if the gateway's caller has the role", async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'muster-roles-'));
+  const rolesFile = join(folder, 'roles');
+  writeFileSync(rolesFile, 'viewer a-token-of-this-test');
+  const config = { access: { openReads: false, rolesFile }, cluster: {} };
+  const service = await start(Stated, { gate: (_app, _config, host) => dataGate(config, host) });
+  const answer = async (headers: Record<string, string>): Promise<string> => {
+    const response = await fetch(`http://127.0.0.1:${service.port}/records`, { headers });
+    return `${response.status} ${await response.text()}`;
+  };
+  try {
+    const blamed = /^401 .*UNAUTHENTICATED.*gateway's own token.*role viewer/;
+    expect(await answer({ 'x-muster-roles': 'viewer' })).toMatch(blamed);
+    expect(await answer({ 'x-muster-roles': 'operator', authorization: 'Bearer wrong' })).toMatch(blamed);
+    expect(await answer({ 'x-muster-roles': 'writer' })).toMatch(/^401 .*that takes a token/);
+    expect(await answer({ authorization: 'Bearer wrong' })).toMatch(/^401 .*unknown or was revoked/);
+  } finally {
+    await service.close();
+    rmSync(folder, { recursive: true });
+  }
 });

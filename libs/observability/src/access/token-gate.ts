@@ -72,10 +72,15 @@ export function dataGate(config: AccessConfig, host: ServiceHost): Gate {
   const onlyLocal = `this ${host.service} has no tokens, so it allows that only from its own machine or container: run the command there, or set access.rolesFile at the ${host.service}`;
   return {
     admit: (entry) => {
-      if (roleFor(entry.allow, config.access) === null) return null;
+      const role = roleFor(entry.allow, config.access);
+      if (role === null) return null;
       if (rolesFile === undefined) return isLocal(entry.request) ? { refusal: null } : forbidden(onlyLocal);
       const known = tokens();
-      return typeof known === 'string' ? forbidden(known) : byToken(known, config.access, entry);
+      if (typeof known === 'string') return forbidden(known);
+      const admission = byToken(known, config.access, entry);
+      if (admission?.refusal?.code !== 'UNAUTHENTICATED' || !isAllowedAtGateway(entry.request, role)) return admission;
+      const message = `the gateway allowed the request, but this ${host.service} refuses the gateway's own token: set access.tokenFile or MUSTER_TOKEN at the gateway to a token that has the role ${role} in the ${host.service}'s access.rolesFile`;
+      return { ...admission, refusal: new AppError('UNAUTHENTICATED', message, { statusCode: 401 }) };
     },
   };
 }
@@ -102,6 +107,13 @@ function byToken(access: Access, openness: Openness, { allow, request: { headers
     caller: grant === null ? undefined : nameOf(grant),
     speaksFor: person?.slice(0, 128),
   };
+}
+
+/** A gateway sends a pass for such a caller. Anybody can send this header, so it only chooses the words of a refusal. */
+function isAllowedAtGateway({ headers }: IncomingMessage, role: Role): boolean {
+  if (role !== 'viewer' && role !== 'writer') return false;
+  const roles = String(headers['x-muster-roles'] ?? '').split(',');
+  return roles.includes(role) || roles.includes('operator');
 }
 
 const forbidden = (message: string): Admission => ({
