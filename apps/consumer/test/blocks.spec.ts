@@ -347,7 +347,7 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
       const impatient = {
         statementTimeoutMs: 0,
         layout: database.layout,
-        queries: database.queries,
+        asQuery: <T>(query: () => Promise<T>) => database.asQuery(query),
         use: database.use.bind(database),
       } as Database;
       await expect(new LogReader(impatient).count({ q: 'order' })).rejects.toMatchObject({
