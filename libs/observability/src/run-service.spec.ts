@@ -103,7 +103,7 @@ test('a wrong configuration: one line per problem, 78', async () => {
   await running;
   await expect(at.exited).resolves.toBe(78);
   expect(at.lines).toEqual([
-    'CONFIG_INVALID: MUSTER_NODE_ZONES is "a": no setting has this name (did you mean "MUSTER_NODE_ZONE"?)',
+    'CONFIG_INVALID: MUSTER_NODE_ZONES is set: no setting has this name (did you mean "MUSTER_NODE_ZONE"?)',
     'CONFIG_INVALID: http.port (MUSTER_HTTP_PORT) is "http" from MUSTER_HTTP_PORT: must be a number (allowed: 0 to 65535)',
   ]);
 });
