@@ -84,7 +84,8 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
 
     test('stays in use with all of them, and one line says why', async () => {
       const before = await countOf(database, 'log_record');
-      const records = recordsOf(150, (n) => ({ service: n < 3 ? 'team' : 'orders', timeUnixMs: Date.now() - n }));
+      const nowUnixMs = Date.now();
+      const records = recordsOf(150, (n) => ({ service: n < 3 ? 'team' : 'orders', timeUnixMs: nowUnixMs - n }));
       expect([await store(database, [...records, records[0]!]), await store(database, records)]).toEqual([150, 0]);
       await rowsOf(database, LONG_QUIET);
       expect(await sweep()).toEqual([

@@ -56,7 +56,9 @@ else
       await database.stop();
       const direct = await openUrl({ ...SETTINGS, url: target.url });
       expect(
-        await direct.dataSource.query(`SELECT count(*)::int FROM pg_stat_activity WHERE state LIKE 'idle in trans%'`),
+        await direct.dataSource.query(
+          `SELECT count(*)::int FROM pg_stat_activity WHERE datname = current_database() AND state LIKE 'idle in trans%'`,
+        ),
       ).toEqual([{ count: 0 }]);
       await direct.close();
     });
