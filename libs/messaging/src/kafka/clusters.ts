@@ -1,5 +1,5 @@
 /**
- * The connections behind a producer, consumer or admin client of kafkajs 2.2.4, which it calls a cluster. Two habits are
+ * The connections behind a producer, consumer or admin client of kafkajs 2.2.4, which it calls a cluster. Some habits are
  * corrected, in our own clients only; `kafka-brokers.long.spec.ts` fails if its inside changes.
  */
 import type { Cluster, Kafka } from 'kafkajs';
@@ -23,6 +23,8 @@ interface InnerBroker {
 interface InnerCluster {
   readonly brokerPool: { createBroker: (options: object) => InnerBroker; readonly seedBroker: InnerBroker };
   findGroupCoordinator: (group: object) => Promise<InnerBroker>;
+  findControllerBroker: () => Promise<InnerBroker>;
+  refreshMetadata(): Promise<void>;
   connect(): Promise<void>;
 }
 
@@ -66,6 +68,7 @@ export function correctClusters(kafka: Kafka, isLost: (address: string) => boole
     cluster.brokerPool.createBroker = (it) => askOnlyForNamedTopics(createBroker(it));
     const find = cluster.findGroupCoordinator.bind(cluster);
     cluster.findGroupCoordinator = async (group) => replacedWhenLost(await find(group), isLost);
+    chooseControllerAnew(cluster);
     return cluster;
   };
   Reflect.set(kafka, key, corrected);
@@ -91,6 +94,21 @@ function askOnlyForNamedTopics(broker: InnerBroker): InnerBroker {
     return metadata.call(topics.length === 0 ? forNone : this, topics);
   };
   return broker;
+}
+
+/**
+ * A new producer gets its id from the broker that the metadata names as controller, which KRaft chooses at random.
+ * kafkajs would repeat the request at that broker, although it may have no ids to give while a frozen controller is
+ * replaced.
+ */
+function chooseControllerAnew(cluster: InnerCluster): void {
+  const find = cluster.findControllerBroker.bind(cluster);
+  let isRepeated = false;
+  cluster.findControllerBroker = async () => {
+    if (isRepeated) await cluster.refreshMetadata();
+    isRepeated = true;
+    return find();
+  };
 }
 
 /**
