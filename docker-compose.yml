@@ -122,8 +122,9 @@ services:
 
   producer:
     <<: *service
-    # Node would let garbage grow to the whole `mem_limit`; request bodies and buffers need the other half.
+    # Node would let garbage grow to the whole `mem_limit`; request bodies and buffers need the rest.
     command: [--max-old-space-size=128, apps/producer/dist/main.js]
+    mem_limit: 384m
     environment:
       <<: *environment
       MUSTER_HTTP_PORT: 8082
@@ -136,6 +137,7 @@ services:
   consumer:
     <<: *service
     command: [--max-old-space-size=128, apps/consumer/dist/main.js]
+    mem_limit: 384m
     environment:
       <<: *environment
       MUSTER_HTTP_PORT: 8083
