@@ -78,13 +78,10 @@ export async function askFirst(
     }
   }
   if (gatewayUrl !== null && !isAnswered)
-    throw new CliError(
-      EXIT.noCluster,
-      [
-        'only a coordinator can do that, and none answers.',
-        ...[...strangers, ...refusals].map((line) => `  ${line}`),
-        'Name one: --url http://HOST:8081',
-      ].join('\n'),
+    throw noCluster(
+      'only a coordinator can do that, and none answers.',
+      [...strangers, ...refusals],
+      'Name one: --url http://HOST:8081',
     );
   if (isAnswered)
     throw new CliError(EXIT.failed, ['nobody could do that now.', ...refusals.map((line) => `  ${line}`)].join('\n'));
@@ -104,28 +101,19 @@ export async function coordinatorsBehind(url: string, token?: Token): Promise<st
   }
 }
 
-/** The exit code is that of an absent cluster: scripts depend on it. */
-function clusterRefuses(refusals: readonly string[]): CliError {
-  return new CliError(
-    EXIT.noCluster,
-    [
-      'the cluster refuses the request.',
-      ...refusals.map((line) => `  ${line}`),
-      'Give a token with the role viewer or operator: --token-file FILE, or MUSTER_TOKEN',
-    ].join('\n'),
-  );
-}
+const noCluster = (headline: string, refusals: readonly string[], advice: string): CliError =>
+  new CliError(EXIT.noCluster, [headline, ...refusals.map((line) => `  ${line}`), advice].join('\n'));
 
-function nobodyAnswers(refusals: readonly string[]): CliError {
-  return new CliError(
-    EXIT.noCluster,
-    [
-      'no cluster answers.',
-      ...refusals.map((line) => `  ${line}`),
-      'Start one with `npm start`, or say where it is: --url http://HOST:8080',
-    ].join('\n'),
+/** The exit code is that of an absent cluster: scripts depend on it. */
+const clusterRefuses = (refusals: readonly string[]): CliError =>
+  noCluster(
+    'the cluster refuses the request.',
+    refusals,
+    'Give a token with the role viewer or operator: --token-file FILE, or MUSTER_TOKEN',
   );
-}
+
+const nobodyAnswers = (refusals: readonly string[]): CliError =>
+  noCluster('no cluster answers.', refusals, 'Start one with `npm start`, or say where it is: --url http://HOST:8080');
 
 /** Checks only enough to print the status safely. The servers enforce the full schema. */
 function looksLikeStatus(body: unknown): body is ClusterStatus {

@@ -11,3 +11,6 @@ export const samplesOf = (metrics: string, name: string): Sample[] =>
   [...metrics.matchAll(new RegExp(`^${name}(\\{.*\\})? (\\S+)`, 'gm'))]
     .map(([, labels = '', value = '']) => ({ labels, value: Number(value.replace(/Inf$/, 'Infinity')) }))
     .filter(({ value }) => !Number.isNaN(value));
+
+export const labelOf = ({ labels }: Sample, name: string): string | undefined =>
+  new RegExp(`\\b${name}="([^"]*)"`).exec(labels)?.[1];

@@ -1,8 +1,8 @@
 /** What `muster doctor` says about the access settings of single services, from their metrics. Pure. */
 import { samplesOf } from '../cluster-client/metric-samples.js';
 import type { Finding, SelfReport } from './diagnosis.js';
+import { someOf } from './layout.js';
 
-const NAMES_MAX = 3;
 const SETTINGS = [
   { to: 'reads', name: 'openReads', verb: 'read', services: ['coordinator', 'gateway', 'producer', 'consumer'] },
   { to: 'posts', name: 'openPosts', verb: 'post log records', services: ['gateway', 'producer'] },
@@ -19,14 +19,14 @@ const ofForgotten = (reports: readonly SelfReport[]): Finding[] =>
     const concerned = reports.filter(({ member }) => services.includes(member.service));
     const [closed = [], open = []] = [0, 1].map((value) => reporting(concerned, 'access_open', value, `to="${to}"`));
     if (closed.length === 0 || open.length === 0) return [];
-    const text = `anybody can ${verb} at ${named(open)}, although that is closed at ${named(closed)}`;
+    const text = `anybody can ${verb} at ${someOf(open)}, although that is closed at ${someOf(closed)}`;
     return [{ topic: 'access', state: 'wrong', text, remedy: `set access.${name} to false at every service` }];
   });
 
 function ofProxies(reports: readonly SelfReport[]): Finding[] {
   const gateways = reporting(reports, 'gateway_trusts_any_proxy', 1);
   if (gateways.length === 0) return [];
-  const text = `the X-Forwarded headers of any caller are passed on by ${named(gateways)}`;
+  const text = `the X-Forwarded headers of any caller are passed on by ${someOf(gateways)}`;
   return [{ topic: 'proxies', state: 'ok', text, remedy: 'list your load balancers in accounts.proxies' }];
 }
 
@@ -36,7 +36,3 @@ const reporting = (reports: readonly SelfReport[], metric: string, value: number
       samplesOf(metrics, metric).some((one) => one.value === value && one.labels.includes(label)),
     )
     .map(({ member }) => member.nodeId);
-
-const named = (nodeIds: readonly string[]): string =>
-  nodeIds.slice(0, NAMES_MAX).join(', ') +
-  (nodeIds.length > NAMES_MAX ? ` and ${nodeIds.length - NAMES_MAX} more` : '');

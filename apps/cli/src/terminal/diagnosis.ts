@@ -1,12 +1,12 @@
 /** Derives problems and remedies from the status reports of a cluster. Pure. */
 import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { briefly, spellDuration } from '@muster/explain';
-import { samplesOf } from '../cluster-client/metric-samples.js';
+import { labelOf, samplesOf } from '../cluster-client/metric-samples.js';
 import type { PortTrial } from '../cluster-client/port-trial.js';
 import type { RaftView } from '../cluster-client/raft-client.js';
 import type { ProcessRow } from '../local-cluster/state-file.js';
 import { ofOpenDoors } from './access-findings.js';
-import { spellBytes } from './layout.js';
+import { someOf, spellBytes } from './layout.js';
 import { problems } from './raft-table.js';
 import { stateVersionsOf, upgradeAdvice } from './state-version.js';
 
@@ -41,7 +41,6 @@ const DISK_FREE_BYTES_MIN = 250_000_000;
 /** As in the alert `MusterBusAway`. */
 const CANARY_SECONDS_MAX = 10;
 /** Members that are named in one line. */
-const NAMES_MAX = 3;
 
 export function diagnose(
   status: ClusterStatus,
@@ -140,11 +139,6 @@ function ofServices(reports: readonly SelfReport[]): Finding[] {
   ];
 }
 
-const someOf = (names: readonly string[]): string =>
-  names.length <= NAMES_MAX
-    ? names.join(', ')
-    : `${names.slice(0, NAMES_MAX).join(', ')} and ${names.length - NAMES_MAX} more`;
-
 function ofClocks(reports: readonly SelfReport[]): Finding[] {
   const known = reports.filter((one): one is SelfReport & { aheadMs: number } => one.aheadMs !== null);
   const off = known.filter(({ aheadMs }) => Math.abs(aheadMs) > CLOCK_MS_MAX);
@@ -167,10 +161,7 @@ const nodesOf = (all: readonly { readonly nodeId: string }[]): string =>
   someOf([...new Set(all.map(({ nodeId }) => nodeId))]);
 
 function ofReleases(reports: readonly SelfReport[]): Finding[] {
-  const releases = Map.groupBy(
-    samplesIn(reports, 'muster_service_info'),
-    ({ labels }) => /\bversion="([^"]*)"/.exec(labels)?.[1],
-  );
+  const releases = Map.groupBy(samplesIn(reports, 'muster_service_info'), (sample) => labelOf(sample, 'version'));
   if (releases.size <= 1)
     return [...releases.keys()].flatMap((release) => ok('release', `Muster's services run ${release}`));
   const each = [...releases].map(([release, nodes]) => `${release} on ${nodesOf(nodes)}`);
@@ -239,7 +230,7 @@ function ofTopics(reports: readonly SelfReport[]): Finding[] {
 
 function ofReplicas(reports: readonly SelfReport[]): Finding[] {
   const short = samplesIn(reports, 'messaging_topic_replicas_missing').filter(({ value }) => value > 0);
-  const topics = [...new Set(short.map(({ labels }) => /\btopic="([^"]*)"/.exec(labels)?.[1] ?? ''))].toSorted();
+  const topics = [...new Set(short.map((sample) => labelOf(sample, 'topic') ?? ''))].toSorted();
   if (topics.length === 0) return [];
   const text = `too few replicas to lose a broker safely: ${someOf(topics)}`;
   return [wrong('topics', text, 'add replicas: docs/kafka.md#replicas')];
@@ -270,7 +261,7 @@ function ofTokens({ membership, hasQuorum }: ClusterStatus): Finding[] {
 /** An agent that is refused and has no bus never becomes a member, so only its address is known. */
 function ofRefusedAgents(reports: readonly SelfReport[]): Finding[] {
   const refused = ['coordinator', 'gateway'].flatMap((service) => samplesIn(reports, `${service}_agent_refused`));
-  const addresses = [...new Set(refused.map(({ labels }) => /\baddress="([^"]*)"/.exec(labels)?.[1] ?? ''))].toSorted();
+  const addresses = [...new Set(refused.map((sample) => labelOf(sample, 'address') ?? ''))].toSorted();
   if (addresses.length === 0) return [];
   const text = `agents at ${someOf(addresses)} are refused: their token is wrong or missing`;
   return [wrong('access', text, TOKEN_REMEDY)];

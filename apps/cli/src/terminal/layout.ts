@@ -1,10 +1,18 @@
 /** Aligns text into columns and paragraphs. Widths are counted without colour codes. */
 import { stripVTControlCharacters } from 'node:util';
 
+const NAMES_MAX = 3;
+
 const widthOf = (text: string): number => stripVTControlCharacters(text).length;
 
 export const padRight = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - widthOf(text)));
 export const padLeft = (text: string, width: number): string => ' '.repeat(Math.max(0, width - widthOf(text))) + text;
+
+/** The first few names, and how many are left out. */
+export const someOf = (names: readonly string[]): string =>
+  names.length <= NAMES_MAX
+    ? names.join(', ')
+    : `${names.slice(0, NAMES_MAX).join(', ')} and ${names.length - NAMES_MAX} more`;
 
 export interface Column {
   readonly title: string;
