@@ -55,7 +55,7 @@ test('what is taken from a build is found, each by its name', async () => {
   change(
     copy,
     'apps/consumer/dist/api-description.js',
-    `parameter('cursor', '\`nextCursor\` of the page before', form('cursor')),`,
+    `queryParameter('cursor', '\`nextCursor\` of the page before', form('cursor')),`,
     '',
   );
   change(copy, 'apps/consumer/dist/sink/sink-metrics.js', `const labelNames = ['topic'];`, 'const labelNames = [];');

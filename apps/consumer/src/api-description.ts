@@ -5,6 +5,7 @@ import {
   LOG_LEVELS,
   logCountSchema,
   PARAMETER_SCHEMAS,
+  queryParameter,
   storedEventsSchema,
   storedLogsSchema,
 } from '@muster/contracts';
@@ -14,55 +15,48 @@ import { describeBackup } from './backup/api-description.js';
 import { EVENT_STATUSES, LIMIT_DEFAULT, LIMIT_MAX } from './query/filters.js';
 import { overviewSchema } from './several/schemas.js';
 
-const parameter = (name: string, description: string, schema: object = { type: 'string' }): object => ({
-  name,
-  in: 'query',
-  required: false,
-  description,
-  schema,
-});
 const { whole, text, words, form } = PARAMETER_SCHEMAS;
 
 const TIMES = [
-  parameter(
+  queryParameter(
     'from',
     'From this moment on: ISO 8601 with zone, a date, Unix time, `now`, or an age such as `1h`',
     form('moment'),
   ),
-  parameter('to', 'Before this moment, in the same forms', form('moment')),
+  queryParameter('to', 'Before this moment, in the same forms', form('moment')),
 ];
 const LOG_FILTERS = [
   ...TIMES,
-  parameter('level', `One or several of ${LOG_LEVELS.join(',')}`, words(LOG_LEVELS)),
-  parameter('service', 'Service that wrote the record', PARAMETER_SCHEMAS.service()),
-  parameter('q', 'Text that the message or an attribute contains', text(200)),
-  parameter('source', 'Host, pod or file that the record came from', text(512)),
-  parameter('traceId', 'Value of the attribute `trace_id`, `traceId` or `trace.id`', {
+  queryParameter('level', `One or several of ${LOG_LEVELS.join(',')}`, words(LOG_LEVELS)),
+  queryParameter('service', 'Service that wrote the record', PARAMETER_SCHEMAS.service()),
+  queryParameter('q', 'Text that the message or an attribute contains', text(200)),
+  queryParameter('source', 'Host, pod or file that the record came from', text(512)),
+  queryParameter('traceId', 'Value of the attribute `trace_id`, `traceId` or `trace.id`', {
     type: 'string',
     pattern: String.raw`^[0-9A-Za-z][\w-]{0,127}$`,
   }),
-  parameter('attribute', '`NAME=VALUE`: an attribute has exactly this value. May be given up to eight times', {
+  queryParameter('attribute', '`NAME=VALUE`: an attribute has exactly this value. May be given up to eight times', {
     ...text(512),
     pattern: '^[^=]+=',
   }),
 ];
 const PAGE = [
-  parameter('limit', `Items per page; default ${LIMIT_DEFAULT}`, whole(1, LIMIT_MAX)),
-  parameter('cursor', '`nextCursor` of the page before', form('cursor')),
+  queryParameter('limit', `Items per page; default ${LIMIT_DEFAULT}`, whole(1, LIMIT_MAX)),
+  queryParameter('cursor', '`nextCursor` of the page before', form('cursor')),
 ];
-const CONSISTENCY = parameter(
+const CONSISTENCY = queryParameter(
   'consistency',
   'With several databases: `one` holder of each part answers (default), or a `quorum` of two',
   { type: 'string', enum: ['one', 'quorum'] },
 );
 const EVENT_FILTERS = [
   ...TIMES,
-  parameter('nodeId', 'Member that the event is about, or several after commas', PARAMETER_SCHEMAS.nodeIds()),
-  parameter('service', 'Service of the member, or several after commas', PARAMETER_SCHEMAS.services()),
-  parameter('zone', 'Zone of the member or the brake, or several after commas', text(512)),
-  parameter('source', '`source` of the events: one cluster, since it was founded', text(200)),
-  parameter('before', 'Index of the log; only what was agreed before it', whole(0, 10 ** 15 - 1)),
-  parameter('status', `One or several of ${EVENT_STATUSES.join(',')}`, words(EVENT_STATUSES)),
+  queryParameter('nodeId', 'Member that the event is about, or several after commas', PARAMETER_SCHEMAS.nodeIds()),
+  queryParameter('service', 'Service of the member, or several after commas', PARAMETER_SCHEMAS.services()),
+  queryParameter('zone', 'Zone of the member or the brake, or several after commas', text(512)),
+  queryParameter('source', '`source` of the events: one cluster, since it was founded', text(200)),
+  queryParameter('before', 'Index of the log; only what was agreed before it', whole(0, 10 ** 15 - 1)),
+  queryParameter('status', `One or several of ${EVENT_STATUSES.join(',')}`, words(EVENT_STATUSES)),
 ];
 
 const get = (
@@ -89,7 +83,7 @@ const TAIL = {
     summary: 'New log records as server-sent events, in order of arrival.',
     parameters: [
       ...LOG_FILTERS,
-      { ...parameter('Last-Event-ID', 'Id of the event after which to resume'), in: 'header' },
+      { ...queryParameter('Last-Event-ID', 'Id of the event after which to resume'), in: 'header' },
     ],
     responses: {
       200: {

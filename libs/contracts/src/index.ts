@@ -175,7 +175,7 @@ export type {
   ServiceHistory,
   ServicesHistory,
 } from './history.js';
-export { PARAMETER_SCHEMAS } from './parameter-schemas.js';
+export { PARAMETER_SCHEMAS, queryParameter } from './parameter-schemas.js';
 export { HISTORY_LIMITS, historyPaths } from './history-paths.js';
 export {
   type CoordinatorsView,

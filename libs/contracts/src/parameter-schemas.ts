@@ -21,3 +21,17 @@ export const PARAMETER_SCHEMAS = {
   nodeId: (): object => ({ type: 'string', pattern: `^${patternOf(nodeIdSchema)}$` }),
   nodeIds: (): object => several(patternOf(nodeIdSchema)),
 };
+
+/** OpenAPI description of a query parameter. */
+export const queryParameter = (
+  name: string,
+  description: string,
+  schema: object = { type: 'string' },
+  required = false,
+): object => ({
+  name,
+  in: 'query',
+  required,
+  description,
+  schema,
+});

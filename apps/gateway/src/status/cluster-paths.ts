@@ -13,23 +13,17 @@ import {
   memberStatusViewSchema,
   PARAMETER_SCHEMAS,
   pastEventsSchema,
+  queryParameter,
   watchMessageSchema,
   whySchema,
 } from '@muster/contracts';
 import { filterSchema, LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL } from '@muster/observability';
 import { z } from 'zod';
 
-const query = (name: string, description: string, schema: object, required = false): object => ({
-  name,
-  in: 'query',
-  required,
-  description,
-  schema,
-});
 const text = { type: 'string' };
 const { whole } = PARAMETER_SCHEMAS;
 
-const CONSISTENCY = query(
+const CONSISTENCY = queryParameter(
   'consistency',
   'Read consistency: by default the gateway answers from its own view; otherwise it asks a coordinator.',
   { type: 'string', enum: CONSISTENCIES },
@@ -38,13 +32,21 @@ const ID = { name: 'id', in: 'path', required: true, description: 'Name of a mem
 const UNKNOWN = { 404: { description: 'no member has that name' } };
 const SENSELESS = { 400: { description: 'a parameter is invalid; the message names it and its value' } };
 const EVENT_PARAMETERS = [
-  query('format', '`json`: a gateway gives pages only.', { type: 'string', enum: ['json'] }, true),
-  query('before', 'Index before which to begin, newest first.', whole(1)),
+  queryParameter('format', '`json`: a gateway gives pages only.', { type: 'string', enum: ['json'] }, true),
+  queryParameter('before', 'Index before which to begin, newest first.', whole(1)),
   ...['nodeId', 'service', 'zone', 'status'].map((name) =>
-    query(name, 'Only events with this value, newest first; separate several with commas.', filterSchema(name)),
+    queryParameter(
+      name,
+      'Only events with this value, newest first; separate several with commas.',
+      filterSchema(name),
+    ),
   ),
-  query('since', 'Index after which to begin, oldest first. Not together with `before` or a filter.', whole(0)),
-  query('limit', 'Changes on a page.', whole(1, 1000)),
+  queryParameter(
+    'since',
+    'Index after which to begin, oldest first. Not together with `before` or a filter.',
+    whole(0),
+  ),
+  queryParameter('limit', 'Changes on a page.', whole(1, 1000)),
 ];
 
 /** `GET /cluster/routes`. */
@@ -114,7 +116,7 @@ const memberPaths = (): Record<string, object> => ({
     answer: answerOf('the members', z.object({ members: z.array(memberStatusViewSchema) })),
     parameters: [
       ...['service', 'status', 'zone'].map((name) =>
-        query(name, 'Only members with this value; separate several with commas.', filterSchema(name)),
+        queryParameter(name, 'Only members with this value; separate several with commas.', filterSchema(name)),
       ),
       CONSISTENCY,
     ],
@@ -153,7 +155,7 @@ const pastPaths = (): Record<string, object> => ({
     operationId: 'getHistory',
     summary: 'The number of unhealthy and of DOWN members over time.',
     answer: answerOf('the maximum in each step; null where the history is no longer kept', clusterHistorySchema),
-    parameters: [query('minutes', 'How far back; 60 by default.', whole(1, 1440))],
+    parameters: [queryParameter('minutes', 'How far back; 60 by default.', whole(1, 1440))],
     refusals: SENSELESS,
   }),
   '/cluster/coordinators': read({
@@ -177,7 +179,7 @@ export const clusterPaths = (): Record<string, object> => ({
     operationId: 'listConsumerGroups',
     summary: 'How each consumer group gets on.',
     answer: answerOf('the groups, worst first', consumerGroupsSchema),
-    parameters: [query('group', 'Only this group, with its partitions.', { type: 'string' })],
+    parameters: [queryParameter('group', 'Only this group, with its partitions.', { type: 'string' })],
   }),
   '/cluster/routes': read({
     operationId: 'listRoutes',

@@ -18,11 +18,12 @@ import {
   operatorResultSchema,
   PARAMETER_SCHEMAS,
   pastEventsSchema,
+  queryParameter,
   watchMessageSchema,
   whySchema,
 } from '@muster/contracts';
 import { z } from 'zod';
-import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, query, read, schemaOf } from './openapi.js';
+import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, read, schemaOf } from './openapi.js';
 import { groupsPaths } from './groups-paths.js';
 import { filterSchema, LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL, WATCH_KNOWN } from '@muster/observability';
 
@@ -58,7 +59,7 @@ function memberPaths(): Paths {
         summary: 'All known members, ordered by name, or those that the filters name.',
         parameters: [
           ...['service', 'status', 'zone'].map((name) =>
-            query(name, 'Only members with this value; separate several with commas.', filterSchema(name)),
+            queryParameter(name, 'Only members with this value; separate several with commas.', filterSchema(name)),
           ),
           CONSISTENCY,
         ],
@@ -136,10 +137,10 @@ function beatPaths(): Paths {
 }
 
 const EVENT_FILTERS = [
-  query('nodeId', 'Only events about this member, or one of several after commas.'),
-  query('service', 'Only events about members of this service.'),
-  query('zone', 'Only events of this zone.'),
-  query('status', 'Only transitions to this status.', filterSchema('status')),
+  queryParameter('nodeId', 'Only events about this member, or one of several after commas.'),
+  queryParameter('service', 'Only events about members of this service.'),
+  queryParameter('zone', 'Only events of this zone.'),
+  queryParameter('status', 'Only transitions to this status.', filterSchema('status')),
 ];
 
 function streamPaths(): Paths {
@@ -151,19 +152,19 @@ function streamPaths(): Paths {
         description:
           'A page goes onwards from `since`. With `before` or a filter it goes back from there, or from the newest event, and takes no `since`. A stream heeds only `since`.',
         parameters: [
-          query(
+          queryParameter(
             'since',
             'Index after which to begin; the header Last-Event-ID does the same.',
             PARAMETER_SCHEMAS.whole(0),
           ),
-          query(
+          queryParameter(
             'before',
             'Index before which to begin, newest first. With format=json only.',
             PARAMETER_SCHEMAS.whole(1),
           ),
           ...EVENT_FILTERS,
-          query('format', '`json` for a page instead of a stream.'),
-          query(
+          queryParameter('format', '`json` for a page instead of a stream.'),
+          queryParameter(
             'limit',
             'Changes on a page; changes that were agreed together are never cut.',
             PARAMETER_SCHEMAS.whole(1, 1000),
@@ -222,7 +223,10 @@ function overviewPaths(): Paths {
       get: {
         operationId: 'getHistory',
         summary: 'The number of unhealthy and of DOWN members over time.',
-        parameters: [query('minutes', 'How far back; 60 by default.', PARAMETER_SCHEMAS.whole(1, 1440)), CONSISTENCY],
+        parameters: [
+          queryParameter('minutes', 'How far back; 60 by default.', PARAMETER_SCHEMAS.whole(1, 1440)),
+          CONSISTENCY,
+        ],
         responses: {
           200: read('the maximum in each step; null where the history is no longer kept', clusterHistorySchema),
           400: ERROR,

@@ -1,13 +1,13 @@
 /** The routes about consumer groups in OpenAPI. */
-import { consumerGroupsSchema, remedyAskedSchema, remedyTurnSchema } from '@muster/contracts';
-import { body, CONSISTENCY, ERROR, json, type Paths, query, read } from './openapi.js';
+import { consumerGroupsSchema, queryParameter, remedyAskedSchema, remedyTurnSchema } from '@muster/contracts';
+import { body, CONSISTENCY, ERROR, json, type Paths, read } from './openapi.js';
 
 export const groupsPaths = (): Paths => ({
   '/cluster/groups': {
     get: {
       operationId: 'listConsumerGroups',
       summary: 'How each consumer group gets on, as the leader knows it.',
-      parameters: [query('group', 'Only this group, with its partitions.'), CONSISTENCY],
+      parameters: [queryParameter('group', 'Only this group, with its partitions.'), CONSISTENCY],
       responses: { 200: read('the groups, worst first', consumerGroupsSchema), 503: ERROR },
     },
   },

@@ -29,13 +29,6 @@ export const body = (schema: z.ZodType): object => ({
 /** The schema of a request. */
 export const schemaOf = (schema: z.ZodType): object => z.toJSONSchema(schema, { target: 'openapi-3.0', io: 'input' });
 export const json = (description: string, schema: z.ZodType): object => answerOf(description, schema);
-export const query = (name: string, description: string, schema: object = { type: 'string' }): object => ({
-  name,
-  in: 'query',
-  required: false,
-  description,
-  schema,
-});
 
 export const ERROR = json('What was wrong, and what to do.', errorBodySchema);
 export const CONSISTENCY = {

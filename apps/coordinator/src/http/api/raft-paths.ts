@@ -1,6 +1,7 @@
 /** The routes under `/raft` in OpenAPI. */
 import {
   NONCE_HEADER,
+  queryParameter,
   raftIntroductionSchema,
   raftJoinAnswerSchema,
   raftJoinNonceSchema,
@@ -17,7 +18,7 @@ import {
   SIGNATURE_HEADER,
 } from '@muster/contracts';
 import { z } from 'zod';
-import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, query, read } from './openapi.js';
+import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, read } from './openapi.js';
 
 const REFUSALS = { 400: ERROR, 401: ERROR, 403: ERROR, 409: ERROR, 503: ERROR };
 const OPERATOR = { security: [{ clusterSecret: [] }] };
@@ -127,7 +128,7 @@ function joiningPaths(): Paths {
         summary: `Who this coordinator is, for others; signed in the header ${SIGNATURE_HEADER}.`,
         parameters: [
           {
-            ...query('nonce', 'Different each time.', { type: 'string', pattern: '^[A-Za-z0-9_-]{8,128}$' }),
+            ...queryParameter('nonce', 'Different each time.', { type: 'string', pattern: '^[A-Za-z0-9_-]{8,128}$' }),
             required: true,
           },
         ],
