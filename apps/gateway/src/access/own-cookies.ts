@@ -1,7 +1,7 @@
 /** Keeps members from setting or deleting the cookies of a sign-in. Pure. */
 
 /** The cookies of a sign-in at a provider begin with this. */
-const JOURNEY = 'muster-journey';
+export const JOURNEY = 'muster-journey';
 
 /** `pair` is a cookie as `Cookie` or `Set-Cookie` has it. `session` is the name of the session cookie. */
 export function isOwnCookie(pair: string, session: string): boolean {

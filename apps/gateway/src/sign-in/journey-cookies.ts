@@ -1,9 +1,10 @@
 /** Keeps each sign-in that is under way at a provider in a cookie of its own, so that several tabs can sign in at once. */
 import type { IncomingMessage } from 'node:http';
 import { cameOverHttps, readCookie, setCookie } from '@muster/sessions';
+import { JOURNEY } from '../access/own-cookies.js';
 import type { Journey } from './provider.js';
 
-const NAME = 'muster-journey-';
+const NAME = `${JOURNEY}-`;
 /** Time to sign in at a provider. Seconds. */
 const JOURNEY_S = 900;
 /** Abandoned sign-ins must not make the headers of a browser too large for a proxy, which often takes 8 KB. */

@@ -3,7 +3,7 @@ import { eachLeaf, leafOf, limitedSetter } from '../reader/attributes.js';
 import { serviceOf } from '../reader/fields.js';
 import { levelOfTelemetry, levelOfWord } from '../reader/levels.js';
 import { readLine, readParsed } from '../reader/line.js';
-import type { Attributes, Reading } from '../reader/reading.js';
+import { type Attributes, NO_MESSAGE, type Reading } from '../reader/reading.js';
 import { type TimeContext, timeOf } from '../reader/times.js';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -16,8 +16,6 @@ export interface Part {
   readonly fields: Fields;
   readonly parts: Iterable<Part>;
 }
-
-const NO_MESSAGE = '(no message)';
 
 /** Yields null for each resource and scope. Throws an error with the reason if the request has another shape. */
 export function* readRequest(request: Part, context: TimeContext): Generator<Reading | null> {

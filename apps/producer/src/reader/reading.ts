@@ -3,6 +3,9 @@ import type { LogLevel, LogRecord } from '@muster/contracts';
 
 export type Attributes = LogRecord['attributes'];
 
+/** The message of a record that was sent without one. */
+export const NO_MESSAGE = '(no message)';
+
 export interface Reading {
   readonly timeUnixMs?: number | undefined;
   readonly level?: LogLevel | undefined;

@@ -13,6 +13,7 @@ import type { LogPublisher } from '../publish/log-publisher.js';
 import { newRecord } from '../publish/new-record.js';
 import { decodeText } from '../reader/encoding.js';
 import { isBlank, readLine } from '../reader/line.js';
+import { NO_MESSAGE } from '../reader/reading.js';
 import { type Frame, FrameSplitter } from './frame-splitter.js';
 import { kernelDrops } from './kernel-drops.js';
 import { RecordQueue } from './record-queue.js';
@@ -23,7 +24,6 @@ const BATCH_MAX = 1000;
 const TURN_MESSAGES = 200;
 /** At `syslog.connectionsMax`, a connection that was silent this long gives way to a new one. Milliseconds. */
 const SILENT_MS_MAX = 60_000;
-const NO_MESSAGE = '(no message)';
 const FLUSH_MS_MAX = 2000;
 /** For bursts. The system may grant less (`net.core.rmem_max`). */
 const UDP_BUFFER_BYTES = 4 * 1024 * 1024;

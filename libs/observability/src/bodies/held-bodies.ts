@@ -10,6 +10,7 @@ import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Counter, Gauge, type Registry } from 'prom-client';
+import { isRead } from '../access/route-rule.js';
 import { ByteBudget, type Claim } from './byte-budget.js';
 
 const [KIB, MIB] = [1024, 1024 * 1024];
@@ -54,7 +55,7 @@ export function holdBodies(app: NestFastifyApplication, metrics: Registry): void
   const server = app.getHttpAdapter().getInstance();
   const bodies = new Bodies(metrics);
   server.addHook('preParsing', async (request, reply, payload) => {
-    if (request.method === 'GET' || request.method === 'HEAD') return payload;
+    if (isRead(request.method)) return payload;
     const holding = new Holding(bodies, request, reply.raw);
     holdings.set(request.raw, holding);
     const { bodyLimit } = request.routeOptions;

@@ -11,7 +11,9 @@ const UNPACKED = `unnest(ids) AS id, unnest(times) AS time, level, service, unne
   unnest(producer_ids) AS producer_id, unnest(messages) AS message, unnest(attributes) AS attributes, topic,
   topic_generation, unnest(topic_partitions) AS topic_partition, unnest(topic_offsets) AS topic_offset`;
 
-const GRANTEE = `CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
+/** The role in a row of `aclexplode`, as SQL names it. */
+export const GRANTEE_NAME = `CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END`;
+const GRANTEE = `${GRANTEE_NAME}
   || CASE WHEN is_grantable THEN ' WITH GRANT OPTION' ELSE '' END`;
 
 /** Selects the statements that give the view the column grants of a table, which `table` names in SQL. */

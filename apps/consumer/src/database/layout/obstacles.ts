@@ -1,5 +1,6 @@
 /** Finds what users have built on the log tables, and would lose or see misbehave when records move into blocks. */
 import type { Query } from '../format.js';
+import { GRANTEE_NAME } from './log-view.js';
 
 const OWN_COLUMNS = `'{id,time,level,service,source,producer_id,message,attributes,topic,topic_generation,topic_partition,topic_offset}'`;
 const OWN_INDEXES = `'{log_record_time,log_record_service_time,log_record_trouble_time,log_record_message_trigrams}'`;
@@ -33,7 +34,7 @@ const ON_TABLE = `${builtOn(`v.relkind = 'v' AND pg_has_role(v.relowner, 'USAGE'
     JOIN pg_publication_tables USING (pubname)
   WHERE tablename = t.relname AND to_regnamespace(quote_ident(schemaname)) = t.relnamespace
     AND NOT EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid = t.oid)
-  UNION SELECT format('default privileges of %s', CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
+  UNION SELECT format('default privileges of %s', ${GRANTEE_NAME})
   FROM t, pg_default_acl, aclexplode(defaclacl)
   WHERE defaclobjtype = 'r' AND pg_get_userbyid(defaclrole) = current_user AND defaclnamespace IN (0, t.relnamespace)
     AND NOT has_table_privilege(grantee, t.oid, privilege_type)`;
@@ -57,7 +58,7 @@ export const obstaclesToPacking = (query: Query): Promise<string[]> => namesOf(q
 export const readersOfView = (query: Query): Promise<string[]> =>
   namesOf(
     query,
-    `SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END AS name
+    `SELECT DISTINCT ${GRANTEE_NAME} AS name
     FROM pg_class, aclexplode(relacl) WHERE oid = 'log_record'::regclass AND privilege_type = 'SELECT' AND grantee <> relowner`,
   );
 
