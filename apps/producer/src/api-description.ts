@@ -58,7 +58,9 @@ export function describeProducerApi(document: ApiDocument): void {
         400: { description: 'A record is at fault, named by index, field and value; nothing was accepted.' },
         413: { description: 'A record is too large, or the body is, before or after decompression.' },
         415: { description: 'The content type is not JSON, or the encoding is unknown.' },
-        503: { description: 'The bus is unavailable or full: nothing was stored; try again after Retry-After.' },
+        503: {
+          description: 'The bus is unavailable or full; some records may be stored. Retry after Retry-After.',
+        },
         504: {
           description:
             'The bus did not answer in time: it may or may not have stored the records; send them again with ids of their own.',

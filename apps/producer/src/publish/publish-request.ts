@@ -1,5 +1,5 @@
 /**
- * Publishes the records of one request, all or none, without holding all of them in memory.
+ * Publishes the records of one request without holding all of them in memory. If one is invalid, none is published.
  *
  * The records of an ordinary request are made once. Those of a large one are made twice: first to find a fault before
  * anything is sent, then in slices for the bus.
