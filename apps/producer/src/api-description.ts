@@ -6,7 +6,7 @@ import { ITEMS_MAX, LINES_MAX } from './intake/items.js';
 import { LINE_TYPES, PROTOBUF_TYPE, UNPACKERS } from './intake/received-body.js';
 
 const RULES = `
-All records of a request are taken, or none. 202 means that the bus has them.
+If one record of a request is invalid, none is taken. 202 means that the bus has them.
 
 * A record with no other fields than those of the first schema is held to their rules. Levels may also be what common
   loggers call them (\`WARNING\`, \`ERR\`, \`50\`); without one it is \`info\`. Nested attributes get names with dots
@@ -72,7 +72,7 @@ export function describeProducerApi(document: ApiDocument): void {
     post: {
       operationId: 'sendOtlpLogs',
       summary: 'Accepts log records by OTLP/HTTP.',
-      description: 'The body is an `ExportLogsServiceRequest`. All of its records are taken, or none.',
+      description: 'The body is an `ExportLogsServiceRequest`. If one record is invalid, none is taken.',
       requestBody: {
         required: true,
         content: {

@@ -56,23 +56,26 @@ export class LogPublisher {
     this.metrics.produced.inc({ origin }, count);
     const stopTimer = this.metrics.seconds.startTimer();
     this.inFlight += count;
+    let [stored, sent] = [0, 0];
     try {
       this.refuseAboveLimit(count);
-      for await (const slice of slices) await this.send(slice, origin);
+      for await (const slice of slices) {
+        sent += slice.length;
+        await this.send(slice, origin);
+        stored = sent;
+        this.counts.acknowledged += slice.length;
+        this.metrics.acknowledged.inc({ origin }, slice.length);
+      }
     } catch (error) {
-      this.counts.failed += count;
-      this.metrics.failed.inc(
-        { origin, reason: error instanceof BusError ? error.code.toLowerCase() : 'other' },
-        count,
-      );
+      const reason = error instanceof BusError ? error.code.toLowerCase() : 'other';
+      this.counts.failed += count - stored;
+      this.metrics.failed.inc({ origin, reason }, count - stored);
       this.options.operation(false);
-      throw error;
+      throw ofWholeCall(error, { count, stored, sent });
     } finally {
       this.inFlight -= count;
     }
     stopTimer();
-    this.counts.acknowledged += count;
-    this.metrics.acknowledged.inc({ origin }, count);
     this.options.operation(true);
   }
 
@@ -110,6 +113,15 @@ export class LogPublisher {
 }
 
 export const outgoingOf = (record: LogRecord): OutgoingRecord => ({ key: record.source, value: encodeLog(record) });
+
+/** The error of the bus is about one slice. This adds what became of the records before and after it. */
+function ofWholeCall(error: unknown, { count, stored, sent }: Record<'count' | 'stored' | 'sent', number>): unknown {
+  if (!(error instanceof BusError) || sent === 0 || sent - stored === count) return error;
+  const others = `of ${count} records the first ${stored} were stored, and the last ${count - sent} were not sent`;
+  const cause = error.message.replace(`${error.code}: `, '');
+  const message = `${others}; records ${stored + 1} to ${sent} failed (${cause})`;
+  return new BusError(error.code, error.retriable, message, { cause: error });
+}
 
 /** Lazy, so that nothing is encoded for a call that is refused. */
 function* oneSlice(records: readonly LogRecord[]): Generator<readonly OutgoingRecord[]> {
