@@ -52,8 +52,6 @@ export class Service {
    * idempotent and its body can be sent again.
    */
   readonly fetch = async (target: string | URL | Request, init: CallInit = {}): Promise<Response> => {
-    if (init.retryOn !== undefined && !(Array.isArray(init.retryOn) && init.retryOn.every(Number.isInteger)))
-      throw new TypeError(`retryOn is ${JSON.stringify(init.retryOn)}: list statuses, such as [502, 503]`);
     const request = target instanceof Request ? target : null;
     const path = targetOf(this.name, request === null ? (target as string | URL) : request.url);
     const body = await bodyOf(init.body === undefined ? request && (await bytesOf(request)) : init.body);

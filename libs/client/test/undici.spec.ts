@@ -49,6 +49,7 @@ describe.each([
     expect(await statuses({ retryOn: [500] })).toEqual(new Set([200]));
     expect(await statuses({ retryOn: [500], method: 'POST', body: 'x' })).toEqual(new Set([200, 500]));
     expect(await statuses({ retryOn: [500], method: 'POST', body: 'x', idempotent: true })).toEqual(new Set([200]));
+    await expect(statuses({ retryOn: 500 })).rejects.toThrow('retryOn is 500: list statuses, such as [502, 503]');
   });
 
   test('sends a POST once, but elsewhere when an instance is gone', async () => {

@@ -108,6 +108,7 @@ export class Caller {
 
   async send<T>(service: string, carrier: Carrier<T>, options: CallOptions): Promise<Answered<T>> {
     this.options.changes.check();
+    checkRetryOn(carrier.policy?.retryOn);
     const route = this.services.of(service, this.options.view());
     const { zone } = this.options.settings;
     const { router, budget } = route;
@@ -227,4 +228,9 @@ function outcomeOf(result: AttemptResult<unknown>): Outcome {
   if (result.kind === 'answered') return 'answered';
   if (result.kind === 'body-failed' || (result.kind === 'called-off' && !result.isFault)) return 'abandoned';
   return result.kind === 'failed' && result.wasSent ? 'broken' : 'unreachable';
+}
+
+function checkRetryOn(retryOn: unknown): void {
+  if (retryOn === undefined || (Array.isArray(retryOn) && retryOn.every(Number.isInteger))) return;
+  throw new TypeError(`retryOn is ${JSON.stringify(retryOn)}: list statuses, such as [502, 503]`);
 }
