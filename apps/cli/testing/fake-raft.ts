@@ -19,6 +19,8 @@ export class FakeRaft {
   answer: (change: Change) => readonly [number, object] = () => [200, this.status('c1')];
   /** What differs from a healthy group, by node id. */
   readonly says = new Map<string, Partial<RaftStatus>>();
+  /** True: every request is answered with 401. */
+  isClosed = false;
   private readonly servers: Server[] = [];
 
   /** c1 leads. */
@@ -97,6 +99,7 @@ export class FakeRaft {
     { method = '', url = '', headers }: IncomingMessage,
     body: unknown,
   ): readonly [number, object] {
+    if (this.isClosed) return [401, { error: { code: 'UNAUTHORIZED', message: 'no token' } }];
     if (method === 'GET' && url === '/raft/status') return [200, this.status(nodeId)];
     if (method === 'GET' && url === '/cluster/status') return [200, this.cluster()];
     if (url.startsWith('/raft/introduction'))

@@ -101,11 +101,11 @@ export async function coordinatorsBehind(url: string, token?: Token): Promise<st
   }
 }
 
-const noCluster = (headline: string, refusals: readonly string[], advice: string): CliError =>
+export const noCluster = (headline: string, refusals: readonly string[], advice: string): CliError =>
   new CliError(EXIT.noCluster, [headline, ...refusals.map((line) => `  ${line}`), advice].join('\n'));
 
 /** The exit code is that of an absent cluster: scripts depend on it. */
-const clusterRefuses = (refusals: readonly string[]): CliError =>
+export const clusterRefuses = (refusals: readonly string[]): CliError =>
   noCluster(
     'the cluster refuses the request.',
     refusals,

@@ -1,7 +1,7 @@
 /** Collects the Raft status of every coordinator. */
 import type { RaftPeer, RaftStatus } from '@muster/contracts';
-import { CliError, EXIT, messageOf } from '../exit-codes.js';
-import { coordinatorsBehind } from './cluster-client.js';
+import { type CliError, messageOf } from '../exit-codes.js';
+import { clusterRefuses, coordinatorsBehind, noCluster } from './cluster-client.js';
 import { getJson, type Token } from './http-json.js';
 import { tokenAt } from './token-rule.js';
 
@@ -50,19 +50,18 @@ export async function readRaft(urls: readonly string[], token?: Token): Promise<
     .toSorted((a, b) => b.term - a.term || b.commitIndex - a.commitIndex);
   const leader = newest.find(({ state }) => state === 'leader') ?? null;
   const best = leader ?? newest[0];
-  if (best === undefined)
-    throw new CliError(
-      EXIT.noCluster,
-      [
-        'no coordinator answers.',
-        ...words.map(({ url, why }) => `  ${url}: ${why}`),
-        'Start a cluster with `npm start`, or say where a coordinator is: --url http://HOST:8081',
-      ].join('\n'),
-    );
+  if (best === undefined) throw noStatus(words);
   const members = best.peers
     .toSorted((a, b) => (a.nodeId < b.nodeId ? -1 : 1))
     .map((peer) => ({ peer, status: answers.find(({ status }) => status.nodeId === peer.nodeId)?.status ?? null }));
   return { answers, leader, best, members };
+}
+
+function noStatus(words: readonly CoordinatorWord[]): CliError {
+  const reasons = words.map(({ url, why }) => `${url}: ${why}`);
+  if (words.some(({ why }) => /^answered 40[13]$/.test(why))) return clusterRefuses(reasons);
+  const advice = 'Start a cluster with `npm start`, or say where a coordinator is: --url http://HOST:8081';
+  return noCluster('no coordinator answers.', reasons, advice);
 }
 
 const NO_COORDINATOR = 'it is not a coordinator';

@@ -129,6 +129,14 @@ describe('status', () => {
     });
   });
 
+  test('coordinators that demand a token are not called absent', async () => {
+    raft.isClosed = true;
+    expect(await muster('status')).toMatchObject({
+      code: EXIT.noCluster,
+      err: expect.stringMatching(/the cluster refuses the request\.\n.*answered 401\nGive a token/),
+    });
+  });
+
   test('that nobody answers ends with 3 and all addresses', async () => {
     await raft.stop();
     expect(await muster('status')).toMatchObject({
