@@ -43,7 +43,7 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
     build: async (config, host) => {
       // Load the files that may be invalid first, while nothing would have to be closed.
       const access = gatewayAccess(config, host.logger, () => built?.source.lanes?.judgeAgain());
-      reportOwnToken(config.access, access, host.logger);
+      reportOwnToken(config.access, access, host);
       const routes = createRoutes(config, host);
       const signIn = await createSignIn(
         config,

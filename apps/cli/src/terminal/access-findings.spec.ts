@@ -19,3 +19,10 @@ test('a gateway without listed proxies gets a note', () =>
   expect(ofOpenDoors([report('gateway', 'gateway_trusts_any_proxy 1\n')])).toMatchObject([
     { state: 'ok', text: expect.stringContaining('gateway-1'), remedy: expect.stringContaining('accounts.proxies') },
   ]));
+
+test('a gateway whose own token cannot post is named', () => {
+  const metrics = 'gateway_token_lacks_role{role="viewer"} 0\ngateway_token_lacks_role{role="writer"} 1\n';
+  expect(ofOpenDoors([report('gateway', metrics)])).toMatchObject([
+    { state: 'wrong', text: expect.stringContaining('the token of gateway-1 lacks the role writer') },
+  ]);
+});

@@ -10,6 +10,7 @@ const SETTINGS = [
 
 export const ofOpenDoors = (reports: readonly SelfReport[]): Finding[] => [
   ...ofForgotten(reports),
+  ...ofGatewayTokens(reports),
   ...ofProxies(reports),
 ];
 
@@ -21,6 +22,14 @@ const ofForgotten = (reports: readonly SelfReport[]): Finding[] =>
     if (closed.length === 0 || open.length === 0) return [];
     const text = `anybody can ${verb} at ${someOf(open)}, although that is closed at ${someOf(closed)}`;
     return [{ topic: 'access', state: 'wrong', text, remedy: `set access.${name} to false at every service` }];
+  });
+
+const ofGatewayTokens = (reports: readonly SelfReport[]): Finding[] =>
+  ['viewer', 'writer'].flatMap((role): Finding[] => {
+    const gateways = reporting(reports, 'gateway_token_lacks_role', 1, `role="${role}"`);
+    if (gateways.length === 0) return [];
+    const text = `the token of ${someOf(gateways)} lacks the role ${role}, so allowed callers of /api/logs are refused`;
+    return [{ topic: 'access', state: 'wrong', text, remedy: `give it ${role} in access.rolesFile: docs/security.md` }];
   });
 
 function ofProxies(reports: readonly SelfReport[]): Finding[] {

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { coordinatorToken } from '@muster/observability';
+import { Registry } from 'prom-client';
 import { gatewayAccess, reportOwnToken } from './gateway-access.js';
 
 const SECRET = 'a secret of the cluster';
@@ -27,13 +28,15 @@ test.each([
   [{ token: 'the-token-that-reads' }, [expect.stringMatching(/own token lacks a role.* has writer in/)]],
   [{ token: 'the-token-that-reads', openPosts: true }, []],
   [{ token: 'the-token-that-does-both' }, []],
-])('a closed gateway checks its own token: %j', (more, expected) => {
+])('a closed gateway checks its own token: %j', async (more, expected) => {
   const rolesFile = join(folder, 'roles');
   writeFileSync(rolesFile, 'agent,viewer the-token-that-reads\nagent,viewer,writer the-token-that-does-both\n');
   const settings = { rolesFile, openReads: false, openPosts: false, ...more };
   const cluster = {} as Parameters<typeof gatewayAccess>[0]['cluster'];
+  const metrics = new Registry();
   const warnings: unknown[] = [];
   const logger = { ...silent, warn: (...words: unknown[]) => void warnings.push(words.at(-1)) };
-  reportOwnToken(settings, gatewayAccess({ access: settings, cluster }, silent), logger);
+  reportOwnToken(settings, gatewayAccess({ access: settings, cluster }, silent), { logger, metrics });
   expect(warnings).toEqual(expected);
+  expect(/lacks_role\{role="writer"\} 1/.test(await metrics.metrics())).toBe(expected.length > 0);
 });

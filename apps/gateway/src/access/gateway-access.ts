@@ -4,7 +4,8 @@
  */
 import { clusterSecrets, ConfigError, tokenSource } from '@muster/config';
 import type { Logger } from '@muster/contracts';
-import { Access, accessOf } from '@muster/observability';
+import { Access, accessOf, type Role, type ServiceHost } from '@muster/observability';
+import { Gauge } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
 
 /** `changed` is called after the tokens were reloaded. */
@@ -23,17 +24,31 @@ export function gatewayAccess(
 }
 
 /** Closed producers and consumers accept what a gateway passes on only if its own token has the role. */
-export function reportOwnToken(settings: GatewayConfig['access'], access: Access, logger: Logger): void {
+export function reportOwnToken(
+  settings: GatewayConfig['access'],
+  access: Access,
+  { logger, metrics }: Pick<ServiceHost, 'logger' | 'metrics'>,
+): void {
   const needed = [
     ...(settings.openReads ? [] : ['viewer' as const]),
     ...(settings.openPosts ? [] : ['writer' as const]),
   ];
   if (needed.length === 0) return;
-  const token = tokenSource(settings)();
-  const roles = needed.filter((role) => token === undefined || access.why(role, `Bearer ${token}`) !== null);
+  const ownToken = tokenSource(settings);
+  const lacks = (role: Role): boolean => ownToken() === undefined || access.why(role, `Bearer ${ownToken()}`) !== null;
+  new Gauge({
+    name: 'gateway_token_lacks_role',
+    help: "1 if this gateway's own token lacks a role that closed producers or consumers demand.",
+    labelNames: ['role'],
+    registers: [metrics],
+    collect() {
+      for (const role of needed) this.set({ role }, lacks(role) ? 1 : 0);
+    },
+  });
+  const roles = needed.filter(lacks);
   if (roles.length === 0) return;
   const problem =
-    token === undefined ? 'this gateway has no token of its own' : "this gateway's own token lacks a role";
+    ownToken() === undefined ? 'this gateway has no token of its own' : "this gateway's own token lacks a role";
   logger.warn(
     { roles },
     `${problem}, so allowed callers of /api/logs will be refused: set access.tokenFile or MUSTER_TOKEN to a token that has ${roles.join(' and ')} in access.rolesFile (docs/security.md)`,
