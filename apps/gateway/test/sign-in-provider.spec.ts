@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startService } from '@muster/observability';
@@ -19,8 +19,15 @@ beforeAll(() => void (console.warn = console.info = () => {}));
 afterAll(() => void Object.assign(console, { warn, info }));
 afterEach(() => close());
 
+type Fault = (response: ServerResponse) => unknown;
+
 /** A provider with its defaults, where groups and address come from UserInfo, and a browser at a gateway. */
-async function start({ provider = {}, env = {}, prefix = '' } = {}): Promise<Browser> {
+async function start({
+  provider = {},
+  env = {},
+  prefix = '',
+  atUserInfo = null as Fault | null,
+} = {}): Promise<Browser> {
   const folder = mkdtempSync(join(tmpdir(), 'muster-oidc-'));
   const [port, gatewayPort] = [await freePort(), await freePort()];
   const base = `http://127.0.0.1:${gatewayPort}`;
@@ -39,7 +46,10 @@ async function start({ provider = {}, env = {}, prefix = '' } = {}): Promise<Bro
     }),
     ...provider,
   });
-  const server = createServer(oidc.callback());
+  const serve = oidc.callback();
+  const server = createServer((request, response) =>
+    atUserInfo !== null && request.url === '/me' ? void atUserInfo(response) : serve(request, response),
+  );
   await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
   const gateway = await startService(
     gatewayService({
@@ -155,4 +165,13 @@ test('a browser that opens a closed route is sent to sign in, and a program gets
     expect([answer.status, answer.headers.get('location')]).toEqual([303, `/login?next=${encodeURIComponent(path)}`]);
     expect((await open(path, 'text/html, image/gif, */*')).status).toBe(401);
   }
+});
+
+test.each<[string, Fault]>([
+  ['answers 500', (response) => response.writeHead(500).end()],
+  ['never answers', () => {}],
+])('a provider whose UserInfo %s is called away, and nobody is told that they have no role', async (_, atUserInfo) => {
+  const browser = await start({ atUserInfo });
+  const answer = await signIn(browser, 'ada');
+  expect([answer.status, await answer.text()]).toEqual([503, expect.stringContaining('try again')]);
 });

@@ -73,8 +73,16 @@ export class Provider {
           cause: error,
         });
       });
-    const claims = await this.withUserInfo(configuration, tokens.claims() ?? {}, tokens.access_token);
+    const { claims, failure } = await this.withUserInfo(configuration, tokens.claims() ?? {}, tokens.access_token);
     const person = personOf(claims, this.settings);
+    if (person === null && failure !== undefined)
+      throw new AppError(
+        'PROVIDER_AWAY',
+        `${this.issuer} does not say who you are (${failure}): try again in a minute`,
+        {
+          statusCode: 503,
+        },
+      );
     if (person === null)
       this.logger.warn(
         factsOf(claims, this.settings.groupsClaim),
@@ -84,14 +92,19 @@ export class Provider {
   }
 
   /** By the standard, groups and address come from the UserInfo endpoint. Many providers also put them in the token. */
-  private async withUserInfo(configuration: client.Configuration, claims: Claims, token: string): Promise<Claims> {
+  private async withUserInfo(
+    configuration: client.Configuration,
+    claims: Claims,
+    token: string,
+  ): Promise<{ readonly claims: Claims; readonly failure?: string }> {
     const hasEndpoint = configuration.serverMetadata().userinfo_endpoint !== undefined;
-    if (!hasEndpoint || areComplete(claims, this.settings.groupsClaim)) return claims;
+    if (!hasEndpoint || areComplete(claims, this.settings.groupsClaim)) return { claims };
     try {
-      return merged(claims, await client.fetchUserInfo(configuration, token, String(claims['sub'])));
+      return { claims: merged(claims, await client.fetchUserInfo(configuration, token, String(claims['sub']))) };
     } catch (error) {
-      this.logger.warn({ reason: messageOf(error) }, 'UserInfo cannot be read: only the claims of the ID token count');
-      return claims;
+      const failure = messageOf(error);
+      this.logger.warn({ reason: failure }, 'UserInfo cannot be read: only the claims of the ID token count');
+      return { claims, failure };
     }
   }
 
