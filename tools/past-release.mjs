@@ -47,8 +47,10 @@ export async function pastRelease(commit = FIRST_RELEASE) {
 
 function run(command, args, cwd) {
   return new Promise((done, failed) => {
+    // jest sets NODE_ENV, with which a release would build its page for development and find it too large.
+    const env = { ...process.env, NODE_ENV: undefined };
     // What it prints is progress; standard output is for the result.
-    const child = spawn(command, args, { cwd, stdio: ['ignore', 2, 2] });
+    const child = spawn(command, args, { cwd, env, stdio: ['ignore', 2, 2] });
     child.once('error', failed);
     child.once('close', (code, signal) =>
       code === 0 ? done() : failed(new Error(`${[command, ...args].join(' ')} ended with ${signal ?? code}`)),
