@@ -8,38 +8,15 @@ import { isBuiltin } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
+import { floorOf, FLOORS, PACKAGES, TEST_SUPPORT, whyForbidden } from './boundaries/floors.mjs';
+import { importsOf } from './boundaries/imports.mjs';
+import { impuritiesIn } from './boundaries/purity.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
-/** Project types that each type may depend on in its production code; specs may also use `testing`. */
-const ALLOWED = {
-  app: ['shell', 'core', 'contract', 'util'],
-  shell: ['core', 'contract', 'util'],
-  core: ['contract'],
-  contract: [],
-  util: [],
-  testing: ['shell', 'core', 'contract', 'util', 'testing'],
-};
-/** The only edges between cores: all others are composed by apps. */
-const CORE_EDGES = {
-  '@muster/raft-group': ['@muster/raft'],
-  '@muster/history': ['@muster/membership'],
-  '@muster/evidence': ['@muster/explain', '@muster/failure-detector', '@muster/health-score', '@muster/membership'],
-};
-/** The only edges between shells: these keep data in the shared store, and the registry also builds responses. */
-const SHELL_EDGES = {
-  '@muster/registry': ['@muster/observability', '@muster/shared-store'],
-  '@muster/sessions': ['@muster/shared-store'],
-  '@muster/accounts': ['@muster/shared-store'],
-};
 /** Public modules beside an index, for code that most users of the package must not load. */
 const FURTHER_ENTRIES = new Set(['@muster/gossip-node/protocol']);
-/** npm packages that each type may import; null: any in its package.json. */
-const PACKAGES = { app: null, shell: null, testing: null, core: [], contract: ['zod'], util: ['zod', 'yaml'] };
 /** The only folder whose production code may import the Kafka client. */
-const KAFKA_DOOR = join('libs', 'messaging', 'src', 'kafka');
-/** What makes a core impure although it compiles. */
-const CLOCKS = ['Date', 'performance', 'setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'];
-const IMPURE = new Set([...CLOCKS, 'Promise', 'async', 'await', 'process', 'console', 'crypto', 'fetch']);
+const KAFKA_DOOR = join('libs', 'adapters', 'messaging', 'src', 'kafka');
 
 const problems = [];
 const problem = (text) => problems.push(text);
@@ -70,91 +47,29 @@ const isTestCode = (path) => /\.spec\.tsx?$|[\\/](test|testing)[\\/]/.test(path)
 const isNodeModule = (specifier) => specifier.startsWith('node:') || isBuiltin(specifier);
 const packageName = (specifier) => /^(@[^/]*\/)?[^/]*/.exec(specifier)[0];
 
-/** Every module a file names: imports, re-exports, import(), require(). */
-function importsOf(source) {
-  const found = [];
-  const visit = (node) => {
-    if ((ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) && node.moduleSpecifier) {
-      const typeOnly = ts.isImportDeclaration(node)
-        ? node.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword ||
-          node.importClause?.isTypeOnly === true ||
-          (node.importClause?.name === undefined &&
-            node.importClause?.namedBindings !== undefined &&
-            ts.isNamedImports(node.importClause.namedBindings) &&
-            node.importClause.namedBindings.elements.every((element) => element.isTypeOnly))
-        : node.isTypeOnly;
-      found.push({ specifier: node.moduleSpecifier.text, typeOnly });
-    }
-    const isCall =
-      ts.isCallExpression(node) &&
-      (node.expression.kind === ts.SyntaxKind.ImportKeyword ||
-        (ts.isIdentifier(node.expression) && node.expression.text === 'require'));
-    if (isCall && node.arguments[0] && ts.isStringLiteralLike(node.arguments[0]))
-      found.push({ specifier: node.arguments[0].text, typeOnly: false });
-    ts.forEachChild(node, visit);
-  };
-  visit(source);
-  return found;
-}
-
-function checkImports(project, path, source, types) {
-  const where = path.slice(root.length + 1);
+function checkImports(project, where, source, projects) {
+  const isTest = isTestCode(where);
   for (const { specifier, typeOnly } of importsOf(source)) {
     if (specifier.startsWith('.')) continue;
     if (isNodeModule(specifier)) {
-      if (project.type === 'core' && !isTestCode(path)) problem(`${where}: a core must not import '${specifier}'`);
+      if (project.floor === 'cores' && !isTest) problem(`${where}: a core must not import '${specifier}'`);
       continue;
     }
     const name = packageName(specifier);
-    const target = types.get(name);
+    const target = projects.get(name);
     if (target !== undefined) {
       if (specifier !== name && !FURTHER_ENTRIES.has(specifier))
         problem(`${where}: import '${name}', not '${specifier}': only what its index exports is public`);
-      if (target === 'app') problem(`${where}: nothing imports an app, yet it imports '${name}'`);
-      const allowed = isTestCode(path) ? [...ALLOWED[project.type], 'testing'] : ALLOWED[project.type];
-      const isCoreEdge = CORE_EDGES[project.name]?.includes(name) === true;
-      const isShellEdge = SHELL_EDGES[project.name]?.includes(name) === true;
-      if (!allowed.includes(target) && !isCoreEdge && !isShellEdge)
-        problem(`${where}: ${project.type} must not depend on ${target} ('${name}')`);
-      if (project.type === 'core' && !isTestCode(path) && !typeOnly && !isCoreEdge)
-        problem(`${where}: a core takes only types from '${name}': write 'import type'`);
+      const why = whyForbidden(project, target, { isTest, typeOnly });
+      if (why !== null) problem(`${where}: must not import '${name}': ${why}`);
     }
-    const isDeclared = project.declared.has(name) || (isTestCode(path) && project.rootDev.has(name));
+    const isDeclared = project.declared.has(name) || (isTest && rootDev.has(name));
     if (!isDeclared) problem(`${where}: imports '${name}' without declaring it in ${project.root}/package.json`);
-    const permitted = PACKAGES[project.type];
-    if (target === undefined && permitted !== null && !permitted.includes(name) && !isTestCode(path))
-      problem(`${where}: ${project.type} must not import '${name}'`);
-    if (name === 'kafkajs' && !where.startsWith(KAFKA_DOOR) && project.type !== 'testing' && !isTestCode(path))
+    if (target === undefined && PACKAGES[project.floor]?.includes(name) === false && !isTest)
+      problem(`${where}: a project in ${project.floor} must not import '${name}'`);
+    if (name === 'kafkajs' && !where.startsWith(KAFKA_DOOR) && project.floor !== TEST_SUPPORT && !isTest)
       problem(`${where}: the Kafka client is named under ${KAFKA_DOOR} only`);
   }
-}
-
-function checkPurity(path, source) {
-  const report = (node, name) => {
-    const { line } = source.getLineAndCharacterOfPosition(node.getStart(source));
-    problem(
-      `${path.slice(root.length + 1)}:${line + 1}: a core must not name '${name}': take time and randomness as parameters, return effects as data`,
-    );
-  };
-  const visit = (node) => {
-    if (ts.isIdentifier(node) && IMPURE.has(node.text) && !isOnlyAName(node)) report(node, node.text);
-    if (node.kind === ts.SyntaxKind.AsyncKeyword || ts.isAwaitExpression(node)) report(node, 'async');
-    if (isMathRandom(node, source)) report(node, 'Math.random');
-    ts.forEachChild(node, visit);
-  };
-  visit(source);
-}
-
-/** A property name, as in `it.process`, does not refer to a global. */
-function isOnlyAName(node) {
-  const { parent } = node;
-  const isMember = ts.isPropertyAccessExpression(parent) && parent.name === node;
-  return isMember || ts.isPropertySignature(parent) || ts.isPropertyAssignment(parent);
-}
-
-function isMathRandom(node, source) {
-  if (!ts.isPropertyAccessExpression(node) || node.name.text !== 'random') return false;
-  return node.expression.getText(source) === 'Math';
 }
 
 const graph = projectGraph();
@@ -164,21 +79,20 @@ const projects = Object.entries(graph.nodes)
   .filter(([, node]) => node.data.root !== '.')
   .map(([name, node]) => {
     const manifest = JSON.parse(readFileSync(join(root, node.data.root, 'package.json'), 'utf8'));
-    const tags = (node.data.tags ?? []).filter((tag) => tag.startsWith('type:'));
-    if (tags.length !== 1 || !(tags[0].slice(5) in ALLOWED))
-      problem(`${node.data.root}: needs exactly one tag of type:${Object.keys(ALLOWED).join('|')}`);
+    const floor = floorOf(node.data.root);
+    if (![...FLOORS, TEST_SUPPORT].includes(floor)) problem(`${node.data.root}: ${floor} is no floor`);
     return {
       name,
       root: node.data.root,
-      type: tags[0]?.slice(5),
+      shortName: name.replace('@muster/', ''),
+      floor,
       manifest,
-      rootDev,
       declared: new Set(Object.keys({ ...manifest.dependencies, ...manifest.devDependencies })),
     };
   });
 if (projects.length < 10) problem(`the graph holds ${projects.length} projects only: analysis is broken`);
 
-const types = new Map(projects.map((project) => [project.name, project.type]));
+const byName = new Map(projects.map((project) => [project.name, project]));
 const versions = new Map();
 for (const project of projects) {
   const seen = new Set((graph.dependencies[project.name] ?? []).map((edge) => edge.target));
@@ -186,7 +100,7 @@ for (const project of projects) {
     ...project.manifest.dependencies,
     ...project.manifest.devDependencies,
   })) {
-    if (types.has(name)) {
+    if (byName.has(name)) {
       if (!seen.has(name)) problem(`the graph lacks the declared edge ${project.name} -> ${name}: analysis is broken`);
       continue;
     }
@@ -205,8 +119,13 @@ for (const project of projects) {
       true,
       path.endsWith('x') ? ts.ScriptKind.TSX : ts.ScriptKind.TS,
     );
-    checkImports(project, path, source, types);
-    if (project.type === 'core' && !isTestCode(path)) checkPurity(path, source);
+    const where = path.slice(root.length + 1);
+    checkImports(project, where, source, byName);
+    if (project.floor !== 'cores' || isTestCode(where)) continue;
+    for (const { name, line } of impuritiesIn(source))
+      problem(
+        `${where}:${line}: a core must not name '${name}': take time and randomness as parameters, return effects as data`,
+      );
   }
 }
 

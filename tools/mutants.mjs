@@ -8,7 +8,7 @@
  * in a copy of its project. A mutant that survives is printed with its place, and the exit code is 1, as it is for a
  * mutant that does not apply or does not even load.
  *
- * A `file` may be in a library that the project runs (`../raft-node/src/…`). `specs` then names the folder of the specs
+ * A `file` may be in a library that the project runs (`../../adapters/raft-node/src/…`). `specs` then names the folder of the specs
  * that must catch the mutant.
  */
 import { spawn } from 'node:child_process';
@@ -28,6 +28,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { workspaceFolders } from './workspace.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const LIST = 'mutants.json';
@@ -55,11 +56,9 @@ const children = new Set();
 
 class Unusable extends Error {}
 
-/** Folders below apps/ and libs/ that have a list, or those that were asked for. */
+/** The projects that have a list, or those that were asked for. */
 function projects() {
-  const all = ['apps', 'libs']
-    .flatMap((parent) => readdirSync(join(root, parent)).map((name) => join(parent, name)))
-    .filter((folder) => existsSync(join(root, folder, LIST)));
+  const all = workspaceFolders(root).filter((folder) => existsSync(join(root, folder, LIST)));
   const wanted = options.project ?? [];
   const unknown = wanted.filter((word) => !all.some((folder) => basename(folder) === word));
   if (unknown.length > 0)
@@ -102,12 +101,12 @@ function copyOf(project, lane, mutants) {
   symlinkSync(join(root, 'node_modules'), join(home, 'node_modules'));
   if (existsSync(join(root, project, 'node_modules')))
     symlinkSync(join(root, project, 'node_modules'), join(folder, 'node_modules'));
-  for (const name of new Set(mutants.flatMap(({ file }) => /^\.\.\/([^/]+)/.exec(file)?.[1] ?? []))) {
+  for (const library of new Set(mutants.flatMap(({ file }) => /^\.\.\/\.\.\/[^/]+\/[^/]+/.exec(file) ?? []))) {
     // Found before the link to the checkout, which lies one folder further up.
-    const [copy, scope] = [join(folder, '..', name), join(folder, '..', 'node_modules', '@muster')];
-    cpSync(join(root, project, '..', name), copy, { recursive: true, filter });
+    const [copy, scope] = [join(folder, library), join(home, 'libs', 'node_modules', '@muster')];
+    cpSync(join(root, project, library), copy, { recursive: true, filter });
     mkdirSync(scope, { recursive: true });
-    symlinkSync(copy, join(scope, name));
+    symlinkSync(copy, join(scope, basename(library)));
   }
   return folder;
 }

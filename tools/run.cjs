@@ -6,7 +6,7 @@
  *   node tools/run.cjs --build           compiles everything
  *   node tools/run.cjs --test [--long] … tools/test.mjs
  *   node tools/run.cjs --bench …         benchmarks/dist/main.js
- *   node tools/run.cjs --simulate …      libs/simulation/dist/main.js
+ *   node tools/run.cjs --simulate …      libs/test-support/simulation/dist/main.js
  *   node tools/run.cjs --config-docs …   tools/config-docs.mjs
  *   node tools/run.cjs --api-docs …      tools/api-docs.mjs
  *   node tools/run.cjs --mutants …       tools/mutants.mjs
@@ -401,7 +401,7 @@ function apps() {
 
 /** What the two packages are made of. */
 function packed() {
-  return apps().concat(path.join('libs', 'client'));
+  return apps().concat(path.join('libs', 'sdk', 'client'));
 }
 
 var wanted = process.argv[2];
@@ -432,8 +432,8 @@ switch (wanted) {
     });
     break;
   case '--simulate':
-    prepare([path.join('libs', 'simulation')], function () {
-      run(path.join('libs', 'simulation', 'dist', 'main.js'), rest);
+    prepare([path.join('libs', 'test-support', 'simulation')], function () {
+      run(path.join('libs', 'test-support', 'simulation', 'dist', 'main.js'), rest);
     });
     break;
   case '--mutants':
@@ -454,7 +454,7 @@ switch (wanted) {
     });
     break;
   case '--packages':
-    prepare([path.join('libs', 'agent')], function () {
+    prepare([path.join('libs', 'sdk', 'agent')], function () {
       run(path.join('tools', 'release', 'packages.mjs'), rest);
     });
     break;

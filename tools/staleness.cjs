@@ -41,22 +41,24 @@ function digestOf(root, files, seeds) {
   return hash.digest('hex');
 }
 
-/** Folders that the workspace patterns of the root package.json name: `apps/*` and plain names. */
-function workspaceFolders(root) {
-  var manifest = readJson(path.join(root, 'package.json')) || {};
-  var folders = [];
-  (manifest.workspaces || []).forEach(function (pattern) {
-    if (pattern.slice(-2) !== '/*') {
-      folders.push(pattern);
-      return;
-    }
-    var parent = pattern.slice(0, -2);
-    var names = fs.existsSync(path.join(root, parent)) ? fs.readdirSync(path.join(root, parent)) : [];
-    names.forEach(function (name) {
-      folders.push(path.join(parent, name));
+/** The folders that match a workspace pattern, such as `apps/*`. */
+function foldersMatching(root, pattern) {
+  if (pattern.slice(-2) !== '/*') return [pattern];
+  return foldersMatching(root, pattern.slice(0, -2)).flatMap(function (parent) {
+    var isFolder = fs.existsSync(path.join(root, parent)) && fs.statSync(path.join(root, parent)).isDirectory();
+    return (isFolder ? fs.readdirSync(path.join(root, parent)) : []).map(function (name) {
+      return path.join(parent, name);
     });
   });
-  return folders
+}
+
+/** The projects that the root package.json names. */
+function workspaceFolders(root) {
+  var manifest = readJson(path.join(root, 'package.json')) || {};
+  return (manifest.workspaces || [])
+    .flatMap(function (pattern) {
+      return foldersMatching(root, pattern);
+    })
     .filter(function (folder) {
       return fs.existsSync(path.join(root, folder, 'package.json'));
     })

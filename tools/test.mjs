@@ -16,6 +16,7 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findServer, SERVER_ENV, SERVER_KINDS } from '@muster/test-servers';
 import { committedTree, rememberPassed } from './release/passed-tests.mjs';
+import { workspaceFolders } from './workspace.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const results = join(root, '.nx', 'test-results');
@@ -53,11 +54,9 @@ let interruptedBy = null;
 
 /** Every project of the workspace that has tests of the kind that this run is about, by package name. */
 function projectsWithTests() {
-  const folders = ['apps', 'libs'].flatMap((parent) =>
-    readdirSync(join(root, parent)).map((name) => join(root, parent, name)),
-  );
-  return [...folders, join(root, 'integration-tests'), join(root, 'benchmarks')]
-    .filter((folder) => existsSync(join(folder, 'package.json')) && hasSpec(folder))
+  return workspaceFolders(root)
+    .map((folder) => join(root, folder))
+    .filter(hasSpec)
     .map((folder) => ({ folder, name: JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')).name }));
 }
 

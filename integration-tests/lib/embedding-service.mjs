@@ -12,7 +12,7 @@ import { pathToFileURL } from 'node:url';
 
 const [build, nodeId, port, ...coordinators] = process.argv.slice(2);
 const { SERVICE: service = 'embedding', ZONE: zone } = process.env;
-const { Agent } = await import(pathToFileURL(join(build, 'libs', 'agent', 'dist', 'index.js')));
+const { Agent } = await import(pathToFileURL(join(build, 'node_modules', '@muster', 'agent', 'dist', 'index.js')));
 const httpUrl = `http://127.0.0.1:${port}`;
 const logger = {
   debug: () => {},

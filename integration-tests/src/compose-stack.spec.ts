@@ -182,7 +182,7 @@ describe('Prometheus', () => {
 test('.dockerignore leaves out no source that the image compiles', () => {
   const lines = readFileSync(repositoryFile('.dockerignore'), 'utf8').split('\n');
   const ignored = lines.slice(lines.findLastIndex((line) => line.startsWith('!')) + 1).filter((line) => line !== '');
-  const sources = globSync('{apps,libs}/*/src/**', { cwd: repositoryFile('.') });
+  const sources = globSync('{apps,libs/*}/*/src/**', { cwd: repositoryFile('.') });
   const leftOut = sources.filter((path) => ignored.some((pattern) => matchesGlob(path, pattern)));
   expect(leftOut.length).toBeGreaterThan(0);
   expect(leftOut.filter((path) => !path.endsWith('.spec.ts'))).toEqual([]);

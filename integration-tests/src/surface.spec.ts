@@ -1,8 +1,18 @@
 /** The check of the public surface finds what programs would miss, in a build from which it was taken, and in tables. */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { repositoryFile } from './repository.js';
 
@@ -20,9 +30,8 @@ afterEach(() => folders.splice(0).forEach((folder) => rmSync(folder, { recursive
 function copyOfBuild(): string {
   const copy = mkdtempSync(join(tmpdir(), 'muster-surface-copy-'));
   folders.push(copy);
-  for (const project of ['apps', 'libs'].flatMap((parent) =>
-    readdirSync(repositoryFile(parent)).map((name) => join(parent, name)),
-  )) {
+  const projects = globSync('{apps,libs/*}/*/package.json', { cwd: repositoryFile('.') }).map(dirname);
+  for (const project of projects) {
     const parts = readdirSync(repositoryFile(project));
     for (const part of parts.filter((name) => ['dist', 'package.json'].includes(name)))
       cpSync(repositoryFile(join(project, part)), join(copy, project, part), { recursive: true });
@@ -33,8 +42,8 @@ function copyOfBuild(): string {
   mkdirSync(join(copy, 'node_modules', '@muster'), { recursive: true });
   for (const name of readdirSync(repositoryFile('node_modules')).filter((it) => it !== '@muster' && it[0] !== '.'))
     symlinkSync(repositoryFile(join('node_modules', name)), join(copy, 'node_modules', name));
-  for (const name of readdirSync(join(copy, 'libs')))
-    symlinkSync(join(copy, 'libs', name), join(copy, 'node_modules', '@muster', name));
+  for (const project of projects)
+    symlinkSync(join(copy, project), join(copy, 'node_modules', '@muster', basename(project)));
   return copy;
 }
 
@@ -47,9 +56,9 @@ function change(folder: string, file: string, from: string, to: string): void {
 
 test('what is taken from a build is found, each by its name', async () => {
   const copy = copyOfBuild();
-  change(copy, 'libs/agent/dist/index.d.ts', `export { defaultNodeId } from './incarnation.js';`, '');
-  change(copy, 'libs/agent/dist/options.d.ts', 'readonly zone?: string | undefined;', 'readonly zone: string;');
-  change(copy, 'libs/contracts/dist/log-record.js', 'producerId: z', 'producer: z');
+  change(copy, 'libs/sdk/agent/dist/index.d.ts', `export { defaultNodeId } from './incarnation.js';`, '');
+  change(copy, 'libs/sdk/agent/dist/options.d.ts', 'readonly zone?: string | undefined;', 'readonly zone: string;');
+  change(copy, 'libs/ground/contracts/dist/log-record.js', 'producerId: z', 'producer: z');
   change(copy, 'apps/cli/dist/program.js', `.option('--fresh',`, `.option('--anew',`);
   change(copy, 'apps/consumer/dist/config.js', 'default(8)', 'default(9)');
   change(

@@ -9,17 +9,17 @@ import { join, relative, sep } from 'node:path';
 
 /** Relative paths that change in the bundle. */
 const MOVED = {
-  'libs/agent/dist/engine/worker-program.js': ["'./worker-entry.js'", "'./agent-worker.js'"],
-  'libs/raft-node/dist/driver/raft-thread.js': ["'./worker-entry.js'", "'./raft-worker.js'"],
+  'libs/sdk/agent/dist/engine/worker-program.js': ["'./worker-entry.js'", "'./agent-worker.js'"],
+  'libs/adapters/raft-node/dist/driver/raft-thread.js': ["'./worker-entry.js'", "'./raft-worker.js'"],
   'apps/gateway/dist/threads/proxy-threads.js': ["'./worker-entry.js'", "'./proxy-worker.js'"],
   'apps/gateway/dist/page/serve-page.js': ["'../../../dashboard/dist/web/'", "'./web/'"],
 };
 const REPLACED = {
-  'libs/observability/dist/api-docs-assets.js':
+  'libs/parts/observability/dist/api-docs-assets.js':
     "import { join } from 'node:path'; export const assetsFolder = () => join(import.meta.dirname, 'swagger-ui');",
-  'libs/messaging/dist/kafka/records/quicken-kafkajs.js': 'export const quickenKafkajs = () => undefined;',
+  'libs/adapters/messaging/dist/kafka/records/quicken-kafkajs.js': 'export const quickenKafkajs = () => undefined;',
 };
-const KAFKA_PARTS = 'libs/messaging/dist/kafka/records/replacements.js';
+const KAFKA_PARTS = 'libs/adapters/messaging/dist/kafka/records/replacements.js';
 
 /** Bundlers follow `require`, but not `createRequire`. */
 const REQUIRED = /createRequire\(import\.meta\.url\)\((['"][^'"]+['"])\)/g;
@@ -36,7 +36,7 @@ export function adaptations(root, entries) {
   return {
     name: 'muster',
     load: {
-      filter: { id: /[\\/](apps|libs)[\\/][^\\/]+[\\/]dist[\\/].*\.js$/ },
+      filter: { id: /[\\/](apps|libs[\\/][^\\/]+)[\\/][^\\/]+[\\/]dist[\\/].*\.js$/ },
       handler(id) {
         const name = nameOf(id);
         if (name in REPLACED) {

@@ -22,10 +22,10 @@ const PROGRAMS = {
   consumer: 'apps/consumer/dist/main.js',
   gateway: 'apps/gateway/dist/main.js',
   'parent-guard': 'apps/cli/dist/parent-guard.js',
-  'agent-worker': 'libs/agent/dist/engine/worker-entry.js',
-  'raft-worker': 'libs/raft-node/dist/driver/worker-entry.js',
+  'agent-worker': 'libs/sdk/agent/dist/engine/worker-entry.js',
+  'raft-worker': 'libs/adapters/raft-node/dist/driver/worker-entry.js',
   'proxy-worker': 'apps/gateway/dist/threads/worker-entry.js',
-  'peer-worker': 'libs/gossip-node/dist/peer/worker-entry.js',
+  'peer-worker': 'libs/adapters/gossip-node/dist/peer/worker-entry.js',
 };
 /** Packages that bring files or machine code of their own: they are installed beside the bundle. */
 export const INSTALLED = ['@electric-sql/pglite', '@node-rs/argon2', 'lz4-napi', 'snappy'];
@@ -96,7 +96,9 @@ function writePrograms(folder, entries) {
 }
 
 function copyParts(root, folder) {
-  const swagger = createRequire(join(root, 'libs', 'observability', 'package.json')).resolve('@nestjs/swagger');
+  const swagger = createRequire(join(root, 'libs', 'parts', 'observability', 'package.json')).resolve(
+    '@nestjs/swagger',
+  );
   const assets = dirname(createRequire(swagger).resolve('swagger-ui-dist/package.json'));
   for (const part of SWAGGER_PARTS) cpSync(join(assets, part), join(folder, 'swagger-ui', part));
   const page = join(root, 'apps', 'dashboard', 'dist', 'web');

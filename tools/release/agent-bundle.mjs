@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
 import { inAscii } from '../bundle/adapt.mjs';
+import { libraryFolder } from '../workspace.mjs';
 
 const LAZY_CONTRACTS = './lazy-contracts.cjs';
 const BEAT_READER = 'beat-reader';
@@ -13,7 +14,7 @@ export const mainOf = (library) => (library === 'gossip-node' ? 'for-agents' : '
 
 /** Resolves with the names that each library exports. */
 export async function bundleAgent(root, folder, libraries) {
-  const compiled = (library, file = mainOf(library)) => join(root, 'libs', library, 'dist', `${file}.js`);
+  const compiled = (library, file = mainOf(library)) => join(libraryFolder(root, library), 'dist', `${file}.js`);
   // The text stays in memory, once in each thread.
   const [worker] = await build(
     { input: compiled('agent', 'engine/worker-entry'), plugins: [plainRequires] },

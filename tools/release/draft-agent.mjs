@@ -5,6 +5,7 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { bundleAgent, mainOf } from './agent-bundle.mjs';
+import { libraryFolder } from '../workspace.mjs';
 
 /** The libraries that each entry of the package exports. */
 const ENTRIES = { index: ['agent', 'client'], client: ['client'], contracts: ['contracts'], gossip: ['gossip-node'] };
@@ -35,8 +36,9 @@ export async function draftAgent(root, folder, version) {
 function copyTypes(root, to, module) {
   const target = join(to, `${module}.d.ts`);
   if (existsSync(target)) return;
+  const [library, ...path] = module.split('/');
   const from = posix.dirname(module);
-  const text = readFileSync(join(root, 'libs', `${module.replace('/', '/dist/')}.d.ts`), 'utf8')
+  const text = readFileSync(join(libraryFolder(root, library), 'dist', `${path.join('/')}.d.ts`), 'utf8')
     .replaceAll(/['"]@muster\/([\w-]+)['"]/g, (_, name) => `'${posix.relative(from, name)}/index.js'`)
     .replaceAll(/^import .* from '@nestjs\//gm, '// @ts-ignore NestJS is optional\n$&')
     .replace(/^\/\/# sourceMappingURL=.*/m, '');
@@ -47,7 +49,7 @@ function copyTypes(root, to, module) {
 }
 
 function manifestOf(root, version) {
-  const read = (name) => JSON.parse(readFileSync(join(root, 'libs', name, 'package.json'), 'utf8')).dependencies;
+  const read = (name) => JSON.parse(readFileSync(join(libraryFolder(root, name), 'package.json'), 'utf8')).dependencies;
   const entry = (name) => ({
     import: { types: `./${name}.d.mts`, default: `./${name}.mjs` },
     require: { types: `./${name}.d.ts`, default: `./${name}.cjs` },

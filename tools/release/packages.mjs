@@ -21,6 +21,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { npmPack } from './npm-pack.mjs';
 import { statedVersion } from './version.mjs';
+import { libraryFolder } from '../workspace.mjs';
 
 const PACKAGES = ['contracts', 'agent'];
 /** Private libraries: a package that uses one gets a copy in `dist/NAME`. */
@@ -43,7 +44,7 @@ export async function packPackages(root, folder, version = statedVersion(root), 
 }
 
 function draft(root, name, folder, version) {
-  const source = join(root, 'libs', name);
+  const source = libraryFolder(root, name);
   const manifest = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8'));
   mkdirSync(folder);
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifestFor(manifest, version), null, 2)}\n`);
@@ -53,7 +54,7 @@ function draft(root, name, folder, version) {
   copyCompiled(source, dist, dist);
   for (const library of PRIVATE)
     if (`@muster/${library}` in manifest.dependencies)
-      copyCompiled(join(root, 'libs', library), join(dist, library), dist);
+      copyCompiled(libraryFolder(root, library), join(dist, library), dist);
 }
 
 function copyCompiled(source, folder, dist) {

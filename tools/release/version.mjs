@@ -8,11 +8,9 @@
  * than the last one.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-
-const { workspaceFolders } = createRequire(import.meta.url)('../staleness.cjs');
+import { workspaceFolders } from '../workspace.mjs';
 
 const NUMBER = '(?:0|[1-9][0-9]*)';
 const RELEASED = new RegExp(`^${NUMBER}\\.${NUMBER}\\.${NUMBER}$`);

@@ -5,7 +5,7 @@
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { expectAll, kindsIn } from './kinds.mjs';
+import { expectAll, inRelease, kindsIn } from './kinds.mjs';
 import { liveThrough, Proposer, RULES } from './membership.mjs';
 
 const CLUSTER_ID = '7b1f9e2c-0d00-8b04-8b67-eab639a5d95e';
@@ -199,7 +199,7 @@ function checkKinds(release, { store, release: { openEntry, decodeState }, outco
   const known = (...files) =>
     kindsIn(
       release,
-      files.find((file) => existsSync(join(release, file))),
+      files.find((file) => existsSync(inRelease(release, file))),
     );
   expectAll('entries', ['noop', 'command', 'config'], kinds(entries));
   expectAll('contents of entries', known('libs/raft-node/src/group/envelope.ts'), kinds(opened));

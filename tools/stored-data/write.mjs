@@ -20,6 +20,7 @@ import { writeConsumer } from './consumer.mjs';
 import { writeCoordinator } from './coordinator.mjs';
 import { recordsOf } from './records.mjs';
 import { writeFollowed, writeView } from './small.mjs';
+import { inRelease } from './kinds.mjs';
 
 const [commit = FIRST_RELEASE, folder = 'integration-tests/testdata/format-1'] = process.argv.slice(2);
 /** Levels of `expected.json` that have a line for each value. */
@@ -37,7 +38,7 @@ const place = {
   release,
   /** Imports a file of the release. A file that has moved is named by all its paths, the newest first. */
   load: (...files) => {
-    const paths = files.map((file) => join(release, file));
+    const paths = files.map((file) => inRelease(release, file));
     return import(pathToFileURL(paths.find((path) => existsSync(path)) ?? paths[0]).href);
   },
   work,

@@ -9,15 +9,16 @@ import { pathToFileURL } from 'node:url';
 import { declarationsOf } from './declarations.mjs';
 import { shapeOfSchema } from './schemas.mjs';
 import { literal, shape, without } from './shapes.mjs';
+import { libraryFolder } from '../workspace.mjs';
 
 /** Libraries that are packed alone. */
 const PACKAGES = ['agent', 'contracts'];
 /** The modules that users import, alone or through `muster-agent`. The first release has only those of `PACKAGES`. */
 const MODULES = {
-  agent: 'agent/dist/index',
-  contracts: 'contracts/dist/index',
-  client: 'client/dist/index',
-  gossip: 'gossip-node/dist/for-agents',
+  agent: ['agent', 'index'],
+  contracts: ['contracts', 'index'],
+  client: ['client', 'index'],
+  gossip: ['gossip-node', 'for-agents'],
 };
 
 const load = (file) => import(pathToFileURL(file).href);
@@ -26,7 +27,7 @@ const load = (file) => import(pathToFileURL(file).href);
 export async function readPackages(folder) {
   const modules = Object.fromEntries(
     Object.entries(MODULES)
-      .map(([name, path]) => [name, join(folder, 'libs', path)])
+      .map(([name, [library, file]]) => [name, join(libraryFolder(folder, library), 'dist', file)])
       .filter(([, path]) => existsSync(`${path}.js`)),
   );
   const index = `${modules.contracts}.js`;
@@ -40,7 +41,7 @@ export async function readPackages(folder) {
 
   const topics = Object.fromEntries(contracts.ALL_TOPICS.map((topic) => [topic.name, topic]));
   const surface = {
-    packages: Object.fromEntries(PACKAGES.map((name) => packageOf(join(folder, 'libs', name, 'package.json')))),
+    packages: Object.fromEntries(PACKAGES.map((name) => packageOf(join(libraryFolder(folder, name), 'package.json')))),
     schemas: mapped(schemas, (schema) => shapeOfSchema(schema)),
     topics: mapped(topics, (topic) => shape('topic', {}, without(topic, 'name'))),
   };

@@ -7,9 +7,10 @@ import { readPackages } from './packages.mjs';
 import { readServices } from './services.mjs';
 import { readSettings } from './settings.mjs';
 import { shape } from './shapes.mjs';
+import { libraryFolder } from '../workspace.mjs';
 
 export async function readSurface(folder) {
-  if (!existsSync(join(folder, 'libs', 'contracts', 'dist', 'index.js')))
+  if (!existsSync(join(libraryFolder(folder, 'contracts'), 'dist', 'index.js')))
     throw new Error(`${folder} holds no build of Muster: run npm run build there`);
   // The services start in another process meanwhile.
   const services = readServices(folder);

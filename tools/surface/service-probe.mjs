@@ -20,7 +20,7 @@ let current;
 let isUp;
 
 function listenToMetrics() {
-  const { Registry } = createRequire(join(folder, 'libs', 'observability', 'dist', 'index.js'))('prom-client');
+  const { Registry } = createRequire(join(folder, 'apps', 'coordinator', 'package.json'))('prom-client');
   const { registerMetric } = Registry.prototype;
   const owners = new WeakMap();
   Registry.prototype.registerMetric = function register(metric) {

@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { shapeOfSchema } from './schemas.mjs';
+import { libraryFolder } from '../workspace.mjs';
 
 /** Apps with settings; the others are programs for people. */
 export const servicesOf = (folder) =>
@@ -13,8 +14,8 @@ export const servicesOf = (folder) =>
 
 export async function readSettings(folder) {
   const load = (...path) => import(pathToFileURL(join(folder, ...path)).href);
-  const { describeConfig } = await load('libs', 'config', 'dist', 'index.js');
-  const { z } = createRequire(join(folder, 'libs', 'config', 'dist', 'index.js'))('zod');
+  const { describeConfig } = await load('node_modules', '@muster', 'config', 'dist', 'index.js');
+  const { z } = createRequire(join(libraryFolder(folder, 'config'), 'dist', 'index.js'))('zod');
   const settings = {};
   for (const service of servicesOf(folder)) {
     const schema = (await load('apps', service, 'dist', 'config.js'))[`${service}Schema`];

@@ -13,7 +13,7 @@ export interface ConsumerProcessFacts {
   readonly nodeArgs?: readonly string[];
 }
 
-const LOADER = resolve('../../libs/messaging/testing/run-source.mjs');
+const LOADER = resolve('../../libs/adapters/messaging/testing/run-source.mjs');
 const FROM_SOURCE = ['--conditions=@muster/source', '--import', LOADER, resolve('src/main.ts')];
 const OUTPUT_CHARS_MAX = 20_000;
 

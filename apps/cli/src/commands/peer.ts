@@ -28,7 +28,7 @@ type Word =
 /** The default port of serf agents. */
 const SERF_PORT = 7946;
 /** The program of a peer: in a bundle beside this one, else where it was compiled. */
-const [BUNDLED, COMPILED] = ['./peer-worker.js', '../../../../libs/gossip-node/dist/peer/worker-entry.js'].map(
+const [BUNDLED, COMPILED] = ['./peer-worker.js', '../../../../libs/adapters/gossip-node/dist/peer/worker-entry.js'].map(
   (path) => new URL(path, import.meta.url),
 );
 

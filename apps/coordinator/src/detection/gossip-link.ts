@@ -1,4 +1,4 @@
-/** Connects detection and gossip. The rules are in `libs/evidence/src/gossip-evidence.ts`. */
+/** Connects detection and gossip. The rules are in `libs/cores/evidence/src/gossip-evidence.ts`. */
 import { failuresToSpread, toSurvey } from '@muster/evidence';
 import type { MemberGossip } from '@muster/gossip-node';
 import type { Cluster } from '../agreement/cluster.js';
