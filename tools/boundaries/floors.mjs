@@ -7,6 +7,7 @@ export const TEST_SUPPORT = 'test-support';
 
 /** The only imports within a floor. */
 const WITHIN_FLOOR = {
+  config: ['net'],
   'raft-group': ['raft'],
   history: ['membership'],
   evidence: ['explain', 'failure-detector', 'health-score', 'membership'],

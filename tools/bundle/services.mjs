@@ -105,7 +105,7 @@ function copyParts(root, folder) {
   if (existsSync(page)) cpSync(page, join(folder, 'web'), { recursive: true });
 }
 
-function packagesIn(files) {
+export function packagesIn(files) {
   const folders = files.map((file) => /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+)[\\/]/.exec(file)?.[1]);
   return [...new Set(folders.filter((folder) => folder !== undefined))];
 }

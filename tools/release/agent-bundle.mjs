@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
 import { inAscii } from '../bundle/adapt.mjs';
+import { packagesIn } from '../bundle/services.mjs';
+import { licencesOf } from './licences.mjs';
 import { libraryFolder } from '../workspace.mjs';
 
 const LAZY_CONTRACTS = './lazy-contracts.cjs';
@@ -31,6 +33,8 @@ export async function bundleAgent(root, folder, libraries) {
   const names = Object.fromEntries(output.filter(({ isEntry }) => isEntry).map((one) => [one.name, one.exports]));
   const contracts = await import(pathToFileURL(compiled('contracts')).href);
   writeFileSync(join(folder, LAZY_CONTRACTS), lazyContracts(contracts, names[BEAT_READER]));
+  const files = output.flatMap((chunk) => Object.keys(chunk.modules ?? {}));
+  writeFileSync(join(folder, 'LICENCES.txt'), licencesOf(packagesIn(files)));
   return names;
 }
 

@@ -25,7 +25,7 @@ import { libraryFolder } from '../workspace.mjs';
 
 const PACKAGES = ['contracts', 'agent'];
 /** Private libraries: a package that uses one gets a copy in `dist/NAME`. */
-const PRIVATE = ['base', 'consumption'];
+const PRIVATE = ['base', 'consumption', 'lane-server', 'net'];
 const OF_THE_WORKSPACE = ['private', 'files', 'scripts', 'devDependencies', 'nx'];
 
 /** Resolves with what npm says of each package: its file name, size and files. */
@@ -64,7 +64,7 @@ function copyCompiled(source, folder, dist) {
     const text = readFileSync(join(source, 'dist', file), 'utf8')
       // Source maps lead to sources that are not in the package.
       .replace(/\n\/\/# sourceMappingURL=\S+\s*$/, '\n')
-      .replaceAll(/'@muster\/(\w+)'/g, (named, library) =>
+      .replaceAll(/'@muster\/([\w-]+)'/g, (named, library) =>
         PRIVATE.includes(library) ? `'./${pathTo(library)}/index.js'` : named,
       );
     mkdirSync(dirname(target), { recursive: true });

@@ -13,14 +13,16 @@ const SCOPE = '@muster/';
 
 /**
  * `packages` maps a short name (`agent`) to its compiled module, without the ending. Gives a map of the same names to maps of exported
- * name -> shape. `schemaOf(file, name)` gives the shape of a type that was inferred from a schema.
+ * name -> shape. `contained` names, likewise, private libraries that these export from. `schemaOf(file, name)` gives the shape of a type that was inferred from a schema.
  */
-export function declarationsOf(packages, schemaOf) {
-  const indexes = Object.fromEntries(Object.entries(packages).map(([name, path]) => [name, `${path}.d.ts`]));
+export function declarationsOf(packages, contained, schemaOf) {
+  const indexesOf = (modules) =>
+    Object.fromEntries(Object.entries(modules).map(([name, path]) => [name, `${path}.d.ts`]));
+  const [indexes, all] = [indexesOf(packages), indexesOf({ ...packages, ...contained })];
   const options = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ESNext, lib: ['lib.es5.d.ts'], types: [] };
   const host = ts.createCompilerHost(options);
   host.resolveModuleNameLiterals = (literals, from) =>
-    literals.map(({ text }) => ({ resolvedModule: resolve(text, from, indexes) }));
+    literals.map(({ text }) => ({ resolvedModule: resolve(text, from, all) }));
   const program = ts.createProgram(Object.values(indexes), options, host);
   const checker = program.getTypeChecker();
   const exported = new Map();
@@ -31,7 +33,7 @@ export function declarationsOf(packages, schemaOf) {
     for (const symbol of symbols) exported.set(original(checker, symbol), `#${name}.${symbol.name}`);
     return [name, symbols];
   });
-  const reader = new Reader({ checker, folders: Object.values(packages).map(dirname), exported, schemaOf });
+  const reader = new Reader({ checker, folders: Object.values(all).map(dirname), exported, schemaOf });
   return new Map(
     found.map(([name, symbols]) => [
       name,

@@ -21,6 +21,9 @@ const MODULES = {
   gossip: ['gossip-node', 'for-agents'],
 };
 
+/** Private libraries from which those modules export something. */
+const CONTAINED = ['lane-server', 'net'];
+
 const load = (file) => import(pathToFileURL(file).href);
 
 /** A section of name -> shape for each module, and `packages`, `schemas` and `topics`; `nameOf` names JSON Schemas. */
@@ -29,6 +32,9 @@ export async function readPackages(folder) {
     Object.entries(MODULES)
       .map(([name, [library, file]]) => [name, join(libraryFolder(folder, library), 'dist', file)])
       .filter(([, path]) => existsSync(`${path}.js`)),
+  );
+  const contained = Object.fromEntries(
+    CONTAINED.map((name) => [name, join(libraryFolder(folder, name), 'dist', 'index')]),
   );
   const index = `${modules.contracts}.js`;
   const contracts = await load(index);
@@ -45,7 +51,7 @@ export async function readPackages(folder) {
     schemas: mapped(schemas, (schema) => shapeOfSchema(schema)),
     topics: mapped(topics, (topic) => shape('topic', {}, without(topic, 'name'))),
   };
-  const declared = await declaredIn(modules, schemas, toJson);
+  const declared = await declaredIn({ modules, contained }, schemas, toJson);
   for (const [name, path] of Object.entries(modules)) {
     const values = await load(`${path}.js`);
     const isConstant = (id) => id in values && typeof values[id] !== 'function';
@@ -74,9 +80,9 @@ const mapped = (object, change) =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]));
 
 /** An inferred type is represented by its schema. An unexported schema is loaded from its own file. */
-async function declaredIn(modules, schemas, toJson) {
+async function declaredIn({ modules, contained }, schemas, toJson) {
   const hidden = [];
-  const declared = declarationsOf(modules, (file, name) => {
+  const declared = declarationsOf(modules, contained, (file, name) => {
     if (name in schemas) return shape(`#schemas.${name}`);
     const found = shape('schema');
     hidden.push({ found, file: file.replace(/\.d\.ts$/, '.js'), name });

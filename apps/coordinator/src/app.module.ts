@@ -1,6 +1,5 @@
 /** Composition root: makes the bus and the coordinator from the configuration and gives them to Nest. */
 import { resolve } from 'node:path';
-import { ClientTls } from '@muster/agent';
 import { coordinatorAddresses } from '@muster/config';
 import {
   deadLetterTopic,
@@ -12,6 +11,7 @@ import {
 } from '@muster/contracts';
 import { gossipProvider } from '@muster/gossip-node';
 import { MessageBusStrategy, MessagingModule, serviceBus, whyRefused } from '@muster/messaging';
+import { ClientTls } from '@muster/net';
 import {
   Access,
   accessOf,
@@ -37,11 +37,11 @@ import { BeatRelay } from './beats/beat-relay.js';
 import { BeatsController } from './beats/beats.controller.js';
 import { HeartbeatsConsumer } from './beats/heartbeats.consumer.js';
 import type { CoordinatorConfig } from './config.js';
+import { GroupCredentials, requireNamed } from './connections/group-credentials.js';
 import { GroupWatch } from './consumer-groups/group-watch.js';
 import { Coordinator, type CoordinatorParts } from './coordinator.js';
 import { Detection } from './detection/detection.js';
 import { linkGossip } from './detection/gossip-link.js';
-import { GroupCredentials, requireNamed } from './connections/group-credentials.js';
 import { coordinatorHttp } from './http/coordinator-http.js';
 import { GroupsController } from './http/groups.controller.js';
 import { Operators } from './http/operators.js';

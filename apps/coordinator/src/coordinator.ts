@@ -5,17 +5,22 @@
  * Shutdown: hand over leadership -> announce our leave -> close the lanes -> publish the remaining changes -> close the
  * group. The creator of the bus closes it.
  */
-import { Agent, type ClientTls, Lanes, probe, Reach } from '@muster/agent';
+import { Agent, probe, Reach } from '@muster/agent';
 import { isLive, type Logger, type MessageBus } from '@muster/contracts';
 import { type AgreedView, Observer, type ObserverOptions } from '@muster/evidence';
 import { spellSymptom, worstSymptom } from '@muster/explain';
 import { detectorConfig } from '@muster/failure-detector';
 import { SCORE_DEFAULTS } from '@muster/health-score';
+import { Lanes } from '@muster/lane-server';
 import { type Member, type MembershipRules, membershipRules, type Outcome } from '@muster/membership';
+import type { ClientTls } from '@muster/net';
 import { type Access, coordinatorToken, isLoopback } from '@muster/observability';
 import { RaftGroup } from '@muster/raft-node';
 import { canAgree, isNeeded, RaftLog } from '@muster/replicated-log';
 import type { Registry } from 'prom-client';
+import { type AgreedCommand, AgreedState } from './agreement/agreed-state.js';
+import { ChangeTraces } from './agreement/change-traces.js';
+import { Cluster } from './agreement/cluster.js';
 import { BeatIntake } from './beats/beat-intake.js';
 import { BeatRelay } from './beats/beat-relay.js';
 import { Canary } from './beats/canary.js';
@@ -23,24 +28,21 @@ import { askForCompactBeats } from './beats/compact-beats.js';
 import { HeartbeatPartitions } from './beats/heartbeat-partitions.js';
 import { ownBeats } from './beats/own-beats.js';
 import { Vouched } from './beats/vouched.js';
-import { type Clock, systemClock } from './time/clock.js';
-import { type AgreedCommand, AgreedState } from './agreement/agreed-state.js';
-import { ChangeTraces } from './agreement/change-traces.js';
-import { Cluster } from './agreement/cluster.js';
 import type { CoordinatorConfig } from './config.js';
-import { observeGroups } from './consumer-groups/group-metrics.js';
-import { GroupWatch, readersOf } from './consumer-groups/group-watch.js';
-import { Detection, type DetectionOptions } from './detection/detection.js';
 import type { GroupCredentials } from './connections/group-credentials.js';
 import { groupOptions } from './connections/group-options.js';
 import { laneLimit } from './connections/lane-limit.js';
 import { passOn } from './connections/leader-client.js';
+import { observeGroups } from './consumer-groups/group-metrics.js';
+import { GroupWatch, readersOf } from './consumer-groups/group-watch.js';
+import { Detection, type DetectionOptions } from './detection/detection.js';
 import { Orders } from './http/orders.js';
 import { Streams } from './http/streams.js';
-import { CoordinatorMetrics } from './metrics/metrics.js';
-import { Publisher } from './publishing/publisher.js';
-import { observeState } from './metrics/state-metrics.js';
 import { Views } from './http/views.js';
+import { CoordinatorMetrics } from './metrics/metrics.js';
+import { observeState } from './metrics/state-metrics.js';
+import { Publisher } from './publishing/publisher.js';
+import { type Clock, systemClock } from './time/clock.js';
 
 export interface CoordinatorParts {
   readonly config: CoordinatorConfig;

@@ -1,6 +1,6 @@
 /** Connects the gateway to members and coordinators. TLS connections use the current certificates. */
 import type { LookupFunction } from 'node:net';
-import type { ClientTls, TlsConnectOptions } from '@muster/agent';
+import type { ClientTls, TlsConnectOptions } from '@muster/net';
 import { buildConnector } from './undici-parts.js';
 
 /** Builds the `connect` option of undici's pools and agents. `lookup` defaults to the system's resolver. */

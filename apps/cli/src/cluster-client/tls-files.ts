@@ -1,8 +1,7 @@
 /** The CA certificates and the client certificate that `muster` uses for HTTPS, read once from the named files. */
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { createSecureContext } from 'node:tls';
 import { variableOf } from '@muster/config';
+import { readPem, secureContextOf } from '@muster/net';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, messageOf } from '../exit-codes.js';
 import { useTls } from './http-json.js';
@@ -31,7 +30,7 @@ export function useTlsFiles({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>, flags
   const texts = Object.fromEntries(given.map(({ kind, file, source }) => [kind, pemIn(resolve(cwd, file), source)]));
   try {
     const serverName = variableOf(env, 'MUSTER_TLS_SERVER_NAME');
-    useTls({ secureContext: createSecureContext(texts), ...(serverName === null ? {} : { servername: serverName }) });
+    useTls({ secureContext: secureContextOf(texts), ...(serverName === null ? {} : { servername: serverName }) });
   } catch (error) {
     const files = given.map(({ file }) => file).join(', ');
     throw new CliError(EXIT.usage, `${files}: the certificate and key cannot be used together (${messageOf(error)})`);
@@ -39,12 +38,9 @@ export function useTlsFiles({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>, flags
 }
 
 function pemIn(path: string, source: string): string {
-  let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    return readPem(path, source);
   } catch (error) {
-    throw new CliError(EXIT.usage, `${source} ${path} cannot be read: ${messageOf(error)}`);
+    throw new CliError(EXIT.usage, messageOf(error));
   }
-  if (text.includes('-----BEGIN ')) return text;
-  throw new CliError(EXIT.usage, `${source} ${path} is not a PEM file: it must contain a line with -----BEGIN`);
 }

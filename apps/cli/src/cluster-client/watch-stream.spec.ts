@@ -19,36 +19,49 @@ async function serve(answer: (response: ServerResponse, path: string) => void): 
 }
 const open = (response: ServerResponse, ...data: string[]): void => {
   response.writeHead(200, { 'content-type': 'text/event-stream' });
-  for (const each of data) response.write(`data: ${each}\n\n`);
+  for (const each of [snapshot(1, 'a'), ...data]) response.write(`data: ${each}\n\n`);
 };
+const snapshot = (index: number, leaderId: string | null): string =>
+  JSON.stringify({
+    kind: 'snapshot',
+    status: { hasQuorum: leaderId !== null, leaderId, index, term: 1, ageMs: 0, membership: {} },
+  });
 const removed = (nodeId: string): string => JSON.stringify({ kind: 'removed', index: 1, term: 1, nodeId });
 
-/** A coordinator that pulses, and answers what it thinks of the cluster. */
-const coordinator = (index: number, leaderId: string | null): Promise<string> => {
-  const word = {
-    hasQuorum: leaderId !== null,
-    leaderId,
-    index,
-    term: 1,
-    totalNodes: 1,
-    healthyNodes: 1,
-    membership: {},
-  };
-  return serve((response, path) => {
-    if (path !== '/cluster/watch') return response.end(JSON.stringify(word));
-    open(response, JSON.stringify({ kind: 'snapshot', status: word }));
-    const pulse = setInterval(() => response.write(`data: ${JSON.stringify({ kind: 'pulse', ...word })}\n\n`), 100);
-    return response.once('close', () => clearInterval(pulse));
+/** A coordinator that pulses with the index that it has reached. */
+const coordinator = (index: () => number, leaderId: string | null, onStream = (_: ServerResponse): unknown => null) =>
+  serve((response) => {
+    const pulse = { kind: 'pulse', hasQuorum: leaderId !== null, leaderId, term: 1, pulses: [] };
+    response.writeHead(200, { 'content-type': 'text/event-stream' }).write(`data: ${snapshot(index(), leaderId)}\n\n`);
+    const pulses = setInterval(() => response.write(`data: ${JSON.stringify({ ...pulse, index: index() })}\n\n`), 100);
+    response.once('close', () => clearInterval(pulses));
+    onStream(response);
   });
-};
+
+/** Sends one snapshot at this index, and then refuses. */
+function ending(index: number): Promise<string> {
+  let turn = 0;
+  return serve((response) =>
+    ++turn > 1
+      ? response.writeHead(503).end()
+      : response.writeHead(200, { 'content-type': 'text/event-stream' }).end(`data: ${snapshot(index, 'a')}\n\n`),
+  );
+}
 
 /** Watches until `isEnough`, and returns the listener's calls in order. */
 async function watched(urls: readonly string[], isEnough: (told: readonly string[]) => boolean): Promise<string[]> {
   const told: string[] = [];
   const end = new AbortController();
   const listener: WatchListener = {
-    onMessage: (message) => told.push(message.kind === 'removed' ? message.nodeId : message.kind),
-    onConnected: () => told.push('connected'),
+    onMessage: (message) =>
+      told.push(
+        message.kind === 'removed'
+          ? message.nodeId
+          : message.kind === 'snapshot'
+            ? `at ${message.status.index}`
+            : message.kind,
+      ),
+    onConnected: () => {},
     onLost: (_url, why) => told.push(`lost: ${why}`),
   };
   const watching = watchCluster(urls, listener, end.signal);
@@ -72,7 +85,7 @@ test('messages come in their order; kinds that nobody knows and what is no JSON 
       removed('b'),
     ),
   );
-  expect(await watched([url], (told) => told.includes('b'))).toEqual(['connected', 'a', 'brakes', 'b']);
+  expect(await watched([url], (told) => told.includes('b'))).toEqual(['at 1', 'a', 'brakes', 'b']);
 });
 
 test('a stream that ends is lost once, and opened again', async () => {
@@ -82,10 +95,10 @@ test('a stream that ends is lost once, and opened again', async () => {
     if (turn === 1) response.end();
   });
   expect(await watched([url], (told) => told.includes('2'))).toEqual([
-    'connected',
+    'at 1',
     '1',
-    'lost: closed the stream',
-    'connected',
+    'lost: it closed the stream',
+    'at 1',
     '2',
   ]);
 });
@@ -98,9 +111,9 @@ test('while another address streams nothing is lost: it is tried when one refuse
   });
   const streams = await serve((response) => open(response, removed('b')));
   expect(await watched([refuses, 'http://127.0.0.1:9', ends, streams], (told) => told.includes('b'))).toEqual([
-    'connected',
+    'at 1',
     'a',
-    'connected',
+    'at 1',
     'b',
   ]);
 });
@@ -112,36 +125,33 @@ test('that nobody streams is told once, with what the last of them said, until s
     else open(response, removed('a'));
   });
   expect(await watched(['http://127.0.0.1:9', refuses], (told) => told.includes('a'))).toEqual([
-    'lost: answered 503',
-    'connected',
+    'lost: it answered 503',
+    'at 1',
     'a',
   ]);
 });
 
+const snapshotsIn = (told: readonly string[]): string[] => told.filter((what) => what.startsWith('at '));
+
 test('a coordinator that is cut off is left for one that has a quorum', async () => {
-  const [alone, behind, leader] = [await coordinator(7, null), await coordinator(6, 'a'), await coordinator(7, 'a')];
-  const twice = (told: readonly string[]): boolean => told.filter((what) => what === 'snapshot').length === 2;
-  const told = await watched([alone, leader], twice);
-  expect(told.filter((what) => what !== 'pulse')).toEqual(['connected', 'snapshot', 'connected', 'snapshot']);
-  expect(told.indexOf('pulse')).toBeLessThan(told.lastIndexOf('connected'));
-  // Switching to a coordinator that is behind would show stale data.
-  const pulses = (wanted: number) => (all: readonly string[]) =>
-    all.filter((what) => what === 'pulse').length >= wanted;
-  expect((await watched([alone, behind], pulses(15))).filter((what) => what === 'connected')).toHaveLength(1);
+  const urls = [await coordinator(() => 7, null), await coordinator(() => 8, 'a')];
+  expect(snapshotsIn(await watched(urls, (told) => told.includes('at 8')))).toEqual(['at 7', 'at 8']);
+});
+
+test('a coordinator with a quorum that lags is shown only once it has caught up', async () => {
+  let index = 90;
+  const lagging = await coordinator(
+    () => index,
+    'a',
+    () => setTimeout(() => (index = 100), 500),
+  );
+  const told = await watched([await ending(100), lagging], (all) => snapshotsIn(all).length === 2);
+  expect(snapshotsIn(told)).toEqual(['at 100', 'at 100']);
 });
 
 test('one that is cut off and knows less than was shown is not heard', async () => {
-  let turn = 0;
-  const ends = await serve((response) => {
-    if (++turn > 1) return response.writeHead(503).end();
-    open(response, JSON.stringify({ kind: 'pulse', hasQuorum: true, leaderId: 'a', index: 7, term: 1, pulses: [] }));
-    return response.end();
-  });
-  expect(await watched([ends, await coordinator(6, null)], (told) => told.length > 2)).toEqual([
-    'connected',
-    'pulse',
-    'lost: is cut off from the others and knows less than was shown',
-  ]);
+  const urls = [await ending(7), await coordinator(() => 6, null)];
+  expect(await watched(urls, (told) => told.length > 1)).toEqual(['at 7', 'lost: it has no quorum']);
 });
 
 test('ends when told to, connected or not, however much there is still to be told', async () => {
@@ -151,7 +161,7 @@ test('ends when told to, connected or not, however much there is still to be tol
     talking.push(setInterval(() => response.write(`data: ${removed('b')}\n\n`), 20));
   });
   try {
-    expect(await watched([url], (told) => told.includes('b'))).toEqual(expect.arrayContaining(['connected', 'a', 'b']));
+    expect(await watched([url], (told) => told.includes('b'))).toEqual(expect.arrayContaining(['at 1', 'a', 'b']));
     expect(await watched(['http://127.0.0.1:9'], (told) => told.length > 0)).toEqual([
       expect.stringContaining('lost: '),
     ]);

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { getJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
 import { childEnvironment } from '../local-cluster/child-environment.js';
@@ -166,8 +167,8 @@ export async function runPeersStatus(context: CliContext, { data, json }: PeersO
 async function firstAnswer(urls: readonly string[]): Promise<PeerStatus | null> {
   for (const url of urls) {
     try {
-      const response = await fetch(`${url}/status`, { signal: AbortSignal.timeout(ANSWER_MS_MAX) });
-      if (response.ok) return (await response.json()) as PeerStatus;
+      const { status, body } = await getJson(`${url}/status`, ANSWER_MS_MAX);
+      if (status === 200) return body as PeerStatus;
     } catch {
       // Frozen, or about to end: another one may answer.
     }

@@ -103,7 +103,7 @@ export async function runWatch(context: CliContext, options: ClusterOptions): Pr
         }
       },
       onConnected() {},
-      onLost: (url, why) => terminal.complain(`muster: lost sight of the cluster: ${url} ${why}; trying again …`),
+      onLost: (url, why) => terminal.complain(`muster: lost sight of the cluster: ${url}: ${why}; trying again …`),
     },
     context.stopRequested,
     tokenFor(context, options),

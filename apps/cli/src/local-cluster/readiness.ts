@@ -1,11 +1,12 @@
 /** Polls a starting process until it is ready or has ended. */
-import { get } from 'node:http';
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
+import { exchange } from '@muster/net';
 import type { Readiness } from './process-spec.js';
 
 const ASK_EVERY_MS = 100;
 const ANSWER_MS_MAX = 2_000;
+const ANSWER_BYTES_MAX = 1024 * 1024;
 
 export function isReady(readiness: Readiness): Promise<boolean> {
   switch (readiness.kind) {
@@ -25,16 +26,11 @@ export async function untilReady(readiness: Readiness, signal: AbortSignal): Pro
   return false;
 }
 
-function answers2xx(url: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const request = get(url, { timeout: ANSWER_MS_MAX, agent: false }, (response) => {
-      response.resume();
-      resolve(response.statusCode !== undefined && response.statusCode >= 200 && response.statusCode < 300);
-    });
-    request.on('timeout', () => request.destroy());
-    request.on('error', () => resolve(false));
-  });
-}
+const answers2xx = (url: string): Promise<boolean> =>
+  exchange(url, { timeoutMs: ANSWER_MS_MAX, bytesMax: ANSWER_BYTES_MAX }).then(
+    ({ status }) => status >= 200 && status < 300,
+    () => false,
+  );
 
 function accepts(path: string): Promise<boolean> {
   return new Promise((resolve) => {

@@ -3,8 +3,9 @@ import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StoredLog } from '@muster/contracts';
+import { bearer, connectionFault, requestOf } from '@muster/net';
 import { createParser } from 'eventsource-parser';
-import { bearer, openGet, worded } from '../cluster-client/http-json.js';
+import { tlsInUse } from '../cluster-client/http-json.js';
 import { CliError, EXIT, messageOf } from '../exit-codes.js';
 import { Refusal } from './consumers.js';
 import type { LogApi } from './log-api.js';
@@ -57,11 +58,12 @@ export async function* followTail(api: LogApi, query: string, signal: AbortSigna
 async function open(url: string, headers: Record<string, string>, signal: AbortSignal): Promise<IncomingMessage> {
   signal.throwIfAborted();
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const request = openGet(url, { accept: 'text/event-stream', ...headers }, QUIET_MS_MAX, resolve);
+    const options = { ...tlsInUse(), agent: false, headers: { accept: 'text/event-stream', ...headers } };
+    const request = requestOf(new URL(url).protocol)(url, { ...options, timeout: QUIET_MS_MAX }, resolve);
     const end = (): void => void request.destroy(new Error(`no answer for ${QUIET_MS_MAX / 1000} s`));
     signal.addEventListener('abort', end);
     request.on('timeout', end).on('close', () => signal.removeEventListener('abort', end));
-    request.on('error', (error) => void worded(url, error).then(reject));
+    request.on('error', (error) => reject(new Error(connectionFault(error), { cause: error }))).end();
   });
   if (response.headers['content-type']?.startsWith('text/event-stream') === true) return response;
   throw new Refusal(response.statusCode ?? 0, await json(response).catch(() => null));

@@ -1,8 +1,6 @@
 /** Fetches JSON from other consumers and from coordinators, with the TLS settings of this service. */
-import type { IncomingMessage } from 'node:http';
-import { json } from 'node:stream/consumers';
-import type { ClientTls } from '@muster/agent';
 import { passFor } from '@muster/config';
+import { bearer, type ClientTls, exchange } from '@muster/net';
 
 export type QueryParameters = Readonly<Record<string, string | readonly string[]>>;
 
@@ -12,6 +10,9 @@ export interface PeerRequest {
   /** For a coordinator. Other consumers get a pass instead. */
   readonly token?: string | undefined;
 }
+
+/** Above the largest page of records. */
+const ANSWER_BYTES_MAX = 256 * 1024 * 1024;
 
 export class PeerHttp {
   constructor(
@@ -28,17 +29,13 @@ export class PeerHttp {
     const url = new URL(base.replace(/\/+$/, '') + path);
     for (const [name, given] of Object.entries(query))
       for (const value of [given].flat()) url.searchParams.append(name, value);
-    const options = { signal, headers: token === undefined ? {} : { authorization: `Bearer ${token}` } };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const request =
-        url.protocol === 'https:'
-          ? process.getBuiltinModule('node:https').get(url, { ...options, ...this.tls.connect() }, resolve)
-          : process.getBuiltinModule('node:http').get(url, options, resolve);
-      request.on('error', (error) => reject(signal.aborted ? new Error('no answer in time') : error));
+    const options = { signal, headers: bearer(token), tls: this.tls.connect(), bytesMax: ANSWER_BYTES_MAX };
+    const { status, text } = await exchange(url, { ...options, keepAlive: true }).catch((error: unknown) => {
+      throw signal.aborted ? new Error('no answer in time') : error;
     });
-    const body = await json(response);
-    if (response.statusCode === 200) return body;
-    throw new Error((body as { message?: string } | null)?.message ?? `answered ${response.statusCode}`);
+    const body: unknown = JSON.parse(text);
+    if (status === 200) return body;
+    throw new Error((body as { message?: string } | null)?.message ?? `answered ${status}`);
   }
 
   private passAt(url: string): string | undefined {

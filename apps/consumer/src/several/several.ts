@@ -3,11 +3,11 @@
  * of the others, and takes over or gives up parts. A consumer without `database.name` has none of this.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { ClientTls } from '@muster/agent';
 import { coordinatorSource, tokenSource } from '@muster/config';
 import { LOGS_TOPIC, type MessageBus, type TopicPartition } from '@muster/contracts';
 import { type Offsets, releasable } from '@muster/log-query';
 import type { MessageBusStrategy } from '@muster/messaging';
+import { ClientTls } from '@muster/net';
 import { AppError, type ServiceHost } from '@muster/observability';
 import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
 import { Gauge } from 'prom-client';

@@ -1,5 +1,5 @@
 /** When agents may be asked for compact beats. */
-import type { Lanes } from '@muster/agent';
+import type { Lanes } from '@muster/lane-server';
 import type { Cluster } from '../agreement/cluster.js';
 
 /** From this state version on, no coordinator that reads only JSON can belong to the group. */

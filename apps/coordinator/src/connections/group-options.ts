@@ -1,7 +1,7 @@
 /** Maps the coordinator's settings to the options of its Raft group. */
 import { join } from 'node:path';
-import { type ClientTls, tlsFault } from '@muster/agent';
 import type { Logger } from '@muster/contracts';
+import type { ClientTls } from '@muster/net';
 import type { Credentials, GroupOptions } from '@muster/raft-node';
 import type { CoordinatorConfig } from '../config.js';
 
@@ -32,7 +32,7 @@ export function groupOptions({
     nodeId,
     cluster: cluster.name,
     ...credentials.current,
-    https: { connect: () => clientTls.connect(), fault: tlsFault },
+    clientTls,
     storePath: join(node.dataDir, nodeId, 'raft.sqlite'),
     host: raft.host,
     port: raft.port,

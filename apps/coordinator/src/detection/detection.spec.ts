@@ -1,6 +1,7 @@
 /** Tests the shell alone, with a scripted observer. The rules of detection are tested in `evidence`. */
-import type { HelperAnswer, ProbeFinding } from '@muster/agent';
+import type { ProbeFinding } from '@muster/agent';
 import type { Effect, Note, ObserverInput } from '@muster/evidence';
+import type { HelperAnswer } from '@muster/lane-server';
 import type { Change, Outcome, SingleCommand } from '@muster/membership';
 import type { Proposed, ProposeOptions } from '@muster/replicated-log';
 import { beat } from '../../testing/beats.js';

@@ -2,7 +2,7 @@
  * Runs the observer: feeds it beats, time, changes and probe results, and performs its effects. Decides nothing:
  * `evidence` plans probes and proposals, and `membership` accepts or rejects the proposals.
  */
-import type { HelperAnswer, ProbeFinding } from '@muster/agent';
+import type { ProbeFinding } from '@muster/agent';
 import type { Beat, Logger, ProbeTarget, Why } from '@muster/contracts';
 import {
   type Effect,
@@ -17,10 +17,11 @@ import {
   type Survey,
   TICK_MS,
 } from '@muster/evidence';
+import type { HelperAnswer } from '@muster/lane-server';
 import type { Command, SingleCommand } from '@muster/membership';
 import type { Mandate } from '@muster/replicated-log';
-import type { Clock } from '../time/clock.js';
 import type { Cluster } from '../agreement/cluster.js';
+import type { Clock } from '../time/clock.js';
 import { DetectionLog } from './detection-log.js';
 import type { DetectionMetrics } from './detection-metrics.js';
 import { Lateness } from './lateness.js';

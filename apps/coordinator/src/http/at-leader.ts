@@ -2,12 +2,12 @@
  * Runs a request on the leader: locally if this coordinator leads, else by HTTP. Waits during an election or handover,
  * but refuses at once after a longer loss of contact. Retries only reads, and writes that certainly had no effect.
  */
-import type { ClientTls } from '@muster/agent';
 import { FORWARDED_HEADER, NONCE_HEADER, READ_HEADERS, SIGNATURE_HEADER, SPEAKS_FOR_HEADER } from '@muster/contracts';
+import type { ClientTls } from '@muster/net';
 import { AppError } from '@muster/observability';
 import { Counter, Gauge, type Registry } from 'prom-client';
-import type { Asked } from './asked.js';
 import { passOn, type Passed } from '../connections/leader-client.js';
+import type { Asked } from './asked.js';
 import { type LeaderAddress, type RaftControl, unavailability } from './raft-control.js';
 
 /** Thrown by a local handler that did nothing and may be retried: we do not lead, or the group is busy. */

@@ -1,23 +1,23 @@
 /** Assembles the coordinator's HTTP controllers and their providers for Nest. */
-import type { ClientTls } from '@muster/agent';
-import type { Provider, Type } from '@nestjs/common';
+import type { ClientTls } from '@muster/net';
 import { Access } from '@muster/observability';
+import type { Provider, Type } from '@nestjs/common';
 import type { Registry } from 'prom-client';
-import { CLOCK, type Clock, systemClock } from '../time/clock.js';
 import { Cluster } from '../agreement/cluster.js';
-import { Views } from './views.js';
+import { CLOCK, type Clock, systemClock } from '../time/clock.js';
 import { AtLeader, type AtLeaderOptions } from './at-leader.js';
 import { ClusterController } from './cluster.controller.js';
 import { GroupOrders } from './group-orders.js';
 import { Operators } from './operators.js';
 import { Orders } from './orders.js';
 import { OrdersController } from './orders.controller.js';
-import type { RaftControl } from './raft-control.js';
 import { OverviewController } from './overview.controller.js';
+import type { RaftControl } from './raft-control.js';
 import { RaftController } from './raft.controller.js';
 import { Reads } from './reads.js';
 import { Snapshots } from './snapshots.js';
 import { Streams } from './streams.js';
+import { Views } from './views.js';
 
 export interface HttpParts {
   readonly raft: RaftControl;

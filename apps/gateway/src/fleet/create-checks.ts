@@ -1,5 +1,5 @@
 /** Builds the health checks. Gateways may share a Redis even when coordinators keep the members. */
-import { ClientTls } from '@muster/agent';
+import { ClientTls } from '@muster/net';
 import type { ServiceHost } from '@muster/observability';
 import type { Sessions } from '@muster/sessions';
 import { openStore, type SharedStore } from '@muster/shared-store';

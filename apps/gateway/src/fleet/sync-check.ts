@@ -6,11 +6,12 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { LookupFunction } from 'node:net';
-import { type ClientTls, Reach } from '@muster/agent';
+import { Reach } from '@muster/agent';
+import type { ClientTls } from '@muster/net';
 import type { SharedStore } from '@muster/shared-store';
 import type { Dispatcher } from 'undici';
-import { Agent } from '../undici-parts.js';
 import { connectorFor } from '../connector.js';
+import { Agent } from '../undici-parts.js';
 import type { MembershipView } from '../view/membership-view.js';
 import type { FleetNode } from './fleet.js';
 import type { SyncFinding } from './health-check.js';

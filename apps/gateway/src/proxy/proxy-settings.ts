@@ -1,7 +1,7 @@
 /** The options of a proxy that follow from the configuration. They are the same in every thread. */
 import { availableParallelism } from 'node:os';
-import { ClientTls } from '@muster/agent';
 import { tokenSource } from '@muster/config';
+import { ClientTls } from '@muster/net';
 import { isLoopback, ownNamesOf } from '@muster/observability';
 import type { GatewayConfig } from '../config.js';
 import { connectorFor } from '../connector.js';

@@ -1,18 +1,19 @@
 /** Members kept by the gateways themselves, in a shared backend: no coordinator, no bus. */
-import { type LaneNews, Lanes, memberOptions } from '@muster/agent';
+import { memberOptions } from '@muster/agent';
 import { clusterSecrets, tokenSource } from '@muster/config';
 import { isLive, LANE_PATH } from '@muster/contracts';
+import { type LaneNews, Lanes } from '@muster/lane-server';
 import { type Change, type Membership, type MembershipRules, membershipRules } from '@muster/membership';
 import { Access, coordinatorToken, LaneMetrics, type ServiceHost } from '@muster/observability';
 import { openStore } from '@muster/shared-store';
 import { Counter } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
 import type { MembershipSource } from '../membership-source.js';
-import { BackendController } from './backend.controller.js';
 import { BackendFleet } from './backend-fleet.js';
 import type { BackendPlace } from './backend-place.js';
 import { BackendReads } from './backend-reads.js';
 import { BackendView } from './backend-view.js';
+import { BackendController } from './backend.controller.js';
 import { reportOpenAccess } from './open-access.js';
 import { ownBeats } from './own-beats.js';
 

@@ -4,13 +4,13 @@
  * Tries the followed coordinator first, then the others, skipping any that cannot answer now.
  */
 import type { Readable } from 'node:stream';
-import { ClientTls, tlsFault } from '@muster/agent';
 import { READ_HEADERS } from '@muster/contracts';
+import { ClientTls, tlsFault } from '@muster/net';
 import { AppError } from '@muster/observability';
 import { Counter, type Registry } from 'prom-client';
 import type { Dispatcher } from 'undici';
-import { Agent } from '../undici-parts.js';
 import { connectorFor } from '../connector.js';
+import { Agent } from '../undici-parts.js';
 import type { GivenOrder, SurerReads } from './surer-reads.js';
 
 export interface CoordinatorReadsOptions {

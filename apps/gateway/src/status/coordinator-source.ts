@@ -1,8 +1,9 @@
 /** Members as coordinators agree on them: the default. */
-import { ClientTls, memberOptions } from '@muster/agent';
+import { memberOptions } from '@muster/agent';
 import { coordinatorSource as addressSource, tokenSource } from '@muster/config';
 import { gossipOf } from '@muster/gossip-node';
 import { MessagingModule, serviceBus } from '@muster/messaging';
+import { ClientTls } from '@muster/net';
 import type { ServiceHost } from '@muster/observability';
 import type { GatewayConfig } from '../config.js';
 import { ViewFleet } from '../fleet/view-fleet.js';

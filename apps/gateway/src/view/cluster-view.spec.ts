@@ -1,6 +1,6 @@
+import { ClusterView } from '@muster/cluster-watch';
 import { clusterStatusSchema, type MemberStatusView } from '@muster/contracts';
 import { memberOf, pulseOf, statusOf } from '../../testing/members.js';
-import { ClusterView } from './cluster-view.js';
 
 const QUORUM_DOUBT_MS = 5000;
 

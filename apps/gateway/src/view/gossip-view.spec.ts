@@ -1,3 +1,4 @@
+import { ClusterView } from '@muster/cluster-watch';
 import { clusterStatusSchema, type WatchMessage } from '@muster/contracts';
 import type { Rumour } from '@muster/gossip-node';
 import { Registry } from 'prom-client';
@@ -5,7 +6,6 @@ import { memberOf, pulseOf, statusOf } from '../../testing/members.js';
 import { rumourOf } from '../../testing/rumours.js';
 import { silentLogger } from '../../testing/silent-logger.js';
 import { Catalogue } from '../discovery/catalogue.js';
-import { ClusterView } from './cluster-view.js';
 import { GossipView } from './gossip-view.js';
 import type { MembershipView, ViewListener } from './membership-view.js';
 

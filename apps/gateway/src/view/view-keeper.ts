@@ -3,10 +3,11 @@
  *
  * Starts from the saved view if there is one, so that requests are served before a coordinator answers.
  */
-import { type ClientTls, CoordinatorList, type CoordinatorSource } from '@muster/agent';
+import { CoordinatorList, type CoordinatorSource } from '@muster/agent';
+import { ClusterView } from '@muster/cluster-watch';
 import type { ClusterStatus, Logger, MemberStatusView, WatchMessage } from '@muster/contracts';
+import type { ClientTls } from '@muster/net';
 import { Counter, Gauge, type Registry } from 'prom-client';
-import { ClusterView } from './cluster-view.js';
 import type { MembershipView, ViewListener } from './membership-view.js';
 import type { ViewCache } from './view-cache.js';
 import { Watcher } from './watcher.js';

@@ -1,25 +1,9 @@
-/**
- * Follows one coordinator, and looks for a better one when it is gone, silent, or cut off from the others. Candidates
- * are tried one at a time, with back-off after all have failed. A candidate takes over only after it has sent a message
- * that `isPreferred` rates higher. Messages are passed on in order.
- */
-import type { ClientTls } from '@muster/agent';
-import { type BackOff, jitteredBackOffMs } from '@muster/base';
+/** Follows the coordinators for a gateway: checks every message, asks for partial snapshots, and logs what happens. */
+import { type Adoption, ClusterView, type Connection, Follower, positionOf } from '@muster/cluster-watch';
 import type { ClusterStatus, Logger, WatchMessage } from '@muster/contracts';
-import { isContent, isPreferred } from '@muster/routing';
-import { Following } from './following.js';
-
-const BACK_OFF: BackOff = { pauseMsMin: 200, pauseMsMax: 5000 };
-/** A stream that lasted this long was a good one. Milliseconds. */
-const STEADY_MS = 1000;
-/** Interval of the check for timeouts while a better coordinator is sought. Milliseconds. */
-const LOOK_MS = 100;
-/** Time limit for a candidate's first message. Doubles with each failed round. Milliseconds. */
-const WORD_MS_MAX = 1000;
-/** Added for each member, because that message is a snapshot. Milliseconds. */
-const WORD_MS_PER_MEMBER = 0.1;
-/** Time limit for a candidate without a quorum or leader: enough for its next pulse. Milliseconds. */
-const UNSOUND_MS_MAX = 1500;
+import type { ClientTls } from '@muster/net';
+import { isLongPulse, readLongPulse, readMessage, type ReadMessage } from './read-message.js';
+import { knownIn, wholeStatus } from './whole-status.js';
 
 export interface WatcherOptions {
   /** Base URLs as they are known now, each with a slash at its end. */
@@ -43,198 +27,106 @@ export interface WatcherOptions {
 }
 
 export class Watcher {
-  private followed: Following | null = null;
-  private tried: Following | null = null;
-  private readonly ending = new Set<Promise<void>>();
-  private looking: NodeJS.Timeout | undefined;
-  private nextTryMs = 0;
-  private latestTried = '';
-  private failedInARow = 0;
+  private readonly follower: Follower<WatchMessage, ClusterView>;
   private lastFault = 'not asked yet';
   private isUnreadableReported = false;
   /** The shown view comes from a stream of this process, and no message was left out. */
   private isShownWhole = false;
-  private isClosed = false;
+  private isStarted = false;
 
-  constructor(private readonly options: WatcherOptions) {}
+  constructor(private readonly options: WatcherOptions) {
+    this.follower = new Follower({
+      addresses: options.coordinators,
+      silenceMs: options.silenceMs,
+      positionOf,
+      connect: (address, isAfterFailure) => this.connection(address, isAfterFailure),
+      shown: () => ({ index: options.shownIndex(), size: options.shownMembers() }),
+      onAdopt: (adoption) => this.adopted(adoption),
+      onMessage: options.onMessage,
+      onFault: (address, fault, wasFollowed) => {
+        const coordinator = nameOf(address);
+        this.lastFault = `${coordinator}: ${fault}`;
+        options.onEnd();
+        if (wasFollowed) options.logger.warn({ coordinator, fault }, 'lost the coordinator: asking the next one');
+      },
+    });
+  }
 
   start(): void {
-    if (this.looking !== undefined || this.isClosed) return;
-    this.look();
+    this.isStarted = true;
+    this.follower.start();
   }
 
-  async close(): Promise<void> {
-    this.isClosed = true;
-    clearTimeout(this.looking);
-    for (const one of [this.followed, this.tried]) if (one !== null) this.stop(one);
-    this.followed = null;
-    this.tried = null;
-    await Promise.all(this.ending);
+  close(): Promise<void> {
+    return this.follower.close();
   }
 
-  /** The coordinator that is heard now; null while none is. */
+  /** The coordinator that is followed now; null while none is. */
   get source(): string | null {
-    return this.followed === null ? null : nameOf(this.followed);
+    const { address } = this.follower;
+    return address === null ? null : nameOf(address);
   }
 
   /** Why the last attempt ended. */
   get fault(): string {
-    return this.lastFault;
+    if (!this.isStarted || this.options.coordinators().length > 0) return this.lastFault;
+    return 'no coordinator is known: the names in cluster.coordinators do not resolve now';
   }
 
   /** Base URLs of the coordinators, the followed one first. */
   ranked(): readonly string[] {
-    const { followed } = this;
+    const { address } = this.follower;
     const all = this.options.coordinators();
-    return followed === null ? all : [followed.base, ...all.filter((base) => base !== followed.base)];
+    return address === null ? all : [address, ...all.filter((one) => one !== address)];
   }
 
-  private look(): void {
-    if (this.isClosed) return;
-    const nowMs = performance.now();
-    this.decide(nowMs);
-    if (this.followed !== null && isContent(this.followed.current(nowMs))) {
-      this.lookAgainIn(this.followed.lateAtMs - nowMs);
-      return this.stopTrying();
-    }
-    this.lookAgainIn(LOOK_MS);
-    if (this.tried !== null && this.isHopeless(this.tried, nowMs))
-      this.failed(this.tried, 'it sends no usable message', nowMs);
-    if (this.tried === null && nowMs >= this.nextTryMs) this.tryNext();
-  }
-
-  private lookAgainIn(delayMs: number): void {
-    clearTimeout(this.looking);
-    // Deferred, because a late timer runs before messages that arrived meanwhile are read.
-    this.looking = setTimeout(() => setImmediate(() => this.look()), Math.ceil(delayMs));
-  }
-
-  /** Switches to the candidate if it is better than the followed coordinator. */
-  private decide(nowMs: number): void {
-    const { tried, followed } = this;
-    const shownIndex = this.options.shownIndex();
-    const candidate = tried?.candidate(shownIndex, nowMs) ?? null;
-    if (tried === null || candidate === null || !isPreferred(candidate, followed?.current(nowMs) ?? null, shownIndex))
-      return;
-    const { logger, onMessage, onChange } = this.options;
-    this.tried = null;
-    this.followed = tried;
-    this.isShownWhole = !this.isUnreadableReported;
-    if (followed !== null) this.stop(followed);
-    const facts = {
-      coordinator: nameOf(tried),
-      before: followed === null ? null : nameOf(followed),
-      index: candidate.index,
+  private connection(address: string, isAfterFailure: boolean): Connection<WatchMessage, ClusterView> {
+    // After a failure, whatever its cause, a whole snapshot is the safe way.
+    let known = this.isShownWhole && !isAfterFailure ? this.options.shown() : null;
+    const checked = (message: ReadMessage): WatchMessage | null => {
+      if (message.kind === 'unreadable') return this.skipUnreadable(address, message.reason);
+      if (message.kind !== 'snapshot') return message;
+      const status = wholeStatus(message, known);
+      known = null;
+      if (status === null) throw new Error('its partial snapshot does not fit the view of this gateway');
+      return { kind: 'snapshot', status };
     };
-    if (shownIndex !== null && candidate.index < shownIndex)
+    return {
+      query: known === null ? '' : `?known=${knownIn(known)}`,
+      token: this.options.token?.(),
+      tls: this.options.tls?.connect(),
+      read: (data) => (isLongPulse(data) ? readLongPulse(data).then(checked) : checked(readMessage(data))),
+      fold: new ClusterView(Number.POSITIVE_INFINITY),
+    };
+  }
+
+  private adopted({ address, before, fold, index }: Adoption<ClusterView>): void {
+    const { logger, onMessage, onChange } = this.options;
+    const shownIndex = this.options.shownIndex();
+    this.isShownWhole = !this.isUnreadableReported;
+    const facts = { coordinator: nameOf(address), before: before === null ? null : nameOf(before), index };
+    if (shownIndex !== null && index < shownIndex)
       logger.warn(
         { ...facts, shownIndex },
         'the coordinators count from an earlier index: the cluster was made anew or restored, following it',
       );
     else logger.info(facts, 'following the cluster');
     onChange();
-    const status = tried.believe(nowMs);
+    const status = fold.statusAt(performance.now());
     if (status !== null) onMessage({ kind: 'snapshot', status });
   }
 
-  private tryNext(): void {
-    const all = this.options.coordinators();
-    if (all.length === 0)
-      this.lastFault = 'no coordinator is known: the names in cluster.coordinators do not resolve now';
-    const from = all.indexOf(this.latestTried) + 1;
-    const base = [...all.slice(from), ...all.slice(0, from)].find((one) => one !== this.followed?.base);
-    if (base === undefined) return;
-    this.latestTried = base;
-    this.tried = new Following({
-      base,
-      token: this.options.token?.(),
-      tls: this.options.tls,
-      silenceMs: this.options.silenceMs,
-      // After a failure, whatever its cause, a whole snapshot is the safe way.
-      known: this.isShownWhole && this.failedInARow === 0 ? this.options.shown() : null,
-      onMessage: (from, message) => this.heard(from, message),
-      onUnreadable: (from, reason) => this.noteUnreadable(from, reason),
-      onEnd: (from, reason) => this.ended(from, reason),
-    });
-  }
-
-  private heard(from: Following, message: WatchMessage): void {
-    if (from === this.followed) {
-      if (performance.now() - from.startedMs >= STEADY_MS && from.isSound) this.failedInARow = 0;
-      this.options.onMessage(message);
-    }
-    this.look();
-  }
-
-  private ended(from: Following, reason: string): void {
-    const nowMs = performance.now();
-    this.options.onEnd();
-    if (from === this.tried) this.failed(from, reason, nowMs);
-    else if (from === this.followed) this.lost(from, reason, nowMs);
-    this.look();
-  }
-
-  /** After a stream that worked another coordinator is tried at once: nothing says that it is in trouble too. */
-  private lost(from: Following, fault: string, nowMs: number): void {
-    this.followed = null;
-    this.lastFault = `${nameOf(from)}: ${fault}`;
-    this.options.logger.warn({ coordinator: nameOf(from), fault }, 'lost the coordinator: asking the next one');
-    // Back off, or a coordinator that answers and disconnects at once would cause a tight loop.
-    if (nowMs - from.startedMs < STEADY_MS) return this.noteFailure(nowMs);
-    this.failedInARow = 0;
-    this.nextTryMs = nowMs;
-  }
-
-  private failed(from: Following, fault: string, nowMs: number): void {
-    this.tried = null;
-    this.lastFault = `${nameOf(from)}: ${fault}`;
-    this.stop(from);
-    this.noteFailure(nowMs);
-  }
-
-  private noteFailure(nowMs: number): void {
-    this.failedInARow += 1;
-    const isRoundOver = this.failedInARow % this.candidateCount === 0;
-    this.nextTryMs = nowMs + (isRoundOver ? jitteredBackOffMs(BACK_OFF, this.failedRounds - 1) : 0);
-  }
-
-  /** A sound candidate never times out here. If it lags, `isPreferred` decides how long to wait. */
-  private isHopeless(tried: Following, nowMs: number): boolean {
-    if (tried.isSound) return false;
-    const limitMs = tried.hasSpoken ? UNSOUND_MS_MAX : WORD_MS_MAX * 2 ** Math.min(this.failedRounds, 10);
-    return nowMs - tried.startedMs > limitMs + WORD_MS_PER_MEMBER * this.options.shownMembers();
-  }
-
-  private get candidateCount(): number {
-    const { followed } = this;
-    return Math.max(1, this.options.coordinators().filter((base) => base !== followed?.base).length);
-  }
-
-  private get failedRounds(): number {
-    return Math.floor(this.failedInARow / this.candidateCount);
-  }
-
-  private stopTrying(): void {
-    if (this.tried !== null) this.stop(this.tried);
-    this.tried = null;
-  }
-
-  private stop(one: Following): void {
-    const ended = one.stop();
-    this.ending.add(ended);
-    void ended.then(() => this.ending.delete(ended));
-  }
-
-  private noteUnreadable(from: Following, reason: string): void {
+  private skipUnreadable(address: string, reason: string): null {
     this.options.onUnreadable();
     this.isShownWhole = false;
-    if (this.isUnreadableReported) return;
+    if (!this.isUnreadableReported)
+      this.options.logger.error(
+        { coordinator: nameOf(address), reason },
+        'the coordinator sends messages that this build cannot read: upgrade the gateway',
+      );
     this.isUnreadableReported = true;
-    this.options.logger.error(
-      { coordinator: nameOf(from), reason },
-      'the coordinator sends messages that this build cannot read: upgrade the gateway',
-    );
+    return null;
   }
 }
 
-const nameOf = ({ base }: Following): string => base.replace(/\/$/, '');
+const nameOf = (address: string): string => address.replace(/\/$/, '');

@@ -3,6 +3,7 @@
  * does not match the certificate, or if a certificate file has no certificate.
  */
 import { createRequire } from 'node:module';
+import { secureContextOf } from '@muster/net';
 import { ConfigError } from './config-error.js';
 import { WatchedFiles } from './watched-files.js';
 
@@ -95,7 +96,6 @@ function stateOf(given: readonly Given[]): TlsState {
   // Loaded on demand: TLS takes more memory than the rest of a small service.
   const load = createRequire(import.meta.url);
   const { X509Certificate, createPrivateKey } = load('node:crypto') as typeof import('node:crypto');
-  const { createSecureContext } = load('node:tls') as typeof import('node:tls');
   const texts: TlsTexts = Object.fromEntries(given.map(({ kind, text }) => [kind, text]));
   const certificates = given.flatMap(({ kind, path, text }) =>
     kind === 'key' ? [] : [{ kind, path, all: certificatesIn(path, text, (pem) => new X509Certificate(pem)) }],
@@ -107,7 +107,7 @@ function stateOf(given: readonly Given[]): TlsState {
     if (own?.all[0]?.checkPrivateKey(read) === false)
       throw new Error(`the key in ${key.path} is not the one of the certificate in ${own.path}`);
   }
-  createSecureContext(texts);
+  secureContextOf(texts);
   return {
     texts,
     validities: certificates.map(({ kind, path, all }) => {

@@ -23,6 +23,7 @@ import {
   type Unreached,
   urlSchema,
 } from '@muster/contracts';
+import { ClientTls } from '@muster/net';
 import { agentMetrics, type AgentMetrics } from './agent-metrics.js';
 import { BusLane } from './bus-lane.js';
 import type { ConsumerPort, ConsumerWatch, KafkaJsConsumer, WatchOptions } from './consumers/port.js';
@@ -30,22 +31,21 @@ import { Watches } from './consumers/watches.js';
 import { CoordinatorList } from './coordinator-list.js';
 import { deferred } from './deferred.js';
 import { EngineHost } from './engine/engine-host.js';
-import { RUNS_FROM_SOURCE } from './engine/worker-program.js';
-import { completed, type EngineSetup, type FromEngine, type MainFacts } from './engine/messages.js';
 import { markAt } from './engine/main-watch.js';
+import { completed, type EngineSetup, type FromEngine, type MainFacts } from './engine/messages.js';
 import { monoMs } from './engine/mono-clock.js';
 import { SharedCounters } from './engine/shared-counters.js';
-import { defaultNodeId, incarnationAt, incarnationBeyond } from './incarnation.js';
+import { RUNS_FROM_SOURCE } from './engine/worker-program.js';
 import { type HeldNodeId, heldOrGiven } from './held-node-id.js';
+import { defaultNodeId, incarnationAt, incarnationBeyond } from './incarnation.js';
 import { loggerOf } from './logger.js';
 import { MainFactsSource } from './main-facts.js';
 import { type AgentOptions, type DrainListener, intervalMsOf, probeHostsOf } from './options.js';
 import { requireOptions, warningsAbout } from './require-options.js';
 import { sharedPortWarning } from './shared-port.js';
 import type { AnyCheck, CheckOptions } from './vitals/checks.js';
-import { countRequests, type RequestSource } from './vitals/requests.js';
 import { HostLimits } from './vitals/host-limits.js';
-import { ClientTls } from './tls/client-tls.js';
+import { countRequests, type RequestSource } from './vitals/requests.js';
 
 type State = 'idle' | 'starting' | 'running' | 'leaving' | 'left' | 'stopped';
 

@@ -12,8 +12,18 @@ export { type AgentOptions, type DrainListener } from './options.js';
 export { probe } from './probe/probe.js';
 export { type ProbeFinding } from './probe/probe-finding.js';
 export { Reach } from './probe/reach.js';
-export { ClientTls, type ClientTlsOptions, type TlsConnectOptions } from './tls/client-tls.js';
-export { tlsFault } from './tls/tls-fault.js';
-export { LineSplitter } from './lane/line-splitter.js';
-export { type HelperAnswer } from './lane-server/lane.js';
-export { type LaneNews, Lanes, type LanesOptions } from './lane-server/lanes.js';
+export { LineSplitter } from '@muster/net';
+export type { ClientTlsOptions, TlsConnectOptions } from '@muster/net';
+export {
+  /** @deprecated Made for Muster's own services. An agent needs only its option `tls`. */
+  ClientTls,
+  /** @deprecated Made for Muster's own services. */
+  tlsFault,
+} from '@muster/net';
+export {
+  type HelperAnswer,
+  type LaneNews,
+  /** @deprecated The coordinator's end of direct lanes. A member does not need it. */
+  Lanes,
+  type LanesOptions,
+} from '@muster/lane-server';

@@ -1,11 +1,11 @@
 /** Agent options and their defaults. */
 import { inspect } from 'node:util';
 import { type Logger, type MessageBus, publicUrl, type Resources } from '@muster/contracts';
+import type { ClientTlsOptions } from '@muster/net';
 import type { Registry } from 'prom-client';
 import type { WatchOptions } from './consumers/port.js';
 import type { CoordinatorSource } from './coordinator-list.js';
 import type { TextLogger } from './logger.js';
-import type { ClientTlsOptions } from './tls/client-tls.js';
 
 export type DrainListener = (isDraining: boolean, reason: string) => void;
 

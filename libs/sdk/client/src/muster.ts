@@ -2,15 +2,15 @@
  * A client of the cluster: one view for all services that it calls. It begins to follow the cluster with the first
  * service that is asked for.
  */
+import { ClientTls } from '@muster/net';
 import { Caller } from './call/caller.js';
 import { clientLogger } from './client-logger.js';
 import { Connections } from './http/connections.js';
 import { type Interceptor, interceptorOf } from './libraries/undici-interceptor.js';
 import { type ClientOptions, settingsOf } from './options.js';
 import { Service } from './service.js';
-import { Tls } from './tls.js';
 import { Changes } from './view/changes.js';
-import { Follower } from './view/follower.js';
+import { ClientFollower } from './view/follower.js';
 
 /** The state of the client's view. */
 export interface ClientStatus {
@@ -29,7 +29,7 @@ const SERVICE = /^[a-z][a-z0-9-]{0,62}$/;
 export class Muster {
   private readonly services = new Map<string, Service>();
   private readonly changes: Changes;
-  private readonly follower: Follower;
+  private readonly follower: ClientFollower;
   private readonly caller: Caller;
   private readonly connections: Connections;
   private readonly timeoutMs: number;
@@ -37,12 +37,12 @@ export class Muster {
   /** Throws a one-line error for an invalid option. */
   constructor(options: ClientOptions = {}, env: NodeJS.ProcessEnv = process.env) {
     const settings = settingsOf(options, env);
-    const tls = new Tls(settings.tls);
+    const tls = new ClientTls(settings.tls);
     const logger = clientLogger(options.logger);
     this.changes = new Changes((err) => logger.warn({ err }, `a listener of watch() threw: ${String(err)}`));
     this.timeoutMs = settings.timeoutMs;
     this.connections = new Connections(tls);
-    this.follower = new Follower({
+    this.follower = new ClientFollower({
       addresses: settings.addresses,
       token: settings.token,
       tls,

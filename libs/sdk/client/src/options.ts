@@ -1,6 +1,6 @@
 /** Client options, with defaults from the environment. Names match those of the agent and Muster's services. Pure. */
 import type { Logger } from '@muster/contracts';
-import type { ClientTlsOptions } from './tls.js';
+import type { ClientTlsOptions } from '@muster/net';
 
 /** A logger that takes only strings, like NestJS' `Logger`. */
 export interface TextLogger {

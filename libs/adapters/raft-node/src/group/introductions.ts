@@ -14,7 +14,7 @@ import {
   raftJoinNonceSchema,
   SIGNATURE_HEADER,
 } from '@muster/contracts';
-import { type Answer, exchange, type HttpsAccess } from './exchange.js';
+import { type ClientTls, exchange, type ExchangeOptions, type HttpAnswer } from '@muster/net';
 import { isSigned, signatureOf } from './signature.js';
 
 export interface Found {
@@ -37,6 +37,7 @@ const TIMEOUT_MS = 1500;
 const JOIN_TIMEOUT_MS = 6000;
 /** Maximum number of addresses queried per round. */
 const ADDRESSES_MAX = 64;
+const ANSWER_BYTES_MAX = 64 * 1024;
 const CONFLICT = 409;
 
 export class Introductions {
@@ -44,7 +45,7 @@ export class Introductions {
   constructor(
     private readonly secrets: () => readonly string[],
     private readonly discover: () => Promise<readonly string[]>,
-    private readonly https?: HttpsAccess,
+    private readonly tls?: ClientTls,
   ) {}
 
   async ask(signal: AbortSignal): Promise<Found> {
@@ -74,7 +75,7 @@ export class Introductions {
     const body = JSON.stringify(request);
     try {
       const patience = (): AbortSignal => within(JOIN_TIMEOUT_MS, signal);
-      const given = await exchange({ url: `${httpUrl}/raft/join-nonce`, signal: patience() }, this.https);
+      const given = await this.request(`${httpUrl}/raft/join-nonce`, patience());
       if (!isOk(given)) return { kind: 'later', reason: refusalIn(given, httpUrl) };
       const { nonce } = raftJoinNonceSchema.parse(JSON.parse(given.text));
       const headers = {
@@ -82,10 +83,7 @@ export class Introductions {
         [NONCE_HEADER]: nonce,
         [SIGNATURE_HEADER]: signatureOf(this.secrets()[0] ?? '', 'join', nonce, body),
       };
-      const answer = await exchange(
-        { url: `${httpUrl}/raft/join`, method: 'POST', body, headers, signal: patience() },
-        this.https,
-      );
+      const answer = await this.request(`${httpUrl}/raft/join`, patience(), { method: 'POST', body, headers });
       if (isOk(answer)) return { kind: 'welcome', answer: raftJoinAnswerSchema.parse(JSON.parse(answer.text)) };
       return { kind: answer.status === CONFLICT ? 'refused' : 'later', reason: refusalIn(answer, httpUrl) };
     } catch (error) {
@@ -97,7 +95,7 @@ export class Introductions {
   async of(address: string, signal: AbortSignal = new AbortController().signal): Promise<RaftIntroduction> {
     const nonce = randomUUID();
     const url = `${address}/raft/introduction?nonce=${nonce}`;
-    const answer = await exchange({ url, signal: within(TIMEOUT_MS, signal) }, this.https);
+    const answer = await this.request(url, within(TIMEOUT_MS, signal));
     const { text, headers } = answer;
     if (!isOk(answer)) throw new Error(refusalIn(answer, 'it'));
     const signature = String(headers[SIGNATURE_HEADER] ?? '');
@@ -105,15 +103,23 @@ export class Introductions {
       throw new Error('it does not know the secret of the cluster: give all coordinators the same cluster.secret');
     return raftIntroductionSchema.parse(JSON.parse(text));
   }
+
+  private request(
+    url: string,
+    signal: AbortSignal,
+    post?: Pick<ExchangeOptions, 'method' | 'body' | 'headers'>,
+  ): Promise<HttpAnswer> {
+    return exchange(url, { ...post, signal, tls: this.tls?.connect(), bytesMax: ANSWER_BYTES_MAX });
+  }
 }
 
 function within(limitMs: number, signal: AbortSignal): AbortSignal {
   return AbortSignal.any([AbortSignal.timeout(limitMs), signal]);
 }
 
-const isOk = ({ status }: Answer): boolean => status >= 200 && status < 300;
+const isOk = ({ status }: HttpAnswer): boolean => status >= 200 && status < 300;
 
-const refusalIn = ({ status, text }: Answer, who: string): string => messageIn(text) ?? `${who} answered ${status}`;
+const refusalIn = ({ status, text }: HttpAnswer, who: string): string => messageIn(text) ?? `${who} answered ${status}`;
 
 function messageIn(text: string): string | null {
   try {

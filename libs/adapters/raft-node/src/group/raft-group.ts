@@ -10,6 +10,7 @@ import type {
   RaftStatus,
   RaftUpgradeAnswer,
 } from '@muster/contracts';
+import type { ClientTls } from '@muster/net';
 import {
   type Application,
   type Applied,
@@ -27,17 +28,16 @@ import {
 } from '@muster/raft-group';
 import type { Credentials, TlsOptions } from '../transport/channel.js';
 import { PART_BYTES } from './assembly.js';
+import { clusterIdOf } from './cluster-id.js';
 import { applicationEntry } from './envelope.js';
 import { Forming, NO_FORMATION, promiseIn } from './forming.js';
-import type { HttpsAccess } from './exchange.js';
 import { JoinNonces, nonceRefusal } from './join-nonces.js';
 import { Member, noCounters } from './member.js';
 import { Orders } from './orders.js';
+import { type GroupStore, type HeldPort, type PeerClient, type Platform, SYSTEM_PLATFORM } from './platform.js';
 import { LargeCommands } from './propose-in-parts.js';
 import { Raising } from './raising.js';
 import { isSigned, signatureOf } from './signature.js';
-import { clusterIdOf } from './cluster-id.js';
-import { type GroupStore, type HeldPort, type PeerClient, type Platform, SYSTEM_PLATFORM } from './platform.js';
 
 export interface GroupOptions {
   readonly nodeId: string;
@@ -46,7 +46,7 @@ export interface GroupOptions {
   readonly secrets: readonly string[];
   readonly tls: TlsOptions | null;
   /** For coordinators at `https://`. */
-  readonly https?: HttpsAccess;
+  readonly clientTls?: ClientTls;
   readonly storePath: string;
   readonly host: string;
   /** 0 picks a free port. */
@@ -108,7 +108,7 @@ export class RaftGroup {
     private readonly platform: Platform,
   ) {
     this.credentials = { secrets: options.secrets, tls: options.tls };
-    this.introductions = platform.peerClient(() => this.credentials.secrets, options.discover, options.https);
+    this.introductions = platform.peerClient(() => this.credentials.secrets, options.discover, options.clientTls);
   }
 
   /**

@@ -1,8 +1,6 @@
 /** Applies the remedy of a stuck consumer, once the leading coordinator has given this member its turn. */
-import type { IncomingMessage } from 'node:http';
 import type { Logger, RemedyTurn } from '@muster/contracts';
-import { requestOf } from '../lane/lane-connection.js';
-import { ClientTls, type ClientTlsOptions } from '../tls/client-tls.js';
+import { bearer, ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
 import { errorText, type Watch } from './watch.js';
 
 export interface RemedyHost {
@@ -16,6 +14,7 @@ export interface RemedyHost {
 
 const ASK_EVERY_MS = 5000;
 const ANSWER_MS_MAX = 8000;
+const ANSWER_BYTES_MAX = 64 * 1024;
 
 export class Remedies {
   private readonly notBeforeMs = new WeakMap<Watch, number>();
@@ -57,25 +56,16 @@ export class Remedies {
     const urls = host.coordinators();
     if (urls.length === 0) throw new Error('no coordinator is known that could give this member its turn');
     const target = new URL('cluster/groups/remedy', urls[this.asked++ % urls.length]);
-    const token = host.token();
-    const options = {
-      ...new ClientTls(host.tls).connect(),
+    const { status, text } = await exchange(target, {
       method: 'POST',
-      agent: false,
-      signal: AbortSignal.timeout(ANSWER_MS_MAX),
-      headers: {
-        'content-type': 'application/json',
-        ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
-      },
-    };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      requestOf(target)(target, options, resolve)
-        .on('error', reject)
-        .end(JSON.stringify({ nodeId: host.nodeId, group }));
+      headers: { 'content-type': 'application/json', ...bearer(host.token()) },
+      body: JSON.stringify({ nodeId: host.nodeId, group }),
+      tls: new ClientTls(host.tls).connect(),
+      timeoutMs: ANSWER_MS_MAX,
+      bytesMax: ANSWER_BYTES_MAX,
     });
-    const text = (await response.setEncoding('utf8').toArray()).join('');
-    if (response.statusCode === 200) return JSON.parse(text) as RemedyTurn;
-    const why = response.statusCode === 404 ? 'its release is too old to schedule remedies' : text.slice(0, 200);
-    throw new Error(`${target.origin} answered ${response.statusCode}: ${why}`);
+    if (status === 200) return JSON.parse(text) as RemedyTurn;
+    const why = status === 404 ? 'its release is too old to schedule remedies' : text.slice(0, 200);
+    throw new Error(`${target.origin} answered ${status}: ${why}`);
   }
 }

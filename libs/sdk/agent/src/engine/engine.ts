@@ -6,15 +6,15 @@
  */
 import { LogThrottle, untilTickMs, withinMs } from '@muster/base';
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
+import { ClientTls } from '@muster/net';
 import { type Deferred, deferred } from '../deferred.js';
 import { incarnationAfter, incarnationBeyond } from '../incarnation.js';
 import { DirectLanes } from '../lane/direct-lanes.js';
-import { ProbeServer } from '../probe/probe-server.js';
 import { ProbeDuty } from '../probe/probe-duty.js';
+import { ProbeServer } from '../probe/probe-server.js';
 import { Reach } from '../probe/reach.js';
 import { HostLimits } from '../vitals/host-limits.js';
 import { TICK_MS } from '../vitals/loop-sample.js';
-import { ClientTls } from '../tls/client-tls.js';
 import { ProcessVitals } from '../vitals/process-vitals.js';
 import { BeatDesk } from './beat-desk.js';
 import { nextBeat, towardsTick } from './beat-schedule.js';

@@ -1,6 +1,6 @@
 /** Messages between the main thread and the engine. Plain data, because they cross threads. */
 import type { Beat, Vitals } from '@muster/contracts';
-import type { ClientTlsOptions } from '../tls/client-tls.js';
+import type { ClientTlsOptions } from '@muster/net';
 
 /** What only the main thread knows. */
 export interface MainFacts {

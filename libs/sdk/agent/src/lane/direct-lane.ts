@@ -3,8 +3,8 @@
  * independently of other lanes. A connection on which answers stop is closed.
  */
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
+import type { TlsConnectOptions } from '@muster/net';
 import { monoMs } from '../engine/mono-clock.js';
-import type { TlsConnectOptions } from '../tls/client-tls.js';
 import { LaneBackOff } from './lane-back-off.js';
 import { type ConnectionOptions, LaneConnection } from './lane-connection.js';
 

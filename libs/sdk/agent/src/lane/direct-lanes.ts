@@ -5,9 +5,9 @@
  * Queues are bounded: a lane holds a few unanswered heartbeats, and while no lane has room only the newest one waits.
  */
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
+import type { TlsConnectOptions } from '@muster/net';
 import { monoMs } from '../engine/mono-clock.js';
 import type { SharedCounters } from '../engine/shared-counters.js';
-import type { TlsConnectOptions } from '../tls/client-tls.js';
 import { DirectLane, type LaneListener, type Welcome } from './direct-lane.js';
 import { chosenCoordinators, LANES_MAX } from './lane-choice.js';
 import type { ConnectionOptions } from './lane-connection.js';

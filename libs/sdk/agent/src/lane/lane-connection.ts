@@ -3,13 +3,10 @@
  *
  * Reports messages and its end. The lane decides where to connect and what to send.
  */
-import { type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http';
-import { createRequire } from 'node:module';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { AgentMessage, CoordinatorMessage } from '@muster/contracts';
-import type { TlsConnectOptions } from '../tls/client-tls.js';
-import { tlsFault } from '../tls/tls-fault.js';
-import { LineSplitter } from './line-splitter.js';
+import { LineSplitter, requestOf, type TlsConnectOptions, tlsFault } from '@muster/net';
 import { readCoordinatorMessage } from './read-message.js';
 
 export interface ConnectionOptions {
@@ -48,7 +45,7 @@ export class LaneConnection {
   constructor(private readonly options: ConnectionOptions) {
     const { url, wire, token, tls } = options;
     const target = new URL(wire.path.slice(1), url);
-    this.request = requestOf(target)(target, {
+    this.request = requestOf(target.protocol)(target, {
       ...tls,
       agent: false,
       headers: {
@@ -143,10 +140,4 @@ function whyRefused({ statusCode, statusMessage }: IncomingMessage, token: strin
     default:
       return null;
   }
-}
-
-/** Loads TLS on demand: it takes more memory than the rest of an agent. */
-export function requestOf({ protocol }: URL): typeof httpRequest {
-  if (protocol === 'http:') return httpRequest;
-  return (createRequire(import.meta.url)('node:https') as typeof import('node:https')).request;
 }

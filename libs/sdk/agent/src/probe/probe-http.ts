@@ -1,8 +1,8 @@
 /** Probes a member with `GET /health/live`, which tests its main loop regardless of other threads. */
-import { get, type IncomingMessage } from 'node:http';
-import { createRequire } from 'node:module';
+import type { IncomingMessage } from 'node:http';
 import type { LookupFunction } from 'node:net';
 import type { ProbeTarget } from '@muster/contracts';
+import { requestOf } from '@muster/net';
 import { found, foundByFault, type ProbeAttempt, type ProbeFinding, readJson, twice } from './probe-finding.js';
 
 /** Largest answer that is read. Bytes. */
@@ -30,7 +30,7 @@ function once(
   return new Promise((resolve) => {
     let isConnected = false;
     let hasAnswered = false;
-    const request = getterFor(url)(url, { ...ANY_CERTIFICATE, agent: false, lookup }, (response) => {
+    const request = requestOf(url.protocol)(url, { ...ANY_CERTIFICATE, agent: false, lookup }, (response) => {
       hasAnswered = true;
       bodyOf(response).then(
         (body) => end(identified(body, target)),
@@ -48,13 +48,8 @@ function once(
     request.on('error', (error: NodeJS.ErrnoException) =>
       end(hasAnswered ? found('silent') : foundByFault(error, isConnected)),
     );
+    request.end();
   });
-}
-
-/** Loads TLS on demand. */
-function getterFor({ protocol }: URL): typeof get {
-  if (protocol === 'http:') return get;
-  return (createRequire(import.meta.url)('node:https') as typeof import('node:https')).get;
 }
 
 async function bodyOf(response: IncomingMessage): Promise<string> {

@@ -6,10 +6,9 @@
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { pipeline } from 'node:stream';
+import { connectionFault, requestOf } from '@muster/net';
 import type { RetryPolicy } from '@muster/routing';
-import { requestOf } from '../http/request-of.js';
 import type { Connections } from '../http/connections.js';
-import { tlsFault } from '../tls.js';
 import type { Body } from './body.js';
 import type { AttemptResult, Carrier, Doubt, Running } from './carrier.js';
 import { pathAt } from './target.js';
@@ -141,8 +140,8 @@ export class Attempt implements Running<HttpAnswer> {
     answer.on('close', () => this.failed(new Error('it broke off within its answer')));
   }
 
-  private failed(error: Error & { readonly code?: string }): void {
-    const fault = tlsFault(error) ?? (error.message === '' ? (error.code ?? 'no connection') : error.message);
+  private failed(error: Error): void {
+    const fault = connectionFault(error);
     this.finish({ kind: 'failed', wasSent: this.wasSent, fault });
   }
 

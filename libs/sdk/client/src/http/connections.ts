@@ -1,7 +1,6 @@
 /** Keep-alive connections to instances. TLS is loaded on demand. */
 import { Agent, type AgentOptions } from 'node:http';
-import type { TlsConnectOptions, Tls } from '../tls.js';
-import { secureHttp } from './secure-http.js';
+import { type ClientTls, secureHttp, type TlsConnectOptions } from '@muster/net';
 
 /** Below gunicorn's idle time of 2 s: requests can be lost if the server closes first. Milliseconds. */
 const KEEP_ALIVE_MS = 1000;
@@ -14,12 +13,12 @@ export class Connections {
   /** Made anew when the certificates change. */
   private secure: { readonly tls: TlsConnectOptions; readonly agent: Agent } | null = null;
 
-  constructor(private readonly tls: Tls) {}
+  constructor(private readonly tls: ClientTls) {}
 
   /** The HTTP agent for `http:` or `https:`. Throws if the certificates have never loaded. */
   agentFor(protocol: string): Agent {
     if (protocol === 'http:') return this.plain;
-    const tls = this.tls.connect();
+    const tls = this.tls.connectOrThrow();
     if (this.secure?.tls === tls) return this.secure.agent;
     if (this.secure !== null) closeIdle(this.secure.agent);
     this.secure = { tls, agent: new (secureHttp().Agent)({ ...OPTIONS, ...tls }) };

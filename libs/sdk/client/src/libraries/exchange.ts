@@ -3,8 +3,8 @@
  *
  * A short response is buffered completely, so that a truncated one can be retried on another instance.
  */
+import { connectionFault } from '@muster/net';
 import type { AttemptResult, Doubt, Running } from '../call/carrier.js';
-import { tlsFault } from '../tls.js';
 import type { Relay } from './relay.js';
 import type {
   Dispatch,
@@ -83,9 +83,9 @@ export class Exchange implements Running<Exchange>, DispatchHandler {
     this.finish({ kind: 'answered', answer: this });
   }
 
-  onResponseError(_controller: DispatchController, error: Error & { readonly code?: string }): void {
+  onResponseError(_controller: DispatchController, error: Error): void {
     if (this.isSettled) return this.tell((relay) => relay.handler.onResponseError?.(relay, error));
-    const fault = tlsFault(error) ?? (error.message === '' ? (error.code ?? 'no connection') : error.message);
+    const fault = connectionFault(error);
     this.finish({ kind: 'failed', wasSent: this.wasSent, fault });
   }
 

@@ -80,7 +80,12 @@ describe('connections over TLS', () => {
   });
 
   it.each([
-    ['is not there', 'caFile', () => join(folder, 'missing.pem'), "caFile of Kafka's TLS cannot be read"],
+    [
+      'is not there',
+      'caFile',
+      () => join(folder, 'missing.pem'),
+      /for Kafka cannot be used: caFile .*missing.pem cannot be read/,
+    ],
     ['is no PEM', 'caFile', () => join(folder, 'store.jks'), 'is not a PEM file'],
     ['belongs to another key', 'keyFile', () => join(folder, 'authority.key.pem'), 'cannot be used'],
   ])('are not even tried with a file that %s', async (_, setting, file, message) => {

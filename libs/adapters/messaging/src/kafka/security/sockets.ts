@@ -2,8 +2,8 @@
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Logger } from '@muster/contracts';
+import { ClientTls, type TlsConnectOptions } from '@muster/net';
 import type { KafkaOptions } from '../../shared/kafka-options.js';
-import { TlsFiles } from './tls-files.js';
 
 export type OpenSocket = (to: {
   readonly host: string;
@@ -23,10 +23,25 @@ const addressOf = (host: string): string =>
 export function socketOpener(tls: KafkaOptions['tls'], logger: Logger): OpenSocket {
   if (tls === undefined || tls === false)
     return ({ host, port, onConnect }) => connectTcp({ host: addressOf(host), port }, onConnect);
-  const files = new TlsFiles(tls === true ? {} : tls, logger);
+  const files = tls === true ? {} : tls;
+  const certificates = new ClientTls(files, (error) =>
+    logger.warn({ error }, 'the last certificates for Kafka are kept'),
+  );
+  let latest = firstOf(certificates);
   return ({ host: name, port, onConnect }) => {
     const host = addressOf(name);
-    const secureContext = files.current();
-    return connectTls({ host, port, secureContext, ...(isIP(host) === 0 ? { servername: host } : {}) }, onConnect);
+    const current = certificates.connect();
+    if (current !== latest) logger.info({ ...files }, 'the certificates for Kafka changed, new connections use them');
+    latest = current;
+    return connectTls({ host, port, ...current, ...(isIP(host) === 0 ? { servername: host } : {}) }, onConnect);
   };
+}
+
+function firstOf(certificates: ClientTls): TlsConnectOptions {
+  try {
+    certificates.check();
+    return certificates.connect();
+  } catch (error) {
+    throw new Error(`the certificates for Kafka cannot be used: ${(error as Error).message}`, { cause: error });
+  }
 }

@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { sampleBeat } from '../testing/sample-beat.js';
 import { type Beat, type BeatResult, LANE_LINE_BYTES_MAX, type MemberMark, type MemberRecord } from '@muster/contracts';
 import { eventually } from '@muster/testing';
-import { hello, type LaneClient, laneClient } from '../../testing/lane-client.js';
-import { sampleBeat } from '../../testing/sample-beat.js';
+import { hello, type LaneClient, laneClient } from '../testing/lane-client.js';
 import { type LaneNews, Lanes } from './lanes.js';
 
 const beat = (more: Partial<Beat> = {}): Beat => ({ ...sampleBeat, incarnation: 7, ...more });

@@ -14,7 +14,7 @@ import {
   type ProbeTarget,
   whyTooManyValues,
 } from '@muster/contracts';
-import { LineSplitter } from '../lane/line-splitter.js';
+import { LineSplitter } from '@muster/net';
 import { LaneRate } from './lane-rate.js';
 
 /** Why we end a lane ourselves. */

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { type AgentMessage, agentMessageSchema } from '@muster/contracts';
 import { damaged } from '@muster/testing';
 import fc from 'fast-check';
-import { sampleBeat } from '../../testing/sample-beat.js';
+import { sampleBeat } from '../testing/sample-beat.js';
 import { type CutReason, Lane, type LaneMemory } from './lane.js';
 
 /** A socket on which time passes when the test says so. */

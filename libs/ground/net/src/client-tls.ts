@@ -2,9 +2,9 @@
  * The client certificate and the trusted CAs for outgoing TLS. The files are checked at each connection and reloaded if
  * they changed, so a renewal needs no restart. An invalid change, such as a key that does not match, is ignored.
  */
-import { readFileSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { statSync } from 'node:fs';
 import type { SecureContext } from 'node:tls';
+import { readPem, secureContextOf } from './pem.js';
 
 /** Names of PEM files. */
 export interface ClientTlsOptions {
@@ -58,14 +58,18 @@ export class ClientTls {
     return this.latest;
   }
 
+  /** Like `connect`, but throws as long as the files have never been usable. */
+  connectOrThrow(): TlsConnectOptions {
+    if (this.connect().secureContext === undefined && this.names.length > 0) this.latest = this.read();
+    return this.latest;
+  }
+
   private read(): TlsConnectOptions {
     const { serverName } = this.options;
-    const texts = Object.fromEntries(this.names.map((name) => [KINDS[name], readFileSync(this.path(name), 'utf8')]));
-    // Loaded on demand: TLS takes more memory than the rest of an agent.
-    const { createSecureContext } = createRequire(import.meta.url)('node:tls') as typeof import('node:tls');
+    const texts = Object.fromEntries(this.names.map((name) => [KINDS[name], readPem(this.path(name), name)]));
     try {
       return {
-        secureContext: createSecureContext(texts),
+        secureContext: secureContextOf(texts),
         ...(serverName === undefined ? {} : { servername: serverName }),
       };
     } catch (error) {

@@ -6,6 +6,7 @@
  */
 import { type Brake, type ClusterStatus, isLive, type MemberStatusView, type WatchMessage } from '@muster/contracts';
 import { KeptVerdicts } from './kept-verdicts.js';
+import type { Position } from './source.js';
 
 type Listing = Pick<ClusterStatus, 'totalNodes' | 'healthyNodes' | 'membership'>;
 
@@ -150,4 +151,11 @@ export class ClusterView {
     }
     return isChanged;
   }
+}
+
+/** The `positionOf` of a follower that reads these messages. */
+export function positionOf(message: WatchMessage): Position {
+  if (message.kind !== 'snapshot' && message.kind !== 'pulse') return { index: message.index };
+  const { index, hasQuorum, leaderId } = message.kind === 'snapshot' ? message.status : message;
+  return { index, isSound: hasQuorum && leaderId !== null };
 }

@@ -1,0 +1,74 @@
+/** One HTTP or HTTPS request with a buffered answer. */
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { TlsConnectOptions } from './client-tls.js';
+import { connectionFault } from './connection-fault.js';
+import { requestOf } from './request-of.js';
+
+export type ExchangeOptions = ({ readonly timeoutMs: number } | { readonly signal: AbortSignal }) & {
+  /** Default: GET. */
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly tls?: TlsConnectOptions | undefined;
+  /** Of the answer. Any program may be listening at an address. */
+  readonly bytesMax: number;
+  /** True: connections are reused. A server may close one just then, so that is only for requests that can be repeated. */
+  readonly keepAlive?: boolean;
+  /** Called when a new connection is ready. A request that fails before has had no effect. */
+  readonly onConnected?: () => void;
+};
+
+export interface HttpAnswer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly text: string;
+}
+
+/** Resolves with an answer of any status. Otherwise rejects with an error that can be shown to a person. */
+export function exchange(address: string | URL, options: ExchangeOptions): Promise<HttpAnswer> {
+  return new Promise((resolve, reject) => {
+    const { method = 'GET', body = '', tls, bytesMax, keepAlive = false, onConnected } = options;
+    const signal = 'signal' in options ? options.signal : undefined;
+    signal?.throwIfAborted();
+    const url = new URL(address);
+    const headers = { ...options.headers, ...(body !== '' && { 'content-length': Buffer.byteLength(body) }) };
+    const request = requestOf(url.protocol)(url, { ...tls, method, headers, ...(!keepAlive && { agent: false }) });
+    const release = (): void => {
+      clearTimeout(deadline);
+      signal?.removeEventListener('abort', onAbort);
+    };
+    const fail = (error: unknown): void => {
+      release();
+      reject(new Error(connectionFault(error), { cause: error }));
+      request.destroy();
+    };
+    const onAbort = (): void => fail(signal?.reason);
+    const deadline =
+      'timeoutMs' in options
+        ? setTimeout(() => fail(new Error(`no answer within ${options.timeoutMs} ms`)), options.timeoutMs)
+        : undefined;
+    signal?.addEventListener('abort', onAbort);
+    if (onConnected !== undefined)
+      request.once('socket', (socket) =>
+        socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', onConnected),
+      );
+    request.on('error', fail).on('response', (response) => {
+      textOf(response, bytesMax).then((text) => {
+        release();
+        resolve({ status: response.statusCode ?? 0, headers: response.headers, text });
+      }, fail);
+    });
+    request.end(body);
+  });
+}
+
+async function textOf(response: IncomingMessage, bytesMax: number): Promise<string> {
+  const pieces: Buffer[] = [];
+  let bytes = 0;
+  for await (const piece of response as AsyncIterable<Buffer>) {
+    bytes += piece.byteLength;
+    if (bytes > bytesMax) throw new Error(`its answer exceeds ${bytesMax} bytes`);
+    pieces.push(piece);
+  }
+  return Buffer.concat(pieces).toString('utf8');
+}

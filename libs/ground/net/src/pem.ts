@@ -1,0 +1,26 @@
+/** Certificates and keys in PEM files. */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type { SecureContext } from 'node:tls';
+
+export interface PemTexts {
+  readonly ca?: string;
+  readonly cert?: string;
+  readonly key?: string;
+}
+
+/** Throws if the file is unusable. The error names it after `setting`, which is where the user gave its path. */
+export function readPem(path: string, setting: string): string {
+  let text: string;
+  try {
+    text = readFileSync(path, 'utf8');
+  } catch (error) {
+    throw new Error(`${setting} ${path} cannot be read: ${(error as Error).message}`, { cause: error });
+  }
+  if (text.includes('-----BEGIN ')) return text;
+  throw new Error(`${setting} ${path} is not a PEM file: it must contain a line with -----BEGIN`);
+}
+
+/** Loads TLS on demand: it takes more memory than the rest of an agent. */
+export const secureContextOf = (texts: PemTexts): SecureContext =>
+  (createRequire(import.meta.url)('node:tls') as typeof import('node:tls')).createSecureContext(texts);

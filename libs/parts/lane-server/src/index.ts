@@ -1,0 +1,2 @@
+export { type HelperAnswer } from './lane.js';
+export { type LaneNews, Lanes, type LanesOptions } from './lanes.js';
