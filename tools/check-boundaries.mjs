@@ -1,5 +1,5 @@
 /**
- * Checks imports between projects and the purity of cores. Also fails if the graph lacks a declared dependency, which
+ * Checks imports between projects and folders, single homes, and the purity of cores. Also fails if the graph lacks a declared dependency, which
  * means that the analysis is broken. Run by `npm run boundaries` and by `npm test`.
  */
 import { spawnSync } from 'node:child_process';
@@ -9,6 +9,8 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { floorOf, FLOORS, PACKAGES, TEST_SUPPORT, whyForbidden } from './boundaries/floors.mjs';
+import { FolderImports } from './boundaries/folders.mjs';
+import { straysIn } from './boundaries/homes.mjs';
 import { importsOf } from './boundaries/imports.mjs';
 import { impuritiesIn } from './boundaries/purity.mjs';
 
@@ -18,6 +20,7 @@ const FURTHER_ENTRIES = new Set(['@muster/gossip-node/protocol']);
 /** The only folder whose production code may import the Kafka client. */
 const KAFKA_DOOR = join('libs', 'adapters', 'messaging', 'src', 'kafka');
 
+const folders = new FolderImports();
 const problems = [];
 const problem = (text) => problems.push(text);
 
@@ -49,8 +52,13 @@ const packageName = (specifier) => /^(@[^/]*\/)?[^/]*/.exec(specifier)[0];
 
 function checkImports(project, where, source, projects) {
   const isTest = isTestCode(where);
+  const isProduct = !isTest && project.floor !== TEST_SUPPORT;
+  if (isProduct) for (const stray of straysIn(where, source.text)) problem(`${where}: ${stray}`);
   for (const { specifier, typeOnly } of importsOf(source)) {
-    if (specifier.startsWith('.')) continue;
+    if (specifier.startsWith('.')) {
+      if (isProduct) folders.add(where, specifier);
+      continue;
+    }
     if (isNodeModule(specifier)) {
       if (project.floor === 'cores' && !isTest) problem(`${where}: a core must not import '${specifier}'`);
       continue;
@@ -67,7 +75,7 @@ function checkImports(project, where, source, projects) {
     if (!isDeclared) problem(`${where}: imports '${name}' without declaring it in ${project.root}/package.json`);
     if (target === undefined && PACKAGES[project.floor]?.includes(name) === false && !isTest)
       problem(`${where}: a project in ${project.floor} must not import '${name}'`);
-    if (name === 'kafkajs' && !where.startsWith(KAFKA_DOOR) && project.floor !== TEST_SUPPORT && !isTest)
+    if (name === 'kafkajs' && !where.startsWith(KAFKA_DOOR) && isProduct)
       problem(`${where}: the Kafka client is named under ${KAFKA_DOOR} only`);
   }
 }
@@ -129,6 +137,7 @@ for (const project of projects) {
   }
 }
 
+folders.problems().forEach(problem);
 if (problems.length > 0) {
   console.error(problems.join('\n'));
   console.error(`\nboundaries: ${problems.length} broken`);

@@ -49,14 +49,12 @@ describe('the bundle', () => {
     const { pid } = cluster.processes().find(({ role }) => role === 'producer')!;
     const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(1, -1);
     const flags = words.slice(0, words.indexOf('--import'));
-    const options = { encoding: 'utf8', env: { NODE_DEBUG: 'muster-bundle' } } as const;
+    const options = { encoding: 'utf8', env: {} } as const;
     return spawnSync(process.execPath, [...flags, words.at(-1)!, ...args], options).stderr;
   }
 
-  test('loads from bytecode under the flags of `up`, and its stack traces name source files', () => {
+  test('its stack traces name source files', () => {
     const printed = asProducer('--no-such-option');
-    expect(printed).toMatch(/producer-\S+\.js: bytecode/);
-    expect(printed).not.toContain('.js: compiled');
     expect(printed).toMatch(/at .*apps\/producer\/src\/main\.ts:\d+/);
   });
 

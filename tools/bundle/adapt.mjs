@@ -15,7 +15,7 @@ const MOVED = {
   'apps/gateway/dist/page/serve-page.js': ["'../../../dashboard/dist/web/'", "'./web/'"],
 };
 const REPLACED = {
-  'libs/parts/observability/dist/api-docs-assets.js':
+  'libs/parts/service-host/dist/api-docs-assets.js':
     "import { join } from 'node:path'; export const assetsFolder = () => join(import.meta.dirname, 'swagger-ui');",
   'libs/adapters/messaging/dist/kafka/records/quicken-kafkajs.js': 'export const quickenKafkajs = () => undefined;',
 };
@@ -68,7 +68,6 @@ export function adaptations(root, entries) {
       if (pending.size > 0)
         throw new Error(`no longer as tools/bundle/adapt.mjs knows them: ${[...pending].join(', ')}`);
     },
-    // The loader reads chunks as Latin-1.
     generateBundle(_options, files) {
       for (const file of Object.values(files)) if (file.type === 'chunk') file.code = inAscii(file.code);
     },

@@ -3,7 +3,7 @@
  *
  *   node tools/bundle/services.mjs FOLDER
  *
- * A service then loads a dozen files instead of two thousand, with their bytecode. The folder is written under a
+ * A service then loads a dozen files instead of two thousand. The folder is written under a
  * temporary name, so that an incomplete bundle never runs.
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -12,8 +12,6 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { adaptations } from './adapt.mjs';
-import { trimming } from './trim.mjs';
-import { warmUp } from './warm-up.mjs';
 
 const PROGRAMS = {
   muster: 'apps/cli/dist/main.js',
@@ -35,6 +33,7 @@ const NOT_USED = [
   /^@nats-io\//,
   /^@nestjs\/(websockets|platform-express)/,
   /^@fastify\/(multipart|static|view)$/,
+  /^(@google-cloud\/spanner|@sap\/|better-sqlite3|expo-sqlite|mongodb|mssql|mysql2|oracledb|pg-native|pg-query-stream|react-native|redis$|sql\.js|typeorm-aurora)/,
   'amqp-connection-manager',
   'amqplib',
   'class-transformer',
@@ -53,7 +52,7 @@ export async function bundleServices(root, folder) {
     input: Object.fromEntries(Object.entries(PROGRAMS).map(([name, file]) => [name, join(root, file)])),
     platform: 'node',
     external: [...INSTALLED, ...NOT_USED],
-    plugins: [adaptations(root, Object.values(PROGRAMS)), trimming(root)],
+    plugins: [adaptations(root, Object.values(PROGRAMS))],
     makeAbsoluteExternalsRelative: false,
     onLog(level, log, report) {
       if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message);
@@ -62,12 +61,10 @@ export async function bundleServices(root, folder) {
   });
   const { output } = await bundle.write({
     dir: part,
-    // Only scripts can be compiled from recorded bytecode. Each chunk is a function, which runtime/load.cjs calls.
+    // Node loads CommonJS faster, and a chunk that is imported later is loaded at that time.
     format: 'cjs',
     strict: true,
     dynamicImportInCjs: false,
-    postBanner: '(function (exports, require, module, __filename, __dirname) {',
-    postFooter: '})',
     comments: false,
     sourcemap: true,
     sourcemapExcludeSources: true,
@@ -81,8 +78,6 @@ export async function bundleServices(root, folder) {
     part,
     output.filter(({ isEntry, name }) => isEntry && name in PROGRAMS),
   );
-  if (process.platform !== 'win32')
-    await warmUp(part).catch((error) => console.error(`No bytecode, so services start more slowly: ${error.message}`));
   rmSync(folder, { recursive: true, force: true });
   renameSync(part, folder);
   return packagesIn(output.flatMap((chunk) => Object.keys(chunk.modules ?? {})));
@@ -92,7 +87,10 @@ function writePrograms(folder, entries) {
   cpSync(join(import.meta.dirname, 'runtime'), folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }\n');
   for (const { name, fileName } of entries)
-    writeFileSync(join(folder, `${name}.js`), `require('./load.cjs')('${name}', './${fileName}');\n`);
+    writeFileSync(
+      join(folder, `${name}.js`),
+      `require('./stack-traces.cjs').mapStackTraces(__dirname);\nrequire('./${fileName}');\n`,
+    );
 }
 
 function copyParts(root, folder) {

@@ -27,6 +27,7 @@ export async function recordsOf(load) {
 async function history(load, { MEMBER_STATUSES, BRAKE_STEPS }) {
   const { Membership } = await load('libs/membership/dist/index.js');
   const { clusterEvent } = await load(
+    'libs/cluster-api/dist/events/cluster-events.js',
     'libs/registry/dist/told/cluster-events.js',
     'apps/coordinator/dist/publishing/cluster-events.js',
   );

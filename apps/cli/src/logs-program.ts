@@ -6,7 +6,7 @@ import type { RestoreFlags } from './commands/restore.js';
 import type { CliContext } from './context.js';
 import type { ExitCode } from './exit-codes.js';
 import { asked, asking, atLeast, type Flags } from './observe-program.js';
-import { timeOf } from './time-option.js';
+import { timeOf } from './options/time-option.js';
 
 export function declareLogs(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
   const time = (text: string): string => timeOf(text, context.nowUnixMs());

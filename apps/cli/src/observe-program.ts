@@ -2,10 +2,10 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { HistoryFlags } from './commands/history.js';
 import type { CliContext } from './context.js';
-import { duration } from './duration-option.js';
 import type { ExitCode } from './exit-codes.js';
-import { monthOf, timeOf } from './time-option.js';
-import { tokenOption } from './token-option.js';
+import { duration } from './options/duration-option.js';
+import { monthOf, timeOf } from './options/time-option.js';
+import { tokenOption } from './options/token-option.js';
 
 export interface Flags {
   readonly url?: string[];

@@ -1,8 +1,8 @@
 /** Declares `muster peer` and `muster peers`. Each is loaded only when it runs. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext } from './context.js';
-import { duration } from './duration-option.js';
 import type { ExitCode } from './exit-codes.js';
+import { duration } from './options/duration-option.js';
 
 /** The default port of a single peer, and the first port of `muster peers up`. */
 const PORT = 8001;

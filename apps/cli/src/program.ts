@@ -5,7 +5,6 @@ import type { TlsFlags } from './cluster-client/tls-files.js';
 import type { OrderOptions } from './commands/order.js';
 import type { CliContext } from './context.js';
 import { declareDlq } from './dlq-program.js';
-import { duration } from './duration-option.js';
 import { CliError, EXIT, type ExitCode } from './exit-codes.js';
 import {
   COORDINATOR_COUNT,
@@ -17,11 +16,12 @@ import {
 } from './local-cluster/cluster-plan.js';
 import { declareLogs } from './logs-program.js';
 import { declareObserving } from './observe-program.js';
+import { duration } from './options/duration-option.js';
+import { tokenOption } from './options/token-option.js';
 import { declarePeers } from './peer-program.js';
 import { declareRaft } from './raft-program.js';
 import { declareRollout } from './rollout-program.js';
 import { declareSetup } from './setup-program.js';
-import { tokenOption } from './token-option.js';
 import { declareUser } from './user-program.js';
 
 const EXIT_CODES_HELP = `

@@ -2,7 +2,7 @@
 import { type Command, Option } from 'commander';
 import type { CliContext } from './context.js';
 import type { ExitCode } from './exit-codes.js';
-import { tokenOption } from './token-option.js';
+import { tokenOption } from './options/token-option.js';
 
 interface RaftFlags {
   readonly url?: string[];

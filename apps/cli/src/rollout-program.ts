@@ -1,9 +1,9 @@
 /** Declares `muster rollout`, which is loaded only when it runs. */
 import { type Command, Option } from 'commander';
 import type { CliContext } from './context.js';
-import { duration } from './duration-option.js';
 import type { ExitCode } from './exit-codes.js';
-import { tokenOption } from './token-option.js';
+import { duration } from './options/duration-option.js';
+import { tokenOption } from './options/token-option.js';
 
 interface RolloutFlags {
   readonly compose?: boolean;

@@ -9,11 +9,11 @@ import {
   storedEventsSchema,
   storedLogsSchema,
 } from '@muster/contracts';
-import type { ApiDocument } from '@muster/observability';
+import type { ApiDocument } from '@muster/service-host';
 import { z } from 'zod';
 import { describeBackup } from './backup/api-description.js';
 import { EVENT_STATUSES, LIMIT_DEFAULT, LIMIT_MAX } from './query/filters.js';
-import { overviewSchema } from './several/schemas.js';
+import { overviewSchema } from './sharding/schemas.js';
 
 const { whole, text, words, form } = PARAMETER_SCHEMAS;
 

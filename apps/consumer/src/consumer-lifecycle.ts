@@ -1,6 +1,6 @@
 /** Starts and stops the consumer's background work. Batch delivery stops before the database closes. */
 import type { Agent } from '@muster/agent';
-import type { ServiceHost } from '@muster/observability';
+import type { ServiceHost } from '@muster/service-host';
 import type { BeforeApplicationShutdown, OnApplicationBootstrap, OnApplicationShutdown } from '@nestjs/common';
 import type { ConsumerState } from './consumer-state.js';
 import type { Database } from './database/database.js';

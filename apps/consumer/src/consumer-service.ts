@@ -1,7 +1,7 @@
 /** The consumer's service definition: settings, modules, subscription. Used by `main` and by in-process tests. */
 import { holdNodeId } from '@muster/agent';
 import { serviceBus } from '@muster/messaging';
-import { dataGate, type ServiceDefinition } from '@muster/observability';
+import { dataGate, type ServiceDefinition } from '@muster/service-host';
 import { type ConsumerConfig, consumerSchema, databaseUrlOf } from './config.js';
 import { type ConsumerApp, consumerApp } from './consumer.module.js';
 import { databaseKind } from './database/open.js';

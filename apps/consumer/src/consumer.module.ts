@@ -7,7 +7,7 @@ import { coordinatorSource, tokenSource } from '@muster/config';
 import { ALL_TOPICS, EVENTS_TOPIC, LOGS_TOPIC, deadLetterTopic, type Logger, type MessageBus } from '@muster/contracts';
 import { gossipProvider } from '@muster/gossip-node';
 import { MessageBusStrategy, MessagingModule } from '@muster/messaging';
-import type { ServiceHost } from '@muster/observability';
+import type { ServiceHost } from '@muster/service-host';
 import { type DynamicModule, Module } from '@nestjs/common';
 import { busGroupOf, type ConsumerConfig, databaseUrlOf } from './config.js';
 import { ConsumerLifecycle } from './consumer-lifecycle.js';

@@ -2,20 +2,20 @@
 import { LOGS_TOPIC } from '@muster/contracts';
 import { serviceBus } from '@muster/messaging';
 import type { Provider, Type } from '@nestjs/common';
-import { BACKUP_PARTS, BackupController, type BackupParts } from './backup/backup.controller.js';
 import { Importer } from './backup/importer.js';
 import { Database } from './database/database.js';
+import { BACKUP_PARTS, BackupController, type BackupParts } from './http/backup.controller.js';
+import { LogsController } from './http/logs.controller.js';
+import { PartsController } from './http/parts.controller.js';
 import { LogReader } from './query/log-reader.js';
-import { LogsController } from './query/logs.controller.js';
-import { Holdings } from './several/holdings.js';
-import { PartsController } from './several/parts.controller.js';
-import { Several, type SeveralParts } from './several/several.js';
+import { Holdings } from './sharding/holdings.js';
+import { Shards, type ShardsParts } from './sharding/shards.js';
 import type { PositionStore } from './sink/position-store.js';
 import type { SinkTable } from './sink/sink-table.js';
 import { StoredOffsets } from './sink/stored-offsets.js';
 import { TAIL_PARTS, TailController, type TailParts } from './tail/tail.controller.js';
 
-export interface LogServicesParts extends Pick<SeveralParts, 'config' | 'host' | 'bus' | 'strategy'> {
+export interface LogServicesParts extends Pick<ShardsParts, 'config' | 'host' | 'bus' | 'strategy'> {
   readonly database: Database;
   readonly positions: PositionStore;
   readonly table: SinkTable;
@@ -38,22 +38,22 @@ export function logServices(parts: LogServicesParts): LogServices {
   const reader = new LogReader(database);
   const offsets = new StoredOffsets(database, positions);
   const importer = new Importer({ database, logTable: table, statementMsMax, logger });
-  const several = holdings === null ? null : new Several({ ...parts, holdings, reader, offsets, importer });
-  const backup: BackupParts = { database, offsets, importer, several, resubscribe: () => strategy.restart() };
+  const shards = holdings === null ? null : new Shards({ ...parts, holdings, reader, offsets, importer });
+  const backup: BackupParts = { database, offsets, importer, shards, resubscribe: () => strategy.restart() };
   const tail: TailParts = {
     connect: () => serviceBus({ config, host: { nodeId: `${host.nodeId}-tail`, logger } }),
     groupPrefix: `${config.consumer.group}.tail`,
     tailsMax: config.consumer.tailsMax,
-    start: () => several?.settledOffsets() ?? offsets.read(LOGS_TOPIC.name),
+    start: () => shards?.settledOffsets() ?? offsets.read(LOGS_TOPIC.name),
     registry,
     logger,
   };
   return {
-    controllers: [LogsController, TailController, BackupController, ...(several === null ? [] : [PartsController])],
+    controllers: [LogsController, TailController, BackupController, ...(shards === null ? [] : [PartsController])],
     providers: [
       { provide: Database, useValue: database },
       { provide: LogReader, useValue: reader },
-      { provide: Several, useValue: several },
+      { provide: Shards, useValue: shards },
       { provide: BACKUP_PARTS, useValue: backup },
       { provide: TAIL_PARTS, useValue: tail },
     ],

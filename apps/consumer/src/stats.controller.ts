@@ -1,8 +1,8 @@
 /** `GET /stats`: what this consumer has stored since it started, and how far behind it is. */
-import { Allow } from '@muster/observability';
+import { Allow } from '@muster/service-host';
 import { Controller, Get, Inject } from '@nestjs/common';
-import type { DatabaseState } from './database/database.js';
 import { ConsumerState } from './consumer-state.js';
+import type { DatabaseState } from './database/database.js';
 import type { SinkTotals } from './sink/sink-metrics.js';
 
 export interface ConsumerStats extends SinkTotals {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ALL_TOPICS, deadLetterTopic, encodeLog, LOGS_TOPIC, type MessageBus } from '@muster/contracts';
 import { createMessageBus, type EmbeddedBroker, startEmbeddedBroker } from '@muster/messaging';
-import { type RunningService, startService } from '@muster/observability';
+import { type RunningService, startService } from '@muster/service-host';
 import { until } from '@muster/testing';
 import { consumerService } from '../src/consumer-service.js';
 import type { ListOf, LogItem } from '../src/query/log-reader.js';

@@ -16,10 +16,10 @@ import {
   type StoredLog,
 } from '@muster/contracts';
 import { createMessageBus, type EmbeddedBroker, startEmbeddedBroker } from '@muster/messaging';
-import { type RunningService, startService } from '@muster/observability';
+import { type RunningService, startService } from '@muster/service-host';
 import { eventually, until } from '@muster/testing';
 import { consumerService } from '../src/consumer-service.js';
-import type { Overview } from '../src/several/schemas.js';
+import type { Overview } from '../src/sharding/schemas.js';
 import { clusterEvent, logRecord } from './batches.js';
 import { newDatabase } from './databases.js';
 

@@ -3,8 +3,9 @@ import type { Logger } from '@muster/contracts';
 import { until } from '@muster/testing';
 import { Registry } from 'prom-client';
 import { Database, type DatabaseState } from '../src/database/database.js';
+import { queryRows } from '../src/database/query-rows.js';
 import { BatchWriter } from '../src/sink/batch-writer.js';
-import { PositionStore, queryRows } from '../src/sink/position-store.js';
+import { PositionStore } from '../src/sink/position-store.js';
 import { SinkMetrics } from '../src/sink/sink-metrics.js';
 import type { SinkTable } from '../src/sink/sink-table.js';
 

@@ -12,6 +12,8 @@ import {
 import { gossipProvider } from '@muster/gossip-node';
 import { MessageBusStrategy, MessagingModule, serviceBus, whyRefused } from '@muster/messaging';
 import { ClientTls } from '@muster/net';
+import { RaftGroup } from '@muster/raft-node';
+import { whyNoPart } from '@muster/replicated-log';
 import {
   Access,
   accessOf,
@@ -21,9 +23,7 @@ import {
   type ServiceHost,
   tokenGate,
   type UpgradeHandler,
-} from '@muster/observability';
-import { RaftGroup } from '@muster/raft-node';
-import { whyNoPart } from '@muster/replicated-log';
+} from '@muster/service-host';
 import {
   type BeforeApplicationShutdown,
   type DynamicModule,

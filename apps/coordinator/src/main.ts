@@ -1,7 +1,7 @@
 /** The coordinator as a process. */
 import 'reflect-metadata';
 import { MESSAGE_BUS } from '@muster/messaging';
-import { runService } from '@muster/observability';
+import { runService } from '@muster/service-host';
 import { AppModule } from './app.module.js';
 import { coordinatorSchema } from './config.js';
 

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ClusterStatus, clusterStatusSchema, type MemberStatusView, whySchema } from '@muster/contracts';
-import { startService } from '@muster/observability';
+import { startService } from '@muster/service-host';
 import { eventually, freePort } from '@muster/testing';
 import { AppModule } from '../src/app.module.js';
 import { coordinatorSchema } from '../src/config.js';

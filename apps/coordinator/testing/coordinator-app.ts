@@ -7,11 +7,11 @@ import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Beat, type ClusterStatus, clusterStatusSchema, encodeBeat, HEARTBEATS_TOPIC } from '@muster/contracts';
-import { type RunningService, startService } from '@muster/observability';
+import { type RunningService, startService } from '@muster/service-host';
 import { eventually, freePort } from '@muster/testing';
-import { describeCoordinatorApi } from '../src/http/api/api-description.js';
 import { AppModule } from '../src/app.module.js';
 import { coordinatorSchema } from '../src/config.js';
+import { describeCoordinatorApi } from '../src/http/api/api-description.js';
 import { beat } from './beats.js';
 import { MemoryBus } from './memory-bus.js';
 

@@ -13,11 +13,11 @@ import {
   clusterStatusSchema,
   EVENTS_TOPIC,
 } from '@muster/contracts';
-import { type RunningService, startService } from '@muster/observability';
 import { RaftGroup } from '@muster/raft-node';
+import { type RunningService, startService } from '@muster/service-host';
 import { eventually, freePort, until } from '@muster/testing';
-import { AppModule } from '../src/app.module.js';
 import { Cluster } from '../src/agreement/cluster.js';
+import { AppModule } from '../src/app.module.js';
 import { coordinatorSchema } from '../src/config.js';
 import { MemoryBus } from './memory-bus.js';
 

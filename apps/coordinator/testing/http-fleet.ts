@@ -3,18 +3,18 @@
  * with `endFleet`.
  */
 import type { MemberCommand } from '@muster/membership';
-import { Access, type RunningService, startService, tokenGate } from '@muster/observability';
+import { Access, type RunningService, startService, tokenGate } from '@muster/service-host';
 import type { DynamicModule } from '@nestjs/common';
-import type { AtLeaderOptions } from '../src/http/at-leader.js';
-import { describeCoordinatorApi } from '../src/http/api/api-description.js';
-import { systemClock } from '../src/time/clock.js';
 import { coordinatorSchema } from '../src/config.js';
+import { describeCoordinatorApi } from '../src/http/api/api-description.js';
+import type { AtLeaderOptions } from '../src/http/at-leader.js';
 import { coordinatorHttp } from '../src/http/coordinator-http.js';
-import { Orders } from '../src/http/orders.js';
 import { Operators } from '../src/http/operators.js';
+import { Orders } from '../src/http/orders.js';
 import { keepRawBodies } from '../src/http/raw-bodies.js';
 import { Streams } from '../src/http/streams.js';
 import { Views } from '../src/http/views.js';
+import { systemClock } from '../src/time/clock.js';
 import { FakeWorld } from './fake-group.js';
 import { loneCluster } from './lone-cluster.js';
 

@@ -1,7 +1,6 @@
 /** Which address shows which page. */
 import type { ReactNode } from 'react';
 import { Route, Router, Switch } from 'wouter';
-import { PAGE } from './data/paths.js';
 import { Frame } from './frame/frame.js';
 import { LostPage } from './frame/lost.js';
 import { ConsumersPage } from './pages/consumers/page.js';
@@ -12,6 +11,7 @@ import { HistoryPage } from './pages/history/page.js';
 import { MemberPage } from './pages/member/page.js';
 import { MembersPage } from './pages/members/page.js';
 import { OverviewPage } from './pages/overview/page.js';
+import { PAGE } from './paths.js';
 
 export const App = (): ReactNode => (
   <Router base={PAGE}>

@@ -1,7 +1,7 @@
 /** Connects the gateway to members and coordinators. TLS connections use the current certificates. */
 import type { LookupFunction } from 'node:net';
 import type { ClientTls, TlsConnectOptions } from '@muster/net';
-import { buildConnector } from './undici-parts.js';
+import { buildConnector } from 'undici';
 
 /** Builds the `connect` option of undici's pools and agents. `lookup` defaults to the system's resolver. */
 export function connectorFor(tls: ClientTls, timeoutMs: number, lookup?: LookupFunction): buildConnector.connector {

@@ -1,11 +1,11 @@
 /** Adds to the OpenAPI document what Nest cannot derive: the cluster queries and the proxied routes. */
 import { answerOf, historyPaths, logsAcceptedSchema, storedLogsSchema } from '@muster/contracts';
-import type { ApiDocument } from '@muster/observability';
+import type { ApiDocument } from '@muster/service-host';
+import { backendPaths } from './backend/backend-paths.js';
 import { discoveryPaths, isDescribedElsewhere } from './discovery/discovery-paths.js';
-import { backendPaths } from './registry/backend-paths.js';
 import { fleetPaths } from './fleet/fleet-paths.js';
 import { describePage } from './page/page-paths.js';
-import { DEFAULT_ROUTES, type Route } from './proxy/route.js';
+import { DEFAULT_ROUTES, type Route } from './routes/route.js';
 import { signInPaths } from './sign-in/sign-in-paths.js';
 import { clusterPaths } from './status/cluster-paths.js';
 

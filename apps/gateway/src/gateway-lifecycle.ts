@@ -1,23 +1,23 @@
 /** Starts the view with the application and closes connections after the last request. */
 import type { Agent } from '@muster/agent';
-import type { HealthRegistry } from '@muster/observability';
+import type { HealthRegistry } from '@muster/telemetry';
 import type { BeforeApplicationShutdown, OnApplicationBootstrap, OnApplicationShutdown } from '@nestjs/common';
 import type { Discovery } from './discovery/discovery.js';
 import type { HealthChecks } from './fleet/health-checks.js';
 import type { Proxy } from './proxy/proxy.js';
-import type { SurerReads } from './status/surer-reads.js';
+import type { ReachabilityWatch } from './reachability/reachability-watch.js';
 import type { ProxyThreads } from './threads/proxy-threads.js';
 import { strongestFindings } from './threads/totals.js';
+import type { ConsistentReads } from './view/consistent-reads.js';
 import type { MembershipView } from './view/membership-view.js';
-import type { WayWatch } from './ways/way-watch.js';
 
 export interface GatewayLifecycleParts {
   readonly view: MembershipView;
   readonly proxy: Proxy;
   readonly threads: ProxyThreads;
-  readonly reads: SurerReads;
+  readonly reads: ConsistentReads;
   readonly checks: HealthChecks;
-  readonly ways: WayWatch;
+  readonly reachability: ReachabilityWatch;
   readonly discovery: Discovery;
   readonly health: HealthRegistry;
   readonly agent: Agent;
@@ -30,7 +30,7 @@ export class GatewayLifecycle implements OnApplicationBootstrap, BeforeApplicati
     const { view, health, agent } = this.parts;
     health.register('view', () => view.readiness());
     agent.registerCheck('view', () => view.readiness());
-    agent.reportUnreached(() => this.parts.ways.unreached());
+    agent.reportUnreached(() => this.parts.reachability.unreached());
     agent.reportFaulted(() => strongestFindings([...this.parts.proxy.findings(), ...this.parts.threads.findings()]));
     void view.start();
   }
@@ -45,7 +45,7 @@ export class GatewayLifecycle implements OnApplicationBootstrap, BeforeApplicati
   async onApplicationShutdown(): Promise<void> {
     await this.parts.proxy.close();
     await this.parts.threads.terminate();
-    this.parts.ways.close();
+    this.parts.reachability.close();
     await this.parts.checks.close();
     await this.parts.reads.close();
     await this.parts.view.close();

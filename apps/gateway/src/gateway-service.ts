@@ -1,11 +1,13 @@
 /** The gateway as a service that `runService` or a test can start. */
 import type { Socket } from 'node:net';
 import { holdNodeId } from '@muster/agent';
-import { type Access, type Gate, isLoopback, type ServiceDefinition } from '@muster/observability';
+import { type Access, type Gate, isLoopback, type ServiceDefinition } from '@muster/service-host';
 import { reportForwarded } from './access/forwarded.js';
 import { gatewayAccess, reportOwnToken } from './access/gateway-access.js';
 import { gatewayGate } from './access/gateway-gate.js';
 import { TokenCallers } from './access/token-callers.js';
+import { backendPlace } from './backend-place.js';
+import { backendSource } from './backend/backend-source.js';
 import { type GatewayConfig, gatewaySchema } from './config.js';
 import { describeApi } from './describe-api.js';
 import { Discovery } from './discovery/discovery.js';
@@ -14,14 +16,12 @@ import { createProxy, createRoutes, GatewayModule } from './gateway.module.js';
 import type { MembershipSource } from './membership-source.js';
 import { servePage } from './page/serve-page.js';
 import type { Proxy } from './proxy/proxy.js';
-import { backendPlace } from './registry/backend-place.js';
-import { backendSource } from './registry/backend-source.js';
+import { ReachabilityWatch } from './reachability/reachability-watch.js';
 import { createSignIn, type GatewaySignIn } from './sign-in/create-sign-in.js';
 import { serveOrders } from './sign-in/orders.js';
 import { serveSignIn } from './sign-in/routes.js';
 import { coordinatorSource } from './status/coordinator-source.js';
 import { ProxyThreads } from './threads/proxy-threads.js';
-import { WayWatch } from './ways/way-watch.js';
 
 /** What `configure` needs of what was built. */
 interface Built {
@@ -57,12 +57,20 @@ export function gatewayService(env: Readonly<Record<string, string | undefined>>
         : backendSource({ config, host, access, place }));
       const checks = await createChecks({ config, host, source, sessions: signIn.sessions });
       const discovery = new Discovery(config, host, source.view);
-      const ways = new WayWatch(config.gateway);
+      const reachability = new ReachabilityWatch(config.gateway);
       const { people } = signIn.signIn.options;
-      const threads = new ProxyThreads({ config, env, host, view: source.view, routes, people, onWay: ways.onWay });
+      const threads = new ProxyThreads({
+        config,
+        env,
+        host,
+        view: source.view,
+        routes,
+        people,
+        onReachability: reachability.onReachability,
+      });
       built = { access, source, signIn, discovery, threads };
-      proxy = createProxy({ config, host, ways, threads }, source.view, { callers: signIn.callers, routes });
-      return GatewayModule.forRoot({ config, host, source, checks, proxy, threads, ways, signIn, discovery });
+      proxy = createProxy({ config, host, reachability, threads }, source.view, { callers: signIn.callers, routes });
+      return GatewayModule.forRoot({ config, host, source, checks, proxy, threads, reachability, signIn, discovery });
     },
     gate: (_app, config) => gateOf(built, config),
     configure: async (app) => {

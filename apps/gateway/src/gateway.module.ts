@@ -1,6 +1,6 @@
 /** Composition root of the gateway: the only place where view, fleet, proxy and agent meet. */
 import { Agent, AgentModule } from '@muster/agent';
-import type { ServiceHost } from '@muster/observability';
+import type { ServiceHost } from '@muster/service-host';
 import { Sessions } from '@muster/sessions';
 import { type DynamicModule, Module } from '@nestjs/common';
 import type { Callers } from './access/caller.js';
@@ -14,18 +14,18 @@ import { HistoryController } from './history/history.controller.js';
 import type { MembershipSource } from './membership-source.js';
 import { Proxy } from './proxy/proxy.js';
 import { proxySettings } from './proxy/proxy-settings.js';
-import { builtInRoutes } from './proxy/route.js';
-import { RouteSource } from './proxy/route-source.js';
+import type { ReachabilityWatch } from './reachability/reachability-watch.js';
+import { builtInRoutes } from './routes/route.js';
+import { RouteSource } from './routes/route-source.js';
 import type { GatewaySignIn } from './sign-in/create-sign-in.js';
 import { Credentials } from './sign-in/credentials.js';
 import { ClusterController } from './status/cluster.controller.js';
 import { RoutesController } from './status/routes.controller.js';
-import { SURER_READS } from './status/surer-reads.js';
 import { WatchRelay } from './status/watch-relay.js';
 import { ProxyThreads } from './threads/proxy-threads.js';
+import { CONSISTENT_READS } from './view/consistent-reads.js';
 import { MEMBERSHIP_VIEW, type MembershipView } from './view/membership-view.js';
 import { paced } from './view/paced.js';
-import type { WayWatch } from './ways/way-watch.js';
 
 export interface GatewayParts {
   readonly config: GatewayConfig;
@@ -34,7 +34,7 @@ export interface GatewayParts {
   readonly checks: HealthChecks;
   readonly proxy: Proxy;
   readonly threads: ProxyThreads;
-  readonly ways: WayWatch;
+  readonly reachability: ReachabilityWatch;
   readonly discovery: Discovery;
   readonly signIn: Pick<GatewaySignIn, 'credentials' | 'sessions'>;
 }
@@ -48,7 +48,7 @@ export class GatewayModule {
     checks,
     proxy,
     threads,
-    ways,
+    reachability,
     signIn,
     discovery,
   }: GatewayParts): DynamicModule {
@@ -62,7 +62,7 @@ export class GatewayModule {
       providers: [
         ...source.providers,
         { provide: MEMBERSHIP_VIEW, useValue: view },
-        { provide: SURER_READS, useValue: reads },
+        { provide: CONSISTENT_READS, useValue: reads },
         { provide: FLEET, useValue: source.fleet },
         { provide: HealthChecks, useValue: checks },
         {
@@ -76,7 +76,7 @@ export class GatewayModule {
         {
           provide: GatewayLifecycle,
           useFactory: (agent: Agent) =>
-            new GatewayLifecycle({ view, proxy, threads, reads, checks, ways, discovery, health, agent }),
+            new GatewayLifecycle({ view, proxy, threads, reads, checks, reachability, discovery, health, agent }),
           inject: [Agent],
         },
       ],
@@ -90,7 +90,7 @@ export const createRoutes = (
 ): RouteSource => new RouteSource({ path: gateway.routesFile, builtIn: builtInRoutes(access), metrics, logger });
 
 export function createProxy(
-  { config, host, ways, threads }: Pick<GatewayParts, 'config' | 'host' | 'ways' | 'threads'>,
+  { config, host, reachability, threads }: Pick<GatewayParts, 'config' | 'host' | 'reachability' | 'threads'>,
   view: MembershipView,
   { callers, routes }: { readonly callers: Callers; readonly routes: RouteSource },
 ): Proxy {
@@ -100,14 +100,14 @@ export function createProxy(
     ...proxySettings(config),
     shared: threads.shared,
     viewAgeMs: () => view.ageMs(),
-    onWay: ways.onWay,
+    onReachability: reachability.onReachability,
     metrics: host.metrics,
     logger: host.logger,
   });
   view.subscribe(
     paced((members, brakes) => {
       proxy.update(members, brakes);
-      ways.update(members);
+      reachability.update(members);
     }),
   );
   return proxy;

@@ -1,10 +1,10 @@
 /** What the gateway needs from its source of membership: coordinators or a shared backend, as the settings say. */
-import type { Duplex } from 'node:stream';
 import type { IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
 import type { AgentOptions } from '@muster/agent';
 import type { DynamicModule, Provider, Type } from '@nestjs/common';
 import type { Fleet } from './fleet/fleet.js';
-import type { SurerReads } from './status/surer-reads.js';
+import type { ConsistentReads } from './view/consistent-reads.js';
 import type { MembershipView } from './view/membership-view.js';
 
 export interface Lanes {
@@ -17,7 +17,7 @@ export interface Lanes {
 
 export interface MembershipSource {
   readonly view: MembershipView;
-  readonly reads: SurerReads;
+  readonly reads: ConsistentReads;
   readonly fleet: Fleet;
   /** Options of this gateway's own agent. */
   readonly agent: AgentOptions;

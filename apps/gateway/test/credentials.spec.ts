@@ -4,7 +4,7 @@ import { type IncomingHttpHeaders, request as httpRequest } from 'node:http';
 import { join } from 'node:path';
 import { digestOfKey, drawApiKey, editUsers, hashPassword, withUser } from '@muster/accounts';
 import { passFor } from '@muster/config';
-import type { RunningService } from '@muster/observability';
+import type { RunningService } from '@muster/service-host';
 import { until } from '@muster/testing';
 import { ask, gateways, isReady } from '../testing/running-gateway.js';
 import { Upstream } from '../testing/upstream.js';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { RunningService } from '@muster/observability';
+import type { RunningService } from '@muster/service-host';
 import { until } from '@muster/testing';
 import { ask, gateways, isReady } from '../testing/running-gateway.js';
 import { Upstream } from '../testing/upstream.js';

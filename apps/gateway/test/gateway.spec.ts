@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { clusterStatusSchema, OPERATOR_ORDERS, type WatchMessage, watchMessageSchema } from '@muster/contracts';
-import type { RunningService } from '@muster/observability';
+import type { RunningService } from '@muster/service-host';
 import { eventually, until } from '@muster/testing';
 import { createParser } from 'eventsource-parser';
 import { FakeCoordinator } from '../testing/fake-coordinator.js';

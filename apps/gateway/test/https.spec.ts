@@ -4,7 +4,7 @@ import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { httpSection, sections, TlsFiles } from '@muster/config';
-import { type RunningService, startService } from '@muster/observability';
+import { type RunningService, startService } from '@muster/service-host';
 import { type Certificate, TestAuthority, until } from '@muster/testing';
 import { Module } from '@nestjs/common';
 import { z } from 'zod';

@@ -1,5 +1,5 @@
 import { type ClusterStatus, clusterStatusSchema } from '@muster/contracts';
-import type { RunningService } from '@muster/observability';
+import type { RunningService } from '@muster/service-host';
 import { until } from '@muster/testing';
 import type { FakeCoordinator } from '../testing/fake-coordinator.js';
 import { memberOf, pulseOf } from '../testing/members.js';

@@ -1,6 +1,6 @@
 /** The live view in brief, as the web page reads it. */
 import { type BriefMessage, briefMessageSchema, type WatchMessage } from '@muster/contracts';
-import type { RunningService } from '@muster/observability';
+import type { RunningService } from '@muster/service-host';
 import { until } from '@muster/testing';
 import { createParser } from 'eventsource-parser';
 import { memberOf } from '../testing/members.js';

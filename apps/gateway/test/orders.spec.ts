@@ -4,7 +4,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { digestOfKey, drawApiKey, editUsers, hashPassword, withUser } from '@muster/accounts';
-import { type RunningService, startService } from '@muster/observability';
+import { type RunningService, startService } from '@muster/service-host';
 import { until } from '@muster/testing';
 import { gatewayService } from '../src/gateway-service.js';
 import { Browser } from '../testing/browser.js';

@@ -8,7 +8,7 @@ import {
   pastEventsSchema,
   type RaftStatus,
 } from '@muster/contracts';
-import type { RunningService } from '@muster/observability';
+import type { RunningService } from '@muster/service-host';
 import { until } from '@muster/testing';
 import type { FakeCoordinator } from '../testing/fake-coordinator.js';
 import { memberOf } from '../testing/members.js';

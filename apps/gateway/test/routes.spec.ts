@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type RunningService, startService } from '@muster/observability';
+import { type RunningService, startService } from '@muster/service-host';
 import { until } from '@muster/testing';
 import { WebSocket, WebSocketServer } from 'ws';
 import { gatewayService } from '../src/gateway-service.js';

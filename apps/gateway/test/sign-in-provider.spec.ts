@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startService } from '@muster/observability';
+import { startService } from '@muster/service-host';
 import { freePort } from '@muster/testing';
 import { Provider } from 'oidc-provider';
 import { gatewayService } from '../src/gateway-service.js';

@@ -11,7 +11,7 @@ import {
   withoutUser,
   withUser,
 } from '@muster/accounts';
-import { type RunningService, startService } from '@muster/observability';
+import { type RunningService, startService } from '@muster/service-host';
 import { eventually } from '@muster/testing';
 import { gatewayService } from '../src/gateway-service.js';
 import { Browser } from '../testing/browser.js';

@@ -7,7 +7,7 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { buffer, json, text } from 'node:stream/consumers';
 import { digestOfKey, drawApiKey, editUsers, hashPassword, withUser } from '@muster/accounts';
-import type { RunningService } from '@muster/observability';
+import type { RunningService } from '@muster/service-host';
 import { TestAuthority, until } from '@muster/testing';
 import { closeFrame } from '../src/proxy/web-socket-close.js';
 import { gateways } from '../testing/running-gateway.js';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Agent, type AgentOptions } from '@muster/agent';
 import { clusterEventSchema, clusterHistorySchema, clusterStatusSchema, whySchema } from '@muster/contracts';
-import { type RunningService, startService } from '@muster/observability';
+import { type RunningService, startService } from '@muster/service-host';
 import { eventually, until } from '@muster/testing';
 import { gatewayService } from '../src/gateway-service.js';
 import { beatOf } from '../testing/backend-gateways.js';

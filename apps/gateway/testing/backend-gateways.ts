@@ -2,7 +2,7 @@
 import type { Beat } from '@muster/contracts';
 import { membershipRules } from '@muster/membership';
 import { openStore } from '@muster/shared-store';
-import { BackendView } from '../src/registry/backend-view.js';
+import { BackendView } from '../src/backend/backend-view.js';
 import { type CutStore, cutStore } from './cut-store.js';
 import { silentLogger } from './silent-logger.js';
 

@@ -9,10 +9,10 @@ import {
 import type { AddressInfo, Socket } from 'node:net';
 import type { MemberStatusView } from '@muster/contracts';
 import { Registry } from 'prom-client';
-import { Proxy, type ProxyOptions } from '../src/proxy/proxy.js';
 import type { Callers } from '../src/access/caller.js';
-import type { Route } from '../src/proxy/route.js';
-import { RouteTable } from '../src/proxy/route-table.js';
+import { Proxy, type ProxyOptions } from '../src/proxy/proxy.js';
+import type { Route } from '../src/routes/route.js';
+import { RouteTable } from '../src/routes/route-table.js';
 import { silentLogger } from './silent-logger.js';
 
 export interface Answer {
@@ -71,7 +71,7 @@ export class ProxyUnderTest {
       },
       zone: 'default',
       viewAgeMs: () => viewAgeMs,
-      onWay: ({ nodeId }, way) => ways.push(`${nodeId} ${way}`),
+      onReachability: ({ nodeId }, way) => ways.push(`${nodeId} ${way}`),
       metrics,
       logger: silentLogger,
     });

@@ -3,7 +3,7 @@ import 'reflect-metadata';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type RunningService, startService } from '@muster/observability';
+import { type RunningService, startService } from '@muster/service-host';
 import { gatewayService } from '../src/gateway-service.js';
 import { FakeCoordinator } from './fake-coordinator.js';
 import { memberOf, statusOf } from './members.js';

@@ -1,6 +1,6 @@
 /** Request bodies and responses for `/docs` that Nest cannot infer. Loaded on the first request for the document. */
 import { answerOf, JSON_NESTING_MAX, logInputSchema, logsAcceptedSchema, PARAMETER_SCHEMAS } from '@muster/contracts';
-import type { ApiDocument } from '@muster/observability';
+import type { ApiDocument } from '@muster/service-host';
 import { z } from 'zod';
 import { ITEMS_MAX, LINES_MAX } from './intake/items.js';
 import { LINE_TYPES, PROTOBUF_TYPE, UNPACKERS } from './intake/received-body.js';

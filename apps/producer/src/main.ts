@@ -1,7 +1,7 @@
 /** Starts the producer. `--file PATH` follows a file and stands for MUSTER_PRODUCER_FILE. */
 import 'reflect-metadata';
 import { parseArgs } from 'node:util';
-import { runService } from '@muster/observability';
+import { runService } from '@muster/service-host';
 import { producerService } from './producer-service.js';
 
 const { values } = parseArgs({ options: { file: { type: 'string' } } });

@@ -4,7 +4,7 @@ import type { Agent } from '@muster/agent';
 import { type BackOff, backOffMs } from '@muster/base';
 import { LOGS_TOPIC, type MessageBus } from '@muster/contracts';
 import { whyRefused } from '@muster/messaging';
-import type { ServiceHost } from '@muster/observability';
+import type { ServiceHost } from '@muster/service-host';
 import type { BeforeApplicationShutdown, OnApplicationBootstrap, OnModuleDestroy } from '@nestjs/common';
 import type { FollowService } from './follow/follow.service.js';
 import type { GeneratorService } from './generate/generator.service.js';

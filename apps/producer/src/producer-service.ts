@@ -1,7 +1,7 @@
 /** The producer's service definition: settings, modules, limits. Used by `main` and by in-process tests. */
 import { holdNodeId } from '@muster/agent';
 import { serviceBus } from '@muster/messaging';
-import { dataGate, type ServiceDefinition } from '@muster/observability';
+import { dataGate, type ServiceDefinition } from '@muster/service-host';
 import { type ProducerConfig, producerSchema } from './config.js';
 import { receiveBodies } from './intake/received-body.js';
 import { ProducerModule } from './producer.module.js';

@@ -4,16 +4,16 @@ import { coordinatorSource, tokenSource } from '@muster/config';
 import type { MessageBus } from '@muster/contracts';
 import { gossipProvider } from '@muster/gossip-node';
 import { MessagingModule } from '@muster/messaging';
-import type { ServiceHost } from '@muster/observability';
+import type { ServiceHost } from '@muster/service-host';
 import { type DynamicModule, Module, type Provider } from '@nestjs/common';
 import type { ProducerConfig } from './config.js';
 import { FollowService } from './follow/follow.service.js';
 import { GeneratorService } from './generate/generator.service.js';
-import { decoderOf } from './reader/encoding.js';
 import { LogsController } from './intake/logs.controller.js';
 import { OtlpController } from './otlp/otlp.controller.js';
-import { LogPublisher } from './publish/log-publisher.js';
 import { ProducerLifecycle } from './producer-lifecycle.js';
+import { LogPublisher } from './publish/log-publisher.js';
+import { decoderOf } from './reader/encoding.js';
 import { StatsController } from './stats.controller.js';
 
 export interface ProducerParts {

@@ -1,6 +1,6 @@
 /** `GET /stats`: what this producer has done since it started. */
+import { Allow, SERVICE_CONFIG } from '@muster/service-host';
 import { Controller, Get, Inject } from '@nestjs/common';
-import { Allow, SERVICE_CONFIG } from '@muster/observability';
 import type { ProducerConfig } from './config.js';
 import { FollowService } from './follow/follow.service.js';
 import { LogPublisher } from './publish/log-publisher.js';

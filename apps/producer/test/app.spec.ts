@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { decodeLog, errorBodySchema, LOGS_TOPIC, type LogRecord, type MessageBus } from '@muster/contracts';
 import { createMessageBus, type EmbeddedBroker, startEmbeddedBroker } from '@muster/messaging';
-import { type RunningService, startService } from '@muster/observability';
+import { type RunningService, startService } from '@muster/service-host';
 import { until } from '@muster/testing';
 import { producerService } from '../src/producer-service.js';
 import type { ProducerStats } from '../src/stats.controller.js';

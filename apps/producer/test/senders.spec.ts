@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { decodeLog, LOGS_TOPIC, type LogRecord } from '@muster/contracts';
 import { createMessageBus, startEmbeddedBroker } from '@muster/messaging';
-import { startService } from '@muster/observability';
+import { startService } from '@muster/service-host';
 import { freePort, until } from '@muster/testing';
 import { ROOT_CONTEXT, SeverityNumber, trace } from '@opentelemetry/api';
 import { OTLPLogExporter as JsonExporter } from '@opentelemetry/exporter-logs-otlp-http';

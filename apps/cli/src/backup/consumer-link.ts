@@ -2,8 +2,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { getJson, postJson, type Token } from '../cluster-client/http-json.js';
 import { tokenAt } from '../cluster-client/token-rule.js';
-import { type ClusterOptions, urlsFor, usableUrl } from '../commands/cluster-urls.js';
-import { tokenFor } from '../commands/credentials.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, messageOf } from '../exit-codes.js';
 import {
@@ -15,6 +13,8 @@ import {
   Refusal,
   spellMissing,
 } from '../logs/consumers.js';
+import { type ClusterOptions, urlsFor, usableUrl } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 
 const OUTAGE_MS_MAX = 60_000;
 const RETRY_MS = 500;

@@ -8,8 +8,8 @@ import { contentsJson, contentsLines, NAME_OF, spellCount } from '../backup/cont
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
 import { PAGE_LENGTH } from '../logs/consumers.js';
+import type { ClusterOptions } from '../options/cluster-urls.js';
 import { spellBytes } from '../terminal/layout.js';
-import type { ClusterOptions } from './cluster-urls.js';
 import { fetchSnapshot } from './raft-snapshot.js';
 
 export interface BackupFlags {

@@ -2,10 +2,10 @@
 import type { CliContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
 import { LogApi } from '../logs/log-api.js';
+import { type ClusterOptions, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { layOutTable } from '../terminal/layout.js';
 import { printable } from '../terminal/printable.js';
-import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
 
 interface Entry {
   readonly name: string;

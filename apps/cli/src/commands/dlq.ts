@@ -3,12 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { CliContext } from '../context.js';
 import { busSettingsFor } from '../dlq/bus-settings.js';
+import { type Letter, type Source, sourceOf, whyNoRetry, withValue } from '../dlq/letter.js';
 import { LetterBox } from '../dlq/letter-box.js';
 import { letterJson, letterLines, listLines, type Summary } from '../dlq/letter-view.js';
-import { type Letter, type Source, sourceOf, whyNoRetry, withValue } from '../dlq/letter.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
+import { sameCluster } from '../options/cluster-urls.js';
 import { printable } from '../terminal/printable.js';
-import { sameCluster } from './cluster-urls.js';
 
 interface Options {
   readonly data: string | undefined;

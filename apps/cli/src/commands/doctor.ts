@@ -8,10 +8,10 @@ import { readTokenAt } from '../cluster-client/token-rule.js';
 import type { CliContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
 import { findHome, readState } from '../local-cluster/state-file.js';
+import { type ClusterOptions, forSameCluster, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { diagnose, diagnoseLocal, type SelfReport } from '../terminal/diagnosis.js';
 import { padRight } from '../terminal/layout.js';
-import { type ClusterOptions, forSameCluster, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
 
 const ANSWER_MS_MAX = 2_000;
 /** Maximum number of members to query. In a larger cluster, this sample is enough. */

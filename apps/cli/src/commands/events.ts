@@ -1,14 +1,14 @@
 /** `muster events`: prints recent events, and can follow new ones. */
-import type { ClusterEvent } from '@muster/contracts';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { ClusterEvent } from '@muster/contracts';
 import { askFirst } from '../cluster-client/cluster-client.js';
 import { getJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
+import { type ClusterOptions, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { changeOf, type EventFilter, isMeant, serviceChangesOf } from '../terminal/event-change.js';
 import { Timeline } from '../terminal/timeline.js';
-import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
 
 export interface EventsOptions extends ClusterOptions {
   readonly filter: EventFilter;

@@ -4,8 +4,8 @@ import { spellDuration } from '@muster/explain';
 import { readStatus } from '../cluster-client/cluster-client.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
-import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
+import { type ClusterOptions, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { sendOrder } from './order.js';
 
 export interface ForgetOptions extends ClusterOptions {

@@ -5,9 +5,9 @@ import { askFirst } from '../cluster-client/cluster-client.js';
 import { getJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { type Column, layOutWithin, wrap } from '../terminal/layout.js';
-import { type ClusterOptions, sameCluster, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
 
 type Terminal = CliContext['terminal'];
 

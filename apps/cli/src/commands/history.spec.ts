@@ -1,7 +1,7 @@
 import type { MemberChange, MemberHistory, MembersAt } from '@muster/contracts';
 import { Visit } from '../../testing/visit.js';
 import { EXIT } from '../exit-codes.js';
-import { monthOf, timeOf } from '../time-option.js';
+import { monthOf, timeOf } from '../options/time-option.js';
 
 const visit = new Visit();
 const local = (text: string): number => new Date(text).getTime();

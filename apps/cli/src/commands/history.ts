@@ -5,9 +5,9 @@ import { getJson } from '../cluster-client/http-json.js';
 import { withGateways } from '../cluster-client/service-urls.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { historyLines, membersAtLines, servicesLines, STRIP_STEPS } from '../terminal/history-view.js';
-import { type ClusterOptions, sameCluster, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
 
 /** A gateway may wait for two consumers, one after the other. */
 const ANSWER_MS_MAX = 20_000;

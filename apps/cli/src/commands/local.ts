@@ -17,8 +17,8 @@ import {
   removeState,
   stateFileOf,
 } from '../local-cluster/state-file.js';
+import { sameCluster } from '../options/cluster-urls.js';
 import { layOutTable } from '../terminal/layout.js';
-import { sameCluster } from './cluster-urls.js';
 
 export interface LocalOptions {
   readonly data: string | undefined;

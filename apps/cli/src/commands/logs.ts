@@ -6,8 +6,8 @@ import { type Page, PAGE_LENGTH, spellMissing } from '../logs/consumers.js';
 import { LogApi } from '../logs/log-api.js';
 import { logLine } from '../logs/log-line.js';
 import { followTail } from '../logs/tail-stream.js';
-import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
+import { type ClusterOptions, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 
 export interface LogsFlags {
   readonly last: number;

@@ -4,8 +4,8 @@ import { askFirst } from '../cluster-client/cluster-client.js';
 import { postJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
-import { type ClusterOptions, sameCluster, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { unknownMember } from './unknown-member.js';
 
 export interface OrderOptions extends ClusterOptions {

@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path';
 import { inspectStore, recoverStore } from '@muster/raft-node';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
+import { confirm } from '../options/credentials.js';
 import { layOutRows, spellBytes } from '../terminal/layout.js';
-import { confirm } from './credentials.js';
 
 export interface RecoverOptions {
   readonly dataDir: string;

@@ -8,8 +8,8 @@ import { askFirst } from '../cluster-client/cluster-client.js';
 import { getJson } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
-import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { type SecretOptions, tokenFor } from './credentials.js';
+import { type ClusterOptions, urlsFor } from '../options/cluster-urls.js';
+import { type SecretOptions, tokenFor } from '../options/credentials.js';
 import { type RaftOptions, send } from './raft.js';
 
 const FORMAT: SavedState['format'] = 'muster-snapshot';

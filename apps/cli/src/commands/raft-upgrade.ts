@@ -3,11 +3,11 @@ import type { RaftUpgradeAnswer } from '@muster/contracts';
 import { readRaft } from '../cluster-client/raft-client.js';
 import type { CliContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
+import { urlsFor } from '../options/cluster-urls.js';
+import { confirm, tokenFor } from '../options/credentials.js';
 import { stateVersionsOf, upgradeAdvice } from '../terminal/state-version.js';
 import { asCalledHere } from '../terminal/terminal.js';
-import { urlsFor } from './cluster-urls.js';
 import { type RaftOptions, send } from './raft.js';
-import { confirm, tokenFor } from './credentials.js';
 
 export async function runUpgrade(
   context: CliContext,

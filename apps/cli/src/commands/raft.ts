@@ -1,15 +1,15 @@
 /** `muster raft`: shows and changes the group of coordinators. */
-import type { RaftIntroduction, RaftStatus, RaftTransferAnswer } from '@muster/contracts';
 import { randomUUID } from 'node:crypto';
+import type { RaftIntroduction, RaftStatus, RaftTransferAnswer } from '@muster/contracts';
 import { askFirst } from '../cluster-client/cluster-client.js';
 import { getJson, sendJson } from '../cluster-client/http-json.js';
 import { readRaft } from '../cluster-client/raft-client.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
+import { type ClusterOptions, urlsFor } from '../options/cluster-urls.js';
+import { confirm, secretFor, type SecretOptions, tokenFor } from '../options/credentials.js';
 import { describePeers, describeRaft, problems } from '../terminal/raft-table.js';
 import { asCalledHere } from '../terminal/terminal.js';
-import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { confirm, secretFor, type SecretOptions, tokenFor } from './credentials.js';
 
 export type RaftOptions = ClusterOptions & SecretOptions & { readonly yes: boolean };
 

@@ -2,16 +2,16 @@
 import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { brakeTitle, briefly, spellCount, spellDuration, spellNames, spellNumber } from '@muster/explain';
 import { readStatus } from '../cluster-client/cluster-client.js';
-import { MembershipView } from '../cluster-client/membership-view.js';
 import { watchCluster } from '../cluster-client/watch-stream.js';
 import type { CliContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
+import { type ClusterOptions, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { hasNoCoordinators } from '../terminal/diagnosis.js';
 import { layOutTable, spellClock } from '../terminal/layout.js';
 import { marksOf } from '../terminal/marks.js';
+import { MembershipView } from '../terminal/membership-view.js';
 import { type MembershipChange, paintStatus, Timeline } from '../terminal/timeline.js';
-import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
 
 const SICK = ['DEGRADED', 'SUSPECT', 'DOWN'];
 /** A name as wide as most; longer ones push their line to the right. */

@@ -17,9 +17,9 @@ import { historyPieces } from '../backup/history-pieces.js';
 import { mergedState } from '../backup/merged-state.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
+import { secretFor } from '../options/credentials.js';
 import { printable } from '../terminal/printable.js';
 import { type BackupFlags, type BackupOptions, pathOf } from './backup.js';
-import { secretFor } from './credentials.js';
 import { fetchSnapshot, restoreSnapshot } from './raft-snapshot.js';
 
 export interface RestoreFlags extends BackupFlags {

@@ -4,15 +4,15 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
 import { findHome, readState } from '../local-cluster/state-file.js';
-import { ClusterPort } from '../rollout/cluster-port.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { ComposePlace } from '../rollout/compose-place.js';
 import { LocalPlace } from '../rollout/local-place.js';
 import { type Plan, planRollout, type Process, whatPauses } from '../rollout/plan.js';
 import { type Outcome, type Patience, type Place, Rollout } from '../rollout/rollout.js';
 import { RolloutView } from '../rollout/rollout-view.js';
-import { type ClusterOptions, sameCluster, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
 import { ask } from './local.js';
+import { ClusterPort } from './rollout-cluster.js';
 
 export interface RolloutCommandOptions extends ClusterOptions {
   /** Services and processes. */

@@ -4,9 +4,9 @@ import { getJson } from '../cluster-client/http-json.js';
 import { withGateways } from '../cluster-client/service-urls.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode, messageOf } from '../exit-codes.js';
+import { type ClusterOptions, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { layOutTable } from '../terminal/layout.js';
-import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
 
 const ANSWER_MS_MAX = 5_000;
 

@@ -4,11 +4,11 @@ import { isStopped, servicesOf } from '@muster/membership';
 import { readStatus } from '../cluster-client/cluster-client.js';
 import type { CliContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
+import { type ClusterOptions, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { layOutTable } from '../terminal/layout.js';
 import type { Terminal } from '../terminal/terminal.js';
 import { paintServiceState } from '../terminal/timeline.js';
-import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
 
 /** Computed from the status, so it also works with clusters that lack `GET /cluster/services`. */
 export async function runServices(context: CliContext, options: ClusterOptions): Promise<ExitCode> {

@@ -1,8 +1,8 @@
 /** The error message for a name that no member has. */
 import { readStatus } from '../cluster-client/cluster-client.js';
 import type { CliContext } from '../context.js';
-import { type ClusterOptions, sameCluster, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 
 const NAMED_MAX = 5;
 

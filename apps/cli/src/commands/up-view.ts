@@ -6,16 +6,16 @@ import { relative } from 'node:path';
 import type { MemberStatus, WatchMessage } from '@muster/contracts';
 import { spellDuration } from '@muster/explain';
 import { LeadershipView } from '../cluster-client/leadership-view.js';
-import { MembershipView } from '../cluster-client/membership-view.js';
 import type { CliContext } from '../context.js';
 import type { Exit } from '../local-cluster/child.js';
 import { spellExit, type StartFailed } from '../local-cluster/local-cluster.js';
 import type { ProcessSpec } from '../local-cluster/process-spec.js';
 import { DEFAULT_HOME, type ProcessRow } from '../local-cluster/state-file.js';
 import { layOutTable } from '../terminal/layout.js';
+import { MembershipView } from '../terminal/membership-view.js';
+import { quoted } from '../terminal/quoted.js';
 import { asCalledHere, type Colours, type Terminal } from '../terminal/terminal.js';
 import { Timeline } from '../terminal/timeline.js';
-import { quoted } from '../terminal/quoted.js';
 
 export interface UpViewOptions {
   readonly home: string;

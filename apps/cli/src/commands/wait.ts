@@ -1,12 +1,12 @@
 /** `muster wait`: blocks a script until the cluster, or a service in it, is healthy. */
+import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterStatus } from '@muster/contracts';
 import { spellDuration } from '@muster/explain';
-import { setTimeout as pause } from 'node:timers/promises';
 import { readStatus } from '../cluster-client/cluster-client.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
-import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
+import { type ClusterOptions, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 
 export interface WaitOptions extends ClusterOptions {
   /** Empty means all members. */

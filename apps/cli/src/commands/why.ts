@@ -4,9 +4,9 @@ import { askFirst } from '../cluster-client/cluster-client.js';
 import { getJson, type JsonAnswer, type Token } from '../cluster-client/http-json.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT, type ExitCode } from '../exit-codes.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import { explain } from '../terminal/explanation.js';
-import { type ClusterOptions, sameCluster, urlsFor } from './cluster-urls.js';
-import { tokenFor } from './credentials.js';
 import { unknownMember } from './unknown-member.js';
 
 const ANSWER_MS_MAX = 5_000;

@@ -1,10 +1,10 @@
 /** Names of members, services, zones and local processes, for completion. */
 import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { getJson } from '../cluster-client/http-json.js';
-import { urlsFor } from '../commands/cluster-urls.js';
-import { tokenFor } from '../commands/credentials.js';
 import type { CliContext } from '../context.js';
 import { findHome, readState } from '../local-cluster/state-file.js';
+import { urlsFor } from '../options/cluster-urls.js';
+import { tokenFor } from '../options/credentials.js';
 import type { Position } from './position.js';
 
 export type Candidate = readonly [word: string, description?: string];

@@ -2,7 +2,7 @@
  * Node options and environment for the processes of a local cluster. Pure.
  *
  * On one shared machine, memory matters more than speed, so the young generation is small and malloc has few arenas.
- * Most other V8 flags, such as `--optimize-for-size`, make V8 reject the bytecode of the bundle and of Node itself.
+ * Most other V8 flags, such as `--optimize-for-size`, make V8 reject the bytecode of Node itself.
  * Node's compile cache is off: it is written on exit, which cannot be cut short by a shutdown deadline.
  */
 export const NODE_ARGS = [

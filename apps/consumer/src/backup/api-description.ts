@@ -1,6 +1,6 @@
 /** The routes of backup and restore for `/docs`. */
 import { answerOf } from '@muster/contracts';
-import type { ApiDocument } from '@muster/observability';
+import type { ApiDocument } from '@muster/service-host';
 import { z } from 'zod';
 import { backupHeadSchema, importedSchema, restoreBodies, restoreTargetSchema } from './schemas.js';
 

@@ -1,5 +1,5 @@
 /** Array parameters in PostgreSQL's binary form, which needs neither escaping nor parsing. Pure. */
-import { storableText } from '../sink/postgres-text.js';
+import { storableText } from '../database/postgres-text.js';
 
 const OID = { int8: 20, int4: 23, text: 25, timestamptz: 1184, uuid: 2950 };
 const HEAD_BYTES = 20;

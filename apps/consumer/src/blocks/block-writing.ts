@@ -3,11 +3,11 @@
  *
  * Each column of all slices travels as one array, which the server cuts. So it does no work for single records.
  */
-import { storableText } from '../sink/postgres-text.js';
+import { storableText } from '../database/postgres-text.js';
+import { fieldTermsIn, idTerm } from '../terms/field-terms.js';
+import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsIn } from '../terms/terms.js';
 import { bigintArray, intArray, textArray, timeArray, uuidArray } from './binary-arrays.js';
-import { fieldTermsIn, idTerm } from './field-terms.js';
 import type { LogEntry, Slice } from './slices.js';
-import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsIn } from './terms.js';
 
 /**
  * PostgreSQL moves a value out of its row only if the row exceeds 2 kB. Short lists of terms are padded beyond that, so

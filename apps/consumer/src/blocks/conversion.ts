@@ -1,7 +1,7 @@
 /** Moves the records of format 1 into blocks, one transaction at a time, so that it can be interrupted anywhere. */
 import type { Database } from '../database/database.js';
 import { obstaclesOn } from '../database/layout/obstacles.js';
-import { queryRows } from '../sink/position-store.js';
+import { queryRows } from '../database/query-rows.js';
 import { pack, UNCONVERTED } from './pack.js';
 import { roundBytesOf } from './packer.js';
 import { EARLIER_TRANSACTIONS, ifEmpty } from './partitions.js';

@@ -1,6 +1,6 @@
 /** One round of packing: moves the oldest rows of a table into blocks, in one transaction. */
 import type { EntityManager } from 'typeorm';
-import { queryRows } from '../sink/position-store.js';
+import { queryRows } from '../database/query-rows.js';
 import { intArray, timeArray } from './binary-arrays.js';
 import { selectSlices, sliceParameters, writeBlocks } from './block-writing.js';
 import { ensurePartition, weekOf } from './partitions.js';

@@ -1,7 +1,7 @@
 /** Creates and drops the partitions of `log_block_data`: one for each week in which records were stored. */
 import type { EntityManager } from 'typeorm';
 import type { Database } from '../database/database.js';
-import { queryRows } from '../sink/position-store.js';
+import { queryRows } from '../database/query-rows.js';
 
 const PARTITIONS = `
   SELECT inhrelid::regclass::text AS name FROM pg_inherits WHERE inhparent = 'log_block_data'::regclass ORDER BY 1`;

@@ -3,9 +3,9 @@
  * searches read these blocks whatever they ask for.
  */
 import type { Database } from '../database/database.js';
-import { queryRows } from '../sink/position-store.js';
+import { queryRows } from '../database/query-rows.js';
+import { fieldTermsIn, idTerm } from '../terms/field-terms.js';
 import { DISK_BYTES } from './block-writing.js';
-import { fieldTermsIn, idTerm } from './field-terms.js';
 import { BY_INDEX } from './planner.js';
 
 /** A block has 25 kB of text, or one larger record. */

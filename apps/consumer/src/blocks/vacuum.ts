@@ -1,6 +1,6 @@
 /** Frees the space of deleted rows where autovacuum comes too late, or does not run, as in the embedded database. */
 import type { Database } from '../database/database.js';
-import { queryRows } from '../sink/position-store.js';
+import { queryRows } from '../database/query-rows.js';
 
 /** Shrinking a file can wait seconds for a lock, so only files above this size are shrunk. */
 const SHRINK_FROM_BYTES = 128 * 2 ** 20;

@@ -8,14 +8,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type BackOff, backOffMs, withinMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
-import { AppError } from '@muster/observability';
-import { QueryQueue } from '../query/query-queue.js';
-import { FailedWrites } from './failed-writes.js';
+import { AppError } from '@muster/service-host';
 import { faultOf, isDamage, reasonOf } from './error-facts.js';
+import { FailedWrites } from './failed-writes.js';
 import { BLOCKS, type Layout } from './layout/layout.js';
 import { type DatabaseKind, databaseKind, type DatabaseSettings, openDatabase } from './open.js';
 import { isOfDatabase, MAY_WRITE, type OpenDatabase, type Transaction, type Work } from './open-database.js';
 import { Precedence } from './precedence.js';
+import { QueryQueue } from './query-queue.js';
 
 export interface DatabaseState {
   readonly kind: DatabaseKind;

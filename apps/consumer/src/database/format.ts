@@ -2,7 +2,7 @@
  * Decides which database formats this release can use. The format numbers are stored in the database, so that an older
  * release can tell whether a downgrade is safe. Most changes are backward compatible.
  */
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 
 export interface Format {
   /** Grows with each release that changes the tables; see `docs/stored-data.md`. */

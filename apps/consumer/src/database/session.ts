@@ -1,5 +1,5 @@
 /** What the consumer's statements need of a database and its sessions, whatever defaults an administrator has set. */
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import pg from 'pg';
 import type { Query } from './format.js';
 import type { SessionSettings } from './server/server-url.js';

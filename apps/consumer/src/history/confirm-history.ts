@@ -1,8 +1,8 @@
 /** Compares the stored history with a coordinator's status. Without that, a time without events would stay unknown. */
 import type { ClusterStatus } from '@muster/contracts';
 import type { Database } from '../database/database.js';
-import { queryRows } from '../sink/position-store.js';
-import { storableJson } from '../sink/postgres-text.js';
+import { storableJson } from '../database/postgres-text.js';
+import { queryRows } from '../database/query-rows.js';
 import { CHANGE_COLUMNS } from './history-sql.js';
 
 /** $1 source, $2 term, $3 time, $4 index of the newest change. Does nothing while that change is not stored. */

@@ -4,7 +4,7 @@
  */
 import type { Database } from '../database/database.js';
 import { unreferenced } from '../database/layout/references.js';
-import { queryRows } from '../sink/position-store.js';
+import { queryRows } from '../database/query-rows.js';
 
 const BATCH_ROWS = 5000;
 

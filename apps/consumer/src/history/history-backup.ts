@@ -1,6 +1,6 @@
 /** Saves and restores the parts of the history that do not follow from events: confirmations, snapshots, retention. */
 import type { Database } from '../database/database.js';
-import { queryRows } from '../sink/position-store.js';
+import { queryRows } from '../database/query-rows.js';
 import { CHANGE_COLUMNS } from './history-sql.js';
 
 const SAVE = `SELECT

@@ -1,11 +1,11 @@
 /** Reads the rows that `@muster/history` needs for a period. */
 import type { Failing, Period } from '@muster/contracts';
 import type { SeenTerm, StoredChange, StoredHistory } from '@muster/history';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import { BY_INDEX } from '../blocks/planner.js';
 import type { Database } from '../database/database.js';
-import { QueryQueue } from '../query/query-queue.js';
-import { queryRows } from '../sink/position-store.js';
+import { QueryQueue } from '../database/query-queue.js';
+import { queryRows } from '../database/query-rows.js';
 import { changesOf, unixMsOf } from './history-sql.js';
 
 export interface Subject {

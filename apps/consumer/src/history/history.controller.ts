@@ -8,7 +8,7 @@ import {
   servicesHistory,
   type StoredHistory,
 } from '@muster/history';
-import { Allow } from '@muster/observability';
+import { Allow } from '@muster/service-host';
 import { Controller, Get, Inject, Param, Query } from '@nestjs/common';
 import { accepted, answered } from '../query/answers.js';
 import { parseMoment, parseName, parsePeriod } from './history-query.js';

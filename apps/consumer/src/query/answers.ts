@@ -1,5 +1,5 @@
 /** Turns invalid parameters and database faults into HTTP errors. */
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import { faultOf, reasonOf } from '../database/error-facts.js';
 import { isOfDatabase } from '../database/open-database.js';
 import type { Parsed } from './filters.js';

@@ -1,6 +1,6 @@
 /** Bounds the memory of large answers that their clients have not read yet. Small answers are never refused. */
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { queriesExhausted } from './query-queue.js';
+import { queriesExhausted } from '../database/query-queue.js';
 
 const LARGE_CHARS_MIN = 256 * 1024;
 const HELD_BYTES_MAX = 24 * 2 ** 20;

@@ -9,7 +9,7 @@ import { BY_INDEX } from '../blocks/planner.js';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { ClusterEventEntity } from '../database/entities/cluster-event.entity.js';
 import type { Work } from '../database/open-database.js';
-import { queryRows } from '../sink/position-store.js';
+import { queryRows } from '../database/query-rows.js';
 import { queryTimeout } from './answers.js';
 import { encodeCursor } from './cursor.js';
 import type { EventFilter, LogFilter, Page } from './filters.js';

@@ -1,7 +1,7 @@
 /** The SQL that finds log records in rows and in blocks. Pure. */
-import { attributeSought, sourceTerm, wordsSought } from '../blocks/field-terms.js';
-import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsSought } from '../blocks/terms.js';
-import { storableText } from '../sink/postgres-text.js';
+import { storableText } from '../database/postgres-text.js';
+import { attributeSought, sourceTerm, wordsSought } from '../terms/field-terms.js';
+import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsSought } from '../terms/terms.js';
 import { textRules, traceRule } from './attribute-rules.js';
 import type { Cursor } from './cursor.js';
 import { type Bind, equalsAttribute, matchesRule } from './field-conditions.js';

@@ -6,7 +6,7 @@ import type { EntityManager } from 'typeorm';
 import { BY_INDEX } from '../blocks/planner.js';
 import type { Database } from '../database/database.js';
 import { unreferenced } from '../database/layout/references.js';
-import { queryRows } from '../sink/position-store.js';
+import { queryRows } from '../database/query-rows.js';
 
 export interface Deleted {
   readonly records: number;

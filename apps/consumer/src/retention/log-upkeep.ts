@@ -1,7 +1,7 @@
 /**
  * The background work on stored log records: retention, packing, conversion and indexing of what earlier releases wrote, and measuring.
  *
- * Work is done in small transactions with pauses between them. Several consumers may do it on one database.
+ * Work is done in small transactions with pauses between them. Shards consumers may do it on one database.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger, LogRecord } from '@muster/contracts';
@@ -14,8 +14,8 @@ import { vacuum } from '../blocks/vacuum.js';
 import type { Database } from '../database/database.js';
 import { reasonOf } from '../database/error-facts.js';
 import { reviewLayout } from '../database/layout/review.js';
+import { queryRows } from '../database/query-rows.js';
 import type { LogIntake } from '../sink/log-table.js';
-import { queryRows } from '../sink/position-store.js';
 import {
   deleteBatch,
   type Deletion,

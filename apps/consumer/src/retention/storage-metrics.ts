@@ -1,7 +1,7 @@
 /** The size of the tables, their limits, and what the limits have removed. */
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { Database } from '../database/database.js';
-import { queryRows } from '../sink/position-store.js';
+import { queryRows } from '../database/query-rows.js';
 
 const LOG_TABLES = ['log_id', 'log_recent', 'log_block'];
 const OTHER_TABLES = ['cluster_event', 'member_state', 'member_change'];

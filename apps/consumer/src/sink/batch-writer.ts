@@ -11,7 +11,8 @@ import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { faultOf, reasonOf } from '../database/error-facts.js';
 import { FREQUENT } from '../database/open-database.js';
 import { Patience } from '../database/patience.js';
-import { isOlder, type PositionStore, queryRows, type StoredPosition } from './position-store.js';
+import { queryRows } from '../database/query-rows.js';
+import { isOlder, type PositionStore, type StoredPosition } from './position-store.js';
 import type { SinkMetrics } from './sink-metrics.js';
 import type { DecodedRow, Insert, SinkTable } from './sink-table.js';
 

@@ -5,7 +5,7 @@
  * change `member_state`.
  */
 import { type BusRecord, type ClusterEvent, decodeClusterEvent, isMemberEvent } from '@muster/contracts';
-import { storableJson } from './postgres-text.js';
+import { storableJson } from '../database/postgres-text.js';
 import type { DecodedRow, SinkTable } from './sink-table.js';
 
 /** Only the latest event of a member counts. A late event never overwrites a newer state. */

@@ -5,7 +5,7 @@ import { columnsOf, selectSlices, sliceParameters, writeBlocks } from '../blocks
 import { HAS_THIS_WEEK, THIS_WEEK } from '../blocks/partitions.js';
 import { type LogEntry, RECORD_BYTES_MIN, slicesOf } from '../blocks/slices.js';
 import type { Layout } from '../database/layout/layout.js';
-import { storableJson } from './postgres-text.js';
+import { storableJson } from '../database/postgres-text.js';
 import type { DecodedRow, Insert, SinkTable } from './sink-table.js';
 
 export interface LogIntake {

@@ -9,6 +9,7 @@ import { partitionKey, type TopicPartition } from '@muster/contracts';
 import type { EntityManager } from 'typeorm';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { FREQUENT } from '../database/open-database.js';
+import { queryRows } from '../database/query-rows.js';
 
 export interface StoredPosition {
   readonly epoch: bigint;
@@ -146,8 +147,3 @@ const positionOf = (row: PositionRow): StoredPosition => ({
   epoch: BigInt(row.epoch),
   nextOffset: row.next_offset === null ? null : BigInt(row.next_offset),
 });
-
-export async function queryRows<Row>(manager: EntityManager, sql: string, parameters: unknown[]): Promise<Row[]> {
-  const rows: Row[] = await manager.query(sql, parameters);
-  return rows;
-}

@@ -2,7 +2,8 @@
 import type { TopicPartition } from '@muster/contracts';
 import type { Offsets } from '@muster/log-query';
 import type { Database } from '../database/database.js';
-import { type PositionStore, queryRows } from './position-store.js';
+import { queryRows } from '../database/query-rows.js';
+import type { PositionStore } from './position-store.js';
 
 const READ = `SELECT coalesce(jsonb_object_agg(topic_partition, next_offset), '{}') AS offsets
   FROM bus_position WHERE consumer_group = $1 AND topic = $2 AND next_offset IS NOT NULL`;

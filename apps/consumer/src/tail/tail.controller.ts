@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { Offsets } from '@muster/log-query';
-import { Allow, AppError } from '@muster/observability';
+import { Allow, AppError } from '@muster/service-host';
 import {
   type BeforeApplicationShutdown,
   Controller,

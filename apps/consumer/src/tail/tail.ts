@@ -4,6 +4,7 @@
  */
 import type { ServerResponse } from 'node:http';
 import { withinMs } from '@muster/base';
+import { EventStream, frame } from '@muster/cluster-api';
 import {
   type BusRecord,
   decodeLog,
@@ -14,7 +15,6 @@ import {
   type RecordBatch,
 } from '@muster/contracts';
 import type { Offsets } from '@muster/log-query';
-import { EventStream, frame } from '@muster/observability';
 import type { LogFilter } from '../query/filters.js';
 import type { LogItem } from '../query/log-reader.js';
 import { matcherOf, tailId } from './tail-rules.js';

@@ -2,6 +2,7 @@
  * This coordinator's copy of the agreed state: applies log entries and notifies listeners. The rules are in
  * `membership`. A snapshot replaces the whole state, so callers must not keep references into it.
  */
+import { noteChange } from '@muster/cluster-api';
 import type { Logger } from '@muster/contracts';
 import type { AgreedView } from '@muster/evidence';
 import {
@@ -13,7 +14,6 @@ import {
   type MembershipSnapshot,
   type Outcome,
 } from '@muster/membership';
-import { noteChange } from '@muster/registry';
 import type { LogEntry, StateMachine } from '@muster/replicated-log';
 import type { ChangeTraces } from './change-traces.js';
 import { missedBetween, restoredAt } from './restoring.js';

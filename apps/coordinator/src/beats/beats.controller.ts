@@ -3,7 +3,7 @@
  * before their first beat.
  */
 import { type BeatsResponse, FORWARDED_HEADER, type KnownIncarnation, nodeIdSchema } from '@muster/contracts';
-import { Access, Allow, AppError, BEATS_BODY_BYTES, type MemberClaim } from '@muster/observability';
+import { Access, Allow, AppError, BEATS_BODY_BYTES, type MemberClaim } from '@muster/service-host';
 import { Body, Controller, Get, Headers, HttpCode, Param, Post } from '@nestjs/common';
 import { Detection } from '../detection/detection.js';
 import { BeatIntake } from './beat-intake.js';

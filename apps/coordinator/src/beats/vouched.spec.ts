@@ -1,5 +1,5 @@
 import type { Beat, MemberRecord } from '@muster/contracts';
-import { Access, readTokens, type Token } from '@muster/observability';
+import { Access, readTokens, type Token } from '@muster/service-host';
 import { Vouched } from './vouched.js';
 
 const TOKEN = 'the-token-of-shop-1';

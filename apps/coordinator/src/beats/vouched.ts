@@ -3,7 +3,7 @@
  * which others can write to. Every coordinator hears every member by direct lane or HTTP, so each tracks it locally.
  */
 import type { Beat, MemberRecord } from '@muster/contracts';
-import type { Access } from '@muster/observability';
+import type { Access } from '@muster/service-host';
 
 type Claim = Pick<Beat, 'incarnation' | 'service' | 'httpUrl' | 'tags'>;
 

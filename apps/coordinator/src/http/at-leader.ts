@@ -4,7 +4,7 @@
  */
 import { FORWARDED_HEADER, NONCE_HEADER, READ_HEADERS, SIGNATURE_HEADER, SPEAKS_FOR_HEADER } from '@muster/contracts';
 import type { ClientTls } from '@muster/net';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { passOn, type Passed } from '../connections/leader-client.js';
 import type { Asked } from './asked.js';

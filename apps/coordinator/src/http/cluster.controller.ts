@@ -1,6 +1,19 @@
 /** Read routes of the cluster: status, members, explanations, events and the live view. */
 import type { ServerResponse } from 'node:http';
 import {
+  clusterEvent,
+  knownAsked,
+  memberQuery,
+  pageOf,
+  pastAsked,
+  type PastAsked,
+  refuseForeign,
+  type StatusPart,
+  statusQuery,
+  unknownMember,
+  watchAsked,
+} from '@muster/cluster-api';
+import {
   type EventPage,
   EVENTS_LIMIT_DEFAULT,
   EVENTS_LIMIT_MAX,
@@ -8,27 +21,13 @@ import {
   type PastEvents,
   type Why,
 } from '@muster/contracts';
-import {
-  Allow,
-  AppError,
-  knownAsked,
-  memberQuery,
-  pageOf,
-  type PastAsked,
-  pastAsked,
-  refuseForeign,
-  type StatusPart,
-  statusQuery,
-  watchAsked,
-} from '@muster/observability';
-import { clusterEvent, unknownMember } from '@muster/registry';
+import { Allow, AppError } from '@muster/service-host';
 import { Controller, Get, Headers, Param, Query, Res } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
-import { Views } from './views.js';
-import type { Asked } from './asked.js';
-import { Ask } from './asked.js';
+import { Ask, type Asked } from './asked.js';
 import { Reads } from './reads.js';
 import { Streams } from './streams.js';
+import { Views } from './views.js';
 
 /** The part of Fastify's reply that streams need. */
 interface StreamReply {
@@ -103,7 +102,7 @@ export class ClusterController {
       reply.send(await this.reads.answer(asked, () => this.page(since ?? 0, limit)));
       return;
     }
-    this.reads.refuseSurer(asked);
+    this.reads.refuseConsistent(asked);
     this.streams.admit();
     reply.hijack();
     // A reader without a resume position gets only future events.
@@ -113,12 +112,12 @@ export class ClusterController {
   @Get('watch')
   @Allow('reader')
   watch(@Ask() asked: Asked, @Res() reply: StreamReply): void {
-    this.reads.refuseSurer(asked);
-    const { detail, place } = watchAsked(asked);
+    this.reads.refuseConsistent(asked);
+    const { detail, cursor } = watchAsked(asked);
     const known = knownAsked(asked);
     this.streams.admit();
     reply.hijack();
-    if (detail !== null) this.streams.watchFrom(reply.raw, detail, place);
+    if (detail !== null) this.streams.watchFrom(reply.raw, detail, cursor);
     else this.streams.watch(reply.raw, this.reads.stamp(asked, 'stale'), known);
   }
 

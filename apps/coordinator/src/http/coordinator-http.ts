@@ -1,6 +1,6 @@
 /** Assembles the coordinator's HTTP controllers and their providers for Nest. */
 import type { ClientTls } from '@muster/net';
-import { Access } from '@muster/observability';
+import { Access } from '@muster/service-host';
 import type { Provider, Type } from '@nestjs/common';
 import type { Registry } from 'prom-client';
 import { Cluster } from '../agreement/cluster.js';

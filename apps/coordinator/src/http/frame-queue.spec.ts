@@ -1,4 +1,4 @@
-import { frame } from '@muster/observability';
+import { frame } from '@muster/cluster-api';
 import { until } from '@muster/testing';
 import { FrameQueue, slicedFrame } from './frame-queue.js';
 

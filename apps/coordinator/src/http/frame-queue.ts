@@ -4,7 +4,7 @@
  * A snapshot of 10,000 members has 9 MB. When a leader dies, its watchers all ask the other coordinators for one, just
  * when the new leader has to take its first orders.
  */
-import { type EventStream, frame, type StreamEvent } from '@muster/observability';
+import { type EventStream, frame, type StreamEvent } from '@muster/cluster-api';
 
 /** Items that are serialised without a pause. */
 const SLICE_ITEMS = 500;

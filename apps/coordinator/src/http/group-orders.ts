@@ -16,7 +16,7 @@ import {
   raftUpgradeSchema,
   SIGNATURE_HEADER,
 } from '@muster/contracts';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import { type Asked, queryOf } from './asked.js';
 import { type AtLeader, NotNow } from './at-leader.js';
 import type { Operators } from './operators.js';

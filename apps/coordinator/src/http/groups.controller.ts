@@ -1,10 +1,9 @@
 /** Consumer groups, and turns for the remedy of stuck members. Both are the leader's to answer. */
 import { type ConsumerGroups, describeIssues, remedyAskedSchema, type RemedyTurn } from '@muster/contracts';
-import { Access, Allow, AppError, SMALL_BODY_BYTES } from '@muster/observability';
+import { Access, Allow, AppError, SMALL_BODY_BYTES } from '@muster/service-host';
 import { Body, Controller, Get, HttpCode, Post } from '@nestjs/common';
 import { GroupWatch } from '../consumer-groups/group-watch.js';
-import type { Asked } from './asked.js';
-import { Ask, queryOf } from './asked.js';
+import { Ask, type Asked, queryOf } from './asked.js';
 import { AtLeader } from './at-leader.js';
 import { Reads } from './reads.js';
 

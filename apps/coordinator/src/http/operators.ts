@@ -1,6 +1,6 @@
 /** Authorises changes of the Raft group. The bearer token must be an operator's token or the secret of the cluster. */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { type Access, AppError } from '@muster/observability';
+import { type Access, AppError } from '@muster/service-host';
 import type { Asked } from './asked.js';
 
 export class Operators {

@@ -1,10 +1,9 @@
 /** `POST /cluster/members/:nodeId/{cordon,uncordon,drain,evict,forget}`: orders, accepted by any coordinator. */
+import { orderReason } from '@muster/cluster-api';
 import type { OperatorOrder, OperatorResult } from '@muster/contracts';
-import { Allow, SMALL_BODY_BYTES, Access, speaksFor } from '@muster/observability';
-import { orderReason } from '@muster/registry';
+import { Allow, SMALL_BODY_BYTES, Access, speaksFor } from '@muster/service-host';
 import { Controller, HttpCode, Param, Post } from '@nestjs/common';
-import type { Asked } from './asked.js';
-import { Ask } from './asked.js';
+import { Ask, type Asked } from './asked.js';
 import { AtLeader } from './at-leader.js';
 import { Orders } from './orders.js';
 

@@ -1,13 +1,13 @@
 /** Proposes operators' orders about members, and returns the outcome. */
+import { isCarriedOut, ORDERED, stillBeats, unknownMember } from '@muster/cluster-api';
 import type { MemberStatusView, OperatorOrder, OperatorResult } from '@muster/contracts';
 import { describeRejection, type Outcome } from '@muster/membership';
-import { AppError } from '@muster/observability';
-import { isCarriedOut, ORDERED, stillBeats, unknownMember } from '@muster/registry';
 import type { Proposed } from '@muster/replicated-log';
-import type { Clock } from '../time/clock.js';
+import { AppError } from '@muster/service-host';
 import type { Cluster } from '../agreement/cluster.js';
-import type { Views } from './views.js';
+import type { Clock } from '../time/clock.js';
 import { NotNow } from './at-leader.js';
+import type { Views } from './views.js';
 
 export class Orders {
   constructor(

@@ -1,12 +1,12 @@
 /** Summaries: the state of services, the recent history of the cluster, and its coordinators. */
+import { coordinatorsOf, historyOf, minutesAsked, type Turn } from '@muster/cluster-api';
 import type { ClusterHistory, ClusterServices, CoordinatorsView } from '@muster/contracts';
 import { type Change, servicesOf } from '@muster/membership';
-import { Allow, coordinatorsOf, historyOf, minutesAsked, type Turn } from '@muster/observability';
+import { Allow } from '@muster/service-host';
 import { Controller, Get, Inject } from '@nestjs/common';
-import { CLOCK, type Clock } from '../time/clock.js';
 import { Cluster } from '../agreement/cluster.js';
-import type { Asked } from './asked.js';
-import { Ask, queryOf } from './asked.js';
+import { CLOCK, type Clock } from '../time/clock.js';
+import { Ask, type Asked, queryOf } from './asked.js';
 import { GroupOrders } from './group-orders.js';
 import { Reads } from './reads.js';
 

@@ -4,9 +4,9 @@
  * When a leader dies, its gateways turn to the other coordinators, just as those elect a new one. For 10,000 members, a
  * whole snapshot would then keep both sides busy for some tenths of a second to say that almost nothing has changed.
  */
+import { clusterPart, type Cursor } from '@muster/cluster-api';
 import type { WatchMessage } from '@muster/contracts';
 import type { Membership } from '@muster/membership';
-import { clusterPart, type Place } from '@muster/observability';
 import type { Stamp } from './reads.js';
 import type { Views } from './views.js';
 
@@ -22,7 +22,7 @@ interface Source {
 export function partialSnapshot(
   { founding, membership }: Source,
   views: Pick<Views, 'head' | 'membershipOf'>,
-  known: Place,
+  known: Cursor,
   stamp?: Stamp,
 ): Extract<WatchMessage, { kind: 'snapshot' }> | null {
   if (membership.size <= MEMBERS_MAX || founding === null || known.cluster !== clusterPart(founding)) return null;

@@ -11,11 +11,10 @@ import {
   type SavedState,
   SIGNATURE_HEADER,
 } from '@muster/contracts';
-import { Allow, SMALL_BODY_BYTES } from '@muster/observability';
+import { Allow, SMALL_BODY_BYTES } from '@muster/service-host';
 import { Controller, Delete, Get, HttpCode, Param, Post, StreamableFile } from '@nestjs/common';
 import type { CoordinatorConfig } from '../config.js';
-import { Ask } from './asked.js';
-import type { Asked } from './asked.js';
+import { Ask, type Asked } from './asked.js';
 import { GroupOrders } from './group-orders.js';
 import { JOIN_BYTES_MAX, restoreBytesOf } from './raw-bodies.js';
 import { Reads } from './reads.js';

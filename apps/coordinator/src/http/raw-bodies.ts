@@ -4,7 +4,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { Readable } from 'node:stream';
-import { countJson } from '@muster/observability';
+import { countJson } from '@muster/service-host';
 import type { INestApplication } from '@nestjs/common';
 
 /** Longest request to join. Bytes. */

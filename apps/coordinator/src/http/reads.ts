@@ -3,9 +3,9 @@
  * age, and the coordinator that gave it.
  */
 import { type Consistency, CONSISTENCIES, consistencySchema, READ_HEADERS } from '@muster/contracts';
-import { AppError } from '@muster/observability';
-import type { AtLeader } from './at-leader.js';
+import { AppError } from '@muster/service-host';
 import { type Asked, queryOf } from './asked.js';
+import type { AtLeader } from './at-leader.js';
 import type { RaftControl } from './raft-control.js';
 
 /** The freshness and origin of an answer. */
@@ -42,7 +42,7 @@ export class Reads {
   }
 
   /** Rejects any consistency but `stale`: a stream reports changes as this coordinator learns them. */
-  refuseSurer(asked: Asked): void {
+  refuseConsistent(asked: Asked): void {
     const consistency = consistencyOf(asked, 'stale');
     if (consistency !== 'stale')
       throw new AppError(

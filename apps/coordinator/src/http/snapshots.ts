@@ -8,8 +8,8 @@ import {
   type SavedState,
 } from '@muster/contracts';
 import type { MembershipSnapshot, Outcome } from '@muster/membership';
-import { AppError } from '@muster/observability';
 import { STATE_VERSION_MAX } from '@muster/raft-group';
+import { AppError } from '@muster/service-host';
 import type { Clock } from '../time/clock.js';
 import type { Asked } from './asked.js';
 import { type AtLeader, NotNow } from './at-leader.js';

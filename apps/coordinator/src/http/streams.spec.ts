@@ -1,12 +1,12 @@
 import { createServer, get, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { EventStream, frame } from '@muster/cluster-api';
 import { type MemberCommand, type MembershipRules, membershipRules } from '@muster/membership';
-import { EventStream, frame } from '@muster/observability';
 import { eventually } from '@muster/testing';
 import { loneCluster } from '../../testing/lone-cluster.js';
 import type { Cluster } from '../agreement/cluster.js';
-import { Views } from './views.js';
 import { Streams } from './streams.js';
+import { Views } from './views.js';
 
 const NOBODY = { outline: () => ({ status: { membership: {} }, records: [] }), membershipOf: () => ({}) };
 const closers: (() => unknown)[] = [];

@@ -1,24 +1,24 @@
 /** All open streams: feeds them with changes and pulses, keeps them within a limit, ends them when the service ends. */
 import type { ServerResponse } from 'node:http';
 import { systemTimers } from '@muster/base';
-import type { WatchDetail } from '@muster/contracts';
-import type { Change } from '@muster/membership';
 import {
-  AppError,
+  clusterEvent,
   entryFrames,
   EventStream,
   frame,
   LiveWatch,
   type LiveWatchOptions,
-  type Place,
-} from '@muster/observability';
-import { clusterEvent } from '@muster/registry';
+  type Cursor,
+} from '@muster/cluster-api';
+import type { WatchDetail } from '@muster/contracts';
+import type { Change } from '@muster/membership';
+import { AppError } from '@muster/service-host';
 import type { OnModuleDestroy } from '@nestjs/common';
 import type { Cluster } from '../agreement/cluster.js';
 import { FrameQueue, slicedFrame } from './frame-queue.js';
 import { partialSnapshot } from './partial-snapshot.js';
-import type { Views } from './views.js';
 import type { Stamp } from './reads.js';
+import type { Views } from './views.js';
 
 const PULSE_MS = 1000;
 /** How soon watchers learn that quorum or leader changed. Milliseconds. */
@@ -84,7 +84,7 @@ export class Streams implements OnModuleDestroy {
   }
 
   /** The live view: a snapshot, then every change, and a pulse each second. */
-  watch(response: ServerResponse, stamp?: Stamp, known: Place | null = null): void {
+  watch(response: ServerResponse, stamp?: Stamp, known: Cursor | null = null): void {
     const stream = this.open(this.watchers, response);
     this.beginPulse();
     const partial = known === null ? null : partialSnapshot(this.cluster, this.views, known, stamp);
@@ -97,11 +97,11 @@ export class Streams implements OnModuleDestroy {
     this.forWatchers.add({ kind: 'snapshot', slices, to: [stream] });
   }
 
-  /** The live view at a detail level, resumed from `place` if those changes are still kept. */
-  watchFrom(response: ServerResponse, detail: WatchDetail, place: Place | null): void {
+  /** The live view at a detail level, resumed from `cursor` if those changes are still kept. */
+  watchFrom(response: ServerResponse, detail: WatchDetail, cursor: Cursor | null): void {
     // Scores are not updated while there are no watchers.
     if (this.pulseTimer === null) this.live.take(this.views.pulse());
-    this.live.add(response, detail, place);
+    this.live.add(response, detail, cursor);
     this.beginPulse();
   }
 

@@ -1,4 +1,5 @@
 /** Combines the agreed state with local observations, for users and gateways. Read-only. */
+import type { LiveChange } from '@muster/cluster-api';
 import {
   type ClusterStatus,
   isLive,
@@ -11,10 +12,9 @@ import {
 } from '@muster/contracts';
 import type { Next, ObservedPulse } from '@muster/evidence';
 import { accountOf, type Change, recordFactsOf } from '@muster/membership';
-import type { LiveChange } from '@muster/observability';
+import type { Cluster } from '../agreement/cluster.js';
 import type { Vouched } from '../beats/vouched.js';
 import type { Clock } from '../time/clock.js';
-import type { Cluster } from '../agreement/cluster.js';
 import type { Stamp } from './reads.js';
 
 /** This coordinator's own observations of members. */

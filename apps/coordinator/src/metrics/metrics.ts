@@ -1,6 +1,6 @@
 /** What the coordinator counts, for Prometheus: beats, lanes, published changes, and what detection found. */
 import type { Lane } from '@muster/evidence';
-import { LaneMetrics } from '@muster/observability';
+import { LaneMetrics } from '@muster/lane-server';
 import { Counter, type Registry } from 'prom-client';
 import { DetectionMetrics } from '../detection/detection-metrics.js';
 

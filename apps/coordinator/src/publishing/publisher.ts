@@ -2,6 +2,7 @@
  * Publishes the agreed changes of the membership on the bus. What to publish, and in which order, is decided by
  * `Publishing` of `membership`; this file encodes and sends it.
  */
+import { clusterEvent } from '@muster/cluster-api';
 import {
   encodeClusterEvent,
   encodeMember,
@@ -14,10 +15,9 @@ import {
 } from '@muster/contracts';
 import { type Change, type PublishedCommand, Publishing, type SendingTask } from '@muster/membership';
 import { PublishingLoop } from '@muster/replicated-log';
-import type { Clock } from '../time/clock.js';
 import type { Cluster } from '../agreement/cluster.js';
 import type { CoordinatorMetrics } from '../metrics/metrics.js';
-import { clusterEvent } from '@muster/registry';
+import type { Clock } from '../time/clock.js';
 
 /**
  * One call to the bus ends at these limits, so that it fits one request to Kafka. Of a call that is split, a later

@@ -1,6 +1,6 @@
 /** HTTP requests to the gateway that served the page. */
 import type { ErrorBody } from '@muster/contracts';
-import { atGateway } from './paths.js';
+import { atGateway } from '../paths.js';
 import { heardDate } from './clock.js';
 
 /** `statusCode` 0 with an empty code means no usable response. `message` is for display. */

@@ -3,10 +3,10 @@
  * because in large clusters an update per frame would leave no time for scrolling. In a hidden tab, only state changes
  * trigger a notification.
  */
-import { follow } from '../live/follow.js';
 import type { BriefMessage, Member, Standing } from '../live/brief-message.js';
+import { follow } from '../live/follow.js';
 import type { Link, ToTab } from '../live/link.js';
-import { Picture } from '../live/picture.js';
+import { View } from '../live/view.js';
 
 /** A change that arrived while the page was open. */
 export type LiveChange = Extract<BriefMessage, { kind: 'member' | 'brakes' }> & { readonly atUnixMs: number };
@@ -21,7 +21,7 @@ const HIDDEN_MS = 2000;
 type Listener = () => void;
 
 class ClusterStore {
-  picture = new Picture();
+  picture = new View();
   link: Link = { state: 'opening' };
   changes: readonly LiveChange[] = [];
   /** All members sorted by name, with the scores that they had at the last state change. */
@@ -76,7 +76,7 @@ class ClusterStore {
 
   /** Clears the data, so that the next user cannot see it. */
   private forget(): void {
-    this.picture = new Picture();
+    this.picture = new View();
     this.changes = [];
     this.note('state');
     this.note('scores');

@@ -1,8 +1,8 @@
 /** Keyboard shortcuts. `?` opens a list, where they can be switched off (WCAG 2.1.4). */
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
-import { PAGE } from '../data/paths.js';
 import { Button } from '../parts/button.js';
+import { PAGE } from '../paths.js';
 import { isTyping } from './finder.js';
 import styles from './keys.module.css';
 

@@ -1,10 +1,10 @@
 /** A sign-in dialog, shown when reading requires it or the session has ended. The page behind it stays put. */
 import { asSentence } from '@muster/explain';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
-import { signInLink } from '../data/paths.js';
 import { useLink } from '../data/hooks.js';
 import { signIn, staySignedOut, useHasSessionEnded } from '../data/session.js';
 import { Button, Field } from '../parts/button.js';
+import { signInLink } from '../paths.js';
 import styles from './sign-in.module.css';
 
 export function SignInOver(): ReactNode {

@@ -1,8 +1,8 @@
 /** Shows the current user, with sign-in and sign-out. */
 import { type ReactNode, useState } from 'react';
-import { signInLink } from '../data/paths.js';
 import { signOut, useSession } from '../data/session.js';
 import { Button } from '../parts/button.js';
+import { signInLink } from '../paths.js';
 import styles from './who.module.css';
 
 export function Who(): ReactNode {

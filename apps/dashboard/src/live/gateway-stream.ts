@@ -3,7 +3,7 @@
  * reopens one that is silent or was refused.
  */
 import type { WatchMessage } from '@muster/contracts';
-import { atGateway } from '../data/paths.js';
+import { atGateway } from '../paths.js';
 import type { BriefMessage } from './brief-message.js';
 import type { Link } from './link.js';
 

@@ -2,13 +2,13 @@
 import { GatewayStream } from './gateway-stream.js';
 import { inBrief } from './in-brief.js';
 import type { Link, ToTab } from './link.js';
-import { Picture } from './picture.js';
+import { View } from './view.js';
 
 export type Tab = (message: ToTab) => void;
 
 export class Hub {
   private readonly tabs = new Set<Tab>();
-  private picture = new Picture();
+  private picture = new View();
   private link: Link = { state: 'opening' };
   private heardMs = 0;
   private readonly stream = new GatewayStream({
@@ -21,7 +21,7 @@ export class Hub {
     onLink: (link) => {
       this.link = link;
       // Clear the data on sign-out, so that tabs that join later do not get it.
-      if (link.state === 'signed-out') this.picture = new Picture();
+      if (link.state === 'signed-out') this.picture = new View();
       this.tell({ kind: 'link', link });
     },
   });
@@ -42,7 +42,7 @@ export class Hub {
     this.tabs.delete(tab);
     if (this.tabs.size > 0) return;
     this.stream.close();
-    this.picture = new Picture();
+    this.picture = new View();
     this.link = { state: 'opening' };
   }
 

@@ -1,7 +1,7 @@
 import type { MemberStatusView, WatchMessage } from '@muster/contracts';
 import { someMembers } from '../../testing/some-members.js';
 import { inBrief } from './in-brief.js';
-import { Picture } from './picture.js';
+import { View } from './view.js';
 
 /** A member in the full form that gateways of the previous release send. */
 const full = (nodeId: string, healthScore: number, checks: { name: string; ok: boolean }[] = []): MemberStatusView => {
@@ -21,7 +21,7 @@ const full = (nodeId: string, healthScore: number, checks: { name: string; ok: b
 const standing = { hasQuorum: true, leaderId: 'c-1', index: 5, term: 2 };
 
 test('a gateway of the version before, which tells everything each second, gives the same picture', () => {
-  const picture = new Picture();
+  const picture = new View();
   const take = (message: WatchMessage) =>
     picture.take(inBrief(message, (nodeId) => picture.members.get(nodeId)?.healthScore));
   const members = [full('a', 90.4), full('b', 70.2, [{ name: 'disk', ok: false }])];
@@ -39,7 +39,7 @@ test('a gateway of the version before, which tells everything each second, gives
 });
 
 test('a change of the leader is news, and a member that left the cluster leaves the picture', () => {
-  const picture = new Picture();
+  const picture = new View();
   const [member] = someMembers(1, {});
   if (member === undefined) throw new Error('one member was asked for');
   picture.take({ kind: 'member', index: 5, term: 2, from: null, member });

@@ -1,6 +1,6 @@
 /** The port through which the proxy identifies the sender of a request. Tokens and sign-in implement it. */
 import type { IncomingMessage } from 'node:http';
-import type { Role } from '@muster/observability';
+import type { Role } from '@muster/service-host';
 import type { ReadOptions } from '@muster/sessions';
 
 export interface Caller {

@@ -1,7 +1,7 @@
 /** Decides whose forwarded headers count: those of the proxies in `accounts.proxies`, or everybody's if it is empty. */
 import type { IncomingMessage } from 'node:http';
 import { isProxy, proxyList } from '@muster/accounts';
-import { isLoopback, type ServiceHost } from '@muster/observability';
+import { isLoopback, type ServiceHost } from '@muster/service-host';
 import { Gauge } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
 

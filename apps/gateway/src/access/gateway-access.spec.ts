@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { coordinatorToken } from '@muster/observability';
+import { coordinatorToken } from '@muster/service-host';
 import { Registry } from 'prom-client';
 import { gatewayAccess, reportOwnToken } from './gateway-access.js';
 

@@ -4,7 +4,7 @@
  */
 import { clusterSecrets, ConfigError, tokenSource } from '@muster/config';
 import type { Logger } from '@muster/contracts';
-import { Access, accessOf, type Role, type ServiceHost } from '@muster/observability';
+import { Access, accessOf, type Role, type ServiceHost } from '@muster/service-host';
 import { Gauge } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
 

@@ -9,9 +9,9 @@ import {
   type Openness,
   roleFor,
   type StatedRoute,
-} from '@muster/observability';
+} from '@muster/service-host';
 import { takeConsulToken } from '../discovery/serve-consul.js';
-import { BUILT_IN_ROUTES } from '../proxy/route.js';
+import { BUILT_IN_ROUTES } from '../routes/route.js';
 import type { Callers } from './caller.js';
 import { whyNotAllowed } from './may-call.js';
 

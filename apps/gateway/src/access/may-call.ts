@@ -1,6 +1,6 @@
 /** Decides whether a caller may use a route. Pure. */
 import type { ErrorBody } from '@muster/contracts';
-import type { Allowed } from '../proxy/route.js';
+import type { Allowed } from '../routes/route.js';
 import type { Caller } from './caller.js';
 
 /** The refusal, or null if the caller is allowed. */

@@ -1,4 +1,4 @@
-import { Access, readTokens } from '@muster/observability';
+import { Access, readTokens } from '@muster/service-host';
 import { anyOf } from './caller.js';
 import { whyNotAllowed } from './may-call.js';
 import { TokenCallers } from './token-callers.js';

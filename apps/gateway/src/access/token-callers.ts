@@ -1,7 +1,7 @@
 /** Callers that bring a token of Muster with the role `viewer`, `writer` or `operator`. */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
-import { type Access, nameOf, type Role } from '@muster/observability';
+import { type Access, nameOf, type Role } from '@muster/service-host';
 import type { Caller, Callers } from './caller.js';
 
 export interface TokenCallersOptions {

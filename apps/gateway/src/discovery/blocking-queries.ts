@@ -1,6 +1,6 @@
 /** Clients that wait for the next change of a service, or of all of them. */
 import type { IncomingMessage } from 'node:http';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import { Gauge, type Registry } from 'prom-client';
 import type { Catalogue } from './catalogue.js';
 

@@ -1,6 +1,6 @@
 /** OpenAPI description of the Consul and Prometheus discovery routes. */
+import { filterSchema } from '@muster/cluster-api';
 import { PARAMETER_SCHEMAS } from '@muster/contracts';
-import { filterSchema } from '@muster/observability';
 import { CONSUL_PATHS } from './consul-answers.js';
 import { TARGETS_PATH } from './serve-targets.js';
 

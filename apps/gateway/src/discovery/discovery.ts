@@ -1,13 +1,13 @@
 /** Serves the members to other tools: Prometheus, Consul clients, DNS and HAProxy. */
-import type { ServiceHost } from '@muster/observability';
+import type { ServiceHost } from '@muster/service-host';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { GatewayConfig } from '../config.js';
 import type { MembershipView } from '../view/membership-view.js';
+import { BlockingQueries } from './blocking-queries.js';
 import { Catalogue } from './catalogue.js';
 import { openPorts } from './open-ports.js';
 import { serveConsul } from './serve-consul.js';
 import { serveTargets } from './serve-targets.js';
-import { BlockingQueries } from './blocking-queries.js';
 
 export class Discovery {
   private readonly catalogue: Catalogue;

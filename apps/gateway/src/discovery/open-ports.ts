@@ -1,5 +1,5 @@
 /** Opens the ports of the discovery protocols that are not HTTP. */
-import { listenFailure, type ServiceHost } from '@muster/observability';
+import { listenFailure, type ServiceHost } from '@muster/service-host';
 import { Counter } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
 import type { Catalogue } from './catalogue.js';

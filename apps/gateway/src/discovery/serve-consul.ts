@@ -4,10 +4,10 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { readQuery } from '@muster/discovery';
-import { allow, AppError } from '@muster/observability';
+import { allow, AppError } from '@muster/service-host';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { type AnswerParts, answersOf, CONSUL_PATHS } from './consul-answers.js';
 import type { BlockingQueries } from './blocking-queries.js';
+import { type AnswerParts, answersOf, CONSUL_PATHS } from './consul-answers.js';
 
 export interface ConsulParts extends AnswerParts {
   readonly waiting: BlockingQueries;

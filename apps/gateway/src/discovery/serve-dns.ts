@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { dnsReply, type DnsZone, instancesNamed, nameWithin } from '@muster/discovery';
-import type { ServiceHost } from '@muster/observability';
+import type { ServiceHost } from '@muster/service-host';
 import type { Catalogue } from './catalogue.js';
 import { answerMessage, type Resolve, type Transport } from './dns-messages.js';
 import { HostAddresses } from './host-addresses.js';

@@ -1,6 +1,7 @@
 /** Serves members as Prometheus targets. Prometheus polls about once a minute. */
+import { memberQuery } from '@muster/cluster-api';
 import { targetGroups } from '@muster/discovery';
-import { allow, memberQuery } from '@muster/observability';
+import { allow } from '@muster/service-host';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { Catalogue } from './catalogue.js';
 

@@ -1,4 +1,4 @@
-import type { Readiness } from '@muster/observability';
+import type { Readiness } from '@muster/telemetry';
 import { balancerHealth } from './balancer-health.js';
 
 const view = { name: 'view', ok: true };

@@ -4,7 +4,7 @@
  * An outage of the shared backend does not fail the check: all gateways would leave the balancer together, although
  * they can still route.
  */
-import type { Readiness } from '@muster/observability';
+import type { Readiness } from '@muster/telemetry';
 
 export interface BackendFault {
   /** `redis`, `sqlite`, `file` or `coordinators`. */

@@ -1,12 +1,12 @@
 /** Builds the health checks. Gateways may share a Redis even when coordinators keep the members. */
 import { ClientTls } from '@muster/net';
-import type { ServiceHost } from '@muster/observability';
+import type { ServiceHost } from '@muster/service-host';
 import type { Sessions } from '@muster/sessions';
 import { openStore, type SharedStore } from '@muster/shared-store';
+import { backendPlace } from '../backend-place.js';
 import type { GatewayConfig } from '../config.js';
 import type { MembershipSource } from '../membership-source.js';
 import { commonRedis } from '../redis-url.js';
-import { backendPlace } from '../registry/backend-place.js';
 import { HealthChecks } from './health-checks.js';
 import { SyncCheck } from './sync-check.js';
 

@@ -1,5 +1,5 @@
 /** The fleet API, in the format of its existing clients. Each route has a second path, which some of them use. */
-import { Allow, AppError, SERVICE_HOST, type ServiceHost } from '@muster/observability';
+import { Allow, AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Controller, Get, Inject, Param, Query, Res } from '@nestjs/common';
 import { balancerHealth } from './balancer-health.js';
 import { clusterStatus, type ClusterStatusAnswer } from './cluster-status.js';

@@ -1,6 +1,6 @@
 /** The fleet according to the coordinators, for which gateways are ordinary members. */
 import { isLive } from '@muster/contracts';
-import type { SurerReads } from '../status/surer-reads.js';
+import type { ConsistentReads } from '../view/consistent-reads.js';
 import type { MembershipView } from '../view/membership-view.js';
 import type { BackendCheck, Fleet, FleetNode } from './fleet.js';
 
@@ -13,7 +13,7 @@ export class ViewFleet implements Fleet {
 
   constructor(
     private readonly view: MembershipView,
-    private readonly reads: SurerReads,
+    private readonly reads: ConsistentReads,
     /** The coordinators, the followed one first. */
     private readonly coordinators: () => readonly string[],
   ) {}

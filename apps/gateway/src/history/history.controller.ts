@@ -1,8 +1,8 @@
 /** `GET /cluster/history/…`: answered by a consumer, under the same access rules as every other cluster query. */
-import { Allow, AppError } from '@muster/observability';
+import { Allow, AppError } from '@muster/service-host';
 import { Controller, Get, Inject, Optional, Param, Req } from '@nestjs/common';
-import { knownStatus } from '../view/known-status.js';
 import { StoredEvents } from '../status/stored-events.js';
+import { knownStatus } from '../view/known-status.js';
 import { MEMBERSHIP_VIEW, type MembershipView } from '../view/membership-view.js';
 
 interface Request {

@@ -1,5 +1,5 @@
 /** OpenAPI description of the web page. */
-import type { ApiDocument } from '@muster/observability';
+import type { ApiDocument } from '@muster/service-host';
 
 export function describePage({ paths }: ApiDocument): void {
   for (const path of Object.keys(paths)) if (/^\/(ui|dashboard)\b/.test(path)) delete paths[path];

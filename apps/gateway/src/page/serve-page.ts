@@ -1,7 +1,7 @@
 /** Serves the web page at `/ui/` and below. A browser that opens `/` is redirected there; programs get JSON at `/`. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { fileURLToPath } from 'node:url';
-import { allow, AppError } from '@muster/observability';
+import { allow, AppError } from '@muster/service-host';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { chooseEncoding } from './choose-encoding.js';
 import { below, type PageFile, PageFiles } from './page-files.js';

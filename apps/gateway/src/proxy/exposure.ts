@@ -1,6 +1,6 @@
 /** Which members open their service below `/svc` by a tag of their own. Pure. */
 import type { MemberStatusView } from '@muster/contracts';
-import { OWN_SERVICES } from './route.js';
+import { OWN_SERVICES } from '../routes/route.js';
 
 export const EXPOSE_TAG = 'expose';
 

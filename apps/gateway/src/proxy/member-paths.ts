@@ -1,6 +1,6 @@
 /** Translates between the paths of a route and those of its member, in requests, redirects and cookies. Pure. */
-import type { Route } from './route.js';
-import { isAtOrBelow } from './route-table.js';
+import type { Route } from '../routes/route.js';
+import { isAtOrBelow } from '../routes/route-table.js';
 
 /** Puts the path of `httpUrl` in front, unless the route's own `path` has it already. */
 export function memberPath(httpUrl: string, { target }: Route, path: string): string {

@@ -1,12 +1,12 @@
 /** Users' services behind the gateway: who may call them, and which parts of a request are forwarded. */
 import type { MemberStatusView } from '@muster/contracts';
-import { AppError } from '@muster/observability';
-import type { Caller, Callers } from '../access/caller.js';
+import { AppError } from '@muster/service-host';
 import { memberOf } from '../../testing/members.js';
 import { proxyTo, upstream } from '../../testing/opened.js';
 import type { ProxyUnderTest } from '../../testing/proxy-under-test.js';
 import { says, type Upstream } from '../../testing/upstream.js';
-import type { Route } from './route.js';
+import type { Caller, Callers } from '../access/caller.js';
+import type { Route } from '../routes/route.js';
 
 const at = (nodeId: string, { url }: Upstream, facts: Partial<MemberStatusView> = {}) =>
   memberOf(nodeId, { httpUrl: url, service: 'shop', ...facts });

@@ -2,8 +2,8 @@
 import { passFor } from '@muster/config';
 import type { Caller } from '../access/caller.js';
 import { whyNotAllowed } from '../access/may-call.js';
+import type { Route } from '../routes/route.js';
 import type { Passage } from './passage.js';
-import type { Route } from './route.js';
 
 /** Null unless the caller has the role itself: the gateway never lends more than that. */
 export function passAt(

@@ -1,8 +1,8 @@
 /** One request on its way through the gateway, over all its attempts. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Caller } from '../access/caller.js';
+import type { Route } from '../routes/route.js';
 import type { BodyUse } from './request-body.js';
-import type { Route } from './route.js';
 
 export interface Passage {
   readonly route: Route;

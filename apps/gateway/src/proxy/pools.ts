@@ -4,7 +4,7 @@
  * Requests in flight on such a pool run to completion.
  */
 import type { MemberStatusView } from '@muster/contracts';
-import { buildConnector, Client } from '../undici-parts.js';
+import { buildConnector, Client } from 'undici';
 import { MemberPool } from './member-pool.js';
 import { bearingContinue } from './unasked-continue.js';
 

@@ -1,6 +1,5 @@
 /** What the proxy counts: by service and outcome, never by path or member, so that the number of series is bounded. */
-import { Counter, Gauge, type Registry } from 'prom-client';
-import { Durations } from './durations.js';
+import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
 export interface ProxyReadings {
   readonly inflight: () => number;
@@ -11,7 +10,7 @@ export interface ProxyReadings {
 export class ProxyMetrics {
   /** Counts since the last scrape. Buffering them saves a label lookup per request. */
   private readonly counts = new Map<string, Map<string, number>>();
-  readonly seconds: Durations;
+  readonly seconds: Histogram<'service'>;
   readonly retries: Counter<'service' | 'reason'>;
   readonly retriesDenied: Counter<'service'>;
   readonly faults: Counter<'service' | 'kind'>;
@@ -31,14 +30,13 @@ export class ProxyMetrics {
         counts.clear();
       },
     });
-    this.seconds = new Durations(
-      {
-        name: 'gateway_request_duration_seconds',
-        help: 'Time from the head of a request to the end of its answer',
-      },
-      [0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10],
-      registry,
-    );
+    this.seconds = new Histogram({
+      name: 'gateway_request_duration_seconds',
+      help: 'Time from the head of a request to the end of its answer',
+      labelNames: ['service'],
+      buckets: [0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10],
+      registers,
+    });
     this.retries = new Counter({
       name: 'gateway_retries_total',
       help: 'Attempts on another member: not-sent costs nothing, sent is paid from the budget, called-off did not wait for a member in doubt',

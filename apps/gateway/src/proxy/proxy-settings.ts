@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { tokenSource } from '@muster/config';
 import { ClientTls } from '@muster/net';
-import { isLoopback, ownNamesOf } from '@muster/observability';
+import { isLoopback, ownNamesOf } from '@muster/service-host';
 import type { GatewayConfig } from '../config.js';
 import { connectorFor } from '../connector.js';
 import { sessionCookieOf } from '../sign-in/proofs.js';

@@ -5,13 +5,15 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Brake, ErrorBody, MemberStatusView } from '@muster/contracts';
-import { AppError, errorResponse, liftRequestTimeout, whileAllowed, whyForeign } from '@muster/observability';
 import type { Finding } from '@muster/routing';
+import { AppError, errorResponse, liftRequestTimeout, whileAllowed, whyForeign } from '@muster/service-host';
 import type { Registry } from 'prom-client';
 import type { Caller, Callers } from '../access/caller.js';
 import { forwardedFilter } from '../access/forwarded.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import { withoutOwnCookies } from '../access/own-cookies.js';
+import { OWN_SERVICES, type Route } from '../routes/route.js';
+import type { RouteSource } from '../routes/route-source.js';
 import { signInFor } from '../sign-in/next-target.js';
 import { atEndOfTurn } from './end-of-turn.js';
 import { upgradeHead } from './headers.js';
@@ -32,8 +34,6 @@ import {
   unanswered,
 } from './refusals.js';
 import { hasBody } from './request-body.js';
-import { OWN_SERVICES, type Route } from './route.js';
-import type { RouteSource } from './route-source.js';
 import { type RoutesView, routesView } from './routes-view.js';
 import { Sender, type SenderLimits, type SenderOptions, type Sent } from './sender.js';
 import { type TunnelLimits, Tunnels } from './tunnels.js';
@@ -242,7 +242,7 @@ export class Proxy {
     } finally {
       if (place !== null) {
         place.leave(service);
-        this.metrics.seconds.add(service, (performance.now() - startedMs) / 1000);
+        this.metrics.seconds.observe({ service }, (performance.now() - startedMs) / 1000);
       }
     }
   }

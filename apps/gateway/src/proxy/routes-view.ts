@@ -1,7 +1,7 @@
 /** The response of `GET /cluster/routes`: the routes, and this gateway's statistics for their members. Pure. */
 import type { Standing } from '@muster/routing';
+import { type Route, TAGGED_PREFIX } from '../routes/route.js';
 import type { Experience } from './experiences.js';
-import { type Route, TAGGED_PREFIX } from './route.js';
 import type { ServiceLook } from './service-routers.js';
 
 export interface RouteView {

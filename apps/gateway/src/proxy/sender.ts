@@ -23,9 +23,9 @@ import { Experiences } from './experiences.js';
 import type { Passage } from './passage.js';
 import { type PoolLimits, Pools } from './pools.js';
 import type { ProxyMetrics } from './proxy-metrics.js';
+import { type OnReachability, reachabilityOf } from './reachability.js';
 import { RequestBody } from './request-body.js';
 import { type Reachable, type ServiceLook, ServiceRouters } from './service-routers.js';
-import { type OnWay, wayOf } from './way.js';
 
 export interface SenderLimits extends PoolLimits {
   readonly streamAfterMs: number;
@@ -45,7 +45,7 @@ export interface SenderOptions {
   /** Time since the view was last confirmed. Milliseconds. */
   readonly viewAgeMs: () => number;
   /** Reports whether an attempt could connect to its member. */
-  readonly onWay?: OnWay;
+  readonly onReachability?: OnReachability;
   readonly logger: Logger;
 }
 
@@ -201,8 +201,8 @@ export class Sender {
   private note(member: Reachable, result: AttemptResult): void {
     const kind = this.experiences.note(member, result, Date.now());
     if (kind !== null) this.metrics().faults.inc({ service: member.service, kind });
-    const way = wayOf(result);
-    if (way !== null) this.options.onWay?.({ nodeId: member.nodeId, incarnation: member.incarnation }, way);
+    const way = reachabilityOf(result);
+    if (way !== null) this.options.onReachability?.({ nodeId: member.nodeId, incarnation: member.incarnation }, way);
   }
 
   /**

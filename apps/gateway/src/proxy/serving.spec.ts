@@ -6,7 +6,7 @@ import { until } from '@muster/testing';
 import { memberOf } from '../../testing/members.js';
 import { type ProxyLimits, proxyTo, upstream } from '../../testing/opened.js';
 import { type Handle, says } from '../../testing/upstream.js';
-import type { Route } from './route.js';
+import type { Route } from '../routes/route.js';
 
 async function shop(handles: Handle[], route: Partial<Route> = {}, limits: ProxyLimits = {}, base = '') {
   const members = await Promise.all(handles.map(upstream));

@@ -1,6 +1,6 @@
 /** The client span of one attempt. A request that was retried has one for each member that was tried. */
 import type { Span } from '@muster/base';
-import { spanOf } from '@muster/observability';
+import { spanOf } from '@muster/telemetry';
 import type { AttemptInput, AttemptResult } from './attempt.js';
 import type { Passage } from './passage.js';
 

@@ -8,7 +8,7 @@ import { memberOf } from '../../testing/members.js';
 import { opened, type ProxyLimits, proxyTo, upstream } from '../../testing/opened.js';
 import type { ProxyUnderTest } from '../../testing/proxy-under-test.js';
 import { says, type Upstream } from '../../testing/upstream.js';
-import type { Route } from './route.js';
+import type { Route } from '../routes/route.js';
 
 const routes: Route[] = [{ prefix: '/live', target: '/', service: 'chat', allow: 'anyone' }];
 const at = (nodeId: string, url: string, facts: Partial<MemberStatusView> = {}) =>

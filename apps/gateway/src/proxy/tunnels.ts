@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { withinMs } from '@muster/base';
 import type { MemberStatusView } from '@muster/contracts';
-import { whileAllowed } from '@muster/observability';
+import { whileAllowed } from '@muster/service-host';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { Occupancy } from './occupancy.js';
 import { closeFrame } from './web-socket-close.js';

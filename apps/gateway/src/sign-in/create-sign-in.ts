@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { Accounts, proxyList, Tries } from '@muster/accounts';
 import { ConfigError, tokenSource } from '@muster/config';
-import type { ServiceHost } from '@muster/observability';
+import type { ServiceHost } from '@muster/service-host';
 import { Sessions } from '@muster/sessions';
 import { openStore, type SharedStore } from '@muster/shared-store';
 import { anyOf, type Callers } from '../access/caller.js';

@@ -1,11 +1,11 @@
 /** `POST /cluster/members/:nodeId/<order>` at the gateway: forwarded on behalf of the signed-in user. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { holderOf } from '@muster/cluster-api';
 import { OPERATOR_ORDERS } from '@muster/contracts';
-import { allow, AppError, errorResponse, SMALL_BODY_BYTES } from '@muster/observability';
-import { holderOf } from '@muster/registry';
+import { allow, AppError, errorResponse, SMALL_BODY_BYTES } from '@muster/service-host';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import type { SurerReads } from '../status/surer-reads.js';
 import { whyNotAllowed } from '../access/may-call.js';
+import type { ConsistentReads } from '../view/consistent-reads.js';
 import type { GatewaySignIn } from './create-sign-in.js';
 
 /** What is forwarded to a coordinator. */
@@ -15,7 +15,7 @@ interface Given {
 }
 
 /** `keeper`: the coordinators or the shared backend. */
-export function serveOrders(app: NestFastifyApplication, signIn: GatewaySignIn, keeper: SurerReads): void {
+export function serveOrders(app: NestFastifyApplication, signIn: GatewaySignIn, keeper: ConsistentReads): void {
   const server = app.getHttpAdapter().getInstance();
   void server.register((scope, _options, done) => {
     scope.setErrorHandler((error: unknown, _request, reply) => {

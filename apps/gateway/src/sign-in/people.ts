@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { type Accounts, isApiKeyUser, type User, type UserRole } from '@muster/accounts';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import {
   type CookieRequest,
   type CookieResponse,

@@ -3,7 +3,7 @@
  * only the browser that began it can complete it.
  */
 import type { Logger } from '@muster/contracts';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import * as client from 'openid-client';
 import type { z } from 'zod';
 import { areComplete, type Claims, factsOf, merged, personOf } from './claims.js';

@@ -1,13 +1,13 @@
 /** `/login`, `/logout` and `/api/session`. Forms are taken here and nowhere else. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { asSentence } from '@muster/explain';
-import { allow, errorResponse } from '@muster/observability';
+import { allow, errorResponse } from '@muster/service-host';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { prefixOf } from '../page/path-prefix.js';
+import type { GatewaySignIn } from './create-sign-in.js';
 import { dropJourney, journeyIn, keepJourney } from './journey-cookies.js';
 import { safeNext, signInFor } from './next-target.js';
 import { loginPage, type LoginPage, PAGE_HEADERS, signedInPage } from './pages.js';
-import type { GatewaySignIn } from './create-sign-in.js';
 import { type SignIn, TooManyTries } from './sign-in.js';
 
 /** The parts of Fastify's request and reply that are used here. */

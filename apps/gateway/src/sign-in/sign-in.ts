@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type Accounts, clientAddress, type proxyList, type UserRole } from '@muster/accounts';
 import type { Logger } from '@muster/contracts';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import { cameOverHttps, type RequestSession } from '@muster/sessions';
 import { Counter, type Registry } from 'prom-client';
 import type { Callers } from '../access/caller.js';

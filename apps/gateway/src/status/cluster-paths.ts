@@ -1,4 +1,5 @@
 /** OpenAPI description of the cluster queries, which match those of a coordinator. */
+import { filterSchema, LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL } from '@muster/cluster-api';
 import {
   answerOf,
   answerSchema,
@@ -17,7 +18,6 @@ import {
   watchMessageSchema,
   whySchema,
 } from '@muster/contracts';
-import { filterSchema, LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL } from '@muster/observability';
 import { z } from 'zod';
 
 const text = { type: 'string' };

@@ -3,6 +3,7 @@
  * consistency or other data go to a coordinator or the shared backend.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { memberQuery, statusQuery, unknownMember, watchAsked } from '@muster/cluster-api';
 import {
   type ClusterStatus,
   type Consistency,
@@ -10,23 +11,14 @@ import {
   consistencySchema,
   READ_HEADERS,
 } from '@muster/contracts';
-import {
-  Allow,
-  AppError,
-  memberQuery,
-  SERVICE_HOST,
-  type ServiceHost,
-  statusQuery,
-  watchAsked,
-} from '@muster/observability';
-import { unknownMember } from '@muster/registry';
+import { Allow, AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Controller, Get, Inject, Param, Query, Req, Res } from '@nestjs/common';
 import { Credentials } from '../sign-in/credentials.js';
+import { CONSISTENT_READS, type ConsistentReads } from '../view/consistent-reads.js';
 import { knownStatus } from '../view/known-status.js';
 import { MEMBERSHIP_VIEW, type MembershipView } from '../view/membership-view.js';
-import { servicesFrom } from './overview-answers.js';
 import { type Body, MemberBodies } from './member-bodies.js';
-import { SURER_READS, type SurerReads } from './surer-reads.js';
+import { servicesFrom } from './overview-answers.js';
 import { WatchRelay } from './watch-relay.js';
 
 /** The parts of Fastify's request and reply that are used here. */
@@ -50,7 +42,7 @@ export class ClusterController {
   constructor(
     @Inject(MEMBERSHIP_VIEW) private readonly view: MembershipView,
     @Inject(WatchRelay) private readonly relay: WatchRelay,
-    @Inject(SURER_READS) private readonly surer: SurerReads,
+    @Inject(CONSISTENT_READS) private readonly consistent: ConsistentReads,
     @Inject(Credentials) private readonly credentials: Credentials,
     @Inject(SERVICE_HOST) private readonly host: Pick<ServiceHost, 'nodeId'>,
   ) {
@@ -147,11 +139,11 @@ export class ClusterController {
   @Get('watch')
   @Allow('reader')
   watch(@Req() { url, raw }: Request, @Res() reply: Reply): void {
-    const { detail, place } = watchAsked({ url, headers: raw.headers });
+    const { detail, cursor } = watchAsked({ url, headers: raw.headers });
     const status = knownStatus(this.view);
     this.relay.admit();
     reply.hijack();
-    if (detail !== null) this.relay.addFrom(reply.raw, detail, place);
+    if (detail !== null) this.relay.addFrom(reply.raw, detail, cursor);
     else this.relay.add(reply.raw, status);
   }
 
@@ -177,7 +169,7 @@ export class ClusterController {
   }
 
   private async passOn({ url, raw }: Request, reply: Reply): Promise<void> {
-    const { statusCode, headers, body } = await this.surer.ask(url, await this.credentials.toRead(raw));
+    const { statusCode, headers, body } = await this.consistent.ask(url, await this.credentials.toRead(raw));
     reply.code(statusCode).headers(headers).send(body);
   }
 }

@@ -6,12 +6,11 @@
 import type { Readable } from 'node:stream';
 import { READ_HEADERS } from '@muster/contracts';
 import { ClientTls, tlsFault } from '@muster/net';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import { Counter, type Registry } from 'prom-client';
-import type { Dispatcher } from 'undici';
+import { Agent, type Dispatcher } from 'undici';
 import { connectorFor } from '../connector.js';
-import { Agent } from '../undici-parts.js';
-import type { GivenOrder, SurerReads } from './surer-reads.js';
+import type { GivenOrder, ConsistentReads } from '../view/consistent-reads.js';
 
 export interface CoordinatorReadsOptions {
   /** Base URLs, each with a slash at its end, the most promising first. */
@@ -41,7 +40,7 @@ const ATTEMPTS_MAX = 5;
 const NOT_NOW = new Set([502, 503, 504]);
 const PASSED_ON = ['content-type', 'retry-after', 'www-authenticate', ...Object.values(READ_HEADERS)];
 
-export class CoordinatorReads implements SurerReads {
+export class CoordinatorReads implements ConsistentReads {
   private readonly agent: Agent;
   private readonly outcomes: Counter<'outcome'>;
   private underway = 0;

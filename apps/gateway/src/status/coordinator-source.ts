@@ -4,7 +4,7 @@ import { coordinatorSource as addressSource, tokenSource } from '@muster/config'
 import { gossipOf } from '@muster/gossip-node';
 import { MessagingModule, serviceBus } from '@muster/messaging';
 import { ClientTls } from '@muster/net';
-import type { ServiceHost } from '@muster/observability';
+import type { ServiceHost } from '@muster/service-host';
 import type { GatewayConfig } from '../config.js';
 import { ViewFleet } from '../fleet/view-fleet.js';
 import type { MembershipSource } from '../membership-source.js';

@@ -5,8 +5,8 @@
  * the next request. Every request still compares the kept bytes with the current view.
  */
 import { Readable } from 'node:stream';
+import type { MemberPart, MemberTest, StatusPart } from '@muster/cluster-api';
 import type { ClusterStatus } from '@muster/contracts';
-import type { MemberPart, MemberTest, StatusPart } from '@muster/observability';
 import { chooseEncoding } from '../page/choose-encoding.js';
 import { byName, JsonBlocks, type JsonList, lengthOf } from '../view/json-blocks.js';
 import type { MembershipView } from '../view/membership-view.js';

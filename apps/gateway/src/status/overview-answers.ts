@@ -1,4 +1,13 @@
 /** Derives past events, history and the state of services from the retained events and the current members. Pure. */
+import {
+  historyOf,
+  minutesAsked,
+  pageOf,
+  pastAsked,
+  type PastAsked,
+  refuseForeign,
+  type Turn,
+} from '@muster/cluster-api';
 import { MemberReports } from '@muster/consumption';
 import {
   type ClusterEvent,
@@ -10,15 +19,6 @@ import {
   type PastEvents,
 } from '@muster/contracts';
 import { servicesOf } from '@muster/membership';
-import {
-  historyOf,
-  minutesAsked,
-  pageOf,
-  type PastAsked,
-  pastAsked,
-  refuseForeign,
-  type Turn,
-} from '@muster/observability';
 
 /** All retained events, oldest first. */
 export interface Kept {

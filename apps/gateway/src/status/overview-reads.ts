@@ -4,8 +4,9 @@
  *
  * Coordinators of the previous release lack these routes, so the answers are then derived from their older ones.
  */
-import { json } from 'node:stream/consumers';
 import { Readable } from 'node:stream';
+import { json } from 'node:stream/consumers';
+import { coordinatorsOf, minutesAsked, NEWEST, pastAsked, type PastAsked } from '@muster/cluster-api';
 import {
   type ClusterEvent,
   clusterHistorySchema,
@@ -16,21 +17,21 @@ import {
   pastEventsSchema,
   raftStatusSchema,
 } from '@muster/contracts';
-import { AppError, coordinatorsOf, minutesAsked, NEWEST, type PastAsked, pastAsked } from '@muster/observability';
+import { AppError } from '@muster/service-host';
+import type { GivenOrder, ConsistentAnswer, ConsistentReads } from '../view/consistent-reads.js';
 import type { MembershipView } from '../view/membership-view.js';
 import { historyFrom, type Kept, pastOf } from './overview-answers.js';
 import type { StoredEvents } from './stored-events.js';
-import type { GivenOrder, SurerAnswer, SurerReads } from './surer-reads.js';
 
 export interface OverviewReadsOptions {
-  readonly reads: SurerReads;
+  readonly reads: ConsistentReads;
   readonly view: Pick<MembershipView, 'status'>;
   readonly stored: Pick<StoredEvents, 'addTo' | 'close'>;
 }
 
 /** Carries a response other than 200, to be forwarded unchanged. */
 class Refused extends Error {
-  constructor(readonly answer: SurerAnswer) {
+  constructor(readonly answer: ConsistentAnswer) {
     super(`answered ${answer.statusCode}`);
   }
 }
@@ -39,10 +40,10 @@ const FORGOTTEN = 'coordinators no longer keep what happened before that';
 
 type Ask = (path: string) => Promise<unknown>;
 
-export class OverviewReads implements SurerReads {
+export class OverviewReads implements ConsistentReads {
   constructor(private readonly options: OverviewReadsOptions) {}
 
-  async ask(path: string, authorization?: string): Promise<SurerAnswer> {
+  async ask(path: string, authorization?: string): Promise<ConsistentAnswer> {
     const { reads } = this.options;
     const answer = this.answerOf(path);
     if (answer === null) return reads.ask(path, authorization);
@@ -55,7 +56,7 @@ export class OverviewReads implements SurerReads {
     }
   }
 
-  order(path: string, given: GivenOrder): Promise<SurerAnswer> {
+  order(path: string, given: GivenOrder): Promise<ConsistentAnswer> {
     return this.options.reads.order(path, given);
   }
 
@@ -143,7 +144,7 @@ export class OverviewReads implements SurerReads {
   }
 }
 
-async function bodyOf(answer: SurerAnswer): Promise<unknown> {
+async function bodyOf(answer: ConsistentAnswer): Promise<unknown> {
   if (answer.statusCode !== 200) throw new Refused(answer);
   return answer.body instanceof Readable ? json(answer.body) : answer.body;
 }

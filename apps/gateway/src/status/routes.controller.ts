@@ -1,5 +1,5 @@
 /** Reports the routes, with this gateway's request counts for each member. */
-import { Allow } from '@muster/observability';
+import { Allow } from '@muster/service-host';
 import { Controller, Get, Inject } from '@nestjs/common';
 import { Proxy } from '../proxy/proxy.js';
 import type { RoutesView } from '../proxy/routes-view.js';

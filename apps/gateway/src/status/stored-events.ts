@@ -1,11 +1,12 @@
 /** Fetches from consumers the events that coordinators no longer keep, and the history that follows from them. */
+import { indexOf, NEWEST, pageOf, type PastAsked } from '@muster/cluster-api';
 import { passFor } from '@muster/config';
 import { type ClusterStatus, clusterEventSchema, EVENTS_LIMIT_MAX, type PastEvents } from '@muster/contracts';
 import type { ClientTls } from '@muster/net';
-import { AppError, indexOf, NEWEST, pageOf, type PastAsked } from '@muster/observability';
+import { AppError } from '@muster/service-host';
+import { Agent } from 'undici';
 import { z } from 'zod';
 import { connectorFor } from '../connector.js';
-import { Agent } from '../undici-parts.js';
 
 /** Timeouts for connecting and for the response, which needs a database query. Milliseconds. */
 const CONNECT_MS_MAX = 1000;

@@ -5,8 +5,9 @@
  * its view of the quorum. A slow reader is dropped, and gets a snapshot when it reconnects.
  */
 import type { ServerResponse } from 'node:http';
+import { frame, LiveWatch, type Cursor } from '@muster/cluster-api';
 import type { ClusterStatus, WatchDetail, WatchMessage } from '@muster/contracts';
-import { AppError, frame, LiveWatch, type Place } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import type { OnModuleDestroy } from '@nestjs/common';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { MembershipView } from '../view/membership-view.js';
@@ -90,9 +91,9 @@ export class WatchRelay implements OnModuleDestroy {
     this.watchForSilence();
   }
 
-  /** Adds a reader with a level of detail, resuming from `place` if that is still retained. */
-  addFrom(response: ServerResponse, detail: WatchDetail, place: Place | null): void {
-    this.live.add(response, detail, place);
+  /** Adds a reader with a level of detail, resuming from `cursor` if that is still retained. */
+  addFrom(response: ServerResponse, detail: WatchDetail, cursor: Cursor | null): void {
+    this.live.add(response, detail, cursor);
     this.watchForSilence();
   }
 

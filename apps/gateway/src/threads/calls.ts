@@ -1,6 +1,6 @@
 /** Typed calls in both directions between two threads. Calls arrive in the order in which they were made. */
 import type { MessagePort, Transferable, Worker } from 'node:worker_threads';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 
 type Methods<T> = Record<keyof T, (argument: never) => unknown>;
 /** Cloning an error drops its own fields, so they are sent apart. */

@@ -1,15 +1,15 @@
 /** What the main thread and a proxy thread ask of each other. */
 import type { Socket } from 'node:net';
 import type { Brake, Logger, MemberStatusView } from '@muster/contracts';
-import type { Relayed, ServiceHost } from '@muster/observability';
 import type { Finding } from '@muster/routing';
+import type { Relayed, ServiceHost } from '@muster/service-host';
 import type { CookieRequest, ReadOptions } from '@muster/sessions';
 import type { Caller } from '../access/caller.js';
 import type { GatewayConfig } from '../config.js';
 import type { SharedCounts } from '../proxy/occupancy.js';
-import type { Route } from '../proxy/route.js';
+import type { Reachability, ReachedMember } from '../proxy/reachability.js';
 import type { MemberView } from '../proxy/routes-view.js';
-import type { Way, WayTo } from '../proxy/way.js';
+import type { Route } from '../routes/route.js';
 
 export interface ThreadSetup {
   readonly config: GatewayConfig;
@@ -38,7 +38,7 @@ export interface MainThread {
     readonly request: CookieRequest;
     readonly options: ReadOptions | undefined;
   }): Promise<Caller | undefined>;
-  reportWay(report: { readonly member: WayTo; readonly way: Way }): void;
+  reportReachability(report: { readonly member: ReachedMember; readonly way: Reachability }): void;
   reportFindings(findings: readonly Finding[]): void;
   log(entry: { readonly level: keyof Logger; readonly facts: object; readonly message: string }): void;
 }

@@ -6,13 +6,13 @@
  */
 import type { Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
-import type { FrontThreads, Relayed, ServiceHost } from '@muster/observability';
 import type { Finding } from '@muster/routing';
+import type { FrontThreads, Relayed, ServiceHost } from '@muster/service-host';
 import { sharedCount, type SharedCounts } from '../proxy/occupancy.js';
 import { threadCountOf } from '../proxy/proxy-settings.js';
-import type { RouteSource } from '../proxy/route-source.js';
+import type { OnReachability } from '../proxy/reachability.js';
 import type { RoutesView } from '../proxy/routes-view.js';
-import type { OnWay } from '../proxy/way.js';
+import type { RouteSource } from '../routes/route-source.js';
 import type { People } from '../sign-in/people.js';
 import type { MembershipView } from '../view/membership-view.js';
 import { paced } from '../view/paced.js';
@@ -31,7 +31,7 @@ export interface ProxyThreadsOptions extends Pick<ThreadSetup, 'config' | 'env'>
   readonly view: MembershipView;
   readonly routes: RouteSource;
   readonly people: People;
-  readonly onWay: OnWay;
+  readonly onReachability: OnReachability;
 }
 
 export class ProxyThreads implements FrontThreads {
@@ -106,7 +106,7 @@ export class ProxyThreads implements FrontThreads {
   }
 
   private startThread(relay: MainThread['relay']): void {
-    const { config, env, host, people, onWay } = this.options;
+    const { config, env, host, people, onReachability } = this.options;
     const { service, version, nodeId, logger } = host;
     const workerData: ThreadSetup = {
       config,
@@ -119,7 +119,7 @@ export class ProxyThreads implements FrontThreads {
     thread.serve({
       relay,
       signedIn: ({ request, options }) => people.caller(request, options),
-      reportWay: ({ member, way }) => onWay(member, way),
+      reportReachability: ({ member, way }) => onReachability(member, way),
       reportFindings: (findings) => void this.found.set(worker, findings),
       log: ({ level, facts, message }) => logger[level](facts, message),
     });

@@ -4,7 +4,7 @@
  */
 import { ownerOfKey } from '@muster/accounts';
 import type { Logger } from '@muster/contracts';
-import { isLoopback } from '@muster/observability';
+import { isLoopback } from '@muster/service-host';
 import { anyOf, type Callers } from '../access/caller.js';
 import { gatewayAccess } from '../access/gateway-access.js';
 import { TokenCallers } from '../access/token-callers.js';

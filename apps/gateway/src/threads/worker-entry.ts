@@ -3,13 +3,13 @@ import 'reflect-metadata';
 import type { Socket } from 'node:net';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import type { Logger } from '@muster/contracts';
-import { startThreadFront } from '@muster/observability';
+import { startThreadFront } from '@muster/service-host';
 import { Registry } from 'prom-client';
 import { Proxy } from '../proxy/proxy.js';
 import { proxySettings } from '../proxy/proxy-settings.js';
-import { builtInRoutes } from '../proxy/route.js';
-import { RouteTable } from '../proxy/route-table.js';
-import type { OnWay } from '../proxy/way.js';
+import type { OnReachability } from '../proxy/reachability.js';
+import { builtInRoutes } from '../routes/route.js';
+import { RouteTable } from '../routes/route-table.js';
 import { Calls } from './calls.js';
 import type { MainThread, ProxyThread, ThreadSetup } from './protocol.js';
 import { threadCallers } from './thread-callers.js';
@@ -31,7 +31,7 @@ async function serve(main: Main, { config, env, identity, shared }: ThreadSetup)
     shared,
     callers: threadCallers(config, (lookup) => main.ask('signedIn', lookup)),
     viewAgeMs: () => performance.now() - viewAsOfMs,
-    onWay: waysVia(main),
+    onReachability: waysVia(main),
     metrics,
     logger,
   });
@@ -74,13 +74,13 @@ function loggerVia(main: Main): Logger {
 }
 
 /** Reports failures and the first success after one, so that an ordinary request costs no message. */
-function waysVia(main: Main): OnWay {
+function waysVia(main: Main): OnReachability {
   const failing = new Set<string>();
   return (member, way) => {
     if (way === 'open' && !failing.delete(member.nodeId)) return;
     if (failing.size >= FAILING_MAX) failing.clear();
     if (way !== 'open') failing.add(member.nodeId);
-    main.tell('reportWay', { member, way });
+    main.tell('reportReachability', { member, way });
   };
 }
 

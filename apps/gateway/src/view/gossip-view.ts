@@ -7,7 +7,7 @@
 import { type ClusterStatus, isLive, type Logger, type MemberStatusView, type WatchMessage } from '@muster/contracts';
 import type { Rumour } from '@muster/gossip-node';
 import { Gauge, type Registry } from 'prom-client';
-import { byRumour } from './by-rumour.js';
+import { withGossip } from './gossip-overlay.js';
 import type { MembershipView, ViewListener } from './membership-view.js';
 
 /** Time between two looks at gossip while it counts. */
@@ -172,7 +172,7 @@ export class GossipView implements MembershipView {
       const agreed = this.agreed.member(rumour.nodeId);
       // Gossip remembers the dead for longer than coordinators may.
       if (agreed === null && rumour.is !== 'alive' && this.changes?.has(rumour.nodeId) !== true) continue;
-      const member = byRumour(agreed, isDoubted ? { ...rumour, is: 'alive' } : rumour, atUnixMs);
+      const member = withGossip(agreed, isDoubted ? { ...rumour, is: 'alive' } : rumour, atUnixMs);
       if (member !== null) changes.set(member.nodeId, member);
     }
     return changes;

@@ -1,5 +1,5 @@
 import type { ClusterStatus } from '@muster/contracts';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import type { MembershipView } from './membership-view.js';
 
 /** The current status. Throws a 503 with the reason while there is no view. */

@@ -1,6 +1,6 @@
 /** Completes a partial snapshot from the status that the gateway had when it asked for it. Pure. */
+import { eventIdOf } from '@muster/cluster-api';
 import type { ClusterStatus, WatchMessage } from '@muster/contracts';
-import { eventIdOf } from '@muster/observability';
 
 /** The value of `?known=`. It leaves out the last entry, because a stream can break between the changes of one. */
 export const knownIn = ({ index, clusterId }: ClusterStatus): string => eventIdOf(Math.max(0, index - 1), clusterId);

@@ -1,6 +1,6 @@
 /** What a client of `POST /logs` is told when the bus does not take its records. */
 import { BusError, type BusErrorCode } from '@muster/contracts';
-import { errorResponse } from '@muster/observability';
+import { errorResponse } from '@muster/service-host';
 import { withAdvice } from './logs.controller.js';
 
 const answers: ReadonlyArray<{ code: BusErrorCode; status: number; retryAfterS: number | null }> = [

@@ -1,6 +1,6 @@
 /** `POST /logs`: one record, an array of them, or one per line; answered only when the bus has them all. */
 import { BusError, type LogRecord, serviceSchema } from '@muster/contracts';
-import { Allow, AppError, SERVICE_HOST, type ServiceHost } from '@muster/observability';
+import { Allow, AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Body, Controller, HttpCode, Inject, Post, Query } from '@nestjs/common';
 import type { ProducerConfig } from '../config.js';
 import { LogPublisher } from '../publish/log-publisher.js';

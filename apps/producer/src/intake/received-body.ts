@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip, inflate, inflateRaw, zstdDecompress } from 'node:zlib';
-import { AppError, type Claim, roomToBuild } from '@muster/observability';
+import { AppError, type Claim, roomToBuild } from '@muster/service-host';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { errorCode } from '../error-code.js';
 import { SMALL_BODY_BYTES, workBytesOf } from '../publish/publish-request.js';

@@ -1,5 +1,5 @@
 import { decodeLog, encodeLog } from '@muster/contracts';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import { damaged } from '@muster/testing';
 import fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';

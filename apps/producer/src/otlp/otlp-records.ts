@@ -1,6 +1,6 @@
 /** Turns the body of an OTLP request into records, one at a time. */
 import type { LogRecord } from '@muster/contracts';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import type { ReceivedBody } from '../intake/received-body.js';
 import { charsOf, newRecord } from '../publish/new-record.js';
 import { decodeRequest } from './decode-request.js';

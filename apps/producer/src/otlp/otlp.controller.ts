@@ -1,5 +1,5 @@
 /** `POST /v1/logs`: logs by OTLP/HTTP, answered only when the bus has them all. */
-import { Allow, AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/observability';
+import { Allow, AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Body, Controller, HttpCode, Inject, Post, Res } from '@nestjs/common';
 import type { ProducerConfig } from '../config.js';
 import { PROTOBUF_TYPE, ReceivedBody } from '../intake/received-body.js';

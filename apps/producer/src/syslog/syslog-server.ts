@@ -5,7 +5,7 @@ import { createServer, isIPv6, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LogThrottle, withinMs } from '@muster/base';
 import type { LogRecord } from '@muster/contracts';
-import { listenFailure, type ServiceHost } from '@muster/observability';
+import { listenFailure, type ServiceHost } from '@muster/service-host';
 import type { OnModuleDestroy, OnModuleInit } from '@nestjs/common';
 import { Counter, Gauge } from 'prom-client';
 import type { ProducerConfig } from '../config.js';

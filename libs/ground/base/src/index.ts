@@ -14,3 +14,4 @@ export {
   withSpans,
 } from './tracing.js';
 export { withinMs, withinMsOrThrow } from './within-ms.js';
+export { pathOf } from './path-of.js';

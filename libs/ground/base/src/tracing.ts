@@ -1,5 +1,5 @@
 /**
- * The port for traces. `libs/parts/observability` implements it with the OpenTelemetry SDK.
+ * The port for traces. `libs/adapters/telemetry` implements it with the OpenTelemetry SDK.
  *
  * Work that is not sampled has no span object, so a hook costs one comparison while tracing is off.
  */

@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import type { Counter as CounterType, Gauge as GaugeType, Registry } from 'prom-client';
 import { LANE_CODES } from './engine/lane-note.js';
-import type { SharedCounters, Slot } from './engine/shared-counters.js';
+import type { SharedCounters, Slot } from './shared-counters.js';
 
 type Prom = typeof import('prom-client');
 

@@ -4,7 +4,7 @@
  */
 import { withinMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
-import { monoMs } from './engine/mono-clock.js';
+import { monoMs } from './mono-clock.js';
 import { coordinatorUrl } from './options.js';
 
 export type CoordinatorSource = readonly string[] | (() => Promise<readonly string[]>);

@@ -1,7 +1,7 @@
 /** Adapts the logger of the host application for the agent. Without one, warnings and errors go to standard error. */
 import { LogThrottle } from '@muster/base';
 import type { Logger } from '@muster/contracts';
-import { monoMs } from './engine/mono-clock.js';
+import { monoMs } from './mono-clock.js';
 
 /** A logger that takes only strings, like NestJS' `Logger`. */
 export interface TextLogger {

@@ -5,7 +5,7 @@
  * sources. Such blocks are read by every search until they are indexed again, so those releases may go on writing.
  */
 import type { MigrationInterface, QueryRunner } from 'typeorm';
-import { SHARED_TERMS } from '../../blocks/field-terms.js';
+import { SHARED_TERMS } from '../../terms/field-terms.js';
 import { lockBriefly } from '../layout/lock.js';
 
 /** A list of pending entries would be read by every look-up of an id. */

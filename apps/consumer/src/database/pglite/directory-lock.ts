@@ -7,7 +7,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 
 export interface DirectoryLock {
   release(): void;

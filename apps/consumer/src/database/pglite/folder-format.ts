@@ -4,7 +4,7 @@
  */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AppError } from '@muster/observability';
+import { AppError } from '@muster/service-host';
 import { FIRST, type Format, KEPT_TABLE, OWN, raised, refuseNewer } from '../format.js';
 
 /** The PostgreSQL inside the engine: it opens folders of this major version only. */

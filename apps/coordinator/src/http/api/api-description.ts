@@ -1,5 +1,5 @@
 /** What Nest cannot know of the coordinator's API, for `/docs`. Loaded when the document is first asked for. */
-import type { ApiDocument } from '@muster/observability';
+import type { ApiDocument } from '@muster/service-host';
 import { clusterPaths } from './cluster-paths.js';
 import { raftPaths } from './raft-paths.js';
 

@@ -1,4 +1,5 @@
 /** The routes under `/cluster` in OpenAPI. */
+import { filterSchema, LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL, WATCH_KNOWN } from '@muster/cluster-api';
 import {
   answerSchema,
   beatSchema,
@@ -23,9 +24,8 @@ import {
   whySchema,
 } from '@muster/contracts';
 import { z } from 'zod';
-import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, read, schemaOf } from './openapi.js';
 import { groupsPaths } from './groups-paths.js';
-import { filterSchema, LAST_EVENT_ID, STATUS_PARAMETERS, WATCH_DETAIL, WATCH_KNOWN } from '@muster/observability';
+import { body, CONSISTENCY, ERROR, json, NODE_ID, type Paths, read, schemaOf } from './openapi.js';
 
 const ORDERS: Readonly<Record<OperatorOrder, string>> = {
   cordon: 'Gives the node no new work, even after restarts, until it is uncordoned.',

@@ -1,6 +1,5 @@
 /** Whether this gateway's backend, its peers and the failover are sound, checked now. */
 import { type ReactNode, useState } from 'react';
-import { signInLink } from '../../data/paths.js';
 import { useAnswer, useEachSecond } from '../../data/hooks.js';
 import { byName } from '../../data/store.js';
 import { Button } from '../../parts/button.js';
@@ -8,6 +7,7 @@ import { FaultLine } from '../../parts/fault.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { Ago, spellAge } from '../../parts/time.js';
+import { signInLink } from '../../paths.js';
 import styles from './page.module.css';
 import { answerOf, type Checked, findingsOf, spellUptime, stateOfNode, unixMsOf } from './words.js';
 

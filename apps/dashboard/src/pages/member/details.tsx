@@ -10,8 +10,8 @@ import {
   spellUnreached,
 } from '@muster/explain';
 import type { ReactNode } from 'react';
-import { atGateway } from '../../data/paths.js';
 import { nowUnixMs } from '../../data/clock.js';
+import { atGateway } from '../../paths.js';
 import styles from './details.module.css';
 
 export function Details({ why, path }: { readonly why: Why; readonly path: string }): ReactNode {

@@ -13,11 +13,11 @@ import {
   useState,
 } from 'react';
 import { useLocation } from 'wouter';
-import { PAGE } from '../../data/paths.js';
 import { type Filter, matches } from '../../data/filter.js';
 import { useMember, useMembers, useNow } from '../../data/hooks.js';
 import { Hidden } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
+import { PAGE } from '../../paths.js';
 import { isSame } from '../members/order.js';
 import { type Grid, gridOf, type Share } from './grid.js';
 import styles from './map.module.css';

@@ -5,17 +5,13 @@
  * database that is away from a record that is broken, and the bus, to lose nothing, calls such a handler again for
  * ever.
  */
-import 'reflect-metadata';
 
+/** A filter without `@Catch()` catches everything, so this file need not load Nest. */
 export class BusErrors {
   catch(error: unknown): never {
     throw error;
   }
 }
-
-// Sets the metadata of `@Catch()` without loading Nest.
-for (const target of [BusErrors, BusErrors.prototype]) Reflect.defineMetadata('__filterCatchExceptions__', [], target);
-Reflect.defineMetadata('__catch__', true, BusErrors);
 
 /** True for the generic error that Nest substitutes when no filter matches. */
 export function isMasked(error: unknown): boolean {

@@ -1,10 +1,10 @@
 import type { Beat, BeatResult } from '@muster/contracts';
 import { until } from '@muster/testing';
 import { sampleBeat } from '../../testing/sample-beat.js';
+import { monoMs } from '../mono-clock.js';
 import { BeatDesk } from './beat-desk.js';
 import { LaneNote } from './lane-note.js';
 import type { FromEngine, MainFacts } from './messages.js';
-import { monoMs } from './mono-clock.js';
 
 const facts: MainFacts = { httpUrl: 'http://127.0.0.1:1', vitals: { eventLoopDelayMs: 3, errorRate: 0.5, checks: [] } };
 const accepted: BeatResult = { nodeId: 'node-1', outcome: 'accepted', knownIncarnation: 1 };

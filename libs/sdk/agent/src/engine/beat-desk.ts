@@ -5,9 +5,9 @@
  */
 import type { Beat, BeatResult } from '@muster/contracts';
 import type { DirectLanes } from '../lane/direct-lanes.js';
+import { monoMs } from '../mono-clock.js';
 import { LaneNote } from './lane-note.js';
 import { completed, type FromEngine, type MainFacts } from './messages.js';
-import { monoMs } from './mono-clock.js';
 
 export interface BeatDeskOptions {
   readonly lanes: Pick<DirectLanes, 'send' | 'isOpen' | 'fault' | 'lastHeardMs'>;

@@ -1,8 +1,8 @@
 import { until } from '@muster/testing';
 import { sampleBeat } from '../../testing/sample-beat.js';
+import { SharedCounters } from '../shared-counters.js';
 import { EngineHost } from './engine-host.js';
 import type { FromEngine } from './messages.js';
-import { SharedCounters } from './shared-counters.js';
 
 const logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 const hosts: EngineHost[] = [];

@@ -6,10 +6,10 @@
  */
 import { Worker } from 'node:worker_threads';
 import type { Logger } from '@muster/contracts';
+import { monoMs } from '../mono-clock.js';
+import type { SharedCounters } from '../shared-counters.js';
 import { Engine } from './engine.js';
 import type { EngineSetup, FromEngine, ToEngine } from './messages.js';
-import { monoMs } from './mono-clock.js';
-import type { SharedCounters } from './shared-counters.js';
 import { WorkerDeaths } from './worker-deaths.js';
 import { IS_PROGRAM_TEXT, WORKER_PROGRAM } from './worker-program.js';
 

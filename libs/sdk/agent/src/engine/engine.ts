@@ -10,9 +10,11 @@ import { ClientTls } from '@muster/net';
 import { type Deferred, deferred } from '../deferred.js';
 import { incarnationAfter, incarnationBeyond } from '../incarnation.js';
 import { DirectLanes } from '../lane/direct-lanes.js';
+import { monoMs } from '../mono-clock.js';
 import { ProbeDuty } from '../probe/probe-duty.js';
 import { ProbeServer } from '../probe/probe-server.js';
 import { Reach } from '../probe/reach.js';
+import { SharedCounters } from '../shared-counters.js';
 import { HostLimits } from '../vitals/host-limits.js';
 import { TICK_MS } from '../vitals/loop-sample.js';
 import { ProcessVitals } from '../vitals/process-vitals.js';
@@ -28,8 +30,6 @@ import {
   type MainFacts,
   type ToEngine,
 } from './messages.js';
-import { monoMs } from './mono-clock.js';
-import { SharedCounters } from './shared-counters.js';
 
 /** Time between checks of the main loop, the lanes and this thread's own delay. Milliseconds. */
 const LOOK_MS = 50;

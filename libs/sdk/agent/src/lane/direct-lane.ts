@@ -4,7 +4,7 @@
  */
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
 import type { TlsConnectOptions } from '@muster/net';
-import { monoMs } from '../engine/mono-clock.js';
+import { monoMs } from '../mono-clock.js';
 import { LaneBackOff } from './lane-back-off.js';
 import { type ConnectionOptions, LaneConnection } from './lane-connection.js';
 

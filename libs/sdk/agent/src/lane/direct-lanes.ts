@@ -6,8 +6,8 @@
  */
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
 import type { TlsConnectOptions } from '@muster/net';
-import { monoMs } from '../engine/mono-clock.js';
-import type { SharedCounters } from '../engine/shared-counters.js';
+import { monoMs } from '../mono-clock.js';
+import type { SharedCounters } from '../shared-counters.js';
 import { DirectLane, type LaneListener, type Welcome } from './direct-lane.js';
 import { chosenCoordinators, LANES_MAX } from './lane-choice.js';
 import type { ConnectionOptions } from './lane-connection.js';

@@ -1,5 +1,5 @@
 import type { ProbeTarget } from '@muster/contracts';
-import { SharedCounters } from '../engine/shared-counters.js';
+import { SharedCounters } from '../shared-counters.js';
 import { ProbeDuty } from './probe-duty.js';
 import { Reach } from './reach.js';
 

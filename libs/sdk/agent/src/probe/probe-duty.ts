@@ -3,9 +3,9 @@
  * the result of a delayed witness is unreliable.
  */
 import type { ProbeTarget } from '@muster/contracts';
-import type { SharedCounters } from '../engine/shared-counters.js';
-import type { ProbeFinding } from './probe-finding.js';
+import type { SharedCounters } from '../shared-counters.js';
 import { probe } from './probe.js';
+import type { ProbeFinding } from './probe-finding.js';
 import type { Reach } from './reach.js';
 
 /** Limit of concurrent probes; further requests get no answer. */

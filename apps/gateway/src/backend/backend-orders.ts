@@ -1,0 +1,29 @@
+/** Carries out operators' orders on a shared backend. Responses match those of coordinators. */
+import { isCarriedOut, ORDERED, orderReason, stillBeats, unknownMember } from '@muster/cluster-api';
+import { OPERATOR_ORDERS, type OperatorResult } from '@muster/contracts';
+import { AppError } from '@muster/service-host';
+import { TERM } from './agreed-members.js';
+import { withBackend } from './backend-error.js';
+import type { BackendView } from './backend-view.js';
+
+/** `path`: `/cluster/members/NODE/ORDER`. Throws an `AppError` when it is not carried out. */
+export async function carryOut(view: BackendView, path: string, body: unknown): Promise<OperatorResult> {
+  const [, , , nodeId = '', name] = path.split(/[/?]/).map((part) => decodeURIComponent(part));
+  const order = OPERATOR_ORDERS.find((known) => known === name);
+  if (order === undefined)
+    throw new AppError('NOT_FOUND', `there is no such order: give ${OPERATOR_ORDERS.join(', ')}`, { statusCode: 404 });
+  const reason = orderReason(order, body ?? {});
+  await withBackend(`it is not known what ${nodeId} is now`, () => view.newest());
+  const before = view.member(nodeId);
+  if (before === null) throw unknownMember(nodeId);
+  const { incarnation } = before;
+  const beatsOnMs = order === 'forget' ? view.beatsOnMs(nodeId) : null;
+  if (beatsOnMs !== null) throw stillBeats(nodeId, beatsOnMs);
+  // Evict and forget apply to this incarnation, not to one that replaces it meanwhile.
+  const about = order === 'evict' || order === 'forget' ? { incarnation } : {};
+  const outcome = await withBackend(`it is not known whether ${nodeId} was ${ORDERED[order]}`, () =>
+    view.order({ kind: order, nodeId, reason, ...about }),
+  );
+  const changed = isCarriedOut(outcome, order, nodeId);
+  return { changed, index: view.members.index, term: TERM, member: view.member(nodeId) ?? before };
+}

@@ -1,0 +1,95 @@
+/** Texts for operators' orders: the reason stored with a change, and the errors for a refusal. */
+import { describeIssues, type OperatorOrder, operatorRequestSchema } from '@muster/contracts';
+import { describeRejection, type Rejection, type SingleOutcome } from '@muster/membership';
+import { AppError } from '@muster/service-host';
+
+export const ORDERED: Readonly<Record<OperatorOrder, string>> = {
+  cordon: 'cordoned',
+  uncordon: 'uncordoned',
+  drain: 'drained',
+  evict: 'evicted',
+  forget: 'forgotten',
+};
+
+export const unknownMember = (nodeId: string): AppError =>
+  new AppError(
+    'MEMBER_UNKNOWN',
+    `no member is named '${nodeId.slice(0, 128)}': GET /cluster/members lists those that are known`,
+    { statusCode: 404 },
+  );
+
+/** What is known of the giver of an order, beside its body. Empty where nobody needs a credential. */
+export interface Giver {
+  /** The user that a gateway names; overrides the body. */
+  readonly person?: string | undefined;
+  /** The token that came with the order. */
+  readonly token?: { readonly name?: string | undefined } | undefined;
+}
+
+const UNVERIFIED = ' (unverified)';
+/** With the mark and the longest name of a token, this fits the 128 characters of `by`. */
+const CLAIM_CHARACTERS_MAX = 48;
+
+/** Names the holder of a token. Its own result passes unchanged, so a gateway and a coordinator may both apply it. */
+export function holderOf(tokenName: string | undefined, claimed: string): string {
+  const token = tokenName === undefined ? '' : `token ${tokenName}`;
+  if (claimed === '' || claimed === token) return token;
+  const [name = ''] = claimed.split(UNVERIFIED, 1);
+  // A colon would make the mark look like a part of the reason.
+  const claim = name.slice(0, CLAIM_CHARACTERS_MAX).toWellFormed().replaceAll(':', ' ');
+  return `${claim}${UNVERIFIED}${token === '' ? '' : ` with ${token}`}`;
+}
+
+/**
+ * The reason to store with the change. Throws an `AppError` for an invalid body. A JSON body is always required,
+ * because any web page can make a browser send a request without one.
+ */
+export function orderReason(order: OperatorOrder, body: unknown, { person, token }: Giver = {}): string {
+  if (typeof body !== 'object' || body === null)
+    throw new AppError(
+      'ORDER_INVALID',
+      'the body must be a JSON object such as {"reason":"new kernel","by":"ada"}, or {}: send it with Content-Type application/json',
+      { statusCode: 400 },
+    );
+  const parsed = operatorRequestSchema.safeParse(body);
+  if (!parsed.success)
+    throw new AppError(
+      'ORDER_INVALID',
+      `${describeIssues(parsed.error)}: the body takes reason (at most 256 characters) and by (at most 128)`,
+      { statusCode: 400 },
+    );
+  const { reason } = parsed.data;
+  const by = person?.slice(0, 128) ?? (token === undefined ? parsed.data.by : holderOf(token.name, parsed.data.by));
+  return `${ORDERED[order]} by ${by === '' ? 'an operator' : by}${reason === '' ? '' : `: ${reason}`}`;
+}
+
+/** Whether the order changed anything. Throws an `AppError` if it was refused. */
+export function isCarriedOut(outcome: SingleOutcome, order: OperatorOrder, nodeId: string): boolean {
+  if (outcome.kind !== 'rejected') return outcome.kind === 'changed';
+  if (outcome.rejection.kind === 'already') return false;
+  throw refused(outcome.rejection, order, nodeId);
+}
+
+/** Refuses to forget a DOWN member that still sends beats: it would rejoin at once, without its history. */
+export const stillBeats = (nodeId: string, silenceMs: number): AppError =>
+  alive(
+    `${nodeId} was not forgotten: it is DOWN, and its process still beats (${(silenceMs / 1000).toFixed(1)} s ago)`,
+    'Stop that process first',
+  );
+
+const alive = (what: string, remedy: string): AppError =>
+  new AppError('MEMBER_ALIVE', `${what}. ${remedy}`, { statusCode: 409 });
+
+function refused(rejection: Rejection, order: OperatorOrder, nodeId: string): AppError {
+  const what = `${nodeId} was not ${ORDERED[order]}: ${describeRejection(rejection)}`;
+  if (rejection.kind === 'unknown-member') return unknownMember(nodeId);
+  if (rejection.kind === 'wrong-status' && order === 'forget')
+    return alive(what, 'Only a member that is DOWN or LEFT can be forgotten: drain and stop it first, or evict it');
+  if (rejection.kind === 'wrong-status')
+    return new AppError(
+      'MEMBER_GONE',
+      `${what}. Only a running member can be drained; cordon it to keep its next boot from serving`,
+      { statusCode: 409 },
+    );
+  return new AppError('CONFLICT', `${what}. Look at GET /cluster/members/${nodeId}, then decide`, { statusCode: 409 });
+}

@@ -1,0 +1,13 @@
+export { noteChange } from './events/change-log.js';
+export { clusterEvent } from './events/cluster-events.js';
+export { holderOf, isCarriedOut, ORDERED, orderReason, stillBeats, unknownMember } from './events/order-texts.js';
+export { clusterPart, type Cursor, eventIdOf } from './live/cursor.js';
+export { entryFrames, EventStream, frame, type StreamEvent } from './live/event-stream.js';
+export { type Change as LiveChange } from './live/live-history.js';
+export { LiveWatch, type LiveWatchOptions } from './live/live-watch.js';
+export { knownAsked, LAST_EVENT_ID, WATCH_DETAIL, WATCH_KNOWN, watchAsked } from './live/watch-asked.js';
+export { coordinatorsOf } from './past/coordinators.js';
+export { indexOf, NEWEST, pageOf, pastAsked, type PastAsked, refuseForeign } from './past/event-pages.js';
+export { historyOf, minutesAsked, type Turn } from './past/history.js';
+export { filterSchema, memberQuery, type MemberTest } from './queries/member-query.js';
+export { type MemberPart, STATUS_PARAMETERS, type StatusPart, statusQuery } from './queries/status-query.js';

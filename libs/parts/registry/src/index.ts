@@ -1,0 +1,2 @@
+export { type SeenNode } from './node-table.js';
+export { type BackendState, Registry } from './registry.js';

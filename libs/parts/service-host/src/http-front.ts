@@ -1,0 +1,390 @@
+/**
+ * The listening socket of a service, open before the application exists and until it is gone.
+ *
+ * It serves health and metrics itself, so that they work while the application starts, waits for its bus or drains.
+ * Other requests go to the raw handler (data path) first, then to the application. Cross-site requests reach neither
+ * unless they are read-only, or the data path admits them.
+ */
+import { createServer, type IncomingMessage, type RequestListener, type Server, ServerResponse } from 'node:http';
+import type { AddressInfo, Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { pathOf, type Tracer } from '@muster/base';
+import type { TlsFiles } from '@muster/config';
+import type { Logger } from '@muster/contracts';
+import { traceRequest } from '@muster/telemetry';
+import { Counter, Histogram } from 'prom-client';
+import { IDLE_CONNECTIONS_MAX, IdleConnections } from './bodies/idle-connections.js';
+import { answerClientError } from './client-errors.js';
+import { errorResponse } from './error-response.js';
+import { whyForeign } from './foreign-page.js';
+import { toOriginForm } from './request-target.js';
+import { answerSelf, json, type SelfIdentity } from './self-answers.js';
+import { type HostedConfig, isLoopback } from './service-host.js';
+import { type Relayed, relayRequest, relayUpgrade, socketOf, type ToMain } from './threads/relay.js';
+import { type ClientCerts, whyUncertified } from './tls/callers.js';
+import { httpsServer } from './tls/https-server.js';
+
+/** Gets a request before the application; true means that it has taken it, false that it left it untouched. */
+export type RawHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
+
+/** Takes over a connection for an HTTP upgrade; `head` holds the bytes already read. */
+export type UpgradeHandler = (request: IncomingMessage, stream: Duplex, head: Buffer) => void;
+
+export interface FrontIdentity extends SelfIdentity {
+  readonly logger: Logger;
+  readonly tracer?: Tracer | undefined;
+  /** Host names under which the service is reached, beside addresses. */
+  readonly ownNames: readonly string[];
+}
+
+/** For a service that speaks HTTPS. */
+export interface FrontTls {
+  readonly files: TlsFiles;
+  readonly clientCerts: ClientCerts;
+  /** Plain HTTP is taken, too. */
+  readonly allowPlain: boolean;
+}
+
+/** Null for a service without a certificate of its own. */
+export const frontTls = ({ tls }: HostedConfig, files: TlsFiles | null): FrontTls | null =>
+  files === null || tls?.certFile === undefined
+    ? null
+    : { files, clientCerts: tls.clientCerts ?? 'off', allowPlain: tls.allowPlain ?? false };
+
+/** Worker threads with fronts of their own, as the main thread sees them. */
+export interface FrontThreads {
+  /** `relay` takes the requests that a thread does not serve itself. */
+  start(relay: ToMain): Promise<void>;
+  /** True if a thread took the new connection. */
+  take(socket: Socket): boolean;
+  drain(): void;
+  close(): Promise<void>;
+}
+
+/** Which requests a front in a worker thread serves, and where the others go. */
+interface InThread {
+  readonly takes: (request: IncomingMessage) => boolean;
+  readonly toMain: ToMain;
+}
+
+/** Longer than the usual proxy idle timeout (60 s), so that the proxy closes first. Milliseconds. */
+const KEEP_ALIVE_MS = 72_000;
+/** The deadline for the head of a request, also on a connection that never sends a byte. Milliseconds. */
+const HEAD_MS_MAX = 60_000;
+/**
+ * How long in-flight requests may continue after shutdown begins. Milliseconds. The rest of the shutdown time is for
+ * later steps, such as closing the bus.
+ */
+const DRAIN_MS = 8_000;
+/** The minimum time for in-flight requests, however long the application took to leave. Milliseconds. */
+const DRAIN_MS_MIN = 2_000;
+/** Grace period for idle connections at close, because a request may be in transit. Milliseconds. */
+const IDLE_DRAIN_MS = 200;
+
+export class HttpFront {
+  readonly server: Server;
+  private identity: FrontIdentity | null = null;
+  private durations: Histogram<'method' | 'status'> | null = null;
+  private rawHandler: RawHandler | null = null;
+  private application: RequestListener | null = null;
+  private takesUpgrade: (request: IncomingMessage) => boolean = () => false;
+  private admitsForeign: (request: IncomingMessage) => boolean = () => false;
+  private isOpen = false;
+  /** Monotonic time at which shutdown began; null before. */
+  private drainsSinceMs: number | null = null;
+  private isClosing = false;
+  /** Each connection with its pending response, or null. Node's idle tracking misses never-used connections. */
+  private readonly connections = new Map<Duplex, ServerResponse | null>();
+  /** The raw sockets of the HTTPS server. `closeAllConnections` misses those still in the handshake. */
+  private readonly beneathTls = new Set<Socket>();
+  private readonly idle: IdleConnections;
+  private threads: FrontThreads | null = null;
+  private inThread: InThread | null = null;
+  /** Connections that another thread accepted. Closing the server does not wait for them. */
+  private readonly adopted = new Set<Socket>();
+
+  /** `drainMs` is how long requests under way may go on after `drain`. Milliseconds. */
+  constructor(
+    private readonly drainMs = DRAIN_MS,
+    private readonly tls: FrontTls | null = null,
+    idleConnectionsMax = IDLE_CONNECTIONS_MAX,
+  ) {
+    this.idle = new IdleConnections(idleConnectionsMax);
+    const listener: RequestListener = (request, response) => {
+      this.track(request.socket, response);
+      toOriginForm(request);
+      if (this.inThread?.takes(request) === false) return this.relay(this.inThread, request, response);
+      const tracer = this.identity?.tracer;
+      if (tracer !== undefined) traceRequest(tracer, request, response);
+      this.route(request, response);
+    };
+    const shouldUpgradeCallback = (request: IncomingMessage): boolean => {
+      toOriginForm(request);
+      return !isToHttp2(request.headers.upgrade) && this.takesUpgrade(request);
+    };
+    const http = { keepAliveTimeout: KEEP_ALIVE_MS, headersTimeout: HEAD_MS_MAX, shouldUpgradeCallback };
+    this.server = tls === null ? createServer(http, listener) : this.secured(tls, http, listener);
+    this.server.on('clientError', (error, socket) =>
+      answerClientError(error, socket, this.connections.get(socket) ?? undefined),
+    );
+    this.server.on(tls === null ? 'connection' : 'secureConnection', (socket: Socket) => this.greet(socket));
+  }
+
+  /** Resolves with the real port. */
+  listen(host: string, port: number): Promise<number> {
+    return new Promise((resolve, reject) => {
+      this.server.once('error', reject);
+      this.server.listen({ host, port }, () => {
+        this.server.off('error', reject);
+        resolve((this.server.address() as AddressInfo).port);
+      });
+    });
+  }
+
+  /** Starts the threads, and offers them each new connection before a byte of it is read. */
+  async shareWith(threads: FrontThreads): Promise<void> {
+    const own = this.server.listeners('connection') as ((socket: Duplex) => void)[];
+    const serve = (socket: Duplex): void => own.forEach((listener) => listener.call(this.server, socket));
+    await threads.start((relayed: Relayed) => {
+      const socket = socketOf(relayed);
+      // Wait for the request, or a shutdown would close the connection as idle. Its bytes are already decrypted.
+      socket.once('readable', () => (this.tls === null ? serve(socket) : this.server.emit('secureConnection', socket)));
+    });
+    this.threads = threads;
+    this.server
+      .removeAllListeners('connection')
+      .on('connection', (socket: Socket) => threads.take(socket) || serve(socket));
+  }
+
+  /** Takes the place of `listen` in a worker thread. Connections then come by `adopt`. */
+  openInThread(inThread: InThread): void {
+    this.inThread = inThread;
+    // Node begins to enforce its time limits for requests on this event.
+    this.server.emit('listening');
+  }
+
+  adopt(socket: Socket): void {
+    this.adopted.add(socket);
+    socket.once('close', () => this.adopted.delete(socket));
+    this.server.emit('connection', socket);
+  }
+
+  identify(identity: FrontIdentity): void {
+    this.identity = identity;
+    this.durations = new Histogram({
+      name: 'http_request_duration_seconds',
+      help: 'Time from the head of a request to the end of its answer, by method and status; data path and health answers not included.',
+      labelNames: ['method', 'status'],
+      buckets: [0.005, 0.025, 0.1, 0.5, 2.5, 10],
+      registers: [identity.metrics],
+    });
+    const closed = new Counter({
+      name: 'http_idle_connections_closed_total',
+      help: 'Idle connections that were closed for a new one, at http.idleConnectionsMax.',
+      registers: [identity.metrics],
+    });
+    this.idle.onClosed = () => closed.inc();
+  }
+
+  /** `admitsForeign` names the requests of the data path that may come from a page of another origin. */
+  offerRaw(handler: RawHandler, admitsForeign = this.admitsForeign): void {
+    this.rawHandler = handler;
+    this.admitsForeign = admitsForeign;
+  }
+
+  /** Without a handler, or if `takes` returns false, an upgrade request is treated as a normal request. */
+  offerUpgrades(handler: UpgradeHandler, takes: (request: IncomingMessage) => boolean = () => true): void {
+    this.takesUpgrade = takes;
+    this.server.on('upgrade', (request: IncomingMessage, stream: Duplex, head: Buffer) => {
+      this.idle.busy(request.socket);
+      toOriginForm(request);
+      if (this.inThread?.takes(request) === false) return relayUpgrade(request, stream, head, this.inThread.toMain);
+      const refuse = this.refusalOf(request, true);
+      if (refuse === null) return handler(request, stream, head);
+      stream.on('error', () => stream.destroy());
+      const response = new ServerResponse(request);
+      response.shouldKeepAlive = false;
+      response.assignSocket(stream as Socket);
+      response.once('finish', () => stream.end(() => stream.destroy()));
+      refuse(response);
+    });
+  }
+
+  /** Names the application's handler; requests reach it after `openApplication`. */
+  attach(application: RequestListener): void {
+    this.application = application;
+  }
+
+  openApplication(): void {
+    this.isOpen = true;
+  }
+
+  /** Adds `Connection: close` to all further responses, so that clients reconnect, ideally to another node. */
+  drain(): void {
+    this.drainsSinceMs ??= performance.now();
+    this.threads?.drain();
+  }
+
+  /** Stops accepting, lets requests finish within the drain time, then closes the remaining connections. */
+  async close(): Promise<void> {
+    if (this.isClosing || (!this.server.listening && this.inThread === null)) return;
+    this.isClosing = true;
+    this.drain();
+    await Promise.all([this.closeOwn(), this.threads?.close()]);
+  }
+
+  private closeOwn(): Promise<void> {
+    return new Promise((resolve) => {
+      // Deferred, because a late timer runs before requests that arrived meanwhile are read.
+      const cutIdle = setTimeout(
+        () => setImmediate(() => this.connections.forEach((answer, socket) => answer === null && socket.destroy())),
+        IDLE_DRAIN_MS,
+      );
+      const cutAll = setTimeout(() => {
+        this.server.closeAllConnections();
+        for (const socket of this.beneathTls) socket.destroy();
+      }, this.leftMs());
+      const closed = (): void => {
+        const [open] = this.adopted;
+        if (open !== undefined) return void open.once('close', closed);
+        clearTimeout(cutIdle);
+        clearTimeout(cutAll);
+        resolve();
+      };
+      // Closing resets connections in the accept backlog. Node accepts them between two immediates.
+      setImmediate(() => setImmediate(() => this.server.close(closed)));
+    });
+  }
+
+  private leftMs(): number {
+    const goneMs = performance.now() - (this.drainsSinceMs ?? performance.now());
+    return Math.max(Math.min(DRAIN_MS_MIN, this.drainMs), this.drainMs - goneMs);
+  }
+
+  private secured({ files, clientCerts }: FrontTls, http: object, listener: RequestListener): Server {
+    const { texts } = files.current;
+    const server = httpsServer({ texts, asksCallers: clientCerts !== 'off', http }, listener);
+    files.listen({ onChange: (state) => server.setSecureContext(state.texts) });
+    server.on('connection', (socket: Socket) => {
+      this.idle.beginsHandshake(socket);
+      this.beneathTls.add(socket);
+      socket.once('close', () => this.beneathTls.delete(socket));
+    });
+    return server;
+  }
+
+  private greet(socket: Socket): void {
+    if (this.tls !== null) this.idle.endsHandshake(socket);
+    this.idle.opened(socket);
+    this.connections.set(socket, null);
+    socket.once('close', () => this.connections.delete(socket));
+  }
+
+  private track(socket: Socket, response: ServerResponse): void {
+    // A plain connection to the HTTPS server.
+    if (!this.connections.has(socket)) this.greet(socket);
+    this.connections.set(socket, response);
+    this.idle.busy(socket);
+    response.on('close', () => {
+      if (this.connections.get(socket) !== response) return;
+      this.connections.set(socket, null);
+      this.idle.rests(socket);
+    });
+  }
+
+  private relay({ toMain }: InThread, request: IncomingMessage, response: ServerResponse): void {
+    const handler: RawHandler = () => {
+      relayRequest(request, response, toMain);
+      return true;
+    };
+    this.answerRaw(handler, request, response);
+  }
+
+  private route(request: IncomingMessage, response: ServerResponse): void {
+    if (this.drainsSinceMs !== null) response.setHeader('Connection', 'close');
+    const path = pathOf(request.url ?? '/');
+    // Only local callers, such as container health checks, may skip TLS.
+    const mayAskSelf =
+      !this.isPlainHere(request.socket) || isLoopback((request.socket.remoteAddress ?? '').replace('::ffff:', ''));
+    if (
+      mayAskSelf &&
+      this.identity !== null &&
+      (request.method === 'GET' || request.method === 'HEAD') &&
+      answerSelf(path, this.identity, response)
+    )
+      return;
+    const refuse = this.refusalOf(request, false);
+    if (refuse !== null) {
+      this.observe(request.method ?? '', response);
+      return refuse(response);
+    }
+    if (this.rawHandler !== null && this.answerRaw(this.rawHandler, request, response)) return;
+    if (this.application === null || !this.isOpen) {
+      response.setHeader('Retry-After', '1');
+      json(response, 503, {
+        statusCode: 503,
+        code: 'STARTING',
+        message: 'this service is starting; try again in a second',
+      });
+      return;
+    }
+    this.observe(request.method ?? '', response);
+    this.application(request, response);
+  }
+
+  /** True for a plain connection to a service that requires TLS. */
+  private isPlainHere(socket: Socket): boolean {
+    return this.tls !== null && !this.tls.allowPlain && !('encrypted' in socket);
+  }
+
+  /** Null if the request is allowed, otherwise a function that sends the refusal. */
+  private refusalOf(request: IncomingMessage, isUpgrade: boolean): ((response: ServerResponse) => void) | null {
+    const { method = '', headers, socket } = request;
+    if (this.isPlainHere(socket)) return refusePlain;
+    const uncertified = this.tls === null ? null : whyUncertified(socket, this.tls.clientCerts);
+    if (uncertified !== null) return (response) => refuseUncertified(response, uncertified);
+    const foreign = whyForeign({ method, headers, isUpgrade }, this.identity?.ownNames ?? []);
+    return foreign === null || this.admitsForeign(request) ? null : (response) => refuseForeign(response, foreign);
+  }
+
+  /** An exception in the data path fails one request, not the whole process. */
+  private answerRaw(handler: RawHandler, request: IncomingMessage, response: ServerResponse): boolean {
+    try {
+      return handler(request, response);
+    } catch (error) {
+      this.identity?.logger.error(
+        { err: error, method: request.method, url: request.url },
+        'the data path failed with an unexpected error',
+      );
+      if (response.headersSent) response.destroy();
+      else json(response, 500, errorResponse(error).body);
+      return true;
+    }
+  }
+
+  private observe(method: string, response: ServerResponse): void {
+    const startedMs = performance.now();
+    response.once('finish', () =>
+      this.durations?.observe({ method, status: String(response.statusCode) }, (performance.now() - startedMs) / 1000),
+    );
+  }
+}
+
+/** Any client may offer an h2c upgrade (`curl --http2`); a normal response declines it. */
+const isToHttp2 = (upgrade = ''): boolean => /(^|[\s,])h2c([\s,]|$)/i.test(upgrade);
+
+const refusePlain = (response: ServerResponse): void =>
+  json(response, 400, {
+    statusCode: 400,
+    code: 'HTTPS_NEEDED',
+    message: 'this port speaks HTTPS, and plain HTTP came: write https:// in the address',
+  });
+
+const refuseForeign = (response: ServerResponse, reason: string): void =>
+  json(response, 403, { statusCode: 403, code: 'FOREIGN_PAGE', message: `nothing was done: ${reason}` });
+
+/** Agents read no body, so the status text gives the reason. */
+function refuseUncertified(response: ServerResponse, message: string): void {
+  response.statusMessage = 'Certificate Required';
+  json(response, 403, { statusCode: 403, code: 'CERTIFICATE_REQUIRED', message });
+}

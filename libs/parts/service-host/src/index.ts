@@ -1,0 +1,42 @@
+export { Access, type AccessOptions } from './access/access.js';
+export { accessOf } from './access/access-of.js';
+export { type Admission, type Entry, type Gate } from './access/gate.js';
+export {
+  AGENT_LANE,
+  Allow,
+  allow,
+  type Audience,
+  BEATS_BODY_BYTES,
+  SMALL_BODY_BYTES,
+  type StatedRoute,
+} from './access/route-rule.js';
+export { dataGate, type Openness, roleFor, speaksFor, tokenGate } from './access/token-gate.js';
+export {
+  type MemberClaim,
+  coordinatorToken,
+  type Grant,
+  nameOf,
+  OWN_SERVICES,
+  readTokens,
+  type Role,
+  ROLES,
+  type Token,
+} from './access/tokens.js';
+export { whileAllowed } from './access/while-allowed.js';
+export { type ApiDocument } from './api-document.js';
+export { AppError, type AppErrorOptions } from './app-error.js';
+export { AppErrorFilter } from './app-error.filter.js';
+export { type Claim } from './bodies/byte-budget.js';
+export { countJson } from './bodies/count-json.js';
+export { roomToBuild } from './bodies/held-bodies.js';
+export { liftRequestTimeout } from './client-errors.js';
+export { errorResponse, type ErrorResponse } from './error-response.js';
+export { whyForeign } from './foreign-page.js';
+export { type FrontThreads, type RawHandler, type UpgradeHandler } from './http-front.js';
+export { HostModule, SERVICE_CONFIG } from './host.module.js';
+export { type ProcessPort, runService } from './run-service.js';
+export { type HostedConfig, isLoopback, ownNamesOf, SERVICE_HOST, type ServiceHost } from './service-host.js';
+export { type RunningService, type ServiceDefinition, startService } from './start-service.js';
+export { type Relayed } from './threads/relay.js';
+export { startThreadFront } from './threads/thread-front.js';
+export { listenFailure } from './start-failure.js';

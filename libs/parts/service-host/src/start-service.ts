@@ -1,0 +1,255 @@
+/**
+ * Starts one service in this process and gives a handle to end it; touches no signal and ends no process.
+ *
+ * Order: listen (health answers) -> build -> Nest -> HTTP routes -> message handlers -> ready. The end goes the other
+ * way: not ready -> `onModuleDestroy` and `beforeApplicationShutdown` (leave) -> HTTP and message handlers close ->
+ * `onApplicationShutdown` (bus, database).
+ */
+import type { IncomingMessage, RequestListener } from 'node:http';
+import { createRequire } from 'node:module';
+import { type ConfigSchema, loadConfig, type TlsFiles, tlsFilesOf } from '@muster/config';
+import {
+  createMetrics,
+  exposeReadiness,
+  HealthRegistry,
+  startLogging,
+  startTracing,
+  traceRoutes,
+} from '@muster/telemetry';
+import type { DynamicModule, Type } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { Logger as PinoLogger } from 'pino';
+import { Counter } from 'prom-client';
+import { enforce, type Gate } from './access/gate.js';
+import { StatedRoutes } from './access/stated-routes.js';
+import { exposeOpenness } from './access/token-gate.js';
+import { serveApiDocs } from './api-docs.js';
+import type { ApiDocument } from './api-document.js';
+import { AppErrorFilter, type Reply } from './app-error.filter.js';
+import { holdBodies } from './bodies/held-bodies.js';
+import { errorResponse } from './error-response.js';
+import { HostModule } from './host.module.js';
+import { type FrontThreads, frontTls, HttpFront, type RawHandler, type UpgradeHandler } from './http-front.js';
+import { readJsonBodies } from './json-bodies.js';
+import { NestLogger } from './nest-logger.js';
+import { nameOtherMethods } from './other-methods.js';
+import { type HostedConfig, httpUrlOf, nodeIdOf, ownNamesOf, type ServiceHost } from './service-host.js';
+import { listenFailure } from './start-failure.js';
+import { watchCertificates } from './tls/watch-certificates.js';
+
+export interface ServiceDefinition<C extends HostedConfig> {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Name of the service, such as `producer`. */
+  readonly service: string;
+  /** Default: the version of the workspace. */
+  readonly version?: string;
+  readonly schema: ConfigSchema<C>;
+  /** Picks and locks a node id if none is configured. Default: all processes of the service on a host share one. */
+  readonly holdNodeId?: (service: string) => { readonly nodeId: string; release(): void };
+  /** Makes the root module; the port is open already, so `host.httpUrl` is final. */
+  readonly build: (config: C, host: ServiceHost) => Type | DynamicModule | Promise<Type | DynamicModule>;
+  /** Adds what modules cannot: microservice strategies, hooks, pipes. Strategies are started after the HTTP routes. */
+  readonly configure?: (app: NestFastifyApplication, config: C, host: ServiceHost) => void | Promise<void>;
+  /** Tells who a caller is. A service with a gate starts only if each of its routes states a rule. */
+  readonly gate?: (app: NestFastifyApplication, config: C, host: ServiceHost) => Gate;
+  /** A data path in front of Nest. */
+  readonly rawHandler?: (config: C, host: ServiceHost) => RawHandler;
+  /** Whether the data path takes this request also from a page of another origin. Default: never. */
+  readonly admitsForeign?: (request: IncomingMessage) => boolean;
+  /** Worker threads that share the data path. Called after `build`. */
+  readonly threads?: () => FrontThreads | undefined;
+  /** Whether an upgrade request goes to `upgradeHandler`; otherwise it is a normal request. Default: always. */
+  readonly takesUpgrade?: (request: IncomingMessage) => boolean;
+  /** Handles HTTP upgrades, bypassing Nest. */
+  readonly upgradeHandler?: (app: NestFastifyApplication, config: C) => UpgradeHandler;
+  /**
+   * Adds to the OpenAPI document what Nest cannot know, such as bodies that zod describes. Called when it is first
+   * asked for.
+   */
+  readonly describeApi?: (document: ApiDocument) => void | Promise<void>;
+  /** How long in-flight requests may continue during shutdown. Milliseconds. Default: 8 s of its 10 s limit. */
+  readonly requestsEndMs?: number;
+}
+
+export interface RunningService {
+  readonly host: ServiceHost;
+  readonly logger: PinoLogger;
+  readonly app: NestFastifyApplication;
+  /** Port that is listened on. */
+  readonly port: number;
+  /**
+   * Resolves when every message handler reads. HTTP answers before, and the readiness check `subscriptions` is not ok
+   * until then.
+   */
+  readonly subscribed: Promise<void>;
+  /** Not ready -> the hooks of the application -> close. */
+  close(): Promise<void>;
+  /** Flushes the log within a time limit. The last step before the process ends. */
+  closeLog(): Promise<void>;
+}
+
+/** Largest request body of a route that states no limit, in a service without a gate. Bytes. */
+const BODY_BYTES_MAX = 16 * 1024 * 1024;
+
+export async function startService<C extends HostedConfig>(definition: ServiceDefinition<C>): Promise<RunningService> {
+  const config = loadConfig(definition.schema, { env: definition.env });
+  const tls = tlsFilesOf(config.tls ?? {});
+  const front = new HttpFront(definition.requestsEndMs, frontTls(config, tls), config.http.idleConnectionsMax);
+  const port = await front.listen(config.http.host, config.http.port).catch((error: unknown) => {
+    throw listenFailure(error, config.http);
+  });
+  const { service, holdNodeId } = definition;
+  const held = config.node.id === undefined ? holdNodeId?.(service) : undefined;
+  try {
+    const nodeId = held?.nodeId ?? nodeIdOf(service, config);
+    const running = await startBehind({ front, port, tls }, definition, config, nodeId);
+    return { ...running, close: () => running.close().finally(() => held?.release()) };
+  } catch (error) {
+    held?.release();
+    tls?.close();
+    await front.close();
+    throw error;
+  }
+}
+
+interface Opened {
+  readonly front: HttpFront;
+  readonly port: number;
+  readonly tls: TlsFiles | null;
+}
+
+async function startBehind<C extends HostedConfig>(
+  { front, port, tls }: Opened,
+  definition: ServiceDefinition<C>,
+  config: C,
+  nodeId: string,
+): Promise<RunningService> {
+  const { service, version = ownVersion() } = definition;
+  const health = new HealthRegistry();
+  const metrics = createMetrics({ service, nodeId, version });
+  const dropped = new Counter({
+    name: 'log_entries_dropped_total',
+    help: 'Log entries dropped because nobody read standard output.',
+    registers: [metrics],
+  });
+  const { logger, close: closeLog } = await startLogging(definition.env, {
+    service,
+    version,
+    nodeId,
+    ...config.log,
+    onDrop: () => dropped.inc(),
+  });
+  const identity = { service, version, nodeId, logger, metrics };
+  const tracing = await startTracing(definition.env, identity);
+  const host: ServiceHost = { ...identity, httpUrl: httpUrlOf(config, port), health, tracer: tracing?.tracer };
+  exposeReadiness(host.metrics, health);
+  const unwatch = tls === null ? undefined : watchCertificates(tls, { metrics, logger });
+  front.identify({ ...host, ownNames: ownNamesOf(config) });
+  const module = await definition.build(config, host);
+  if (definition.rawHandler !== undefined)
+    front.offerRaw(definition.rawHandler(config, host), definition.admitsForeign);
+  const app = await createApp(front, { module: HostModule, imports: [HostModule.forRoot(host, config), module] }, host);
+  await addRoutes(app, front, definition, { config, host });
+  const threads = definition.threads?.();
+  if (threads !== undefined) await front.shareWith(threads);
+  front.openApplication();
+  health.enter('running');
+  const subscribed = startMessageHandlers(app, health);
+  // Callers that await it get the failure; this prevents an unhandled rejection for the others.
+  subscribed.catch(() => undefined);
+  logger.info({ url: host.httpUrl, version, pid: process.pid }, `${service} is up`);
+  return {
+    host,
+    logger,
+    app,
+    port,
+    subscribed,
+    close: () =>
+      closeService({ app, front, health })
+        .then(() => tracing?.close())
+        .finally(() => (unwatch?.(), tls?.close())),
+    closeLog,
+  };
+}
+
+async function addRoutes<C extends HostedConfig>(
+  app: NestFastifyApplication,
+  front: HttpFront,
+  definition: ServiceDefinition<C>,
+  { config, host }: { readonly config: C; readonly host: ServiceHost },
+): Promise<void> {
+  const { rawHandler, upgradeHandler } = definition;
+  const routes = new StatedRoutes(app, config);
+  const gate = definition.gate?.(app, config, host);
+  if (gate !== undefined) enforce(app, gate, host.logger);
+  if (config.access !== undefined) exposeOpenness(host, config.access);
+  serveApiDocs(app, host, routes.all, definition.describeApi);
+  await definition.configure?.(app, config, host);
+  if (upgradeHandler !== undefined) front.offerUpgrades(upgradeHandler(app, config), definition.takesUpgrade);
+  await app.init();
+  await app.getHttpAdapter().getInstance().ready();
+  try {
+    routes.complete(gate, (rawHandler ?? upgradeHandler) !== undefined);
+  } catch (error) {
+    await app.close();
+    throw error;
+  }
+}
+
+/** All packages of the workspace carry one version. */
+function ownVersion(): string {
+  return (createRequire(import.meta.url)('../package.json') as { version: string }).version;
+}
+
+async function createApp(front: HttpFront, root: DynamicModule, host: ServiceHost): Promise<NestFastifyApplication> {
+  const adapter = new FastifyAdapter({
+    bodyLimit: BODY_BYTES_MAX,
+    return503OnClosing: false,
+    // The longest name of a member has 128 letters, each of which a client may percent-encode.
+    routerOptions: { maxParamLength: 512 },
+    // `HttpFront` answers client errors, because it exists before and after Fastify.
+    clientErrorHandler: () => undefined,
+    frameworkErrors: (error: Error, _request: unknown, reply: object) => {
+      const { body } = errorResponse(error);
+      (reply as Reply).status(body.statusCode).send(body);
+    },
+    serverFactory: (handler: RequestListener) => {
+      front.attach(handler);
+      return front.server;
+    },
+  });
+  const app = await NestFactory.create<NestFastifyApplication>(root, adapter, {
+    logger: new NestLogger(host.logger),
+    abortOnError: false,
+    // Nest would read forms, which any web page can send, as if they were JSON.
+    bodyParser: false,
+  });
+  app.useGlobalFilters(new AppErrorFilter(host.logger));
+  holdBodies(app, host.metrics);
+  readJsonBodies(app, BODY_BYTES_MAX);
+  nameOtherMethods(app);
+  if (host.tracer !== undefined) traceRoutes(app);
+  // Closing the adapter is where Nest stops serving: after the leave of the application, before its connections close.
+  adapter.getInstance().addHook('preClose', () => front.close());
+  return app;
+}
+
+/** The service answers while its subscriptions are still being made, and says that it is not ready. */
+async function startMessageHandlers(app: NestFastifyApplication, health: HealthRegistry): Promise<void> {
+  if (app.getMicroservices().length === 0) return;
+  health.register('subscriptions', () => ({ ok: false, detail: 'still being made' }));
+  await app.startAllMicroservices();
+  health.register('subscriptions', () => ({ ok: true }));
+}
+
+async function closeService(parts: {
+  app: NestFastifyApplication;
+  front: HttpFront;
+  health: HealthRegistry;
+}): Promise<void> {
+  parts.health.enter('draining');
+  parts.front.drain();
+  await parts.app.close();
+  await parts.front.close();
+}

@@ -1,0 +1,33 @@
+/** Subjects that have one home. Product code anywhere else must not match their pattern. */
+
+const NET = 'libs/ground/net/';
+/** It runs in a browser. */
+const PAGE = 'apps/dashboard/';
+
+const HOMES = [
+  { subject: 'a TLS context', pattern: /\bcreateSecureContext\b/, homes: [NET] },
+  {
+    subject: 'an HTTP request by node:http',
+    pattern: /import \{[^}]*\b(request|get)\b[^}]*\} from 'node:https?'|\('node:https?'\)/,
+    // The relay passes requests between threads of one process.
+    homes: [NET, 'libs/parts/service-host/src/threads/relay.ts'],
+  },
+  {
+    subject: 'an HTTP request by fetch',
+    pattern: /await fetch\(/,
+    // The token endpoint is somebody else's server, which may redirect.
+    homes: [NET, PAGE, 'libs/adapters/messaging/src/kafka/security/token-client.ts'],
+  },
+  {
+    subject: 'a follower of /cluster/watch',
+    pattern: /(URL|exchange|fetch)\([^)]*cluster\/watch/,
+    homes: ['libs/adapters/cluster-watch/', PAGE],
+  },
+  { subject: 'a private path of a library', pattern: /from '(undici|fastify|prom-client)\/lib\//, homes: [] },
+];
+
+/** What the file at `where` has that belongs elsewhere, as messages. */
+export const straysIn = (where, text) =>
+  HOMES.filter(({ pattern, homes }) => pattern.test(text) && !homes.some((home) => where.startsWith(home))).map(
+    ({ subject, homes: [home] }) => (home === undefined ? `must not use ${subject}` : `${subject} belongs in ${home}`),
+  );
