@@ -1,6 +1,6 @@
 # The stack of docker-compose.yml, with traces in Jaeger, logs in Loki and alerts in Alertmanager.
 #   docker compose -f docker-compose.full.yml up -d --build --wait
-# Name this file alone: it includes the other one, which needs Compose 2.20.3 or later. See docs/tracing.md.
+# Name this file alone: it includes the other one, which needs Compose 2.20.3 or later. See docs/operating/tracing.md.
 name: muster
 
 include:

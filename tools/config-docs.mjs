@@ -1,5 +1,5 @@
 /**
- * Writes docs/configuration.md, and the settings that `muster init` explains, from the schemas that the services parse.
+ * Writes docs/reference/configuration.md, and the settings that `muster init` explains, from the schemas that the services parse.
  * `--check` fails when either is not up to date.
  *
  * Also fails when a setting is not documented, when a service has a section that other services would not skip, or when
@@ -143,7 +143,7 @@ if (problems.length > 0) {
   console.error([...new Set(problems)].join('\n'));
   process.exit(1);
 }
-const files = { 'docs/configuration.md': text, 'apps/cli/src/init/settings.generated.ts': settingsModule() };
+const files = { 'docs/reference/configuration.md': text, 'apps/cli/src/init/settings.generated.ts': settingsModule() };
 for (const [name, content] of Object.entries(files)) {
   const target = join(root, name);
   if (existsSync(target) && readFileSync(target, 'utf8') === content) console.log(`${name} is up to date`);

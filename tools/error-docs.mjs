@@ -1,4 +1,4 @@
-/** Checks that docs/errors.md lists exactly the error codes that can reach a user. */
+/** Checks that docs/reference/errors.md lists exactly the error codes that can reach a user. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -39,22 +39,22 @@ function codesMade() {
 
 const made = codesMade();
 const explained = [
-  ...readFileSync(join(root, 'docs', 'errors.md'), 'utf8').matchAll(/^\| `([A-Z][A-Z0-9_]+)` \|/gm),
+  ...readFileSync(join(root, 'docs', 'reference', 'errors.md'), 'utf8').matchAll(/^\| `([A-Z][A-Z0-9_]+)` \|/gm),
 ].map((match) => match[1]);
 const problems = [
   ...[...made]
     .filter(([code]) => !explained.includes(code))
-    .map(([code, path]) => `${code} of ${path} is not explained in docs/errors.md`),
+    .map(([code, path]) => `${code} of ${path} is not explained in docs/reference/errors.md`),
   ...explained
     .filter((code) => !made.has(code))
-    .map((code) => `${code} is explained in docs/errors.md, and nothing makes it`),
+    .map((code) => `${code} is explained in docs/reference/errors.md, and nothing makes it`),
   ...explained
     .filter((code, index) => explained.indexOf(code) !== index)
-    .map((code) => `${code} is explained twice in docs/errors.md`),
+    .map((code) => `${code} is explained twice in docs/reference/errors.md`),
 ];
 if (made.size < 10) problems.push(`only ${made.size} codes were found in the source: this check is broken`);
 if (problems.length > 0) {
   console.error(problems.join('\n'));
   process.exit(1);
 }
-console.log(`docs/errors.md explains all ${made.size} codes`);
+console.log(`docs/reference/errors.md explains all ${made.size} codes`);

@@ -240,10 +240,11 @@ async function main() {
     await step('lint and types', [nx, 'run-many', '-t', 'lint', 'typecheck', '--parallel=2', '--outputStyle=static']);
     await step('dashboards are what their sources say', [join(root, 'tools', 'dashboards.mjs'), '--check']);
     const configDocs = join(root, 'tools', 'config-docs.mjs');
-    if (existsSync(configDocs)) await step('docs/configuration.md is up to date', [configDocs, '--check']);
+    if (existsSync(configDocs)) await step('docs/reference/configuration.md is up to date', [configDocs, '--check']);
     await step('docs/api is what the services say', [join(root, 'tools', 'api-docs.mjs'), '--check']);
+    await step('links in the documents lead somewhere', [join(root, 'tools', 'doc-links.mjs')]);
     await step('one version in all places', [join(root, 'tools', 'release', 'version.mjs'), '--check']);
-    await step('docs/errors.md explains every code', [join(root, 'tools', 'error-docs.mjs')]);
+    await step('docs/reference/errors.md explains every code', [join(root, 'tools', 'error-docs.mjs')]);
     await step('nothing public is lost since the releases', [join(root, 'tools', 'surface', 'main.mjs')]);
     await step('mutants apply to the code as it is', [join(root, 'tools', 'mutants.mjs'), '--check']);
   }

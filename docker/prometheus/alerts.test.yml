@@ -43,7 +43,7 @@ tests:
             exp_annotations:
               summary: 'Many members fell silent at once (zone:zone-a)'
               description: 'That looks like a fault between them and the coordinators, so none of them is declared down for silence alone. GET /cluster/status names them. Look for what they share: a network, a rack, power, or a Kafka broker.'
-              runbook: docs/runbooks.md#musterbrakeactive
+              runbook: docs/operating/runbooks.md#musterbrakeactive
 
   - name: a coordinator that doubts itself for a while, or alone, is no alarm; all of them for a minute are
     interval: 5s
@@ -61,7 +61,7 @@ tests:
             exp_annotations:
               summary: 'No coordinator can tell whether members are well'
               description: 'For a minute each of them has been overloaded, cut off from Kafka, or away. Members that fail now stay listed as they were. /health/ready and the log of a coordinator say what is wrong with it.'
-              runbook: docs/runbooks.md#musternobodyjudges
+              runbook: docs/operating/runbooks.md#musternobodyjudges
 
   - name: Kafka that is away for two minutes is one alert, which names it; a coordinator that loses it alone is counted
     interval: 5s
@@ -83,7 +83,7 @@ tests:
             exp_annotations:
               summary: 'Coordinators without Kafka: 2'
               description: &bus-away 'For 40 seconds nothing that they sent has come back through any partition of the heartbeats topic. Members are watched over their direct connections meanwhile; changes, log records and events wait. If all coordinators are counted, look at the brokers, else at the network and the load of those whose coordinator_canary_age_seconds grows.'
-              runbook: docs/runbooks.md#musterbusaway
+              runbook: docs/operating/runbooks.md#musterbusaway
       - { eval_time: 170s, alertname: MusterCanaryLate, exp_alerts: [] }
       - { eval_time: 170s, alertname: MusterNobodyJudges, exp_alerts: [] }
       - { eval_time: 200s, alertname: MusterBusAway, exp_alerts: [] }
@@ -95,7 +95,7 @@ tests:
               {
                 summary: 'Coordinators without Kafka: 1',
                 description: *bus-away,
-                runbook: 'docs/runbooks.md#musterbusaway',
+                runbook: 'docs/operating/runbooks.md#musterbusaway',
               }
       - { eval_time: 380s, alertname: MusterCanaryLate, exp_alerts: [] }
 
@@ -116,7 +116,7 @@ tests:
             exp_annotations:
               summary: 'Heartbeats through partition 3 do not arrive'
               description: "A coordinator's own heartbeat has not come back through this partition of the heartbeats topic for 1m 1s. That members which use it are silent proves nothing; their heartbeats come over the direct connection. Look at the leader of that partition and at the coordinator's lag."
-              runbook: docs/runbooks.md#mustercanarylate
+              runbook: docs/operating/runbooks.md#mustercanarylate
 
   - name: verdicts withheld on and on are told with their reason; a short spell, and what a follower withholds, are not
     interval: 5s
@@ -143,7 +143,7 @@ tests:
             exp_annotations:
               summary: 'Members look failed, and nothing is decided about them (blind)'
               description: 'That has lasted for five minutes. `docker compose exec gateway muster why NODE` says for each member what is seen, and why there is no decision yet.'
-              runbook: docs/runbooks.md#musterverdictswithheld
+              runbook: docs/operating/runbooks.md#musterverdictswithheld
 
   - name: damped members are told after a minute
     interval: 5s
@@ -158,7 +158,7 @@ tests:
             exp_annotations:
               summary: '2 members fail again and again and get no requests'
               description: 'They get requests again when they have been steady for a while. `docker compose exec gateway muster why NODE` says when that will be; their own logs say what makes them fail.'
-              runbook: docs/runbooks.md#musternodesdamped
+              runbook: docs/operating/runbooks.md#musternodesdamped
 
   - name: lanes are counted at each coordinator; members that just joined are given time
     interval: 5s
@@ -180,7 +180,7 @@ tests:
             exp_annotations:
               summary: '2 members have no direct lane to c1'
               description: 'If it led, it would notice crashes of these members only by their silence, and not hear them while Kafka is away. cluster_agent_lanes_open is less than cluster_agent_lanes_wanted at each of them; look for a firewall or proxy between them and the HTTP port of that coordinator.'
-              runbook: docs/runbooks.md#musterlanesmissing
+              runbook: docs/operating/runbooks.md#musterlanesmissing
 
   - name: three coordinators, of which one leads, raise nothing
     interval: 5s
@@ -223,8 +223,8 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations: &no-leader
               summary: 'No coordinator leads the cluster'
-              description: 'For 15 seconds nothing could be decided: members that fail stay in the view, orders are refused with NO_QUORUM. Bring back as many coordinators as it takes for a majority; GET /raft/status at each says whom it sees and what it waits for. If most of their disks are lost for good: docs/coordinators.md, "Without a majority".'
-              runbook: docs/runbooks.md#musternoleader
+              description: 'For 15 seconds nothing could be decided: members that fail stay in the view, orders are refused with NO_QUORUM. Bring back as many coordinators as it takes for a majority; GET /raft/status at each says whom it sees and what it waits for. If most of their disks are lost for good: docs/operating/coordinators.md, "Without a majority".'
+              runbook: docs/operating/runbooks.md#musternoleader
 
   - name: coordinators that are all away do not lead either
     interval: 5s
@@ -252,7 +252,7 @@ tests:
             exp_annotations:
               summary: '2 coordinators say that they lead'
               description: 'For 20 seconds, in different terms or in different groups. One of two groups was formed by itself when GET /raft/status shows more than one clusterId: compare cluster.coordinators and raft.expect of all of them, and which started on an empty data folder. With one clusterId, one of them does not notice that it was replaced: restart the one in the lower term.'
-              runbook: docs/runbooks.md#mustersplitbrainsuspected
+              runbook: docs/operating/runbooks.md#mustersplitbrainsuspected
       - { eval_time: 170s, alertname: MusterTwoLeadersInTerm, exp_alerts: [] }
       - { eval_time: 170s, alertname: MusterSplitBrainSuspected, exp_alerts: [] }
       # For one scrape c2 leads in term 4 as well.
@@ -263,7 +263,7 @@ tests:
             exp_annotations:
               summary: '2 coordinators lead in term 4'
               description: 'The promise of the protocol is broken: two histories may grow. A data folder that was copied, or two processes on one, is the likely cause. Stop all coordinators but one of them, keep every data folder, compare GET /raft/status and the logs of both, and report it.'
-              runbook: docs/runbooks.md#mustertwoleadersinterm
+              runbook: docs/operating/runbooks.md#mustertwoleadersinterm
       - { eval_time: 185s, alertname: MusterSplitBrainSuspected, exp_alerts: [] }
 
   - name: a restart is no risk, a coordinator that stays away is; learners do not count, and neither does a cluster of one
@@ -290,7 +290,7 @@ tests:
             exp_annotations:
               summary: 'Only 2 coordinators are left to decide'
               description: 'If one more is lost there is no majority, and nothing is decided any more. Start the missing one; if it is gone for good, `docker compose exec gateway muster raft peers replace` puts another in its place.'
-              runbook: docs/runbooks.md#musterquorumatrisk
+              runbook: docs/operating/runbooks.md#musterquorumatrisk
 
   - name: a coordinator alone by intention is at no more risk than it was
     interval: 5s
@@ -316,7 +316,7 @@ tests:
             exp_annotations:
               summary: 'c3 is 1500 entries behind the leader'
               description: 'It could not take over soon, and what it answers to stale reads is old. Its disk, its processor or the network to it is too slow: raft_peer_rtt_seconds and raft_peer_silent_seconds of the leader, and the log of that coordinator, say which.'
-              runbook: docs/runbooks.md#musterfollowerlags
+              runbook: docs/operating/runbooks.md#musterfollowerlags
 
   - name: a database that is away is told after a minute, once for all consumers, and not what follows from it
     interval: 5s
@@ -336,7 +336,7 @@ tests:
             exp_annotations:
               summary: 'Consumers without a database: 2'
               description: 'For a minute nothing could be stored there. Records wait on the bus, for as long as it keeps them (three days for logs, as shipped). GET /stats of a consumer says why in database.detail: a server that is away, a full disk, one that only reads.'
-              runbook: docs/runbooks.md#musterdatabaseaway
+              runbook: docs/operating/runbooks.md#musterdatabaseaway
       - { eval_time: 11m, alertname: MusterConsumerBehind, exp_alerts: [] }
       - { eval_time: 13m, alertname: MusterDatabaseAway, exp_alerts: [] }
 
@@ -355,4 +355,4 @@ tests:
             exp_annotations:
               summary: 'Consumers are 130k records behind'
               description: 'For five minutes more than 100,000 records have waited to be stored. What is not stored before the bus deletes it is lost. Start more consumers, or look for what slows the database: consumer_batch_seconds.'
-              runbook: docs/runbooks.md#musterconsumerbehind
+              runbook: docs/operating/runbooks.md#musterconsumerbehind

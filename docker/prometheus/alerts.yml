@@ -1,5 +1,5 @@
 # What an operator should know without looking. Tested by `promtool test rules docker/prometheus/alerts.test.yml`, which `npm test` runs.
-# `unless on () ALERTS{…}` keeps an alert silent while its likely cause fires: see docs/monitoring.md.
+# `unless on () ALERTS{…}` keeps an alert silent while its likely cause fires: see docs/operating/monitoring.md.
 groups:
   - name: muster
     rules:
@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: 'Many members fell silent at once ({{ $labels.scope }})'
           description: 'That looks like a fault between them and the coordinators, so none of them is declared down for silence alone. GET /cluster/status names them. Look for what they share: a network, a rack, power, or a Kafka broker.'
-          runbook: docs/runbooks.md#musterbrakeactive
+          runbook: docs/operating/runbooks.md#musterbrakeactive
 
       - alert: MusterBusAway
         # A coordinator whose own beat comes back through no partition at all.
@@ -20,7 +20,7 @@ groups:
         annotations:
           summary: 'Coordinators without Kafka: {{ $value }}'
           description: 'For 40 seconds nothing that they sent has come back through any partition of the heartbeats topic. Members are watched over their direct connections meanwhile; changes, log records and events wait. If all coordinators are counted, look at the brokers, else at the network and the load of those whose coordinator_canary_age_seconds grows.'
-          runbook: docs/runbooks.md#musterbusaway
+          runbook: docs/operating/runbooks.md#musterbusaway
 
       - alert: MusterMemberDown
         # Told for an hour: one that was replaced under another name stays DOWN until it is forgotten.
@@ -35,7 +35,7 @@ groups:
         annotations:
           summary: 'Members that went DOWN and are not back: {{ $value }}'
           description: 'They were lost within the last hour and get no requests. `docker compose exec gateway muster status` names them, `docker compose exec gateway muster why NODE` says what was seen. Start them again, unless others have taken their place.'
-          runbook: docs/runbooks.md#mustermemberdown
+          runbook: docs/operating/runbooks.md#mustermemberdown
 
       - alert: MusterNobodyJudges
         # While no coordinator has the bus that is told, and not what follows from it.
@@ -47,7 +47,7 @@ groups:
         annotations:
           summary: 'No coordinator can tell whether members are well'
           description: 'For a minute each of them has been overloaded, cut off from Kafka, or away. Members that fail now stay listed as they were. /health/ready and the log of a coordinator say what is wrong with it.'
-          runbook: docs/runbooks.md#musternobodyjudges
+          runbook: docs/operating/runbooks.md#musternobodyjudges
 
       - alert: MusterCanaryLate
         # Where no partition brings anything the bus is away: MusterBusAway.
@@ -59,7 +59,7 @@ groups:
         annotations:
           summary: 'Heartbeats through partition {{ $labels.partition }} do not arrive'
           description: "A coordinator's own heartbeat has not come back through this partition of the heartbeats topic for {{ $value | humanizeDuration }}. That members which use it are silent proves nothing; their heartbeats come over the direct connection. Look at the leader of that partition and at the coordinator's lag."
-          runbook: docs/runbooks.md#mustercanarylate
+          runbook: docs/operating/runbooks.md#mustercanarylate
 
       - alert: MusterVerdictsWithheld
         # Only the leader's verdicts would have counted. Damping has an alert of its own.
@@ -71,7 +71,7 @@ groups:
         annotations:
           summary: 'Members look failed, and nothing is decided about them ({{ $labels.reason }})'
           description: 'That has lasted for five minutes. `docker compose exec gateway muster why NODE` says for each member what is seen, and why there is no decision yet.'
-          runbook: docs/runbooks.md#musterverdictswithheld
+          runbook: docs/operating/runbooks.md#musterverdictswithheld
 
       - alert: MusterNodesDamped
         expr: max(cluster_damped_nodes) > 0
@@ -80,7 +80,7 @@ groups:
         annotations:
           summary: '{{ $value }} members fail again and again and get no requests'
           description: 'They get requests again when they have been steady for a while. `docker compose exec gateway muster why NODE` says when that will be; their own logs say what makes them fail.'
-          runbook: docs/runbooks.md#musternodesdamped
+          runbook: docs/operating/runbooks.md#musternodesdamped
 
       - alert: MusterNodeIdDoubled
         # Counted once in 10 minutes while it lasts.
@@ -90,7 +90,7 @@ groups:
         annotations:
           summary: 'Two processes use one node id'
           description: 'Only the newer one gets traffic. The log of a coordinator names the node and both addresses, and so does `docker compose exec gateway muster why NODE`. Give each process its own node.id.'
-          runbook: docs/runbooks.md#musternodeiddoubled
+          runbook: docs/operating/runbooks.md#musternodeiddoubled
 
       - alert: MusterLanesMissing
         # Every member has a lane to every coordinator, save that a coordinator needs none to itself. Those that went since the last scrape
@@ -103,7 +103,7 @@ groups:
         annotations:
           summary: '{{ $value }} members have no direct lane to {{ $labels.instance }}'
           description: 'If it led, it would notice crashes of these members only by their silence, and not hear them while Kafka is away. cluster_agent_lanes_open is less than cluster_agent_lanes_wanted at each of them; look for a firewall or proxy between them and the HTTP port of that coordinator.'
-          runbook: docs/runbooks.md#musterlanesmissing
+          runbook: docs/operating/runbooks.md#musterlanesmissing
 
       - alert: MusterCertificateEndsSoon
         # Those that are renewed by themselves, when a third of their time is left, never get so far.
@@ -112,8 +112,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The certificate {{ $labels.file }} of {{ $labels.instance }} ends in {{ $value }} days'
-          description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/security.md, "Replace certificates".'
-          runbook: docs/runbooks.md#mustercertificateendssoon
+          description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/operating/security.md, "Replace certificates".'
+          runbook: docs/operating/runbooks.md#mustercertificateendssoon
 
   - name: muster-storage
     rules:
@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: 'Consumers without a database: {{ $value }}'
           description: 'For a minute nothing could be stored there. Records wait on the bus, for as long as it keeps them (three days for logs, as shipped). GET /stats of a consumer says why in database.detail: a server that is away, a full disk, one that only reads.'
-          runbook: docs/runbooks.md#musterdatabaseaway
+          runbook: docs/operating/runbooks.md#musterdatabaseaway
 
       - alert: MusterConsumerBehind
         # While the database is away that is told, and not what follows from it.
@@ -137,7 +137,7 @@ groups:
         annotations:
           summary: 'Consumers are {{ $value | humanize }} records behind'
           description: 'For five minutes more than 100,000 records have waited to be stored. What is not stored before the bus deletes it is lost. Start more consumers, or look for what slows the database: consumer_batch_seconds.'
-          runbook: docs/runbooks.md#musterconsumerbehind
+          runbook: docs/operating/runbooks.md#musterconsumerbehind
 
       - alert: MusterRecordsLost
         # What was counted before the first look at a process counts as well, which increase() would leave out.
@@ -149,7 +149,7 @@ groups:
         annotations:
           summary: '{{ $value }} records of {{ $labels.topic }} were deleted before {{ $labels.group }} read them'
           description: 'The group, or the database that it writes to, was away for longer than the bus keeps records, or they were too many for it. They are gone unless their source still has them. Raise the retention of the topic if outages may last that long.'
-          runbook: docs/runbooks.md#musterrecordslost
+          runbook: docs/operating/runbooks.md#musterrecordslost
 
       - alert: MusterStorageGrowing
         # Old samples are read without their instance, because a restarted consumer may have another address.
@@ -161,7 +161,7 @@ groups:
         annotations:
           summary: 'Log records grew by {{ $value | humanize }}B within a day, without a limit'
           description: 'No retention is set, so the database grows until its disk is full. Then nothing more is stored. Set consumer.logsKeepHours or consumer.logsKeepMegabytes.'
-          runbook: docs/runbooks.md#musterstoragegrowing
+          runbook: docs/operating/runbooks.md#musterstoragegrowing
 
   - name: muster-consumers
     rules:
@@ -175,7 +175,7 @@ groups:
         annotations:
           summary: 'The consumer group {{ $labels.group }} is stuck'
           description: 'A consumer holds a partition and does not get on with it, although records wait. `muster groups` names the member and the cause.'
-          runbook: docs/runbooks.md#musterconsumerstuck
+          runbook: docs/operating/runbooks.md#musterconsumerstuck
 
       - alert: MusterGroupsUnwatched
         expr: >-
@@ -186,7 +186,7 @@ groups:
         annotations:
           summary: 'The Kafka {{ $labels.kafka }} does not tell of its consumer groups'
           description: 'Consumers without an agent can be stuck unnoticed. `muster groups` says what the brokers answer: check the addresses and the log-in in groups.kafka.'
-          runbook: docs/runbooks.md#mustergroupsunwatched
+          runbook: docs/operating/runbooks.md#mustergroupsunwatched
 
   - name: muster-raft
     rules:
@@ -197,8 +197,8 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'No coordinator leads the cluster'
-          description: 'For 15 seconds nothing could be decided: members that fail stay in the view, orders are refused with NO_QUORUM. Bring back as many coordinators as it takes for a majority; GET /raft/status at each says whom it sees and what it waits for. If most of their disks are lost for good: docs/coordinators.md, "Without a majority".'
-          runbook: docs/runbooks.md#musternoleader
+          description: 'For 15 seconds nothing could be decided: members that fail stay in the view, orders are refused with NO_QUORUM. Bring back as many coordinators as it takes for a majority; GET /raft/status at each says whom it sees and what it waits for. If most of their disks are lost for good: docs/operating/coordinators.md, "Without a majority".'
+          runbook: docs/operating/runbooks.md#musternoleader
 
       - alert: MusterTwoLeadersInTerm
         # Cannot happen while the protocol is kept, so there is nothing to wait for. Numbers of one scrape are of one moment.
@@ -208,7 +208,7 @@ groups:
         annotations:
           summary: '{{ $value }} coordinators lead in term {{ $labels.term }}'
           description: 'The promise of the protocol is broken: two histories may grow. A data folder that was copied, or two processes on one, is the likely cause. Stop all coordinators but one of them, keep every data folder, compare GET /raft/status and the logs of both, and report it.'
-          runbook: docs/runbooks.md#mustertwoleadersinterm
+          runbook: docs/operating/runbooks.md#mustertwoleadersinterm
 
       - alert: MusterSplitBrainSuspected
         # One that is cut off gives up within an election timeout; two scrapes apart both may still be seen.
@@ -220,7 +220,7 @@ groups:
         annotations:
           summary: '{{ $value }} coordinators say that they lead'
           description: 'For 20 seconds, in different terms or in different groups. One of two groups was formed by itself when GET /raft/status shows more than one clusterId: compare cluster.coordinators and raft.expect of all of them, and which started on an empty data folder. With one clusterId, one of them does not notice that it was replaced: restart the one in the lower term.'
-          runbook: docs/runbooks.md#mustersplitbrainsuspected
+          runbook: docs/operating/runbooks.md#mustersplitbrainsuspected
 
       - alert: MusterQuorumAtRisk
         expr: >-
@@ -231,7 +231,7 @@ groups:
         annotations:
           summary: 'Only {{ $value }} coordinators are left to decide'
           description: 'If one more is lost there is no majority, and nothing is decided any more. Start the missing one; if it is gone for good, `docker compose exec gateway muster raft peers replace` puts another in its place.'
-          runbook: docs/runbooks.md#musterquorumatrisk
+          runbook: docs/operating/runbooks.md#musterquorumatrisk
 
       - alert: MusterFollowerLags
         expr: >-
@@ -242,4 +242,4 @@ groups:
         annotations:
           summary: '{{ $labels.peer }} is {{ $value }} entries behind the leader'
           description: 'It could not take over soon, and what it answers to stale reads is old. Its disk, its processor or the network to it is too slow: raft_peer_rtt_seconds and raft_peer_silent_seconds of the leader, and the log of that coordinator, say which.'
-          runbook: docs/runbooks.md#musterfollowerlags
+          runbook: docs/operating/runbooks.md#musterfollowerlags

@@ -21,7 +21,7 @@ tests:
             exp_annotations:
               summary: 'Members that went DOWN and are not back: 1'
               description: 'They were lost within the last hour and get no requests. `docker compose exec gateway muster status` names them, `docker compose exec gateway muster why NODE` says what was seen. Start them again, unless others have taken their place.'
-              runbook: docs/runbooks.md#mustermemberdown
+              runbook: docs/operating/runbooks.md#mustermemberdown
       - { eval_time: 75m, alertname: MusterMemberDown, exp_alerts: [] }
 
   - name: two processes with one node id are told at once, and until it is over for a while
@@ -37,7 +37,7 @@ tests:
             exp_annotations:
               summary: 'Two processes use one node id'
               description: 'Only the newer one gets traffic. The log of a coordinator names the node and both addresses, and so does `docker compose exec gateway muster why NODE`. Give each process its own node.id.'
-              runbook: docs/runbooks.md#musternodeiddoubled
+              runbook: docs/operating/runbooks.md#musternodeiddoubled
       - { eval_time: 20m, alertname: MusterNodeIdDoubled, exp_alerts: [] }
 
   - name: records that were deleted unread are told at once and for an hour, also when that was found at the start of a process
@@ -56,7 +56,7 @@ tests:
             exp_annotations:
               summary: '700 records of logs.records were deleted before muster-consumer read them'
               description: 'The group, or the database that it writes to, was away for longer than the bus keeps records, or they were too many for it. They are gone unless their source still has them. Raise the retention of the topic if outages may last that long.'
-              runbook: docs/runbooks.md#musterrecordslost
+              runbook: docs/operating/runbooks.md#musterrecordslost
       - { eval_time: 90m, alertname: MusterRecordsLost, exp_alerts: [] }
 
   - name: a stuck group is told until it moves, and so is a Kafka that cannot be asked
@@ -73,7 +73,7 @@ tests:
             exp_annotations:
               summary: 'The consumer group billing is stuck'
               description: 'A consumer holds a partition and does not get on with it, although records wait. `muster groups` names the member and the cause.'
-              runbook: docs/runbooks.md#musterconsumerstuck
+              runbook: docs/operating/runbooks.md#musterconsumerstuck
       - { eval_time: 11m, alertname: MusterConsumerStuck, exp_alerts: [] }
       - { eval_time: 13m, alertname: MusterGroupsUnwatched, exp_alerts: [] }
       - eval_time: 20m
@@ -83,7 +83,7 @@ tests:
             exp_annotations:
               summary: 'The Kafka main does not tell of its consumer groups'
               description: 'Consumers without an agent can be stuck unnoticed. `muster groups` says what the brokers answer: check the addresses and the log-in in groups.kafka.'
-              runbook: docs/runbooks.md#mustergroupsunwatched
+              runbook: docs/operating/runbooks.md#mustergroupsunwatched
 
   - name: a certificate is told when it ends soon for how long it was made, until it is replaced; a short one that is renewed in time is not
     interval: 1m
@@ -100,8 +100,8 @@ tests:
           - exp_labels: { severity: warning, instance: c1, file: /tls/c1.pem }
             exp_annotations:
               summary: 'The certificate /tls/c1.pem of c1 ends in 20.75 days'
-              description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/security.md, "Replace certificates".'
-              runbook: docs/runbooks.md#mustercertificateendssoon
+              description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/operating/security.md, "Replace certificates".'
+              runbook: docs/operating/runbooks.md#mustercertificateendssoon
       - { eval_time: 70m, alertname: MusterCertificateEndsSoon, exp_alerts: [] }
 
   - name: storage that grows fast without a limit is reported until a limit is set; a large database alone is not
@@ -119,5 +119,5 @@ tests:
             exp_annotations:
               summary: 'Log records grew by 2GB within a day, without a limit'
               description: 'No retention is set, so the database grows until its disk is full. Then nothing more is stored. Set consumer.logsKeepHours or consumer.logsKeepMegabytes.'
-              runbook: docs/runbooks.md#musterstoragegrowing
+              runbook: docs/operating/runbooks.md#musterstoragegrowing
       - { eval_time: 35m, alertname: MusterStorageGrowing, exp_alerts: [] }

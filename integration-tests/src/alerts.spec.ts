@@ -28,7 +28,7 @@ const alerts = groups.flatMap(({ rules }) => rules);
 const shown = ['alerts.test.yml', 'slow-alerts.test.yml']
   .flatMap((name) => (read(name) as { tests: readonly { alert_rule_test: readonly Shown[] }[] }).tests)
   .flatMap((one) => one.alert_rule_test);
-const runbooks = readFileSync(repositoryFile('docs/runbooks.md'), 'utf8');
+const runbooks = readFileSync(repositoryFile('docs/operating/runbooks.md'), 'utf8');
 
 test('E6: there is an alert for each way in which the group of coordinators can be in trouble', () => {
   expect(groups.find(({ name }) => name === 'muster-raft')?.rules.map(({ alert }) => alert)).toEqual([
@@ -49,7 +49,7 @@ describe.each(alerts)('$alert', ({ alert, expr, labels, annotations, for: lastin
   });
 
   test('names its runbook, which states the same severity', () => {
-    expect(annotations.runbook).toBe(`docs/runbooks.md#${alert.toLowerCase()}`);
+    expect(annotations.runbook).toBe(`docs/operating/runbooks.md#${alert.toLowerCase()}`);
     expect(runbooks).toMatch(new RegExp(`^### ${alert}\\n\\n${labels.severity}\\.`, 'im'));
   });
 

@@ -145,7 +145,7 @@ describe('A11: the compose stack', () => {
   });
 
   test('every MUSTER_ variable is a setting that is documented', () => {
-    const documented = readFileSync(repositoryFile('docs/configuration.md'), 'utf8');
+    const documented = readFileSync(repositoryFile('docs/reference/configuration.md'), 'utf8');
     const variables = own
       .flatMap(([, service]) => Object.keys(service.environment ?? {}))
       .filter((name) => name.startsWith('MUSTER_'));

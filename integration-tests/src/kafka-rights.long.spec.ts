@@ -1,5 +1,5 @@
 /**
- * The services on a Kafka where each logs in for itself and has the rights that docs/kafka.md gives it, and no others.
+ * The services on a Kafka where each logs in for itself and has the rights that docs/operating/kafka.md gives it, and no others.
  *
  * Topics are not there at first, and nobody may create them: everybody concerned says so, with the commands that do.
  */
@@ -24,7 +24,7 @@ const valuesOf = (words: readonly string[], option: string): string[] =>
 
 /** Carries out the commands of the manual that give the least rights. */
 async function giveRights(admin: Admin): Promise<void> {
-  const manual = readFileSync(join(ROOT, 'docs', 'kafka.md'), 'utf8');
+  const manual = readFileSync(join(ROOT, 'docs', 'operating', 'kafka.md'), 'utf8');
   const commands = manual.split('\n').filter((line) => line.startsWith('allow User:'));
   expect(commands.length).toBeGreaterThan(5);
   for (const words of commands.map((line) => line.split(' '))) {

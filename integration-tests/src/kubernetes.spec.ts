@@ -66,11 +66,13 @@ describe.each(['muster-coordinator', 'muster-gateway', 'hello'])('%s', (name) =>
   test('sets only variables that exist, and needs only secrets that the manual creates', () => {
     const variables = env.map((one) => one.name).filter((variable) => variable.startsWith('MUSTER_'));
     expect(variables).toContain('MUSTER_NODE_ID');
-    expect(variables.filter((variable) => !read('docs/configuration.md').includes(`\`${variable}\``))).toEqual([]);
+    expect(
+      variables.filter((variable) => !read('docs/reference/configuration.md').includes(`\`${variable}\``)),
+    ).toEqual([]);
     const secrets = [
       ...env.flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? []),
       ...(pod?.spec?.volumes ?? []).flatMap(({ secret }) => secret?.items ?? []),
     ];
-    expect(secrets.filter(({ key }) => !read('docs/kubernetes.md').includes(`secrets/${key}`))).toEqual([]);
+    expect(secrets.filter(({ key }) => !read('docs/operating/kubernetes.md').includes(`secrets/${key}`))).toEqual([]);
   });
 });

@@ -38,7 +38,7 @@ function copyOfBuild(): string {
     if (parts.includes('node_modules'))
       symlinkSync(repositoryFile(join(project, 'node_modules')), join(copy, project, 'node_modules'));
   }
-  cpSync(repositoryFile('docs/errors.md'), join(copy, 'docs/errors.md'));
+  cpSync(repositoryFile('docs/reference/errors.md'), join(copy, 'docs/reference/errors.md'));
   mkdirSync(join(copy, 'node_modules', '@muster'), { recursive: true });
   for (const name of readdirSync(repositoryFile('node_modules')).filter((it) => it !== '@muster' && it[0] !== '.'))
     symlinkSync(repositoryFile(join('node_modules', name)), join(copy, 'node_modules', name));

@@ -1,4 +1,4 @@
-# Three coordinators and two gateways. docs/kubernetes.md says how to create the Secret `muster` that they need.
+# Three coordinators and two gateways. docs/operating/kubernetes.md says how to create the Secret `muster` that they need.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [coordinators.yaml, gateways.yaml]

@@ -25,7 +25,9 @@ export async function readSurface(folder) {
 
 /** tools/error-docs.mjs ensures that the page lists every code. */
 function errorsOf(folder) {
-  const page = readFileSync(join(folder, 'docs', 'errors.md'), 'utf8');
+  // The second is its place in the releases.
+  const places = [join(folder, 'docs', 'reference', 'errors.md'), join(folder, 'docs', 'errors.md')];
+  const page = readFileSync(places.find(existsSync), 'utf8');
   const rows = [...page.matchAll(/^\| `([A-Z][A-Z0-9_]+)` \| ([^|]*) \|/gm)];
   return Object.fromEntries(rows.map(([, code, status]) => [code, shape(status.trim())]));
 }

@@ -34,7 +34,7 @@ const database = z.strictObject({
       defaultDoc: 'what `search_path` of the server says, usually `public`',
     }),
   name: databaseName.optional().meta({
-    doc: 'Name of the database at `database.url`, if it is one of [several](databases.md). All its consumers use the same name.',
+    doc: 'Name of the database at `database.url`, if it is one of [several](../operating/databases.md). All its consumers use the same name.',
     defaultDoc: 'there is only one database',
   }),
   names: z.array(databaseName).min(1).max(16).optional().meta({
@@ -79,7 +79,7 @@ const consumer = z.strictObject({
     raising: 'More throughput where the database is far away; more connections.',
   }),
   historyKeepDays: z.int().min(0).max(36_500).optional().meta({
-    doc: 'Retention of events and of the [history](history.md). The last change of each member is kept beyond it. 0 keeps all.',
+    doc: 'Retention of events and of the [history](../guides/history.md). The last change of each member is kept beyond it. 0 keeps all.',
     unit: 'days',
     range: '0 to 36500',
     raising: 'Availability over longer periods; a larger database.',

@@ -19,7 +19,7 @@ const claim = (database: Database, own: Format): Promise<void> =>
 test('each migration belongs to a format', async () => {
   const target = await newEmbedded();
   const database = await openDatabase(target.url);
-  // One more? Raise `OWN` in format.ts, add the format to docs/stored-data.md, and keep what it writes as test data.
+  // One more? Raise `OWN` in format.ts, add the format to docs/reference/stored-data.md, and keep what it writes as test data.
   expect([OWN, await rowsOf(database, 'SELECT name FROM consumer_migration ORDER BY id')]).toEqual([
     { format: 2, readableFrom: 1 },
     [

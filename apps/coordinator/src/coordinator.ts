@@ -79,7 +79,7 @@ const OTHERS_LEAVE_MS = 2000;
 const OTHERS_LEAVE_MS_MAX = 3000;
 
 const EXPOSED =
-  'whoever reaches this port can change members: set access.rolesFile, or tls.clientCerts to require, or http.host to 127.0.0.1, or keep others away from the port (docs/security.md)';
+  'whoever reaches this port can change members: set access.rolesFile, or tls.clientCerts to require, or http.host to 127.0.0.1, or keep others away from the port (docs/operating/security.md)';
 
 export class Coordinator {
   readonly detection: Detection;

@@ -38,10 +38,10 @@ const gateway = z.strictObject({
     raising: 'Less writing; a gateway starts with an older view.',
   }),
   routesFile: z.string().min(1).optional().meta({
-    doc: 'YAML file with routes to your services, reloaded when it changes. See [gateway](gateway.md).',
+    doc: 'YAML file with routes to your services, reloaded when it changes. See [gateway](../guides/gateway.md).',
   }),
   threads: z.int().min(0).max(64).default(1).meta({
-    doc: 'Threads that proxy requests; 0 means one for each core. See [gateway](gateway.md#several-cores).',
+    doc: 'Threads that proxy requests; 0 means one for each core. See [gateway](../guides/gateway.md#several-cores).',
     unit: 'count',
     range: '0 to 64',
     raising: 'More requests a second while cores are free; more memory.',

@@ -1,4 +1,4 @@
-/** Third-party programs, run with the configuration that `docs/discovery.md` gives for them. */
+/** Third-party programs, run with the configuration that `docs/guides/discovery.md` gives for them. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 /** Where Debian keeps servers, which is not on the path of everybody. */
 const env = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
-const PAGE = readFileSync(new URL('../../../docs/discovery.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../../docs/guides/discovery.md', import.meta.url), 'utf8');
 
 export const isInstalled = (program: string): boolean => spawnSync(program, ['-v'], { env }).error === undefined;
 
@@ -15,7 +15,7 @@ export const isInstalled = (program: string): boolean => spawnSync(program, ['-v
 export function example(heading: string, addresses: Readonly<Record<string, string>>): string {
   const section = PAGE.split(/^## /m).find((one) => one.startsWith(`${heading}\n`));
   let text = /```\w*\n(.*?)```/s.exec(section ?? '')?.[1];
-  if (text === undefined) throw new Error(`docs/discovery.md has no example for ${heading}`);
+  if (text === undefined) throw new Error(`docs/guides/discovery.md has no example for ${heading}`);
   for (const [written, real] of Object.entries(addresses)) {
     if (!text.includes(written)) throw new Error(`the example for ${heading} does not name ${written}`);
     text = text.replaceAll(written, real);

@@ -41,7 +41,7 @@ export async function runStatus(context: CliContext, options: ClusterOptions): P
   for (const [name, value] of facts) terminal.print(`  ${dim(name.padEnd(9))}${value}`);
   if (status.isExposed === true)
     terminal.print(
-      `  ${dim('access'.padEnd(9))}${yellow('open: whoever reaches the cluster can change members')}  ${dim('docs/security.md says how to close it')}`,
+      `  ${dim('access'.padEnd(9))}${yellow('open: whoever reaches the cluster can change members')}  ${dim('docs/operating/security.md says how to close it')}`,
     );
   for (const brake of status.brakes ?? []) {
     terminal.print(

@@ -25,7 +25,7 @@ const HEADER = `## Settings of Muster. One file serves all services: name it in 
 ## The pages named here (docs/…) are in Muster's repository.
 ##
 ## \`muster up\` needs no setting, and chooses names, ports, folders, bus and database itself.
-## For a cluster on several hosts, begin with these (see docs/production.md):
+## For a cluster on several hosts, begin with these (see docs/operating/production.md):
 ##   bus.url                your Kafka brokers
 ##   cluster.coordinators   the addresses of all three coordinators
 ##   cluster.secretFile     the secret that the coordinators share

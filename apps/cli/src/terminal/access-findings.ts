@@ -29,7 +29,14 @@ const ofGatewayTokens = (reports: readonly SelfReport[]): Finding[] =>
     const gateways = reporting(reports, 'gateway_token_lacks_role', 1, `role="${role}"`);
     if (gateways.length === 0) return [];
     const text = `the token of ${someOf(gateways)} lacks the role ${role}, so allowed callers of /api/logs are refused`;
-    return [{ topic: 'access', state: 'wrong', text, remedy: `give it ${role} in access.rolesFile: docs/security.md` }];
+    return [
+      {
+        topic: 'access',
+        state: 'wrong',
+        text,
+        remedy: `give it ${role} in access.rolesFile: docs/operating/security.md`,
+      },
+    ];
   });
 
 function ofProxies(reports: readonly SelfReport[]): Finding[] {

@@ -165,7 +165,7 @@ function ofReleases(reports: readonly SelfReport[]): Finding[] {
   if (releases.size <= 1)
     return [...releases.keys()].flatMap((release) => ok('release', `Muster's services run ${release}`));
   const each = [...releases].map(([release, nodes]) => `${release} on ${nodesOf(nodes)}`);
-  return [wrong('release', each.join('; '), 'finish the upgrade: docs/upgrades.md')];
+  return [wrong('release', each.join('; '), 'finish the upgrade: docs/operating/upgrades.md')];
 }
 
 /** This machine may be outside the network of the members, so only a refusal among open ports is a fault. */
@@ -233,7 +233,7 @@ function ofReplicas(reports: readonly SelfReport[]): Finding[] {
   const topics = [...new Set(short.map((sample) => labelOf(sample, 'topic') ?? ''))].toSorted();
   if (topics.length === 0) return [];
   const text = `too few replicas to lose a broker safely: ${someOf(topics)}`;
-  return [wrong('topics', text, 'add replicas: docs/kafka.md#replicas')];
+  return [wrong('topics', text, 'add replicas: docs/operating/kafka.md#replicas')];
 }
 
 function ofLag(reports: readonly SelfReport[]): Finding[] {
@@ -247,7 +247,7 @@ function ofLag(reports: readonly SelfReport[]): Finding[] {
 }
 
 const TOKEN_REMEDY =
-  'give them a token with the role agent; gateways and consumers also need viewer, and gateways writer if posting is closed: docs/security.md';
+  'give them a token with the role agent; gateways and consumers also need viewer, and gateways writer if posting is closed: docs/operating/security.md';
 
 /** A member with a wrong token can still send its beats through the bus. */
 function ofTokens({ membership, hasQuorum }: ClusterStatus): Finding[] {
@@ -270,7 +270,11 @@ function ofRefusedAgents(reports: readonly SelfReport[]): Finding[] {
 function ofAccess({ isExposed, isLoopbackOnly }: ClusterStatus): Finding[] {
   if (isExposed !== true) return ok('access', 'other machines cannot give orders without credentials');
   if (isLoopbackOnly !== true)
-    return [wrong('access', 'whoever reaches the cluster can change members', 'set tokens: docs/security.md')];
+    return [
+      wrong('access', 'whoever reaches the cluster can change members', 'set tokens: docs/operating/security.md'),
+    ];
   const text = 'open to the host and its containers only: the ports of coordinators are published on loopback';
-  return [{ topic: 'access', state: 'ok', text, remedy: 'set tokens before you publish them: docs/security.md' }];
+  return [
+    { topic: 'access', state: 'ok', text, remedy: 'set tokens before you publish them: docs/operating/security.md' },
+  ];
 }

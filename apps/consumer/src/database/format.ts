@@ -5,7 +5,7 @@
 import { AppError } from '@muster/service-host';
 
 export interface Format {
-  /** Grows with each release that changes the tables; see `docs/stored-data.md`. */
+  /** Grows with each release that changes the tables; see `docs/reference/stored-data.md`. */
   readonly format: number;
   /** The oldest format whose release still works on these tables, writes included. */
   readonly readableFrom: number;
@@ -35,7 +35,7 @@ export function refuseNewer(what: string, { format, readableFrom }: Format, own:
   if (readableFrom > own.format)
     throw new AppError(
       'DATABASE_FORMAT',
-      `${what} has format ${format}, which takes a release of format ${readableFrom} or later, and this one has format ${own.format}: start the newer release again, or go back to a copy from before it, see docs/stored-data.md`,
+      `${what} has format ${format}, which takes a release of format ${readableFrom} or later, and this one has format ${own.format}: start the newer release again, or go back to a copy from before it, see docs/reference/stored-data.md`,
       { statusCode: 503 },
     );
 }

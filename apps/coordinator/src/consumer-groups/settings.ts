@@ -33,7 +33,7 @@ export const groups = z.strictObject({
     .preprocess(byName, z.record(z.string().min(1).max(64), oneKafka))
     .prefault({})
     .meta({
-      doc: 'Kafkas whose consumer groups the leading coordinator watches: `a:9092,b:9092`, or several by name, `main=a:9092,edge=c:9092`. In a file each may have `brokers` and the TLS and log-in settings of the section `kafka`; none is inherited from there. See docs/consumers.md.',
+      doc: 'Kafkas whose consumer groups the leading coordinator watches: `a:9092,b:9092`, or several by name, `main=a:9092,edge=c:9092`. In a file each may have `brokers` and the TLS and log-in settings of the section `kafka`; none is inherited from there. See docs/guides/stuck-consumers.md.',
       defaultDoc: 'none',
     }),
 });

@@ -51,6 +51,6 @@ export function reportOwnToken(
     ownToken() === undefined ? 'this gateway has no token of its own' : "this gateway's own token lacks a role";
   logger.warn(
     { roles },
-    `${problem}, so allowed callers of /api/logs will be refused: set access.tokenFile or MUSTER_TOKEN to a token that has ${roles.join(' and ')} in access.rolesFile (docs/security.md)`,
+    `${problem}, so allowed callers of /api/logs will be refused: set access.tokenFile or MUSTER_TOKEN to a token that has ${roles.join(' and ')} in access.rolesFile (docs/operating/security.md)`,
   );
 }

@@ -3,7 +3,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type { MemberMark, MemberRecord } from '@muster/contracts';
 import { type Change, Membership, type MembershipRules, type MembershipSnapshot } from '@muster/membership';
 
-/** Stored formats; see `docs/stored-data.md`. All stay readable, and the latest is written. */
+/** Stored formats; see `docs/reference/stored-data.md`. All stay readable, and the latest is written. */
 const FIRST = 'members/1 ';
 const FORMAT = 'members/2 ';
 /** The state version in use. Entries are never replayed, so other gateways only need to read the result. */

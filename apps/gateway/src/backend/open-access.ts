@@ -4,7 +4,7 @@ import { Gauge } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
 
 const WARNING =
-  'whoever reaches this port can send heartbeats in the name of any member: set access.rolesFile, or tls.clientCerts to require, or http.host to 127.0.0.1 (docs/security.md)';
+  'whoever reaches this port can send heartbeats in the name of any member: set access.rolesFile, or tls.clientCerts to require, or http.host to 127.0.0.1 (docs/operating/security.md)';
 
 /** Returns whether the gateway is exposed. */
 export function reportOpenAccess(

@@ -19,9 +19,9 @@ export const discovery = z.strictObject({
       doc: 'IP address on which DNS and the agent check listen. Neither asks for a token, so open them to trusted networks only.',
     }),
   agentCheckPort: port(
-    'TCP port for the `agent-check` of [HAProxy](discovery.md#haproxy), such as 8601. 0 turns it off.',
+    'TCP port for the `agent-check` of [HAProxy](../guides/discovery.md#haproxy), such as 8601. 0 turns it off.',
   ),
-  dnsPort: port('UDP and TCP port for [DNS](discovery.md#dns), such as 8600. 0 turns it off.'),
+  dnsPort: port('UDP and TCP port for [DNS](../guides/discovery.md#dns), such as 8600. 0 turns it off.'),
   dnsDomain: z
     .string()
     .max(100)

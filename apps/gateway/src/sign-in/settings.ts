@@ -51,7 +51,7 @@ export const sessions = z.strictObject({
 
 export const accounts = z.strictObject({
   usersFile: z.string().min(1).optional().meta({
-    doc: 'File of users, written by `muster user` and reloaded when it changes. See [sign-in](sign-in.md).',
+    doc: 'File of users, written by `muster user` and reloaded when it changes. See [sign-in](../guides/sign-in.md).',
     defaultDoc: '`<node.dataDir>/users`',
   }),
   proxies: z.array(z.string().min(1)).max(64).default([]).meta({

@@ -15,7 +15,7 @@ export interface SavedView {
   readonly status: ClusterStatus;
 }
 
-/** Version of the stored format; see `docs/stored-data.md`. */
+/** Version of the stored format; see `docs/reference/stored-data.md`. */
 export const VIEW_FORMAT = 1;
 
 /**

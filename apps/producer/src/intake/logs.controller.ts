@@ -81,7 +81,7 @@ function serviceOfQuery(service: unknown): string | undefined {
   });
 }
 
-/** Adds advice to a retriable bus error. Its code still determines the status; see `docs/errors.md`. */
+/** Adds advice to a retriable bus error. Its code still determines the status; see `docs/reference/errors.md`. */
 export function withAdvice(error: unknown): unknown {
   if (!(error instanceof BusError) || !error.retriable) return error;
   const advice = 'try again; records that carry an id of their own are stored once however often they are sent';

@@ -4,7 +4,7 @@ import { z } from 'zod';
 
 export const syslog = z.strictObject({
   port: z.int().min(0).max(65_535).default(0).meta({
-    doc: 'UDP and TCP port for [syslog](log-intake.md#syslog), such as 5514. 0 turns it off.',
+    doc: 'UDP and TCP port for [syslog](../guides/log-intake.md#syslog), such as 5514. 0 turns it off.',
     range: '0 to 65535',
   }),
   host: z

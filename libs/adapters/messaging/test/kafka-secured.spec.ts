@@ -132,7 +132,7 @@ if ('reason' in kafka) {
       );
       expect(whyRefused(bus.status(), [topic.name])).toBe('');
       await failureOf(bus.publish(topic.name, [{ key: 'k', value: text('x') }]));
-      expect(whyRefused(bus.status(), [topic.name])).toContain('docs/kafka.md');
+      expect(whyRefused(bus.status(), [topic.name])).toContain('docs/operating/kafka.md');
       const reader = await bus.subscribe({
         topics: [other.name],
         group: 'theirs',

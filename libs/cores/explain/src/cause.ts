@@ -40,7 +40,7 @@ export function causeOf(agreed: string): Cause {
 /** Matches the reason of an operator's order. */
 export const ORDERED = /^(evicted|drained|cordoned|uncordoned|forgotten) by /;
 
-/** What kind of evidence there is, in a few words: the classes of `docs/detection.md`. */
+/** What kind of evidence there is, in a few words: the classes of `docs/concepts/detection.md`. */
 export const EVIDENCE_WORDS: Readonly<Record<EvidenceClass, string>> = {
   alive: 'heartbeats arrive on time',
   late: 'the next heartbeat is overdue',

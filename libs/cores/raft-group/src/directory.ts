@@ -27,7 +27,7 @@ export interface Directory {
   /** Stores of removed members, the latest last. */
   readonly tombstones: readonly string[];
   /**
-   * Version of the whole agreed state, including the application's; see `docs/upgrades.md`. Omitted for version 1,
+   * Version of the whole agreed state, including the application's; see `docs/operating/upgrades.md`. Omitted for version 1,
    * which keeps the bytes identical to those of the first release.
    */
   readonly version?: number;

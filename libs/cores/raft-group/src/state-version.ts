@@ -4,7 +4,7 @@
  */
 
 /**
- * The first release supports version 1. A new version needs a line in `docs/upgrades.md`, and its commands are
+ * The first release supports version 1. A new version needs a line in `docs/operating/upgrades.md`, and its commands are
  * registered in `libs/cores/membership/src/command-versions.ts`.
  */
 export const STATE_VERSION_MAX = 3;
@@ -23,12 +23,12 @@ export class StateTooNew extends Error {
 
 /** The message with which a coordinator of an older release is refused. */
 export function unsupportedVersion(nodeId: string, versionMax: number, version: number): string {
-  return `'${nodeId}' reads the agreed state up to version ${versionMax}, and the group has version ${version}: start it with a release that reads version ${version}, see docs/upgrades.md`;
+  return `'${nodeId}' reads the agreed state up to version ${versionMax}, and the group has version ${version}: start it with a release that reads version ${version}, see docs/operating/upgrades.md`;
 }
 
 /** The message with which an older release refuses to start. */
 export function stateTooNew(version: number, versionMax: number): string {
-  return `the agreed state has version ${version}, and this release reads it up to version ${versionMax}: start the newer release again, see docs/upgrades.md`;
+  return `the agreed state has version ${version}, and this release reads it up to version ${versionMax}: start the newer release again, see docs/operating/upgrades.md`;
 }
 
 /** A member's answer to the question which versions it supports. */

@@ -7,7 +7,7 @@ const TOKEN_CHARACTERS_MIN = 16;
 
 export const access = z.strictObject({
   rolesFile: z.string().min(1).optional().meta({
-    doc: 'File of accepted tokens, with a role and a token per line; reloaded when it changes. Without it no token is required. Reading needs one only if `access.openReads` is false. See [security](security.md).',
+    doc: 'File of accepted tokens, with a role and a token per line; reloaded when it changes. Without it no token is required. Reading needs one only if `access.openReads` is false. See [security](../operating/security.md).',
   }),
   openReads: z.boolean().default(true).meta({
     doc: 'Whether members, events, history and log records can be read without a token. Set it at every service. False requires `access.rolesFile`.',

@@ -26,14 +26,14 @@ const fields = z.strictObject({
     range: '16 to 256 characters',
   }),
   secretFile: z.string().min(1).optional().meta({
-    doc: 'File that contains the secret instead, so that it can be [replaced](security.md#replace-the-secret-of-the-cluster) without downtime. One secret per line: the first is used, and all are accepted. Reloaded when it changes.',
+    doc: 'File that contains the secret instead, so that it can be [replaced](../operating/security.md#replace-the-secret-of-the-cluster) without downtime. One secret per line: the first is used, and all are accepted. Reloaded when it changes.',
   }),
   enabled: z.boolean().optional().meta({
     doc: 'If false, the gateway runs alone and keeps its members in `node.dataDir`. True has no effect beyond that of `cluster.backend`.',
     defaultDoc: 'whether there are coordinators or a backend',
   }),
   backend: z.enum(['redis', 'sqlite', 'file']).optional().meta({
-    doc: 'Where gateways keep the members when there are no coordinators: `redis` for production, `sqlite` for one host or a shared file system that locks, `file` for development. Not used where `cluster.coordinators` is set. See [without coordinators](without-coordinators.md).',
+    doc: 'Where gateways keep the members when there are no coordinators: `redis` for production, `sqlite` for one host or a shared file system that locks, `file` for development. Not used where `cluster.coordinators` is set. See [without coordinators](../guides/without-coordinators.md).',
     range: 'redis, sqlite, file',
   }),
   statePath: z.string().min(1).optional().meta({

@@ -17,7 +17,7 @@ function isAddress(text: string): boolean {
 
 export const gossip = z.strictObject({
   enabled: z.boolean().optional().meta({
-    doc: 'Whether this service takes part in [gossip](gossip.md), by which gateways follow members while no coordinator can decide. Needs a key.',
+    doc: 'Whether this service takes part in [gossip](../concepts/gossip.md), by which gateways follow members while no coordinator can decide. Needs a key.',
     defaultDoc: 'true if a key or somebody to join is given',
   }),
   key: z.string().trim().refine(isKey, KEY_RULE).optional().meta({
@@ -55,7 +55,7 @@ export const gossip = z.strictObject({
     raising: 'News spreads in fewer rounds and costs more traffic.',
   }),
   flatMembersMax: z.int().min(32).max(20_000).default(500).meta({
-    doc: 'Largest cluster in which every member gossips with all others. Larger ones gossip [within zones](gossip.md#zones-and-relays), joined by relays. The same at all members.',
+    doc: 'Largest cluster in which every member gossips with all others. Larger ones gossip [within zones](../concepts/gossip.md#zones-and-relays), joined by relays. The same at all members.',
     unit: 'count',
     range: '32 to 20000',
     raising: 'News spreads slightly faster, and more traffic crosses zones.',

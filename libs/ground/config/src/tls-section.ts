@@ -6,7 +6,7 @@ const lowerCase = (value: unknown): unknown => (typeof value === 'string' ? valu
 
 const fields = z.strictObject({
   certFile: file(
-    'PEM file of the certificate of this service, with any intermediate certificates. Enables HTTPS, and serves as client certificate in calls to others. Reloaded when it changes, as are the next two files. See [security](security.md#tls).',
+    'PEM file of the certificate of this service, with any intermediate certificates. Enables HTTPS, and serves as client certificate in calls to others. Reloaded when it changes, as are the next two files. See [security](../operating/security.md#tls).',
   ),
   keyFile: file('PEM file of the unencrypted key of that certificate.'),
   caFile: file(

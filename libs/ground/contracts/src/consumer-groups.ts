@@ -1,4 +1,4 @@
-/** The response of `GET /cluster/groups`: the progress of each consumer group. See `docs/consumers.md`. */
+/** The response of `GET /cluster/groups`: the progress of each consumer group. See `docs/guides/stuck-consumers.md`. */
 import { z } from 'zod';
 import { nodeIdSchema } from './identity.js';
 

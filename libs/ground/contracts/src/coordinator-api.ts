@@ -54,7 +54,7 @@ export type OperatorResult = z.infer<typeof operatorResultSchema>;
 /** Every error body on every service: what happened, with which value, and what to do. */
 export const errorBodySchema = z.object({
   statusCode: z.int(),
-  /** Stable code in upper snake case, listed in docs/errors.md. */
+  /** Stable code in upper snake case, listed in docs/reference/errors.md. */
   code: z.string(),
   message: z.string(),
 });

@@ -8,7 +8,7 @@ import { incarnationSchema, nodeIdSchema, probeUrlSchema, urlSchema } from './id
 import { failingSchema, memberMarkSchema, memberStatusSchema } from './member.js';
 import { probeResultSchema } from './probe.js';
 
-/** What kind of evidence there is; see `docs/detection.md`. */
+/** What kind of evidence there is; see `docs/concepts/detection.md`. */
 export const EVIDENCE_CLASSES = [
   'alive',
   'late',

@@ -14,7 +14,7 @@ export class AppError extends Error {
   readonly retriable: boolean;
 
   /**
-   * @param code Upper snake case, listed in docs/errors.md.
+   * @param code Upper snake case, listed in docs/reference/errors.md.
    * @param message What happened, with which value, and what to do.
    */
   constructor(

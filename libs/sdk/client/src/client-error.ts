@@ -1,4 +1,4 @@
-/** Errors of calls without an answer. The codes match those of gateways (`docs/errors.md`). */
+/** Errors of calls without an answer. The codes match those of gateways (`docs/reference/errors.md`). */
 export type ClientErrorCode =
   /** No view of the cluster has arrived yet. */
   | 'VIEW_UNKNOWN'

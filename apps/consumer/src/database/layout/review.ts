@@ -11,7 +11,7 @@ export interface LayoutReview {
   readonly isConversionHeld: boolean;
 }
 
-const SEE = 'see "Your own objects" in docs/log-storage.md';
+const SEE = 'see "Your own objects" in docs/operating/log-storage.md';
 const NAMES_MAX = 12;
 
 export async function reviewLayout(query: Query, known: Layout): Promise<LayoutReview> {

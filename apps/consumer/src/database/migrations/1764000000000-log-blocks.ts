@@ -1,5 +1,5 @@
 /**
- * Format 2: log records are kept in compressed blocks (`docs/log-storage.md`).
+ * Format 2: log records are kept in compressed blocks (`docs/operating/log-storage.md`).
  *
  * The table of format 1 is not touched here: `settleLayout` decides whether a view takes its place.
  */
@@ -105,6 +105,6 @@ export class LogBlocks1764000000000 implements MigrationInterface {
   }
 
   down(): Promise<void> {
-    return Promise.reject(new Error('format 2 cannot be undone: see docs/stored-data.md for the way back'));
+    return Promise.reject(new Error('format 2 cannot be undone: see docs/reference/stored-data.md for the way back'));
   }
 }

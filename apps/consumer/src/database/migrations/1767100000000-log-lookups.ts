@@ -149,6 +149,6 @@ export class LogLookups1767100000000 implements MigrationInterface {
   }
 
   down(): Promise<void> {
-    return Promise.reject(new Error('earlier releases work with these additions: see docs/stored-data.md'));
+    return Promise.reject(new Error('earlier releases work with these additions: see docs/reference/stored-data.md'));
   }
 }

@@ -18,7 +18,7 @@ export function refuseOtherFormat(folder: string, own = KEPT_TABLE): void {
   if (major !== null && /^\d+$/.test(major) && major !== ENGINE_MAJOR)
     throw new AppError(
       'DATABASE_FORMAT',
-      `the database in ${folder} is of PostgreSQL ${major}, and this release has PostgreSQL ${ENGINE_MAJOR} inside: start the release that made it, or move the folder away to begin anew with what the bus still holds, see docs/stored-data.md`,
+      `the database in ${folder} is of PostgreSQL ${major}, and this release has PostgreSQL ${ENGINE_MAJOR} inside: start the release that made it, or move the folder away to begin anew with what the bus still holds, see docs/reference/stored-data.md`,
       { statusCode: 503 },
     );
   refuseNewer(`the database in ${folder}`, formatIn(folder), own);

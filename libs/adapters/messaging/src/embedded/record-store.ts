@@ -34,7 +34,7 @@ export interface StoredTopic {
   readonly partitions: readonly StoredPartition[];
 }
 
-/** Version of the tables below; goes up when they change, and with it `docs/stored-data.md`. */
+/** Version of the tables below; goes up when they change, and with it `docs/reference/stored-data.md`. */
 const FORMAT_VERSION = 1;
 
 /** One transaction, so that an interrupted creation leaves the file uninitialized. */
@@ -214,7 +214,7 @@ function formatOf(db: DatabaseSync): number {
 function refuseNewer(format: number | null): void {
   if (format !== null && format > FORMAT_VERSION)
     throw new RangeError(
-      `it has format ${format}, and this release reads format ${FORMAT_VERSION}: start the newer release again, or move the file away to begin with an empty bus, see docs/stored-data.md`,
+      `it has format ${format}, and this release reads format ${FORMAT_VERSION}: start the newer release again, or move the file away to begin with an empty bus, see docs/reference/stored-data.md`,
     );
 }
 

@@ -27,7 +27,7 @@ const REFUSED = new Set([
   'INVALID_PARTITIONS',
 ]);
 
-export const RIGHTS_HINT = 'The rights that each service needs: docs/kafka.md';
+export const RIGHTS_HINT = 'The rights that each service needs: docs/operating/kafka.md';
 
 /** Unwraps retry errors to their cause. */
 export function rootFault(error: unknown): ClientFault {

@@ -1,4 +1,4 @@
-/** The public types for watching consumers. See `docs/consumers.md`. */
+/** The public types for watching consumers. See `docs/guides/stuck-consumers.md`. */
 import type { TopicPartition } from '@muster/contracts';
 
 export interface WatchOptions {

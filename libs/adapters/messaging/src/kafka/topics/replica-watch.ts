@@ -60,7 +60,7 @@ export class ReplicaWatch {
       if (this.#warnings.admit(topic, performance.now()) === null) continue;
       this.link.settings.logger.warn(
         { topic, replicas: this.#counts.get(topic), brokers: this.#brokerCount },
-        'a topic has too few replicas to lose a broker safely; how to add them: docs/kafka.md#replicas',
+        'a topic has too few replicas to lose a broker safely; how to add them: docs/operating/kafka.md#replicas',
       );
     }
   }
