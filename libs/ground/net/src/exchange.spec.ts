@@ -4,12 +4,12 @@ import { freePort } from '@muster/testing';
 import { exchange } from './exchange.js';
 
 const LIMITS = { timeoutMs: 30_000, bytesMax: 100 };
-let server: Server | undefined;
-afterEach(() => server?.close().closeAllConnections());
+const servers: Server[] = [];
+afterEach(() => servers.splice(0).forEach((server) => server.close().closeAllConnections()));
 
 async function serve(listener: RequestListener): Promise<string> {
   const port = await freePort();
-  await new Promise<void>((resolve) => (server = createServer(listener).listen(port, '127.0.0.1', resolve)));
+  await new Promise<void>((resolve) => servers.push(createServer(listener).listen(port, '127.0.0.1', resolve)));
   return `http://127.0.0.1:${port}`;
 }
 
