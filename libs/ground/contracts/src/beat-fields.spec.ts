@@ -1,0 +1,50 @@
+/** Fails when a field of `beatSchema` is missing in the fast reader or in the compact form, which would drop it. */
+import { z } from 'zod';
+import { sampleBeat, sampleReportingBeat } from '../testing/samples.js';
+import { type Beat, BeatDecoder, beatSchema, decodeBeat, encodeBeat, encodeCompactBeat } from './index.js';
+
+const usual: Beat = {
+  ...sampleBeat,
+  vitals: { ...sampleBeat.vitals, checks: [{ name: 'bus', ok: false, detail: 'down', critical: true }] },
+  results: { count: 9, failed: 2, status: 500 },
+};
+const figures = { count: 9, failed: 2, latencyMs: 1 };
+/** The fast reader leaves a beat with these lists to the schema. */
+const reporting: Beat = {
+  ...usual,
+  unreached: sampleReportingBeat.unreached,
+  faulted: [
+    {
+      nodeId: 'a',
+      incarnation: 1,
+      why: 'errors',
+      windowMs: 1,
+      status: 500,
+      ...figures,
+      peers: { members: 1, ...figures },
+    },
+  ],
+};
+
+/** The paths of the fields of `schema` that `value` lacks. */
+function missingIn(value: unknown, schema: unknown, path: string): string[] {
+  if (value === undefined) return [path];
+  if (schema instanceof z.ZodOptional) return missingIn(value, schema.unwrap(), path);
+  if (schema instanceof z.ZodArray) return missingIn((value as unknown[])[0], schema.element, `${path}[]`);
+  if (!(schema instanceof z.ZodObject)) return [];
+  return Object.entries(schema.shape).flatMap(([name, field]) =>
+    missingIn((value as Record<string, unknown>)[name], field, `${path}.${name}`),
+  );
+}
+
+test('the beats of this file have every field of the schema', () => {
+  expect(missingIn(reporting, beatSchema, 'beat')).toEqual([]);
+  expect(missingIn(usual, beatSchema, 'beat')).toEqual(['beat.unreached', 'beat.faulted']);
+});
+
+test.each(Object.entries({ usual, reporting }))('no form loses a field of the %s beat', (_, beat) => {
+  const decoder = new BeatDecoder();
+  // The second compact beat is read with the description that the first one brought.
+  const read = [decodeBeat(encodeBeat(beat)), ...[1, 2].map(() => decoder.decode(encodeCompactBeat(beat)))];
+  expect(read).toEqual(read.map(() => ({ kind: 'ok', value: beat })));
+});
