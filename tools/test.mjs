@@ -236,7 +236,13 @@ async function main() {
     await step('boundaries', [join(root, 'tools', 'check-boundaries.mjs')]);
     const bin = (name) => join(root, 'node_modules', name, 'bin', name);
     await step('all code has the form that `npm run format` gives', [bin('oxfmt'), '--check']);
-    await step('lint of the tools', [bin('oxlint'), '--deny-warnings', 'tools', 'jest.preset.mjs']);
+    await step('lint of tools and examples', [
+      bin('oxlint'),
+      '--deny-warnings',
+      'tools',
+      'examples',
+      'jest.preset.mjs',
+    ]);
     await step('lint and types', [nx, 'run-many', '-t', 'lint', 'typecheck', '--parallel=2', '--outputStyle=static']);
     await step('dashboards are what their sources say', [join(root, 'tools', 'dashboards.mjs'), '--check']);
     const configDocs = join(root, 'tools', 'config-docs.mjs');
