@@ -62,7 +62,7 @@ describe.each(DATABASE_KINDS)('a database on %s that a later release changed', (
     await before.stop();
     const { detail } = await unopened(target.url);
     expect(detail).toMatch(
-      /^the database has format 5, which takes a release of format 4 or later, and this one has format 3: start the newer release again, or go back to a copy from before it, see docs\/stored-data\.md/,
+      /^the database has format 5, which takes a release of format 4 or later, and this one has format 3: start the newer release again, or go back to a copy from before it, see docs\/reference\/stored-data\.md/,
     );
     expect(detail).not.toContain('\n');
   });

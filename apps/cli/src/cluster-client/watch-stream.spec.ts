@@ -29,13 +29,13 @@ const snapshot = (index: number, leaderId: string | null): string =>
 const removed = (nodeId: string): string => JSON.stringify({ kind: 'removed', index: 1, term: 1, nodeId });
 
 /** A coordinator that pulses with the index that it has reached. */
-const coordinator = (index: () => number, leaderId: string | null, onStream = (_: ServerResponse): unknown => null) =>
+const coordinator = (index: () => number, leaderId: string | null, onStream = (): unknown => null) =>
   serve((response) => {
     const pulse = { kind: 'pulse', hasQuorum: leaderId !== null, leaderId, term: 1, pulses: [] };
     response.writeHead(200, { 'content-type': 'text/event-stream' }).write(`data: ${snapshot(index(), leaderId)}\n\n`);
     const pulses = setInterval(() => response.write(`data: ${JSON.stringify({ ...pulse, index: index() })}\n\n`), 100);
     response.once('close', () => clearInterval(pulses));
-    onStream(response);
+    onStream();
   });
 
 /** Sends one snapshot at this index, and then refuses. */

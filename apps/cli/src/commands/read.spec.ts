@@ -53,7 +53,7 @@ test.each([
 test('status says when whoever reaches a coordinator can change members', async () => {
   const well = status(true, member('a', 'HEALTHY'));
   const said = async (body: object) => (await muster('status', '--url', await clusterThatSays(body))).out;
-  expect(await said({ ...well, isExposed: true })).toMatch(/access +open: .* docs\/security\.md/);
+  expect(await said({ ...well, isExposed: true })).toMatch(/access +open: .* docs\/operating\/security\.md/);
   expect(await said(well)).not.toContain('access');
 });
 

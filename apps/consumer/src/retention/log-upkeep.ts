@@ -1,7 +1,7 @@
 /**
  * The background work on stored log records: retention, packing, conversion and indexing of what earlier releases wrote, and measuring.
  *
- * Work is done in small transactions with pauses between them. Shards consumers may do it on one database.
+ * Work is done in small transactions with pauses between them. Several consumers may do it on one database.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger, LogRecord } from '@muster/contracts';

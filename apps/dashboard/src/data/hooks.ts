@@ -19,18 +19,18 @@ export const useScoredMembers = (): readonly Member[] => useSyncExternalStore(on
 /** Undefined: nobody has that name, or nothing is known yet; `useIsKnown` tells which. */
 export function useMember(nodeId: string): Member | undefined {
   const subscribe = useCallback((listener: () => void) => store.listen(`member/${nodeId}`, listener), [nodeId]);
-  return useSyncExternalStore(subscribe, () => store.picture.members.get(nodeId));
+  return useSyncExternalStore(subscribe, () => store.view.members.get(nodeId));
 }
 
 /** False until the first snapshot arrives. */
-export const useIsKnown = (): boolean => useSyncExternalStore(onState, () => store.picture.isKnown);
+export const useIsKnown = (): boolean => useSyncExternalStore(onState, () => store.view.isKnown);
 
-export const useHasQuorum = (): boolean => useSyncExternalStore(onState, () => store.picture.standing.hasQuorum);
-export const useLeaderId = (): string | null => useSyncExternalStore(onState, () => store.picture.standing.leaderId);
-export const useClusterName = (): string => useSyncExternalStore(onState, () => store.picture.cluster);
+export const useHasQuorum = (): boolean => useSyncExternalStore(onState, () => store.view.standing.hasQuorum);
+export const useLeaderId = (): string | null => useSyncExternalStore(onState, () => store.view.standing.leaderId);
+export const useClusterName = (): string => useSyncExternalStore(onState, () => store.view.cluster);
 /** True where whoever reaches a coordinator can change members. */
-export const useIsExposed = (): boolean => useSyncExternalStore(onState, () => store.picture.isExposed);
-export const useBrakes = (): readonly Brake[] => useSyncExternalStore(onState, () => store.picture.brakes);
+export const useIsExposed = (): boolean => useSyncExternalStore(onState, () => store.view.isExposed);
+export const useBrakes = (): readonly Brake[] => useSyncExternalStore(onState, () => store.view.brakes);
 export const useLink = (): Link => useSyncExternalStore(onLink, () => store.link);
 
 /** Changes since the page was opened, newest first. */

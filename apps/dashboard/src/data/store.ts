@@ -21,7 +21,7 @@ const HIDDEN_MS = 2000;
 type Listener = () => void;
 
 class ClusterStore {
-  picture = new View();
+  view = new View();
   link: Link = { state: 'opening' };
   changes: readonly LiveChange[] = [];
   /** All members sorted by name, with the scores that they had at the last state change. */
@@ -54,7 +54,7 @@ class ClusterStore {
 
   /** Age of the displayed data. Milliseconds. */
   ageMs(): number {
-    return this.picture.standing.ageMs + performance.now() - this.heardMs;
+    return this.view.standing.ageMs + performance.now() - this.heardMs;
   }
 
   private take(heard: ToTab): void {
@@ -66,7 +66,7 @@ class ClusterStore {
     }
     const { message, quietMs } = heard;
     this.heardMs = performance.now() - quietMs;
-    const { nodeIds, isNews } = this.picture.take(message);
+    const { nodeIds, isNews } = this.view.take(message);
     if (message.kind === 'member' || message.kind === 'brakes')
       this.changes = [{ ...message, atUnixMs: Date.now() }, ...this.changes].slice(0, CHANGES_MAX);
     if (isNews) this.note('state');
@@ -76,7 +76,7 @@ class ClusterStore {
 
   /** Clears the data, so that the next user cannot see it. */
   private forget(): void {
-    this.picture = new View();
+    this.view = new View();
     this.changes = [];
     this.note('state');
     this.note('scores');
@@ -105,7 +105,7 @@ class ClusterStore {
   }
 
   private sort(isNews: boolean): void {
-    const { members } = this.picture;
+    const { members } = this.view;
     // Comparing names is slow, and needed only when there is a new one.
     const kept = this.scored.map(({ nodeId }) => members.get(nodeId)).filter((member) => member !== undefined);
     this.scored = kept.length === members.size ? kept : [...members.values()].toSorted(byName);

@@ -8,29 +8,29 @@ export type Tab = (message: ToTab) => void;
 
 export class Hub {
   private readonly tabs = new Set<Tab>();
-  private picture = new View();
+  private view = new View();
   private link: Link = { state: 'opening' };
   private heardMs = 0;
   private readonly stream = new GatewayStream({
     onMessage: (message) => {
-      const brief = inBrief(message, (nodeId) => this.picture.members.get(nodeId)?.healthScore);
-      this.picture.take(brief);
+      const brief = inBrief(message, (nodeId) => this.view.members.get(nodeId)?.healthScore);
+      this.view.take(brief);
       this.heardMs = performance.now();
       this.tell({ kind: 'message', message: brief, quietMs: 0 });
     },
     onLink: (link) => {
       this.link = link;
       // Clear the data on sign-out, so that tabs that join later do not get it.
-      if (link.state === 'signed-out') this.picture = new View();
+      if (link.state === 'signed-out') this.view = new View();
       this.tell({ kind: 'link', link });
     },
   });
 
   add(tab: Tab): void {
-    if (this.picture.isKnown)
+    if (this.view.isKnown)
       tab({
         kind: 'message',
-        message: { kind: 'snapshot', status: this.picture.status() },
+        message: { kind: 'snapshot', status: this.view.status() },
         quietMs: performance.now() - this.heardMs,
       });
     tab({ kind: 'link', link: this.link });
@@ -42,7 +42,7 @@ export class Hub {
     this.tabs.delete(tab);
     if (this.tabs.size > 0) return;
     this.stream.close();
-    this.picture = new View();
+    this.view = new View();
     this.link = { state: 'opening' };
   }
 

@@ -20,34 +20,34 @@ const full = (nodeId: string, healthScore: number, checks: { name: string; ok: b
 };
 const standing = { hasQuorum: true, leaderId: 'c-1', index: 5, term: 2 };
 
-test('a gateway of the version before, which tells everything each second, gives the same picture', () => {
-  const picture = new View();
+test('a gateway of the version before, which tells everything each second, gives the same view', () => {
+  const view = new View();
   const take = (message: WatchMessage) =>
-    picture.take(inBrief(message, (nodeId) => picture.members.get(nodeId)?.healthScore));
+    view.take(inBrief(message, (nodeId) => view.members.get(nodeId)?.healthScore));
   const members = [full('a', 90.4), full('b', 70.2, [{ name: 'disk', ok: false }])];
   const membership = Object.fromEntries(members.map((member) => [member.nodeId, member]));
   const status = { cluster: 'muster', totalNodes: 2, healthyNodes: 2, ageMs: 0, brakes: [], membership, ...standing };
   expect(take({ kind: 'snapshot', status })).toEqual({ nodeIds: null, isNews: true });
-  expect(picture.members.get('a')).toMatchObject({ healthScore: 90, worst: null });
-  expect(picture.members.get('b')).toMatchObject({ worst: { term: 'checks', check: 'disk' } });
-  expect(picture.members.get('a')).not.toHaveProperty('vitals');
-  const before = picture.members.get('a');
+  expect(view.members.get('a')).toMatchObject({ healthScore: 90, worst: null });
+  expect(view.members.get('b')).toMatchObject({ worst: { term: 'checks', check: 'disk' } });
+  expect(view.members.get('a')).not.toHaveProperty('vitals');
+  const before = view.members.get('a');
   const pulses = [full('a', 90.1), full('b', 64.6)];
   expect(take({ kind: 'pulse', ...standing, pulses })).toEqual({ nodeIds: ['b'], isNews: false });
-  expect(picture.members.get('a')).toBe(before);
-  expect(picture.members.get('b')?.healthScore).toBe(65);
+  expect(view.members.get('a')).toBe(before);
+  expect(view.members.get('b')?.healthScore).toBe(65);
 });
 
-test('a change of the leader is news, and a member that left the cluster leaves the picture', () => {
-  const picture = new View();
+test('a change of the leader is news, and a member that left the cluster leaves the view', () => {
+  const view = new View();
   const [member] = someMembers(1, {});
   if (member === undefined) throw new Error('one member was asked for');
-  picture.take({ kind: 'member', index: 5, term: 2, from: null, member });
-  expect(picture.take({ kind: 'pulse', ...standing, ageMs: 0, scores: [] }).isNews).toBe(true);
-  expect(picture.take({ kind: 'pulse', ...standing, ageMs: 0, scores: [] }).isNews).toBe(false);
-  expect(picture.take({ kind: 'removed', index: 6, term: 2, nodeId: 'a-1' })).toEqual({
+  view.take({ kind: 'member', index: 5, term: 2, from: null, member });
+  expect(view.take({ kind: 'pulse', ...standing, ageMs: 0, scores: [] }).isNews).toBe(true);
+  expect(view.take({ kind: 'pulse', ...standing, ageMs: 0, scores: [] }).isNews).toBe(false);
+  expect(view.take({ kind: 'removed', index: 6, term: 2, nodeId: 'a-1' })).toEqual({
     nodeIds: ['a-1'],
     isNews: true,
   });
-  expect(picture.members.size).toBe(0);
+  expect(view.members.size).toBe(0);
 });

@@ -29,7 +29,7 @@ test('a file of a later release is refused with both formats and the way back, a
   await expect(
     startEmbeddedBroker({ socketPath: join(folder, 'bus.sock'), dataFile: join(left, 'bus.sqlite') }),
   ).rejects.toThrow(
-    /^the embedded bus cannot open \S+: it has format 2, and this release reads format 1: start the newer release again, or move the file away to begin with an empty bus, see docs\/stored-data\.md$/,
+    /^the embedded bus cannot open \S+: it has format 2, and this release reads format 1: start the newer release again, or move the file away to begin with an empty bus, see docs\/reference\/stored-data\.md$/,
   );
   expect(digestsIn(left)).toEqual(before);
 });
