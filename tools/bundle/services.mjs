@@ -12,6 +12,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { adaptations } from './adapt.mjs';
+import { chunking } from './chunks.mjs';
 
 const PROGRAMS = {
   muster: 'apps/cli/dist/main.js',
@@ -52,7 +53,7 @@ export async function bundleServices(root, folder) {
     input: Object.fromEntries(Object.entries(PROGRAMS).map(([name, file]) => [name, join(root, file)])),
     platform: 'node',
     external: [...INSTALLED, ...NOT_USED],
-    plugins: [adaptations(root, Object.values(PROGRAMS))],
+    plugins: [adaptations(root, Object.values(PROGRAMS)), chunking(root)],
     makeAbsoluteExternalsRelative: false,
     onLog(level, log, report) {
       if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message);

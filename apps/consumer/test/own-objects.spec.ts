@@ -205,7 +205,10 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
       await packRecent(database);
       const all = (): Promise<unknown[]> => rowsOf(database, 'SELECT * FROM log_record ORDER BY id');
       const before = await all();
-      await rowsOf(database, /BEGIN;[^`]+COMMIT;/.exec(readFileSync('../../docs/operating/log-storage.md', 'utf8'))![0]);
+      await rowsOf(
+        database,
+        /BEGIN;[^`]+COMMIT;/.exec(readFileSync('../../docs/operating/log-storage.md', 'utf8'))![0],
+      );
       await reopen();
       expect([database.layout.kind, await all(), await seenBy(TEAM)]).toEqual(['table', before, 2]);
     });

@@ -202,10 +202,16 @@ function ownVersion(): string {
   return (createRequire(import.meta.url)('../package.json') as { version: string }).version;
 }
 
+const noSchemas = () => (): never => {
+  throw new Error('a route has a Fastify schema, which services do not compile: check its input with zod');
+};
+
 async function createApp(front: HttpFront, root: DynamicModule, host: ServiceHost): Promise<NestFastifyApplication> {
   const adapter = new FastifyAdapter({
     bodyLimit: BODY_BYTES_MAX,
     return503OnClosing: false,
+    // Handlers check their input with zod. Without compilers of ours, Fastify would load its own at every start.
+    schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
     // The longest name of a member has 128 letters, each of which a client may percent-encode.
     routerOptions: { maxParamLength: 512 },
     // `HttpFront` answers client errors, because it exists before and after Fastify.
