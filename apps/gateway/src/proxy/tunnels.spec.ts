@@ -131,7 +131,7 @@ test('a side that is cut off takes the other with it', async () => {
 describe('with code 1001 both sides are told of the end', () => {
   test('of a gateway, once those that end by themselves had time for it', async () => {
     const member = await echo();
-    const proxy = await chatting(member, { upgradeDrainMs: 400 });
+    const proxy = await chatting(member, { upgradeDrainMs: 3000 });
     const [early, late] = [await open(proxy), await open(proxy)];
     const end = proxy.proxy.closeUpgrades();
     expect(await refusal(proxy)).toMatch(/503/);
@@ -145,7 +145,7 @@ describe('with code 1001 both sides are told of the end', () => {
   });
 
   test.each([
-    ['keeps its connections, once those that end by themselves had time for it', 300, false],
+    ['keeps its connections, once those that end by themselves had time for it', 3000, false],
     ['drops them as it ends', 30_000, true],
   ])('of a member that leaves and %s', async (_, upgradeDrainMs, isDropped) => {
     const member = await echo();

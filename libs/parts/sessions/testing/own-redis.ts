@@ -27,6 +27,8 @@ export class OwnRedis {
 
   async start(...more: readonly string[]): Promise<void> {
     const settings = ['--bind', '127.0.0.1', '--dir', this.folder, '--save', '', '--appendonly', 'yes'];
+    // By default Redis puts writes off while the disk is busy, and a kill would lose them.
+    settings.push('--appendfsync', 'always');
     const server = spawn('redis-server', ['--port', String(this.port), ...settings, ...more], { stdio: 'ignore' });
     const gone = once(server, 'exit');
     this.killed = async () => {
