@@ -6,18 +6,24 @@ import { type ClientTls, secureHttp, type TlsConnectOptions } from '@muster/net'
 const KEEP_ALIVE_MS = 1000;
 /** Those in use have no limit, as with `fetch`, so that open streams delay no other call. */
 const IDLE_PER_INSTANCE = 256;
+/** How often the certificate files are checked for a change. Milliseconds. */
+const CHECK_FILES_EVERY_MS = 10_000;
 const OPTIONS: AgentOptions = { keepAlive: true, timeout: KEEP_ALIVE_MS, maxFreeSockets: IDLE_PER_INSTANCE };
 
 export class Connections {
   private readonly plain = new Agent(OPTIONS);
   /** Made anew when the certificates change. */
   private secure: { readonly tls: TlsConnectOptions; readonly agent: Agent } | null = null;
+  private checkedMs = 0;
 
   constructor(private readonly tls: ClientTls) {}
 
   /** The HTTP agent for `http:` or `https:`. Throws if the certificates have never loaded. */
   agentFor(protocol: string): Agent {
     if (protocol === 'http:') return this.plain;
+    const nowMs = performance.now();
+    if (this.secure !== null && nowMs - this.checkedMs < CHECK_FILES_EVERY_MS) return this.secure.agent;
+    this.checkedMs = nowMs;
     const tls = this.tls.connectOrThrow();
     if (this.secure?.tls === tls) return this.secure.agent;
     if (this.secure !== null) closeIdle(this.secure.agent);
