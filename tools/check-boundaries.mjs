@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { floorOf, FLOORS, PACKAGES, TEST_SUPPORT, whyForbidden } from './boundaries/floors.mjs';
 import { FolderImports } from './boundaries/folders.mjs';
-import { straysIn } from './boundaries/homes.mjs';
+import { straysIn, straysInTest } from './boundaries/homes.mjs';
 import { importsOf } from './boundaries/imports.mjs';
 import { impuritiesIn } from './boundaries/purity.mjs';
 
@@ -19,6 +19,8 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const FURTHER_ENTRIES = new Set(['@muster/gossip-node/protocol']);
 /** The only folder whose production code may import the Kafka client. */
 const KAFKA_DOOR = join('libs', 'adapters', 'messaging', 'src', 'kafka');
+/** Sends heartbeats with the user's own copy, by its public API. */
+const AGENT_DOOR = join('libs', 'sdk', 'agent', 'src', 'kafka-producer.ts');
 
 const folders = new FolderImports();
 const problems = [];
@@ -53,7 +55,7 @@ const packageName = (specifier) => /^(@[^/]*\/)?[^/]*/.exec(specifier)[0];
 function checkImports(project, where, source, projects) {
   const isTest = isTestCode(where);
   const isProduct = !isTest && project.floor !== TEST_SUPPORT;
-  if (isProduct) for (const stray of straysIn(where, source.text)) problem(`${where}: ${stray}`);
+  for (const stray of (isProduct ? straysIn : straysInTest)(where, source.text)) problem(`${where}: ${stray}`);
   for (const { specifier, typeOnly } of importsOf(source)) {
     if (specifier.startsWith('.')) {
       if (isProduct) folders.add(where, specifier);
@@ -75,7 +77,7 @@ function checkImports(project, where, source, projects) {
     if (!isDeclared) problem(`${where}: imports '${name}' without declaring it in ${project.root}/package.json`);
     if (target === undefined && PACKAGES[project.floor]?.includes(name) === false && !isTest)
       problem(`${where}: a project in ${project.floor} must not import '${name}'`);
-    if (name === 'kafkajs' && !where.startsWith(KAFKA_DOOR) && isProduct)
+    if (name === 'kafkajs' && !where.startsWith(KAFKA_DOOR) && where !== AGENT_DOOR && isProduct)
       problem(`${where}: the Kafka client is named under ${KAFKA_DOOR} only`);
   }
 }

@@ -9,6 +9,7 @@
  *   node tools/run.cjs --simulate …      libs/test-support/simulation/dist/main.js
  *   node tools/run.cjs --config-docs …   tools/config-docs.mjs
  *   node tools/run.cjs --api-docs …      tools/api-docs.mjs
+ *   node tools/run.cjs --generate        tools/beat-reader.mjs
  *   node tools/run.cjs --mutants …       tools/mutants.mjs
  *   node tools/run.cjs --surface …       tools/surface/main.mjs
  *   node tools/run.cjs --page …          apps/dashboard/testing/show.ts: the web page with made-up members
@@ -482,6 +483,11 @@ switch (wanted) {
   case '--api-docs':
     prepare(apps(), function () {
       run(path.join('tools', 'api-docs.mjs'), rest);
+    });
+    break;
+  case '--generate':
+    prepare([path.join('libs', 'ground', 'contracts')], function () {
+      run(path.join('tools', 'beat-reader.mjs'), rest);
     });
     break;
   case '--config-docs':

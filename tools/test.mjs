@@ -247,6 +247,7 @@ async function main() {
     await step('dashboards are what their sources say', [join(root, 'tools', 'dashboards.mjs'), '--check']);
     const configDocs = join(root, 'tools', 'config-docs.mjs');
     if (existsSync(configDocs)) await step('docs/reference/configuration.md is up to date', [configDocs, '--check']);
+    await step('the reader of beats is what their schema says', [join(root, 'tools', 'beat-reader.mjs'), '--check']);
     await step('docs/api is what the services say', [join(root, 'tools', 'api-docs.mjs'), '--check']);
     await step('links in the documents lead somewhere', [join(root, 'tools', 'doc-links.mjs')]);
     await step('one version in all places', [join(root, 'tools', 'release', 'version.mjs'), '--check']);

@@ -1,6 +1,7 @@
 /** `npm run bench -- NAME [--json]`: runs one benchmark; without a name, lists them. */
-import { Command, InvalidArgumentError } from 'commander';
+import { messageOf } from '@muster/base';
 import { INSIDE, runInside } from '@muster/test-cluster';
+import { Command, InvalidArgumentError } from 'commander';
 import type { BrokersOptions } from './brokers/brokers.js';
 import { HARMS } from './brokers/harms.js';
 import { addConsumerBenchmarks } from './consumers/commands.js';
@@ -425,7 +426,7 @@ else {
   try {
     await program.parseAsync();
   } catch (error) {
-    console.error(`bench: ${error instanceof Error ? error.message : String(error)}`);
+    console.error(`bench: ${messageOf(error)}`);
     // Do not wait for pending work: every benchmark has cleaned up by now.
     process.exit(1);
   }

@@ -1,9 +1,9 @@
 /** Reports what apps/dashboard measures of the web page in a real browser, with fake members. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { ROOT } from '@muster/test-cluster';
+import { launch } from '@muster/testing';
 import { z } from 'zod';
 import { machineConditions } from './conditions.js';
 import { type BenchReport, spread } from './report.js';
@@ -21,7 +21,7 @@ export async function page({ members, seconds }: PageOptions): Promise<BenchRepo
   const conditions = { ...machineConditions(), members, seconds };
   const program = join(ROOT, 'apps', 'dashboard', 'testing', 'measure.ts');
   const args = [program, '--members', String(members), '--seconds', String(seconds)];
-  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = launch(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   const [said, [code]] = await Promise.all([text(child.stdout), once(child, 'exit') as Promise<[number | null]>]);
   if (code !== 0) throw new Error(`the page could not be measured: ${program} ended with ${code}`);
   const results = measuredSchema

@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, scratchFolder } from '@muster/test-cluster';
 import { findServer } from '@muster/test-servers';
-import { AskedProcess } from '@muster/testing';
+import { IpcProcess } from '@muster/testing';
 import { machineConditions } from './conditions.js';
 import { tell } from './progress.js';
 import { type BenchReport, type BenchResult, spread } from './report.js';
@@ -50,7 +50,7 @@ async function written(
 ): Promise<BenchResult[]> {
   const namespace = `bench-${process.pid}-${count}`;
   const writers = Array.from({ length: processes }, (_, at) =>
-    AskedProcess.start({ name: `writer ${at + 1}`, args: [LOAD, url, namespace], onSaid: () => {} }),
+    IpcProcess.start({ name: `writer ${at + 1}`, args: [LOAD, url, namespace], onSaid: () => {} }),
   );
   try {
     const [first] = writers;

@@ -2,11 +2,11 @@
  * A busy machine for a while: every core kept hot beside a local cluster; counts members that were wrongly called
  * SUSPECT or DOWN.
  */
-import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
-import { z } from 'zod';
 import { type ClusterEvent, clusterEventSchema, memberEventType, type MemberStatus } from '@muster/contracts';
+import { launch } from '@muster/testing';
+import { z } from 'zod';
 import { machineConditions } from './conditions.js';
 import { LocalCluster } from './local-cluster.js';
 import { tellProgress } from './progress.js';
@@ -39,11 +39,11 @@ export async function soak(options: { minutes: number; hotLoops: number | undefi
   const conditions = machineConditions();
   const hotLoops = options.hotLoops ?? availableParallelism();
   const cluster = LocalCluster.start({ portOffset: 23_000 });
-  const hogs: ReturnType<typeof spawn>[] = [];
+  const hogs: ReturnType<typeof launch>[] = [];
   try {
     const members = await cluster.allHealthy(MEMBERS_MIN);
     const { nextSince } = await eventsSince(cluster.coordinatorUrl, 0);
-    for (let hog = 0; hog < hotLoops; hog++) hogs.push(spawn(process.execPath, ['-e', HOT_LOOP], { stdio: 'ignore' }));
+    for (let hog = 0; hog < hotLoops; hog++) hogs.push(launch(process.execPath, ['-e', HOT_LOOP], { stdio: 'ignore' }));
     const scores: number[] = [];
     const endMs = performance.now() + options.minutes * 60_000;
     while (performance.now() < endMs) {

@@ -68,3 +68,24 @@ test('what `npm pack -w` writes needs no private library of the workspace', asyn
   const manifest = await user.run('tar', '-xzOf', /\S+\.tgz/.exec(file)?.[0] ?? file, 'package/package.json');
   expect(manifest.match(/@muster\/\w+/g)).toEqual(['@muster/agent', '@muster/contracts']);
 }, 120_000);
+
+test('without kafkajs, heartbeat.kafka says what to install', async () => {
+  const printed = await run(`const { Agent } = require('muster-agent');
+    const logger = { warn: (text) => text.includes('Kafka') && (console.log(text), agent.stop()), log() {}, error() {} };
+    const agent = new Agent({ ...${OPTIONS}, logger, heartbeat: { kafka: { brokers: ['127.0.0.1:1'] } } });
+    await agent.start();`);
+  expect(printed).toContain('heartbeat.kafka needs the package kafkajs: run npm install kafkajs');
+});
+
+test('sessions work from their own entry without NestJS, and bring their Redis client', async () => {
+  const printed = await run(`const { openStore, Sessions } = await import('muster-agent/sessions');
+    const store = await openStore({ url: 'sqlite:sessions.db', namespace: 'sessions' });
+    const sessions = new Sessions({ store });
+    await sessions.start();
+    console.log(await sessions.count());
+    await sessions.close();
+    const redis = await openStore({ url: 'redis://127.0.0.1:1', namespace: 'sessions' });
+    console.log(await redis.ping().catch((error) => error.name));
+    await Promise.all([store.close(), redis.close()]);`);
+  expect(printed).toBe('0\nStoreError\n');
+});

@@ -1,9 +1,8 @@
 /** Every core of the host busy beside the members: the score says so, and nobody is blamed for it. */
-import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { clusterStatusSchema } from '@muster/contracts';
 import { TestCluster } from '@muster/test-cluster';
-import { eventually } from '@muster/testing';
+import { eventually, launch } from '@muster/testing';
 
 const START_MS = 90_000;
 /** Promised: the score follows the load within that time. */
@@ -12,7 +11,7 @@ const FOLLOWS_MS = 10_000;
 const COST = 10;
 
 let cluster: TestCluster | null = null;
-const loops: ReturnType<typeof spawn>[] = [];
+const loops: ReturnType<typeof launch>[] = [];
 const endLoops = (): void => loops.splice(0).forEach((loop) => loop.kill('SIGKILL'));
 afterEach(async () => {
   endLoops();
@@ -33,7 +32,7 @@ test('hot loops on every core lower the score of a member within 10 s, their end
   // Other work on this machine may keep it from being idle: what counts is the difference.
   const before = await eventually('a score to begin with', score, (now) => now >= 90, START_MS);
   for (let at = 0; at < availableParallelism(); at++)
-    loops.push(spawn(process.execPath, ['-e', 'for (;;);'], { stdio: 'ignore' }));
+    loops.push(launch(process.execPath, ['-e', 'for (;;);'], { stdio: 'ignore' }));
   const busy = await eventually('a lower score', score, (now) => now <= before - COST / 2, FOLLOWS_MS);
   expect((await member())?.healthTerms.find(({ name }) => name === 'cpu')?.value).toBeLessThan(0.6);
   await new Promise((resolve) => setTimeout(resolve, FOLLOWS_MS));

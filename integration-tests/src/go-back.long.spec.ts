@@ -2,13 +2,13 @@
  * A local cluster of the first release runs on with this build, and then with the first release again: Raft store, bus,
  * database and saved view are written by both, and each finds all that the other one kept.
  */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ClusterStatus } from '@muster/contracts';
-import { eventually, until } from '@muster/testing';
+import { eventually, launch, until } from '@muster/testing';
 import { freeOffset, GATEWAY_PORT } from '../testing/free-offset.js';
 import { repositoryFile } from './repository.js';
 
@@ -35,7 +35,7 @@ afterAll(async () => {
 
 async function running(build: string): Promise<void> {
   const program = join(build, 'apps', 'cli', 'dist', 'main.js');
-  const child = spawn(process.execPath, [program, 'up', '--coordinators', '1', '--port-offset', String(offset)], {
+  const child = launch(process.execPath, [program, 'up', '--coordinators', '1', '--port-offset', String(offset)], {
     cwd,
     stdio: ['ignore', 'pipe', 'inherit'],
   });

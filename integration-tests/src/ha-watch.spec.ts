@@ -2,14 +2,14 @@
  * The programs behind `test-ha-cluster.sh` against coordinators that are not what they should be: they have to notice,
  * and say so by their exit code.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from '@muster/testing';
+import { eventually, launch } from '@muster/testing';
 import { repositoryFile } from './repository.js';
 
 /** For the programs to start, ask and end. */
@@ -103,7 +103,7 @@ function start(
   program: string,
   ...args: string[]
 ): { readonly child: ChildProcess; readonly ended: Promise<{ code: number | null; out: string; err: string }> } {
-  const child = spawn(process.execPath, [repositoryFile(`integration-tests/lib/${program}`), ...args]);
+  const child = launch(process.execPath, [repositoryFile(`integration-tests/lib/${program}`), ...args]);
   children.push(child);
   let out = '';
   let err = '';

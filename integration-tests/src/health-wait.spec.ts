@@ -2,9 +2,9 @@
  * What the scripts wait for: members on trial for as long as the cluster itself says, and no longer; and when a change
  * was. Against a gateway that is made up.
  */
-import { spawn } from 'node:child_process';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { launch } from '@muster/testing';
 import { repositoryFile } from './repository.js';
 
 interface Told {
@@ -52,7 +52,7 @@ const waitHealthy = (url: string, withinMs: number): Promise<ProbeEnd> =>
   probe(['healthy', url, '--within', String(withinMs)]);
 
 function probe(args: readonly string[]): Promise<ProbeEnd> {
-  const child = spawn(process.execPath, [repositoryFile('integration-tests/lib/cluster-probe.mjs'), ...args]);
+  const child = launch(process.execPath, [repositoryFile('integration-tests/lib/cluster-probe.mjs'), ...args]);
   let out = '';
   let err = '';
   child.stdout.on('data', (chunk: Buffer) => (out += chunk.toString()));

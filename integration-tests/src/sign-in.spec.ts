@@ -1,10 +1,10 @@
 /** People who are signed in, while gateways are killed and Redis is full or gone. All of them are real processes. */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { programOf, scratchFolder, Service, until } from '@muster/test-cluster';
-import { freePort } from '@muster/testing';
+import { freePort, launch } from '@muster/testing';
 
 /** Above every time limit, so that what takes longer is broken and not slow. */
 const LIMIT_MS = 90_000;
@@ -24,7 +24,7 @@ afterAll(async () => {
 /** Gives what kills it. */
 function startRedis(port: number): () => Promise<void> {
   const settings = ['--bind', '127.0.0.1', '--dir', folder, '--save', '', '--appendonly', 'yes'];
-  const server = spawn('redis-server', ['--port', String(port), ...settings], { stdio: 'ignore' });
+  const server = launch('redis-server', ['--port', String(port), ...settings], { stdio: 'ignore' });
   const gone = once(server, 'exit');
   const kill = async (): Promise<void> => {
     server.kill('SIGKILL');

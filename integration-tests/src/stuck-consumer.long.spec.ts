@@ -1,5 +1,6 @@
 /** A consumer that hangs is seen on what `npm start` starts, where Muster's own consumers are watched and well. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { launch } from '@muster/testing';
 import { StartedCluster } from '../testing/started-cluster.js';
 import { repositoryFile } from './repository.js';
 
@@ -14,7 +15,7 @@ beforeAll(() => {
   const coordinators = cluster.processes().flatMap(({ role, httpUrl }) => (role === 'coordinator' ? [httpUrl!] : []));
   const program = repositoryFile('integration-tests/testing/hanging-service.mjs');
   for (const how of brokers === '' ? [] : ['unwatched', 'exit'])
-    services.set(how, spawn(process.execPath, [program, nameOf(how), how, ...coordinators], { stdio: 'ignore' }));
+    services.set(how, launch(process.execPath, [program, nameOf(how), how, ...coordinators], { stdio: 'ignore' }));
 });
 afterAll(() => services.forEach((service) => service.kill('SIGKILL')));
 

@@ -1,10 +1,10 @@
 /** The real Prometheus and its `promtool`, and the queries of the dashboards as Grafana would send them. */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort } from '@muster/testing';
+import { freePort, launch } from '@muster/testing';
 import { repositoryFile } from '../src/repository.js';
 
 export const ALERTS_FILE = repositoryFile('docker/prometheus/alerts.yml');
@@ -88,7 +88,7 @@ export async function startPrometheus(targets: readonly { job: string; url: stri
     `--web.listen-address=${address}`,
     '--log.level=error',
   ];
-  const child = spawn('prometheus', args, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = launch('prometheus', args, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
   const ended = once(child, 'exit');
   const ask = async <T>(path: string): Promise<T> => {
     const response = await fetch(`http://${address}/api/v1/${path}`, { signal: AbortSignal.timeout(30_000) });

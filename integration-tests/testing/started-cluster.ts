@@ -1,11 +1,12 @@
 /**
  * What `npm start` starts, for the tests of one file, moved to ports that are free; and what users run against it.
  */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { launch } from '@muster/testing';
 import { repositoryFile } from '../src/repository.js';
 import { freeOffset, GATEWAY_PORT } from './free-offset.js';
 
@@ -95,7 +96,7 @@ export class StartedCluster {
       ...this.more,
     ];
     const env = { ...process.env, ...settings };
-    const up = spawn(process.execPath, args, { cwd: this.cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
+    const up = launch(process.execPath, args, { cwd: this.cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [up.stdout, up.stderr])
       stream.on('data', (chunk: Buffer) => (this.printed += chunk.toString()));
     this.up = up;

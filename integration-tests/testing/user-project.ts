@@ -1,8 +1,9 @@
 /** A folder of somebody who has never seen the checkout, and the examples of the manuals as they would copy them. */
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { launch } from '@muster/testing';
 import { repositoryFile } from '../src/repository.js';
 
 const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
@@ -47,7 +48,7 @@ export class UserProject {
   }
 
   start(command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): Started {
-    const child = spawn(command, args, { ...this.shell(env), detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = launch(command, args, { ...this.shell(env), detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
     let output = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (output += text.toString()));
     const closed = new Promise((resolve) => child.once('close', resolve));

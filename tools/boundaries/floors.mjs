@@ -10,6 +10,8 @@ const WITHIN_FLOOR = {
   config: ['net'],
   'raft-group': ['raft'],
   history: ['membership'],
+  'backend-membership': ['cluster-api'],
+  sightings: ['evidence', 'explain', 'health-score', 'membership'],
   evidence: ['explain', 'failure-detector', 'health-score', 'membership'],
 };
 /** npm packages that a floor may import. Other floors may import any that they declare. */

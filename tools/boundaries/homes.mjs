@@ -23,6 +23,28 @@ const HOMES = [
     pattern: /(URL|exchange|fetch)\([^)]*cluster\/watch/,
     homes: ['libs/adapters/cluster-watch/', PAGE],
   },
+  {
+    subject: 'the inside of kafkajs',
+    pattern: /'kafkajs\/src\//,
+    homes: ['libs/adapters/messaging/src/kafka/internals/'],
+  },
+  {
+    subject: 'a read route below /cluster',
+    pattern: /@Controller\('cluster'\)[^]*@(Get\('(status|members|watch|events)|Post\('beats)/,
+    homes: ['libs/features/cluster-api/'],
+  },
+  { subject: "a loop over an observer's effects", pattern: /\bobserver\.step\(/, homes: ['libs/cores/evidence/'] },
+  {
+    subject: 'a lock through SQLite',
+    pattern: /DatabaseSync\([^)]*lock/,
+    homes: ['libs/ground/sqlite-files/'],
+  },
+  {
+    subject: 'the message of a thrown value',
+    pattern: /(\w+) instanceof Error \? \1\.message : String\(/,
+    // These cannot import the rest of the ground floor.
+    homes: ['libs/ground/base/', 'libs/ground/', 'libs/cores/', PAGE],
+  },
   { subject: 'a private path of a library', pattern: /from '(undici|fastify|prom-client)\/lib\//, homes: [] },
 ];
 
@@ -31,3 +53,12 @@ export const straysIn = (where, text) =>
   HOMES.filter(({ pattern, homes }) => pattern.test(text) && !homes.some((home) => where.startsWith(home))).map(
     ({ subject, homes: [home] }) => (home === undefined ? `must not use ${subject}` : `${subject} belongs in ${home}`),
   );
+
+/** Test code that may call `spawn`: the launcher, and what is about processes that outlive their parent. */
+const SPAWNERS = /(test-process|own-network|launchers\.spec|local-cluster\.spec)\.ts$/;
+
+/** The same for test code. */
+export const straysInTest = (where, text) =>
+  /import \{[^}]*\bspawn\b[^}]*\} from 'node:child_process'/.test(text) && !SPAWNERS.test(where)
+    ? ['start a process with TestProcess or launch of @muster/testing']
+    : [];

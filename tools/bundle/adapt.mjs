@@ -12,14 +12,14 @@ const MOVED = {
   'libs/sdk/agent/dist/engine/worker-program.js': ["'./worker-entry.js'", "'./agent-worker.js'"],
   'libs/adapters/raft-node/dist/driver/raft-thread.js': ["'./worker-entry.js'", "'./raft-worker.js'"],
   'apps/gateway/dist/threads/proxy-threads.js': ["'./worker-entry.js'", "'./proxy-worker.js'"],
-  'apps/gateway/dist/page/serve-page.js': ["'../../../dashboard/dist/web/'", "'./web/'"],
+  'apps/gateway/dist/page/page.module.js': ["'../../../dashboard/dist/web/'", "'./web/'"],
 };
 const REPLACED = {
-  'libs/parts/service-host/dist/api-docs-assets.js':
+  'libs/parts/service-host/dist/openapi/api-docs-assets.js':
     "import { join } from 'node:path'; export const assetsFolder = () => join(import.meta.dirname, 'swagger-ui');",
-  'libs/adapters/messaging/dist/kafka/records/quicken-kafkajs.js': 'export const quickenKafkajs = () => undefined;',
+  'libs/adapters/messaging/dist/kafka/internals/quicken-kafkajs.js': 'export const quickenKafkajs = () => undefined;',
 };
-const KAFKA_PARTS = 'libs/adapters/messaging/dist/kafka/records/replacements.js';
+const KAFKA_PARTS = 'libs/adapters/messaging/dist/kafka/internals/replacements.js';
 
 /** Bundlers follow `require`, but not `createRequire`. */
 const REQUIRED = /createRequire\(import\.meta\.url\)\((['"][^'"]+['"])\)/g;

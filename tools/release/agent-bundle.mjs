@@ -11,12 +11,20 @@ import { libraryFolder } from '../workspace.mjs';
 const LAZY_CONTRACTS = './lazy-contracts.cjs';
 const BEAT_READER = 'beat-reader';
 
-/** The module of a library that the package exports. The index of gossip is for our own services. */
-export const mainOf = (library) => (library === 'gossip-node' ? 'for-agents' : 'index');
+/** Parts of the package that are not the index of a library, as LIBRARY/MODULE. */
+const MODULES = {
+  'gossip-node': 'gossip-node/for-agents',
+  sessions: 'sessions/without-nest',
+  'nest-sessions': 'sessions/nest/sessions.module',
+};
+export const moduleOf = (part) => MODULES[part] ?? `${part}/index`;
 
-/** Resolves with the names that each library exports. */
+/** Resolves with the names that each part exports. */
 export async function bundleAgent(root, folder, libraries) {
-  const compiled = (library, file = mainOf(library)) => join(libraryFolder(root, library), 'dist', `${file}.js`);
+  const compiled = (part, file) => {
+    const [library, ...path] = moduleOf(part).split('/');
+    return join(libraryFolder(root, library), 'dist', `${file ?? path.join('/')}.js`);
+  };
   // The text stays in memory, once in each thread.
   const [worker] = await build(
     { input: compiled('agent', 'engine/worker-entry'), plugins: [plainRequires] },
@@ -67,14 +75,17 @@ const plainRequires = {
 };
 
 /**
- * Bundlers accept a missing package only inside `try`, and NestJS is optional. An ES module written by esbuild has no
+ * Bundlers accept a missing package only inside `try`, and NestJS and kafkajs are optional. An ES module written by esbuild has no
  * `require` for Node's own modules.
  */
 const forBundlers = {
   name: 'for-bundlers',
   renderChunk: (code) =>
     code
-      .replaceAll(/require\("@nestjs\/\w+"\)/g, '(() => { try { return $&; } catch (error) { throw error; } })()')
+      .replaceAll(
+        /require\("(@nestjs\/\w+|kafkajs)"\)/g,
+        '(() => { try { return $&; } catch (error) { throw error; } })()',
+      )
       .replaceAll(/require\(("node:[\w/]+")\)/g, '(process.getBuiltinModule?.($1) ?? $&)'),
   generateBundle(_options, files) {
     for (const file of Object.values(files)) file.code = inAscii(file.code);
@@ -84,7 +95,7 @@ const forBundlers = {
 async function build(input, output) {
   const made = await rolldown({
     platform: 'node',
-    external: [/^@nestjs\//, '@muster/contracts', 'prom-client', 'zod'],
+    external: [/^@nestjs\//, '@muster/contracts', 'kafkajs', 'prom-client', 'zod'],
     onLog(_level, log) {
       throw new Error(log.message);
     },

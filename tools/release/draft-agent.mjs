@@ -4,11 +4,18 @@
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import { bundleAgent, mainOf } from './agent-bundle.mjs';
+import { bundleAgent, moduleOf } from './agent-bundle.mjs';
 import { libraryFolder } from '../workspace.mjs';
 
 /** The libraries that each entry of the package exports. */
-const ENTRIES = { index: ['agent', 'client'], client: ['client'], contracts: ['contracts'], gossip: ['gossip-node'] };
+const ENTRIES = {
+  index: ['agent', 'client'],
+  client: ['client'],
+  contracts: ['contracts'],
+  gossip: ['gossip-node'],
+  sessions: ['sessions'],
+  'nest-sessions': ['nest-sessions'],
+};
 const LIBRARIES = [...new Set(Object.values(ENTRIES).flat())];
 const NODE_MAJOR_MIN = 20;
 /** Runs before anything is loaded that an old Node could not parse. */
@@ -19,13 +26,13 @@ export async function draftAgent(root, folder, version) {
   const write = (file, lines) => writeFileSync(join(folder, file), `${lines.join('\n')}\n`);
   for (const [entry, libraries] of Object.entries(ENTRIES)) {
     const exported = libraries.flatMap((name) => names[name]).join(', ');
-    const types = libraries.map((name) => `export * from './types/${name}/${mainOf(name)}.js';`);
+    const types = libraries.map((name) => `export * from './types/${moduleOf(name)}.js';`);
     write(`${entry}.cjs`, [GUARD, ...libraries.map((name) => `Object.assign(exports, require('./lib/${name}.cjs'));`)]);
     write(`${entry}.mjs`, [`import all from './${entry}.cjs';`, `export const { ${exported} } = all;`]);
     write(`${entry}.d.ts`, types);
     write(`${entry}.d.mts`, types);
   }
-  for (const name of LIBRARIES) copyTypes(root, join(folder, 'types'), `${name}/${mainOf(name)}`);
+  for (const name of LIBRARIES) copyTypes(root, join(folder, 'types'), `${moduleOf(name)}`);
   write('package.json', [JSON.stringify(manifestOf(root, version), null, 2)]);
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
   copyFileSync(join(import.meta.dirname, 'muster-agent.md'), join(folder, 'README.md'));
@@ -40,7 +47,7 @@ function copyTypes(root, to, module) {
   const from = posix.dirname(module);
   const text = readFileSync(join(libraryFolder(root, library), 'dist', `${path.join('/')}.d.ts`), 'utf8')
     .replaceAll(/['"]@muster\/([\w-]+)['"]/g, (_, name) => `'${posix.relative(from, name)}/index.js'`)
-    .replaceAll(/^import .* from '@nestjs\//gm, '// @ts-ignore NestJS is optional\n$&')
+    .replaceAll(/^import .* from '(@nestjs\/|ioredis)/gm, '// @ts-ignore That package may be absent\n$&')
     .replace(/^\/\/# sourceMappingURL=.*/m, '');
   mkdirSync(dirname(target), { recursive: true });
   writeFileSync(target, text);
@@ -54,7 +61,8 @@ function manifestOf(root, version) {
     import: { types: `./${name}.d.mts`, default: `./${name}.mjs` },
     require: { types: `./${name}.d.ts`, default: `./${name}.cjs` },
   });
-  const nest = ['@nestjs/common', '@nestjs/core'];
+  // Any kafkajs, so that npm never refuses the package for one that the project uses for other things.
+  const peers = { '@nestjs/common': '^11.0.0 || ^12.0.0', '@nestjs/core': '^11.0.0 || ^12.0.0', kafkajs: '*' };
   return {
     name: 'muster-agent',
     version,
@@ -67,11 +75,13 @@ function manifestOf(root, version) {
       './client': entry('client'),
       './contracts': entry('contracts'),
       './gossip': entry('gossip'),
+      './sessions': entry('sessions'),
+      './nest-sessions': entry('nest-sessions'),
       './package.json': './package.json',
     },
     engines: { node: `>=${NODE_MAJOR_MIN}` },
     dependencies: { 'prom-client': read('agent')['prom-client'], zod: read('contracts').zod },
-    peerDependencies: Object.fromEntries(nest.map((name) => [name, '^11.0.0 || ^12.0.0'])),
-    peerDependenciesMeta: Object.fromEntries(nest.map((name) => [name, { optional: true }])),
+    peerDependencies: peers,
+    peerDependenciesMeta: Object.fromEntries(Object.keys(peers).map((name) => [name, { optional: true }])),
   };
 }

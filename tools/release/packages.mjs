@@ -8,6 +8,7 @@
  */
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -25,7 +26,9 @@ import { libraryFolder } from '../workspace.mjs';
 
 const PACKAGES = ['contracts', 'agent'];
 /** Private libraries: a package that uses one gets a copy in `dist/NAME`. */
-const PRIVATE = ['base', 'consumption', 'lane-server', 'net'];
+const PRIVATE = ['base', 'consumption', 'lane-server', 'net', 'prober', 'sqlite-files'];
+/** The bus changes kafkajs in memory, so its package brings a copy that the application does not share. */
+const OWN_COPIES = ['kafkajs'];
 const OF_THE_WORKSPACE = ['private', 'files', 'scripts', 'devDependencies', 'nx'];
 
 /** Resolves with what npm says of each package: its file name, size and files. */
@@ -52,10 +55,14 @@ function draft(root, name, folder, version) {
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
   const dist = join(folder, 'dist');
   copyCompiled(source, dist, dist);
+  for (const copied of ownCopiesOf(manifest))
+    cpSync(join(root, 'node_modules', copied), join(folder, 'node_modules', copied), { recursive: true });
   for (const library of PRIVATE)
     if (`@muster/${library}` in manifest.dependencies)
       copyCompiled(libraryFolder(root, library), join(dist, library), dist);
 }
+
+const ownCopiesOf = ({ dependencies }) => OWN_COPIES.filter((name) => name in dependencies);
 
 function copyCompiled(source, folder, dist) {
   for (const file of compiledFiles(source)) {
@@ -84,6 +91,7 @@ function manifestFor(manifest, version) {
     license: 'Apache-2.0',
     exports: { '.': { types, default: main } },
     dependencies: Object.fromEntries(dependencies),
+    ...(ownCopiesOf(manifest).length > 0 && { bundleDependencies: ownCopiesOf(manifest) }),
   };
 }
 

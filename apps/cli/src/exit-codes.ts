@@ -27,10 +27,3 @@ export class CliError extends Error {
     super(message, options);
   }
 }
-
-/** The message of any thrown value. Unwraps aggregate errors (both addresses of `localhost`), which have none. */
-export function messageOf(error: unknown): string {
-  if (typeof error !== 'object' || error === null) return String(error);
-  if ('errors' in error && Array.isArray(error.errors)) return error.errors.map(messageOf).join('; ');
-  return 'message' in error ? String(error.message) : JSON.stringify(error);
-}

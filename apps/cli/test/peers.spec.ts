@@ -1,10 +1,10 @@
 /** D1, D2, D3: peers as they are typed, in processes of their own; one of them is an agent of serf. */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { eventually, freePort, until } from '@muster/testing';
+import { eventually, freePort, launch, until } from '@muster/testing';
 
 const MUSTER = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 const SERF_NEEDED = process.env['CI'] !== undefined || spawnSync('serf', ['version']).status === 0;
@@ -36,7 +36,7 @@ function start(
   ...args: readonly string[]
 ): { readonly child: ChildProcess; readonly said: () => string } {
   let text = '';
-  const child = spawn(program, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = launch(program, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (piece: Buffer) => (text += piece.toString()));
   children.push(child);
   return { child, said: () => text };

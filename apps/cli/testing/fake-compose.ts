@@ -1,6 +1,6 @@
 /** A fake of the `docker compose` commands that rollouts use. It recreates containers by the rules of `up`. */
+import type { Sight } from '../src/commands/rollout/judge.js';
 import type { CommandResult } from '../src/context.js';
-import type { Sight } from '../src/rollout/judge.js';
 
 interface Container {
   readonly service: string;

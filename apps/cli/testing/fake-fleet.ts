@@ -1,8 +1,8 @@
 /** Fake processes and cluster for rollouts, in virtual time. The test controls how restarted processes return. */
 import type { MemberStatusView, RaftStatus } from '@muster/contracts';
-import type { Sight } from '../src/rollout/judge.js';
-import { planRollout, type Process } from '../src/rollout/plan.js';
-import { type Cluster, type Outcome, type Place, Rollout } from '../src/rollout/rollout.js';
+import type { Sight } from '../src/commands/rollout/judge.js';
+import { planRollout, type Process } from '../src/commands/rollout/plan.js';
+import { type Cluster, type Outcome, type Place, Rollout } from '../src/commands/rollout/rollout.js';
 
 type Member = Pick<MemberStatusView, 'service' | 'status' | 'marks' | 'incarnation' | 'reason'>;
 

@@ -3,7 +3,7 @@ import type { Logger } from '@muster/contracts';
 import { until } from '@muster/testing';
 import { Registry } from 'prom-client';
 import type { Database } from '../src/database/database.js';
-import { limitNew } from '../src/retention/keeping.js';
+import { limitNew } from '../src/database/keeping.js';
 import { LogUpkeep, type LogUpkeepParts } from '../src/retention/log-upkeep.js';
 import { logTable } from '../src/sink/log-table.js';
 import { DATABASE_KINDS, newDatabase, type TestDatabase } from '../testing/databases.js';

@@ -5,7 +5,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '@muster/testing';
-import type { ConsumerStats } from '../src/stats.controller.js';
+import type { ConsumerStats } from '../src/stats/stats.controller.js';
 import { ConsumerProcess } from '../testing/consumer-process.js';
 import { DATABASE_KINDS, newDatabase, onServer, type TestDatabase } from '../testing/databases.js';
 

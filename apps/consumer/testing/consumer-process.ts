@@ -1,9 +1,7 @@
 /** The consumer as a process of its own, run from source, so that it can be killed the hard way. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { resolve } from 'node:path';
-import { freePort, until } from '@muster/testing';
-import type { ConsumerStats } from '../src/stats.controller.js';
+import { freePort, TestProcess, until } from '@muster/testing';
+import type { ConsumerStats } from '../src/stats/stats.controller.js';
 
 export interface ConsumerProcessFacts {
   readonly busUrl: string;
@@ -15,12 +13,10 @@ export interface ConsumerProcessFacts {
 
 const LOADER = resolve('../../libs/adapters/messaging/testing/run-source.mjs');
 const FROM_SOURCE = ['--conditions=@muster/source', '--import', LOADER, resolve('src/main.ts')];
-const OUTPUT_CHARS_MAX = 20_000;
 
 export class ConsumerProcess {
-  private child: ChildProcess | null = null;
+  private process: TestProcess | null = null;
   private port = 0;
-  private output = '';
 
   constructor(private readonly facts: ConsumerProcessFacts) {}
 
@@ -37,23 +33,13 @@ export class ConsumerProcess {
       MUSTER_HTTP_PORT: String(this.port),
       MUSTER_CLUSTER_COORDINATORS: 'http://127.0.0.1:1',
     };
-    const child = spawn(process.execPath, nodeArgs, { env, stdio: ['ignore', 'pipe', 'pipe'] });
-    const note = (chunk: Buffer): void =>
-      void (this.output = (this.output + chunk.toString()).slice(-OUTPUT_CHARS_MAX));
-    child.stdout.on('data', note);
-    child.stderr.on('data', note);
-    this.child = child;
+    this.process = new TestProcess(process.execPath, nodeArgs, { env });
   }
 
   /** Sends the signal, SIGKILL by default, and returns the exit code. */
   async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<number | null> {
-    const { child } = this;
-    this.child = null;
-    if (child === null || child.exitCode !== null || child.signalCode !== null) return child?.exitCode ?? null;
-    const gone = once(child, 'exit');
-    child.kill(signal);
-    const [code]: unknown[] = await gone;
-    return typeof code === 'number' ? code : null;
+    await this.process?.stop(signal, 60_000);
+    return this.process?.child.exitCode ?? null;
   }
 
   get url(): string {
@@ -62,7 +48,7 @@ export class ConsumerProcess {
 
   /** The answer, or null while the process does not answer with success. */
   async get<T>(path: string): Promise<T | null> {
-    if (this.child?.exitCode !== null) throw new Error(`the consumer ended by itself: ${this.output}`);
+    if (this.process?.isRunning !== true) throw new Error(`the consumer ended by itself: ${this.process?.output}`);
     try {
       const response = await fetch(this.url + path);
       return response.ok ? ((await response.json()) as T) : null;
@@ -79,7 +65,7 @@ export class ConsumerProcess {
 
   async untilReady(): Promise<void> {
     await until(
-      `ready; it said: ${this.output.slice(-2000)}`,
+      `ready; it said: ${this.process?.output.slice(-2000)}`,
       async () => (await this.get('/health/ready')) !== null,
       60_000,
     );

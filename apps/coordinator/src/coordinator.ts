@@ -5,7 +5,7 @@
  * Shutdown: hand over leadership -> announce our leave -> close the lanes -> publish the remaining changes -> close the
  * group. The creator of the bus closes it.
  */
-import { Agent, probe, Reach } from '@muster/agent';
+import { Agent } from '@muster/agent';
 import { isLive, type Logger, type MessageBus } from '@muster/contracts';
 import { type AgreedView, Observer, type ObserverOptions } from '@muster/evidence';
 import { spellSymptom, worstSymptom } from '@muster/explain';
@@ -14,6 +14,7 @@ import { SCORE_DEFAULTS } from '@muster/health-score';
 import { Lanes } from '@muster/lane-server';
 import { type Member, type MembershipRules, membershipRules, type Outcome } from '@muster/membership';
 import type { ClientTls } from '@muster/net';
+import { probe, Reach } from '@muster/prober';
 import { RaftGroup } from '@muster/raft-node';
 import { canAgree, isNeeded, RaftLog } from '@muster/replicated-log';
 import { type Access, coordinatorToken, isLoopback } from '@muster/service-host';
@@ -21,13 +22,13 @@ import type { Registry } from 'prom-client';
 import { type AgreedCommand, AgreedState } from './agreement/agreed-state.js';
 import { ChangeTraces } from './agreement/change-traces.js';
 import { Cluster } from './agreement/cluster.js';
+import { AuthenticatedMembers } from './beats/authenticated-members.js';
 import { BeatIntake } from './beats/beat-intake.js';
 import { BeatRelay } from './beats/beat-relay.js';
 import { Canary } from './beats/canary.js';
 import { askForCompactBeats } from './beats/compact-beats.js';
 import { HeartbeatPartitions } from './beats/heartbeat-partitions.js';
 import { ownBeats } from './beats/own-beats.js';
-import { Vouched } from './beats/vouched.js';
 import type { CoordinatorConfig } from './config.js';
 import type { GroupCredentials } from './connections/group-credentials.js';
 import { groupOptions } from './connections/group-options.js';
@@ -36,12 +37,11 @@ import { passOn } from './connections/leader-client.js';
 import { observeGroups } from './consumer-groups/group-metrics.js';
 import { GroupWatch, readersOf } from './consumer-groups/group-watch.js';
 import { Detection, type DetectionOptions } from './detection/detection.js';
-import { Orders } from './http/orders.js';
-import { Streams } from './http/streams.js';
-import { Views } from './http/views.js';
 import { CoordinatorMetrics } from './metrics/metrics.js';
 import { observeState } from './metrics/state-metrics.js';
 import { Publisher } from './publishing/publisher.js';
+import { Streams } from './status/streams.js';
+import { Views } from './status/views.js';
 import { type Clock, systemClock } from './time/clock.js';
 
 export interface CoordinatorParts {
@@ -88,8 +88,7 @@ export class Coordinator {
   readonly relay: BeatRelay;
   readonly views: Views;
   readonly streams: Streams;
-  readonly orders: Orders;
-  readonly vouched: Vouched;
+  readonly vouched: AuthenticatedMembers;
   readonly agent: Agent;
   readonly consumerGroups: GroupWatch;
   private readonly publisher: Publisher;
@@ -164,11 +163,10 @@ export class Coordinator {
     });
     const isExposed = parts.access.isOpen && config.tls.clientCerts !== 'require' && !isLoopback(config.http.host);
     if (isExposed) logger.warn({ host: config.http.host }, EXPOSED);
-    this.vouched = new Vouched(parts.access, config.coordinator.membersMax);
+    this.vouched = new AuthenticatedMembers(parts.access, config.coordinator.membersMax);
     const isLoopbackOnly = isLoopback(config.access.publishedOn ?? '');
     this.views = new Views(this.cluster, this.detection, clock, { isExposed, isLoopbackOnly, vouched: this.vouched });
     this.streams = new Streams(this.cluster, this.views, config.coordinator.watchersMax);
-    this.orders = new Orders(this.cluster, this.views, clock);
     this.intake = this.intakeOf(canary);
     this.consumerGroups = groupWatchOf(parts, this.views);
     this.relay = relayOf(parts, group);
@@ -212,6 +210,10 @@ export class Coordinator {
       this.consumerGroups.lead(cluster.mandate().isLeader);
       if (cluster.mandate().isLeader) void cluster.agreeOnRules(this.clock.nowUnixMs());
     };
+    this.parts.access.onReload(() => {
+      this.lanes.judgeAgain();
+      this.vouched.judgeAgain();
+    });
     cluster.onMandate(lead);
     // A later version may have rules that the one before did not know.
     cluster.onRaise(lead);

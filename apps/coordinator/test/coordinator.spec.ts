@@ -18,7 +18,7 @@ import {
 import { eventually } from '@muster/testing';
 import { beat } from '../testing/beats.js';
 import { beating, endAll, overBus, start, stream } from '../testing/coordinator-app.js';
-import { MemoryBus, placeOf } from '../testing/memory-bus.js';
+import { MemoryBus, cursorOf } from '../testing/memory-bus.js';
 
 afterEach(endAll);
 
@@ -135,7 +135,7 @@ test('a bus that is up but brings nothing kills nobody', async () => {
 
 test('a partition that brings nothing protects those whose beats it carries, and nobody else', async () => {
   const { bus, until, status } = await start();
-  const partition = (nodeId: string): number => placeOf(nodeId, HEARTBEATS_TOPIC.partitionCount);
+  const partition = (nodeId: string): number => cursorOf(nodeId, HEARTBEATS_TOPIC.partitionCount);
   // Enough members that two silent ones do not engage the brake.
   const others = ['n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8'];
   expect(others.map(partition)).not.toContain(partition('n1'));

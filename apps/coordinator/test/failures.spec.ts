@@ -8,8 +8,7 @@ import { join } from 'node:path';
 import { type ClusterStatus, clusterStatusSchema, type MemberStatusView, whySchema } from '@muster/contracts';
 import { startService } from '@muster/service-host';
 import { eventually, freePort } from '@muster/testing';
-import { AppModule } from '../src/app.module.js';
-import { coordinatorSchema } from '../src/config.js';
+import { coordinatorService } from '../src/coordinator-service.js';
 import { MemberProcess } from '../testing/member-process.js';
 import { MemoryBus } from '../testing/memory-bus.js';
 
@@ -28,28 +27,25 @@ afterEach(async () => {
 /** One coordinator, and members in processes of their own; silence alone would take half a minute to kill one. */
 async function start(nodeIds: readonly string[]) {
   const bus = new MemoryBus();
-  const service = await startService({
-    env: {
-      MUSTER_HTTP_HOST: '127.0.0.1',
-      MUSTER_HTTP_PORT: '0',
-      MUSTER_NODE_ID: 'c1',
-      MUSTER_RAFT_HOST: '127.0.0.1',
-      MUSTER_RAFT_PORT: String(await freePort()),
-      MUSTER_RAFT_HEARTBEAT_MS: '20',
-      MUSTER_RAFT_ELECTION_TIMEOUT_MS: '100',
-      MUSTER_NODE_DATA_DIR: folder,
-      MUSTER_HEARTBEAT_INTERVAL_MS: String(INTERVAL_MS),
-      MUSTER_FAILURE_TIMEOUT_MS: '30000',
-      MUSTER_STABILISATION_PERIOD_MS: '500',
-      MUSTER_LOG_LEVEL: 'silent',
-    },
-    service: 'coordinator',
-    schema: coordinatorSchema,
-    build: (config, host) => AppModule.forRoot(config, host, { bus }),
-    gate: (app, config) => AppModule.gateOf(app, config),
-    configure: (app, config, host) => AppModule.listenTo(app, config, bus, host),
-    upgradeHandler: (app) => AppModule.lanesOf(app),
-  });
+  const service = await startService(
+    coordinatorService(
+      {
+        MUSTER_HTTP_HOST: '127.0.0.1',
+        MUSTER_HTTP_PORT: '0',
+        MUSTER_NODE_ID: 'c1',
+        MUSTER_RAFT_HOST: '127.0.0.1',
+        MUSTER_RAFT_PORT: String(await freePort()),
+        MUSTER_RAFT_HEARTBEAT_MS: '20',
+        MUSTER_RAFT_ELECTION_TIMEOUT_MS: '100',
+        MUSTER_NODE_DATA_DIR: folder,
+        MUSTER_HEARTBEAT_INTERVAL_MS: String(INTERVAL_MS),
+        MUSTER_FAILURE_TIMEOUT_MS: '30000',
+        MUSTER_STABILISATION_PERIOD_MS: '500',
+        MUSTER_LOG_LEVEL: 'silent',
+      },
+      { bus },
+    ),
+  );
   closers.push(() => service.close());
   const url = `http://127.0.0.1:${service.port}`;
   const members = new Map(

@@ -10,9 +10,10 @@ import {
   watchMessageSchema,
   whySchema,
 } from '@muster/contracts';
-import { RaftGroup } from '@muster/raft-node';
+import type { RaftGroup } from '@muster/raft-node';
 import { eventually } from '@muster/testing';
 import { Cluster } from '../src/agreement/cluster.js';
+import { RAFT_CONTROL } from '../src/leader/raft-control.js';
 import { beating, endAll, overBus, start, stream } from '../testing/coordinator-app.js';
 
 afterEach(endAll);
@@ -197,7 +198,7 @@ test('who is gone is forgotten by order, and who is there, or still beats, is no
 
 test('without a quorum an order is refused, and said not to have happened; when the log fails, that nobody knows', async () => {
   const { order, service } = await withMember();
-  const [cluster, group] = [service.app.get(Cluster), service.app.get(RaftGroup)];
+  const [cluster, group] = [service.app.get(Cluster), service.app.get<RaftGroup>(RAFT_CONTROL)];
   const { status, propose } = { status: group.status.bind(group), propose: cluster.propose.bind(cluster) };
   group.status = () => ({ ...status(), hasQuorum: false, contactAgeMs: 60_000 });
   expect(await order('evict')).toMatchObject({

@@ -1,7 +1,6 @@
 /**
  * Coordinators as processes of their own: what a kill leaves behind, and how a process ends whose member cannot go on.
  */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type OperatorResult, operatorResultSchema } from '@muster/contracts';
 import { CoordinatorGroup, type Seat } from '@muster/test-cluster';
-import { eventually, freePort } from '@muster/testing';
+import { eventually, freePort, launch } from '@muster/testing';
 
 const FAST = {
   MUSTER_HEARTBEAT_INTERVAL_MS: '200',
@@ -108,7 +107,7 @@ test('a member that cannot write any more ends its process with code 1, and says
   const folder = mkdtempSync(join(tmpdir(), 'muster-fails-'));
   closers.push(() => rmSync(folder, { recursive: true }));
   // No file of it may grow beyond this: the store of the member is the one that does.
-  const child = spawn('bash', ['-c', `ulimit -f 256; exec "${process.execPath}" "${PROGRAM}"`], {
+  const child = launch('bash', ['-c', `ulimit -f 256; exec "${process.execPath}" "${PROGRAM}"`], {
     // Do not inherit the test run's environment, which may name shared servers.
     env: {
       PATH: process.env['PATH'],

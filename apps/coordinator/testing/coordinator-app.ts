@@ -9,9 +9,7 @@ import { join } from 'node:path';
 import { type Beat, type ClusterStatus, clusterStatusSchema, encodeBeat, HEARTBEATS_TOPIC } from '@muster/contracts';
 import { type RunningService, startService } from '@muster/service-host';
 import { eventually, freePort } from '@muster/testing';
-import { AppModule } from '../src/app.module.js';
-import { coordinatorSchema } from '../src/config.js';
-import { describeCoordinatorApi } from '../src/http/api/api-description.js';
+import { coordinatorService } from '../src/coordinator-service.js';
 import { beat } from './beats.js';
 import { MemoryBus } from './memory-bus.js';
 
@@ -28,31 +26,27 @@ export async function endAll(): Promise<void> {
 /** Everything ten times as fast as by default. A second one in a test has the state of the first. */
 export async function start(bus = new MemoryBus(), env: Record<string, string> = {}) {
   folder ??= mkdtempSync(join(tmpdir(), 'muster-coordinator-'));
-  const service: RunningService = await startService({
-    env: {
-      MUSTER_HTTP_HOST: '127.0.0.1',
-      MUSTER_HTTP_PORT: '0',
-      MUSTER_NODE_ID: 'c1',
-      MUSTER_RAFT_HOST: '127.0.0.1',
-      // Not port 0: forming a group releases and rebinds the port, and an ephemeral one might be taken meanwhile.
-      MUSTER_RAFT_PORT: String(await freePort()),
-      MUSTER_RAFT_HEARTBEAT_MS: '20',
-      MUSTER_RAFT_ELECTION_TIMEOUT_MS: '100',
-      MUSTER_NODE_DATA_DIR: folder,
-      MUSTER_HEARTBEAT_INTERVAL_MS: '100',
-      MUSTER_FAILURE_TIMEOUT_MS: '1500',
-      MUSTER_STABILISATION_PERIOD_MS: '1000',
-      MUSTER_LOG_LEVEL: 'silent',
-      ...env,
-    },
-    service: 'coordinator',
-    schema: coordinatorSchema,
-    build: (config, host) => AppModule.forRoot(config, host, { bus }),
-    describeApi: describeCoordinatorApi,
-    gate: (app, config) => AppModule.gateOf(app, config),
-    configure: (app, config, host) => AppModule.listenTo(app, config, bus, host),
-    upgradeHandler: (app) => AppModule.lanesOf(app),
-  });
+  const service: RunningService = await startService(
+    coordinatorService(
+      {
+        MUSTER_HTTP_HOST: '127.0.0.1',
+        MUSTER_HTTP_PORT: '0',
+        MUSTER_NODE_ID: 'c1',
+        MUSTER_RAFT_HOST: '127.0.0.1',
+        // Not port 0: forming a group releases and rebinds the port, and an ephemeral one might be taken meanwhile.
+        MUSTER_RAFT_PORT: String(await freePort()),
+        MUSTER_RAFT_HEARTBEAT_MS: '20',
+        MUSTER_RAFT_ELECTION_TIMEOUT_MS: '100',
+        MUSTER_NODE_DATA_DIR: folder,
+        MUSTER_HEARTBEAT_INTERVAL_MS: '100',
+        MUSTER_FAILURE_TIMEOUT_MS: '1500',
+        MUSTER_STABILISATION_PERIOD_MS: '1000',
+        MUSTER_LOG_LEVEL: 'silent',
+        ...env,
+      },
+      { bus },
+    ),
+  );
   let isClosed = false;
   const close = async (): Promise<void> => {
     if (!isClosed) await service.close();

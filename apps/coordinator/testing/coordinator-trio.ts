@@ -13,12 +13,12 @@ import {
   clusterStatusSchema,
   EVENTS_TOPIC,
 } from '@muster/contracts';
-import { RaftGroup } from '@muster/raft-node';
+import type { RaftGroup } from '@muster/raft-node';
 import { type RunningService, startService } from '@muster/service-host';
 import { eventually, freePort, until } from '@muster/testing';
 import { Cluster } from '../src/agreement/cluster.js';
-import { AppModule } from '../src/app.module.js';
-import { coordinatorSchema } from '../src/config.js';
+import { coordinatorService } from '../src/coordinator-service.js';
+import { RAFT_CONTROL } from '../src/leader/raft-control.js';
 import { MemoryBus } from './memory-bus.js';
 
 export interface Place {
@@ -76,33 +76,29 @@ export class CoordinatorTrio {
 
   /** Starts a new coordinator, or restarts an earlier one. */
   async open(nodeId: string, env: Readonly<Record<string, string>> = {}): Promise<Place> {
-    const service = await startService({
-      env: {
-        ...FAST,
-        // Not port 0: forming a group releases and rebinds the port, and an ephemeral one might be taken meanwhile.
-        MUSTER_RAFT_PORT: String(await freePort()),
-        MUSTER_NODE_ID: nodeId,
-        MUSTER_NODE_DATA_DIR: this.folder,
-        ...env,
-      },
-      service: 'coordinator',
-      schema: coordinatorSchema,
-      build: (config, host) =>
-        AppModule.forRoot(config, host, {
+    const service = await startService(
+      coordinatorService(
+        {
+          ...FAST,
+          // Not port 0: forming a group releases and rebinds the port, and an ephemeral one might be taken meanwhile.
+          MUSTER_RAFT_PORT: String(await freePort()),
+          MUSTER_NODE_ID: nodeId,
+          MUSTER_NODE_DATA_DIR: this.folder,
+          ...env,
+        },
+        {
           bus: this.bus,
           onFailed: (reason) => void (this.mayFail.has(nodeId) || this.failed.push(`${nodeId}: ${reason}`)),
           discover: () => Promise.resolve(this.urls()),
-        }),
-      gate: (app, config) => AppModule.gateOf(app, config),
-      configure: (app, config, host) => AppModule.listenTo(app, config, this.bus, host),
-      upgradeHandler: (app) => AppModule.lanesOf(app),
-    });
+        },
+      ),
+    );
     const url = `http://127.0.0.1:${service.port}`;
     const place = {
       nodeId,
       url,
       service,
-      group: service.app.get(RaftGroup),
+      group: service.app.get<RaftGroup>(RAFT_CONTROL),
       cluster: service.app.get(Cluster),
       status: async () => clusterStatusSchema.parse(await (await fetch(`${url}/cluster/status`)).json()),
     };

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { RaftJoin, RaftStatus } from '@muster/contracts';
-import type { RaftControl } from '../src/http/raft-control.js';
+import type { RaftControl } from '../src/leader/raft-control.js';
 
 export class FakeWorld {
   readonly groups = new Map<string, FakeGroup>();

@@ -3,18 +3,24 @@
  * with `endFleet`.
  */
 import type { MemberCommand } from '@muster/membership';
-import { Access, type RunningService, startService, tokenGate } from '@muster/service-host';
-import type { DynamicModule } from '@nestjs/common';
+import { ClientTls } from '@muster/net';
+import { Access, startService, tokenGate } from '@muster/service-host';
+import type { DynamicModule, InjectionToken } from '@nestjs/common';
+import { Cluster } from '../src/agreement/cluster.js';
 import { coordinatorSchema } from '../src/config.js';
-import { describeCoordinatorApi } from '../src/http/api/api-description.js';
-import type { AtLeaderOptions } from '../src/http/at-leader.js';
-import { coordinatorHttp } from '../src/http/coordinator-http.js';
-import { Operators } from '../src/http/operators.js';
-import { Orders } from '../src/http/orders.js';
-import { keepRawBodies } from '../src/http/raw-bodies.js';
-import { Streams } from '../src/http/streams.js';
-import { Views } from '../src/http/views.js';
-import { systemClock } from '../src/time/clock.js';
+import { GroupCredentials } from '../src/connections/group-credentials.js';
+import { GroupWatch } from '../src/consumer-groups/group-watch.js';
+import type { AtLeaderOptions } from '../src/leader/at-leader.js';
+import { LEADER_LIMITS } from '../src/leader/leader.module.js';
+import { RAFT_CONTROL } from '../src/leader/raft-control.js';
+import { OrdersModule } from '../src/orders/orders.module.js';
+import { Operators } from '../src/raft/operators.js';
+import { RaftModule } from '../src/raft/raft.module.js';
+import { keepRawBodies } from '../src/raft/raw-bodies.js';
+import { StatusModule } from '../src/status/status.module.js';
+import { Streams } from '../src/status/streams.js';
+import { Views } from '../src/status/views.js';
+import { CLOCK, systemClock } from '../src/time/clock.js';
 import { FakeWorld } from './fake-group.js';
 import { loneCluster } from './lone-cluster.js';
 
@@ -77,25 +83,31 @@ async function start(world: FakeWorld, nodeId: string, { secret, limits, stateBy
   await cluster.propose(join);
   const views = new Views(cluster, { pulse: () => null, next: () => null, why: () => null }, systemClock);
   const streams = new Streams(cluster, views, 10);
-  const build = (_: unknown, host: { metrics: RunningService['host']['metrics'] }): DynamicModule => ({
+  const parts: [InjectionToken, unknown][] = [
+    [RAFT_CONTROL, group],
+    [Cluster, cluster],
+    [Views, views],
+    [Streams, streams],
+    [GroupWatch, null],
+    [GroupCredentials, { secrets: secret === null ? [] : [secret] }],
+    [Access, new Access({ tokens: () => null })],
+    [ClientTls, new ClientTls({})],
+    [CLOCK, systemClock],
+    [LEADER_LIMITS, limits],
+  ];
+  const providers = parts.map(([provide, useValue]) => ({ provide, useValue }));
+  const build = (): DynamicModule => ({
     module: FleetModule,
-    ...coordinatorHttp({
-      raft: group,
-      cluster,
-      views,
-      streams,
-      orders: new Orders(cluster, views, systemClock),
-      secrets: () => (secret === null ? [] : [secret]),
-      limits,
-      metrics: host.metrics,
-    }),
+    global: true,
+    imports: [StatusModule, OrdersModule, RaftModule],
+    providers,
+    exports: providers,
   });
   const service = await startService({
     env: { MUSTER_HTTP_HOST: '127.0.0.1', MUSTER_HTTP_PORT: '0', MUSTER_NODE_ID: nodeId, MUSTER_LOG_LEVEL: 'silent' },
     service: 'coordinator',
     schema: coordinatorSchema,
     build,
-    describeApi: describeCoordinatorApi,
     gate: (app, config) => tokenGate(app.get(Access), config.access),
     configure: (app) =>
       keepRawBodies(app, { stateBytesMax, mayRestore: (headers) => app.get(Operators).check({ headers }) }),

@@ -47,7 +47,7 @@ export class MemoryBus implements MessageBus {
     if (!this.isUp) throw this.away();
     const { partitionCount } = ALL_TOPICS.find(({ name }) => name === topic) ?? { partitionCount: 1 };
     const byPartition = new Map<number, BusRecord[]>();
-    for (const { key, value, headers = {}, partition = placeOf(key, partitionCount) } of records) {
+    for (const { key, value, headers = {}, partition = cursorOf(key, partitionCount) } of records) {
       const record: BusRecord = {
         key,
         value,
@@ -109,7 +109,7 @@ export class MemoryBus implements MessageBus {
 }
 
 /** Any place will do, as long as a key keeps it. */
-export function placeOf(key: string | null, partitionCount: number): number {
+export function cursorOf(key: string | null, partitionCount: number): number {
   let sum = 0;
   for (const character of key ?? '') sum = (sum * 31 + (character.codePointAt(0) ?? 0)) % 65_521;
   return sum % partitionCount;

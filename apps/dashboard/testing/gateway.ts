@@ -1,9 +1,10 @@
 /** A real gateway as a process of its own, compiled before, that follows the given coordinators. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { launch } from '@muster/testing';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const READY_MS_MAX = 60_000;
@@ -22,7 +23,7 @@ export async function runGateway(
   build = ROOT,
 ): Promise<RunningGateway> {
   const folder = mkdtempSync(join(tmpdir(), 'muster-page-'));
-  const child = spawn(process.execPath, [join(build, 'apps', 'gateway', 'dist', 'main.js')], {
+  const child = launch(process.execPath, [join(build, 'apps', 'gateway', 'dist', 'main.js')], {
     stdio: ['ignore', 'ignore', 'inherit'],
     env: {
       PATH: process.env['PATH'],

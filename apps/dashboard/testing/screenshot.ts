@@ -4,12 +4,13 @@
  *
  *     npm run build && node apps/dashboard/testing/screenshot.ts FILE.png
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { launch } from './browser.ts';
+import { launch } from '@muster/testing';
+import { launch as launchBrowser } from './browser.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const PORT_OFFSET = 3000;
@@ -43,7 +44,7 @@ const statusOf = async (nodeId: string): Promise<string | undefined> =>
   ((await (await fetch(`${GATEWAY}/cluster/status`)).json()) as Status).membership[nodeId]?.status;
 
 const folder = mkdtempSync(join(tmpdir(), 'muster-picture-'));
-const cluster = spawn(
+const cluster = launch(
   process.execPath,
   [
     join(ROOT, 'tools', 'run.cjs'),
@@ -68,7 +69,7 @@ try {
       const program = join(ROOT, 'integration-tests', 'lib', 'embedding-service.mjs');
       const args = [program, ROOT, nodeId, String(FIRST_MEMBER_PORT + members.size), ...COORDINATORS];
       const env = { ...process.env, SERVICE: service, ZONE: zone };
-      members.set(nodeId, spawn(process.execPath, args, { stdio: 'ignore', env }));
+      members.set(nodeId, launch(process.execPath, args, { stdio: 'ignore', env }));
       await until(nodeId, async () => (await statusOf(nodeId)) === 'HEALTHY');
     }
   await fetch(`${GATEWAY}/cluster/members/search-3/drain`, {
@@ -82,7 +83,7 @@ try {
     'both to be missed',
     async () => (await Promise.all([statusOf('billing-4'), statusOf('orders-2')])).join() === 'DOWN,SUSPECT',
   );
-  const browser = await launch();
+  const browser = await launchBrowser();
   const page = await browser.newPage({ viewport: SIZE, colorScheme: 'light' });
   await page.goto(`${GATEWAY}/ui/`);
   await page

@@ -2,7 +2,7 @@ import { loadConfig } from '@muster/config';
 import { backendPlace } from './backend-place.js';
 import { gatewaySchema } from './config.js';
 
-const placeOf = (env: Record<string, string>) =>
+const cursorOf = (env: Record<string, string>) =>
   backendPlace(loadConfig(gatewaySchema, { env: { MUSTER_NODE_DATA_DIR: '/data', ...env } }));
 
 test.each<[name: string, env: Record<string, string>, url: string | undefined]>([
@@ -47,5 +47,5 @@ test.each<[name: string, env: Record<string, string>, url: string | undefined]>(
   ],
   ['a gateway that stands alone', { MUSTER_CLUSTER_ENABLED: 'false' }, 'sqlite:/data/cluster-alone.db'],
 ])('B2: with %s members are kept there', (_, env, url) => {
-  expect(placeOf(env)?.url).toBe(url);
+  expect(cursorOf(env)?.url).toBe(url);
 });

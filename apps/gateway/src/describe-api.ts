@@ -1,13 +1,18 @@
-/** Adds to the OpenAPI document what Nest cannot derive: the cluster queries and the proxied routes. */
-import { answerOf, historyPaths, logsAcceptedSchema, storedLogsSchema } from '@muster/contracts';
+/** Adds to the OpenAPI document what no handler describes: the proxied routes, second paths, and the web page. */
+import { answerOf, logsAcceptedSchema, storedLogsSchema } from '@muster/contracts';
 import type { ApiDocument } from '@muster/service-host';
-import { backendPaths } from './backend/backend-paths.js';
-import { discoveryPaths, isDescribedElsewhere } from './discovery/discovery-paths.js';
-import { fleetPaths } from './fleet/fleet-paths.js';
-import { describePage } from './page/page-paths.js';
+import { CONSUL_PATHS } from './discovery/consul-queries.js';
 import { DEFAULT_ROUTES, type Route } from './routes/route.js';
-import { signInPaths } from './sign-in/sign-in-paths.js';
-import { clusterPaths } from './status/cluster-paths.js';
+
+const PAGE = {
+  tags: ['web page'],
+  operationId: 'showPage',
+  summary: 'The web page of the cluster. A browser that opens `/` is led here, and so is `/dashboard`.',
+  responses: {
+    200: { description: 'the page', content: { 'text/html': { schema: { type: 'string' } } } },
+    503: { description: 'it was not built' },
+  },
+};
 
 const NO_PATH = { 404: { description: 'the member has no such path' } };
 const REFUSALS = {
@@ -18,12 +23,15 @@ const REFUSALS = {
 };
 
 export function describeApi(document: ApiDocument): void {
-  Object.assign(document.paths, clusterPaths(), fleetPaths(), discoveryPaths(), signInPaths());
-  Object.assign(document.paths, historyPaths('/cluster/history'));
-  for (const path of Object.keys(document.paths)) if (isDescribedElsewhere(path)) delete document.paths[path];
-  describePage(document);
-  // Nest registers these routes only when there are no coordinators.
-  if ('/cluster/beats' in document.paths) Object.assign(document.paths, backendPaths());
+  for (const [path, { get }] of Object.entries(document.paths) as [string, { get: { operationId: string } }][]) {
+    if (path.startsWith(`${CONSUL_PATHS[1]}/`)) delete document.paths[path];
+    // Operation ids are unique.
+    if (path.startsWith('/api/fleet/')) get.operationId += 'OfFleet';
+  }
+  const { get: events } = document.paths['/cluster/events'] as { get: { responses: Record<200, { content: object }> } };
+  // Only coordinators stream events.
+  Reflect.deleteProperty(events.responses[200].content, 'text/event-stream');
+  document.paths['/ui/'] = { get: PAGE };
   for (const route of DEFAULT_ROUTES)
     for (const rest of route.exact === true ? [''] : ['', '/{path}']) {
       const path = route.prefix + rest;

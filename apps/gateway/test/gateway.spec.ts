@@ -348,9 +348,9 @@ test('the API document has the data path beside the paths of the gateway itself,
     '/cluster/discovery/prometheus',
     '/cluster/status',
     '/cluster/members',
-    '/cluster/members/{id}',
+    '/cluster/members/{nodeId}',
     '/cluster/services',
-    '/cluster/members/{id}/why',
+    '/cluster/members/{nodeId}/why',
     '/cluster/events',
     '/cluster/history',
     '/cluster/coordinators',
@@ -360,7 +360,7 @@ test('the API document has the data path beside the paths of the gateway itself,
     ...['services', 'services/{name}', 'members/{name}', 'at'].map((rest) => `/cluster/history/${rest}`),
     ...OPERATOR_ORDERS.map((order) => `/cluster/members/{nodeId}/${order}`),
   ];
-  expect(Object.keys(paths).filter((path) => path.startsWith('/cluster/'))).toEqual(questions);
+  expect(new Set(Object.keys(paths).filter((path) => path.startsWith('/cluster/')))).toEqual(new Set(questions));
   expect(Object.keys(paths)).toEqual(expect.arrayContaining(['/api/logs', '/api/logs/{path}', '/health/ready']));
   expect(Object.keys(paths['/api/logs'] ?? {})).toEqual(['get', 'head', 'post']);
   for (const operation of Object.values(paths).flatMap((each) => Object.values(each)))

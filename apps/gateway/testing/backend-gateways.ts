@@ -1,8 +1,8 @@
 /** Gateways on one shared backend, and members that send beats to the gateways that a test chooses. */
+import { BackendView } from '@muster/backend-membership';
 import type { Beat } from '@muster/contracts';
 import { membershipRules } from '@muster/membership';
 import { openStore } from '@muster/shared-store';
-import { BackendView } from '../src/backend/backend-view.js';
 import { type CutStore, cutStore } from './cut-store.js';
 import { silentLogger } from './silent-logger.js';
 

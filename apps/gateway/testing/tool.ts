@@ -1,9 +1,9 @@
 /** Third-party programs, run with the configuration that `docs/guides/discovery.md` gives for them. */
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { TestProcess } from '@muster/testing';
 
 /** Where Debian keeps servers, which is not on the path of everybody. */
 const env = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
@@ -33,18 +33,11 @@ export interface Tool {
 export function startTool(program: string, config: string, args: (folder: string) => readonly string[]): Tool {
   const folder = mkdtempSync(join(tmpdir(), 'muster-tool-'));
   writeFileSync(join(folder, 'config'), config);
-  const child = spawn(program, args(folder), { env, cwd: folder, stdio: ['ignore', 'pipe', 'pipe'] });
-  let said = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => (said = (said + text).slice(-100_000)));
+  const tool = new TestProcess(program, args(folder), { env, cwd: folder });
   return {
-    log: () => said,
+    log: () => tool.output,
     stop: async () => {
-      if (child.exitCode === null && child.signalCode === null) {
-        const ended = once(child, 'exit');
-        child.kill('SIGKILL');
-        await ended;
-      }
+      await tool.kill();
       rmSync(folder, { recursive: true, force: true });
     },
   };

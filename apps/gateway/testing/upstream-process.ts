@@ -1,6 +1,5 @@
+import { TestProcess, until } from '@muster/testing';
 /** A member's HTTP server in a process of its own, which can really be killed. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 
 /**
  * Delays each response, so that requests are always in flight. Prints its port as a string, because a number might be
@@ -9,30 +8,16 @@ import { once } from 'node:events';
 const PROGRAM = `
 const server = require('node:http').createServer((request, response) => setTimeout(() => response.end('x'.repeat(900)), 10));
 server.listen(0, '127.0.0.1', () => console.log(String(server.address().port)));
-process.on('disconnect', () => process.exit(0));
 `;
 
-export class UpstreamProcess {
-  private constructor(
-    private readonly child: ChildProcess,
-    readonly url: string,
-  ) {}
-
+export class UpstreamProcess extends TestProcess {
   static async start(): Promise<UpstreamProcess> {
-    const child = spawn(process.execPath, ['-e', PROGRAM], { stdio: ['ignore', 'pipe', 'inherit', 'ipc'] });
-    const [line] = (await once(child.stdout as NodeJS.ReadableStream, 'data')) as [Buffer];
-    return new UpstreamProcess(child, `http://127.0.0.1:${line.toString().trim()}`);
+    const upstream = new UpstreamProcess(process.execPath, ['-e', PROGRAM]);
+    await until('the upstream listens', () => upstream.output.endsWith('\n'));
+    return upstream;
   }
 
-  /** Frozen: its kernel goes on accepting connections, and nobody answers. */
-  pause(): void {
-    this.child.kill('SIGSTOP');
-  }
-
-  async kill(): Promise<void> {
-    if (this.child.exitCode !== null || this.child.signalCode !== null) return;
-    const exited = once(this.child, 'exit');
-    this.child.kill('SIGKILL');
-    await exited;
+  get url(): string {
+    return `http://127.0.0.1:${Number.parseInt(this.output, 10)}`;
   }
 }

@@ -1,36 +1,41 @@
 /** Startup creates the topic before records flow. Shutdown stops new records before the bus closes. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Agent } from '@muster/agent';
-import { type BackOff, backOffMs } from '@muster/base';
+import { Agent } from '@muster/agent';
+import { type BackOff, backOffMs, messageOf } from '@muster/base';
 import { LOGS_TOPIC, type MessageBus } from '@muster/contracts';
-import { whyRefused } from '@muster/messaging';
-import type { ServiceHost } from '@muster/service-host';
-import type { BeforeApplicationShutdown, OnApplicationBootstrap, OnModuleDestroy } from '@nestjs/common';
-import type { FollowService } from './follow/follow.service.js';
-import type { GeneratorService } from './generate/generator.service.js';
-import type { LogPublisher } from './publish/log-publisher.js';
-
-export interface ProducerLifecycleParts {
-  readonly bus: MessageBus;
-  readonly host: ServiceHost;
-  readonly generator: GeneratorService;
-  readonly follow: FollowService;
-  readonly publisher: LogPublisher;
-  readonly agent: Agent;
-}
+import { MESSAGE_BUS, whyRefused } from '@muster/messaging';
+import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import {
+  type BeforeApplicationShutdown,
+  Inject,
+  Injectable,
+  type OnApplicationBootstrap,
+  type OnModuleDestroy,
+} from '@nestjs/common';
+import { FollowService } from './follow/follow.service.js';
+import { GeneratorService } from './generate/generator.service.js';
+import { LogPublisher } from './publish/log-publisher.js';
 
 const RETRY: BackOff = { pauseMsMin: 100, pauseMsMax: 5000 };
 const FLUSH_MS_MAX = 3000;
 const FLUSH_LOOK_MS = 20;
 
+@Injectable()
 export class ProducerLifecycle implements OnApplicationBootstrap, OnModuleDestroy, BeforeApplicationShutdown {
   private readonly stopping = new AbortController();
   private topicsFault: string | null = 'topics are not there yet';
 
-  constructor(private readonly parts: ProducerLifecycleParts) {}
+  constructor(
+    @Inject(MESSAGE_BUS) private readonly bus: MessageBus,
+    @Inject(SERVICE_HOST) private readonly host: ServiceHost,
+    private readonly generator: GeneratorService,
+    private readonly follow: FollowService,
+    private readonly publisher: LogPublisher,
+    private readonly agent: Agent,
+  ) {}
 
   onApplicationBootstrap(): void {
-    const { host, agent } = this.parts;
+    const { host, agent } = this;
     const state = () => this.busState();
     host.health.register('bus', state);
     agent.registerCheck('bus', state);
@@ -39,20 +44,20 @@ export class ProducerLifecycle implements OnApplicationBootstrap, OnModuleDestro
 
   async onModuleDestroy(): Promise<void> {
     this.stopping.abort();
-    this.parts.generator.stop();
-    await this.parts.follow.stop();
+    this.generator.stop();
+    await this.follow.stop();
   }
 
   /** Waits a bounded time for records in flight, so that the logged totals are final. */
   async beforeApplicationShutdown(): Promise<void> {
-    const { publisher, host } = this.parts;
+    const { publisher, host } = this;
     for (const endMs = performance.now() + FLUSH_MS_MAX; publisher.pending() > 0 && performance.now() < endMs;)
       await pause(FLUSH_LOOK_MS);
     host.logger.info({ ...publisher.totals(), unanswered: publisher.pending() }, 'no more records');
   }
 
   private busState(): { ok: boolean; detail: string } {
-    const status = this.parts.bus.status();
+    const status = this.bus.status();
     const { state, detail } = status;
     const refused = whyRefused(status, [LOGS_TOPIC.name]);
     if (refused !== '') return { ok: false, detail: refused };
@@ -65,15 +70,15 @@ export class ProducerLifecycle implements OnApplicationBootstrap, OnModuleDestro
     const { signal } = this.stopping;
     for (let attempt = 0; !signal.aborted; attempt++) {
       try {
-        await this.parts.bus.ensureTopics([LOGS_TOPIC]);
+        await this.bus.ensureTopics([LOGS_TOPIC]);
         this.topicsFault = null;
-        this.parts.generator.start();
-        this.parts.follow.start();
+        this.generator.start();
+        this.follow.start();
         return;
       } catch (error) {
-        const fault = error instanceof Error ? error.message : String(error);
+        const fault = messageOf(error);
         if (fault !== this.topicsFault)
-          this.parts.host.logger.warn({ err: error }, 'the topic for logs cannot be made ready; trying again');
+          this.host.logger.warn({ err: error }, 'the topic for logs cannot be made ready; trying again');
         this.topicsFault = fault.slice(0, 200);
         await pause(backOffMs(RETRY, attempt), undefined, { signal }).catch(() => undefined);
       }

@@ -1,6 +1,5 @@
 /** The producer's service definition: settings, modules, limits. Used by `main` and by in-process tests. */
 import { holdNodeId } from '@muster/agent';
-import { serviceBus } from '@muster/messaging';
 import { dataGate, type ServiceDefinition } from '@muster/service-host';
 import { type ProducerConfig, producerSchema } from './config.js';
 import { receiveBodies } from './intake/received-body.js';
@@ -13,14 +12,7 @@ export const producerService = (
   service: 'producer',
   schema: producerSchema,
   holdNodeId,
-  build: (config, host) => {
-    const bus = serviceBus({ config, host });
-    return ProducerModule.forRoot({ config, host, bus });
-  },
-  describeApi: async (document) => {
-    const { describeProducerApi } = await import('./api-description.js');
-    describeProducerApi(document);
-  },
+  build: (config, host) => ProducerModule.forRoot(config, host),
   gate: (_app, config, host) => dataGate(config, host),
   configure: (app, config) => receiveBodies(app, config.producer.bodyBytesMax),
 });

@@ -1,24 +1,22 @@
 /** `GET /stats`: what this producer has done since it started. */
 import { Allow, SERVICE_CONFIG } from '@muster/service-host';
 import { Controller, Get, Inject } from '@nestjs/common';
+import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
+import { z } from 'zod';
 import type { ProducerConfig } from './config.js';
 import { FollowService } from './follow/follow.service.js';
 import { LogPublisher } from './publish/log-publisher.js';
 
-export interface ProducerStats {
-  readonly produced: number;
-  readonly acknowledged: number;
-  readonly failed: number;
+const statsSchema = z.object({
+  produced: z.int(),
+  acknowledged: z.int(),
+  failed: z.int(),
   /** Rate that was asked for. Records per second. */
-  readonly ratePerSecond: number;
+  ratePerSecond: z.number(),
   /** The followed file; null when there is none. */
-  readonly file: {
-    readonly path: string;
-    readonly offset: number;
-    readonly lagBytes: number;
-    readonly fault: string | null;
-  } | null;
-}
+  file: z.object({ path: z.string(), offset: z.int(), lagBytes: z.int(), fault: z.string().nullable() }).nullable(),
+});
+export type ProducerStats = z.infer<typeof statsSchema>;
 
 @Controller('stats')
 export class StatsController {
@@ -30,6 +28,8 @@ export class StatsController {
 
   @Get()
   @Allow('reader')
+  @ApiOperation({ operationId: 'getStats', summary: 'Records made, acknowledged and failed since the start.' })
+  @ApiOkResponse({ description: 'counts', standardSchema: statsSchema })
   stats(): ProducerStats {
     return {
       ...this.publisher.totals(),

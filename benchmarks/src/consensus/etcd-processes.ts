@@ -1,11 +1,11 @@
 /** Three etcd members with default settings, for comparison. They get the same writes through etcd's HTTP gateway. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { scratchFolder, until } from '@muster/test-cluster';
-import { freePort } from '@muster/testing';
+import { freePort, launch } from '@muster/testing';
 import { z } from 'zod';
 
 const START_MS_MAX = 30_000;
@@ -63,7 +63,7 @@ export class EtcdProcesses {
     ];
     this.children.set(
       name,
-      spawn('etcd', ['--name', name, '--data-dir', join(this.data, name), ...where], { stdio: 'ignore' }),
+      launch('etcd', ['--name', name, '--data-dir', join(this.data, name), ...where], { stdio: 'ignore' }),
     );
   }
 

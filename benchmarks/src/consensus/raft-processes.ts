@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { scratchFolder, until } from '@muster/test-cluster';
-import { AskedProcess, type Launch } from '@muster/testing';
+import { IpcProcess, type Launch } from '@muster/testing';
 import type { Order, Said } from './member.js';
 
 const MEMBER = fileURLToPath(new URL('./member.js', import.meta.url));
@@ -14,13 +14,13 @@ const SETTLE_MS_MAX = 60_000;
 type OrderOf<K extends Order['kind']> = Omit<Extract<Order, { readonly kind: K }>, 'id'>;
 
 class MemberProcess {
-  private readonly process: AskedProcess;
+  private readonly process: IpcProcess;
   role = '';
   term = 0;
   address = '';
 
   constructor(name: string, setup: object, { before, env }: Launch) {
-    this.process = AskedProcess.start({
+    this.process = IpcProcess.start({
       name,
       args: [MEMBER, JSON.stringify(setup)],
       before,

@@ -1,10 +1,10 @@
 /** The `kill -9` trial for etcd leases, a common way to detect crashes: a key expires unless its lease is renewed. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { scratchFolder, until } from '@muster/test-cluster';
-import { freePort } from '@muster/testing';
+import { freePort, launch } from '@muster/testing';
 import { z } from 'zod';
 import { tellProgress } from '../progress.js';
 
@@ -75,9 +75,9 @@ export async function etcdTrials(count: number): Promise<readonly number[]> {
     '--initial-cluster',
     `default=${peer}`,
   ];
-  const server = spawn('etcd', ['--data-dir', data, ...places], { stdio: 'ignore' });
+  const server = launch('etcd', ['--data-dir', data, ...places], { stdio: 'ignore' });
   const stop = new AbortController();
-  const holders: ReturnType<typeof spawn>[] = [];
+  const holders: ReturnType<typeof launch>[] = [];
   try {
     await until('etcd to answer', START_MS_MAX, async () => ((await fetch(`${client}/health`)).ok ? true : undefined));
     const gone = new Map<string, number>();
@@ -87,7 +87,7 @@ export async function etcdTrials(count: number): Promise<readonly number[]> {
     const lane = async (): Promise<void> => {
       while (begun < count) {
         const key = `holder-${++begun}`;
-        const holder = spawn(process.execPath, ['--input-type=module', '-e', HOLDER, client, key], {
+        const holder = launch(process.execPath, ['--input-type=module', '-e', HOLDER, client, key], {
           stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
         });
         holders.push(holder);

@@ -2,9 +2,10 @@
  * The same `kill -9` protocol for Serf, the best known SWIM implementation: agents on loopback, one of them watched,
  * another one killed.
  */
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { type ChildProcess, execFileSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@muster/test-cluster';
+import { launch } from '@muster/testing';
 import { tellProgress } from '../progress.js';
 
 export const SERF_AGENTS = 16;
@@ -38,7 +39,9 @@ class SerfAgent {
       `-join=127.0.0.1:${FIRST_PORT}`,
     ];
     // The first has nobody to join.
-    this.child = spawn('serf', port === FIRST_PORT ? args.slice(0, -1) : args, { stdio: ['ignore', 'pipe', 'ignore'] });
+    this.child = launch('serf', port === FIRST_PORT ? args.slice(0, -1) : args, {
+      stdio: ['ignore', 'pipe', 'ignore'],
+    });
     this.child.stdout?.on('data', (chunk: Buffer) => (this.text += chunk.toString()));
     this.child.on('error', () => undefined);
   }

@@ -1,12 +1,11 @@
 /** HAProxy and nginx for comparison, tuned as well as we can for failing backends. */
-import { spawnSync } from 'node:child_process';
+import { type ChildProcess, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '@muster/test-cluster';
-import { freePort } from '@muster/testing';
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { freePort, launch } from '@muster/testing';
 import type { NodeProxy } from './node-proxies.js';
 
 export interface Peer {
@@ -87,7 +86,7 @@ async function run(
   const port = await freePort();
   const path = join(folder, 'config');
   writeFileSync(path, config(port, folder));
-  const child: ChildProcess = spawn(program, args(path, port), { stdio: ['ignore', 'ignore', 'inherit'] });
+  const child: ChildProcess = launch(program, args(path, port), { stdio: ['ignore', 'ignore', 'inherit'] });
   const stop = async (): Promise<void> => {
     if (child.exitCode === null && child.signalCode === null) {
       const exited = once(child, 'exit');

@@ -1,10 +1,10 @@
 /** Injects the same faults into our members and into serf agents: real processes on loopback. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
-import { freePort, until } from '@muster/testing';
+import { freePort, launch, until } from '@muster/testing';
 import { type BenchResult, spread } from '../report.js';
 
 export type System = 'muster' | 'serf';
@@ -40,7 +40,7 @@ class Cluster {
     ];
     const ours = [process.execPath, join(import.meta.dirname, 'member.js'), name, String(port), String(seed)];
     const [program = '', ...args] = this.system === 'serf' ? serf : ours;
-    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = launch(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     const member: Member = { name, port, child, sees: new Map(), failed: [] };
     createInterface({ input: child.stdout }).on('line', (line) => {
       const [, is, about] = /EventMember(Join|Failed): (\S+)/.exec(line) ?? [];

@@ -1,6 +1,7 @@
 /** Asks some gateways and coordinators in turn, until one gives a usable answer. */
+import { messageOf } from '@muster/base';
 import type { ClusterStatus } from '@muster/contracts';
-import { CliError, EXIT, messageOf } from '../exit-codes.js';
+import { CliError, EXIT } from '../exit-codes.js';
 import { getJson, type JsonAnswer, type Token } from './http-json.js';
 import { tokenAt } from './token-rule.js';
 

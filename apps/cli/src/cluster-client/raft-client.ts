@@ -1,6 +1,7 @@
 /** Collects the Raft status of every coordinator. */
+import { messageOf } from '@muster/base';
 import type { RaftPeer, RaftStatus } from '@muster/contracts';
-import { type CliError, messageOf } from '../exit-codes.js';
+import type { CliError } from '../exit-codes.js';
 import { clusterRefuses, coordinatorsBehind, noCluster } from './cluster-client.js';
 import { getJson, type Token } from './http-json.js';
 import { tokenAt } from './token-rule.js';

@@ -1,9 +1,10 @@
 /** The CA certificates and the client certificate that `muster` uses for HTTPS, read once from the named files. */
 import { resolve } from 'node:path';
+import { messageOf } from '@muster/base';
 import { variableOf } from '@muster/config';
 import { readPem, secureContextOf } from '@muster/net';
 import type { CliContext } from '../context.js';
-import { CliError, EXIT, messageOf } from '../exit-codes.js';
+import { CliError, EXIT } from '../exit-codes.js';
 import { useTls } from './http-json.js';
 
 export interface TlsFlags {

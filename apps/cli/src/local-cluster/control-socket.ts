@@ -6,6 +6,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmdirSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { messageOf } from '@muster/base';
 import type { ProcessRow } from './state-file.js';
 
 export type ControlRequest =
@@ -119,7 +120,7 @@ async function respond(
   try {
     return await handle(request);
   } catch (error) {
-    return { ok: false, reason: 'failed', message: error instanceof Error ? error.message : String(error) };
+    return { ok: false, reason: 'failed', message: messageOf(error) };
   }
 }
 

@@ -1,5 +1,5 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { launch } from '@muster/testing';
 import { leftovers, untilGone } from './leftovers.js';
 import { startTokenOf } from './process-identity.js';
 import type { ClusterState } from './state-file.js';
@@ -16,7 +16,7 @@ const stateOf = (pid: number, startToken: string): ClusterState => ({
 async function child(
   script: string,
 ): Promise<{ pid: number; startToken: string; ended: Promise<unknown>; tell: () => void }> {
-  const started = spawn(process.execPath, ['-e', `console.log('up'); ${script}`], {
+  const started = launch(process.execPath, ['-e', `console.log('up'); ${script}`], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const ended = once(started, 'exit');

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { programsAt } from './programs.js';
 
 test('compiled programs lie each in the folder of its app', () => {
-  const { pathOf, parentGuard } = programsAt('file:///w/apps/cli/dist/commands/up.js');
+  const { pathOf, parentGuard } = programsAt('file:///w/apps/cli/dist/local-cluster/programs.js');
   expect(pathOf('cli')).toBe('/w/apps/cli/dist/main.js');
   expect(pathOf('gateway')).toBe('/w/apps/gateway/dist/main.js');
   expect(parentGuard).toBe('file:///w/apps/cli/dist/parent-guard.js');

@@ -11,8 +11,8 @@ export interface Programs {
   readonly parentGuard: string;
 }
 
-/** `from` is the URL of the calling module, or of the bundle that contains it. */
-export function programsAt(from: string): Programs {
+/** `from` is the URL of this module, or of the bundle that contains it. */
+export function programsAt(from = import.meta.url): Programs {
   const at = (path: string): string => fileURLToPath(new URL(path, from));
   return existsSync(at('./coordinator.js'))
     ? {

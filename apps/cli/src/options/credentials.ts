@@ -1,9 +1,10 @@
 /** Finds an operator's credentials, and asks for confirmation of irreversible actions. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { messageOf } from '@muster/base';
 import { listedLines, variableOf } from '@muster/config';
 import type { CliContext } from '../context.js';
-import { CliError, EXIT, messageOf } from '../exit-codes.js';
+import { CliError, EXIT } from '../exit-codes.js';
 import { readSecret } from '../local-cluster/cluster-secret.js';
 import { findHome } from '../local-cluster/state-file.js';
 

@@ -137,7 +137,7 @@ function phiLines({ phiTrace, silenceMs, phi }: Evidence): string[] {
   ];
 }
 
-interface Look {
+interface ProbeRow {
   readonly by: string;
   readonly result: ProbeResult;
   readonly ageMs: number;
@@ -147,7 +147,7 @@ interface Look {
 }
 
 /** Each prober's latest result, and how often it repeated. `probes` is sorted newest first. */
-function looksOf(probes: Evidence['probes']): Look[] {
+function looksOf(probes: Evidence['probes']): ProbeRow[] {
   return [...Map.groupBy(probes, ({ by }) => by).values()].flatMap((own) => {
     const [newest] = own;
     if (newest === undefined) return [];

@@ -1,8 +1,7 @@
 /** Schemas of the routes for backup and restore. The fields are explained at their types in `@muster/contracts`. */
 import { z } from 'zod';
+import { offsetsSchema } from '../sharding/schemas.js';
 
-/** The next offset to read, by partition. */
-export const offsetsSchema = z.record(z.string().regex(/^(0|[1-9]\d{0,5})$/), z.int().min(0));
 const positionsSchema = z.object({ logs: offsetsSchema, events: offsetsSchema });
 const historySchema = z.looseObject({});
 

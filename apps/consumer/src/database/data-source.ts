@@ -1,10 +1,13 @@
 /** What every database of a consumer has in common: entities, migrations, and how these are run. */
+import { HistoryRetentionEntity } from './entities/history-retention.entity.js';
+import { HistoryTermEntity } from './entities/history-term.entity.js';
+import { LogHoldingEntity } from './entities/log-holding.entity.js';
+import { MemberChangeEntity } from './entities/member-change.entity.js';
 import pg from 'pg';
 import { DataSource, MigrationExecutor } from 'typeorm';
 import type { PostgresDataSourceOptions } from 'typeorm/driver/postgres/PostgresDataSourceOptions.js';
 import { BusPositionEntity } from './entities/bus-position.entity.js';
 import { ClusterEventEntity } from './entities/cluster-event.entity.js';
-import { MemberStateEntity } from './entities/member-state.entity.js';
 import { claimFormat, type Query } from './format.js';
 import { type Layout, settleLayout } from './layout/layout.js';
 import { LogStore1763500000000 } from './migrations/1763500000000-log-store.js';
@@ -23,7 +26,14 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
   type: 'postgres',
   // Otherwise TypeORM searches the disk for the driver, which an installed package has only inside its bundle.
   driver: pg,
-  entities: [ClusterEventEntity, MemberStateEntity, BusPositionEntity],
+  entities: [
+    ClusterEventEntity,
+    BusPositionEntity,
+    MemberChangeEntity,
+    HistoryTermEntity,
+    HistoryRetentionEntity,
+    LogHoldingEntity,
+  ],
   migrations: [
     LogStore1763500000000,
     SeveralChangesPerEntry1763700000000,

@@ -1,12 +1,15 @@
 /** Reads the rows that `@muster/history` needs for a period. */
 import type { Failing, Period } from '@muster/contracts';
-import type { SeenTerm, StoredChange, StoredHistory } from '@muster/history';
+import type { StoredChange, StoredHistory } from '@muster/history';
 import { AppError } from '@muster/service-host';
 import { BY_INDEX } from '../blocks/planner.js';
 import type { Database } from '../database/database.js';
+import { HistoryRetentionEntity } from '../database/entities/history-retention.entity.js';
+import { HistoryTermEntity } from '../database/entities/history-term.entity.js';
+import { MemberChangeEntity } from '../database/entities/member-change.entity.js';
 import { QueryQueue } from '../database/query-queue.js';
 import { queryRows } from '../database/query-rows.js';
-import { changesOf, unixMsOf } from './history-sql.js';
+import { changesOf } from './history-sql.js';
 
 export interface Subject {
   readonly kind: 'service' | 'member';
@@ -17,9 +20,6 @@ type ChangeRow = Omit<StoredChange, 'failing'> & { readonly failing: Failing | n
 
 /** Bounds the memory of a query, and the time for which its arithmetic blocks the event loop. */
 const CHANGES_MAX = 100_000;
-
-const TERMS = `SELECT source, ${unixMsOf('first_seen')} AS "fromUnixMs", ${unixMsOf('last_seen')} AS "toUnixMs" FROM history_term`;
-const KEPT_FROM = `SELECT ${unixMsOf('kept_from')} AS "unixMs" FROM history_retention`;
 
 export class HistoryReader {
   /** One at a time, because the largest result takes a good part of the heap. */
@@ -44,13 +44,13 @@ export class HistoryReader {
       ...(subject === undefined ? [] : [subject.name]),
     ];
     const sql = `${changesOf(subject?.kind ?? 'all')} LIMIT ${this.changesMax + 1}`;
-    const { terms, changes, keptFrom } = await this.database.use(
+    const { terms, changes, retention } = await this.database.use(
       async (manager) => {
         await manager.query(BY_INDEX);
         return {
-          terms: await queryRows<SeenTerm>(manager, TERMS, []),
+          terms: await manager.getRepository(HistoryTermEntity).find(),
           changes: await queryRows<ChangeRow>(manager, sql, parameters),
-          keptFrom: (await queryRows<{ unixMs: number }>(manager, KEPT_FROM, []))[0],
+          retention: await manager.getRepository(HistoryRetentionEntity).findOneBy({ isOnlyRow: true }),
         };
       },
       { transaction: 'snapshot' },
@@ -63,15 +63,17 @@ export class HistoryReader {
       );
     if (changes.length === 0 && subject !== undefined) await this.refuseUnknown(subject);
     const stored = changes.map((row): StoredChange => ({ ...row, failing: row.failing ?? undefined }));
-    return { changes: stored, terms, keptFromUnixMs: keptFrom?.unixMs ?? 0, nowUnixMs };
+    return {
+      changes: stored,
+      terms: terms.map(({ source, firstSeen, lastSeen }) => ({ source, fromUnixMs: +firstSeen, toUnixMs: +lastSeen })),
+      keptFromUnixMs: retention?.keptFrom.getTime() ?? 0,
+      nowUnixMs,
+    };
   }
 
   private async refuseUnknown({ kind, name }: Subject): Promise<void> {
-    const column = kind === 'member' ? 'node_id' : 'service';
-    const found = await this.database.use((manager) =>
-      queryRows(manager, `SELECT 1 FROM member_change WHERE ${column} = $1 LIMIT 1`, [name]),
-    );
-    if (found.length === 0)
+    const where = kind === 'member' ? { nodeId: name } : { service: name };
+    if (!(await this.database.use((manager) => manager.getRepository(MemberChangeEntity).existsBy(where))))
       throw new AppError('HISTORY_UNKNOWN', `no history is stored for a ${kind} named '${name}'`, { statusCode: 404 });
   }
 }

@@ -1,5 +1,11 @@
 /** `GET /history/…`: availability, outages and changes over a period, and the members at a moment. */
-import type { MemberHistory, MembersAt, ServiceHistory, ServicesHistory } from '@muster/contracts';
+import {
+  historyPaths,
+  type MemberHistory,
+  type MembersAt,
+  type ServiceHistory,
+  type ServicesHistory,
+} from '@muster/contracts';
 import {
   type HistoryQuery,
   memberHistory,
@@ -8,11 +14,13 @@ import {
   servicesHistory,
   type StoredHistory,
 } from '@muster/history';
-import { Allow } from '@muster/service-host';
+import { Allow, ApiContract } from '@muster/service-host';
 import { Controller, Get, Inject, Param, Query } from '@nestjs/common';
 import { accepted, answered } from '../query/answers.js';
 import { parseMoment, parseName, parsePeriod } from './history-query.js';
 import { HistoryReader, type Subject } from './history-reader.js';
+
+const PATHS = historyPaths('');
 
 @Controller('history')
 export class HistoryController {
@@ -20,24 +28,28 @@ export class HistoryController {
 
   @Get('services')
   @Allow('reader')
+  @ApiContract(PATHS['/services'])
   async services(@Query() query: unknown): Promise<ServicesHistory> {
     return servicesHistory(...(await this.read(query)));
   }
 
   @Get('services/:name')
   @Allow('reader')
+  @ApiContract(PATHS['/services/{name}'])
   async service(@Param('name') name: string, @Query() query: unknown): Promise<ServiceHistory> {
     return serviceHistory(name, ...(await this.read(query, { kind: 'service', name: accepted(parseName(name)) })));
   }
 
   @Get('members/:name')
   @Allow('reader')
+  @ApiContract(PATHS['/members/{name}'])
   async member(@Param('name') name: string, @Query() query: unknown): Promise<MemberHistory> {
     return memberHistory(name, ...(await this.read(query, { kind: 'member', name: accepted(parseName(name)) })));
   }
 
   @Get('at')
   @Allow('reader')
+  @ApiContract(PATHS['/at'])
   async at(@Query() query: unknown): Promise<MembersAt> {
     const nowUnixMs = Date.now();
     const atUnixMs = accepted(parseMoment(query, nowUnixMs));

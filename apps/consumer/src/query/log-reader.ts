@@ -4,9 +4,10 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ClusterEvent, LogLevel, LogRecord } from '@muster/contracts';
+import { Injectable } from '@nestjs/common';
 import type { SelectQueryBuilder } from 'typeorm';
 import { BY_INDEX } from '../blocks/planner.js';
-import { type Database, SHORT_MS_MAX } from '../database/database.js';
+import { Database, SHORT_MS_MAX } from '../database/database.js';
 import { ClusterEventEntity } from '../database/entities/cluster-event.entity.js';
 import type { Work } from '../database/open-database.js';
 import { queryRows } from '../database/query-rows.js';
@@ -41,6 +42,7 @@ interface EventRow {
   readonly event: ClusterEvent;
 }
 
+@Injectable()
 export class LogReader {
   constructor(private readonly database: Database) {}
 

@@ -13,9 +13,9 @@ import { reindex } from '../blocks/reindexing.js';
 import { vacuum } from '../blocks/vacuum.js';
 import type { Database } from '../database/database.js';
 import { reasonOf } from '../database/error-facts.js';
+import { describeLimits, hoursKept, keptFromUnixMs, LIMIT_OF_DATABASE } from '../database/keeping.js';
 import { reviewLayout } from '../database/layout/review.js';
 import { queryRows } from '../database/query-rows.js';
-import type { LogIntake } from '../sink/log-table.js';
 import {
   deleteBatch,
   type Deletion,
@@ -25,7 +25,6 @@ import {
   OLD_UNCONVERTED,
   sizeCutoff,
 } from './deletions.js';
-import { describeLimits, hoursKept, keptFromUnixMs, LIMIT_OF_DATABASE } from './keeping.js';
 import { StorageMetrics } from './storage-metrics.js';
 
 export interface LogUpkeepParts {
@@ -42,6 +41,13 @@ const DUTY = 0.3;
 /** Number of deleted or reindexed records that triggers a vacuum of the embedded database. A vacuum blocks it. */
 const RECLAIM_AFTER_RECORDS = 20_000;
 const MEGABYTE = 1_000_000;
+
+export interface LogIntake {
+  /** Resolves when a batch of this size may be written. */
+  admit(bytes: number): Promise<void>;
+  /** Called for a record that is dated more than a day ahead. It is stored like any other. */
+  onFuture(record: LogRecord): void;
+}
 
 export class LogUpkeep implements LogIntake {
   private readonly metrics: StorageMetrics;

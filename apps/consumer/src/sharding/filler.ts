@@ -6,10 +6,10 @@
  */
 import { type Imported, type Logger, LOGS_TOPIC } from '@muster/contracts';
 import { copiesFor, furthest, hasReached, type Offsets } from '@muster/log-query';
-import type { Importer } from '../backup/importer.js';
 import { LIMIT_MAX } from '../query/filters.js';
+import type { Holdings } from '../sink/holdings.js';
+import type { Importer } from '../sink/importer.js';
 import type { StoredOffsets } from '../sink/stored-offsets.js';
-import type { Holdings } from './holdings.js';
 import type { PartPage, PartReader } from './part-reader.js';
 import type { PeerHttp, QueryParameters } from './peer-http.js';
 import type { Peer, Peers } from './peers.js';

@@ -1,10 +1,10 @@
 /** Reads some parts from one database: the own one directly, any other through one of its consumers. */
-import { type Ask, PART_COUNT } from '@muster/log-query';
+import { type PartQuery, PART_COUNT } from '@muster/log-query';
 import type { z } from 'zod';
 import { accepted, answered } from '../query/answers.js';
 import { parseLogFilter, parseLogPage } from '../query/filters.js';
 import type { ListOf, LogItem, LogReader } from '../query/log-reader.js';
-import type { Holdings } from './holdings.js';
+import type { Holdings } from '../sink/holdings.js';
 import type { PeerHttp, QueryParameters } from './peer-http.js';
 import type { Peer } from './peers.js';
 import { partCountSchema, partLogsSchema } from './schemas.js';
@@ -33,18 +33,18 @@ export class PartReader {
     return { count: await answered(this.reader.count({ ...filter, ...only(parts) })), complete };
   }
 
-  logs(ask: Ask<Peer>, query: QueryParameters, signal: AbortSignal): Promise<PartPage> {
+  logs(ask: PartQuery<Peer>, query: QueryParameters, signal: AbortSignal): Promise<PartPage> {
     const own = () => this.ownLogs(query, ask.parts);
     return this.read<PartPage & Claim>(ask, { path: '/parts/logs', schema: partLogsSchema, own }, query, signal);
   }
 
-  async count(ask: Ask<Peer>, query: QueryParameters, signal: AbortSignal): Promise<number> {
+  async count(ask: PartQuery<Peer>, query: QueryParameters, signal: AbortSignal): Promise<number> {
     const own = () => this.ownCount(query, ask.parts);
     return (await this.read(ask, { path: '/parts/count', schema: partCountSchema, own }, query, signal)).count;
   }
 
   private async read<T extends Claim>(
-    { holder, parts }: Ask<Peer>,
+    { holder, parts }: PartQuery<Peer>,
     { path, schema, own }: { path: string; schema: z.ZodType<NoInfer<T>>; own: () => Promise<T> },
     query: QueryParameters,
     signal: AbortSignal,

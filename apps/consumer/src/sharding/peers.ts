@@ -8,7 +8,7 @@ import type { Logger } from '@muster/contracts';
 import { furthest, hasReached, type Holder, type Offsets, type Progress } from '@muster/log-query';
 import { z } from 'zod';
 import { reasonOf } from '../database/error-facts.js';
-import type { StoredHolding } from './holdings.js';
+import type { StoredHolding } from '../sink/holdings.js';
 import type { PeerHttp } from './peer-http.js';
 import { reportSchema } from './schemas.js';
 

@@ -1,7 +1,9 @@
 /** Schemas of what consumers of different databases tell each other and their operators. */
 import { logCountSchema, storedLogsSchema } from '@muster/contracts';
 import { z } from 'zod';
-import { offsetsSchema } from '../backup/schemas.js';
+
+/** The next offset to read, by partition. */
+export const offsetsSchema = z.record(z.string().regex(/^(0|[1-9]\d{0,5})$/), z.int().min(0));
 
 const parts = z.array(z.int());
 

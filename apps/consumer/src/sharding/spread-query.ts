@@ -1,7 +1,7 @@
 /** Carries out a query over several databases: sends the requests that `Scatter` asks for, and merges the answers. */
 import { withinMsOrThrow } from '@muster/base';
 import type { MissingParts } from '@muster/contracts';
-import { ALL_PARTS, type Ask, mergePages, partsByHolders, Scatter } from '@muster/log-query';
+import { ALL_PARTS, type PartQuery, mergePages, partsByHolders, Scatter } from '@muster/log-query';
 import { AppError } from '@muster/service-host';
 import { Counter, type Registry } from 'prom-client';
 import { reasonOf } from '../database/error-facts.js';
@@ -28,7 +28,7 @@ interface Gathered<T> extends Missing {
   readonly answers: readonly T[];
   readonly faults: readonly string[];
 }
-type Read<T> = (ask: Ask<Peer>, signal: AbortSignal) => Promise<T>;
+type Read<T> = (ask: PartQuery<Peer>, signal: AbortSignal) => Promise<T>;
 
 /** After this time another holder is asked too. A count reads much more than a page. Milliseconds. */
 const LATE_AFTER_MS = { page: 200, count: 1000 };
@@ -120,7 +120,7 @@ export class SpreadQuery {
       this.requests.inc({ database: ask.holder.database, outcome });
       changed.resolve();
     };
-    const send = async (ask: Ask<Peer>): Promise<void> => {
+    const send = async (ask: PartQuery<Peer>): Promise<void> => {
       const late = setTimeout(() => note(ask, 'late'), lateAfterMs);
       const limitMs = ask.holder.fault === null ? this.parts.statementMsMax : LAST_RESORT_MS_MAX;
       try {

@@ -7,10 +7,10 @@
  */
 import { inSpan } from '@muster/base';
 import { type BusRecord, partitionKey, type RecordBatch, RetryLater } from '@muster/contracts';
+import { AdaptiveTimeout } from '../database/adaptive-timeout.js';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { faultOf, reasonOf } from '../database/error-facts.js';
 import { FREQUENT } from '../database/open-database.js';
-import { Patience } from '../database/patience.js';
 import { queryRows } from '../database/query-rows.js';
 import { isOlder, type PositionStore, type StoredPosition } from './position-store.js';
 import type { SinkMetrics } from './sink-metrics.js';
@@ -44,7 +44,7 @@ const SURPRISES_MAX = 5;
 export class BatchWriter {
   /** Dead-lettered offsets of unfinished batches, by partition, so that a retry does not send them again. */
   private readonly setAside = new Map<string, Set<bigint>>();
-  private readonly patience = new Map<string, Patience>();
+  private readonly patience = new Map<string, AdaptiveTimeout>();
 
   private readonly database: Database;
   private readonly positions: PositionStore;
@@ -165,7 +165,7 @@ export class BatchWriter {
 
   /** Runs `write` with an adaptive timeout, so that a slow server gets more time on the retry. */
   private async patiently<T>(key: string, write: (withinMs: number) => Promise<T>): Promise<T> {
-    const patience = this.patience.get(key) ?? new Patience(SHORT_MS_MAX, this.parts.statementMsMax);
+    const patience = this.patience.get(key) ?? new AdaptiveTimeout(SHORT_MS_MAX, this.parts.statementMsMax);
     this.patience.set(key, patience);
     const startMs = performance.now();
     try {

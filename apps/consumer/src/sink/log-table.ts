@@ -1,19 +1,13 @@
 /** How log records are decoded, and the one statement that stores a batch of them. */
-import { type BusRecord, decodeLog, type LogRecord } from '@muster/contracts';
+import { type BusRecord, decodeLog } from '@muster/contracts';
 import { textArray } from '../blocks/binary-arrays.js';
 import { columnsOf, selectSlices, sliceParameters, writeBlocks } from '../blocks/block-writing.js';
 import { HAS_THIS_WEEK, THIS_WEEK } from '../blocks/partitions.js';
 import { type LogEntry, RECORD_BYTES_MIN, slicesOf } from '../blocks/slices.js';
 import type { Layout } from '../database/layout/layout.js';
 import { storableJson } from '../database/postgres-text.js';
+import type { LogIntake } from '../retention/log-upkeep.js';
 import type { DecodedRow, Insert, SinkTable } from './sink-table.js';
-
-export interface LogIntake {
-  /** Resolves when a batch of this size may be written. */
-  admit(bytes: number): Promise<void>;
-  /** Called for a record that is dated more than a day ahead. It is stored like any other. */
-  onFuture(record: LogRecord): void;
-}
 
 const TIME_UNIX_MS_MAX = Date.UTC(9999, 11, 31, 23, 59, 59, 999);
 const DAY_MS = 86_400_000;

@@ -8,6 +8,7 @@
 import { partitionKey, type TopicPartition } from '@muster/contracts';
 import type { EntityManager } from 'typeorm';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
+import { BusPositionEntity } from '../database/entities/bus-position.entity.js';
 import { FREQUENT } from '../database/open-database.js';
 import { queryRows } from '../database/query-rows.js';
 
@@ -34,13 +35,6 @@ const ASSIGN = `
 const LOOK = `${FREQUENT}
   WITH may_write AS (UPDATE bus_position SET updated_at = updated_at WHERE false)
   SELECT topic, topic_partition, next_offset, epoch FROM bus_position WHERE consumer_group = $1`;
-
-const READ =
-  'SELECT topic, topic_partition, next_offset, epoch FROM bus_position WHERE consumer_group = $1 AND topic = $2 AND topic_partition = $3';
-
-const BEGIN_GENERATION = `
-  UPDATE bus_position SET topic_generation = topic_generation + 1, next_offset = NULL, updated_at = now()
-  WHERE consumer_group = $1 AND topic = $2 AND topic_partition = $3 AND epoch = $4`;
 
 const ASSIGNER = 'assignment';
 
@@ -97,17 +91,23 @@ export class PositionStore {
   }
 
   async read(at: TopicPartition): Promise<StoredPosition | null> {
-    const [row] = await this.database.use(
-      (manager) => queryRows<PositionRow>(manager, READ, [this.group, this.topicOf(at), at.partition]),
+    const row = await this.database.use(
+      (manager) => manager.getRepository(BusPositionEntity).findOneBy(this.primaryKeyOf(at)),
       { withinMs: SHORT_MS_MAX },
     );
-    return row === undefined ? null : positionOf(row);
+    return row === null ? null : positionOf({ epoch: row.epoch, next_offset: row.nextOffset });
   }
 
   /** Starts a new generation of offsets for a recreated topic. */
   async beginGeneration(at: TopicPartition, epoch: bigint): Promise<void> {
     await this.database.use(
-      (manager) => manager.query(BEGIN_GENERATION, [this.group, this.topicOf(at), at.partition, String(epoch)]),
+      (manager) =>
+        manager
+          .getRepository(BusPositionEntity)
+          .update(
+            { ...this.primaryKeyOf(at), epoch: String(epoch) },
+            { topicGeneration: () => 'topic_generation + 1', nextOffset: null, updatedAt: () => 'now()' },
+          ),
       { withinMs: SHORT_MS_MAX },
     );
     this.moved(at, null);
@@ -129,6 +129,10 @@ export class PositionStore {
     this.options.onWentBack?.();
   }
 
+  private primaryKeyOf(at: TopicPartition): Pick<BusPositionEntity, 'consumerGroup' | 'topic' | 'topicPartition'> {
+    return { consumerGroup: this.group, topic: this.topicOf(at), topicPartition: at.partition };
+  }
+
   private keyOf(at: TopicPartition): string {
     return partitionKey({ topic: this.topicOf(at), partition: at.partition });
   }
@@ -143,7 +147,7 @@ export function isOlder(stored: StoredPosition | null, known: StoredPosition): b
 }
 
 const keyOf = (row: PositionRow): string => partitionKey({ topic: row.topic, partition: row.topic_partition });
-const positionOf = (row: PositionRow): StoredPosition => ({
+const positionOf = (row: Pick<PositionRow, 'epoch' | 'next_offset'>): StoredPosition => ({
   epoch: BigInt(row.epoch),
   nextOffset: row.next_offset === null ? null : BigInt(row.next_offset),
 });

@@ -1,12 +1,11 @@
 /** Reads and advances the positions of a whole topic, whichever consumers hold its partitions. */
 import type { TopicPartition } from '@muster/contracts';
 import type { Offsets } from '@muster/log-query';
-import type { Database } from '../database/database.js';
-import { queryRows } from '../database/query-rows.js';
-import type { PositionStore } from './position-store.js';
-
-const READ = `SELECT coalesce(jsonb_object_agg(topic_partition, next_offset), '{}') AS offsets
-  FROM bus_position WHERE consumer_group = $1 AND topic = $2 AND next_offset IS NOT NULL`;
+import { Injectable } from '@nestjs/common';
+import { type FindOptionsWhere, IsNull, Not } from 'typeorm';
+import { Database } from '../database/database.js';
+import { BusPositionEntity } from '../database/entities/bus-position.entity.js';
+import { PositionStore } from './position-store.js';
 
 const ADVANCE = `
   INSERT INTO bus_position (consumer_group, topic, topic_partition, next_offset, epoch)
@@ -14,8 +13,7 @@ const ADVANCE = `
   ON CONFLICT (consumer_group, topic, topic_partition)
   DO UPDATE SET next_offset = greatest(bus_position.next_offset, excluded.next_offset), updated_at = now()`;
 
-const EPOCHS = 'SELECT topic, topic_partition AS partition, epoch FROM bus_position WHERE consumer_group = $1';
-
+@Injectable()
 export class StoredOffsets {
   constructor(
     private readonly database: Database,
@@ -23,10 +21,8 @@ export class StoredOffsets {
   ) {}
 
   async read(topic: string): Promise<Offsets> {
-    const [row] = await this.database.use((manager) =>
-      queryRows<{ offsets: Offsets }>(manager, READ, this.keyOf(topic)),
-    );
-    return row?.offsets ?? {};
+    const rows = await this.find({ topic: this.positions.topicOf({ topic }), nextOffset: Not(IsNull()) });
+    return Object.fromEntries(rows.map(({ topicPartition, nextOffset }) => [topicPartition, Number(nextOffset)]));
   }
 
   /** Never moves a position back. A running writer notices the new position, and skips the records before it. */
@@ -36,15 +32,21 @@ export class StoredOffsets {
 
   /** Whether one of these partitions has a newer epoch than this consumer was given. */
   async isFenced(assigned: readonly TopicPartition[]): Promise<boolean> {
-    const { database, positions } = this;
-    const rows = await database.use((manager) =>
-      queryRows<TopicPartition & { epoch: string }>(manager, EPOCHS, [positions.group]),
-    );
+    const { positions } = this;
+    const rows = await this.find({});
     return assigned.some((at) => {
       const known = positions.knownOf(at);
-      const row = rows.find(({ topic, partition }) => topic === positions.topicOf(at) && partition === at.partition);
+      const row = rows.find(
+        ({ topic, topicPartition }) => topic === positions.topicOf(at) && topicPartition === at.partition,
+      );
       return known !== null && row !== undefined && BigInt(row.epoch) > known.epoch;
     });
+  }
+
+  private find(where: FindOptionsWhere<BusPositionEntity>): Promise<BusPositionEntity[]> {
+    return this.database.use((manager) =>
+      manager.getRepository(BusPositionEntity).findBy({ consumerGroup: this.positions.group, ...where }),
+    );
   }
 
   private keyOf(topic: string): string[] {

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { Offsets } from '@muster/log-query';
-import { Allow, AppError } from '@muster/service-host';
+import { Allow, ApiParameters, ApiRefusals, AppError } from '@muster/service-host';
 import {
   type BeforeApplicationShutdown,
   Controller,
@@ -14,10 +14,12 @@ import {
   Req,
   Res,
 } from '@nestjs/common';
+import { ApiHeader, ApiOkResponse, ApiOperation } from '@nestjs/swagger';
 import { Gauge, type Registry } from 'prom-client';
 import { reasonOf } from '../database/error-facts.js';
 import { accepted, answered } from '../query/answers.js';
 import { parseLogFilter } from '../query/filters.js';
+import { LOG_FILTERS, REFUSALS } from '../query/parameters.js';
 import { Tail } from './tail.js';
 import { parseTailId } from './tail-rules.js';
 
@@ -49,6 +51,14 @@ export class TailController implements BeforeApplicationShutdown, OnApplicationS
 
   @Get('logs/tail')
   @Allow('reader')
+  @ApiOperation({ operationId: 'tailLogs', summary: 'New log records as server-sent events, in order of arrival.' })
+  @ApiParameters(...LOG_FILTERS)
+  @ApiHeader({ name: 'Last-Event-ID', description: 'Id of the event after which to resume', required: false })
+  @ApiOkResponse({
+    description: 'An event `log` for each record, and `pulse` at the start and every five seconds.',
+    content: { 'text/event-stream': { schema: { type: 'string' } } },
+  })
+  @ApiRefusals({ ...REFUSALS, 503: 'The database is unavailable, or `consumer.tailsMax` tails are open.' })
   async tail(
     @Query() query: unknown,
     @Req() { headers, method }: Pick<IncomingMessage, 'headers' | 'method'>,

@@ -6,8 +6,8 @@ import { type Beat, BeatDecoder, type BeatResult, decodeBeatsJson, type Decoded 
 import { type Lane, type NewestBeat, newestBeats } from '@muster/evidence';
 import type { Detection } from '../detection/detection.js';
 import type { CoordinatorMetrics } from '../metrics/metrics.js';
+import type { AuthenticatedMembers } from './authenticated-members.js';
 import type { Canary } from './canary.js';
-import type { Vouched } from './vouched.js';
 
 export interface BeatIntakeOptions {
   readonly detection: Pick<Detection, 'heard' | 'isNews' | 'incarnation' | 'size'>;
@@ -17,7 +17,7 @@ export interface BeatIntakeOptions {
   /** This coordinator. Duplicates of its own beats are expected. */
   readonly nodeId: string;
   /** Records beats that came with a credential. */
-  readonly vouched?: Pick<Vouched, 'note'>;
+  readonly vouched?: Pick<AuthenticatedMembers, 'note'>;
   /** Adds to a beat what others know of its sender. */
   readonly amend?: (beat: Beat) => Beat;
 }

@@ -1,4 +1,5 @@
 /** Beats from the bus, a batch at a time; those that nobody can read go to the dead-letter topic with the reason. */
+import { messageOf } from '@muster/base';
 import { HEARTBEATS_TOPIC, RetryLater, type RecordBatch } from '@muster/contracts';
 import { BusErrors } from '@muster/messaging';
 import { Controller, UseFilters } from '@nestjs/common';
@@ -26,7 +27,7 @@ export class HeartbeatsConsumer {
       } catch (error) {
         // The batch is redelivered; its valid beats are harmless duplicates by then.
         throw new RetryLater(
-          `an unreadable heartbeat could not be sent to the dead-letter topic: ${error instanceof Error ? error.message : String(error)}`,
+          `an unreadable heartbeat could not be sent to the dead-letter topic: ${messageOf(error)}`,
           { cause: error },
         );
       }

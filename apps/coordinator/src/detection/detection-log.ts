@@ -6,15 +6,15 @@
  */
 import type { Logger } from '@muster/contracts';
 import type { Note } from '@muster/evidence';
-import { CALM_MS, Spell, type SpellTold } from './spell.js';
+import { CALM_MS, Episode, type EpisodeReport } from './episode.js';
 
 export class DetectionLog {
   /** Time not observed since the last tick, by partition. Milliseconds. */
   private readonly unobserved = new Map<number, number>();
   /** Partitions that have delivered before. The wait for a first beat is not a gap. */
   private readonly begun = new Set<number>();
-  private readonly gaps = new Spell();
-  private readonly standstills = new Spell();
+  private readonly gaps = new Episode();
+  private readonly standstills = new Episode();
   /** The self-check state last logged. Every coordinator starts in doubt, so only the end of that is logged. */
   private isInDoubt = true;
   private doubtedAtMs = -Infinity;
@@ -114,5 +114,5 @@ export class DetectionLog {
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
-const inWords = ({ times, forMs, longestMs }: SpellTold): string =>
+const inWords = ({ times, forMs, longestMs }: EpisodeReport): string =>
   `${times} times within ${Math.round(forMs / 1000)} s, ${seconds(longestMs)} s at most`;

@@ -1,8 +1,8 @@
 /** Tests the shell alone, with a scripted observer. The rules of detection are tested in `evidence`. */
-import type { ProbeFinding } from '@muster/agent';
 import type { Effect, Note, ObserverInput } from '@muster/evidence';
 import type { HelperAnswer } from '@muster/lane-server';
 import type { Change, Outcome, SingleCommand } from '@muster/membership';
+import type { ProbeFinding } from '@muster/prober';
 import type { Proposed, ProposeOptions } from '@muster/replicated-log';
 import { beat } from '../../testing/beats.js';
 import { SimClock, turns } from '../../testing/sim-clock.js';

@@ -1,9 +1,9 @@
 /** Data hooks for components. Each triggers a render only when its part of the data changes. */
-import { useCallback, useEffect, useState, useSyncExternalStore } from 'react';
 import type { Brake } from '@muster/contracts';
+import { useCallback, useEffect, useState, useSyncExternalStore } from 'react';
 import type { Link } from '../live/link.js';
-import { ask, type Fault } from './ask.js';
 import { nowUnixMs, onTick } from './clock.js';
+import { ask, type Fault } from './requests.js';
 import { type LiveChange, type Member, store } from './store.js';
 
 const onState = (listener: () => void): (() => void) => store.listen('state', listener);

@@ -1,7 +1,7 @@
 /** Loads past events page by page, newest first. */
 import type { ClusterEvent, PastEvents } from '@muster/contracts';
 import { useCallback, useEffect, useRef, useState } from 'react';
-import { ask, type Fault } from './ask.js';
+import { ask, type Fault } from './requests.js';
 
 /** Empty or missing: all. */
 export interface PastFilter {
@@ -37,7 +37,7 @@ interface Read {
   readonly missing: string | null;
 }
 /** Gateways of the previous release send neither `nextBefore` nor `missing`. */
-type Told = Pick<PastEvents, 'events'> & Partial<PastEvents>;
+type EventsAnswer = Pick<PastEvents, 'events'> & Partial<PastEvents>;
 const NOTHING: Read = { events: [], nextBefore: null, missing: null };
 
 /** Changing `turn` reloads from the newest event. `filter` must be memoised. */
@@ -52,7 +52,7 @@ export function usePast(filter: PastFilter, limit: number, turn: number): Past {
       const own = new AbortController();
       asked.current = own;
       setIsAsking(true);
-      const answer = await ask<Told>(pathOf(filter, limit, before), { signal: own.signal });
+      const answer = await ask<EventsAnswer>(pathOf(filter, limit, before), { signal: own.signal });
       if (own.signal.aborted) return;
       setIsAsking(false);
       setFault(answer.kind === 'fault' ? answer : null);

@@ -1,7 +1,7 @@
 /** The current user's session and role. */
 import type { OperatorOrder, OperatorResult } from '@muster/contracts';
 import { useSyncExternalStore } from 'react';
-import { ask, type Asked, post } from './ask.js';
+import { ask, type Answer, post } from './requests.js';
 import { store } from './store.js';
 
 export interface Session {
@@ -33,7 +33,7 @@ async function learnSession(): Promise<void> {
   else if (session === undefined && answer.statusCode !== 0) set(null);
 }
 
-export async function signIn(name: string, password: string): Promise<Asked<Session>> {
+export async function signIn(name: string, password: string): Promise<Answer<Session>> {
   const answer = await post<Session>('/login', { name, password });
   if (answer.kind === 'ok') {
     set(answer.value);
@@ -42,7 +42,7 @@ export async function signIn(name: string, password: string): Promise<Asked<Sess
   return answer;
 }
 
-export async function signOut(): Promise<Asked<null>> {
+export async function signOut(): Promise<Answer<null>> {
   const answer = await post<null>('/logout', {}, session?.csrfToken);
   if (answer.kind === 'ok') {
     set(null);
@@ -53,7 +53,7 @@ export async function signOut(): Promise<Asked<null>> {
 }
 
 /** Sends an operator order as the signed-in user. */
-export async function order(nodeId: string, word: OperatorOrder, reason: string): Promise<Asked<OperatorResult>> {
+export async function order(nodeId: string, word: OperatorOrder, reason: string): Promise<Answer<OperatorResult>> {
   const path = `/cluster/members/${encodeURIComponent(nodeId)}/${word}`;
   const answer = await post<OperatorResult>(path, { reason }, session?.csrfToken);
   if (answer.kind === 'fault' && (answer.statusCode === 401 || answer.statusCode === 403)) await learnSession();

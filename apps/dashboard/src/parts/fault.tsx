@@ -1,6 +1,6 @@
 /** An inline error message for a failed request. */
 import type { ReactNode } from 'react';
-import type { Fault } from '../data/ask.js';
+import type { Fault } from '../data/requests.js';
 import styles from './fault.module.css';
 
 export const FaultLine = ({ fault, what }: { readonly fault: Fault | null; readonly what: string }): ReactNode =>

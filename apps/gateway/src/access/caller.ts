@@ -34,3 +34,6 @@ export function anyOf(all: readonly Callers[]): Callers {
     withoutProof: (rawHeaders) => all.reduce((headers, one) => one.withoutProof(headers), rawHeaders),
   };
 }
+
+/** Nest token of the `Callers` that know tokens, API keys and sessions. */
+export const CALLERS = Symbol('CALLERS');

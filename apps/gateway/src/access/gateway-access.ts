@@ -8,14 +8,9 @@ import { Access, accessOf, type Role, type ServiceHost } from '@muster/service-h
 import { Gauge } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
 
-/** `changed` is called after the tokens were reloaded. */
-export function gatewayAccess(
-  config: Pick<GatewayConfig, 'access' | 'cluster'>,
-  logger: Logger,
-  changed?: () => void,
-): Access {
+export function gatewayAccess(config: Pick<GatewayConfig, 'access' | 'cluster'>, logger: Logger): Access {
   try {
-    return accessOf(config, logger, changed);
+    return accessOf(config, logger);
   } catch (error) {
     if (!(error instanceof ConfigError) || !config.access.openReads || !config.access.openPosts) throw error;
     logger.error({ problems: error.problems }, 'nobody can sign in at this gateway with a token');

@@ -1,4 +1,5 @@
 /** Turns failures of the shared backend into HTTP errors. */
+import { messageOf } from '@muster/base';
 import { AppError } from '@muster/service-host';
 
 /** Runs `work`. Any error other than an `AppError` becomes 503 `BACKEND_DOWN`. */
@@ -7,7 +8,7 @@ export async function withBackend<T>(what: string, work: () => Promise<T>): Prom
     return await work();
   } catch (error) {
     if (error instanceof AppError) throw error;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new AppError('BACKEND_DOWN', `${what}: ${reason}. Try again in a second`, { statusCode: 503, cause: error });
   }
 }

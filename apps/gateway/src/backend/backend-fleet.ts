@@ -1,7 +1,8 @@
 /** The gateways as they are registered at the shared backend. */
+import type { BackendView } from '@muster/backend-membership';
+import { messageOf } from '@muster/base';
 import type { SharedStore } from '@muster/shared-store';
-import type { BackendCheck, Fleet, FleetNode } from '../fleet/fleet.js';
-import type { BackendView } from './backend-view.js';
+import type { BackendCheck, Fleet, FleetNode } from '../view/fleet.js';
 
 export class BackendFleet implements Fleet {
   readonly type: SharedStore['kind'];
@@ -43,7 +44,7 @@ export class BackendFleet implements Fleet {
         isConnected: false,
         host,
         latencyMs: null,
-        error: error instanceof Error ? error.message : String(error),
+        error: messageOf(error),
       };
     }
   }

@@ -1,10 +1,10 @@
 /** Carries out operators' orders on a shared backend. Responses match those of coordinators. */
+import type { BackendView } from '@muster/backend-membership';
 import { isCarriedOut, ORDERED, orderReason, stillBeats, unknownMember } from '@muster/cluster-api';
 import { OPERATOR_ORDERS, type OperatorResult } from '@muster/contracts';
 import { AppError } from '@muster/service-host';
-import { TERM } from './agreed-members.js';
+import { TERM } from '@muster/sightings';
 import { withBackend } from './backend-error.js';
-import type { BackendView } from './backend-view.js';
 
 /** `path`: `/cluster/members/NODE/ORDER`. Throws an `AppError` when it is not carried out. */
 export async function carryOut(view: BackendView, path: string, body: unknown): Promise<OperatorResult> {

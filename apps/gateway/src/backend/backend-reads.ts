@@ -2,21 +2,17 @@
  * Answers queries that go beyond the view when members are in a shared backend. Reads the backend first, unless a stale
  * answer will do.
  */
-import { memberQuery, statusQuery, unknownMember } from '@muster/cluster-api';
-import { type Consistency, CONSISTENCIES, READ_HEADERS, type Why } from '@muster/contracts';
+import type { BackendView } from '@muster/backend-membership';
+import { consistencyOf, onwardPage, onwardQuery, memberQuery, statusQuery, unknownMember } from '@muster/cluster-api';
+import { type Consistency, READ_HEADERS, type Why } from '@muster/contracts';
 import { accountOf, recordFactsOf } from '@muster/membership';
 import { AppError } from '@muster/service-host';
-import { membersAnswer } from '../status/members-answer.js';
-import { overviewWithoutCoordinators } from '../status/overview-answers.js';
+import { TERM } from '@muster/sightings';
 import type { GivenOrder, ConsistentAnswer, ConsistentReads } from '../view/consistent-reads.js';
-import { TERM } from './agreed-members.js';
+import { membersAnswer } from '../view/members-answer.js';
+import { overviewWithoutCoordinators } from '../view/overview-answers.js';
 import { withBackend } from './backend-error.js';
 import { carryOut } from './backend-orders.js';
-import type { BackendView } from './backend-view.js';
-import { eventPage } from './cluster-events.js';
-
-const LIMIT_DEFAULT = 100;
-const LIMIT_MAX = 1000;
 
 export interface BackendReadsOptions {
   readonly view: BackendView;
@@ -32,7 +28,9 @@ export class BackendReads implements ConsistentReads {
   async ask(path: string): Promise<ConsistentAnswer> {
     const { view, nodeId } = this.options;
     const url = new URL(path, 'http://gateway');
-    const consistency = consistencyOf(url, view.fault === '');
+    // Reasons and history are not in the view, so read them fresh by default. While the backend is down, a stale answer
+    // is better than none.
+    const consistency = consistencyOf({ url: path }, view.fault === '' ? 'leader' : 'stale');
     if (consistency !== 'stale')
       await withBackend('the shared backend does not say what is agreed now', () => view.newest());
     const headers = {
@@ -59,14 +57,14 @@ export class BackendReads implements ConsistentReads {
       throw new AppError('VIEW_UNKNOWN', `this gateway knows nothing of the cluster yet: ${view.readiness().detail}`, {
         statusCode: 503,
       });
+    const source = { name: cluster, founding: null };
     const overview = overviewWithoutCoordinators(url.pathname + url.search, status, () =>
-      eventPage(cluster, view.members, view.members.forgottenIndex, Number.MAX_SAFE_INTEGER),
+      onwardPage(source, view.members, { since: view.members.forgottenIndex, limit: Number.MAX_SAFE_INTEGER }),
     );
     if (overview !== null) return overview;
     const [, , what, member, why] = url.pathname.split('/').map((part) => decodeURIComponent(part));
     if (what === 'status') return statusQuery(url.search)({ ...status, consistency, servedBy: nodeId });
-    if (what === 'events')
-      return eventPage(cluster, view.members, whole(url, 'since', 0), whole(url, 'limit', LIMIT_DEFAULT, LIMIT_MAX));
+    if (what === 'events') return onwardPage(source, view.members, onwardQuery({ url: url.search }));
     if (member === undefined) return membersAnswer(status, memberQuery(url.pathname + url.search));
     const known = status.membership[member];
     if (known === undefined) throw unknownMember(member);
@@ -89,20 +87,4 @@ export class BackendReads implements ConsistentReads {
       lastVerdict: null,
     };
   }
-}
-
-function consistencyOf(url: URL, hasBackend: boolean): Consistency {
-  const text = url.searchParams.get('consistency') ?? '';
-  // Reasons and history are not in the view, so read them fresh by default. While the backend is down, a stale answer
-  // is better than none.
-  return CONSISTENCIES.find((known) => known === text) ?? (hasBackend ? 'leader' : 'stale');
-}
-
-function whole(url: URL, name: string, unset: number, max = Number.MAX_SAFE_INTEGER): number {
-  const text = url.searchParams.get(name) ?? '';
-  const value = text === '' ? unset : Number(text);
-  if (Number.isInteger(value) && value >= 0 && value <= max) return value;
-  throw new AppError('QUERY_INVALID', `${name} is '${text.slice(0, 40)}': give a whole number from 0 to ${max}`, {
-    statusCode: 400,
-  });
 }

@@ -1,19 +1,19 @@
 /** Members kept by the gateways themselves, in a shared backend: no coordinator, no bus. */
 import { memberOptions } from '@muster/agent';
+import { BackendView } from '@muster/backend-membership';
+import type { BeatReceiver } from '@muster/cluster-api';
 import { clusterSecrets, tokenSource } from '@muster/config';
-import { isLive, LANE_PATH } from '@muster/contracts';
+import { decodeBeatsJson, isLive, LANE_PATH } from '@muster/contracts';
 import { LaneMetrics, type LaneNews, Lanes } from '@muster/lane-server';
 import { type Change, type Membership, type MembershipRules, membershipRules } from '@muster/membership';
-import { Access, coordinatorToken, type ServiceHost } from '@muster/service-host';
+import { type Access, coordinatorToken, type ServiceHost } from '@muster/service-host';
 import { openStore } from '@muster/shared-store';
 import { Counter } from 'prom-client';
 import type { BackendPlace } from '../backend-place.js';
 import type { GatewayConfig } from '../config.js';
-import type { MembershipSource } from '../membership-source.js';
+import type { MembershipSource } from '../view/membership-source.js';
 import { BackendFleet } from './backend-fleet.js';
 import { BackendReads } from './backend-reads.js';
-import { BackendView } from './backend-view.js';
-import { BackendController } from './backend.controller.js';
 import { reportOpenAccess } from './open-access.js';
 import { ownBeats } from './own-beats.js';
 
@@ -52,6 +52,7 @@ export async function backendSource({ config, host, access, place }: BackendSour
   });
   const lanes = lanesOf(view, host, access);
   view.onChange((changes) => lanes.follow(newsOf(changes, view.members)));
+  access.onReload(() => lanes.judgeAgain());
   const token = tokenSource(config.access);
   const secrets = clusterSecrets(config.cluster);
   return {
@@ -68,16 +69,10 @@ export async function backendSource({ config, host, access, place }: BackendSour
       }),
       knownIncarnation: () => view.members.member(nodeId)?.record.incarnation ?? null,
     },
-    imports: [],
-    controllers: [BackendController],
-    providers: [
-      { provide: BackendView, useValue: view },
-      { provide: Access, useValue: access },
-    ],
+    beats: beatsOf(view),
     lanes: {
       takes: ({ url = '' }) => url.split('?')[0] === LANE_PATH,
       upgrade: (request, stream, head) => lanes.upgrade(request, stream, head),
-      judgeAgain: () => lanes.judgeAgain(),
     },
   };
 }
@@ -117,6 +112,16 @@ function lanesOf(view: BackendView, { nodeId, metrics, logger }: ServiceHost, ac
   lanes.open();
   return lanes;
 }
+
+const beatsOf = (view: BackendView): BeatReceiver => ({
+  receive: (beats) =>
+    decodeBeatsJson(beats).map((beat) =>
+      beat.kind === 'ok'
+        ? view.beat(beat.value)
+        : { nodeId: null, outcome: 'rejected', knownIncarnation: null, reason: beat.reason },
+    ),
+  incarnation: (nodeId) => view.members.member(nodeId)?.record.incarnation ?? null,
+});
 
 /** If the changes cannot be listed, every member is reported as updated. */
 const newsOf = (changes: readonly Change[] | null, membership: Membership): readonly LaneNews[] =>

@@ -12,16 +12,16 @@ export interface Listing {
 }
 
 /** How reliable the listing is. */
-export type Vouched = Pick<ClusterStatus, 'hasQuorum' | 'leaderId' | 'ageMs'>;
+export type Freshness = Pick<ClusterStatus, 'hasQuorum' | 'leaderId' | 'ageMs'>;
 
 /** How long the status is cached. Each read rebuilds it, and many clients ask at once after a change. */
-const VOUCHED_MS = 250;
+const FRESHNESS_MS = 250;
 
 export class Catalogue {
   private members: readonly MemberStatusView[] = [];
   private brakes: readonly Brake[] = [];
   private kept: Listing | null = null;
-  private vouchedFor: Vouched | null = null;
+  private vouchedFor: Freshness | null = null;
   private vouchedAtMs = Number.NEGATIVE_INFINITY;
   private readonly changes = new Changes();
   private readonly listeners = new Set<() => void>();
@@ -50,9 +50,9 @@ export class Catalogue {
   }
 
   /** Throws like `listing`. */
-  vouched(): Vouched {
+  freshness(): Freshness {
     const nowMs = performance.now();
-    if (this.vouchedFor === null || nowMs - this.vouchedAtMs >= VOUCHED_MS) {
+    if (this.vouchedFor === null || nowMs - this.vouchedAtMs >= FRESHNESS_MS) {
       this.vouchedFor = knownStatus(this.view);
       this.vouchedAtMs = nowMs;
     }

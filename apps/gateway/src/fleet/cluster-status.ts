@@ -1,5 +1,5 @@
 /** The fleet status for existing clients. Keys, values and formats are a contract. Times are UTC. Pure. */
-import type { Fleet, FleetNode } from './fleet.js';
+import type { Fleet, FleetNode } from '../view/fleet.js';
 
 export interface NodeEntry {
   readonly node_id: string;

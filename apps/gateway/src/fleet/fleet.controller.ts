@@ -1,10 +1,13 @@
 /** The fleet API, in the format of its existing clients. Each route has a second path, which some of them use. */
-import { Allow, AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import { messageOf } from '@muster/base';
+import { fleetHealthSchema, queryParameter } from '@muster/contracts';
+import { Allow, ApiParameters, AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Controller, Get, Inject, Param, Query, Res } from '@nestjs/common';
+import { ApiOkResponse, ApiOperation, ApiServiceUnavailableResponse, ApiTags } from '@nestjs/swagger';
+import { z } from 'zod';
+import { type Fleet, FLEET } from '../view/fleet.js';
 import { balancerHealth } from './balancer-health.js';
 import { clusterStatus, type ClusterStatusAnswer } from './cluster-status.js';
-import { type Fleet, FLEET } from './fleet.js';
-import { FLEET_PATHS } from './fleet-prefixes.js';
 import type { HealthCheckAnswer } from './health-check.js';
 import { HealthChecks } from './health-checks.js';
 import type { SyncAnswer } from './sync-check.js';
@@ -16,7 +19,34 @@ interface Reply {
   send(body: object): unknown;
 }
 
-@Controller([...FLEET_PATHS])
+const healthSchema = z.object({
+  status: z.enum(['healthy', 'unhealthy']),
+  node_id: z.string(),
+  reason: z.string().optional(),
+  backend: z.object({ type: z.string(), error: z.string() }).optional(),
+});
+const nodesSchema = z.array(
+  z.object({
+    node_id: z.string(),
+    hostname: z.string(),
+    port: z.int(),
+    status: z.enum(['active', 'inactive']),
+    last_heartbeat: z.string(),
+    url: z.string(),
+  }),
+);
+const statusSchema = z.object({
+  enabled: z.boolean(),
+  node_id: z.string(),
+  backend: z.enum(['coordinators', 'redis', 'sqlite', 'file']),
+  total_nodes: z.int(),
+  active_nodes: z.int(),
+  inactive_nodes: z.int(),
+  nodes: nodesSchema,
+});
+
+@Controller(['api/cluster', 'api/fleet/cluster'])
+@ApiTags('fleet')
 export class FleetController {
   constructor(
     @Inject(SERVICE_HOST) private readonly host: Pick<ServiceHost, 'nodeId' | 'health'>,
@@ -27,6 +57,18 @@ export class FleetController {
   /** Reads only memory, because every balancer polls it each second. */
   @Get('health')
   @Allow('anyone')
+  @ApiOperation({
+    operationId: 'getClusterHealth',
+    summary: 'Whether this gateway should get requests: for load balancers, without a token.',
+  })
+  @ApiOkResponse({
+    description: 'it can route; `backend` reports an outage of the backend',
+    standardSchema: healthSchema,
+  })
+  @ApiServiceUnavailableResponse({
+    description: 'it drains or cannot route, as `reason` says',
+    standardSchema: healthSchema,
+  })
   health(@Res() reply: Reply): void {
     const error = this.fleet.fault();
     const fault = error === null ? null : { type: this.fleet.type, error };
@@ -36,18 +78,36 @@ export class FleetController {
 
   @Get('status')
   @Allow('viewer')
+  @ApiOperation({
+    operationId: 'getClusterStatus',
+    summary: 'All gateways of the fleet, active or not. Times are UTC.',
+  })
+  @ApiOkResponse({ description: 'the fleet', standardSchema: statusSchema })
   status(): ClusterStatusAnswer {
     return clusterStatus(this.fleet, this.host.nodeId, Date.now());
   }
 
   @Get('nodes')
   @Allow('viewer')
+  @ApiOperation({ operationId: 'getClusterNodes', summary: 'The gateways that are active.' })
+  @ApiOkResponse({ description: 'the active gateways', standardSchema: z.object({ nodes: nodesSchema }) })
   nodes(): Pick<ClusterStatusAnswer, 'nodes'> {
     return { nodes: this.status().nodes.filter(({ status }) => status === 'active') };
   }
 
   @Get('health-check')
   @Allow('viewer')
+  @ApiOperation({
+    operationId: 'runClusterHealthCheck',
+    summary: 'Checks backend, gateways, shared data and failover now. Times are UTC.',
+  })
+  @ApiParameters(
+    queryParameter('fresh', '`false` for the newest result, with the time of it; else the check is run now.', {
+      type: 'string',
+      enum: ['true', 'false'],
+    }),
+  )
+  @ApiOkResponse({ description: 'what was found', standardSchema: fleetHealthSchema })
   async healthCheck(@Query('fresh') fresh: string | undefined): Promise<HealthCheckAnswer> {
     // The first release checked anew each time.
     if (fresh === undefined || fresh === '' || fresh === 'true') return this.checks.run();
@@ -62,11 +122,19 @@ export class FleetController {
   /** Other gateways call this without a token. Only the writer of the probe value knows its random key. */
   @Get('sync/:probe')
   @Allow('anyone')
+  @ApiOperation({
+    operationId: 'getClusterSync',
+    summary: 'Whether this gateway reads what another one wrote for its health check.',
+  })
+  @ApiOkResponse({
+    description: 'what it reads',
+    standardSchema: z.object({ node_id: z.string(), found: z.boolean(), index: z.int() }),
+  })
   async sync(@Param('probe') probe: string): Promise<SyncAnswer> {
     try {
       return await this.checks.answer(probe);
     } catch (error) {
-      throw new AppError('BACKEND_DOWN', error instanceof Error ? error.message : String(error), { statusCode: 503 });
+      throw new AppError('BACKEND_DOWN', messageOf(error), { statusCode: 503 });
     }
   }
 }

@@ -1,5 +1,5 @@
+import type { FleetNode } from '../view/fleet.js';
 import { clusterStatus } from './cluster-status.js';
-import type { FleetNode } from './fleet.js';
 import { type CheckedFleet, healthCheck, uptimeOf } from './health-check.js';
 
 const NOW = Date.UTC(2026, 10, 26, 10, 20, 35);

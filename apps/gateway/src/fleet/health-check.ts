@@ -1,6 +1,6 @@
 /** Formats the result of a fleet health check for existing clients. Pure. */
 import type { FleetHealth } from '@muster/contracts';
-import type { BackendCheck, BackendType, FleetNode } from './fleet.js';
+import type { BackendCheck, BackendType, FleetNode } from '../view/fleet.js';
 import { hostOf, secondsOf } from './cluster-status.js';
 
 /** A node whose last beat is younger is healthy. Milliseconds. */

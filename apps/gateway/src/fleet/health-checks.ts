@@ -1,5 +1,5 @@
 /** Runs health checks of the fleet, one at a time. */
-import type { Fleet } from './fleet.js';
+import type { Fleet } from '../view/fleet.js';
 import { healthCheck, type HealthCheckAnswer } from './health-check.js';
 import type { SyncAnswer, SyncCheck } from './sync-check.js';
 

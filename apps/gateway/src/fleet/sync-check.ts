@@ -6,13 +6,14 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { LookupFunction } from 'node:net';
-import { Reach } from '@muster/agent';
+import { messageOf } from '@muster/base';
 import type { ClientTls } from '@muster/net';
+import { Reach } from '@muster/prober';
 import type { SharedStore } from '@muster/shared-store';
 import { Agent, type Dispatcher } from 'undici';
 import { connectorFor } from '../connector.js';
+import type { FleetNode } from '../view/fleet.js';
 import type { MembershipView } from '../view/membership-view.js';
-import type { FleetNode } from './fleet.js';
 import type { SyncFinding } from './health-check.js';
 
 /** What a gateway answers to `GET /api/cluster/sync/:probe`. */
@@ -74,7 +75,7 @@ export class SyncCheck {
           return failed('The backend does not return what was written', `${store.place} lost a write`);
       }
     } catch (error) {
-      return failed('The backend takes no writes', error instanceof Error ? error.message : String(error));
+      return failed('The backend takes no writes', messageOf(error));
     }
     const index = this.options.view.status()?.index ?? 0;
     const others = fleet.filter((node) => node.isActive && node.nodeId !== nodeId).slice(0, PEERS_MAX);

@@ -16,11 +16,11 @@ import { OWN_SERVICES, type Route } from '../routes/route.js';
 import type { RouteSource } from '../routes/route-source.js';
 import { signInFor } from '../sign-in/next-target.js';
 import { atEndOfTurn } from './end-of-turn.js';
+import { FairLimit } from './fair-limit.js';
 import { upgradeHead } from './headers.js';
 import { Occupancy, type SharedCounts } from './occupancy.js';
 import { passAt } from './pass-at.js';
 import type { Passage } from './passage.js';
-import { Places } from './places.js';
 import { ProxyMetrics } from './proxy-metrics.js';
 import {
   bodyTooLarge,
@@ -74,8 +74,8 @@ const isListedPreflight = ({ origins }: Route, request: IncomingMessage): boolea
   !hasBody(request);
 
 export class Proxy {
-  private readonly requests: Places;
-  private readonly streams: Places;
+  private readonly requests: FairLimit;
+  private readonly streams: FairLimit;
   private readonly sender: Sender;
   private readonly metrics: ProxyMetrics;
   private readonly tunnels: Tunnels;
@@ -91,8 +91,8 @@ export class Proxy {
     });
     this.tunnels = new Tunnels(options.limits, options.metrics, new Occupancy(options.shared?.upgrades));
     const { inflightMax, streamsMax, threadCount = 1 } = options.limits;
-    this.requests = new Places(new Occupancy(options.shared?.requests), inflightMax, threadCount);
-    this.streams = new Places(new Occupancy(options.shared?.streams), streamsMax, threadCount);
+    this.requests = new FairLimit(new Occupancy(options.shared?.requests), inflightMax, threadCount);
+    this.streams = new FairLimit(new Occupancy(options.shared?.streams), streamsMax, threadCount);
   }
 
   update(members: readonly MemberStatusView[], brakes: readonly Brake[]): void {
@@ -186,7 +186,7 @@ export class Proxy {
   ): Promise<void> {
     request.on('error', ignore);
     response.on('error', ignore);
-    let place = null as Places | null;
+    let place = null as FairLimit | null;
     const startedMs = performance.now();
     const { service } = route;
     try {

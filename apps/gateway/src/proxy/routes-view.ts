@@ -2,7 +2,7 @@
 import type { Standing } from '@muster/routing';
 import { type Route, TAGGED_PREFIX } from '../routes/route.js';
 import type { Experience } from './experiences.js';
-import type { ServiceLook } from './service-routers.js';
+import type { ServiceReport } from './service-routers.js';
 
 export interface RouteView {
   readonly prefix: string;
@@ -40,7 +40,7 @@ const NOTHING_YET = {
 
 export function routesView(
   routes: readonly Route[],
-  services: readonly ServiceLook[],
+  services: readonly ServiceReport[],
   experiences: readonly Experience[],
 ): RoutesView {
   const lived = new Map(experiences.map((one) => [one.nodeId, one]));

@@ -25,7 +25,7 @@ import { type PoolLimits, Pools } from './pools.js';
 import type { ProxyMetrics } from './proxy-metrics.js';
 import { type OnReachability, reachabilityOf } from './reachability.js';
 import { RequestBody } from './request-body.js';
-import { type Reachable, type ServiceLook, ServiceRouters } from './service-routers.js';
+import { type Reachable, type ServiceReport, ServiceRouters } from './service-routers.js';
 
 export interface SenderLimits extends PoolLimits {
   readonly streamAfterMs: number;
@@ -105,7 +105,7 @@ export class Sender {
     this.routers.of(service);
   }
 
-  look(nowMs: number): readonly ServiceLook[] {
+  look(nowMs: number): readonly ServiceReport[] {
     return this.routers.look(nowMs);
   }
 

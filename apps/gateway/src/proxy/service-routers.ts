@@ -16,7 +16,7 @@ export interface ServiceRoute {
   isSticky: boolean;
 }
 
-export interface ServiceLook {
+export interface ServiceReport {
   readonly service: string;
   /** A member opens it by a tag. */
   readonly isOpen: boolean;
@@ -78,7 +78,7 @@ export class ServiceRouters {
   }
 
   /** The state of each service that has been used or is exposed by tag. */
-  look(nowMs: number): readonly ServiceLook[] {
+  look(nowMs: number): readonly ServiceReport[] {
     for (const service of this.byService.keys()) if (this.isOpen(service)) this.of(service);
     return [...this.routes].map(([service, { router, openCount }]) => ({
       service,

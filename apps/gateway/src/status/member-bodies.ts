@@ -9,8 +9,8 @@ import type { MemberPart, MemberTest, StatusPart } from '@muster/cluster-api';
 import type { ClusterStatus } from '@muster/contracts';
 import { chooseEncoding } from '../page/choose-encoding.js';
 import { byName, JsonBlocks, type JsonList, lengthOf } from '../view/json-blocks.js';
+import { membersAnswer } from '../view/members-answer.js';
 import type { MembershipView } from '../view/membership-view.js';
-import { membersAnswer } from './members-answer.js';
 
 export interface Body {
   readonly headers?: Readonly<Record<string, string>>;

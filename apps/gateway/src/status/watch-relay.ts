@@ -4,47 +4,33 @@
  * Each reader begins with a snapshot. While no coordinator is heard, the gateway sends its own pulse each second, with
  * its view of the quorum. A slow reader is dropped, and gets a snapshot when it reconnects.
  */
-import type { ServerResponse } from 'node:http';
-import { frame, LiveWatch, type Cursor } from '@muster/cluster-api';
-import type { ClusterStatus, WatchDetail, WatchMessage } from '@muster/contracts';
-import { AppError } from '@muster/service-host';
-import type { OnModuleDestroy } from '@nestjs/common';
+import { type ClusterRequest, frame, type WatchQuery, WatchServer } from '@muster/cluster-api';
+import type { ClusterStatus, WatchMessage } from '@muster/contracts';
+import { SERVICE_CONFIG } from '@muster/service-host';
+import { METRICS } from '@muster/telemetry';
+import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import { Counter, Gauge, type Registry } from 'prom-client';
-import type { MembershipView } from '../view/membership-view.js';
+import type { GatewayConfig } from '../config.js';
+import { MEMBERSHIP_VIEW, type MembershipView } from '../view/membership-view.js';
 
 const PULSE_MS = 1000;
 /** Unread bytes at which a reader has fallen behind. A snapshot of ten thousand members fits. */
 const UNREAD_BYTES_MAX = 32 * 1024 * 1024;
 
-export interface WatchRelayOptions {
-  readonly view: MembershipView;
-  /** Readers at once. Count, >= 0. */
-  readonly watchersMax: number;
-  readonly metrics: Registry;
-}
-
+@Injectable()
 export class WatchRelay implements OnModuleDestroy {
-  private readonly readers = new Set<ServerResponse>();
-  /** Serves readers that ask for a level of detail. */
-  private readonly live: LiveWatch;
-  private readonly dropped: Counter;
+  private readonly watchers: WatchServer;
   /** Runs only while there are readers. */
   private timer: NodeJS.Timeout | undefined;
   private lastSentMs = Number.NEGATIVE_INFINITY;
-  private isEnding = false;
 
-  constructor(private readonly options: WatchRelayOptions) {
-    const { view, metrics } = options;
+  constructor(
+    @Inject(MEMBERSHIP_VIEW) private readonly view: MembershipView,
+    @Inject(SERVICE_CONFIG) config: GatewayConfig,
+    @Inject(METRICS) metrics: Registry,
+  ) {
     const registers = [metrics];
-    const count = (): number => this.count;
-    this.live = new LiveWatch({
-      // When a gateway fails, all its readers reconnect to the others at once.
-      isEager: true,
-      snapshot: () => {
-        const status = view.status();
-        return status === null ? null : { kind: 'snapshot', status };
-      },
-    });
+    const count = (): number => this.watchers.count;
     new Gauge({
       name: 'gateway_watchers',
       help: 'Readers of the live view',
@@ -53,85 +39,57 @@ export class WatchRelay implements OnModuleDestroy {
         this.set(count());
       },
     });
-    this.dropped = new Counter({
+    const dropped = new Counter({
       name: 'gateway_watchers_dropped_total',
       help: 'Readers that did not keep up',
       registers,
     });
+    this.watchers = new WatchServer({
+      service: 'gateway',
+      streamsMax: config.gateway.watchersMax,
+      waitingBytesMax: UNREAD_BYTES_MAX,
+      onDrop: () => dropped.inc(),
+      // When a gateway fails, all its readers reconnect to the others at once.
+      isEager: true,
+      snapshot: () => {
+        const status = view.status();
+        return status === null ? null : { kind: 'snapshot', status };
+      },
+    });
     view.listen((message) => this.send(message));
   }
 
-  get count(): number {
-    return this.readers.size + this.live.count;
-  }
-
-  /** Throws if no further reader is accepted. Call it before hijacking the response. */
-  admit(): void {
-    if (this.isEnding)
-      throw new AppError('GATEWAY_ENDING', 'this gateway is shutting down: use another one', { statusCode: 503 });
-    if (this.count >= this.options.watchersMax)
-      throw new AppError(
-        'STREAMS_EXHAUSTED',
-        `${this.count} streams are open, at most ${this.options.watchersMax} are served: close some, or raise gateway.watchersMax`,
-        { statusCode: 503 },
-      );
-  }
-
-  add(response: ServerResponse, status: ClusterStatus): void {
-    response.writeHead(200, {
-      'Content-Type': 'text/event-stream',
-      'Cache-Control': 'no-store',
-      'X-Accel-Buffering': 'no',
-    });
-    // Node sends the headers of an answer to HEAD only when it ends.
-    if (response.req.method === 'HEAD') return void response.end();
-    response.on('error', () => {}).on('close', () => this.readers.delete(response));
-    response.write(frame({ event: 'snapshot', id: status.index, data: { kind: 'snapshot', status } }));
-    this.readers.add(response);
-    this.watchForSilence();
-  }
-
-  /** Adds a reader with a level of detail, resuming from `cursor` if that is still retained. */
-  addFrom(response: ServerResponse, detail: WatchDetail, cursor: Cursor | null): void {
-    this.live.add(response, detail, cursor);
-    this.watchForSilence();
+  /** Throws if no further reader is accepted. */
+  add(request: ClusterRequest, { detail, cursor }: WatchQuery, status: ClusterStatus): void {
+    this.watchers.admit();
+    if (detail !== null) this.watchers.live.add(request.hijack(), detail, cursor);
+    else this.watchers.addWith(request.hijack(), frameOf({ kind: 'snapshot', status }));
+    this.timer ??= setInterval(() => this.fillSilence(), PULSE_MS).unref();
   }
 
   onModuleDestroy(): void {
-    this.isEnding = true;
     clearInterval(this.timer);
-    this.live.end();
-    for (const reader of this.readers) reader.end();
+    this.watchers.end();
   }
 
   private send(message: WatchMessage): void {
     this.lastSentMs = performance.now();
-    this.live.take(message);
-    if (this.readers.size === 0) return;
-    const id = message.kind === 'snapshot' ? message.status.index : message.index;
-    const text = frame({ event: message.kind, id, data: message });
-    for (const reader of this.readers) {
-      if (reader.writableLength <= UNREAD_BYTES_MAX) reader.write(text);
-      else {
-        this.dropped.inc();
-        reader.destroy();
-      }
-    }
-  }
-
-  private watchForSilence(): void {
-    this.timer ??= setInterval(() => this.fillSilence(), PULSE_MS).unref();
+    this.watchers.live.take(message);
+    if (this.watchers.isWatched) this.watchers.send('news', [() => frameOf(message)]);
   }
 
   private fillSilence(): void {
-    if (this.count === 0) {
+    if (this.watchers.count === 0) {
       clearInterval(this.timer);
       this.timer = undefined;
       return;
     }
-    const status = performance.now() - this.lastSentMs < PULSE_MS ? null : this.options.view.status();
+    const status = performance.now() - this.lastSentMs < PULSE_MS ? null : this.view.status();
     if (status === null) return;
     const { hasQuorum, leaderId, index, term, ageMs } = status;
     this.send({ kind: 'pulse', hasQuorum, leaderId, index, term, ageMs, pulses: [] });
   }
 }
+
+const frameOf = (message: WatchMessage): string =>
+  frame({ event: message.kind, id: message.kind === 'snapshot' ? message.status.index : message.index, data: message });

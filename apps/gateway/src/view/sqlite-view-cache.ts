@@ -7,6 +7,7 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { messageOf } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import {
   decodeView,
@@ -86,7 +87,7 @@ export class SqliteViewCache implements ViewCache {
       return (this.database ??= openDatabase(this.file));
     } catch (error) {
       throw new Error(
-        `${this.file} cannot keep the view (${error instanceof Error ? error.message : String(error)}): delete it, or name another place with MUSTER_REDIS_URL`,
+        `${this.file} cannot keep the view (${messageOf(error)}): delete it, or name another place with MUSTER_REDIS_URL`,
         { cause: error },
       );
     }

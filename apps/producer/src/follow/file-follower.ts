@@ -7,6 +7,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { TextDecoder } from 'node:util';
+import { messageOf } from '@muster/base';
 import type { Logger, LogRecord } from '@muster/contracts';
 import { type FollowState, loadFollowState, saveFollowState } from './follow-state.js';
 import type { RecordMode } from './line-joiner.js';
@@ -94,7 +95,7 @@ export class FileFollower {
         this.fault = null;
       } catch (error) {
         if (signal.aborted) return;
-        const fault = error instanceof Error ? error.message : String(error);
+        const fault = messageOf(error);
         if (fault !== this.fault)
           this.options.logger.error({ err: error, path: this.options.path }, 'cannot follow the file; trying again');
         this.fault = fault;

@@ -1,11 +1,20 @@
 /** `POST /logs`: one record, an array of them, or one per line; answered only when the bus has them all. */
-import { BusError, type LogRecord, serviceSchema } from '@muster/contracts';
-import { Allow, AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import {
+  BusError,
+  type LogRecord,
+  logsAcceptedSchema,
+  PARAMETER_SCHEMAS,
+  queryParameter,
+  serviceSchema,
+} from '@muster/contracts';
+import { Allow, ApiParameters, ApiRefusals, AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Body, Controller, HttpCode, Inject, Post, Query } from '@nestjs/common';
+import { ApiAcceptedResponse, ApiOperation } from '@nestjs/swagger';
 import type { ProducerConfig } from '../config.js';
 import { LogPublisher } from '../publish/log-publisher.js';
 import { publishRequest } from '../publish/publish-request.js';
 import { timeOrderedId } from '../publish/record-id.js';
+import { LOGS_BODY, RULES } from './body-description.js';
 import { itemsOf, type Refusal } from './items.js';
 import { type IntakeContext, takeIn } from './log-input.js';
 import { ReceivedBody } from './received-body.js';
@@ -26,6 +35,24 @@ export class LogsController {
   @Post()
   @Allow('poster', ({ producer }: ProducerConfig) => producer.bodyBytesMax)
   @HttpCode(202)
+  @ApiOperation({
+    operationId: 'sendLogs',
+    summary: 'Accepts log records.',
+    description: RULES,
+    requestBody: LOGS_BODY,
+  })
+  @ApiParameters(queryParameter('service', 'Service of the records that name none.', PARAMETER_SCHEMAS.service()))
+  @ApiAcceptedResponse({
+    description: 'The bus has every record; `ids` in the order of the request.',
+    standardSchema: logsAcceptedSchema,
+  })
+  @ApiRefusals({
+    400: 'A record is at fault, named by index, field and value; nothing was accepted.',
+    413: 'A record is too large, or the body is, before or after decompression.',
+    415: 'The content type is not JSON, or the encoding is unknown.',
+    503: 'The bus is unavailable or full; some records may be stored. Retry after Retry-After.',
+    504: 'The bus did not answer in time: it may or may not have stored the records; send them again with ids of their own.',
+  })
   async take(@Body() body: unknown, @Query('service') service: unknown): Promise<LogsAccepted> {
     const received = jsonOf(body);
     const items = itemsOf(received);

@@ -1,6 +1,8 @@
 /** `POST /v1/logs`: logs by OTLP/HTTP, answered only when the bus has them all. */
-import { Allow, AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import { Allow, ApiRefusals, AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Body, Controller, HttpCode, Inject, Post, Res } from '@nestjs/common';
+import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
+import { z } from 'zod';
 import type { ProducerConfig } from '../config.js';
 import { PROTOBUF_TYPE, ReceivedBody } from '../intake/received-body.js';
 import { LogPublisher } from '../publish/log-publisher.js';
@@ -18,6 +20,29 @@ export class OtlpController {
   @Post()
   @Allow('poster', ({ producer }: ProducerConfig) => producer.bodyBytesMax)
   @HttpCode(200)
+  @ApiOperation({
+    operationId: 'sendOtlpLogs',
+    summary: 'Accepts log records by OTLP/HTTP.',
+    description: 'The body is an `ExportLogsServiceRequest`. If one record is invalid, none is taken.',
+    requestBody: {
+      required: true,
+      content: {
+        [PROTOBUF_TYPE]: { schema: { type: 'string', format: 'binary' } },
+        'application/json': { schema: { type: 'object', additionalProperties: true } },
+      },
+    },
+  })
+  @ApiOkResponse({
+    description: 'The bus has every record. A request in protobuf gets an empty body.',
+    standardSchema: z.object({}),
+  })
+  @ApiRefusals({
+    400: 'The body cannot be read as OTLP logs.',
+    413: 'The request is too large: send smaller batches.',
+    415: 'The content type or the encoding is unknown.',
+    503: 'The bus is unavailable or full: try again after Retry-After.',
+    504: 'The bus did not answer in time: it may or may not have stored the records.',
+  })
   async take(
     @Body() body: unknown,
     @Res({ passthrough: true }) reply: { type(type: string): unknown },

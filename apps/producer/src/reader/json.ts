@@ -1,4 +1,5 @@
 /** Parses JSON that others wrote: numbers that would lose digits become text, and nesting and size have limits. Pure. */
+import { messageOf } from '@muster/base';
 import { JSON_NESTING_MAX, surveyJson } from '@muster/contracts';
 
 export type ParsedJson =
@@ -28,7 +29,7 @@ export function parseJson(text: string): ParsedJson {
   try {
     return { kind: 'ok', value: JSON.parse(longNumbers.length === 0 ? text : withQuotes(text, longNumbers)) };
   } catch (error) {
-    return { kind: 'rejected', reason: `not valid JSON: ${error instanceof Error ? error.message : String(error)}` };
+    return { kind: 'rejected', reason: `not valid JSON: ${messageOf(error)}` };
   }
 }
 

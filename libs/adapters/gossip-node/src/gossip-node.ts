@@ -3,6 +3,7 @@ import type { Socket as UdpSocket } from 'node:dgram';
 import type { Server as HttpServer } from 'node:http';
 import { isIPv4, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { messageOf } from '@muster/base';
 import {
   type Address,
   type Effect,
@@ -299,7 +300,7 @@ const withTags = ({ meta, ...member }: MemberView): NodeMember => ({ ...member, 
 /** An `AggregateError`, as for a name with two addresses, has no message of its own. */
 function reasonOf(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(reasonOf).join('; ');
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }
 
 function advertised({ host, advertiseHost }: GossipNodeOptions): string {

@@ -1,7 +1,7 @@
 /** Real agents of serf and members of ours, all ended after each test. */
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
-import { freePort, until } from '@muster/testing';
+import { freePort, launch, until } from '@muster/testing';
 import { GossipNode, type GossipNodeOptions } from '../src/gossip-node.js';
 
 const run = promisify(execFile);
@@ -29,7 +29,7 @@ export class Agent {
   static async start(name: string, ...more: readonly string[]): Promise<Agent> {
     const [port, rpcPort] = [await freePort(), await freePort()];
     const args = [`-node=${name}`, `-bind=127.0.0.1:${port}`, `-rpc-addr=127.0.0.1:${rpcPort}`, '-profile=local'];
-    const agent = new Agent(name, port, rpcPort, spawn('serf', ['agent', ...args, ...more], { stdio: 'ignore' }));
+    const agent = new Agent(name, port, rpcPort, launch('serf', ['agent', ...args, ...more], { stdio: 'ignore' }));
     started.push(agent);
     await until(`${name} to answer`, async () => (await agent.members()).length > 0);
     return agent;

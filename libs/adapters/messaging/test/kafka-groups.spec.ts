@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { eventually, freePort, until } from '@muster/testing';
 import kafkajs from 'kafkajs';
 import { GroupReader } from '../src/index.js';
-import { clusterOf } from '../src/kafka/clusters.js';
-import { type Broker, brokerOf, commitsOf } from '../src/kafka/groups/brokers.js';
+import { type Broker, brokerOf, commitsOf } from '../src/kafka/internals/brokers.js';
+import { clusterOf } from '../src/kafka/internals/clusters.js';
 
 const brokers = (process.env['KAFKA_BROKERS'] ?? '').split(',');
 

@@ -1,9 +1,8 @@
 /** Starts and kills `broker-main` the hard way. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { TestProcess, until } from '@muster/testing';
 
 const TESTING = resolve('testing');
 
@@ -11,31 +10,23 @@ export class BrokerProcess {
   readonly folder = mkdtempSync(join(tmpdir(), 'muster-bus-'));
   readonly socketPath = join(this.folder, 'bus.sock');
   readonly url = `embedded:${this.socketPath}`;
-  #child: ChildProcess | null = null;
+  #process: TestProcess | null = null;
 
   async start(): Promise<void> {
     const options = ['--conditions=@muster/source', '--import', join(TESTING, 'run-source.mjs')];
-    const child = spawn(
-      process.execPath,
-      [...options, join(TESTING, 'broker-main.ts'), this.socketPath, join(this.folder, 'bus.db')],
-      { stdio: ['ignore', 'pipe', 'inherit'] },
-    );
-    this.#child = child;
-    const said = await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]);
-    if (!String(said[0]).includes('listening')) throw new Error(`the broker did not start: exit ${String(said[0])}`);
+    const files = [join(TESTING, 'broker-main.ts'), this.socketPath, join(this.folder, 'bus.db')];
+    const broker = new TestProcess(process.execPath, [...options, ...files]);
+    this.#process = broker;
+    await until('the broker listens', () => broker.output.includes('listening') || broker.hasEnded);
+    if (broker.hasEnded) throw new Error(`the broker did not start: ${broker.report()}`);
   }
 
   signal(signal: NodeJS.Signals): void {
-    this.#child?.kill(signal);
+    this.#process?.signal(signal);
   }
 
   async kill(): Promise<void> {
-    const child = this.#child;
-    this.#child = null;
-    if (child === null || child.exitCode !== null) return;
-    const gone = once(child, 'exit');
-    child.kill('SIGKILL');
-    await gone;
+    await this.#process?.kill();
   }
 
   async remove(): Promise<void> {

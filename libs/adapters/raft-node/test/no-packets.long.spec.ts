@@ -4,10 +4,10 @@
  *
  * Needs Linux with `unshare`, `nsenter` and `iptables`, and the right to use them.
  */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
-import { until } from '@muster/testing';
+import { launch, until } from '@muster/testing';
 import { Processes } from '../testing/processes.js';
 
 const NO_PACKETS_MS = 60_000;
@@ -15,7 +15,7 @@ const IDS = ['a', 'b', 'c'];
 
 test('a group commits again after a minute without packets', async () => {
   // Holds the members' network namespace until its stdin closes.
-  const keeper = spawn('unshare', ['--net', 'sh', '-ec', 'ip link set lo up; echo up; cat'], {
+  const keeper = launch('unshare', ['--net', 'sh', '-ec', 'ip link set lo up; echo up; cat'], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   await once(keeper.stdout, 'data');

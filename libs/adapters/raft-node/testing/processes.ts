@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { AgedPulse, Peers, Role } from '@muster/raft-group';
-import { AskedProcess, type Launch, until } from '@muster/testing';
+import { IpcProcess, type Launch, until } from '@muster/testing';
 import type { NodeStatus } from '../src/driver/messages.js';
 
 /** Refusals that have no effect, and are safe to retry. */
@@ -37,7 +37,7 @@ interface Said {
 }
 
 interface Member {
-  readonly process: AskedProcess;
+  readonly process: IpcProcess;
   role: Role | null;
 }
 
@@ -78,7 +78,7 @@ export class Processes {
       ...this.settings,
     };
     let isStarted = false;
-    const process = AskedProcess.start({
+    const process = IpcProcess.start({
       name: id,
       args: [MEMBER, JSON.stringify(setup)],
       ...this.launches.get(id),

@@ -1,5 +1,5 @@
 /** The one error of a shared store. */
-import { messageOf } from './fault-facts.js';
+import { messageOf } from '@muster/base';
 
 /**
  * `STORE_UNAVAILABLE`: the backend did not do it in time; the same call may succeed later. `STORE_REFUSED`: it never

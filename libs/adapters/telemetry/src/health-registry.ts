@@ -3,6 +3,7 @@
  *
  * Nothing is cached: checks read live state synchronously, so that a health response is cheap and never stale.
  */
+import { messageOf } from '@muster/base';
 
 export interface CheckState {
   readonly ok: boolean;
@@ -68,6 +69,6 @@ function read(check: () => CheckState): CheckState {
   try {
     return check();
   } catch (error) {
-    return { ok: false, detail: `the check itself failed: ${error instanceof Error ? error.message : String(error)}` };
+    return { ok: false, detail: `the check itself failed: ${messageOf(error)}` };
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { Beat, CheckResult } from '@muster/contracts';
 import type { ConsumerVerdict } from './inside/consumer-judge.js';
-import { shortened } from './words.js';
+import { shortened } from './texts.js';
 
 const PREFIX = 'consumes:';
 const GROUP_LENGTH_MAX = 51;

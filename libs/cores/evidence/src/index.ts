@@ -13,3 +13,10 @@ export { TICK_MS } from './policy.js';
 export { reapReason } from './reap-reason.js';
 export { type AgreedView, type ObserverOptions, type ObserverRules } from './rules.js';
 export { type Finding, type Sight, WELL, WITHHELD_CAUSES, type Withheld } from './sight.js';
+export {
+  ObserverRunner,
+  type ProbeAnswer,
+  type ProbeOrder,
+  type Settlement,
+  type Submission,
+} from './observer-runner.js';

@@ -1,7 +1,7 @@
 /** Which probes are under way, and by whom. Limits their number, and gives up those without a result. Reads no clock. */
 import { PROBE_LOST_MS, UNDERWAY_MAX, UNDERWAY_PER_MEMBER_MAX } from './policy.js';
 
-interface Asked {
+interface PendingProbe {
   readonly nodeId: string;
   readonly by: string;
   readonly giveUpAtMs: number;
@@ -9,8 +9,8 @@ interface Asked {
 
 export class ProbeLedger {
   /** All of them in the order of their begin, and by target: there are few of each. */
-  private readonly asked = new Set<Asked>();
-  private readonly about = new Map<string, Asked[]>();
+  private readonly asked = new Set<PendingProbe>();
+  private readonly about = new Map<string, PendingProbe[]>();
   private readonly perMember = new Map<string, number>();
   private othersCount = 0;
 
@@ -19,7 +19,7 @@ export class ProbeLedger {
   /** Returns whether that probe may begin. If so, `done` must follow. */
   take(nodeId: string, by: string, limits: { readonly nowMs: number; readonly timeLimitMs: number }): boolean {
     if (this.isUnderway(nodeId, by) || !this.hasRoom(by)) return false;
-    const asked: Asked = { nodeId, by, giveUpAtMs: limits.nowMs + limits.timeLimitMs + PROBE_LOST_MS };
+    const asked: PendingProbe = { nodeId, by, giveUpAtMs: limits.nowMs + limits.timeLimitMs + PROBE_LOST_MS };
     this.asked.add(asked);
     const others = this.about.get(nodeId);
     if (others === undefined) this.about.set(nodeId, [asked]);

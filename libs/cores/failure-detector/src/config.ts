@@ -40,9 +40,9 @@ const SILENT_SHARE_MAX = 0.95;
 /** Share of `failure.timeoutMs` that caps the adaptive deadline. */
 const SUSPECT_SHARE = 0.4;
 
-type Patience = Pick<DetectorConfig, 'pauseIntervals' | 'pauseMsMin' | 'lateIntervals'>;
+type PauseRules = Pick<DetectorConfig, 'pauseIntervals' | 'pauseMsMin' | 'lateIntervals'>;
 
-const PATIENCE: Readonly<Record<DetectorPreset, Patience>> = {
+const PATIENCE: Readonly<Record<DetectorPreset, PauseRules>> = {
   // One machine: no network, but scheduling delays and garbage collection.
   local: { pauseIntervals: 1, pauseMsMin: 400, lateIntervals: 0.35 },
   // One site: a second forgives a TCP retransmission, a leader change of the bus, a full collection of a large heap.

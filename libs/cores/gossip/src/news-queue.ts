@@ -6,14 +6,14 @@ const NEWS_BYTES_MIN = 16;
 /** The length prefix of each message in a compound packet. */
 export const HEADER_BYTES = 2;
 
-interface Told {
+interface Queued {
   readonly news: News;
   readonly bytes: number;
 }
 
 export class NewsQueue {
   /** News by subject. The array index is its number of transmissions. */
-  private readonly byTimes: Map<string, Told>[] = [new Map()];
+  private readonly byTimes: Map<string, Queued>[] = [new Map()];
   private count = 0;
 
   constructor(
@@ -36,7 +36,7 @@ export class NewsQueue {
   take(bytesMax: number, timesMax: number): News[] {
     const taken: News[] = [];
     let bytesLeft = bytesMax;
-    const moved: [times: number, about: string, told: Told][] = [];
+    const moved: [times: number, about: string, told: Queued][] = [];
     for (const [times, all] of this.byTimes.entries()) {
       for (const [about, told] of all) {
         if (bytesLeft < NEWS_BYTES_MIN) break;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { ALL_PARTS, holdersOf, partsOf } from './placement.js';
-import { type Ask, type Holder, partsByHolders, Scatter } from './scatter.js';
+import { type PartQuery, type Holder, partsByHolders, Scatter } from './scatter.js';
 
 const holder = (database: string, facts: Partial<Holder> = {}): Holder => ({
   database,
@@ -17,7 +17,7 @@ const FILLING = { complete: [], filling: ALL_PARTS };
 function run(holders: readonly Holder[], { needed = 1, dead = '', slow = '', parts = ALL_PARTS } = {}) {
   const scatter = new Scatter(holders, parts, needed);
   const asks = scatter.next();
-  const late: Ask<Holder>[] = [];
+  const late: PartQuery<Holder>[] = [];
   for (let at = 0; !scatter.isDone(); asks.push(...scatter.next())) {
     const isNew = at < asks.length;
     const ask = isNew ? asks[at++] : late.shift();

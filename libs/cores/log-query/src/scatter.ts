@@ -16,7 +16,7 @@ export interface Holder extends Omit<Holding, 'databases'> {
   readonly isCurrent: boolean;
 }
 
-export interface Ask<H extends Holder> {
+export interface PartQuery<H extends Holder> {
   readonly holder: H;
   readonly parts: readonly number[];
 }
@@ -28,7 +28,7 @@ const SCORE_STEP = 10;
 
 export class Scatter<H extends Holder> {
   private readonly holders: readonly H[];
-  private readonly asks = new Map<Ask<H>, State>();
+  private readonly asks = new Map<PartQuery<H>, State>();
 
   /**
    * @param holders Among equally healthy ones, the earlier is preferred.
@@ -44,7 +44,7 @@ export class Scatter<H extends Holder> {
   }
 
   /** The requests to send now, at most one for each holder. */
-  next(): Ask<H>[] {
+  next(): PartQuery<H>[] {
     const partsByHolder = new Map<H, number[]>();
     for (const part of this.parts)
       for (const holder of this.toAsk(part)) partsByHolder.set(holder, [...(partsByHolder.get(holder) ?? []), part]);
@@ -53,7 +53,7 @@ export class Scatter<H extends Holder> {
     return asks;
   }
 
-  note(ask: Ask<H>, state: Exclude<State, 'sent'>): void {
+  note(ask: PartQuery<H>, state: Exclude<State, 'sent'>): void {
     this.asks.set(ask, state);
   }
 

@@ -6,7 +6,7 @@ import type { Failing } from '@muster/contracts';
 import type { Profile } from './member.js';
 import type { MembershipRules } from './rules.js';
 
-interface Told {
+interface CommandBase {
   /** Term in which it was proposed. */
   readonly term: number;
   /** Wall time of the proposal. Milliseconds since 1970. */
@@ -15,7 +15,7 @@ interface Told {
   readonly reason: string;
 }
 
-interface About extends Told {
+interface About extends CommandBase {
   readonly nodeId: string;
   readonly incarnation: number;
   /** Highest sequence number that the proposer had seen of this incarnation. >= 0. */
@@ -57,7 +57,7 @@ export type MemberCommand =
  * An operator's order. `uncordon` also ends draining. `evict` is a DOWN that the same incarnation cannot refute.
  * `forget` drops a member that is DOWN or LEFT.
  */
-export interface OperatorCommand extends Told {
+export interface OperatorCommand extends CommandBase {
   readonly kind: 'cordon' | 'uncordon' | 'drain' | 'evict' | 'forget';
   readonly nodeId: string;
   /** The order is rejected if the member's incarnation differs. Absent: any incarnation. */
@@ -65,7 +65,7 @@ export interface OperatorCommand extends Told {
 }
 
 /** Protects members that fell silent together from being declared dead. Extends an existing brake. */
-export interface BrakeCommand extends Told {
+export interface BrakeCommand extends CommandBase {
   readonly kind: 'brake';
   /** Null: the whole cluster. */
   readonly zone: string | null;
@@ -74,13 +74,13 @@ export interface BrakeCommand extends Told {
   readonly holdMs: number;
 }
 
-export interface ReleaseCommand extends Told {
+export interface ReleaseCommand extends CommandBase {
   readonly kind: 'release';
   readonly zone: string | null;
 }
 
 /** The first entry of a fresh log, and whenever the leader's settings differ from the agreed ones. */
-export interface RulesCommand extends Told {
+export interface RulesCommand extends CommandBase {
   readonly kind: 'rules';
   readonly rules: MembershipRules;
 }

@@ -15,3 +15,4 @@ export {
 } from './tracing.js';
 export { withinMs, withinMsOrThrow } from './within-ms.js';
 export { pathOf } from './path-of.js';
+export { messageOf } from './message-of.js';

@@ -9,7 +9,6 @@ const usual: Beat = {
   results: { count: 9, failed: 2, status: 500 },
 };
 const figures = { count: 9, failed: 2, latencyMs: 1 };
-/** The fast reader leaves a beat with these lists to the schema. */
 const reporting: Beat = {
   ...usual,
   unreached: sampleReportingBeat.unreached,

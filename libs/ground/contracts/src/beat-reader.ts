@@ -1,47 +1,23 @@
 /**
- * A fast path for decoding typical beats, several times as fast as the schema: a coordinator reads 100,000 a second.
- * Invalid and unusual values (a URL with a user name, a tag called `__proto__`) are left to the schema. A property test
- * checks that every result equals the schema's.
+ * Generated from `beatSchema` by `npm run generate`: do not edit.
+ *
+ * Reads typical beats several times as fast as the schema, and without zod. Null leaves a value to the schema: it is
+ * invalid, or unusual, such as a URL with a user name.
  */
-import type { Beat, CheckResult, Results, Vitals } from './beat.js';
-import type { Resources } from './identity.js';
-import { NODE_ID, PROBE_URL, SERVICE } from './patterns.js';
+/* oxlint-disable max-lines-per-function */
+import type { Beat } from './beat.js';
+import { isFields, isNumber, isPlainUrl, isText, isWhole, readList, readTags } from './plain-values.js';
 
-type Fields = Readonly<Record<string, unknown>>;
+export { isPlainUrl };
 
-const TAGS_MAX = 32;
-const CHECKS_MAX = 32;
-const URL_LENGTH_MAX = 512;
-/**
- * Scheme, a lower-case name or a dotted address, a port, a plain path: nothing in it that parsing of URLs could reject
- * or change.
- */
-const PLAIN_URL =
-  /^https?:\/\/(?:(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)\.){3}(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)|(?:(?!0x|xn--)\d*[a-z][a-z0-9-]*\.)*(?!0x|xn--)\d*[a-z][a-z0-9-]*)(?::(?:[1-5]?\d{1,4}|6[0-4]\d{3}))?(?:\/[A-Za-z0-9._~/-]*)?$/;
+const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
+const SERVICE = /^[a-z][a-z0-9-]{0,62}$/;
+const PROBE_URL = /^tcp:\/\/(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/;
 
-/** True for a URL that `urlSchema` obviously takes; about any other, ask the schema. */
-export const isPlainUrl = (value: unknown): value is string => isUrl(value, PLAIN_URL);
-
-/** Returns the beat, or null if the schema must decide. */
 export function readBeat(json: unknown): Beat | null {
-  // `unreached` and `faulted` are rare and short-lived, so they are left to the schema.
-  if (!isFields(json) || json.unreached !== undefined || json.faulted !== undefined) return null;
-  const { nodeId, incarnation, seq, sentMonoMs, sentUnixMs, intervalMs, state, service, zone, httpUrl } = json;
-  // Older agents omit these fields.
-  const { probeUrl = null, mainLagMs = 0 } = json;
-  if (json.v !== 1 || !isText(nodeId, NODE_ID) || !isCount(incarnation, 1) || !isCount(seq, 1)) return null;
-  if (!isAmount(sentMonoMs) || !isCount(sentUnixMs, 0) || !isCount(intervalMs, 10) || intervalMs > 60_000) return null;
-  if (state !== 'running' && state !== 'leaving' && state !== 'left') return null;
-  if (!isText(service, SERVICE) || !isShort(zone, 1, 64) || !isAmount(mainLagMs)) return null;
-  if (httpUrl !== null && !isPlainUrl(httpUrl)) return null;
-  if (probeUrl !== null && !isUrl(probeUrl, PROBE_URL)) return null;
-  const tags = readTags(json.tags);
-  const resources = readResources(json.resources);
-  const vitals = readVitals(json.vitals);
-  const results = json.results === undefined ? undefined : readResults(json.results);
-  if (tags === null || resources === null || vitals === null || results === null) return null;
-  const beat: Beat = {
-    v: 1,
+  if (!isFields(json)) return null;
+  const {
+    v,
     nodeId,
     incarnation,
     seq,
@@ -54,88 +30,168 @@ export function readBeat(json: unknown): Beat | null {
     tags,
     resources,
     httpUrl,
+    probeUrl = null,
+    mainLagMs = 0,
+    vitals,
+    unreached,
+    faulted,
+    results,
+  } = json;
+  if (!(v === 1)) return null;
+  if (!(isText(nodeId, 0, Infinity) && NODE_ID.test(nodeId))) return null;
+  if (!isWhole(incarnation, 1, Infinity)) return null;
+  if (!isWhole(seq, 1, Infinity)) return null;
+  if (!isNumber(sentMonoMs, 0, Infinity)) return null;
+  if (!isWhole(sentUnixMs, 0, Infinity)) return null;
+  if (!isWhole(intervalMs, 10, 60000)) return null;
+  if (!(state === 'running' || state === 'leaving' || state === 'left')) return null;
+  if (!(isText(service, 0, Infinity) && SERVICE.test(service))) return null;
+  if (!isText(zone, 1, 64)) return null;
+  const tagsRead = readTags(tags);
+  if (tagsRead === null) return null;
+  const resourcesRead = readResources(resources);
+  if (resourcesRead === null) return null;
+  if (!(httpUrl === null || isPlainUrl(httpUrl))) return null;
+  if (!((isText(probeUrl, 0, 512) && PROBE_URL.test(probeUrl)) || probeUrl === null)) return null;
+  if (!isNumber(mainLagMs, 0, Infinity)) return null;
+  const vitalsRead = readVitals(vitals);
+  if (vitalsRead === null) return null;
+  const unreachedRead = unreached === undefined ? undefined : readList(unreached, 16, readUnreachedItem);
+  if (unreachedRead === null) return null;
+  const faultedRead = faulted === undefined ? undefined : readList(faulted, 16, readFaultedItem);
+  if (faultedRead === null) return null;
+  const resultsRead = results === undefined ? undefined : readResults(results);
+  if (resultsRead === null) return null;
+  const result: Beat = {
+    v,
+    nodeId,
+    incarnation,
+    seq,
+    sentMonoMs,
+    sentUnixMs,
+    intervalMs,
+    state,
+    service,
+    zone,
+    tags: tagsRead,
+    resources: resourcesRead,
+    httpUrl,
     probeUrl,
     mainLagMs,
-    vitals,
+    vitals: vitalsRead,
   };
-  if (results !== undefined) beat.results = results;
-  return beat;
+  if (unreachedRead !== undefined) result.unreached = unreachedRead;
+  if (faultedRead !== undefined) result.faulted = faultedRead;
+  if (resultsRead !== undefined) result.results = resultsRead;
+  return result;
 }
 
-/** Null if the schema must decide. */
-export function readResults(json: unknown): Results | null {
+export function readResults(json: unknown): NonNullable<Beat['results']> | null {
   if (!isFields(json)) return null;
   const { count, failed, status } = json;
-  if (!isCount(count, 0) || !isCount(failed, 0)) return null;
-  if (status === undefined) return { count, failed };
-  return isCount(status, 100) && status <= 999 ? { count, failed, status } : null;
+  if (!isWhole(count, 0, Infinity)) return null;
+  if (!isWhole(failed, 0, Infinity)) return null;
+  if (status !== undefined && !isWhole(status, 100, 999)) return null;
+  const result: NonNullable<Beat['results']> = { count, failed };
+  if (status !== undefined) result.status = status;
+  return result;
+}
+
+function readFaultedItem(json: unknown): NonNullable<Beat['faulted']>[number] | null {
+  if (!isFields(json)) return null;
+  const { nodeId, incarnation, why, windowMs, count, failed, status, latencyMs, peers } = json;
+  if (!(isText(nodeId, 0, Infinity) && NODE_ID.test(nodeId))) return null;
+  if (!isWhole(incarnation, 1, Infinity)) return null;
+  if (!(why === 'errors' || why === 'slow')) return null;
+  if (!isNumber(windowMs, 0, Infinity)) return null;
+  if (!isWhole(count, 0, Infinity)) return null;
+  if (!isWhole(failed, 0, Infinity)) return null;
+  if (status !== undefined && !isWhole(status, 100, 999)) return null;
+  if (!isNumber(latencyMs, 0, Infinity)) return null;
+  const peersRead = readPeers(peers);
+  if (peersRead === null) return null;
+  const result: NonNullable<Beat['faulted']>[number] = {
+    nodeId,
+    incarnation,
+    why,
+    windowMs,
+    count,
+    failed,
+    latencyMs,
+    peers: peersRead,
+  };
+  if (status !== undefined) result.status = status;
+  return result;
+}
+
+function readPeers(json: unknown): NonNullable<Beat['faulted']>[number]['peers'] | null {
+  if (!isFields(json)) return null;
+  const { members, count, failed, latencyMs } = json;
+  if (!isWhole(members, 0, Infinity)) return null;
+  if (!isWhole(count, 0, Infinity)) return null;
+  if (!isWhole(failed, 0, Infinity)) return null;
+  if (!isNumber(latencyMs, 0, Infinity)) return null;
+  const result: NonNullable<Beat['faulted']>[number]['peers'] = { members, count, failed, latencyMs };
+  return result;
+}
+
+function readUnreachedItem(json: unknown): NonNullable<Beat['unreached']>[number] | null {
+  if (!isFields(json)) return null;
+  const { nodeId, incarnation, why } = json;
+  if (!(isText(nodeId, 0, Infinity) && NODE_ID.test(nodeId))) return null;
+  if (!isWhole(incarnation, 1, Infinity)) return null;
+  if (!(why === 'no-name' || why === 'refused' || why === 'timeout' || why === 'unreachable')) return null;
+  const result: NonNullable<Beat['unreached']>[number] = { nodeId, incarnation, why };
+  return result;
+}
+
+function readVitals(json: unknown): Beat['vitals'] | null {
+  if (!isFields(json)) return null;
+  const { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate, checks } = json;
+  if (!isNumber(cpuProcess, 0, 1)) return null;
+  if (!isNumber(cpuHost, 0, 1)) return null;
+  if (!isNumber(memory, 0, 1)) return null;
+  if (!isNumber(eventLoopDelayMs, 0, Infinity)) return null;
+  if (!isNumber(errorRate, 0, 1)) return null;
+  const checksRead = readList(checks, 32, readChecksItem);
+  if (checksRead === null) return null;
+  const result: Beat['vitals'] = { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate, checks: checksRead };
+  return result;
+}
+
+function readChecksItem(json: unknown): Beat['vitals']['checks'][number] | null {
+  if (!isFields(json)) return null;
+  const { name, ok, detail, critical } = json;
+  if (!isText(name, 1, 64)) return null;
+  if (!(typeof ok === 'boolean')) return null;
+  if (detail !== undefined && !isText(detail, 0, 256)) return null;
+  if (critical !== undefined && !(typeof critical === 'boolean')) return null;
+  const result: Beat['vitals']['checks'][number] = { name, ok };
+  if (detail !== undefined) result.detail = detail;
+  if (critical !== undefined) result.critical = critical;
+  return result;
+}
+
+function readResources(json: unknown): Beat['resources'] | null {
+  if (!isFields(json)) return null;
+  const { cores, memoryBytes } = json;
+  if (!(isNumber(cores, -Infinity, Infinity) && cores > 0)) return null;
+  if (!(isNumber(memoryBytes, -Infinity, Infinity) && memoryBytes > 0)) return null;
+  const result: Beat['resources'] = { cores, memoryBytes };
+  return result;
 }
 
 /** Whether the numbers that change from beat to beat are within the limits of the schema. */
 export function hasValidReadings({ seq, sentMonoMs, sentUnixMs, mainLagMs, vitals }: Beat): boolean {
-  const { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate } = vitals;
-  if (!isCount(seq, 1) || !isAmount(sentMonoMs) || !isCount(sentUnixMs, 0) || !isAmount(mainLagMs)) return false;
-  return isRatio(cpuProcess) && isRatio(cpuHost) && isRatio(memory) && isAmount(eventLoopDelayMs) && isRatio(errorRate);
+  return (
+    isWhole(seq, 1, Infinity) &&
+    isNumber(sentMonoMs, 0, Infinity) &&
+    isWhole(sentUnixMs, 0, Infinity) &&
+    isNumber(mainLagMs, 0, Infinity) &&
+    isNumber(vitals.cpuProcess, 0, 1) &&
+    isNumber(vitals.cpuHost, 0, 1) &&
+    isNumber(vitals.memory, 0, 1) &&
+    isNumber(vitals.eventLoopDelayMs, 0, Infinity) &&
+    isNumber(vitals.errorRate, 0, 1)
+  );
 }
-
-function readVitals(json: unknown): Vitals | null {
-  if (!isFields(json)) return null;
-  const { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate } = json;
-  if (
-    !isRatio(cpuProcess) ||
-    !isRatio(cpuHost) ||
-    !isRatio(memory) ||
-    !isAmount(eventLoopDelayMs) ||
-    !isRatio(errorRate)
-  )
-    return null;
-  const checks = readChecks(json.checks);
-  return checks === null ? null : { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate, checks };
-}
-
-function readChecks(json: unknown): CheckResult[] | null {
-  if (!Array.isArray(json) || json.length > CHECKS_MAX) return null;
-  const checks: CheckResult[] = [];
-  for (const check of json as readonly unknown[]) {
-    if (!isFields(check)) return null;
-    const { name, ok, detail, critical } = check;
-    if (!isShort(name, 1, 64) || typeof ok !== 'boolean') return null;
-    if (detail !== undefined && !isShort(detail, 0, 256)) return null;
-    if (critical !== undefined && typeof critical !== 'boolean') return null;
-    const result: CheckResult = detail === undefined ? { name, ok } : { name, ok, detail };
-    if (critical !== undefined) result.critical = critical;
-    checks.push(result);
-  }
-  return checks;
-}
-
-function readResources(json: unknown): Resources | null {
-  if (!isFields(json)) return null;
-  const { cores, memoryBytes } = json;
-  return isAmount(cores) && cores > 0 && isAmount(memoryBytes) && memoryBytes > 0 ? { cores, memoryBytes } : null;
-}
-
-function readTags(json: unknown): Record<string, string> | null {
-  if (!isFields(json)) return null;
-  const tags: Record<string, string> = {};
-  let count = 0;
-  for (const key of Object.keys(json)) {
-    const value = json[key];
-    count += 1;
-    if (count > TAGS_MAX || key === '__proto__' || !isShort(key, 1, 64) || !isShort(value, 0, 256)) return null;
-    tags[key] = value;
-  }
-  return tags;
-}
-
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-const isShort = (value: unknown, min: number, max: number): value is string =>
-  typeof value === 'string' && value.length >= min && value.length <= max;
-const isText = (value: unknown, pattern: RegExp): value is string => typeof value === 'string' && pattern.test(value);
-const isUrl = (value: unknown, pattern: RegExp): value is string =>
-  typeof value === 'string' && value.length <= URL_LENGTH_MAX && pattern.test(value);
-const isCount = (value: unknown, min: number): value is number =>
-  Number.isSafeInteger(value) && (value as number) >= min;
-const isAmount = (value: unknown): value is number => Number.isFinite(value) && (value as number) >= 0;
-const isRatio = (value: unknown): value is number => isAmount(value) && value <= 1;

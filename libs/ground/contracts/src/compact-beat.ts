@@ -10,10 +10,12 @@
  *               probeUrl, checks and, as far as present, unreached, faulted and results. An absent list before a present
  *               field is written as `[]`. Older readers ignore what follows unreached.
  *
+ * A beat with a field that this form has no place for is written as JSON, which every reader takes too.
+ *
  * Every beat is complete: a reader may begin anywhere in the topic.
  */
 import { hasValidReadings, readBeat, readResults } from './beat-reader.js';
-import { type Beat, BEAT_FORMAT, BEAT_VALUES_MAX, beatSchema, decodeBeat, decodeBeatJson } from './beat.js';
+import { type Beat, BEAT_FORMAT, BEAT_VALUES_MAX, beatSchema, decodeBeat, decodeBeatJson, encodeBeat } from './beat.js';
 import { type Decoded, whyTooManyValues } from './decoded.js';
 
 const MARK = 0xff;
@@ -25,12 +27,22 @@ const RESULTS_MARK = '],{"count":';
 /** Characters of all remembered descriptions; enough for 100,000 typical members. */
 const REMEMBERED_LENGTH_MAX = 32 * 1024 * 1024;
 
+/** The fields that version 1 has a place for. */
+const FIELDS = new Set(
+  `v nodeId incarnation seq sentMonoMs sentUnixMs intervalMs state service zone tags resources httpUrl probeUrl
+  mainLagMs vitals unreached faulted results`.split(/\s+/),
+);
+const VITALS = new Set(['cpuProcess', 'cpuHost', 'memory', 'eventLoopDelayMs', 'errorRate', 'checks']);
+const hasOnly = (fields: object, known: ReadonlySet<string>): boolean =>
+  Object.keys(fields).every((name) => known.has(name));
+
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 const encoder = new TextEncoder();
 
 /** Throws for an invalid beat. */
 export function encodeCompactBeat(given: Beat): Uint8Array {
   const beat = readBeat(given) ?? beatSchema.parse(given);
+  if (!hasOnly(beat, FIELDS) || !hasOnly(beat.vitals, VITALS)) return encodeBeat(beat);
   const { nodeId, incarnation, intervalMs, state, service, zone, tags, resources, httpUrl, probeUrl } = beat;
   const { seq, sentMonoMs, sentUnixMs, mainLagMs } = beat;
   const { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate, checks } = beat.vitals;

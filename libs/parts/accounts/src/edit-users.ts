@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { chmod, chown, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { FileLock } from '@muster/sqlite-files';
 
 /** Longest wait for another editor's lock. Milliseconds. */
 const LOCK_MS = 10_000;
@@ -15,14 +16,11 @@ export function editUsers(path: string, edit: (text: string) => string): Promise
   return edited;
 }
 
-/** Uses an operating-system lock, through SQLite, which is released when its process ends. */
 async function editAlone(path: string, edit: (text: string) => string): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
-  // Imported late, so that older Node versions without SQLite can still verify passwords.
-  const { DatabaseSync } = await import('node:sqlite');
-  const lock = new DatabaseSync(`${path}.lock`, { timeout: LOCK_MS });
+  const lock = new FileLock(`${path}.lock`, LOCK_MS);
   try {
-    lock.exec('begin immediate');
+    if (!lock.take()) throw new Error(`another process is changing ${path}: try again`);
     const before = await textOf(path);
     const after = edit(before);
     if (after !== before) await replace(path, after);

@@ -1,10 +1,9 @@
-import { spawn } from 'node:child_process';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { sampleBeat } from '../testing/sample-beat.js';
 import { type Beat, type BeatResult, LANE_LINE_BYTES_MAX, type MemberMark, type MemberRecord } from '@muster/contracts';
-import { eventually } from '@muster/testing';
+import { eventually, launch } from '@muster/testing';
 import { hello, type LaneClient, laneClient } from '../testing/lane-client.js';
+import { sampleBeat } from '../testing/sample-beat.js';
 import { type LaneNews, Lanes } from './lanes.js';
 
 const beat = (more: Partial<Beat> = {}): Beat => ({ ...sampleBeat, incarnation: 7, ...more });
@@ -425,7 +424,7 @@ test('a lane is closed by the kernel when its process is killed, and stays open 
     const socket = require('node:net').connect(${it.port}, '127.0.0.1');
     socket.write('GET /cluster/lane HTTP/1.1\\r\\nHost: x\\r\\nConnection: Upgrade\\r\\nUpgrade: muster-lane\\r\\n\\r\\n${JSON.stringify(hello()).replaceAll('"', '\\"')}\\n');
     socket.resume();`;
-  const child = spawn(process.execPath, ['-e', script], { stdio: 'ignore' });
+  const child = launch(process.execPath, ['-e', script], { stdio: 'ignore' });
   closers.push(() => child.kill('SIGKILL'));
   await eventually(
     'it is open',

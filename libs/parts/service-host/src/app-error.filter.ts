@@ -10,7 +10,7 @@ export interface Reply {
   header(name: string, value: string): unknown;
   status(code: number): { send(body: object): unknown };
 }
-interface Asked {
+interface Request {
   readonly method: string;
   readonly url: string;
 }
@@ -20,7 +20,7 @@ export class AppErrorFilter implements ExceptionFilter {
   constructor(private readonly logger: Logger) {}
 
   catch(error: unknown, host: ArgumentsHost): void {
-    const request = host.switchToHttp().getRequest<Asked>();
+    const request = host.switchToHttp().getRequest<Request>();
     const reply = host.switchToHttp().getResponse<Reply>();
     const { body, retryAfterS, isUnexpected } = errorResponse(error);
     if (isUnexpected)

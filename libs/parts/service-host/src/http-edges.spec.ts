@@ -29,11 +29,13 @@ beforeAll(async () => {
     service: 'edge',
     schema,
     build: () => EdgeModule,
-    rawHandler: () => (request, response) => {
-      if (request.url !== '/raw') return false;
-      response.end(JSON.stringify(request.rawHeaders.slice(0, 2)));
-      return true;
-    },
+    front: () => ({
+      raw: (request, response) => {
+        if (request.url !== '/raw') return false;
+        response.end(JSON.stringify(request.rawHeaders.slice(0, 2)));
+        return true;
+      },
+    }),
   });
 });
 afterAll(() => service.close());

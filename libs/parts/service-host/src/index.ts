@@ -4,7 +4,6 @@ export { type Admission, type Entry, type Gate } from './access/gate.js';
 export {
   AGENT_LANE,
   Allow,
-  allow,
   type Audience,
   BEATS_BODY_BYTES,
   SMALL_BODY_BYTES,
@@ -23,7 +22,7 @@ export {
   type Token,
 } from './access/tokens.js';
 export { whileAllowed } from './access/while-allowed.js';
-export { type ApiDocument } from './api-document.js';
+export { type ApiDocument } from './openapi/api-document.js';
 export { AppError, type AppErrorOptions } from './app-error.js';
 export { AppErrorFilter } from './app-error.filter.js';
 export { type Claim } from './bodies/byte-budget.js';
@@ -33,10 +32,11 @@ export { liftRequestTimeout } from './client-errors.js';
 export { errorResponse, type ErrorResponse } from './error-response.js';
 export { whyForeign } from './foreign-page.js';
 export { type FrontThreads, type RawHandler, type UpgradeHandler } from './http-front.js';
-export { HostModule, SERVICE_CONFIG } from './host.module.js';
+export { HostModule, SERVICE_CONFIG, SERVICE_ENV } from './host.module.js';
+export { ApiContract, ApiJsonBody, ApiParameters, ApiRefusals, requestSchema } from './openapi/decorators.js';
 export { type ProcessPort, runService } from './run-service.js';
 export { type HostedConfig, isLoopback, ownNamesOf, SERVICE_HOST, type ServiceHost } from './service-host.js';
-export { type RunningService, type ServiceDefinition, startService } from './start-service.js';
+export { type FrontHandlers, type RunningService, type ServiceDefinition, startService } from './start-service.js';
 export { type Relayed } from './threads/relay.js';
 export { startThreadFront } from './threads/thread-front.js';
 export { listenFailure } from './start-failure.js';

@@ -10,6 +10,8 @@ export class NestLogger implements LoggerService {
   }
 
   error(message: unknown, ...rest: unknown[]): void {
+    // Nest also throws what stops a start, and `runService` reports that in one line.
+    if (rest.at(-1) === 'ExceptionHandler') return this.debug(message, ...rest);
     const facts = message instanceof Error ? { err: message, ...factsOf(rest) } : factsOf(rest);
     this.logger.error(facts, textOf(message));
   }

@@ -3,6 +3,7 @@
  * `/actuator/health` are for tools that expect the conventions of other systems.
  */
 import type { ServerResponse } from 'node:http';
+import { messageOf } from '@muster/base';
 import type { HealthRegistry, Readiness } from '@muster/telemetry';
 import type { Registry } from 'prom-client';
 
@@ -74,7 +75,7 @@ async function answerMetrics(metrics: Registry, response: ServerResponse): Promi
     json(response, 500, {
       statusCode: 500,
       code: 'METRICS_FAILED',
-      message: `a metric could not be read: ${error instanceof Error ? error.message : String(error)}`,
+      message: `a metric could not be read: ${messageOf(error)}`,
     });
   }
 }

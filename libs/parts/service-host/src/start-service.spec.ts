@@ -249,17 +249,19 @@ describe('an error body has code, status and sentence', () => {
 describe('the raw handler', () => {
   test('takes what it wants, before Nest', async () => {
     const { url } = await start({
-      rawHandler: () => (request, response) => {
-        if (request.url !== '/api/raw') return false;
-        response.end('{"raw":true}');
-        return true;
-      },
+      front: () => ({
+        raw: (request, response) => {
+          if (request.url !== '/api/raw') return false;
+          response.end('{"raw":true}');
+          return true;
+        },
+      }),
     });
     expect((await get(`${url}/api/raw`)).body).toEqual({ raw: true });
   });
 
   test('leaves what it does not want untouched, the body included', async () => {
-    const { url } = await start({ rawHandler: () => () => false });
+    const { url } = await start({ front: () => ({ raw: () => false }) });
     const answer = await get(`${url}/echo`, {
       method: 'POST',
       body: '{"a":[1,"ü"]}',
@@ -270,10 +272,12 @@ describe('the raw handler', () => {
 
   test('costs one request when it throws, not the process', async () => {
     const { url } = await start({
-      rawHandler: () => (request) => {
-        if (request.url === '/broken') throw new TypeError('a bug');
-        return false;
-      },
+      front: () => ({
+        raw: (request) => {
+          if (request.url === '/broken') throw new TypeError('a bug');
+          return false;
+        },
+      }),
     });
     expect((await get(`${url}/broken`)).body).toMatchObject({ statusCode: 500, code: 'INTERNAL' });
     expect((await get(`${url}/throw/nest`)).status).toBe(404);
@@ -282,10 +286,12 @@ describe('the raw handler', () => {
   test('never gets health and metrics', async () => {
     const urls: string[] = [];
     const { url } = await start({
-      rawHandler: () => (request) => {
-        urls.push(request.url ?? '');
-        return false;
-      },
+      front: () => ({
+        raw: (request) => {
+          urls.push(request.url ?? '');
+          return false;
+        },
+      }),
     });
     await get(`${url}/health/ready?verbose`);
     await (await fetch(`${url}/metrics`)).text();
@@ -345,7 +351,7 @@ describe('the documentation of the API', () => {
       ['more'],
       ['every service'],
     ]);
-    expect(tags.map(({ name }) => name)).toEqual(['probe', 'cluster', 'raft', 'more', 'every service']);
+    expect(tags.map(({ name }) => name)).toEqual(['probe', 'cluster', 'more', 'raft', 'every service']);
   });
 
   test('has a page that works without another host', async () => {

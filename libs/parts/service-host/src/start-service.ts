@@ -24,8 +24,6 @@ import { Counter } from 'prom-client';
 import { enforce, type Gate } from './access/gate.js';
 import { StatedRoutes } from './access/stated-routes.js';
 import { exposeOpenness } from './access/token-gate.js';
-import { serveApiDocs } from './api-docs.js';
-import type { ApiDocument } from './api-document.js';
 import { AppErrorFilter, type Reply } from './app-error.filter.js';
 import { holdBodies } from './bodies/held-bodies.js';
 import { errorResponse } from './error-response.js';
@@ -33,6 +31,8 @@ import { HostModule } from './host.module.js';
 import { type FrontThreads, frontTls, HttpFront, type RawHandler, type UpgradeHandler } from './http-front.js';
 import { readJsonBodies } from './json-bodies.js';
 import { NestLogger } from './nest-logger.js';
+import { serveApiDocs } from './openapi/api-docs.js';
+import type { ApiDocument } from './openapi/api-document.js';
 import { nameOtherMethods } from './other-methods.js';
 import { type HostedConfig, httpUrlOf, nodeIdOf, ownNamesOf, type ServiceHost } from './service-host.js';
 import { listenFailure } from './start-failure.js';
@@ -53,23 +53,24 @@ export interface ServiceDefinition<C extends HostedConfig> {
   readonly configure?: (app: NestFastifyApplication, config: C, host: ServiceHost) => void | Promise<void>;
   /** Tells who a caller is. A service with a gate starts only if each of its routes states a rule. */
   readonly gate?: (app: NestFastifyApplication, config: C, host: ServiceHost) => Gate;
-  /** A data path in front of Nest. */
-  readonly rawHandler?: (config: C, host: ServiceHost) => RawHandler;
-  /** Whether the data path takes this request also from a page of another origin. Default: never. */
-  readonly admitsForeign?: (request: IncomingMessage) => boolean;
-  /** Worker threads that share the data path. Called after `build`. */
-  readonly threads?: () => FrontThreads | undefined;
-  /** Whether an upgrade request goes to `upgradeHandler`; otherwise it is a normal request. Default: always. */
-  readonly takesUpgrade?: (request: IncomingMessage) => boolean;
-  /** Handles HTTP upgrades, bypassing Nest. */
-  readonly upgradeHandler?: (app: NestFastifyApplication, config: C) => UpgradeHandler;
-  /**
-   * Adds to the OpenAPI document what Nest cannot know, such as bodies that zod describes. Called when it is first
-   * asked for.
-   */
+  /** What answers in front of Nest. */
+  readonly front?: (app: NestFastifyApplication) => FrontHandlers;
+  /** Adds to the OpenAPI document what no handler describes, such as the routes of `front`. */
   readonly describeApi?: (document: ApiDocument) => void | Promise<void>;
   /** How long in-flight requests may continue during shutdown. Milliseconds. Default: 8 s of its 10 s limit. */
   readonly requestsEndMs?: number;
+}
+
+export interface FrontHandlers {
+  /** A data path: it gets each request before Nest. */
+  readonly raw?: RawHandler;
+  /** Whether the data path takes this request also from a page of another origin. Default: never. */
+  readonly admitsForeign?: (request: IncomingMessage) => boolean;
+  /** Worker threads that share the data path. */
+  readonly threads?: FrontThreads;
+  readonly upgrade?: UpgradeHandler;
+  /** Whether an upgrade request goes to `upgrade`; otherwise it is a normal request. Default: always. */
+  readonly takesUpgrade?: (request: IncomingMessage) => boolean;
 }
 
 export interface RunningService {
@@ -147,12 +148,13 @@ async function startBehind<C extends HostedConfig>(
   const unwatch = tls === null ? undefined : watchCertificates(tls, { metrics, logger });
   front.identify({ ...host, ownNames: ownNamesOf(config) });
   const module = await definition.build(config, host);
-  if (definition.rawHandler !== undefined)
-    front.offerRaw(definition.rawHandler(config, host), definition.admitsForeign);
-  const app = await createApp(front, { module: HostModule, imports: [HostModule.forRoot(host, config), module] }, host);
-  await addRoutes(app, front, definition, { config, host });
-  const threads = definition.threads?.();
-  if (threads !== undefined) await front.shareWith(threads);
+  const imports = [HostModule.forRoot(host, config, definition.env), module];
+  const app = await createApp(front, { module: HostModule, imports }, host);
+  const handlers = definition.front?.(app) ?? {};
+  await addRoutes(app, definition, { config, host, hasOutside: (handlers.raw ?? handlers.upgrade) !== undefined });
+  if (handlers.raw !== undefined) front.offerRaw(handlers.raw, handlers.admitsForeign);
+  if (handlers.upgrade !== undefined) front.offerUpgrades(handlers.upgrade, handlers.takesUpgrade);
+  if (handlers.threads !== undefined) await front.shareWith(handlers.threads);
   front.openApplication();
   health.enter('running');
   const subscribed = startMessageHandlers(app, health);
@@ -175,22 +177,19 @@ async function startBehind<C extends HostedConfig>(
 
 async function addRoutes<C extends HostedConfig>(
   app: NestFastifyApplication,
-  front: HttpFront,
   definition: ServiceDefinition<C>,
-  { config, host }: { readonly config: C; readonly host: ServiceHost },
+  { config, host, hasOutside }: { readonly config: C; readonly host: ServiceHost; readonly hasOutside: boolean },
 ): Promise<void> {
-  const { rawHandler, upgradeHandler } = definition;
   const routes = new StatedRoutes(app, config);
   const gate = definition.gate?.(app, config, host);
   if (gate !== undefined) enforce(app, gate, host.logger);
   if (config.access !== undefined) exposeOpenness(host, config.access);
   serveApiDocs(app, host, routes.all, definition.describeApi);
   await definition.configure?.(app, config, host);
-  if (upgradeHandler !== undefined) front.offerUpgrades(upgradeHandler(app, config), definition.takesUpgrade);
   await app.init();
   await app.getHttpAdapter().getInstance().ready();
   try {
-    routes.complete(gate, (rawHandler ?? upgradeHandler) !== undefined);
+    routes.complete(gate, hasOutside);
   } catch (error) {
     await app.close();
     throw error;

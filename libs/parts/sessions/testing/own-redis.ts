@@ -1,16 +1,15 @@
 /** A private Redis that a test can kill and restart with its persisted data. */
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openStore } from '@muster/shared-store';
-import { eventually, freePort } from '@muster/testing';
+import { eventually, freePort, TestProcess } from '@muster/testing';
 
 export const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 
 export class OwnRedis {
-  private killed: () => Promise<void> = async () => {};
+  private server: TestProcess | null = null;
   private readonly folder = mkdtempSync(join(tmpdir(), 'muster-redis-'));
 
   private constructor(private readonly port: number) {}
@@ -29,12 +28,7 @@ export class OwnRedis {
     const settings = ['--bind', '127.0.0.1', '--dir', this.folder, '--save', '', '--appendonly', 'yes'];
     // By default Redis puts writes off while the disk is busy, and a kill would lose them.
     settings.push('--appendfsync', 'always');
-    const server = spawn('redis-server', ['--port', String(this.port), ...settings, ...more], { stdio: 'ignore' });
-    const gone = once(server, 'exit');
-    this.killed = async () => {
-      server.kill('SIGKILL');
-      await gone;
-    };
+    this.server = new TestProcess('redis-server', ['--port', String(this.port), ...settings, ...more]);
     const store = await openStore({ url: this.url, namespace: 'up' });
     const answers = (): Promise<boolean> =>
       store.ping().then(
@@ -46,7 +40,7 @@ export class OwnRedis {
   }
 
   async kill(): Promise<void> {
-    await this.killed();
+    await this.server?.kill();
   }
 
   async remove(): Promise<void> {

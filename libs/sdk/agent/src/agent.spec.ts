@@ -1,12 +1,11 @@
 /** The content of an agent's beats, their lanes, and the input from its host. */
 import { beatSchema } from '@muster/contracts';
+import { probe, Reach } from '@muster/prober';
 import { eventually, until } from '@muster/testing';
 import { Registry } from 'prom-client';
 import { agentFixture, recorder } from '../testing/agents.js';
 import { FakeBus } from '../testing/fake-bus.js';
 import type { FakeCoordinator } from '../testing/fake-coordinator.js';
-import { probe } from './probe/probe.js';
-import { Reach } from './probe/reach.js';
 
 const { agentWith, coordinator } = agentFixture();
 const here = new Reach(['http://127.0.0.1:1']);

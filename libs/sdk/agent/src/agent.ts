@@ -6,7 +6,7 @@
  * the service: an unreachable cluster is only logged.
  */
 import { hostname } from 'node:os';
-import { withinMs } from '@muster/base';
+import { messageOf, withinMs } from '@muster/base';
 import {
   type Beat,
   beatSchema,
@@ -36,10 +36,11 @@ import { completed, type EngineSetup, type FromEngine, type MainFacts } from './
 import { RUNS_FROM_SOURCE } from './engine/worker-program.js';
 import { type HeldNodeId, heldOrGiven } from './held-node-id.js';
 import { defaultNodeId, incarnationAt, incarnationBeyond } from './incarnation.js';
+import { KafkaBeats } from './kafka-beats.js';
 import { loggerOf } from './logger.js';
 import { MainFactsSource } from './main-facts.js';
 import { monoMs } from './mono-clock.js';
-import { type AgentOptions, type DrainListener, intervalMsOf, probeHostsOf } from './options.js';
+import { type AgentOptions, type DrainListener, intervalMsOf, kafkaOf, probeHostsOf } from './options.js';
 import { requireOptions, warningsAbout } from './require-options.js';
 import { SharedCounters } from './shared-counters.js';
 import { sharedPortWarning } from './shared-port.js';
@@ -79,6 +80,7 @@ export class Agent {
   private readonly shared = new SharedCounters();
   private readonly source: MainFactsSource;
   private readonly bus: BusLane | null;
+  private readonly kafka: KafkaBeats | null;
   private readonly id: HeldNodeId;
   private readonly engine: EngineHost;
   private readonly options: AgentOptions;
@@ -89,7 +91,12 @@ export class Agent {
     this.options = options;
     requireOptions(options);
     this.intervalMs = intervalMsOf(options);
-    if (options.bus === undefined && typeof options.coordinators !== 'function' && options.coordinators.length === 0)
+    const kafka = kafkaOf(options);
+    if (
+      (options.bus ?? kafka) === null &&
+      typeof options.coordinators !== 'function' &&
+      options.coordinators.length === 0
+    )
       throw new Error(
         'an agent needs a bus or at least one coordinator: list them in the option coordinators (setting cluster.coordinators)',
       );
@@ -114,7 +121,9 @@ export class Agent {
     );
     requireValid(completed(draft, this.facts));
     this.metrics = agentMetrics(options.metrics, this.shared);
-    this.bus = options.bus === undefined ? null : new BusLane(options.bus, this.intervalMs);
+    this.kafka = kafka && new KafkaBeats(kafka, this.logger);
+    const bus = options.bus ?? this.kafka;
+    this.bus = bus && new BusLane(bus, this.intervalMs);
     if (options.onDrain !== undefined) this.drainListeners.add(options.onDrain);
     this.engine = new EngineHost({
       useWorker: options.worker ?? !RUNS_FROM_SOURCE,
@@ -192,6 +201,7 @@ export class Agent {
     this.coordinators.close();
     this.source.close();
     this.watches?.close();
+    this.kafka?.close();
     this.id.release();
     this.begun.resolve();
   }
@@ -339,7 +349,7 @@ export class Agent {
       return null;
     } catch (error) {
       this.metrics.failedByBus();
-      return error instanceof Error ? error.message : String(error);
+      return messageOf(error);
     }
   }
 

@@ -9,7 +9,7 @@ export class BusLane {
   private underway = 0;
 
   constructor(
-    private readonly bus: MessageBus,
+    private readonly bus: Pick<MessageBus, 'publish'>,
     /** After this the beat goes another way, although the bus may deliver it still. Milliseconds, > 0. */
     private readonly timeLimitMs: number,
   ) {}

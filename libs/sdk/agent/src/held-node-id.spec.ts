@@ -1,8 +1,8 @@
 /** Default node ids, with real kernel locks and processes. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { launch } from '@muster/testing';
 import { Agent } from './agent.js';
 import { type HeldNodeId, holdNodeId } from './held-node-id.js';
 import { knowsAbstractNames, lockByFile } from './process-lock.js';
@@ -22,7 +22,7 @@ const ownHost = (): string => `h${randomUUID().slice(0, 8)}`;
 async function holder(host: string) {
   const program = `import { holdNodeId } from ${JSON.stringify(new URL('../dist/held-node-id.js', import.meta.url).href)};
     console.log(holdNodeId('billing', ${JSON.stringify(host)}).nodeId); process.stdin.resume();`;
-  const child = spawn(process.execPath, ['--input-type=module', '--eval', program], {
+  const child = launch(process.execPath, ['--input-type=module', '--eval', program], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const [nodeId] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];

@@ -8,10 +8,10 @@ export { type HeldNodeId, holdNodeId } from './held-node-id.js';
 export { defaultNodeId } from './incarnation.js';
 export { type TextLogger } from './logger.js';
 export { type MemberAgentOptions, memberOptions } from './member-options.js';
-export { type AgentOptions, type DrainListener } from './options.js';
-export { probe } from './probe/probe.js';
-export { type ProbeFinding } from './probe/probe-finding.js';
-export { Reach } from './probe/reach.js';
+export { type AgentOptions, type KafkaBeatOptions, type DrainListener } from './options.js';
+export { probe } from '@muster/prober';
+export { type ProbeFinding } from '@muster/prober';
+export { Reach } from '@muster/prober';
 export { LineSplitter } from '@muster/net';
 export type { ClientTlsOptions, TlsConnectOptions } from '@muster/net';
 export {

@@ -1,7 +1,6 @@
 /** An agent's problems are logged with any logger, and without one. */
-import { spawn } from 'node:child_process';
+import { launch, until } from '@muster/testing';
 import { Logger as NestLogger } from '@nestjs/common';
-import { until } from '@muster/testing';
 import { Agent } from './agent.js';
 import { loggerOf } from './logger.js';
 
@@ -12,7 +11,7 @@ test('an agent without a logger writes its warnings to standard error, one line 
     await agent.start(); await agent.leave();`;
   const [said, silenced] = await Promise.all(
     ['', ', logger: false'].map(async (logger) => {
-      const child = spawn(process.execPath, ['--input-type=module', '--eval', program(logger)], { stdio: 'pipe' });
+      const child = launch(process.execPath, ['--input-type=module', '--eval', program(logger)], { stdio: 'pipe' });
       let printed = '';
       child.stderr.on('data', (chunk: Buffer) => (printed += chunk.toString()));
       await until('it ended', () => child.exitCode !== null);

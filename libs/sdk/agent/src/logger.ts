@@ -1,5 +1,5 @@
 /** Adapts the logger of the host application for the agent. Without one, warnings and errors go to standard error. */
-import { LogThrottle } from '@muster/base';
+import { LogThrottle, messageOf } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import { monoMs } from './mono-clock.js';
 
@@ -56,7 +56,7 @@ function stderrLogger(nodeId: () => string, writeLine: (line: string) => void): 
 /** The message on one line, followed by the causes and addresses that it does not already contain. */
 function inWords(facts: object, message: string): string {
   const untold = Object.entries(facts).flatMap(([name, value]: [string, unknown]) => {
-    const text = value instanceof Error ? value.message : String(value);
+    const text = messageOf(value);
     return !TOLD_FACTS.has(name) || text === '' || message.includes(text) ? [] : [text];
   });
   const line = untold.length === 0 ? message : `${message} (${untold.join(', ')})`;

@@ -9,6 +9,17 @@ import type { TextLogger } from './logger.js';
 
 export type DrainListener = (isDraining: boolean, reason: string) => void;
 
+/** Besides `prefix`, these are options of kafkajs' `new Kafka(…)`. */
+export interface KafkaBeatOptions {
+  /** `host:port` of some brokers. */
+  readonly brokers: readonly string[];
+  /** The cluster's setting `kafka.prefix`. Default: none. */
+  readonly prefix?: string | undefined;
+  readonly ssl?: boolean | object | undefined;
+  readonly sasl?: object | undefined;
+  readonly clientId?: string | undefined;
+}
+
 export interface AgentOptions {
   /** With false the agent does nothing and needs no other option, as in tests. Default true. */
   readonly enabled?: boolean | undefined;
@@ -29,7 +40,7 @@ export interface AgentOptions {
   readonly httpUrl?: string | (() => string | undefined) | undefined;
   /** An address that is not HTTP, such as `tcp://10.0.0.7:3001`. It travels as the tag `rpc-url`. Default: none. */
   readonly rpcUrl?: string | undefined;
-  /** The bus that carries beats. Without it beats go straight to the coordinators, over direct lanes. */
+  /** A bus of the program that carries beats. It takes precedence over `heartbeat.kafka`. */
   readonly bus?: MessageBus | undefined;
   /**
    * Base URLs of all coordinators, or a function that is asked for them now and then: at the start, every 15 s, and
@@ -50,6 +61,11 @@ export interface AgentOptions {
     | {
         /** Time between beats. Milliseconds, 10..60000. Default 1000. Raising it makes failures known later. */
         readonly intervalMs?: number | undefined;
+        /**
+         * Sends beats through this Kafka, and over the direct lanes while it fails. Needs the package kafkajs. Default:
+         * they go straight to the coordinators.
+         */
+        readonly kafka?: KafkaBeatOptions | undefined;
       }
     | undefined;
   /**
@@ -96,6 +112,17 @@ export function intervalMsOf(options: AgentOptions): number {
   if (Number.isInteger(intervalMs) && intervalMs >= INTERVAL_MS_MIN && intervalMs <= INTERVAL_MS_MAX) return intervalMs;
   throw new Error(
     `heartbeat.intervalMs is ${inspect(intervalMs)}: give it a whole number from ${INTERVAL_MS_MIN} to ${INTERVAL_MS_MAX}`,
+  );
+}
+
+/** Null unless beats are to go through Kafka by `heartbeat.kafka`. */
+export function kafkaOf({ bus, heartbeat }: AgentOptions): KafkaBeatOptions | null {
+  const kafka = heartbeat?.kafka;
+  if (bus !== undefined || kafka === undefined) return null;
+  const brokers: unknown = kafka?.brokers;
+  if (Array.isArray(brokers) && brokers.length > 0 && brokers.every((one) => /^[^\s,/]+:\d+$/.test(one))) return kafka;
+  throw new Error(
+    "heartbeat.kafka names no list of brokers: write it as { brokers: ['10.0.0.5:9092', '10.0.0.6:9092'] }",
   );
 }
 

@@ -3,9 +3,8 @@
  * sockets.
  */
 import type { Beat, ProbeTarget } from '@muster/contracts';
+import { probe, Reach } from '@muster/prober';
 import { eventually, until } from '@muster/testing';
-import { probe } from '../src/probe/probe.js';
-import { Reach } from '../src/probe/reach.js';
 import { FakeCoordinator } from '../testing/fake-coordinator.js';
 import { MemberProcess } from '../testing/member-process.js';
 

@@ -1,9 +1,9 @@
 /** Starts a member in a process of its own and follows what it says. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Beat } from '@muster/contracts';
-import { until } from '@muster/testing';
+import { launch, until } from '@muster/testing';
 
 export interface MemberProcessOptions {
   readonly coordinators: readonly string[];
@@ -27,7 +27,7 @@ export class MemberProcess {
   private constructor(private readonly child: ChildProcess) {}
 
   static async start(options: MemberProcessOptions): Promise<MemberProcess> {
-    const child = spawn(
+    const child = launch(
       process.execPath,
       [fileURLToPath(new URL('member-process.mjs', import.meta.url)), JSON.stringify(options)],
       { stdio: ['pipe', 'pipe', 'pipe'] },

@@ -2,12 +2,12 @@
 import type { Logger } from '@muster/contracts';
 import type { ClientOptions } from './options.js';
 
-type Told = Pick<Logger, 'info' | 'warn'>;
+type ClientLogger = Pick<Logger, 'info' | 'warn'>;
 
 export function clientLogger(
   given: ClientOptions['logger'],
   writeLine: (line: string) => void = (line) => void process.stderr.write(`${line}\n`),
-): Told {
+): ClientLogger {
   if (given === false) return { info: () => {}, warn: () => {} };
   if (given === undefined)
     return { info: () => {}, warn: (_facts, message) => writeLine(`muster client: warning: ${message}`) };

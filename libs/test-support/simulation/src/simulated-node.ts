@@ -9,7 +9,7 @@ import { SimulatedBeat } from './simulated-beat.js';
 import { BUS, PARTITIONS, REFUSED, type SimulatedBus } from './simulated-bus.js';
 import { type LaneServer, type ProbeOrder, type ProbeReport, SimulatedLane } from './simulated-lane.js';
 import type { Link, SimulatedNetwork } from './simulated-network.js';
-import { type Asker, probe, type Target } from './simulated-probe.js';
+import { type Prober, probe, type Target } from './simulated-probe.js';
 import { SimulatedProcess } from './simulated-process.js';
 import type { SeededRandom } from './seeded-random.js';
 import { Happening, type VirtualClock } from './virtual-clock.js';
@@ -75,7 +75,7 @@ export class SimulatedNode implements Target {
   incarnation = 0;
   load: Load = NO_LOAD;
   private readonly lane: SimulatedLane;
-  private readonly asker: Asker;
+  private readonly asker: Prober;
   private readonly toBus: Link;
   private readonly fromBus: Link;
   private life: Life | null = null;

@@ -17,7 +17,7 @@ export interface Target {
   readonly mainLagMs: number;
 }
 
-export interface Asker {
+export interface Prober {
   readonly nodeId: string;
   readonly process: SimulatedProcess;
   readonly clock: VirtualClock;
@@ -32,7 +32,7 @@ export interface Finding {
 }
 
 export function probe(
-  asker: Asker,
+  asker: Prober,
   target: Target,
   incarnation: number,
   timeLimitMs: number,
@@ -53,7 +53,7 @@ class Probe extends Happening {
   private mainLagMs = 0;
 
   constructor(
-    private readonly asker: Asker,
+    private readonly asker: Prober,
     private readonly target: Target,
     private readonly incarnation: number,
     private readonly timeLimitMs: number,

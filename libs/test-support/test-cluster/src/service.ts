@@ -1,9 +1,8 @@
 /** Child processes of a drill or a benchmark: started, waited for, and stopped by pid whatever happens. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { TestProcess } from '@muster/testing';
 
 /** The repository, seen from `src` and from `dist`. */
 export const ROOT = resolve(import.meta.dirname, '..', '..', '..', '..');
@@ -12,25 +11,20 @@ export type App = 'cli' | 'consumer' | 'coordinator' | 'gateway' | 'producer';
 /** The program of an app. `build`: the folder it was built in, ours or that of a past release. */
 export const programOf = (app: App, build = ROOT): string => join(build, 'apps', app, 'dist', 'main.js');
 
-const TAIL_BYTES_MAX = 8192;
-
 /** Shared test servers and the developer's settings are not inherited: a service would find another one's data. */
 const isForeign = (name: string): boolean =>
   /^(MUSTER|OTEL)_/.test(name) || ['KAFKA_BROKERS', 'DATABASE_URL', 'REDIS_URL'].includes(name);
 const inherited = () => Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));
 
-export class Service {
-  private tail = '';
-
+/** A named process that runs in the repository, without the developer's settings. */
+export class Service extends TestProcess {
   private constructor(
     readonly name: string,
-    readonly child: ChildProcess,
+    command: string,
+    args: readonly string[],
+    env: Readonly<Record<string, string>>,
   ) {
-    const keep = (chunk: Buffer): void => {
-      this.tail = (this.tail + chunk.toString()).slice(-TAIL_BYTES_MAX);
-    };
-    child.stdout?.on('data', keep);
-    child.stderr?.on('data', keep);
+    super(command, args, { cwd: ROOT, env: { ...inherited(), ...env } });
   }
 
   static start(name: string, args: readonly string[], env: Readonly<Record<string, string>>): Service {
@@ -44,43 +38,7 @@ export class Service {
 
   /** Any other program. */
   static run(name: string, command: string, args: readonly string[], env: Readonly<Record<string, string>>): Service {
-    return new Service(
-      name,
-      spawn(command, args, { cwd: ROOT, env: { ...inherited(), ...env }, stdio: ['ignore', 'pipe', 'pipe'] }),
-    );
-  }
-
-  get pid(): number {
-    if (this.child.pid === undefined) throw new Error(`${this.name} did not start:\n${this.tail}`);
-    return this.child.pid;
-  }
-
-  get isRunning(): boolean {
-    return this.child.exitCode === null && this.child.signalCode === null;
-  }
-
-  /** The last output, for an error message. */
-  get output(): string {
-    return this.tail;
-  }
-
-  /** Freezes the process, which keeps its resources. `stop` still works. */
-  pause(): void {
-    this.child.kill('SIGSTOP');
-  }
-
-  resume(): void {
-    this.child.kill('SIGCONT');
-  }
-
-  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
-    if (!this.isRunning) return;
-    const exited = once(this.child, 'exit');
-    this.child.kill(signal);
-    this.resume();
-    const hard = setTimeout(() => this.child.kill('SIGKILL'), 20_000);
-    await exited;
-    clearTimeout(hard);
+    return new Service(name, command, args, env);
   }
 }
 

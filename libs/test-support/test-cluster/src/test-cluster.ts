@@ -1,12 +1,12 @@
 /** The cluster under test: the shipped bus, coordinator and gateway, and members with fault injection. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort } from '@muster/testing';
-import { programOf, ROOT, scratchFolder, Service, until } from './service.js';
+import { freePort, launch } from '@muster/testing';
 import { type Join, type Order, type Word, wordSchema } from './member-orders.js';
 import { HUB_ADDRESS, Link } from './own-network.js';
+import { programOf, ROOT, scratchFolder, Service, until } from './service.js';
 import { Verdicts } from './verdicts.js';
 
 const START_MS_MAX = 60_000;
@@ -59,7 +59,7 @@ export class Member {
   ): Promise<Member> {
     const [command, ...args] =
       linkSlot === null ? [process.execPath, ...MEMBER_ARGS] : ['unshare', '--net', process.execPath, ...MEMBER_ARGS];
-    const child = spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+    const child = launch(command, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
     const link = await once(child, 'message', { signal: AbortSignal.timeout(START_MS_MAX) })
       .then(() => (linkSlot === null ? null : Link.plugIn(child.pid ?? 0, linkSlot)))
       .catch((error: unknown) => {

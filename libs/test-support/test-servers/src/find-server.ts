@@ -3,10 +3,10 @@
  *
  * Decides the order and collects the reasons; does not decide what a test does when there is none.
  */
+import { messageOf } from '@muster/base';
 import { fromDocker } from './docker.js';
 import { fromEnvironment } from './environment.js';
 import type { FoundBy, PlaceAnswer, SearchOptions, SearchResult, ServerKind } from './found-server.js';
-import { messageOf } from './message-of.js';
 import { startLocalKafka } from './local-kafka.js';
 import { startLocalPostgres } from './local-postgres.js';
 import { startLocalRedis } from './local-redis.js';

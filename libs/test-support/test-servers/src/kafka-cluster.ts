@@ -1,7 +1,7 @@
 /** Three Kafka brokers as local processes, each also a controller, with Kafka's own defaults. Each can be harmed. */
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freePort } from '@muster/testing';
+import { freePort, type TestProcess } from '@muster/testing';
 import { becomesTrue } from './deadline.js';
 import { electPreferredLeaders } from './elect-leaders.js';
 import type { SearchOptions } from './found-server.js';
@@ -13,7 +13,6 @@ import {
   newClusterId,
   propertiesText,
 } from './kafka-program.js';
-import type { OwnedProcess } from './owned-process.js';
 import { whyNotServing } from './serving.js';
 
 const WITHIN_MS = 120_000;
@@ -27,13 +26,13 @@ export interface BrokerHost {
 const LOOPBACK: BrokerHost = { address: '127.0.0.1', before: [] };
 
 export class ClusterBroker {
-  private process: OwnedProcess | null = null;
+  private process: TestProcess | null = null;
 
   /** `url` is `host:port`. */
   constructor(
     readonly nodeId: number,
     readonly url: string,
-    private readonly launch: () => OwnedProcess,
+    private readonly launch: () => TestProcess,
   ) {}
 
   /** Resolves when it serves, which needs a majority of the brokers to run. */
@@ -46,7 +45,7 @@ export class ClusterBroker {
 
   /** With SIGTERM it hands its partitions over first. */
   async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-    await this.process?.end(signal, WITHIN_MS);
+    await this.process?.stop(signal, WITHIN_MS);
   }
 
   freeze(): void {

@@ -7,8 +7,8 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { TestProcess, programIn } from '@muster/testing';
 import type { SearchOptions } from './found-server.js';
-import { OwnedProcess, programIn } from './owned-process.js';
 
 /** The broker that the compose file runs, too. */
 export const KAFKA_VERSION = '4.1.0';
@@ -42,7 +42,7 @@ export async function kafkaJars(
 async function resolveInto(work: string, maven: string, folder: string, options: SearchOptions) {
   const libs = join(work, 'libs');
   await writeFile(join(work, 'pom.xml'), pom());
-  const run = new OwnedProcess(
+  const run = new TestProcess(
     maven,
     ['-B', '-q', '-f', join(work, 'pom.xml'), PLUGIN, '-DincludeScope=runtime', `-DoutputDirectory=${libs}`],
     { cwd: work, env: options.env },

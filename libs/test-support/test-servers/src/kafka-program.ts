@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { TestProcess, programIn } from '@muster/testing';
 import type { SearchOptions } from './found-server.js';
 import { kafkaJars } from './kafka-jars.js';
-import { OwnedProcess, programIn } from './owned-process.js';
 
 const JAVA_MAJOR_MIN = 17;
 const FORMAT_WITHIN_MS = 60_000;
@@ -48,13 +48,13 @@ export async function formatStorage(
 }
 
 /** `before` is a command that runs the broker, for instance in another network namespace. */
-export const launchBroker = (program: KafkaProgram, settings: string, before: readonly string[] = []): OwnedProcess =>
+export const launchBroker = (program: KafkaProgram, settings: string, before: readonly string[] = []): TestProcess =>
   run(program, [...before, program.java, '-Xmx384m'], ['kafka.Kafka', settings]);
 
-function run({ jars, env, folder }: KafkaProgram, java: readonly string[], main: readonly string[]): OwnedProcess {
+function run({ jars, env, folder }: KafkaProgram, java: readonly string[], main: readonly string[]): TestProcess {
   const [command = '', ...args] = java;
   const logging = `-Dlog4j2.configurationFile=${join(folder, 'log4j2.properties')}`;
-  return new OwnedProcess(command, [...args, ...JVM, logging, '-cp', join(jars, '*'), ...main], { cwd: folder, env });
+  return new TestProcess(command, [...args, ...JVM, logging, '-cp', join(jars, '*'), ...main], { cwd: folder, env });
 }
 
 async function usableJava({ env }: SearchOptions): Promise<{ readonly program: string } | { readonly reason: string }> {
@@ -62,7 +62,7 @@ async function usableJava({ env }: SearchOptions): Promise<{ readonly program: s
   const program = programIn('java', env, home === undefined ? [] : [join(home, 'bin')]);
   const remedy = `Kafka needs Java ${JAVA_MAJOR_MIN} or later (Debian: apt-get install default-jre-headless)`;
   if (program === null) return { reason: `no java on the PATH; ${remedy}` };
-  const run = new OwnedProcess(program, ['-version'], { env });
+  const run = new TestProcess(program, ['-version'], { env });
   await run.succeeds(60_000);
   const major = Number(/version "(\d+)/.exec(run.report())?.[1] ?? 0);
   return major >= JAVA_MAJOR_MIN ? { program } : { reason: `${program} is Java ${major}; ${remedy}` };

@@ -99,12 +99,12 @@ async function start(broker: Broker, data: string): Promise<BrokerAnswer> {
       () => server.hasEnded,
     );
   if (!(await serves())) {
-    await server.end('SIGKILL', 0);
+    await server.stop('SIGKILL', 0);
     return { reason: `Kafka did not serve within ${START_WITHIN_MS} ms: ${server.report()}` };
   }
   const stop = async () => {
     // The data is deleted, so a graceful shutdown is not needed.
-    await server.end('SIGKILL', 1_000);
+    await server.stop('SIGKILL', 1_000);
     await rm(broker.folder, { recursive: true, force: true });
   };
   return {
@@ -113,7 +113,7 @@ async function start(broker: Broker, data: string): Promise<BrokerAnswer> {
     listeners: Object.fromEntries(Object.entries(more).map(([name, at]) => [name, `127.0.0.1:${at}`])),
     stop,
     restart: async (signal) => {
-      await server.end(signal, START_WITHIN_MS);
+      await server.stop(signal, START_WITHIN_MS);
       server = launch();
       if (!(await serves())) throw new Error(`Kafka did not serve again: ${server.report()}`);
     },

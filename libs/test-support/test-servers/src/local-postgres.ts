@@ -8,12 +8,11 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { freePort } from '@muster/testing';
+import { freePort, TestProcess, type ProcessOptions, programIn } from '@muster/testing';
 import { becomesTrue } from './deadline.js';
 import type { PlaceAnswer, SearchOptions } from './found-server.js';
-import { OwnedProcess, type ProcessOptions, programIn } from './owned-process.js';
-import { folderOfServer, unprivilegedUser } from './unprivileged.js';
 import { whyNotServing } from './serving.js';
+import { folderOfServer, unprivilegedUser } from './unprivileged.js';
 
 const DEBIAN_FOLDER = '/usr/lib/postgresql';
 const INITDB_WITHIN_MS = 60_000;
@@ -37,7 +36,7 @@ export interface PostgresPlace {
 
 export interface ServedPostgres {
   readonly url: string;
-  readonly process: OwnedProcess;
+  readonly process: TestProcess;
 }
 
 export async function startLocalPostgres(options: SearchOptions): Promise<PlaceAnswer> {
@@ -54,7 +53,7 @@ export async function startLocalPostgres(options: SearchOptions): Promise<PlaceA
     detail: `PostgreSQL of ${place.programs}, pid ${served.process.pid}`,
     stop: async () => {
       // SIGINT is PostgreSQL's fast shutdown: it ends sessions instead of waiting for them.
-      await served.process.end('SIGINT', 5_000);
+      await served.process.stop('SIGINT', 5_000);
       await rm(place.folder, { recursive: true, force: true });
     },
   };
@@ -74,7 +73,7 @@ export async function postgresPlace(env: SearchOptions['env']): Promise<Postgres
 /** Creates a cluster in the folder `data`. Returns null, or why that failed. */
 export async function initialise({ programs, folder, options }: PostgresPlace): Promise<string | null> {
   const locale = process.platform === 'linux' ? 'C.UTF-8' : 'C';
-  const initdb = new OwnedProcess(
+  const initdb = new TestProcess(
     join(programs, 'initdb'),
     ['-D', join(folder, 'data'), '-U', 'postgres', '-A', 'trust', '-N', '-E', 'UTF8', `--locale=${locale}`],
     options,
@@ -90,7 +89,7 @@ export async function servePostgres(
 ): Promise<ServedPostgres | { readonly reason: string }> {
   const { port = await freePort(), settings = SETTINGS } = wanted;
   const url = `postgres://postgres@127.0.0.1:${port}/postgres`;
-  const server = new OwnedProcess(
+  const server = new TestProcess(
     join(programs, 'postgres'),
     [
       '-D',
@@ -110,7 +109,7 @@ export async function servePostgres(
   );
   if (isUp) return { url, process: server };
   const reason = `${programs}/postgres did not serve within ${START_WITHIN_MS} ms: ${server.report()}`;
-  await server.end('SIGKILL', 0);
+  await server.stop('SIGKILL', 0);
   return { reason };
 }
 

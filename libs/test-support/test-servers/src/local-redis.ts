@@ -2,10 +2,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort } from '@muster/testing';
+import { freePort, TestProcess, programIn } from '@muster/testing';
 import { becomesTrue } from './deadline.js';
 import type { PlaceAnswer, SearchOptions } from './found-server.js';
-import { OwnedProcess, programIn } from './owned-process.js';
 import { whyNotServing } from './serving.js';
 
 const START_WITHIN_MS = 45_000;
@@ -16,13 +15,13 @@ export async function startLocalRedis(options: SearchOptions): Promise<PlaceAnsw
   const folder = await mkdtemp(join(tmpdir(), 'muster-redis-'));
   const port = await freePort();
   const url = `redis://127.0.0.1:${port}`;
-  const server = new OwnedProcess(
+  const server = new TestProcess(
     program,
     ['--port', String(port), '--bind', '127.0.0.1', '--dir', folder, '--save', '', '--appendonly', 'no'],
     { env: options.env },
   );
   const stop = async () => {
-    await server.end('SIGTERM', 3_000);
+    await server.stop('SIGTERM', 3_000);
     await rm(folder, { recursive: true, force: true });
   };
   const isUp = await becomesTrue(

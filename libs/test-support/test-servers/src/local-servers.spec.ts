@@ -1,8 +1,7 @@
 /** Starts what this machine can start; a machine without a server proves that the reason says so. */
-import { eventually } from '@muster/testing';
+import { eventually, TestProcess } from '@muster/testing';
 import { findServer } from './find-server.js';
 import { type SearchResult, SERVER_ENV, type ServerKind } from './found-server.js';
-import { OwnedProcess } from './owned-process.js';
 import { whyNotServing } from './serving.js';
 
 const env = { ...process.env, KAFKA_BROKERS: undefined, DATABASE_URL: undefined, REDIS_URL: undefined };
@@ -43,20 +42,20 @@ describe.each(KINDS)('%s as a local process', (kind) => {
 
 describe('an owned process', () => {
   test('that ends at once is reported with its last lines', async () => {
-    const child = new OwnedProcess(process.execPath, ['-e', 'console.error("the port is taken"); process.exit(3)']);
+    const child = new TestProcess(process.execPath, ['-e', 'console.error("the port is taken"); process.exit(3)']);
     expect(await child.succeeds(45_000)).toBe(false);
     expect(child.report()).toBe('exit code 3: the port is taken');
   });
 
   test('that takes too long is killed and says so', async () => {
-    const child = new OwnedProcess(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
+    const child = new TestProcess(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
     expect(await child.succeeds(200)).toBe(false);
     expect(child.report()).toContain('it took more than 200 ms');
     expect(isAlive(child.pid)).toBe(false);
   });
 
   test('that does not exist is a reason, not a crash', async () => {
-    const child = new OwnedProcess('/nonexistent/program', []);
+    const child = new TestProcess('/nonexistent/program', []);
     expect(await child.succeeds(45_000)).toBe(false);
     expect(child.report()).toMatch(/ENOENT|nonexistent/);
   });

@@ -47,7 +47,7 @@ export class OwnPostgres {
 
   /** Stops the server unless it was killed, and starts it on the same port. */
   async restart(): Promise<void> {
-    await this.served.process.end('SIGINT', WITHIN_MS);
+    await this.served.process.stop('SIGINT', WITHIN_MS);
     let reason = '';
     // The server refuses to start while a process of its predecessor is still ending.
     const serves = async (): Promise<boolean> => {
@@ -60,7 +60,7 @@ export class OwnPostgres {
   }
 
   async stop(): Promise<void> {
-    await this.served.process.end('SIGINT', WITHIN_MS);
+    await this.served.process.stop('SIGINT', WITHIN_MS);
     await rm(this.temporaryFolder, { recursive: true, force: true });
   }
 }

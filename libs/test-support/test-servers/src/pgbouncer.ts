@@ -5,9 +5,8 @@
 import { chown, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { freePort } from '@muster/testing';
+import { freePort, TestProcess, programIn } from '@muster/testing';
 import { becomesTrue } from './deadline.js';
-import { OwnedProcess, programIn } from './owned-process.js';
 import { folderOfServer, type ServerUser, unprivilegedUser } from './unprivileged.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -26,7 +25,7 @@ export class PgBouncer {
     private readonly port: number,
     private readonly user: ServerUser | undefined,
     private readonly settings: readonly string[],
-    private process: OwnedProcess | null,
+    private process: TestProcess | null,
   ) {}
 
   /**
@@ -39,7 +38,7 @@ export class PgBouncer {
     const folder = await folderOfServer('muster-pgbouncer-', user);
     const pooler = new PgBouncer(folder, await freePort(), user, settings, null);
     await pooler.configure(serverUrl);
-    pooler.process = new OwnedProcess(
+    pooler.process = new TestProcess(
       programIn('pgbouncer', env, ['/usr/sbin']) ?? '',
       [join(folder, 'pgbouncer.ini')],
       {
@@ -74,7 +73,7 @@ export class PgBouncer {
   }
 
   async stop(): Promise<void> {
-    await this.process?.end('SIGTERM', 3_000);
+    await this.process?.stop('SIGTERM', 3_000);
     await rm(this.folder, { recursive: true, force: true });
   }
 

@@ -6,9 +6,9 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import pg from 'pg';
+import { TestProcess } from '@muster/testing';
 import { becomesTrue } from './deadline.js';
 import { initialise, type PostgresPlace, postgresPlace, type ServedPostgres, servePostgres } from './local-postgres.js';
-import { OwnedProcess } from './owned-process.js';
 
 const COPY_WITHIN_MS = 60_000;
 const CUT_WITHIN_MS = 60_000;
@@ -27,7 +27,7 @@ export class PostgresPair {
       const failure = await initialise(place);
       if (failure !== null) throw new Error(failure);
       const primary = there(await servePostgres(place, 'data'));
-      const copy = new OwnedProcess(
+      const copy = new TestProcess(
         join(place.programs, 'pg_basebackup'),
         ['-d', primary.url, '-D', join(place.folder, 'replica'), '-R', '-X', 'stream', '--checkpoint=fast'],
         place.options,
@@ -59,7 +59,7 @@ export class PostgresPair {
 
   /** Commits that were not yet replicated are lost. */
   async killPrimary(): Promise<void> {
-    await this.served.primary.process.end('SIGKILL', 5_000);
+    await this.served.primary.process.stop('SIGKILL', 5_000);
   }
 
   /** Resolves when the replica takes writes. */
@@ -72,8 +72,8 @@ export class PostgresPair {
 
   async stop(): Promise<void> {
     await Promise.all([
-      this.served.primary.process.end('SIGINT', 5_000),
-      this.served.replica.process.end('SIGINT', 5_000),
+      this.served.primary.process.stop('SIGINT', 5_000),
+      this.served.replica.process.stop('SIGINT', 5_000),
     ]);
     await rm(this.place.folder, { recursive: true, force: true });
   }

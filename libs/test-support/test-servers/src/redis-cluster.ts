@@ -4,9 +4,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePort } from '@muster/testing';
+import { freePort, TestProcess, programIn } from '@muster/testing';
 import { becomesTrue } from './deadline.js';
-import { OwnedProcess, programIn } from './owned-process.js';
 import { whyNoRedisGroup } from './redis-group.js';
 
 const NODES = 6;
@@ -18,7 +17,7 @@ const WITHIN_MS = 45_000;
 const run = promisify(execFile);
 
 export class RedisCluster {
-  private readonly processes = new Map<number, OwnedProcess>();
+  private readonly processes = new Map<number, TestProcess>();
 
   private constructor(
     private readonly folder: string,
@@ -64,12 +63,12 @@ export class RedisCluster {
         await this.ask(port, 'INFO', 'replication'),
       );
     if (!(await becomesTrue(isReplicated, WITHIN_MS))) throw new Error('the replica does not follow');
-    await this.processes.get(port)?.end('SIGKILL', 5000);
+    await this.processes.get(port)?.stop('SIGKILL', 5000);
     this.processes.delete(port);
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...this.processes.values()].map((one) => one.end('SIGKILL', 5000)));
+    await Promise.all([...this.processes.values()].map((one) => one.stop('SIGKILL', 5000)));
     await rm(this.folder, { recursive: true, force: true });
   }
 
@@ -110,7 +109,7 @@ export class RedisCluster {
     };
     const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
     const env = process.env;
-    this.processes.set(port, new OwnedProcess(programIn('redis-server', env) ?? 'redis-server', args, { env }));
+    this.processes.set(port, new TestProcess(programIn('redis-server', env) ?? 'redis-server', args, { env }));
   }
 
   private async untilAllSay(wanted: RegExp, ...command: readonly string[]): Promise<void> {

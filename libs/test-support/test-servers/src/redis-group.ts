@@ -8,9 +8,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePort } from '@muster/testing';
+import { freePort, TestProcess, programIn } from '@muster/testing';
 import { becomesTrue } from './deadline.js';
-import { OwnedProcess, programIn } from './owned-process.js';
 
 const NAME = 'mymaster';
 const SENTINELS = 3;
@@ -29,7 +28,7 @@ export const whyNoRedisGroup = (env: Env = process.env): string | null =>
     : 'no redis-server and redis-cli on the PATH (Debian: apt-get install redis-server)';
 
 export class RedisGroup {
-  private readonly processes: OwnedProcess[] = [];
+  private readonly processes: TestProcess[] = [];
 
   private constructor(
     private readonly env: Env,
@@ -79,7 +78,7 @@ export class RedisGroup {
 
   /** Writes that were not yet replicated are lost. */
   async killPrimary(): Promise<void> {
-    await this.processes[0]?.end('SIGKILL', 5000);
+    await this.processes[0]?.stop('SIGKILL', 5000);
   }
 
   /** Whether the first Sentinel names the replica as primary. */
@@ -90,7 +89,7 @@ export class RedisGroup {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.processes.map((one) => one.end('SIGKILL', 5000)));
+    await Promise.all(this.processes.map((one) => one.stop('SIGKILL', 5000)));
     await rm(this.folder, { recursive: true, force: true });
   }
 
@@ -136,7 +135,7 @@ export class RedisGroup {
   private start(port: number, ...args: readonly string[]): void {
     const program = programIn('redis-server', this.env);
     if (program === null) throw new Error(`nothing to start at ${port}`);
-    this.processes.push(new OwnedProcess(program, args, { env: this.env }));
+    this.processes.push(new TestProcess(program, args, { env: this.env }));
   }
 
   private async answers(port: number): Promise<void> {

@@ -2,10 +2,10 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { messageOf } from '@muster/base';
+import { TestAuthority } from '@muster/testing';
 import type { SearchOptions } from './found-server.js';
 import { startLocalBroker } from './local-kafka.js';
-import { messageOf } from './message-of.js';
-import { TestAuthority } from '@muster/testing';
 
 export interface SecuredKafka {
   /** `host:port` of the listener for test set-up: no log-in, all rights. */

@@ -7,10 +7,10 @@
  */
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { messageOf } from '@muster/base';
 import pg from 'pg';
 import { within } from './deadline.js';
 import type { ServerKind } from './found-server.js';
-import { messageOf } from './message-of.js';
 
 const API_VERSIONS_KEY = 18;
 const CORRELATION_ID = 7;

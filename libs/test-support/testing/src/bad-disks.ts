@@ -1,6 +1,6 @@
 /**
  * Disk faults for a single process, by a preloaded library (needs `cc`) or a small file system (needs `unshare`). Pass
- * the resulting `Launch` to `AskedProcess.start`.
+ * the resulting `Launch` to `IpcProcess.start`.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';

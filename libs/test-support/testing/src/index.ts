@@ -1,4 +1,4 @@
-export { AskedProcess } from './asked-process.js';
+export { IpcProcess } from './ipc-process.js';
 export { Cable } from './cable.js';
 export { BadDisks, canFillDisks, type Launch, smallDisk } from './bad-disks.js';
 export { digestsIn } from './digests-in.js';
@@ -10,3 +10,4 @@ export { checkLinearizable, HistoryCheck } from './linearizability/history-check
 export { type Operation } from './linearizability/operation.js';
 export { expectedOf, STORED_SETS, storedFile, unpackStored } from './stored-data.js';
 export { damaged } from './damaged.js';
+export { launch, type ProcessOptions, programIn, TestProcess } from './test-process.js';

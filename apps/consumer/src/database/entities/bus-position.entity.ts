@@ -22,4 +22,7 @@ export class BusPositionEntity {
   /** Grows with each assignment; a writer with an older one is fenced. */
   @Column('bigint')
   epoch!: string;
+
+  @Column('timestamptz', { name: 'updated_at' })
+  updatedAt!: Date;
 }

@@ -8,7 +8,7 @@ import { FaultLine } from '../../parts/fault.js';
 import { Page } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import styles from './page.module.css';
-import { headlineOf, leadOf, STANDINGS } from './words.js';
+import { headlineOf, leadOf, STANDINGS } from './texts.js';
 
 const EVERY_MS = 3000;
 const ROWS_MAX = 200;

@@ -7,7 +7,7 @@ import { FaultLine } from '../../parts/fault.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import styles from './page.module.css';
-import { answerOf, standingOf } from './words.js';
+import { answerOf, standingOf } from './texts.js';
 
 const EVERY_MS = 2000;
 

@@ -9,7 +9,7 @@ import { Shape } from '../../parts/shape.js';
 import { Ago, spellAge } from '../../parts/time.js';
 import { signInLink } from '../../paths.js';
 import styles from './page.module.css';
-import { answerOf, type Checked, findingsOf, spellUptime, stateOfNode, unixMsOf } from './words.js';
+import { answerOf, type Checked, findingsOf, spellUptime, stateOfNode, unixMsOf } from './texts.js';
 
 const PATH = '/api/cluster/health-check';
 

@@ -1,7 +1,7 @@
 /** Which orders make sense for a member, and what each means. Pure. */
 import type { MemberStatus, MemberMark, OperatorOrder } from '@muster/contracts';
 
-export interface OrderWords {
+export interface OrderTexts {
   readonly order: OperatorOrder;
   readonly button: string;
   /** The effect of the order, shown before it is confirmed. */
@@ -12,7 +12,7 @@ export interface OrderWords {
   readonly undo: OperatorOrder | null;
 }
 
-export const ORDERS: Readonly<Record<OperatorOrder, OrderWords>> = {
+export const ORDERS: Readonly<Record<OperatorOrder, OrderTexts>> = {
   drain: {
     order: 'drain',
     button: 'Drain',
@@ -57,7 +57,7 @@ export function ordersFor({
 }: {
   readonly status: MemberStatus;
   readonly marks: readonly MemberMark[];
-}): OrderWords[] {
+}): OrderTexts[] {
   const { drain, cordon, uncordon, evict, forget } = ORDERS;
   // Draining ends with the process; a cordon is for the next one as well.
   if (status === 'DOWN' || status === 'LEFT') return marks.includes('cordoned') ? [uncordon, forget] : [forget];

@@ -1,21 +1,21 @@
 /** Takes a member out of service and back: asks for a reason in place, and says what was done. */
 import type { OperatorOrder } from '@muster/contracts';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
-import type { Fault } from '../../data/ask.js';
 import { useHasQuorum } from '../../data/hooks.js';
+import type { Fault } from '../../data/requests.js';
 import { order as give, useSession } from '../../data/session.js';
 import type { Member } from '../../live/brief-message.js';
 import { Button, Field } from '../../parts/button.js';
 import { FaultLine } from '../../parts/fault.js';
-import { ORDERS, ordersFor, type OrderWords } from './orders-of.js';
+import { ORDERS, ordersFor, type OrderTexts } from './orders-of.js';
 import styles from './orders.module.css';
 
 /** `buttons` go beside the headline. `below` holds the confirmation form and the result. */
 export function useOrders(member: Member): { readonly buttons: ReactNode; readonly below: ReactNode } {
   const session = useSession();
   const hasQuorum = useHasQuorum();
-  const [asked, setAsked] = useState<OrderWords | null>(null);
-  const [done, setDone] = useState<OrderWords | null>(null);
+  const [asked, setAsked] = useState<OrderTexts | null>(null);
+  const [done, setDone] = useState<OrderTexts | null>(null);
   const [fault, setFault] = useState<Fault | null>(null);
   const [isBusy, setIsBusy] = useState(false);
   // The button that gets the keyboard focus back on cancel.
@@ -32,7 +32,7 @@ export function useOrders(member: Member): { readonly buttons: ReactNode; readon
     setAsked(null);
     setDone(ORDERS[word]);
   }
-  const choose = (words: OrderWords): void => {
+  const choose = (words: OrderTexts): void => {
     setDone(null);
     setFault(null);
     if (words.order === 'uncordon') void carryOut('uncordon', '');
@@ -80,7 +80,7 @@ export function useOrders(member: Member): { readonly buttons: ReactNode; readon
 
 interface OutcomeProps {
   /** Null: nothing was done yet. */
-  readonly of: OrderWords | null;
+  readonly of: OrderTexts | null;
   readonly nodeId: string;
   readonly isBusy: boolean;
   readonly onUndo: (word: OperatorOrder) => void;
@@ -106,7 +106,7 @@ function Outcome({ of: done, nodeId, isBusy, onUndo }: OutcomeProps): ReactNode 
 }
 
 interface FormProps {
-  readonly words: OrderWords;
+  readonly words: OrderTexts;
   readonly nodeId: string;
   readonly isBusy: boolean;
   readonly onCancel: () => void;

@@ -2,12 +2,12 @@
 import type { OperatorOrder } from '@muster/contracts';
 import { spellCount } from '@muster/explain';
 import { type FormEvent, type ReactNode, useState } from 'react';
-import type { Fault } from '../../data/ask.js';
 import { useHasQuorum, useMembers } from '../../data/hooks.js';
+import type { Fault } from '../../data/requests.js';
 import { order } from '../../data/session.js';
 import { Button, Field } from '../../parts/button.js';
 import { FaultLine } from '../../parts/fault.js';
-import { ORDERS, type OrderWords } from '../member/orders-of.js';
+import { ORDERS, type OrderTexts } from '../member/orders-of.js';
 import styles from './picked.module.css';
 
 interface PickedProps {
@@ -16,7 +16,7 @@ interface PickedProps {
 }
 
 interface Done {
-  readonly words: OrderWords;
+  readonly words: OrderTexts;
   readonly nodeIds: readonly string[];
   /** The error of the first failed request. */
   readonly fault: Fault | null;
@@ -28,7 +28,7 @@ const FOR_MANY = [ORDERS.drain, ORDERS.cordon, ORDERS.uncordon];
 export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
   const members = useMembers().filter(({ nodeId }) => nodeIds.has(nodeId));
   const hasQuorum = useHasQuorum();
-  const [asked, setAsked] = useState<OrderWords | null>(null);
+  const [asked, setAsked] = useState<OrderTexts | null>(null);
   const [done, setDone] = useState<Done | null>(null);
   const [isBusy, setIsBusy] = useState(false);
   if (members.length === 0) return null;
@@ -44,7 +44,7 @@ export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
     });
   };
   const names = members.map(({ nodeId }) => nodeId);
-  const choose = (words: OrderWords): void => {
+  const choose = (words: OrderTexts): void => {
     setDone(null);
     if (words.order === 'uncordon') void give('uncordon', names, '');
     else setAsked(words);

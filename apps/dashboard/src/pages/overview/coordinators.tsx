@@ -5,7 +5,7 @@ import { Link } from 'wouter';
 import { useIsExposed } from '../../data/hooks.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
-import { standingOf } from '../coordinators/words.js';
+import { standingOf } from '../coordinators/texts.js';
 import styles from './coordinators.module.css';
 
 interface CoordinatorsProps {

@@ -10,11 +10,7 @@ export async function gossipOf(config: GossipConfig, host: GossipHost): Promise<
 }
 
 /** The same as a provider of NestJS, which starts and ends it with the application. */
-export const gossipProvider = (config: GossipConfig, host: GossipHost, onLoaded?: (gossip: ServiceGossip) => void) => ({
+export const gossipProvider = (config: GossipConfig, host: GossipHost) => ({
   provide: 'GOSSIP',
-  async useFactory(): Promise<ServiceGossip | null> {
-    const gossip = await gossipOf(config, host);
-    if (gossip !== null) onLoaded?.(gossip);
-    return gossip;
-  },
+  useFactory: (): Promise<ServiceGossip | null> => gossipOf(config, host),
 });

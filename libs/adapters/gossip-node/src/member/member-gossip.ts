@@ -6,11 +6,11 @@
  */
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { LogThrottle } from '@muster/base';
+import { LogThrottle, messageOf } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import type { Address, Report } from '@muster/gossip';
-import { GossipNode, type NodeMember } from '../gossip-node.js';
 import { ERROR_TEXTS } from '../errors.js';
+import { GossipNode, type NodeMember } from '../gossip-node.js';
 import { spellAddress } from '../wire/ip.js';
 import { type Card, cardOf, tagsOf, writtenAtUnixMs } from './card.js';
 import { AddressFolder, resolveAll, withoutBrackets } from './seeds.js';
@@ -241,7 +241,7 @@ export class MemberGossip {
   }
 
   private fault(what: string, error: unknown): void {
-    const text = `gossip ${what}: ${error instanceof Error ? error.message : String(error)}`;
+    const text = `gossip ${what}: ${messageOf(error)}`;
     if (this.faults.admit(text, performance.now()) !== null) this.options.logger.warn({}, text);
   }
 }

@@ -3,6 +3,7 @@
  * the parent, and leaves and exits on any message.
  */
 import { parentPort, workerData } from 'node:worker_threads';
+import { messageOf } from '@muster/base';
 import { startPeer, type PeerOptions } from './peer.js';
 
 export type PeerWord =
@@ -19,6 +20,6 @@ try {
   parentPort?.once('message', () => void peer.leave());
 } catch (error) {
   const isTaken = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
-  const reason = isTaken ? 'something listens there already' : error instanceof Error ? error.message : String(error);
+  const reason = isTaken ? 'something listens there already' : messageOf(error);
   say({ kind: 'failed', isUsage: error instanceof RangeError, reason });
 }

@@ -5,6 +5,7 @@
  * `serve` interprets the requests.
  */
 import type { Socket } from 'node:net';
+import { messageOf } from '@muster/base';
 import { BusError } from '@muster/contracts';
 import type { BrokerSettings } from './broker-options.js';
 import { encodeFrame, type Frame, FrameError, FrameReader } from './frames.js';
@@ -52,10 +53,7 @@ export class BrokerConnection {
 
   refuse(id: number, error: unknown): void {
     this.#waiting--;
-    const known =
-      error instanceof BusError
-        ? error
-        : new BusError('BUS_FAILED', true, error instanceof Error ? error.message : String(error));
+    const known = error instanceof BusError ? error : new BusError('BUS_FAILED', true, messageOf(error));
     this.notify(
       ANSWER.error,
       { code: known.code, retriable: known.retriable, message: known.message.slice(known.code.length + 2) },
@@ -108,7 +106,7 @@ export class BrokerConnection {
       work();
     } catch (error) {
       this.settings.logger.warn(
-        { clientId: this.clientId, error: error instanceof Error ? error.message : String(error) },
+        { clientId: this.clientId, error: messageOf(error) },
         'a client of the bus sent an invalid request and is disconnected',
       );
       this.#backlog = [];

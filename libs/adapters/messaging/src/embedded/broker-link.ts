@@ -4,7 +4,7 @@
  * When the connection is lost, pending requests are rejected with `BUS_DOWN`; their outcome is unknown.
  */
 import { connect, type Socket } from 'node:net';
-import { type BackOff, jitteredBackOffMs, systemTimers } from '@muster/base';
+import { type BackOff, jitteredBackOffMs, messageOf, systemTimers } from '@muster/base';
 import { BusError, type BusErrorCode, type BusStatus } from '@muster/contracts';
 import type { BusSettings } from '../shared/options.js';
 import { Signal } from '../shared/signal.js';
@@ -121,7 +121,7 @@ export class BrokerLink {
       this.request(REQUEST.hello, { version: PROTOCOL_VERSION, clientId: this.settings.clientId }).then(
         () => this.#greeted(),
         (error: unknown) => {
-          reason = error instanceof Error ? error.message : String(error);
+          reason = messageOf(error);
           socket.destroy();
         },
       );
@@ -130,7 +130,7 @@ export class BrokerLink {
       try {
         for (const frame of reader.push(chunk)) this.#receive(frame);
       } catch (error) {
-        reason = error instanceof Error ? error.message : String(error);
+        reason = messageOf(error);
         socket.destroy();
       }
     });

@@ -8,8 +8,8 @@
 import { existsSync } from 'node:fs';
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import type { TopicSpec } from '@muster/contracts';
+import { untouched } from '@muster/sqlite-files';
 import type { SentRecord, StoredRecord } from './record-codec.js';
-import { untouched } from './untouched.js';
 
 const OFFSETS_PER_PARTITION = 2 ** 40;
 const PARTITION_ID_MAX = 2 ** 13 - 1;

@@ -2,6 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { dirname } from 'node:path';
+import { messageOf } from '@muster/base';
 import { Broker } from './broker.js';
 import { BrokerConnection } from './broker-connection.js';
 import { brokerSettings, type BrokerSettings, type EmbeddedBrokerOptions } from './broker-options.js';
@@ -59,7 +60,7 @@ function openBroker(settings: BrokerSettings): Broker {
   try {
     return new Broker(settings);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     const remedy = /locked|busy/.test(why) ? ' (is another broker running on it?)' : '';
     throw new Error(`the embedded bus cannot open ${settings.dataFile}: ${why}${remedy}`, { cause: error });
   }

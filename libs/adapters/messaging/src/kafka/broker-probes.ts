@@ -3,8 +3,8 @@ import { withinMsOrThrow } from '@muster/base';
 import { BusError } from '@muster/contracts';
 import { Signal } from '../shared/signal.js';
 import { BrokerRoster } from './broker-roster.js';
-import { type BrokerLister, brokerLister } from './clusters.js';
 import type { FencedClient } from './fenced-client.js';
+import { type BrokerLister, brokerLister } from './internals/clusters.js';
 
 /** A broker that has not answered after this long is not waited for: the next one is asked too. Milliseconds. */
 const NEXT_AFTER_MS = 500;

@@ -8,9 +8,9 @@
  * which the library replaces at once.
  */
 import { Socket } from 'node:net';
-import type { Kafka, KafkaConfig, logCreator } from 'kafkajs';
 import type { Logger } from '@muster/contracts';
-import { correctClusters } from './clusters.js';
+import type { Kafka, KafkaConfig, logCreator } from 'kafkajs';
+import { correctClusters } from './internals/clusters.js';
 import type { OpenSocket } from './security/sockets.js';
 
 export type KafkaLibrary = typeof import('kafkajs');

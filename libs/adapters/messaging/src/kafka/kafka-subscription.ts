@@ -4,7 +4,7 @@
  * Turns fetched records into batches, runs one handler at a time per partition, even across consumers, and commits.
  * `batch-handling` decides what happens when a handler fails.
  */
-import { type BackOff, jitteredBackOffMs } from '@muster/base';
+import { type BackOff, jitteredBackOffMs, messageOf } from '@muster/base';
 import {
   type BusRecord,
   partitionKey,
@@ -20,9 +20,9 @@ import { LostRecords } from '../shared/lost-records.js';
 import { deferred, Signal } from '../shared/signal.js';
 import { ConsumerRun } from './consumer-run.js';
 import { type HeldPartition, HeldPartitions } from './held-partitions.js';
+import type { FetchedRecord } from './internals/record-batches.js';
 import { RIGHTS_HINT } from './kafka-errors.js';
 import type { KafkaLink } from './kafka-link.js';
-import type { FetchedRecord } from './records/record-batches.js';
 import { topicEnds } from './start-positions.js';
 
 export interface KafkaSubscriptionContext {
@@ -116,7 +116,7 @@ export class KafkaSubscription implements Subscription {
           {
             group: this.group,
             topics: this.options.topics,
-            error: error instanceof Error ? error.message : String(error),
+            error: messageOf(error),
           },
           'a Kafka consumer ended; starting a new one',
         );

@@ -9,7 +9,7 @@
  * may come again with the next, so handlers must bear repetition. There is no request and reply. Nest is named here by
  * type only: programs that use the bus alone do not load it.
  */
-import { jitteredBackOffMs } from '@muster/base';
+import { jitteredBackOffMs, messageOf } from '@muster/base';
 import {
   type Logger,
   type MessageBus,
@@ -127,7 +127,7 @@ export class MessageBusStrategy implements CustomTransportStrategy {
       } catch (error) {
         if (failures === 0 || failures % 20 === 0)
           this.options.logger?.error(
-            { group: this.options.group, error: error instanceof Error ? error.message : String(error) },
+            { group: this.options.group, error: messageOf(error) },
             'the subscription cannot begin yet; retrying',
           );
       }

@@ -6,7 +6,7 @@
  */
 import { statfs } from 'node:fs';
 import { dirname } from 'node:path';
-import { systemTimers } from '@muster/base';
+import { messageOf, systemTimers } from '@muster/base';
 import { entryBytes, founded, membersOf, type Message, type PeerId, Raft, type Ready } from '@muster/raft';
 import {
   connectionRefusal,
@@ -23,9 +23,9 @@ import { RaftStore } from '../store/raft-store.js';
 import { partOf } from '../store/snapshot-parts.js';
 import { RaftTransport } from '../transport/raft-transport.js';
 import { DiskWatch } from './disk-watch.js';
+import { MessageBatcher } from './message-batcher.js';
 import type { FromLoop, LoopSetup, ToLoop } from './messages.js';
 import { SnapshotSaving } from './snapshot-saving.js';
-import { MessageBatcher } from './message-batcher.js';
 import { TickClock } from './tick-clock.js';
 
 const PROPOSAL_BYTES_MAX = 1024 * 1024;
@@ -432,7 +432,7 @@ export class RaftLoop {
       work();
     } catch (error) {
       this.end();
-      this.tell({ kind: 'failed', text: error instanceof Error ? error.message : String(error) });
+      this.tell({ kind: 'failed', text: messageOf(error) });
     }
   }
 

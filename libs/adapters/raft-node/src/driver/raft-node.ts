@@ -4,7 +4,7 @@
  *
  * Every request has a timeout. A proposal resolves with the local state machine's result.
  */
-import { systemTimers, type Timers } from '@muster/base';
+import { messageOf, systemTimers, type Timers } from '@muster/base';
 import type { ConfigChange, PeerId } from '@muster/raft';
 import {
   agedAt,
@@ -18,11 +18,11 @@ import {
 } from '@muster/raft-group';
 import type { Credentials } from '../transport/channel.js';
 import type { AppliedEntry, FromLoop, LoopSetup, NodeStatus, Refusal, ToLoop } from './messages.js';
+import { type RaftThread, type ThreadListener, WorkerThread } from './raft-thread.js';
 import { ReadsToApply } from './reads-to-apply.js';
 import { firstRequestId } from './request-ids.js';
 import { SnapshotPace } from './snapshot-pace.js';
 import { takeSnapshot } from './snapshot-taking.js';
-import { type RaftThread, type ThreadListener, WorkerThread } from './raft-thread.js';
 
 export type NodeOptions = Omit<
   LoopSetup,
@@ -284,7 +284,7 @@ export class RaftNode {
       this.pace.made(index, taken.data.byteLength, beganMs + taken.heldMs, this.timers.nowMs());
       return { index, data: taken.data };
     } catch (error) {
-      this.fail(`the state machine failed: ${error instanceof Error ? error.message : String(error)}`);
+      this.fail(`the state machine failed: ${messageOf(error)}`);
       return null;
     }
   }
@@ -396,7 +396,7 @@ export class RaftNode {
     try {
       work();
     } catch (error) {
-      this.fail(`the state machine failed: ${error instanceof Error ? error.message : String(error)}`);
+      this.fail(`the state machine failed: ${messageOf(error)}`);
     }
   }
 

@@ -1,5 +1,6 @@
 /** Entry point of the worker thread that `RaftNode` starts for the Raft loop. */
 import { parentPort, workerData } from 'node:worker_threads';
+import { messageOf } from '@muster/base';
 import type { FromLoop, LoopSetup, ToLoop } from './messages.js';
 import { PulseBoard } from './pulse-board.js';
 import { RaftLoop } from './raft-loop.js';
@@ -21,5 +22,5 @@ try {
     if (messages.some(({ kind }) => kind === 'stop')) parentPort?.close();
   });
 } catch (error) {
-  post([{ kind: 'failed', text: error instanceof Error ? error.message : String(error) }]);
+  post([{ kind: 'failed', text: messageOf(error) }]);
 }

@@ -2,6 +2,7 @@
  * A coordinator's Raft group: forms or joins it, keeps the directory of members, and gives the application its log. The
  * rules are in `@muster/raft-group`.
  */
+import { messageOf } from '@muster/base';
 import type {
   Logger,
   RaftIntroduction,
@@ -339,7 +340,7 @@ export class RaftGroup {
       .catch(async (error: unknown) => {
         store.close();
         await this.hold.release();
-        this.fail(error instanceof Error ? error.message : String(error));
+        this.fail(messageOf(error));
       });
   }
 

@@ -2,7 +2,7 @@
  * Background maintenance of a member, five times a second: announces a changed address, searches for unreachable peers,
  * and at the leader performs `nextDuty`. Failures are retried.
  */
-import { backOffMs, type Timers } from '@muster/base';
+import { backOffMs, messageOf, type Timers } from '@muster/base';
 import type { Logger, RaftJoin } from '@muster/contracts';
 import { membersOf } from '@muster/raft';
 import {
@@ -188,7 +188,7 @@ export class Steward {
   }
 
   private problem(error: unknown): void {
-    const text = error instanceof Error ? error.message : String(error);
+    const text = messageOf(error);
     if (text === this.lastProblem) return;
     this.lastProblem = text;
     this.options.logger.warn({ problem: text }, 'A change of the Raft group failed; retrying');

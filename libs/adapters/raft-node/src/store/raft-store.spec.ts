@@ -1,5 +1,4 @@
 /** The store is durable across restarts, crashes and full disks, and reports its failures. */
-import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,9 +6,9 @@ import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { fileURLToPath } from 'node:url';
 import { type Configuration, type Entry, founded, type Snapshot } from '@muster/raft';
-import { digestsIn } from '@muster/testing';
-import { PART_BYTES, partAt, partsOf } from './snapshot-parts.js';
+import { digestsIn, launch } from '@muster/testing';
 import { RaftStore } from './raft-store.js';
+import { PART_BYTES, partAt, partsOf } from './snapshot-parts.js';
 import { StoreDamaged, StoreUnusable } from './store-errors.js';
 
 const config: Configuration = { voters: ['a', 'b', 'c'], outgoing: [], learners: ['d'] };
@@ -386,7 +385,7 @@ test('a write that fails changes nothing', () => {
 
 /** Runs the writer until it ends; `onLine` may end it. */
 function runWriter(limits: string, onLine: (line: string, pid: number) => void): Promise<string[]> {
-  const child = spawn('sh', ['-c', `${limits} exec "$0" "$1" "$2"`, process.execPath, WRITER, path], {
+  const child = launch('sh', ['-c', `${limits} exec "$0" "$1" "$2"`, process.execPath, WRITER, path], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { ...process.env, NODE_NO_WARNINGS: '1' },
   });

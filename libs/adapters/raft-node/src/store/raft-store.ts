@@ -8,12 +8,13 @@ import { randomInt, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
+import { messageOf } from '@muster/base';
 import type { Configuration, Entry, HardState, Restored, Snapshot } from '@muster/raft';
 import { STATE_VERSION_MAX, StateTooNew } from '@muster/raft-group';
+import { untouched } from '@muster/sqlite-files';
 import { checksumOf, decodeEntry, encodeEntry, kindCode } from './entry-codec.js';
 import { partAt, partsOf } from './snapshot-parts.js';
 import { StoreDamaged, StoreUnusable, StoreUnwritable } from './store-errors.js';
-import { untouched } from './untouched.js';
 import { walDamage } from './wal-check.js';
 
 /** A wiped disk gets a new `storeId`, and counts as a different member. */
@@ -107,9 +108,7 @@ export class RaftStore {
       return this.read();
     } catch (error) {
       // SQLite itself may report a corrupt page.
-      throw error instanceof StoreDamaged
-        ? error
-        : this.damaged(error instanceof Error ? error.message : String(error));
+      throw error instanceof StoreDamaged ? error : this.damaged(messageOf(error));
     }
   }
 

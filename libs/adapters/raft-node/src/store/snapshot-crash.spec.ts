@@ -1,9 +1,9 @@
 /** A snapshot that is written in parts is there as a whole or not at all, whenever its member is killed. */
-import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { launch } from '@muster/testing';
 import { RaftStore } from './raft-store.js';
 import { PART_BYTES } from './snapshot-parts.js';
 
@@ -14,7 +14,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Kills the writer `delayMs` after it printed `afterLines` lines, and returns the last printed index. */
 async function killed(path: string, afterLines: number, delayMs: number): Promise<number> {
-  const child = spawn(process.execPath, [WRITER, path], {
+  const child = launch(process.execPath, [WRITER, path], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { ...process.env, NODE_NO_WARNINGS: '1' },
   });

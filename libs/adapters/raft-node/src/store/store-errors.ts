@@ -1,4 +1,5 @@
 /** Store errors, with messages that name the remedy. */
+import { messageOf } from '@muster/base';
 
 /** The stored data is corrupt. Starting on it could lose a vote or an acknowledged write. */
 export class StoreDamaged extends Error {
@@ -33,7 +34,7 @@ export class StoreUnwritable extends Error {
 }
 
 function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }
 
 function withRemedy(error: unknown): string {

@@ -6,11 +6,11 @@
 import type { Socket } from 'node:net';
 import { backOffMs } from '@muster/base';
 import type { Message } from '@muster/raft';
-import { Caller, decodeHandshake, encodeHandshake, HANDSHAKE_BYTES_MAX, type Identity, type Own } from './handshake.js';
+import { AnswerDeadline } from './answer-deadline.js';
 import { dial, speaksNoTls, type TlsOptions, problemOf } from './channel.js';
 import { frameOf, FrameReader } from './frames.js';
+import { Caller, decodeHandshake, encodeHandshake, HANDSHAKE_BYTES_MAX, type Identity, type Own } from './handshake.js';
 import { encodeMessage } from './message-codec.js';
-import { Patience } from './patience.js';
 import { SendQueue } from './send-queue.js';
 
 export interface LinkEvents {
@@ -43,7 +43,7 @@ export class PeerLink {
   /** The next attempt omits TLS; see `allowPlain`. */
   private triesPlain = false;
   private isOpen = false;
-  private readonly patience = new Patience();
+  private readonly patience = new AnswerDeadline();
   private dialledAtMs = 0;
   private openedAtMs = 0;
   private isStopped = false;

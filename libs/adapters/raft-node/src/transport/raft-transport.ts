@@ -5,8 +5,11 @@
  * connection announces its sender's address, so one known address is enough after the whole group has moved.
  */
 import type { AddressInfo, Server, Socket } from 'node:net';
+import { messageOf } from '@muster/base';
 import type { Message, PeerId } from '@muster/raft';
 import type { TransportCounters } from '@muster/raft-group';
+import { type Credentials, isCertifiedAs, listener, renewListener, type TlsOptions, problemOf } from './channel.js';
+import { frameOf, FrameReader } from './frames.js';
 import {
   type Admits,
   Callee,
@@ -17,8 +20,6 @@ import {
   type Identity,
   type Own,
 } from './handshake.js';
-import { type Credentials, isCertifiedAs, listener, renewListener, type TlsOptions, problemOf } from './channel.js';
-import { frameOf, FrameReader } from './frames.js';
 import { decodeMessage } from './message-codec.js';
 import { PeerLink } from './peer-link.js';
 import { Strangers } from './strangers.js';
@@ -234,9 +235,7 @@ export class RaftTransport {
   private dismiss(socket: Socket, error: unknown): void {
     this.incoming.delete(socket);
     socket.removeAllListeners('data').resume();
-    this.refuse(
-      `a caller from ${socket.remoteAddress ?? 'somewhere'} was refused: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    this.refuse(`a caller from ${socket.remoteAddress ?? 'somewhere'} was refused: ${messageOf(error)}`);
     const reason = error instanceof HandshakeRefused ? error.message : 'it does not speak Raft';
     if (socket.destroyed) return;
     socket.end(frameOf(encodeHandshake({ kind: 'refused', reason })));

@@ -1,9 +1,8 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { eventually, failureOf } from '@muster/testing';
+import { eventually, failureOf, launch } from '@muster/testing';
 import { sharedStoreContract } from '../../testing/shared-store-contract.js';
 import { openStore } from '../open-store.js';
 
@@ -34,7 +33,7 @@ test('writes remove what expired before', async () => {
 test('a process that is killed while it writes leaves its lock to the next one, and no half value', async () => {
   const store = await openStore({ url, namespace: 'killed', timeoutMs: 300 });
   await store.put('a', '1');
-  const holder = spawn(process.execPath, [resolve('testing/holder.mjs'), join(folder, 'killed', 'lock')], {
+  const holder = launch(process.execPath, [resolve('testing/holder.mjs'), join(folder, 'killed', 'lock')], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   await once(holder.stdout, 'data');

@@ -1,22 +1,18 @@
-/**
- * One process at a time in a folder.
- *
- * The lock is one of the operating system on a file, taken through SQLite because Node has no call for it. It ends with
- * the process that holds it, even with one that is killed, so nobody has to guess whether a lock is stale.
- */
+/** One process at a time in a folder, and in that process one caller. */
 import { join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isBusy } from '../fault-facts.js';
+import { FileLock } from '@muster/sqlite-files';
 
 const RETRY_MS_MAX = 20;
 
 export class FolderLock {
-  private database: DatabaseSync | null = null;
+  private readonly lock: FileLock;
   /** Resolves when the last caller queued in this process has released the lock. */
   private last: Promise<void> = Promise.resolve();
 
-  constructor(private readonly folder: string) {}
+  constructor(folder: string) {
+    this.lock = new FileLock(join(folder, 'lock'));
+  }
 
   /** Runs `work` under the lock. Rejects if the lock is not acquired in time. */
   async during<T>(timeoutMs: number, work: () => Promise<T>): Promise<T> {
@@ -30,7 +26,7 @@ export class FolderLock {
       try {
         return await work();
       } finally {
-        this.database?.exec('rollback');
+        this.lock.release();
       }
     } finally {
       leave();
@@ -40,20 +36,12 @@ export class FolderLock {
   /** Waits for queued work first. */
   async close(): Promise<void> {
     await this.last;
-    this.database?.close();
-    this.database = null;
+    this.lock.close();
   }
 
   private async acquire(endMs: number): Promise<void> {
-    for (;;) {
-      try {
-        this.database ??= new DatabaseSync(join(this.folder, 'lock'), { timeout: 0 });
-        this.database.exec('begin immediate');
-        return;
-      } catch (error) {
-        if (!isBusy(error)) throw error;
-        if (performance.now() >= endMs) throw new Error('another process holds its lock', { cause: error });
-      }
+    while (!this.lock.take()) {
+      if (performance.now() >= endMs) throw new Error('another process holds its lock');
       await sleep(Math.random() * RETRY_MS_MAX);
     }
   }

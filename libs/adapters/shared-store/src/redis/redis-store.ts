@@ -1,5 +1,5 @@
 /** Shared values in Redis: every operation is one script, timed by the clock of Redis. */
-import { messageOf } from '../fault-facts.js';
+import { messageOf } from '@muster/base';
 import { checkDelete, checkKey, checkList, checkPut, checkTtl } from '../limits.js';
 import { newVersion, safeName } from '../names.js';
 import type {

@@ -7,7 +7,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isBusy } from '../fault-facts.js';
+import { isBusy } from '@muster/sqlite-files';
 import { journalFor } from '../file-system/journal-for.js';
 import { checkDelete, checkKey, checkList, checkPut, checkTtl, PAGE_BYTES, SWEEP_ENTRIES } from '../limits.js';
 import { newVersion, safeName } from '../names.js';

@@ -4,8 +4,8 @@
  * Only observed time counts: a process that was suspended, or a clock that jumps, makes no consumer stuck.
  */
 import type { TopicPartition } from '@muster/contracts';
-import { BATCH_MS_MAX, Patience, RECOVERY_MS } from '../patience.js';
-import { quoted, standstill } from '../words.js';
+import { BATCH_MS_MAX, StallTolerance, RECOVERY_MS } from '../stall-tolerance.js';
+import { quoted, standstill } from '../texts.js';
 import { PartitionWork } from './partition-work.js';
 
 export const LOOK_INSIDE_MS = 500;
@@ -33,8 +33,8 @@ export class ConsumerJudge {
   group = '';
   private readonly topics = new Map<string, Map<number, PartitionWork>>();
   private held: PartitionWork[] = [];
-  private readonly handler: Patience;
-  private readonly fetching: Patience;
+  private readonly handler: StallTolerance;
+  private readonly fetching: StallTolerance;
   private verdict: ConsumerVerdict = { state: 'joining' };
   private isJoining = true;
   private crash: string | null = null;
@@ -51,8 +51,8 @@ export class ConsumerJudge {
     private readonly fetches: FetchWatch,
     patienceMs = 0,
   ) {
-    this.handler = new Patience(Math.max(HANDLER_MS_MIN, patienceMs));
-    this.fetching = new Patience(Math.max(FETCH_MS_MIN, patienceMs));
+    this.handler = new StallTolerance(Math.max(HANDLER_MS_MIN, patienceMs));
+    this.fetching = new StallTolerance(Math.max(FETCH_MS_MIN, patienceMs));
   }
 
   /** A partition that is worked on is held, whether or not its assignment was told. */

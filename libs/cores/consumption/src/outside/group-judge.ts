@@ -3,9 +3,9 @@
  * than the group's own habits explain: how often it commits, how long it has taken before, and how much it has in hand.
  */
 import type { ConsumerGroup, ConsumptionState, GroupPartition } from '@muster/contracts';
-import { BATCH_MS_MAX, Patience, RECOVERY_MS } from '../patience.js';
+import { BATCH_MS_MAX, StallTolerance, RECOVERY_MS } from '../stall-tolerance.js';
 import { RANK } from '../states.js';
-import { duration, place, recordsWait, standstill } from '../words.js';
+import { duration, place, recordsWait, standstill } from '../texts.js';
 import { type Doubt, PartitionTrack } from './partition-track.js';
 import type { GroupReading, Owner, PartitionReading, Recognise } from './reading.js';
 
@@ -36,7 +36,7 @@ export class GroupJudge {
   private readonly topics = new Map<string, PartitionTrack[]>();
   private tracks: PartitionTrack[] = [];
   private known = new Map<string, ReturnType<Recognise>>();
-  private readonly patience = new Patience(STILL_MS_MIN);
+  private readonly patience = new StallTolerance(STILL_MS_MIN);
   private phase: GroupReading['phase'] = 'settled';
   private phaseSinceMs = 0;
   private commitGapMs = Infinity;

@@ -10,14 +10,14 @@ const STEP = 1_000_000;
 /** Smallest weight change that wakes blocking queries. Scores move with every beat. */
 const WEIGHT_CHANGE = 10;
 
-interface Told {
+interface Published {
   readonly print: string;
   readonly weights: ReadonlyMap<string, number>;
   readonly index: number;
 }
 
 export class Changes {
-  private readonly services = new Map<string, Told>();
+  private readonly services = new Map<string, Published>();
   private latest = 1;
   /** The index of services without instances. */
   private goneAt = 1;
@@ -75,5 +75,5 @@ const printOf = ({ member, health }: Instance): readonly unknown[] => [
   health,
 ];
 
-const isReweighted = ({ member, weight }: Instance, told: Told): boolean =>
+const isReweighted = ({ member, weight }: Instance, told: Published): boolean =>
   Math.abs((told.weights.get(member.nodeId) ?? weight) - weight) >= WEIGHT_CHANGE;

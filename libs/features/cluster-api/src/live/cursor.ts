@@ -21,7 +21,7 @@ export function eventIdOf(index: number, clusterId: string | null | undefined): 
 export const clusterPart = (clusterId: string | null | undefined): string => (clusterId ?? '').slice(0, 8);
 
 /** Null for a missing or empty id. Throws for a malformed one; `name` says where it came from. */
-export function placeOf(lastEventId: string | undefined, name = 'Last-Event-ID'): Cursor | null {
+export function cursorOf(lastEventId: string | undefined, name = 'Last-Event-ID'): Cursor | null {
   if (lastEventId === undefined || lastEventId === '') return null;
   const [, index, cluster = ''] = PLACE.exec(lastEventId) ?? [];
   if (index !== undefined) return { index: Number(index), cluster };

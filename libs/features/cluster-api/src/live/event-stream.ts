@@ -30,6 +30,13 @@ export function entryFrames(index: number, events: readonly Omit<StreamEvent, 'i
   return events.map((event, at) => frame(at === events.length - 1 ? { ...event, id: index } : event)).join('');
 }
 
+export interface StreamLimit {
+  /** Default: 1 MiB. Bytes. */
+  readonly waitingBytesMax?: number;
+  /** Called when a reader is disconnected for being slow. */
+  readonly onDrop?: () => void;
+}
+
 export class EventStream {
   private isOpenNow = true;
   private largestBytes = 0;
@@ -37,6 +44,7 @@ export class EventStream {
   constructor(
     private readonly response: ServerResponse,
     onClose: () => void,
+    private readonly limit: StreamLimit = {},
   ) {
     response.writeHead(200, {
       'Content-Type': 'text/event-stream; charset=utf-8',
@@ -72,7 +80,11 @@ export class EventStream {
       this.response.write(part);
     }
     this.largestBytes = Math.max(this.largestBytes, bytes);
-    if (this.response.writableLength > WAITING_BYTES_MAX + this.largestBytes) this.response.destroy();
+    const { waitingBytesMax = WAITING_BYTES_MAX, onDrop } = this.limit;
+    if (this.response.writableLength <= waitingBytesMax + this.largestBytes) return;
+    this.isOpenNow = false;
+    this.response.destroy();
+    onDrop?.();
   }
 
   /** True while the write buffer needs to drain. */

@@ -1,5 +1,5 @@
 import type { ClusterEvent, MemberStatus } from '@muster/contracts';
-import { indexOf, NEWEST, pageOf, type PastAsked, pastAsked, refuseForeign } from './event-pages.js';
+import { indexOf, NEWEST, pageOf, type PastQuery, pastQuery, refuseForeign } from './event-pages.js';
 
 const event = (index: number, nodeId: string, to: MemberStatus, facts: { zone?: string; update?: string } = {}) =>
   ({
@@ -22,8 +22,8 @@ const KEPT = [
   event(6, 'a', 'HEALTHY', { update: 'drained' }),
   event(5, 'a', 'HEALTHY'),
 ];
-const asked = (query: string): PastAsked => {
-  const past = pastAsked(`/cluster/events?format=json&${query}`);
+const asked = (query: string): PastQuery => {
+  const past = pastQuery(`/cluster/events?format=json&${query}`);
   if (past === null) throw new Error('that asks for no past');
   return past;
 };
@@ -54,8 +54,8 @@ test.each([
 
 test('what names neither a place to go back from nor a filter is a question of the first release', () => {
   for (const query of ['', '?format=json', '?format=json&since=5&limit=3', '?x=1'])
-    expect(pastAsked(`/cluster/events${query}`)).toBeNull();
-  expect(pastAsked('/cluster/events?nodeId=a')).toMatchObject({ before: NEWEST, limit: 100 });
+    expect(pastQuery(`/cluster/events${query}`)).toBeNull();
+  expect(pastQuery('/cluster/events?nodeId=a')).toMatchObject({ before: NEWEST, limit: 100 });
 });
 
 test.each([

@@ -13,7 +13,7 @@ import {
 import { AppError } from '@muster/service-host';
 import { wholeIn } from './whole.js';
 
-export interface PastAsked {
+export interface PastQuery {
   /** Only events before this log index; `NEWEST` for all. */
   readonly before: number;
   readonly limit: number;
@@ -35,7 +35,7 @@ const KNOWN: readonly string[] = ['before', 'limit', 'format', 'consistency', ..
 const AHEAD_MAX = 10_000;
 
 /** Null without `before` or a filter: such requests page forwards, as in the first release. */
-export function pastAsked(url: string): PastAsked | null {
+export function pastQuery(url: string): PastQuery | null {
   const query = new URL(url, 'http://here').searchParams;
   if (!['before', ...FILTERS].some((name) => query.has(name))) return null;
   const unknown = [...query.keys()].find((name) => !KNOWN.includes(name));
@@ -64,7 +64,7 @@ export function pastAsked(url: string): PastAsked | null {
 }
 
 /** Throws when that index cannot be one of this cluster. */
-export function refuseForeign({ before }: PastAsked, latestIndex: number): void {
+export function refuseForeign({ before }: PastQuery, latestIndex: number): void {
   if (before !== NEWEST && before > latestIndex + AHEAD_MAX)
     throw invalid(
       `before is ${before}, and this cluster has counted to ${latestIndex}: that place is in the log of another cluster. Begin with ${latestIndex + 1}`,
@@ -76,7 +76,7 @@ export function refuseForeign({ before }: PastAsked, latestIndex: number): void 
  * `forgottenIndex`.
  */
 export function pageOf(
-  { before, limit, filters }: PastAsked,
+  { before, limit, filters }: PastQuery,
   kept: Iterable<ClusterEvent>,
   forgottenIndex: number,
   whereElse: string,

@@ -1,5 +1,5 @@
 import type { MemberStatus } from '@muster/contracts';
-import { historyOf, minutesAsked, type Turn } from './history.js';
+import { historyOf, minutesOf, type Turn } from './history.js';
 
 const MINUTE = 60_000;
 /** Half past a whole minute. */
@@ -55,9 +55,9 @@ test('a long time is told in at most sixty steps, all of one length', () => {
 });
 
 test('an hour is told unless another time is asked for; what makes no sense is refused', () => {
-  expect([minutesAsked('/cluster/history'), minutesAsked('/cluster/history?minutes=5')]).toEqual([60, 5]);
+  expect([minutesOf('/cluster/history'), minutesOf('/cluster/history?minutes=5')]).toEqual([60, 5]);
   for (const minutes of ['0', '-5', '1441', 'ten', '1.5'])
-    expect(() => minutesAsked(`/?minutes=${minutes}`)).toThrow(
+    expect(() => minutesOf(`/?minutes=${minutes}`)).toThrow(
       `minutes is '${minutes}': give a whole number from 1 to 1440`,
     );
 });

@@ -28,7 +28,7 @@ export interface Past {
 const STEPS_MAX = 60;
 const MINUTE_MS = 60_000;
 
-export const minutesAsked = (url: string): number =>
+export const minutesOf = (url: string): number =>
   wholeIn(url, 'minutes', { min: 1, max: HISTORY_MINUTES_MAX }) ?? HISTORY_MINUTES_DEFAULT;
 
 export function historyOf({ turns, now, nowUnixMs, minutes }: Past): ClusterHistory {

@@ -1,5 +1,5 @@
 /** Which members `GET /cluster/members?service=…&status=…` asks for: the same at coordinators and gateways. */
-import { MEMBER_STATUSES, type MemberStatusView, PARAMETER_SCHEMAS } from '@muster/contracts';
+import { MEMBER_STATUSES, type MemberStatusView, PARAMETER_SCHEMAS, queryParameter } from '@muster/contracts';
 import { AppError } from '@muster/service-host';
 
 const FILTERS = ['service', 'status', 'zone'] as const;
@@ -11,6 +11,11 @@ const OTHERS: readonly string[] = ['consistency'];
 /** The OpenAPI schema of a filter of members or events. */
 export const filterSchema = (name: string): object =>
   name === 'status' ? PARAMETER_SCHEMAS.words(MEMBER_STATUSES) : { type: 'string' };
+
+/** For OpenAPI documents. */
+export const MEMBER_FILTERS = FILTERS.map((name) =>
+  queryParameter(name, 'Only members with this value; separate several with commas.', filterSchema(name)),
+);
 
 export type MemberTest = (member: Pick<MemberStatusView, Filter>) => boolean;
 

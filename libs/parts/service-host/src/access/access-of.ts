@@ -13,16 +13,8 @@ export interface AccessConfig {
   readonly cluster: { readonly secret?: string | undefined; readonly secretFile?: string | undefined };
 }
 
-/**
- * `onChange` is called after the tokens were reloaded. With `ownUrl`, passes for that address count too. Throws a
- * `ConfigError` if the file is unusable.
- */
-export function accessOf(
-  { access, cluster }: AccessConfig,
-  logger: Logger,
-  onChange = (): void => {},
-  ownUrl?: string,
-): Access {
+/** With `ownUrl`, passes for that address count too. Throws a `ConfigError` if the file is unusable. */
+export function accessOf({ access, cluster }: AccessConfig, logger: Logger, ownUrl?: string): Access {
   const { rolesFile: path, openReads, openPosts = true } = access;
   if (path === undefined) {
     if (openReads && openPosts) return new Access({ tokens: () => null });
@@ -37,12 +29,13 @@ export function accessOf(
       read: tokensIn,
       onChange: (tokens) => {
         logger.info({ path, tokens: tokens.length }, 'the tokens were reloaded');
-        onChange();
+        result.reloaded();
       },
       onFault: (reason) =>
         logger.error({ path, reason }, 'the tokens cannot be reloaded: the previous ones stay valid'),
     });
-    return new Access({ tokens: () => file.value, secrets: clusterSecrets(cluster), ownUrl });
+    const result: Access = new Access({ tokens: () => file.value, secrets: clusterSecrets(cluster), ownUrl });
+    return result;
   } catch (error) {
     throw new ConfigError([`access.rolesFile (MUSTER_ACCESS_ROLES_FILE) cannot be used: ${(error as Error).message}`]);
   }

@@ -40,7 +40,19 @@ export class Access {
     | { tokens: readonly Token[]; secrets: readonly string[] | undefined; all: readonly Token[] }
     | undefined;
 
+  private readonly listeners: (() => void)[] = [];
+
   constructor(private readonly options: AccessOptions) {}
+
+  /** Open connections listen, to check their callers again. */
+  onReload(listener: () => void): void {
+    this.listeners.push(listener);
+  }
+
+  /** To be called after the tokens changed. */
+  reloaded(): void {
+    for (const listener of this.listeners) listener();
+  }
 
   /** Nobody needs a token. */
   get isOpen(): boolean {

@@ -51,7 +51,7 @@ test.each<[string, new () => object, Partial<Definition>]>([
           .get('/plain', () => ''),
     },
   ],
-  ['the gate names no route of the raw or upgrade handler', Stated, { gate, rawHandler: () => () => false }],
+  ['the gate names no route of the raw or upgrade handler', Stated, { gate, front: () => ({ raw: () => false }) }],
   ["GET /records is for 'reader', and the service has no gate", Stated, {}],
 ])('a service does not start if %s', (problem, controller, more) =>
   expect(start(controller, more)).rejects.toThrow(problem),

@@ -59,7 +59,7 @@ export function dataGate(config: AccessConfig, host: ServiceHost): Gate {
   let access: Access | undefined;
   const tokens = (): Access | string => {
     try {
-      return (access ??= accessOf(config, host.logger, undefined, host.httpUrl));
+      return (access ??= accessOf(config, host.logger, host.httpUrl));
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       return error.problems.join('; ');

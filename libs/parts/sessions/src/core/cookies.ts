@@ -24,13 +24,6 @@ export function readCookie(header: string | undefined, name: string, isHttps: bo
 export const hasSecureCookie = (header: string | undefined, name: string): boolean =>
   valueIn(header, cookieName(name, true)) !== undefined;
 
-/** The header without our cookie, under whichever name; undefined when nothing is left. */
-export function withoutCookie(header: string, name: string): string | undefined {
-  const ours = new Set([cookieName(name, true), cookieName(name, false)]);
-  const rest = header.split(';').filter((pair) => !ours.has(nameOf(pair)));
-  return rest.length === 0 ? undefined : rest.join(';').trim();
-}
-
 const nameOf = (pair: string): string => (pair.split('=', 1)[0] ?? '').trim();
 
 function valueIn(header: string | undefined, name: string): string | undefined {

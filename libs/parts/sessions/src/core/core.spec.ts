@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { readCookie, setCookie, withoutCookie } from './cookies.js';
+import { readCookie } from './cookies.js';
 import { isTouchDue, ttlOf } from './lifetime.js';
 import { Recent } from './recent.js';
 import { changed, decoded, encoded, type Json, type SessionRecord } from './record.js';
@@ -61,10 +61,4 @@ test.each([
   ['s=a=b', false, 'a=b'],
 ])('of %j the cookie (HTTPS: %p) is %j', (header, isHttps, value) => {
   expect(readCookie(header, 's', isHttps)).toBe(value);
-});
-
-test('services behind a gateway do not get its cookie', () => {
-  expect(withoutCookie('a=1; s=x; __Host-s=y; b=2', 's')).toBe('a=1; b=2');
-  expect(withoutCookie('s=x', 's')).toBeUndefined();
-  expect(withoutCookie(setCookie('s', 'x', true).split(';')[0] ?? '', 's')).toBeUndefined();
 });

@@ -7,13 +7,13 @@
 import { LogThrottle, untilTickMs, withinMs } from '@muster/base';
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
 import { ClientTls } from '@muster/net';
+import { Reach } from '@muster/prober';
 import { type Deferred, deferred } from '../deferred.js';
 import { incarnationAfter, incarnationBeyond } from '../incarnation.js';
 import { DirectLanes } from '../lane/direct-lanes.js';
 import { monoMs } from '../mono-clock.js';
 import { ProbeDuty } from '../probe/probe-duty.js';
 import { ProbeServer } from '../probe/probe-server.js';
-import { Reach } from '../probe/reach.js';
 import { SharedCounters } from '../shared-counters.js';
 import { HostLimits } from '../vitals/host-limits.js';
 import { TICK_MS } from '../vitals/loop-sample.js';

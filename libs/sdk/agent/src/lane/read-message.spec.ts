@@ -1,6 +1,7 @@
 import { decodeCoordinatorMessage, decodeProbeAnswer } from '@muster/contracts';
+import { readProbeAnswer } from '@muster/prober';
 import fc from 'fast-check';
-import { readCoordinatorMessage, readProbeAnswer } from './read-message.js';
+import { readCoordinatorMessage } from './read-message.js';
 
 const number = fc.oneof(
   fc.integer(),

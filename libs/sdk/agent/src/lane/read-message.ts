@@ -1,10 +1,10 @@
 /**
- * Parses messages from coordinators and from probe ports.
+ * Parses messages from coordinators.
  *
  * Hand-written, for the fields that an agent uses, because the contract schemas would double the worker's memory. A
  * test checks that both agree. Invalid input gives null, never an exception.
  */
-import type { BeatResult, CoordinatorMessage, ProbeAnswer, ProbeTarget } from '@muster/contracts';
+import type { BeatResult, CoordinatorMessage, ProbeTarget } from '@muster/contracts';
 
 type Fields = Readonly<Record<string, unknown>>;
 const OUTCOMES = ['accepted', 'stale', 'rejected'] as const;
@@ -23,15 +23,6 @@ export function readCoordinatorMessage(line: string): CoordinatorMessage | null 
   if (kind === 'heard') return heard(from);
   if (kind === 'probe') return probe(from);
   return kind === 'drain' ? drain(from) : null;
-}
-
-export function readProbeAnswer(line: string): ProbeAnswer | null {
-  const from = fieldsOf(line);
-  if (from === null) return null;
-  const { nodeId, incarnation, mainLagMs } = from;
-  return isNodeId(nodeId) && isCount(incarnation, 1) && isDuration(mainLagMs)
-    ? { v: 1, nodeId, incarnation, mainLagMs }
-    : null;
 }
 
 function welcome({ coordinatorId, knownIncarnation, isGone, wantsCompactBeats }: Fields): CoordinatorMessage | null {
@@ -99,6 +90,5 @@ const isFlag = (value: unknown): value is boolean | undefined => value === undef
 const isNodeId = (value: unknown): value is string => typeof value === 'string' && NODE_ID.test(value);
 const isCount = (value: unknown, least: number): value is number =>
   Number.isSafeInteger(value) && (value as number) >= least;
-const isDuration = (value: unknown): value is number => Number.isFinite(value) && (value as number) >= 0;
 const isKnown = (value: unknown): value is number | null => value === null || isCount(value, 1);
 const isUrl = (value: unknown): value is string => typeof value === 'string' && value.length <= URL_LENGTH_MAX;

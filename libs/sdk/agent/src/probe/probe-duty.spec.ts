@@ -1,7 +1,7 @@
 import type { ProbeTarget } from '@muster/contracts';
+import { Reach } from '@muster/prober';
 import { SharedCounters } from '../shared-counters.js';
 import { ProbeDuty } from './probe-duty.js';
-import { Reach } from './reach.js';
 
 /** Nobody is there: what is asked comes back when its time is over. */
 const target = (probeUrl: string): ProbeTarget => ({ nodeId: 'm', incarnation: 1, probeUrl, httpUrl: null });

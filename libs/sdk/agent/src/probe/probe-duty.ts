@@ -3,10 +3,8 @@
  * the result of a delayed witness is unreliable.
  */
 import type { ProbeTarget } from '@muster/contracts';
+import { probe, type ProbeFinding, type Reach } from '@muster/prober';
 import type { SharedCounters } from '../shared-counters.js';
-import { probe } from './probe.js';
-import type { ProbeFinding } from './probe-finding.js';
-import type { Reach } from './reach.js';
 
 /** Limit of concurrent probes; further requests get no answer. */
 const LOOKS_MAX = 16;

@@ -4,12 +4,13 @@
  */
 import type { Beat } from '@muster/contracts';
 import {
-  type Effect,
   newestBeats,
   type Now,
   type Observer,
-  type ObserverInput,
   type ObserverOptions,
+  ObserverRunner,
+  type ProbeAnswer,
+  type ProbeOrder,
   TICK_MS,
 } from '@muster/evidence';
 import {
@@ -20,13 +21,14 @@ import {
   type Membership,
   type MembershipRules,
   type Outcome,
-  type SingleCommand,
   Publishing,
   type SendingTask,
 } from '@muster/membership';
 import { type Proposed, type ProposeOptions, PublishingLoop, RaftLog } from '@muster/replicated-log';
 import { Alarm } from '../coordinator/alarm.js';
 import { observe } from '../observe.js';
+import { NO_LOG, ThreadPlatform } from '../platform/thread-platform.js';
+import { VirtualTimers } from '../platform/virtual-timers.js';
 import type { RaftMember } from '../raft/raft-member.js';
 import { EPOCH_UNIX_MS, type SimulatedBeat } from '../simulated-beat.js';
 import { BUS, PARTITIONS, SimulatedBus } from '../simulated-bus.js';
@@ -35,12 +37,10 @@ import type { SimulatedNetwork } from '../simulated-network.js';
 import { probe, type Target } from '../simulated-probe.js';
 import { SimulatedProcess } from '../simulated-process.js';
 import type { VirtualClock } from '../virtual-clock.js';
-import { NO_LOG, ThreadPlatform } from '../platform/thread-platform.js';
-import { VirtualTimers } from '../platform/virtual-timers.js';
-import type { KafkaModel } from './kafka-model.js';
 import type { ControlSettings } from './control-settings.js';
-import { WatchedState } from './watched-state.js';
 import { openFixedGroup } from './fixed-group.js';
+import type { KafkaModel } from './kafka-model.js';
+import { WatchedState } from './watched-state.js';
 
 export interface CoordinatorHost {
   readonly clock: VirtualClock;
@@ -73,8 +73,7 @@ export class ControlCoordinator implements LaneServer {
   private state: WatchedState;
   private platform: ThreadPlatform | null = null;
   private observer: Observer;
-  private inputs: ObserverInput[] = [];
-  private isStepping = false;
+  private runner: ObserverRunner;
   private orders = 0;
   private wasBusUp: boolean | null = null;
 
@@ -94,11 +93,12 @@ export class ControlCoordinator implements LaneServer {
       reader: nodeId,
       deliver: (partition, beats) => this.arrive(partition, beats),
     });
-    this.alarm = new Alarm(clock, this.main, () => this.give({ kind: 'alarm' }));
+    this.alarm = new Alarm(clock, this.main, () => this.runner.give({ kind: 'alarm' }));
     this.timers = new VirtualTimers(clock, this.main);
     [this.state, this.log] = this.makeLog();
     this.publisher = this.makePublisher();
     this.observer = this.makeObserver();
+    this.runner = this.makeRunner();
   }
 
   get isListening(): boolean {
@@ -115,11 +115,10 @@ export class ControlCoordinator implements LaneServer {
     this.appliedIndex = 0;
     this.publisher = this.makePublisher();
     this.observer = this.makeObserver();
-    this.inputs = [];
-    this.isStepping = false;
+    this.runner = this.makeRunner();
     this.wasBusUp = null;
     this.openGroup();
-    this.give({ kind: 'role', ...this.log.mandate() });
+    this.runner.give({ kind: 'role', ...this.log.mandate() });
     this.lookAround();
     this.tick();
   }
@@ -138,7 +137,7 @@ export class ControlCoordinator implements LaneServer {
     const { nodeId, incarnation } = connection;
     this.main.receive(() => {
       this.lanes.set(nodeId, connection);
-      this.give({ kind: 'lane', nodeId, incarnation, is: 'open' });
+      this.runner.give({ kind: 'lane', nodeId, incarnation, is: 'open' });
     });
   }
 
@@ -147,14 +146,14 @@ export class ControlCoordinator implements LaneServer {
     this.main.receive(() => {
       if (this.lanes.get(nodeId) !== connection) return;
       this.lanes.delete(nodeId);
-      this.give({ kind: 'lane', nodeId, incarnation, is: 'closed' });
+      this.runner.give({ kind: 'lane', nodeId, incarnation, is: 'closed' });
     });
   }
 
   beat(connection: LaneConnection, beat: SimulatedBeat): void {
     this.main.receive(() => {
       connection.acknowledge();
-      this.give({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'direct', partition: null });
+      this.runner.give({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'direct', partition: null });
     });
   }
 
@@ -164,7 +163,9 @@ export class ControlCoordinator implements LaneServer {
 
   /** Its own heartbeat is also sent through each partition: its return proves that the partition works. */
   ownBeat(beat: SimulatedBeat, ownPartition: number): void {
-    this.main.receive(() => this.give({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'local', partition: null }));
+    this.main.receive(() =>
+      this.runner.give({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'local', partition: null }),
+    );
     const { network } = this.host;
     const [to, back] = [network.link(this.nodeId, BUS), network.link(BUS, this.nodeId)];
     for (let partition = 0; partition < PARTITIONS; partition++)
@@ -257,20 +258,25 @@ export class ControlCoordinator implements LaneServer {
 
   private arrive(partition: number, beats: readonly SimulatedBeat[]): void {
     this.main.receive(() =>
-      this.give({ kind: 'beats', beats: newestBeats(beats as readonly Beat[]).values(), lane: 'bus', partition }),
+      this.runner.give({
+        kind: 'beats',
+        beats: newestBeats(beats as readonly Beat[]).values(),
+        lane: 'bus',
+        partition,
+      }),
     );
   }
 
   private changed(changes: readonly Change[]): void {
     if (changes.length === 0) return;
-    this.give({ kind: 'changes', changes });
+    this.runner.give({ kind: 'changes', changes });
     this.publisher.wake();
   }
 
   private mandateChanged(): void {
     const mandate = this.log.mandate();
     if (mandate.isLeader) this.host.onLeading(this);
-    this.give({ kind: 'role', ...mandate });
+    this.runner.give({ kind: 'role', ...mandate });
     if (mandate.isLeader && this.membership.needsRules(this.host.rules)) {
       void this.log.propose({
         kind: 'rules',
@@ -287,14 +293,14 @@ export class ControlCoordinator implements LaneServer {
     const { isUp } = this.bus;
     if (this.wasBusUp === isUp) return;
     this.wasBusUp = isUp;
-    this.give({ kind: 'bus', isUp });
+    this.runner.give({ kind: 'bus', isUp });
   }
 
   private tick(): void {
     this.main.wakeAfter(TICK_MS, () => {
       this.tick();
       this.lookAround();
-      this.give({ kind: 'tick' });
+      this.runner.give({ kind: 'tick' });
     });
   }
 
@@ -303,73 +309,32 @@ export class ControlCoordinator implements LaneServer {
     return { ms, unixMs: Math.round(EPOCH_UNIX_MS + ms + this.wallErrorMs) };
   }
 
-  /** Steps are not re-entrant: input caused by a step waits until that step's effects are performed. */
-  private give(input: ObserverInput): void {
-    this.inputs.push(input);
-    if (this.isStepping) return;
-    this.isStepping = true;
-    for (let next = this.inputs.shift(); next !== undefined; next = this.inputs.shift()) {
-      for (const effect of this.observer.step(next, this.now())) this.perform(effect);
-    }
-    this.isStepping = false;
+  private makeRunner(): ObserverRunner {
+    return new ObserverRunner(this.observer, {
+      now: () => this.now(),
+      arm: (atMs) => this.alarm.arm(atMs),
+      probe: (order, answer) => (order.by === this.nodeId ? this.probe(order, answer) : this.askWitness(order, answer)),
+      propose: ({ command, revise }, settle) =>
+        this.submit(command, { revise }, (proposed) =>
+          settle({ result: proposed.kind, outcome: proposed.kind === 'applied' ? proposed.outcome : null }),
+        ),
+    });
   }
 
-  private perform(effect: Effect): void {
-    switch (effect.kind) {
-      case 'arm':
-        return this.alarm.arm(effect.atMs);
-      case 'probe':
-        return effect.by === this.nodeId ? this.look(effect) : this.ask(effect);
-      case 'propose':
-        return this.propose(effect);
-      case 'report':
-        return;
-    }
-  }
-
-  private propose({ ticket, commands }: Extract<Effect, { kind: 'propose' }>): void {
-    const command = asOne(commands);
-    if (command === null) return this.give({ kind: 'settled', ticket, result: 'withdrawn', outcome: null });
-    const revise = (): Command | null => asOne(this.observer.stillHolds(ticket, this.now()));
-    this.submit(command, { revise }, (proposed) =>
-      this.give({
-        kind: 'settled',
-        ticket,
-        result: proposed.kind,
-        outcome: proposed.kind === 'applied' ? proposed.outcome : null,
-      }),
-    );
-  }
-
-  private look({ target, by, timeLimitMs, askedAtMs }: Extract<Effect, { kind: 'probe' }>): void {
-    const { nodeId, incarnation } = target;
+  private probe({ target, timeLimitMs }: ProbeOrder, answer: (found: ProbeAnswer) => void): void {
     const { clock, network, findTarget } = this.host;
-    const there = findTarget(nodeId);
-    if (there === undefined)
-      return this.main.immediately(() =>
-        this.give({ kind: 'probed', nodeId, incarnation, by, result: 'silent', mainLagMs: 0, askedAtMs, lateMs: 0 }),
-      );
-    probe({ nodeId: this.nodeId, process: this.main, clock, network }, there, incarnation, timeLimitMs, (finding) =>
-      this.give({ kind: 'probed', nodeId, incarnation, by, askedAtMs, ...finding }),
-    );
+    const there = findTarget(target.nodeId);
+    if (there === undefined) return this.main.immediately(() => answer({ result: 'silent', mainLagMs: 0, lateMs: 0 }));
+    probe({ nodeId: this.nodeId, process: this.main, clock, network }, there, target.incarnation, timeLimitMs, answer);
   }
 
-  private ask({ target, by, timeLimitMs, askedAtMs }: Extract<Effect, { kind: 'probe' }>): void {
+  private askWitness({ target, by, timeLimitMs }: ProbeOrder, done: (found: ProbeAnswer | null) => void): void {
     const { nodeId, incarnation } = target;
     const id = this.orders++;
     const answer = (report: ProbeReport | null): void => {
       if (!this.asked.delete(id)) return;
       timeout.cancel();
-      this.give({
-        kind: 'probed',
-        nodeId,
-        incarnation,
-        by,
-        result: report?.result ?? null,
-        mainLagMs: report?.mainLagMs ?? 0,
-        askedAtMs,
-        lateMs: report?.lateMs ?? 0,
-      });
+      done(report);
     };
     const lane = this.lanes.get(by);
     const timeout = this.main.wakeAfter(lane === undefined ? 0 : timeLimitMs + HELPER_EXTRA_MS, () =>
@@ -378,10 +343,4 @@ export class ControlCoordinator implements LaneServer {
     this.asked.set(id, answer);
     lane?.order({ id, nodeId, incarnation, timeLimitMs });
   }
-}
-
-function asOne(commands: readonly SingleCommand[]): Command | null {
-  const [first] = commands;
-  if (first === undefined) return null;
-  return commands.length === 1 ? first : { kind: 'many', term: first.term, atUnixMs: first.atUnixMs, commands };
 }

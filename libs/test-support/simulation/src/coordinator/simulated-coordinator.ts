@@ -4,13 +4,14 @@
  */
 import type { Beat, Vitals } from '@muster/contracts';
 import {
-  type Effect,
-  newestBeats,
   type NewestBeat,
+  newestBeats,
   type Now,
   type Observer,
-  type ObserverInput,
   type ObserverOptions,
+  ObserverRunner,
+  type ProbeAnswer,
+  type ProbeOrder,
   TICK_MS,
 } from '@muster/evidence';
 import { type Change, type Entry, type Membership, type Outcome } from '@muster/membership';
@@ -48,7 +49,7 @@ const HELPER_EXTRA_MS = 250;
 const FEW_BEATS = 8;
 const VITALS: Vitals = { cpuProcess: 0.1, cpuHost: 0.2, memory: 0.4, eventLoopDelayMs: 12, errorRate: 0, checks: [] };
 
-interface Asked {
+interface PendingProbe {
   readonly by: string;
   readonly answer: (report: ProbeReport | null) => void;
 }
@@ -59,13 +60,14 @@ export class SimulatedCoordinator implements LaneServer {
   /** Time of the latest start. */
   startedAtMs = 0;
   private readonly lanes = new Map<string, LaneConnection>();
-  private readonly asked = new Map<number, Asked>();
+  private readonly asked = new Map<number, PendingProbe>();
   private readonly alarm: Alarm;
   private readonly log: SimulatedLog;
   private readonly toBus: Link;
   private readonly fromBus: Link;
   private latest: Now = { ms: 0, unixMs: EPOCH_UNIX_MS };
   private observer: Observer;
+  private runner: ObserverRunner;
   private orders = 0;
   private incarnation = 0;
   private seq = 0;
@@ -83,7 +85,8 @@ export class SimulatedCoordinator implements LaneServer {
     this.toBus = network.link(nodeId, BUS);
     this.fromBus = network.link(BUS, nodeId);
     this.observer = observe({ nodeId, membership }, this.now());
-    this.alarm = new Alarm(clock, this.process, () => this.step({ kind: 'alarm' }));
+    this.runner = this.makeRunner();
+    this.alarm = new Alarm(clock, this.process, () => this.runner.give({ kind: 'alarm' }));
     this.log = new SimulatedLog({
       clock,
       process: this.process,
@@ -92,8 +95,8 @@ export class SimulatedCoordinator implements LaneServer {
       observer: () => this.observer,
       onApplied,
       onSettled: (settled, changes) => {
-        if (changes.length > 0) this.step({ kind: 'changes', changes });
-        this.step({ kind: 'settled', ...settled });
+        if (changes.length > 0) this.runner.give({ kind: 'changes', changes });
+        this.runner.give({ kind: 'settled', ...settled });
       },
     });
   }
@@ -111,8 +114,9 @@ export class SimulatedCoordinator implements LaneServer {
     this.seq = 0;
     const life = onStarted(this.incarnation, this.startedAtMs);
     this.observer = observe({ nodeId, membership }, this.now());
-    this.step({ kind: 'role', isLeader: true, term: TERM });
-    this.step({ kind: 'bus', isUp: this.bus.isUp });
+    this.runner = this.makeRunner();
+    this.runner.give({ kind: 'role', isLeader: true, term: TERM });
+    this.runner.give({ kind: 'bus', isUp: this.bus.isUp });
     this.tick();
     this.ownBeat(life);
   }
@@ -135,7 +139,7 @@ export class SimulatedCoordinator implements LaneServer {
     const { nodeId, incarnation } = connection;
     this.process.receive(() => {
       this.lanes.set(nodeId, connection);
-      this.step({ kind: 'lane', nodeId, incarnation, is: 'open' });
+      this.runner.give({ kind: 'lane', nodeId, incarnation, is: 'open' });
     });
   }
 
@@ -145,7 +149,7 @@ export class SimulatedCoordinator implements LaneServer {
       // Ignore an earlier connection that the agent has already replaced.
       if (this.lanes.get(nodeId) !== connection) return;
       this.lanes.delete(nodeId);
-      this.step({ kind: 'lane', nodeId, incarnation, is: 'closed' });
+      this.runner.give({ kind: 'lane', nodeId, incarnation, is: 'closed' });
     });
   }
 
@@ -153,7 +157,7 @@ export class SimulatedCoordinator implements LaneServer {
     this.options.onArrival([beat], null);
     this.process.receive(() => {
       connection.acknowledge();
-      this.step({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'direct', partition: null });
+      this.runner.give({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'direct', partition: null });
     });
   }
 
@@ -163,7 +167,7 @@ export class SimulatedCoordinator implements LaneServer {
 
   private arrive(partition: number, beats: readonly SimulatedBeat[]): void {
     this.options.onArrival(beats, partition);
-    const take = (): void => this.step({ kind: 'beats', beats: newestOf(beats), lane: 'bus', partition });
+    const take = (): void => this.runner.give({ kind: 'beats', beats: newestOf(beats), lane: 'bus', partition });
     if (this.process.presence === 'running') take();
     else this.process.receive(take);
   }
@@ -192,11 +196,11 @@ export class SimulatedCoordinator implements LaneServer {
       VITALS,
       nowMs,
     );
-    this.step({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'local', partition: null });
+    this.runner.give({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'local', partition: null });
     let isUp = true;
     for (let partition = 0; partition < PARTITIONS; partition++)
       isUp = this.bus.publish(beat, partition, this.toBus, this.fromBus) !== REFUSED;
-    if (isUp !== this.wasBusUp) this.step({ kind: 'bus', isUp: (this.wasBusUp = isUp) });
+    if (isUp !== this.wasBusUp) this.runner.give({ kind: 'bus', isUp: (this.wasBusUp = isUp) });
     const sinceMs = nowMs - this.startedAtMs;
     this.process.wakeAfter((Math.floor(sinceMs / intervalMs) + 1) * intervalMs - sinceMs, () => this.ownBeat(life));
   }
@@ -204,7 +208,7 @@ export class SimulatedCoordinator implements LaneServer {
   private tick(): void {
     this.process.wakeAfter(TICK_MS, () => {
       this.tick();
-      this.step({ kind: 'tick' });
+      this.runner.give({ kind: 'tick' });
     });
   }
 
@@ -214,60 +218,38 @@ export class SimulatedCoordinator implements LaneServer {
     return this.latest;
   }
 
-  private step(input: ObserverInput): void {
-    for (const effect of this.observer.step(input, this.now())) this.perform(effect);
-  }
-
-  private perform(effect: Effect): void {
-    switch (effect.kind) {
-      case 'arm':
-        return this.alarm.arm(effect.atMs);
-      case 'probe':
-        return effect.by === this.options.nodeId ? this.look(effect) : this.send(effect);
-      case 'propose':
-        return this.log.propose(effect.ticket);
-      case 'report':
-        return;
-    }
-  }
-
-  private look({ target, by, timeLimitMs, askedAtMs }: Extract<Effect, { kind: 'probe' }>): void {
-    const { nodeId, incarnation } = target;
-    const there = this.options.findTarget(nodeId);
-    if (there === undefined)
-      return this.process.immediately(() =>
-        this.step({ kind: 'probed', nodeId, incarnation, by, result: 'silent', mainLagMs: 0, askedAtMs, lateMs: 0 }),
-      );
-    const { clock, network, onAnswer, nodeId: ownId } = this.options;
-    probe(
-      { nodeId: ownId, process: this.process, clock, network },
-      there,
-      incarnation,
-      timeLimitMs,
-      ({ result, mainLagMs, lateMs }) => {
-        if (result === 'answered') onAnswer(nodeId, askedAtMs);
-        this.step({ kind: 'probed', nodeId, incarnation, by, result, mainLagMs, askedAtMs, lateMs });
+  private makeRunner(): ObserverRunner {
+    return new ObserverRunner(this.observer, {
+      now: () => this.now(),
+      arm: (atMs) => this.alarm.arm(atMs),
+      probe: (order, done) => {
+        const answer = (found: ProbeAnswer | null): void => {
+          if (found?.result === 'answered') this.options.onAnswer(order.target.nodeId, order.askedAtMs);
+          done(found);
+        };
+        if (order.by === this.options.nodeId) this.probe(order, answer);
+        else this.askWitness(order, answer);
       },
-    );
+      // The log revises and settles by ticket.
+      propose: ({ ticket }) => this.log.propose(ticket),
+    });
   }
 
-  private send({ target, by, timeLimitMs, askedAtMs }: Extract<Effect, { kind: 'probe' }>): void {
+  private probe({ target, timeLimitMs }: ProbeOrder, answer: (found: ProbeAnswer) => void): void {
+    const { clock, network, findTarget, nodeId } = this.options;
+    const there = findTarget(target.nodeId);
+    if (there === undefined)
+      return this.process.immediately(() => answer({ result: 'silent', mainLagMs: 0, lateMs: 0 }));
+    probe({ nodeId, process: this.process, clock, network }, there, target.incarnation, timeLimitMs, answer);
+  }
+
+  private askWitness({ target, by, timeLimitMs }: ProbeOrder, done: (found: ProbeAnswer | null) => void): void {
     const { nodeId, incarnation } = target;
     const id = this.orders++;
     const answer = (report: ProbeReport | null): void => {
       if (!this.asked.delete(id)) return;
       timeout.cancel();
-      if (report?.result === 'answered') this.options.onAnswer(nodeId, askedAtMs);
-      this.step({
-        kind: 'probed',
-        nodeId,
-        incarnation,
-        by,
-        result: report?.result ?? null,
-        mainLagMs: report?.mainLagMs ?? 0,
-        askedAtMs,
-        lateMs: report?.lateMs ?? 0,
-      });
+      done(report);
     };
     const lane = this.lanes.get(by);
     const timeout = this.process.wakeAfter(lane === undefined ? 0 : timeLimitMs + HELPER_EXTRA_MS, () =>

@@ -1,8 +1,8 @@
 /** The consumer groups that one broker coordinates: who holds which partition, and what was committed. */
 import type { GroupReading, Owner } from '@muster/consumption';
 import type { KafkaLibrary } from '../fenced-client.js';
-import { type Broker, commitsOf, type DescribedGroup, isRefusal } from './brokers.js';
-import type { Commits } from './many-commits.js';
+import { type Broker, commitsOf, type DescribedGroup, isRefusal } from '../internals/brokers.js';
+import type { Commits } from '../internals/many-commits.js';
 
 export interface ListedGroup extends Omit<GroupReading, 'partitions'> {
   /** By topic, then at the index of the partition. */

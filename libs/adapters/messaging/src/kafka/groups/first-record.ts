@@ -1,5 +1,5 @@
 /** Finds the first record of a fetch that a consumer would be given: no transaction marker, and not aborted. */
-import type { Fetched } from './brokers.js';
+import type { Fetched } from '../internals/brokers.js';
 
 export function firstRecord(
   { messages, abortedTransactions }: Fetched,

@@ -2,12 +2,12 @@
 import type { Doubt, GroupReading, KafkaReading, PartitionReading } from '@muster/consumption';
 import type { Cluster } from 'kafkajs';
 import { busSettings, type MessageBusOptions } from '../../shared/options.js';
-import { clusterOf } from '../clusters.js';
 import type { FencedClient } from '../fenced-client.js';
+import { brokerOf } from '../internals/brokers.js';
+import { clusterOf } from '../internals/clusters.js';
 import { busErrorOf, RIGHTS_HINT, withRemedy } from '../kafka-errors.js';
 import { KafkaLink } from '../kafka-link.js';
 import { GROUPS_PER_BROKER_MAX, groupsOf, type ListedGroup } from './broker-groups.js';
-import { brokerOf } from './brokers.js';
 import { PartitionLogs } from './partition-logs.js';
 
 interface Session {

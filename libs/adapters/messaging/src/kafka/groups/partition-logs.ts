@@ -1,7 +1,7 @@
 /** Where the logs of partitions begin and end: two requests to each leader, however many groups read them. */
 import type { Doubt, PartitionReading } from '@muster/consumption';
 import type { Cluster } from 'kafkajs';
-import { brokerOf, isRefusal, READ_COMMITTED, type TopicLeaders, UNKNOWN_TOPIC } from './brokers.js';
+import { brokerOf, isRefusal, READ_COMMITTED, type TopicLeaders, UNKNOWN_TOPIC } from '../internals/brokers.js';
 import { firstRecord } from './first-record.js';
 
 type Log = PartitionReading['log'];

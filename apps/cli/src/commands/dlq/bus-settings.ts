@@ -1,0 +1,33 @@
+/** Which bus `muster dlq` uses: that of `--data`, of `MUSTER_BUS_URL`, of the local cluster, or of a service here. */
+import { dirname, join } from 'node:path';
+import { ConfigError, loadConfig, sections, variableOf } from '@muster/config';
+import { z } from 'zod';
+import type { CliContext } from '../../context.js';
+import { CliError, EXIT } from '../../exit-codes.js';
+import { findHome, readState, stateFileOf } from '../../local-cluster/state-file.js';
+
+/** With `access`, because `MUSTER_TOKEN` would be an unknown variable otherwise. */
+const schema = z.strictObject({ access: sections.access, bus: sections.bus, kafka: sections.kafka });
+
+export function busSettingsFor({ env, cwd }: CliContext, data: string | undefined): z.output<typeof schema> {
+  const isSet = (name: string): boolean => variableOf(env, name) !== null;
+  const home = findHome(cwd, data);
+  // MUSTER_URL points all other commands away from the local cluster.
+  const local = data === undefined && ['MUSTER_BUS_URL', 'MUSTER_URL'].some(isSet) ? null : readState(home);
+  if (local !== null)
+    return loadConfig(schema, {
+      env: { MUSTER_BUS_URL: `embedded:${join(dirname(local.controlSocket), 'bus.sock')}` },
+    });
+  if (data !== undefined)
+    throw new CliError(EXIT.noCluster, `no local cluster runs there (there is no ${stateFileOf(home)})`);
+  if (!['MUSTER_BUS_URL', 'KAFKA_BROKERS', 'MUSTER_CONFIG'].some(isSet))
+    throw new CliError(
+      EXIT.noCluster,
+      'dead letters are read from the bus: set MUSTER_BUS_URL=kafka://HOST:9092, or name a local cluster with --data',
+    );
+  try {
+    return loadConfig(schema, { env });
+  } catch (error) {
+    throw error instanceof ConfigError ? new CliError(EXIT.usage, error.problems.join('\n')) : error;
+  }
+}

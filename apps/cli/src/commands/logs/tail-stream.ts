@@ -1,0 +1,71 @@
+/** Follows `/logs/tail`. After a break it resumes at the last event, through any gateway or consumer. */
+import type { IncomingMessage } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { setTimeout as pause } from 'node:timers/promises';
+import { messageOf } from '@muster/base';
+import type { StoredLog } from '@muster/contracts';
+import { bearer, connectionFault, requestOf } from '@muster/net';
+import { createParser } from 'eventsource-parser';
+import { tlsInUse } from '../../cluster-client/http-json.js';
+import { CliError, EXIT } from '../../exit-codes.js';
+import { Refusal } from './consumers.js';
+import type { LogApi } from './log-api.js';
+
+export type TailNews =
+  | { readonly kind: 'log'; readonly record: StoredLog }
+  /** `fault` is null while records can arrive. The first news is always of this kind. */
+  | { readonly kind: 'state'; readonly fault: string | null };
+
+/** Three missed pulses. */
+const QUIET_MS_MAX = 16_000;
+const RETRY_MS = 500;
+const MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
+
+/** Ends when `signal` aborts. Throws if the first connection fails, or a later one is forbidden. */
+export async function* followTail(api: LogApi, query: string, signal: AbortSignal): AsyncGenerator<TailNews> {
+  let lastId = '';
+  while (!signal.aborted) {
+    const resume: Record<string, string> = lastId === '' ? {} : { 'last-event-id': lastId };
+    const news: TailNews[] = [];
+    const parser = createParser({
+      maxBufferSize: MESSAGE_BYTES_MAX,
+      onEvent: ({ event, id, data }) => {
+        if (event === 'log') news.push({ kind: 'log', record: JSON.parse(data) as StoredLog });
+        if (event === 'pulse')
+          news.push({ kind: 'state', fault: (JSON.parse(data) as { fault: string | null }).fault });
+        lastId = id ?? lastId;
+      },
+    });
+    try {
+      const response = await api.first((base, token) =>
+        open(`${base}/tail?${query}`, { ...resume, ...bearer(token) }, signal),
+      );
+      for await (const chunk of response.setEncoding('utf8')) {
+        parser.feed(chunk as string);
+        yield* news.splice(0);
+      }
+    } catch (error) {
+      if (signal.aborted) return;
+      // A broken stream is not reported unless the next connection fails too.
+      if (error instanceof CliError) {
+        if (lastId === '' || error.exitCode !== EXIT.noCluster) throw error;
+        yield { kind: 'state', fault: messageOf(error).replace(/\.\n.*/s, '') };
+      }
+    }
+    await pause(RETRY_MS, undefined, { signal }).catch(() => undefined);
+  }
+}
+
+async function open(url: string, headers: Record<string, string>, signal: AbortSignal): Promise<IncomingMessage> {
+  signal.throwIfAborted();
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const options = { ...tlsInUse(), agent: false, headers: { accept: 'text/event-stream', ...headers } };
+    const request = requestOf(new URL(url).protocol)(url, { ...options, timeout: QUIET_MS_MAX }, resolve);
+    const end = (): void => void request.destroy(new Error(`no answer for ${QUIET_MS_MAX / 1000} s`));
+    signal.addEventListener('abort', end);
+    request.on('timeout', end).on('close', () => signal.removeEventListener('abort', end));
+    request.on('error', (error) => reject(new Error(connectionFault(error), { cause: error }))).end();
+  });
+  if (response.headers['content-type']?.startsWith('text/event-stream') === true) return response;
+  throw new Refusal(response.statusCode ?? 0, await json(response).catch(() => null));
+}

@@ -1,0 +1,109 @@
+/** `muster doctor`: what is wrong with the cluster, and what to do about it. */
+import type { MemberStatusView } from '@muster/contracts';
+import { readStatus } from '../../cluster-client/cluster-client.js';
+import { getText, type TextAnswer, type Token } from '../../cluster-client/http-json.js';
+import { tryPort } from '../../cluster-client/port-trial.js';
+import { readRaft } from '../../cluster-client/raft-client.js';
+import { readTokenAt } from '../../cluster-client/token-rule.js';
+import type { CliContext } from '../../context.js';
+import { EXIT, type ExitCode } from '../../exit-codes.js';
+import { findHome, readState } from '../../local-cluster/state-file.js';
+import { type ClusterOptions, forSameCluster, urlsFor } from '../../options/cluster-urls.js';
+import { tokenFor } from '../../options/credentials.js';
+import { diagnose, diagnoseLocal, type SelfReport } from '../../terminal/diagnosis.js';
+import { padRight } from '../../terminal/layout.js';
+
+const ANSWER_MS_MAX = 2_000;
+/** Maximum number of members to query. In a larger cluster, this sample is enough. */
+const ASKED_MAX = 100;
+const OWN_SERVICES = ['coordinator', 'gateway', 'producer', 'consumer'];
+const TOPIC_WIDTH = 'coordinators'.length;
+
+export async function runDoctor(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
+  const urls = urlsFor(context, options);
+  const token = tokenFor(context, options);
+  const { status } = await readStatus(urls.toReversed(), token);
+  const living = Object.values(status.membership).filter((one) => one.status !== 'DOWN' && one.status !== 'LEFT');
+  const ownFirst = [...living.filter(isOwn), ...living.filter((member) => !isOwn(member))];
+  const [raft, reports] = await Promise.all([
+    readRaft(urls, token).catch(() => null),
+    Promise.all(ownFirst.slice(0, ASKED_MAX).map((member) => reportOf(context, member, token))),
+  ]);
+  const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
+  const processes = local !== null && local.urls[0] === urls[0] ? local.processes : [];
+  const findings = [...diagnoseLocal(processes), ...diagnose(status, raft, reports, context.nowUnixMs())];
+  const { terminal } = context;
+  const { green, red, dim } = terminal.colours;
+  if (options.json) terminal.print(JSON.stringify(findings, null, 2));
+  else
+    for (const { topic, state, text, remedy } of findings) {
+      const sign = state === 'ok' ? green('✓') : state === 'wrong' ? red('✗') : dim('?');
+      const advice = remedy === null ? '' : dim(`  → ${forSameCluster(remedy, terminal.command, options)}`);
+      terminal.print(
+        `  ${sign} ${padRight(topic, TOPIC_WIDTH)}  ${forSameCluster(text, terminal.command, options)}${advice}`,
+      );
+    }
+  return findings.some(({ state }) => state === 'wrong') ? EXIT.unhealthy : EXIT.ok;
+}
+
+const isOwn = ({ service }: MemberStatusView): boolean => OWN_SERVICES.includes(service);
+
+/** Sends no token: health endpoints are public, and a consumer gets a pass. */
+async function reportOf(context: CliContext, member: MemberStatusView, token: Token): Promise<SelfReport> {
+  const { httpUrl, probeUrl } = member;
+  const [readiness, metrics, ports] = await Promise.all([
+    readinessOf(context, member, token),
+    httpUrl !== null && isOwn(member) ? getText(`${httpUrl}/metrics`, ANSWER_MS_MAX).catch(() => null) : null,
+    Promise.all([httpUrl, probeUrl].filter((url) => typeof url === 'string').map((url) => tryPort(url, ANSWER_MS_MAX))),
+  ]);
+  return { member, ...readiness, metrics: metrics?.text ?? '', ports };
+}
+
+async function readinessOf(
+  context: CliContext,
+  member: MemberStatusView,
+  token: Token,
+): Promise<Pick<SelfReport, 'failing' | 'aheadMs' | 'lag'>> {
+  const none = { failing: null, aheadMs: null, lag: null };
+  if (member.httpUrl === null) return none;
+  const askedUnixMs = context.nowUnixMs();
+  try {
+    const answer = await getText(`${member.httpUrl}/health/ready`, ANSWER_MS_MAX);
+    const hereUnixMs = (askedUnixMs + context.nowUnixMs()) / 2;
+    return {
+      failing: failingIn(answer),
+      // The `Date` header is rounded down to a second, so add half a second.
+      aheadMs: answer.clockUnixMs === null ? null : answer.clockUnixMs + 500 - hereUnixMs,
+      lag: member.service === 'consumer' ? await lagOf(member.httpUrl, token) : null,
+    };
+  } catch {
+    return none;
+  }
+}
+
+/** The failing checks; null if the response is not a readiness report. */
+function failingIn({ status, text }: TextAnswer): readonly string[] | null {
+  const body = parsed(text) ?? {};
+  const checks = Array.isArray(body['checks']) ? (body['checks'] as readonly Record<string, unknown>[]) : [];
+  const failing = checks
+    .filter(({ ok }) => ok === false)
+    .map(({ name, detail }) => `${String(name)}: ${typeof detail === 'string' ? detail : 'fails'}`);
+  if (status === 200 || failing.length > 0) return failing;
+  // A status below 500 means that the route is missing or restricted.
+  return status < 500 ? null : [`it answers ${status}`];
+}
+
+async function lagOf(url: string, token: Token): Promise<number | null> {
+  const { status, text } = await getText(`${url}/stats`, ANSWER_MS_MAX, readTokenAt(url, [], token));
+  const lag = status === 200 ? parsed(text)?.['lag'] : null;
+  return typeof lag === 'number' ? lag : null;
+}
+
+function parsed(text: string): Record<string, unknown> | null {
+  try {
+    const body: unknown = JSON.parse(text);
+    return typeof body === 'object' && body !== null ? (body as Record<string, unknown>) : null;
+  } catch {
+    return null;
+  }
+}

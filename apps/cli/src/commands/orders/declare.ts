@@ -1,0 +1,50 @@
+/** Declares the orders about members: `muster drain`, `cordon`, `uncordon`, `evict` and `forget`. */
+import type { Command } from 'commander';
+import type { CliContext } from '../../context.js';
+import type { ExitCode } from '../../exit-codes.js';
+import { type ClusterFlags, clusterOptionsOf, withClusterOptions } from '../../options/common-options.js';
+import { duration } from '../../options/duration-option.js';
+import { text } from '../../options/value-parsers.js';
+import type { OrderOptions } from './order.js';
+
+interface OrderFlags extends ClusterFlags {
+  readonly reason?: string;
+  readonly yes?: boolean;
+}
+
+export function declareOrders(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
+  const command = (order: OrderOptions['order'], description: string): Command =>
+    withClusterOptions(
+      program
+        .command(`${order} <node>`)
+        .description(description)
+        .option('--reason <text>', 'reason to record with the change; `why` shows it', text(256), '')
+        .option('--yes', 'do not ask first (only evict asks)'),
+    ).action(async (node: string, flags: OrderFlags) => {
+      const { runOrder } = await import('./order.js');
+      done(
+        await runOrder(context, {
+          ...clusterOptionsOf(flags),
+          order,
+          node,
+          reason: flags.reason ?? '',
+          yes: flags.yes === true,
+        }),
+      );
+    });
+  command('drain', 'give a member no new work and let it finish what it has');
+  command('cordon', 'give a node no new work, even after restarts');
+  command('uncordon', 'undo cordon and drain').alias('undrain');
+  command('evict', 'declare a member DOWN; it must restart to join again');
+  withClusterOptions(
+    program
+      .command('forget [nodes...]')
+      .description('drop members that are DOWN or LEFT and will not come back')
+      .option('--down <time>', 'all that have been DOWN for that long, such as 30m, 2h or 1d', duration)
+      .option('--reason <text>', 'reason to record with the change', text(256), ''),
+  ).action(async (nodes: string[], flags: OrderFlags & { readonly down?: number }) => {
+    const { runForget } = await import('./forget.js');
+    const { down = null, reason = '' } = flags;
+    done(await runForget(context, { ...clusterOptionsOf(flags), nodes, downMs: down, reason }));
+  });
+}

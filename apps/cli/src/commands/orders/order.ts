@@ -1,0 +1,99 @@
+/** The operator commands drain, cordon, uncordon and evict. `forget` shares `sendOrder`. */
+import type { OperatorOrder, OperatorRequest, OperatorResult } from '@muster/contracts';
+import { askFirst } from '../../cluster-client/cluster-client.js';
+import { postJson } from '../../cluster-client/http-json.js';
+import type { CliContext } from '../../context.js';
+import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
+import { tokenFor } from '../../options/credentials.js';
+import { unknownMember } from '../unknown-member.js';
+
+export interface OrderOptions extends ClusterOptions {
+  readonly order: Exclude<OperatorOrder, 'forget'>;
+  readonly node: string;
+  readonly reason: string;
+  /** Do not ask first. */
+  readonly yes: boolean;
+}
+
+const ANSWER_MS_MAX = 10_000;
+const BY_CHARS_MAX = 128;
+
+export async function runOrder(context: CliContext, options: OrderOptions): Promise<ExitCode> {
+  const { order, node, reason } = options;
+  if (order === 'evict' && !options.yes) await confirm(context, node);
+  const answer = await sendOrder(context, options, { order, node, reason });
+  context.terminal.print(
+    options.json
+      ? JSON.stringify(answer, null, 2)
+      : sentence(order, node, answer, sameCluster(context.terminal.command, `uncordon ${node}`, options)),
+  );
+  return EXIT.ok;
+}
+
+/** Returns the result of the order; throws a `CliError` if the coordinators refuse it. */
+export async function sendOrder(
+  context: CliContext,
+  options: ClusterOptions,
+  { order, node, reason }: { readonly order: OperatorOrder; readonly node: string; readonly reason: string },
+): Promise<OperatorResult> {
+  const urls = urlsFor(context, options);
+  const token = tokenFor(context, options);
+  const by = (context.env['USER'] ?? context.env['LOGNAME'] ?? '').slice(0, BY_CHARS_MAX);
+  const request: OperatorRequest = { reason, by };
+  // Try coordinators first, since a gateway might not forward orders.
+  const answer = await askFirst(
+    urls.toReversed(),
+    (url, proof) =>
+      postJson(`${url}/cluster/members/${encodeURIComponent(node)}/${order}`, request, ANSWER_MS_MAX, proof),
+    { unknownMember: () => unknownMember(context, node, options), token },
+  );
+  if (!looksLikeResult(answer))
+    throw new CliError(
+      EXIT.failed,
+      `the answer to ${order} ${node} is not what a coordinator says: ${JSON.stringify(answer).slice(0, 200)}`,
+    );
+  return answer;
+}
+
+async function confirm({ ask }: CliContext, node: string): Promise<void> {
+  if (ask === null)
+    throw new CliError(
+      EXIT.usage,
+      `evicting ${node} cannot be undone, and there is no terminal to ask in: confirm with --yes`,
+    );
+  const answer = await ask(`Evict ${node}? It is DOWN at once, and must restart to join again. [y/N] `);
+  if (!/^y(es)?$/i.test(answer.trim())) throw new CliError(EXIT.failed, `${node} was left as it is`);
+}
+
+function sentence(
+  order: OrderOptions['order'],
+  node: string,
+  { changed, member }: OperatorResult,
+  uncordon: string,
+): string {
+  const back = `\`${uncordon}\` takes that back.`;
+  switch (order) {
+    case 'cordon':
+      return changed ? `${node} gets no new work, even after a restart. ${back}` : `${node} was cordoned already.`;
+    case 'uncordon':
+      if (!changed) return `${node} was neither cordoned nor draining.`;
+      return member.marks.length > 0
+        ? `${node} is uncordoned; it is still ${member.marks.join(' and ')}, so it gets no work yet.`
+        : `${node} is uncordoned: it gets work again if its status allows (it is ${member.status}).`;
+    case 'drain':
+      return changed
+        ? `${node} is draining: it finishes what it has and gets nothing new. ${back}`
+        : `${node} was draining already.`;
+    case 'evict':
+      return changed
+        ? `${node} is evicted: it is DOWN, and must restart to join again.`
+        : `${node} was gone already (${member.status}: ${member.reason}).`;
+  }
+}
+
+function looksLikeResult(body: unknown): body is OperatorResult {
+  if (typeof body !== 'object' || body === null) return false;
+  const { changed, member } = body as Partial<OperatorResult>;
+  return typeof changed === 'boolean' && typeof member === 'object' && member !== null && Array.isArray(member.marks);
+}

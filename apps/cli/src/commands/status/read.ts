@@ -1,0 +1,164 @@
+/** The commands that read a cluster, local or not: status, members, watch. */
+import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
+import { brakeTitle, briefly, spellCount, spellDuration, spellNames, spellNumber } from '@muster/explain';
+import { readStatus } from '../../cluster-client/cluster-client.js';
+import { watchCluster } from '../../cluster-client/watch-stream.js';
+import type { CliContext } from '../../context.js';
+import { EXIT, type ExitCode } from '../../exit-codes.js';
+import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
+import { tokenFor } from '../../options/credentials.js';
+import { hasNoCoordinators } from '../../terminal/diagnosis.js';
+import { layOutTable, spellClock } from '../../terminal/layout.js';
+import { marksOf } from '../../terminal/marks.js';
+import { MembershipView } from '../../terminal/membership-view.js';
+import { type MembershipChange, paintStatus, Timeline } from '../../terminal/timeline.js';
+
+const SICK = ['DEGRADED', 'SUSPECT', 'DOWN'];
+/** A name as wide as most; longer ones push their line to the right. */
+const NODE_WIDTH = 14;
+
+export async function runStatus(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
+  const { url, status } = await readStatus(urlsFor(context, options), tokenFor(context, options));
+  const { terminal } = context;
+  const { bold, dim, green, red, yellow } = terminal.colours;
+  const members = Object.values(status.membership);
+  const isWell = isHealthy(status);
+  if (options.json) {
+    terminal.print(JSON.stringify(status, null, 2));
+    return isWell ? EXIT.ok : EXIT.unhealthy;
+  }
+  const verdict = !status.hasQuorum ? red('no quorum') : isWell ? green('healthy') : yellow('needs attention');
+  terminal.print(`${bold(`Cluster ${status.cluster ?? ''}`.trim())}  ${verdict}`);
+  const byGossip = status.source === 'gossip' ? ', updated by gossip' : '';
+  const facts: readonly (readonly [string, string])[] = [
+    // Not `totalNodes`, which omits DOWN members: "3 of 3" would be misleading next to two dead ones.
+    ['members', `${status.healthyNodes} of ${members.filter((member) => member.status !== 'LEFT').length} HEALTHY`],
+    ['quorum', status.hasQuorum ? 'yes' : red(`no: what is shown is the last that was agreed on${byGossip}`)],
+    ['leader', status.leaderId ?? (hasNoCoordinators(status) ? 'none needed: gateways keep the members' : red('none'))],
+    ['log', `index ${status.index ?? '–'}, term ${status.term ?? '–'}`],
+    ['asked', `${url}, ${status.ageMs === undefined ? '' : `${spellDuration(status.ageMs)} old`}`],
+  ];
+  for (const [name, value] of facts) terminal.print(`  ${dim(name.padEnd(9))}${value}`);
+  if (status.isExposed === true)
+    terminal.print(
+      `  ${dim('access'.padEnd(9))}${yellow('open: whoever reaches the cluster can change members')}  ${dim('docs/operating/security.md says how to close it')}`,
+    );
+  for (const brake of status.brakes ?? []) {
+    terminal.print(
+      `  ${dim('brake'.padEnd(9))}${yellow(brakeTitle(brake))} Since ${spellClock(brake.sinceUnixMs)} none of them is declared down for silence alone.`,
+    );
+  }
+  // A cordon outlasts the process, so such a member keeps its own line.
+  const left = members.filter((one) => one.status === 'LEFT' && !marksOf(one).includes('cordoned'));
+  const counted = new Set(left.length > 1 ? left : []);
+  if (counted.size > 0) terminal.print(`  ${dim('left'.padEnd(9))}${spellLeft(left)}`);
+  const unusual = members.filter((each) => each.status !== 'HEALTHY' || marksOf(each).length > 0);
+  for (const member of unusual.filter((each) => !counted.has(each))) {
+    const marks = marksOf(member)
+      .map((mark) => ` ${yellow(mark)}`)
+      .join('');
+    terminal.print(
+      `  ${member.nodeId}  ${paintStatus(terminal.colours, member.status)}${marks}  ${dim(briefly(member, context.nowUnixMs()))}`,
+    );
+  }
+  return isWell ? EXIT.ok : EXIT.unhealthy;
+}
+
+export async function runMembers(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
+  const { status } = await readStatus(urlsFor(context, options), tokenFor(context, options));
+  const members = Object.values(status.membership).toSorted(
+    (a, b) => a.service.localeCompare(b.service) || a.nodeId.localeCompare(b.nodeId, 'en', { numeric: true }),
+  );
+  if (options.json) context.terminal.print(JSON.stringify(members, null, 2));
+  else printMembers(context, members);
+  if (!options.json && !status.hasQuorum && status.source === 'gossip')
+    context.terminal.print(
+      '',
+      'No quorum: gossip updates the status of members that take part in it. The other columns are old.',
+    );
+  return EXIT.ok;
+}
+
+/** One line per change until Ctrl-C; with --json one object per line. */
+export async function runWatch(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
+  const { terminal } = context;
+  const timeline = new Timeline(terminal, NODE_WIDTH);
+  const view = new MembershipView();
+  let isFirst = true;
+  await watchCluster(
+    // Try coordinators first. The watcher skips a gateway that does not stream.
+    urlsFor(context, options).toReversed(),
+    {
+      onMessage(message) {
+        if (message.kind === 'snapshot' && isFirst) {
+          isFirst = false;
+          if (!options.json) {
+            printMembers(context, Object.values(message.status.membership));
+            terminal.print();
+          }
+        }
+        for (const change of view.apply(message, context.nowUnixMs())) {
+          if (options.json) terminal.print(JSON.stringify(forPrograms(change)));
+          else timeline.change(change);
+        }
+      },
+      onConnected() {},
+      onLost: (url, why) => terminal.complain(`muster: lost sight of the cluster: ${url}: ${why}; trying again …`),
+    },
+    context.stopRequested,
+    tokenFor(context, options),
+  );
+  return EXIT.ok;
+}
+
+/** `19 members have shut down: 17 of billing and 2 of search`. */
+function spellLeft(left: readonly MemberStatusView[]): string {
+  const counts = [...Map.groupBy(left, ({ service }) => service)]
+    .toSorted(([, one], [, other]) => other.length - one.length)
+    .map(([service, own]) => `${spellNumber(own.length)} of ${service}`);
+  return `${spellCount(left.length, 'member')} have shut down: ${spellNames(counts)}`;
+}
+
+function isHealthy(status: ClusterStatus): boolean {
+  // Require a healthy member, or an empty cluster would count as healthy while its last coordinator leaves.
+  return (
+    status.hasQuorum &&
+    status.healthyNodes > 0 &&
+    !Object.values(status.membership).some((member) => SICK.includes(member.status))
+  );
+}
+
+function forPrograms(change: MembershipChange): object {
+  const { kind, atUnixMs, ...facts } = change;
+  return { time: new Date(atUnixMs).toISOString(), ...(kind === 'status' ? {} : { kind }), ...facts };
+}
+
+function printMembers(context: CliContext, members: readonly MemberStatusView[]): void {
+  const { terminal } = context;
+  const { dim, yellow } = terminal.colours;
+  const hasMarks = members.some((member) => marksOf(member).length > 0);
+  const columns = [
+    { title: 'NODE' },
+    { title: 'SERVICE' },
+    { title: 'ZONE' },
+    { title: 'STATUS' },
+    ...(hasMarks ? [{ title: 'MARKS' }] : []),
+    { title: 'SCORE', align: 'right' as const },
+    { title: 'PHI', align: 'right' as const },
+    { title: 'LAST BEAT', align: 'right' as const },
+  ];
+  const rows = members.map((member) => [
+    member.nodeId,
+    member.service,
+    member.zone,
+    paintStatus(terminal.colours, member.status),
+    ...(hasMarks ? [yellow(marksOf(member).join(' '))] : []),
+    String(Math.round(member.healthScore)),
+    member.phiScore.toFixed(1),
+    spellDuration(context.nowUnixMs() - Date.parse(member.lastHeartbeatTime)),
+  ]);
+  const [titles = '', ...lines] = layOutTable(columns, rows);
+  terminal.print(dim(titles));
+  for (const line of lines) terminal.print(line);
+  if (members.length === 0) terminal.print(dim('no members'));
+}

@@ -1,0 +1,39 @@
+/** `muster services`: whether each service is serving, impaired or down, and why. */
+import type { ClusterServices, ServiceStatus } from '@muster/contracts';
+import { isStopped, servicesOf } from '@muster/membership';
+import { readStatus } from '../../cluster-client/cluster-client.js';
+import type { CliContext } from '../../context.js';
+import { EXIT, type ExitCode } from '../../exit-codes.js';
+import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
+import { tokenFor } from '../../options/credentials.js';
+import { layOutTable } from '../../terminal/layout.js';
+import type { Terminal } from '../../terminal/terminal.js';
+import { paintServiceState } from '../../terminal/timeline.js';
+
+/** Computed from the status, so it also works with clusters that lack `GET /cluster/services`. */
+export async function runServices(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
+  const { status } = await readStatus(urlsFor(context, options), tokenFor(context, options));
+  const services = servicesOf(Object.values(status.membership));
+  const answer: ClusterServices = { hasQuorum: status.hasQuorum, services };
+  if (options.json) context.terminal.print(JSON.stringify(answer, null, 2));
+  else print(context.terminal, answer);
+  return status.hasQuorum && services.every(({ faultyCount }) => faultyCount === 0) ? EXIT.ok : EXIT.unhealthy;
+}
+
+function print(terminal: Terminal, { hasQuorum, services }: ClusterServices): void {
+  const { colours } = terminal;
+  const rowOf = (service: ServiceStatus): string[] => [
+    service.name,
+    isStopped(service) ? colours.dim(service.state) : paintServiceState(colours, service.state),
+    `${service.servingCount} of ${service.expectedCount}`,
+    service.faultyCount === 0 ? colours.dim(service.reason) : service.reason,
+  ];
+  const [titles = '', ...lines] = layOutTable(
+    [{ title: 'SERVICE' }, { title: 'STATE' }, { title: 'SERVING', align: 'right' }, { title: 'REASON' }],
+    services.map(rowOf),
+  );
+  terminal.print(colours.dim(titles));
+  for (const line of lines) terminal.print(line);
+  if (services.length === 0) terminal.print(colours.dim('no services'));
+  if (!hasQuorum) terminal.print('', 'No quorum: these states may be out of date.');
+}

@@ -1,0 +1,63 @@
+/** `muster why`: shows the evidence behind a member's status. */
+import type { Why } from '@muster/contracts';
+import { askFirst } from '../../cluster-client/cluster-client.js';
+import { getJson, type JsonAnswer, type Token } from '../../cluster-client/http-json.js';
+import type { CliContext } from '../../context.js';
+import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
+import { tokenFor } from '../../options/credentials.js';
+import { explain } from '../../terminal/explanation.js';
+import { unknownMember } from '../unknown-member.js';
+
+const ANSWER_MS_MAX = 5_000;
+
+export async function runWhy(
+  context: CliContext,
+  options: ClusterOptions & { readonly node: string },
+): Promise<ExitCode> {
+  const { terminal } = context;
+  const token = tokenFor(context, options);
+  const path = `/cluster/members/${encodeURIComponent(options.node)}/why`;
+  // Try coordinators first: they hold the evidence, and a gateway might not forward the request.
+  const answer = await askFirst(
+    urlsFor(context, options).toReversed(),
+    (url, proof) => fromLeader(`${url}${path}`, proof),
+    {
+      unknownMember: () => unknownMember(context, options.node, options),
+      token,
+    },
+  );
+  if (!looksLikeWhy(answer))
+    throw new CliError(
+      EXIT.failed,
+      `the answer to why ${options.node} is not what a coordinator says: ${JSON.stringify(answer).slice(0, 200)}`,
+    );
+  if (options.json) terminal.print(JSON.stringify(answer, null, 2));
+  else
+    for (const line of explain(answer, {
+      colours: terminal.colours,
+      command: (words) => sameCluster(terminal.command, words, options),
+      columns: terminal.columns,
+      nowUnixMs: context.nowUnixMs(),
+    }))
+      terminal.print(line);
+  return EXIT.ok;
+}
+
+/** Prefers the leader's evidence, on which verdicts rest. Without a leader, takes that of the queried server. */
+async function fromLeader(url: string, token: Token): Promise<JsonAnswer> {
+  const answer = await getJson(`${url}?consistency=leader`, ANSWER_MS_MAX, { token });
+  return answer.status === 503 ? getJson(url, ANSWER_MS_MAX, { token }) : answer;
+}
+
+function looksLikeWhy(body: unknown): body is Why {
+  if (typeof body !== 'object' || body === null) return false;
+  const { nodeId, status, marks, damping, now } = body as Partial<Why>;
+  return (
+    typeof nodeId === 'string' &&
+    typeof status === 'string' &&
+    Array.isArray(marks) &&
+    typeof damping === 'object' &&
+    now !== undefined
+  );
+}

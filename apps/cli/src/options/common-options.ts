@@ -1,0 +1,37 @@
+/** The options that say which cluster a command is about, and how it prints. */
+import { type Command, Option } from 'commander';
+import { tokenOption } from './token-option.js';
+
+export interface LocalFlags {
+  readonly data?: string;
+  readonly json?: boolean;
+}
+
+export interface ClusterFlags extends LocalFlags {
+  readonly url?: string[];
+  readonly tokenFile?: string;
+}
+
+export const jsonOption = (): Option => new Option('--json', 'for programs');
+
+/** For a command about the local cluster. */
+export const withLocalOptions = (command: Command): Command =>
+  command.option('--data <folder>', 'folder of the cluster (default: the nearest .muster)').addOption(jsonOption());
+
+/** For a command that asks any cluster. */
+export const withClusterOptions = (command: Command): Command =>
+  withLocalOptions(
+    command
+      .option(
+        '--url <url...>',
+        'gateways or coordinators to ask (default: MUSTER_URL, else the local cluster, else MUSTER_CLUSTER_COORDINATORS)',
+      )
+      .addOption(tokenOption()),
+  );
+
+export const clusterOptionsOf = ({ url = [], data, json, tokenFile }: ClusterFlags) => ({
+  url,
+  data,
+  json: json === true,
+  tokenFile,
+});

@@ -1,0 +1,75 @@
+/** `GET /logs`, `GET /logs/count`, `GET /events`: what was stored. `GET /logs/databases`: where. */
+import { type ClusterEvent, logCountSchema, storedEventsSchema, storedLogsSchema } from '@muster/contracts';
+import { Allow, ApiParameters, ApiRefusals } from '@muster/service-host';
+import { Controller, Get, Inject, Query } from '@nestjs/common';
+import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
+import { accepted, answered } from '../query/answers.js';
+import { type Parsed, parseEventPage, parseLogFilter, parseLogPage } from '../query/filters.js';
+import { type ListOf, LogReader } from '../query/log-reader.js';
+import { CONSISTENCY, EVENT_FILTERS, LOG_FILTERS, PAGE, REFUSALS } from '../query/parameters.js';
+import { withFixedTimes } from '../query/times.js';
+import { type Overview, overviewSchema } from '../sharding/schemas.js';
+import { Shards } from '../sharding/shards.js';
+import type { Consistency } from '../sharding/spread-query.js';
+
+@Controller()
+@ApiRefusals(REFUSALS)
+export class LogsController {
+  constructor(
+    private readonly reader: LogReader,
+    @Inject(Shards) private readonly shards: Shards | null,
+  ) {}
+
+  @Get('logs')
+  @Allow('reader')
+  @ApiOperation({ operationId: 'listLogs', summary: 'Stored log records, newest first, in pages.' })
+  @ApiParameters(...LOG_FILTERS, ...PAGE, CONSISTENCY)
+  @ApiOkResponse({ description: 'a page', standardSchema: storedLogsSchema })
+  logs(@Query() { consistency, ...query }: Record<string, string>): Promise<ListOf<object>> {
+    const page = accepted(parseLogPage(query));
+    const wanted = accepted(parseConsistency(consistency));
+    return (
+      this.shards?.query.logs(withFixedTimes(query, Date.now()), page.limit, wanted) ?? answered(this.reader.logs(page))
+    );
+  }
+
+  @Get('logs/count')
+  @Allow('reader')
+  @ApiOperation({ operationId: 'countLogs', summary: 'How many stored log records match.' })
+  @ApiParameters(...LOG_FILTERS, CONSISTENCY)
+  @ApiOkResponse({ description: 'the count', standardSchema: logCountSchema })
+  async count(@Query() { consistency, ...query }: Record<string, string>): Promise<{ count: number }> {
+    const filter = accepted(parseLogFilter(query));
+    const wanted = accepted(parseConsistency(consistency));
+    return (
+      this.shards?.query.count(withFixedTimes(query, Date.now()), wanted) ?? {
+        count: await answered(this.reader.count(filter)),
+      }
+    );
+  }
+
+  @Get('logs/databases')
+  @Allow('reader')
+  @ApiOperation({ operationId: 'listDatabases', summary: 'The state of each database, if there are several.' })
+  @ApiOkResponse({ description: 'the databases', standardSchema: overviewSchema })
+  async databases(): Promise<Overview> {
+    return this.shards?.overview() ?? { databases: [] };
+  }
+
+  @Get('events')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'listEvents',
+    summary: 'Stored events of members and brakes (CloudEvents), newest first, in pages.',
+  })
+  @ApiParameters(...EVENT_FILTERS, ...PAGE)
+  @ApiOkResponse({ description: 'a page', standardSchema: storedEventsSchema })
+  events(@Query() query: unknown): Promise<ListOf<ClusterEvent>> {
+    return answered(this.reader.events(accepted(parseEventPage(query))));
+  }
+}
+
+function parseConsistency(value: unknown = 'one'): Parsed<Consistency> {
+  if (value === 'one' || value === 'quorum') return { kind: 'ok', value };
+  return { kind: 'rejected', reason: `consistency: is ${JSON.stringify(value).slice(0, 80)}: must be one or quorum` };
+}

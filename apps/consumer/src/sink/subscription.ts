@@ -1,0 +1,58 @@
+/** How the consumer reads the bus: from the positions that its database has stored. */
+import type { Agent } from '@muster/agent';
+import { ALL_TOPICS, deadLetterTopic, EVENTS_TOPIC, LOGS_TOPIC, type MessageBus } from '@muster/contracts';
+import { MessageBusStrategy } from '@muster/messaging';
+import type { ServiceHost } from '@muster/service-host';
+import { busGroupOf, type ConsumerConfig } from '../config.js';
+import type { Database } from '../database/database.js';
+import type { Holdings } from './holdings.js';
+import type { PositionStore } from './position-store.js';
+
+/** What the consumer reads or writes. */
+export const TOPICS: readonly string[] = [LOGS_TOPIC, EVENTS_TOPIC].flatMap(({ name }) => [
+  name,
+  deadLetterTopic(name).name,
+]);
+
+export interface SubscriptionParts {
+  readonly config: ConsumerConfig;
+  readonly host: ServiceHost;
+  readonly bus: MessageBus;
+  readonly agent: Agent;
+  readonly database: Database;
+  readonly positions: PositionStore;
+  readonly holdings: Holdings | null;
+}
+
+export function strategyOf({
+  config,
+  host,
+  bus,
+  agent,
+  database,
+  positions,
+  holdings,
+}: SubscriptionParts): MessageBusStrategy {
+  const strategy = new MessageBusStrategy(bus, {
+    group: busGroupOf(config),
+    from: 'earliest',
+    positions: async (assigned) => {
+      // The first reading checks the name. The second learns of all parts that were gained before the new epoch.
+      await holdings?.read();
+      const start = await positions.assign(assigned);
+      await holdings?.read();
+      return start;
+    },
+    partitionsConcurrent: database.state().kind === 'pglite' ? 1 : config.consumer.partitionsConcurrent,
+    ensureTopics: ALL_TOPICS.filter(({ name }) => TOPICS.includes(name)),
+    subscribe: agent.watchBus(bus, { patienceMs: patienceMsOf(config) }),
+    logger: host.logger,
+  });
+  database.look = (manager) => positions.look(manager);
+  // Batches that wait for the database are tried again at once.
+  database.onOpened = () => strategy.subscription()?.resume();
+  return strategy;
+}
+
+/** A batch counts as stuck only if it outlasts the statement timeouts, which end any wait for the database. */
+const patienceMsOf = ({ database }: ConsumerConfig): number => Math.max(60_000, 3 * database.statementTimeoutMs);

@@ -1,0 +1,11 @@
+/** Heartbeats that come over the bus, or by HTTP. */
+import { BeatReceiver, BeatsController } from '@muster/cluster-api';
+import { Module } from '@nestjs/common';
+import { HeartbeatsConsumer } from './heartbeats.consumer.js';
+import { HttpBeats } from './http-beats.js';
+
+@Module({
+  controllers: [BeatsController, HeartbeatsConsumer],
+  providers: [{ provide: BeatReceiver, useClass: HttpBeats }],
+})
+export class BeatsModule {}

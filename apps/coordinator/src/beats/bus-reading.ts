@@ -1,0 +1,36 @@
+/** The topics of a coordinator, and how it reads heartbeats. */
+import type { Agent } from '@muster/agent';
+import {
+  deadLetterTopic,
+  EVENTS_TOPIC,
+  HEARTBEATS_READING,
+  HEARTBEATS_TOPIC,
+  MEMBERSHIP_TOPIC,
+  type MessageBus,
+} from '@muster/contracts';
+import { MessageBusStrategy } from '@muster/messaging';
+import type { ServiceHost } from '@muster/service-host';
+
+/** What a coordinator reads and writes. */
+export const TOPICS = [HEARTBEATS_TOPIC, deadLetterTopic(HEARTBEATS_TOPIC.name), MEMBERSHIP_TOPIC, EVENTS_TOPIC];
+
+/**
+ * Each coordinator has its own consumer group, so it reads every partition. It always starts at the latest offset: old
+ * beats would make dead nodes look alive.
+ */
+export const heartbeatStrategy = (
+  bus: MessageBus,
+  agent: Agent,
+  partitionCount: number,
+  { nodeId, logger }: ServiceHost,
+): MessageBusStrategy =>
+  new MessageBusStrategy(bus, {
+    group: `coordinator-${nodeId}`,
+    from: 'latest',
+    positions: () => Promise.resolve(new Map()),
+    ...HEARTBEATS_READING,
+    ensureTopics: TOPICS.map((it) => (it === HEARTBEATS_TOPIC ? { ...it, partitionCount } : it)),
+    // Its handler waits for nothing but dead letters, which have a time limit.
+    subscribe: agent.watchBus(bus, { patienceMs: 60_000 }),
+    logger,
+  });

@@ -1,0 +1,39 @@
+/** The coordinator as a service that `runService` or a test can start. */
+import { MESSAGE_BUS } from '@muster/messaging';
+import { Access, AGENT_LANE, type ServiceDefinition, tokenGate } from '@muster/service-host';
+import type { MicroserviceOptions } from '@nestjs/microservices';
+import { AppModule } from './app.module.js';
+import { heartbeatStrategy } from './beats/bus-reading.js';
+import { type CoordinatorConfig, coordinatorSchema } from './config.js';
+import { Coordinator } from './coordinator.js';
+import type { OutsideParts } from './core.module.js';
+import { Operators } from './raft/operators.js';
+import { keepRawBodies } from './raft/raw-bodies.js';
+
+/** Tests can pass their own bus, and an `onFailed` that does not end the process. */
+export const coordinatorService = (
+  env: Readonly<Record<string, string | undefined>>,
+  outside: Partial<OutsideParts> = {},
+): ServiceDefinition<CoordinatorConfig> => ({
+  env,
+  service: 'coordinator',
+  schema: coordinatorSchema,
+  build: () => AppModule.forRoot(outside),
+  gate: (app, { access }) => ({ ...tokenGate(app.get(Access), access), outside: [AGENT_LANE] }),
+  configure: (app, { coordinator: { stateBytesMax, beatPartitions } }, host) => {
+    const operators = app.get(Operators);
+    keepRawBodies(app, { stateBytesMax, mayRestore: (headers) => operators.check({ headers }) });
+    app.connectMicroservice<MicroserviceOptions>({
+      strategy: heartbeatStrategy(app.get(MESSAGE_BUS), app.get(Coordinator).agent, beatPartitions, host),
+    });
+  },
+  // Direct lanes are upgrades on the port of the service.
+  front: (app) => {
+    const { lanes } = app.get(Coordinator);
+    return { upgrade: (request, stream, head) => lanes.upgrade(request, stream, head) };
+  },
+  describeApi: (document) => {
+    const clusterSecret = { type: 'http', scheme: 'bearer', description: 'cluster.secret' };
+    document.components = { securitySchemes: { clusterSecret } };
+  },
+});

@@ -1,0 +1,31 @@
+/** How requests reach the leader, and how fresh a read is. */
+import { ClientTls } from '@muster/net';
+import { METRICS } from '@muster/telemetry';
+import { Module } from '@nestjs/common';
+import type { Registry } from 'prom-client';
+import { Cluster } from '../agreement/cluster.js';
+import { AtLeader, type AtLeaderOptions } from './at-leader.js';
+import { RAFT_CONTROL, type RaftControl } from './raft-control.js';
+import { Reads } from './reads.js';
+
+/** Optional. Replaces the limits of `AtLeader`. */
+export const LEADER_LIMITS = Symbol('LEADER_LIMITS');
+
+@Module({
+  providers: [
+    {
+      provide: AtLeader,
+      inject: [RAFT_CONTROL, METRICS, ClientTls, { token: LEADER_LIMITS, optional: true }],
+      useFactory: (raft: RaftControl, metrics: Registry, clientTls: ClientTls, limits?: Partial<AtLeaderOptions>) =>
+        new AtLeader({ raft, metrics, clientTls, ...limits }),
+    },
+    {
+      provide: Reads,
+      inject: [RAFT_CONTROL, Cluster, AtLeader],
+      useFactory: (raft: RaftControl, cluster: Cluster, atLeader: AtLeader) =>
+        new Reads(raft, () => cluster.membership.index, atLeader),
+    },
+  ],
+  exports: [AtLeader, Reads],
+})
+export class LeaderModule {}

@@ -1,0 +1,14 @@
+/** The routes below `/raft`. */
+import { Module } from '@nestjs/common';
+import { LeaderModule } from '../leader/leader.module.js';
+import { GroupOrders } from './group-orders.js';
+import { Operators } from './operators.js';
+import { RaftController } from './raft.controller.js';
+import { Snapshots } from './snapshots.js';
+
+@Module({
+  imports: [LeaderModule],
+  controllers: [RaftController],
+  providers: [GroupOrders, Operators, Snapshots],
+})
+export class RaftModule {}

@@ -1,0 +1,150 @@
+/** Answers the read API of the cluster from the agreed state, and from what this coordinator observes. */
+import {
+  clusterEvent,
+  type ClusterReads,
+  type ClusterRequest,
+  coordinatorsOf,
+  historyOf,
+  knownCursor,
+  type MemberTest,
+  minutesOf,
+  onwardPage,
+  onwardQuery,
+  pageOf,
+  pastQuery,
+  type PastQuery,
+  queryOf,
+  refuseForeign,
+  sinceOf,
+  type statusQuery,
+  type Turn,
+  unknownMember,
+  type WatchQuery,
+} from '@muster/cluster-api';
+import type { ClusterServices, CoordinatorsView, PastEvents } from '@muster/contracts';
+import { type Change, servicesOf } from '@muster/membership';
+import { Inject, Injectable } from '@nestjs/common';
+import { Cluster } from '../agreement/cluster.js';
+import { GroupWatch } from '../consumer-groups/group-watch.js';
+import { AtLeader } from '../leader/at-leader.js';
+import { RAFT_CONTROL, type RaftControl } from '../leader/raft-control.js';
+import { Reads } from '../leader/reads.js';
+import { CLOCK, type Clock } from '../time/clock.js';
+import { Streams } from './streams.js';
+import { Views } from './views.js';
+
+@Injectable()
+export class AgreedReads implements ClusterReads {
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly views: Views,
+    private readonly streams: Streams,
+    private readonly reads: Reads,
+    private readonly atLeader: AtLeader,
+    private readonly consumerGroups: GroupWatch,
+    @Inject(RAFT_CONTROL) private readonly raft: RaftControl,
+    @Inject(CLOCK) private readonly clock: Pick<Clock, 'nowUnixMs'>,
+  ) {}
+
+  status(request: ClusterRequest, partOf: ReturnType<typeof statusQuery>): Promise<object> {
+    return this.reads.answer(request, (stamp) => partOf(this.views.status(stamp)));
+  }
+
+  members(request: ClusterRequest, isWanted: MemberTest): Promise<object> {
+    return this.reads.answer(request, () => ({ members: this.views.members().filter(isWanted) }));
+  }
+
+  member(request: ClusterRequest, nodeId: string): Promise<object> {
+    return this.reads.answer(request, () => known(nodeId, this.views.member(nodeId)));
+  }
+
+  /** The observations are those of the answering coordinator. */
+  why(request: ClusterRequest, nodeId: string): Promise<object> {
+    return this.reads.answer(request, () => known(nodeId, this.views.why(nodeId)));
+  }
+
+  services(request: ClusterRequest): Promise<ClusterServices> {
+    return this.reads.answer(request, () => ({
+      hasQuorum: this.cluster.status().hasQuorum,
+      services: servicesOf(Array.from(this.cluster.membership.all(), ({ record }) => record)),
+    }));
+  }
+
+  history(request: ClusterRequest): Promise<object> {
+    const minutes = minutesOf(request.url);
+    return this.reads.answer(request, () => {
+      const now = [...this.cluster.membership.all()].map(({ record }) => record);
+      return historyOf({ turns: this.kept().flatMap(turnOf), now, nowUnixMs: this.clock.nowUnixMs(), minutes });
+    });
+  }
+
+  /** Prefers the leader's view, since only it hears all coordinators. Falls back to the local view. */
+  coordinators(request: ClusterRequest): Promise<CoordinatorsView> {
+    const here = (): CoordinatorsView => coordinatorsOf(this.raft.status());
+    const { hasQuorum, leaderId } = this.raft.status();
+    const isChosen = (queryOf(request, 'consistency') ?? '') !== '';
+    if (isChosen || !hasQuorum || leaderId === null) return this.reads.answer(request, here);
+    // Answer locally if the leader is stepping down or runs an older release.
+    return this.reads.answer(request, here, 'leader').catch(() => this.reads.answer(request, here));
+  }
+
+  /** Only the leader watches consumer groups. */
+  groups(request: ClusterRequest): Promise<object> {
+    const here = () => this.reads.answer(request, () => this.consumerGroups.view(queryOf(request, 'group') || null));
+    return queryOf(request, 'consistency') === 'stale' ? here() : this.atLeader.perform(request, here);
+  }
+
+  eventPage(request: ClusterRequest): Promise<object> {
+    const past = pastQuery(request.url);
+    if (past !== null) return this.reads.answer(request, () => this.pastPage(past));
+    const onward = onwardQuery(request);
+    return this.reads.answer(request, () => onwardPage(this.cluster, this.cluster.membership, onward));
+  }
+
+  streamEvents(request: ClusterRequest): void {
+    // A reader without a resume position gets only future events.
+    const since = sinceOf(request) ?? this.cluster.membership.index;
+    this.reads.refuseConsistent(request);
+    this.streams.admit();
+    this.streams.events(request.hijack(), since);
+  }
+
+  watch(request: ClusterRequest, { detail, cursor }: WatchQuery): void {
+    this.reads.refuseConsistent(request);
+    const knownUpTo = knownCursor(request);
+    this.streams.admit();
+    if (detail !== null) this.streams.watchFrom(request.hijack(), detail, cursor);
+    else this.streams.watch(request.hijack(), this.reads.stamp(request, 'stale'), knownUpTo);
+  }
+
+  /** Oldest first. */
+  private kept(): readonly Change[] {
+    const { membership } = this.cluster;
+    return membership.changesAfter(membership.forgottenIndex, Number.MAX_SAFE_INTEGER);
+  }
+
+  private pastPage(past: PastQuery): PastEvents {
+    const { forgottenIndex, index } = this.cluster.membership;
+    refuseForeign(past, index);
+    const newestFirst = this.kept().toReversed();
+    return pageOf(
+      past,
+      newestFirst.flatMap((change) => clusterEvent(this.cluster, change) ?? []),
+      forgottenIndex,
+      `coordinators no longer keep what happened up to index ${forgottenIndex}: ask a gateway, which finds it where consumers store it`,
+    );
+  }
+}
+
+function known<T>(nodeId: string, found: T | null): T {
+  if (found === null) throw unknownMember(nodeId);
+  return found;
+}
+
+function turnOf(change: Change): Turn[] {
+  const { kind, atUnixMs } = change;
+  if (kind === 'removed') return [{ nodeId: change.nodeId, atUnixMs, to: null }];
+  if (kind !== 'transition') return [];
+  const { nodeId, status } = change.member;
+  return [{ nodeId, atUnixMs, from: change.from, to: status }];
+}

@@ -1,0 +1,12 @@
+/** The read API of the cluster, answered from the agreed state. */
+import { ClusterController, ClusterReads, StreamsController } from '@muster/cluster-api';
+import { Module } from '@nestjs/common';
+import { LeaderModule } from '../leader/leader.module.js';
+import { AgreedReads } from './agreed-reads.js';
+
+@Module({
+  imports: [LeaderModule],
+  controllers: [ClusterController, StreamsController],
+  providers: [{ provide: ClusterReads, useClass: AgreedReads }],
+})
+export class StatusModule {}

@@ -1,0 +1,254 @@
+/** Combines the agreed state with local observations, for users and gateways. Read-only. */
+import type { LiveChange } from '@muster/cluster-api';
+import {
+  type ClusterStatus,
+  isLive,
+  type MemberRecord,
+  type MemberStatusView,
+  type NextStatus,
+  type Pulse,
+  type WatchMessage,
+  type Why,
+} from '@muster/contracts';
+import type { Next, ObservedPulse } from '@muster/evidence';
+import { accountOf, type Change, recordFactsOf } from '@muster/membership';
+import type { Cluster } from '../agreement/cluster.js';
+import type { AuthenticatedMembers } from '../beats/authenticated-members.js';
+import type { Stamp } from '../leader/reads.js';
+import type { Clock } from '../time/clock.js';
+
+/** This coordinator's own observations of members. */
+export interface Sight {
+  pulse(nodeId: string, nowMs: number): ObservedPulse | null;
+  /** The member's next status if nothing changes; null if time alone does not change it. */
+  next(nodeId: string): Next | null;
+  /** The evidence on a member; null if it was never observed. */
+  why(nodeId: string): Why | null;
+}
+
+export interface ViewsOptions {
+  /** Whoever reaches this coordinator can change members. */
+  readonly isExposed?: boolean;
+  readonly isLoopbackOnly?: boolean;
+  readonly vouched?: Pick<AuthenticatedMembers, 'holds'>;
+}
+
+const LEADERLESS = 'leaderless: this coordinator has no contact with a majority';
+
+export class Views {
+  private readonly madeMs: number;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly sight: Sight,
+    private readonly clock: Clock,
+    private readonly options: ViewsOptions = {},
+  ) {
+    this.madeMs = clock.nowMs();
+  }
+
+  /** With a stamp, the status also names its consistency and the answering coordinator. */
+  status(stamp?: Stamp): ClusterStatus {
+    const { status, records } = this.outline(stamp);
+    return { ...status, membership: this.membershipOf(records) };
+  }
+
+  /** The status with an empty `membership`, and the records to fill it with. Later changes alter neither. */
+  outline(stamp?: Stamp): { readonly status: ClusterStatus; readonly records: readonly MemberRecord[] } {
+    return { status: this.head(stamp), records: this.records() };
+  }
+
+  /** The status with an empty `membership`. */
+  head(stamp?: Stamp): ClusterStatus {
+    const { hasQuorum, leaderId, term } = this.cluster.status();
+    const statuses = Array.from(this.cluster.membership.all(), ({ record }) => record.status);
+    return {
+      cluster: this.cluster.name,
+      totalNodes: statuses.filter((status) => isLive(status)).length,
+      healthyNodes: statuses.filter((status) => status === 'HEALTHY').length,
+      hasQuorum,
+      leaderId,
+      index: this.cluster.membership.index,
+      term,
+      ageMs: stamp?.ageMs ?? this.ageMs(),
+      ...(stamp === undefined ? {} : { consistency: stamp.consistency, servedBy: stamp.servedBy }),
+      ...(this.options.isExposed === true ? { isExposed: true } : {}),
+      ...(this.options.isExposed === true && this.options.isLoopbackOnly === true ? { isLoopbackOnly: true } : {}),
+      brakes: [...this.cluster.membership.brakes()],
+      clusterId: this.cluster.founding,
+      // Must stay last: `slicedFrame` fills it.
+      membership: {},
+    };
+  }
+
+  membershipOf(records: readonly MemberRecord[]): ClusterStatus['membership'] {
+    return Object.fromEntries(records.map((record) => [record.nodeId, this.view(record)]));
+  }
+
+  members(): MemberStatusView[] {
+    return this.records().map((record) => this.view(record));
+  }
+
+  member(nodeId: string): MemberStatusView | null {
+    const record = this.cluster.membership.member(nodeId)?.record;
+    return record === undefined ? null : this.view(record);
+  }
+
+  /** The evidence behind a member's state; null for a non-member. The agreed state overrides observations. */
+  why(nodeId: string): Why | null {
+    const { membership } = this.cluster;
+    const record = membership.member(nodeId)?.record;
+    if (record === undefined) return null;
+    const {
+      now = null,
+      withheld = '',
+      doubt = '',
+      canary = null,
+      doubled = null,
+      lastVerdict = null,
+      failing,
+    } = this.sight.why(nodeId) ?? {};
+    return {
+      ...recordFactsOf(record),
+      ...(failing === undefined ? {} : { failing }),
+      httpUrl: record.httpUrl,
+      now,
+      withheld: this.cluster.status().hasQuorum ? withheld : LEADERLESS,
+      doubt,
+      canary,
+      ...accountOf(membership, record, this.clock.nowUnixMs()),
+      doubled,
+      lastVerdict,
+    };
+  }
+
+  snapshot(): Extract<WatchMessage, { kind: 'snapshot' }> {
+    return { kind: 'snapshot', status: this.status() };
+  }
+
+  /** The state of the quorum, by default with the readings of all live members. */
+  pulse(pulses = this.readings()): Extract<WatchMessage, { kind: 'pulse' }> {
+    const { hasQuorum, leaderId, term } = this.cluster.status();
+    return {
+      kind: 'pulse',
+      hasQuorum,
+      leaderId,
+      index: this.cluster.membership.index,
+      term,
+      ageMs: this.ageMs(),
+      clusterId: this.cluster.founding,
+      pulses,
+    };
+  }
+
+  /** The changes of one entry, in order. */
+  changes(changes: readonly Change[]): LiveChange[] {
+    const messages: LiveChange[] = [];
+    for (const change of changes) {
+      const { index, term } = change;
+      switch (change.kind) {
+        case 'transition':
+          messages.push({ kind: 'member', index, term, from: change.from, member: this.view(change.member) });
+          break;
+        case 'updated':
+          messages.push({
+            kind: 'member',
+            index,
+            term,
+            from: change.member.status,
+            member: this.view(change.member),
+            update: change.reason,
+          });
+          break;
+        case 'removed':
+          messages.push({ kind: 'removed', index, term, nodeId: change.nodeId });
+          break;
+        case 'brake':
+          messages.push({
+            kind: 'brakes',
+            index,
+            term,
+            brakes: [...this.cluster.membership.brakes()],
+            news: { step: change.step, zone: change.brake.zone, reason: change.reason },
+          });
+          break;
+      }
+    }
+    return messages;
+  }
+
+  private records(): MemberRecord[] {
+    return Array.from(this.cluster.membership.all(), ({ record }) => record).toSorted((a, b) =>
+      a.nodeId < b.nodeId ? -1 : 1,
+    );
+  }
+
+  /** Before the first contact with the group, the age counts from startup. */
+  private ageMs(): number {
+    return this.cluster.status().contactAgeMs ?? this.clock.nowMs() - this.madeMs;
+  }
+
+  /** Here and in `view` the fields are written out: rest and spread took most of the time for 10,000 members. */
+  private readings(): Pulse[] {
+    const nowMs = this.clock.nowMs();
+    const pulses: Pulse[] = [];
+    for (const { record } of this.cluster.membership.all()) {
+      const pulse = isLive(record.status) ? this.sight.pulse(record.nodeId, nowMs) : null;
+      if (pulse === null) continue;
+      pulses.push({
+        nodeId: pulse.nodeId,
+        incarnation: pulse.incarnation,
+        healthScore: pulse.healthScore,
+        healthTerms: pulse.healthTerms,
+        phiScore: pulse.phiScore,
+        vitals: pulse.vitals,
+        healthGate: pulse.healthGate,
+        lastHeartbeatTime: new Date(pulse.lastBeatUnixMs).toISOString(),
+        next: this.next(record.nodeId),
+        ...this.authenticity(record),
+      });
+    }
+    return pulses;
+  }
+
+  private view(record: MemberRecord): MemberStatusView {
+    const pulse = this.sight.pulse(record.nodeId, this.clock.nowMs());
+    const isCurrent = pulse !== null && pulse.incarnation === record.incarnation;
+    return {
+      nodeId: record.nodeId,
+      incarnation: record.incarnation,
+      status: record.status,
+      reason: record.reason,
+      service: record.service,
+      zone: record.zone,
+      tags: record.tags,
+      resources: record.resources,
+      httpUrl: record.httpUrl,
+      probeUrl: record.probeUrl,
+      marks: record.marks,
+      ...(record.failing === undefined ? {} : { failing: record.failing }),
+      ...(record.isReplaced === undefined ? {} : { isReplaced: record.isReplaced }),
+      changedAtUnixMs: record.changedAtUnixMs,
+      index: record.index,
+      term: record.term,
+      healthScore: isCurrent && isLive(record.status) ? pulse.healthScore : 0,
+      healthTerms: isCurrent ? pulse.healthTerms : [],
+      phiScore: isCurrent ? pulse.phiScore : 0,
+      lastHeartbeatTime: new Date(pulse?.lastBeatUnixMs ?? record.changedAtUnixMs).toISOString(),
+      vitals: isCurrent ? pulse.vitals : null,
+      next: isCurrent ? this.next(record.nodeId) : null,
+      healthGate: isCurrent ? (pulse.healthGate ?? null) : null,
+      ...this.authenticity(record),
+    };
+  }
+
+  private next(nodeId: string): NextStatus | null {
+    const next = this.sight.next(nodeId);
+    return next === null ? null : { status: next.status, atUnixMs: Math.round(this.clock.nowUnixMs() + next.inMs) };
+  }
+
+  private authenticity(record: MemberRecord): Pick<MemberStatusView, 'isAuthenticated'> {
+    const isAuthenticated = this.options.vouched?.holds(record);
+    return isAuthenticated === undefined ? {} : { isAuthenticated };
+  }
+}

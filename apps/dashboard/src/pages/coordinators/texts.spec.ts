@@ -1,0 +1,61 @@
+import type { CoordinatorsView, CoordinatorView } from '@muster/contracts';
+import { answerOf, standingOf } from './texts.js';
+
+const one = (name: string, more: Partial<CoordinatorView> = {}): CoordinatorView => ({
+  nodeId: name,
+  state: 'follower',
+  voter: true,
+  behind: 0,
+  silentMs: 100,
+  rttMs: 1,
+  httpUrl: 'http://a',
+  ...more,
+});
+const group = (more: Partial<CoordinatorsView>): CoordinatorsView => ({
+  leaderId: 'c2',
+  term: 7,
+  hasQuorum: true,
+  mayFail: 1,
+  servedBy: 'c2',
+  coordinators: [one('c1'), one('c2', { state: 'leader' }), one('c3')],
+  ...more,
+});
+const gone = one('c3', { state: 'silent', behind: 52, silentMs: 2200 });
+
+test.each<[string, CoordinatorsView, string]>([
+  [
+    'all are there',
+    group({}),
+    'c2 leads. The cluster can lose 1 coordinator. 2 of 3 coordinators must agree before a member changes its state.',
+  ],
+  [
+    'one is away',
+    group({ mayFail: 0, coordinators: [one('c1'), one('c2'), gone] }),
+    'c2 leads. One more failure would stop all decisions. 2 of 3 coordinators must agree before a member changes its state. Bring back c3.',
+  ],
+  [
+    'too few are left',
+    group({ hasQuorum: false, leaderId: null, coordinators: [one('c1'), { ...gone, nodeId: 'c2' }, gone] }),
+    'No coordinator can decide. Requests go on. Members are shown, and requests are sent, as was agreed last. 2 of 3 must be in touch. Bring back c2 and c3.',
+  ],
+  [
+    'there is one',
+    group({ mayFail: 0, coordinators: [one('c2')] }),
+    'c2 leads. It is the only one. When it is away, nobody notices members that fail. Three coordinators survive the loss of one.',
+  ],
+  [
+    'there are none',
+    group({ leaderId: null, servedBy: null, coordinators: [] }),
+    'There are no coordinators. Gateways keep the members themselves. They share a backend, and each sees what the others wrote there. The health check says how well that works.',
+  ],
+])('the page answers when %s', (_, view, text) => expect(Object.values(answerOf(view)).join(' ')).toBe(text));
+
+test('each state has a word, and trouble a remedy', () => {
+  expect(standingOf(gone)).toEqual({
+    shape: 'down',
+    word: 'no answer',
+    hint: 'Silent for 2.2 s. Start it again, or look at the network to it.',
+  });
+  expect(standingOf(one('c', { behind: 5000 })).word).toBe('catches up');
+  expect(standingOf(one('c', { voter: false })).word).toBe('follows without a vote');
+});

@@ -1,0 +1,78 @@
+import { answerOf, type Checked, findingsOf, spellUptime, unixMsOf } from './texts.js';
+
+const node = (name: string, status: 'healthy' | 'offline' = 'healthy'): Checked['nodes'][number] => ({
+  node_id: name,
+  status,
+  last_heartbeat: '2026-11-26 10:20:35',
+  host: '10.0.1.100',
+  uptime: '2d',
+  is_current: false,
+});
+const found = (more: Partial<Checked>): Checked => ({
+  overall: 'healthy',
+  backend: { connected: true, type: 'redis', latency_ms: 5, host: '10.0.0.9:6379', error: null },
+  nodes: [node('a'), node('b'), node('c')],
+  sync: {
+    synced: true,
+    session_count: 15,
+    last_sync: '2026-11-26 10:20:35',
+    details: 'All nodes share data',
+    error: null,
+  },
+  failover: { ready: true, healthy_nodes: 3, details: '' },
+  ...more,
+});
+const failover = (healthy_nodes: number): Checked['failover'] => ({
+  ready: healthy_nodes > 1,
+  healthy_nodes,
+  details: '',
+});
+const lost: Checked['backend'] = {
+  connected: false,
+  type: 'redis',
+  latency_ms: null,
+  host: 'r:6379',
+  error: 'refused',
+};
+
+test.each<[Partial<Checked>, string]>([
+  [{}, 'Healthy. The cluster can lose 2 of 3 gateways.'],
+  [{ overall: 'degraded', failover: failover(1) }, 'Degraded. One gateway is well: nobody takes over when it fails.'],
+  [
+    { overall: 'degraded', nodes: [node('a')], failover: failover(1) },
+    'Degraded. There is one gateway: nobody takes over when it fails.',
+  ],
+  [
+    {
+      overall: 'degraded',
+      backend: { ...lost, connected: true, type: 'coordinators', error: 'no majority of the coordinators is heard' },
+    },
+    'Degraded. No majority of the coordinators is heard.',
+  ],
+  [{ overall: 'critical', failover: failover(0) }, 'Critical. No gateway is well.'],
+  [{ overall: 'critical', backend: lost }, 'Critical. The Redis server does not answer.'],
+  [{ overall: 'critical', backend: { ...lost, type: 'coordinators' } }, 'Critical. The coordinators do not answer.'],
+])('%j is answered with: %s', (more, text) => expect(Object.values(answerOf(found(more))).join(' ')).toBe(text));
+
+test('each part of the check has its finding, with the cause where it is bad', () => {
+  expect(findingsOf(found({})).map(({ state, text, more }) => `${state}: ${text} ${more}`.trim())).toEqual([
+    'healthy: The Redis server at 10.0.0.9:6379 answers in 5 ms.',
+    'healthy: What this gateway writes, the others read. All nodes share data. 15 people are signed in.',
+    'healthy: Ready: requests go on after the loss of 2 gateways.',
+  ]);
+  expect(
+    findingsOf(found({ backend: lost, failover: failover(1) })).map(({ state, text, more }) =>
+      `${state}: ${text} ${more}`.trim(),
+    ),
+  ).toEqual([
+    'down: The Redis server at r:6379 does not answer. Refused.',
+    expect.anything(),
+    'degraded: Not ready: start a second gateway.',
+  ]);
+});
+
+test('times without a zone are UTC, and an age is told in words', () => {
+  expect(unixMsOf('2026-11-26 10:20:35')).toBe(Date.UTC(2026, 10, 26, 10, 20, 35));
+  expect(unixMsOf('2026-11-26T10:20:35.123Z')).toBe(Date.UTC(2026, 10, 26, 10, 20, 35, 123));
+  expect([spellUptime('1h'), spellUptime('4d'), spellUptime('soon')]).toEqual(['1 hour', '4 days', 'soon']);
+});

@@ -1,0 +1,171 @@
+/**
+ * Answers the web page's queries by combining sources: past events (from coordinators, then from consumers), recent
+ * history and the list of coordinators. Other queries are forwarded unchanged.
+ *
+ * Coordinators of the previous release lack these routes, so the answers are then derived from their older ones.
+ */
+import { Readable } from 'node:stream';
+import { json } from 'node:stream/consumers';
+import { messageOf } from '@muster/base';
+import { coordinatorsOf, minutesOf, NEWEST, pastQuery, type PastQuery } from '@muster/cluster-api';
+import {
+  type ClusterEvent,
+  clusterHistorySchema,
+  type CoordinatorsView,
+  eventPageSchema,
+  EVENTS_LIMIT_MAX,
+  type PastEvents,
+  pastEventsSchema,
+  raftStatusSchema,
+} from '@muster/contracts';
+import { AppError } from '@muster/service-host';
+import type { GivenOrder, ConsistentAnswer, ConsistentReads } from '../view/consistent-reads.js';
+import type { MembershipView } from '../view/membership-view.js';
+import { historyFrom, type Kept, pastOf } from '../view/overview-answers.js';
+import type { StoredEvents } from './stored-events.js';
+
+export interface OverviewReadsOptions {
+  readonly reads: ConsistentReads;
+  readonly view: Pick<MembershipView, 'status'>;
+  readonly stored: Pick<StoredEvents, 'addTo' | 'close'>;
+}
+
+/** Carries a response other than 200, to be forwarded unchanged. */
+class Refused extends Error {
+  constructor(readonly answer: ConsistentAnswer) {
+    super(`answered ${answer.statusCode}`);
+  }
+}
+
+const FORGOTTEN = 'coordinators no longer keep what happened before that';
+
+type Read = (path: string) => Promise<unknown>;
+
+export class OverviewReads implements ConsistentReads {
+  constructor(private readonly options: OverviewReadsOptions) {}
+
+  async ask(path: string, authorization?: string): Promise<ConsistentAnswer> {
+    const { reads } = this.options;
+    const answer = this.answerOf(path);
+    if (answer === null) return reads.ask(path, authorization);
+    try {
+      const body = await answer(async (asked) => bodyOf(await reads.ask(asked, authorization)));
+      return { statusCode: 200, headers: {}, body };
+    } catch (error) {
+      if (error instanceof Refused) return error.answer;
+      throw error;
+    }
+  }
+
+  order(path: string, given: GivenOrder): Promise<ConsistentAnswer> {
+    return this.options.reads.order(path, given);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.options.reads.close(), this.options.stored.close()]);
+  }
+
+  /** Null if the query is simply forwarded. */
+  private answerOf(path: string): ((ask: Read) => Promise<object>) | null {
+    switch (path.replace(/\?.*$/s, '')) {
+      case '/cluster/events': {
+        const past = pastQuery(path);
+        return past === null ? null : (ask) => this.events(past, path, ask);
+      }
+      case '/cluster/history': {
+        const minutes = minutesOf(path);
+        return (ask) => this.history(minutes, path, ask);
+      }
+      case '/cluster/coordinators':
+        return (ask) => this.coordinators(ask);
+      default:
+        return null;
+    }
+  }
+
+  private async events(past: PastQuery, path: string, ask: Read): Promise<PastEvents> {
+    const kept = await ask(path)
+      .then(async (body) => pastEventsSchema.safeParse(body).data ?? pastOf(past, await allKept(ask), FORGOTTEN))
+      .catch((error: unknown): PastEvents => {
+        // Stored events remain available without coordinators.
+        if (isUnanswered(error))
+          return { events: [], nextBefore: past.before === NEWEST ? null : past.before, missing: messageOf(error) };
+        throw error;
+      });
+    return kept.missing === null || kept.events.length >= past.limit
+      ? kept
+      : this.options.stored.addTo(kept, past, this.options.view.status());
+  }
+
+  private async history(minutes: number, path: string, ask: Read): Promise<object> {
+    try {
+      return clusterHistorySchema.parse(await ask(path));
+    } catch (error) {
+      if (!isUnknownRoute(error)) throw error;
+      return historyFrom(await allKept(ask), this.options.view.status(), minutes);
+    }
+  }
+
+  private async coordinators(ask: Read): Promise<CoordinatorsView> {
+    try {
+      // Only the leader is in contact with all coordinators. Without a leader, ask any of them.
+      const status = await ask('/raft/status?consistency=leader').catch((error: unknown) => {
+        if (isUnanswered(error)) return ask('/raft/status');
+        throw error;
+      });
+      return coordinatorsOf(raftStatusSchema.parse(status));
+    } catch (error) {
+      if (isUnanswered(error)) return this.unanswering();
+      throw error;
+    }
+  }
+
+  /** Fallback when none answers: the coordinators of the last view, shown as silent. */
+  private unanswering(): CoordinatorsView {
+    const { membership = {}, term = 0, ageMs = 0 } = this.options.view.status() ?? {};
+    return {
+      leaderId: null,
+      term,
+      hasQuorum: false,
+      mayFail: 0,
+      servedBy: null,
+      coordinators: Object.values(membership)
+        .filter(({ service, status }) => service === 'coordinator' && status !== 'LEFT')
+        .toSorted((one, other) => (one.nodeId < other.nodeId ? -1 : 1))
+        .map(({ nodeId, httpUrl }) => ({
+          nodeId,
+          state: 'silent',
+          voter: true,
+          behind: null,
+          silentMs: ageMs,
+          rttMs: null,
+          httpUrl: httpUrl ?? '',
+        })),
+    };
+  }
+}
+
+async function bodyOf(answer: ConsistentAnswer): Promise<unknown> {
+  if (answer.statusCode !== 200) throw new Refused(answer);
+  return answer.body instanceof Readable ? json(answer.body) : answer.body;
+}
+
+/** No coordinator is reachable, or none can answer now. */
+const isUnanswered = (error: unknown): boolean =>
+  (error instanceof AppError && error.code === 'NO_COORDINATOR') ||
+  (error instanceof Refused && error.answer.statusCode === 503);
+const isUnknownRoute = (error: unknown): boolean => error instanceof Refused && error.answer.statusCode === 404;
+/** Reads all events that a coordinator retains, by the paging that every release supports. */
+async function allKept(ask: Read): Promise<Kept> {
+  const events: ClusterEvent[] = [];
+  let missingUpToIndex: number | null = null;
+  for (let since = 0; ;) {
+    const page = eventPageSchema.parse(
+      await ask(`/cluster/events?format=json&since=${since}&limit=${EVENTS_LIMIT_MAX}`),
+    );
+    events.push(...page.events);
+    if (since === 0) ({ missingUpToIndex } = page);
+    if (page.events.length === 0 || page.nextSince <= since) return { events, missingUpToIndex };
+    since = page.nextSince;
+  }
+}

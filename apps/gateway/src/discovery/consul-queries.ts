@@ -1,0 +1,78 @@
+/** What all queries of the Consul API share: parameters, waiting for a change, and headers. */
+import type { IncomingHttpHeaders } from 'node:http';
+import type { ClusterRequest } from '@muster/cluster-api';
+import { type ConsulQuery, hostPort, type Instance, readQuery, selected } from '@muster/discovery';
+import { AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import { Inject, Injectable } from '@nestjs/common';
+import type { GatewayConfig } from '../config.js';
+import { BlockingQueries } from './blocking-queries.js';
+import { Catalogue, type Listing } from './catalogue.js';
+
+/** The whole API is served under each prefix. */
+export const CONSUL_PATHS = ['/v1', '/cluster/discovery/consul/v1'] as const;
+
+/** Treats `X-Consul-Token` as a bearer token, on the routes of this API. */
+export function takeConsulToken(route: string, headers: IncomingHttpHeaders): void {
+  const token = headers['x-consul-token'];
+  if (typeof token === 'string' && token !== '' && CONSUL_PATHS.some((path) => route.startsWith(`${path}/`)))
+    headers.authorization ??= `Bearer ${token}`;
+}
+
+/** What ends a blocking query: a change of one service, or of any. */
+export type WaitsFor = { readonly service: string } | 'all' | 'nothing';
+
+export interface Found {
+  readonly listing: Listing;
+  /** The instances that the parameters select, of one service if the query waits for one. */
+  readonly chosen: () => readonly Instance[];
+}
+
+@Injectable()
+export class ConsulQueries {
+  readonly datacenter: string;
+  readonly self: { readonly nodeId: string; readonly zone: string; readonly version: string };
+
+  constructor(
+    private readonly catalogue: Catalogue,
+    private readonly waiting: BlockingQueries,
+    @Inject(SERVICE_CONFIG) { cluster, node }: GatewayConfig,
+    @Inject(SERVICE_HOST) { nodeId, version }: ServiceHost,
+  ) {
+    // A datacenter name may not contain other characters.
+    this.datacenter = cluster.name.replaceAll(/[^\w-]/g, '-').toLowerCase();
+    this.self = { nodeId, zone: node.zone, version };
+  }
+
+  /** The answer as JSON text, because it may be a string or null. */
+  async answer(request: ClusterRequest, waitsFor: WaitsFor, body: (found: Found) => unknown): Promise<string> {
+    const query = this.queryOf(request);
+    const service = typeof waitsFor === 'object' ? waitsFor.service : null;
+    if (waitsFor !== 'nothing') await this.waiting.until({ service, ...query, request: request.raw });
+    const listing = this.catalogue.listing();
+    const { hasQuorum, ageMs } = this.catalogue.freshness();
+    request.setHeader('X-Consul-Index', String(listing.changes.of(service)));
+    request.setHeader('X-Consul-KnownLeader', String(hasQuorum));
+    // Clients refuse a fraction.
+    request.setHeader('X-Consul-LastContact', String(Math.round(ageMs)));
+    request.setHeader('X-Consul-Effective-Consistency', 'stale');
+    request.setHeader('Content-Type', 'application/json');
+    const isOfService = ({ member }: Instance): boolean => service === null || member.service === service;
+    const chosen = (): readonly Instance[] => selected(listing.instances.filter(isOfService), query, this.self);
+    return JSON.stringify(body({ listing, chosen }));
+  }
+
+  /** Empty without a quorum. Without coordinators there is no leader, so this gateway names itself. */
+  leaderIn({ instances }: Listing): string {
+    const { hasQuorum, leaderId } = this.catalogue.freshness();
+    if (!hasQuorum) return '';
+    const nodeId = leaderId ?? this.self.nodeId;
+    const address = instances.find(({ member }) => member.nodeId === nodeId)?.address;
+    return address ? hostPort(address) : nodeId;
+  }
+
+  private queryOf({ url }: ClusterRequest): ConsulQuery {
+    const read = readQuery(new URL(url, 'http://gateway').searchParams, this.datacenter);
+    if (read.kind === 'refused') throw new AppError('QUERY_INVALID', read.reason, { statusCode: 400 });
+    return read.query;
+  }
+}

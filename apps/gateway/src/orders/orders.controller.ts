@@ -1,0 +1,99 @@
+/** `POST /cluster/members/:nodeId/<order>` at the gateway: forwarded on behalf of the signed-in user. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { ApiOrder, holderOf } from '@muster/cluster-api';
+import { Allow, AppError, SMALL_BODY_BYTES } from '@muster/service-host';
+import { Controller, Inject, Post, Req, Res } from '@nestjs/common';
+import { whyNotAllowed } from '../access/may-call.js';
+import { Credentials } from '../sign-in/credentials.js';
+import { SignIn } from '../sign-in/sign-in.js';
+import { CONSISTENT_READS, type ConsistentReads, type GivenOrder } from '../view/consistent-reads.js';
+
+/** The parts of Fastify's request and reply that are used here. */
+interface Request {
+  readonly raw: IncomingMessage;
+  readonly url: string;
+  readonly body: unknown;
+}
+interface Reply {
+  readonly raw: ServerResponse;
+  code(statusCode: number): Reply;
+  headers(headers: Readonly<Record<string, string>>): Reply;
+  send(body: object): unknown;
+}
+
+@Controller('cluster/members/:nodeId')
+export class OrdersController {
+  /** `keeper`: the coordinators or the shared backend. */
+  constructor(
+    private readonly signIn: SignIn,
+    private readonly credentials: Credentials,
+    @Inject(CONSISTENT_READS) private readonly keeper: ConsistentReads,
+  ) {}
+
+  @Post('cordon')
+  @Allow('operator', SMALL_BODY_BYTES)
+  @ApiOrder('cordon')
+  cordon(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+    return this.forward(request, reply);
+  }
+
+  @Post('uncordon')
+  @Allow('operator', SMALL_BODY_BYTES)
+  @ApiOrder('uncordon')
+  uncordon(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+    return this.forward(request, reply);
+  }
+
+  @Post('drain')
+  @Allow('operator', SMALL_BODY_BYTES)
+  @ApiOrder('drain')
+  drain(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+    return this.forward(request, reply);
+  }
+
+  @Post('evict')
+  @Allow('operator', SMALL_BODY_BYTES)
+  @ApiOrder('evict')
+  evict(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+    return this.forward(request, reply);
+  }
+
+  @Post('forget')
+  @Allow('operator', SMALL_BODY_BYTES)
+  @ApiOrder('forget')
+  forget(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+    return this.forward(request, reply);
+  }
+
+  private async forward({ raw, url, body }: Request, reply: Reply): Promise<void> {
+    const answer = await this.keeper.order(url, await this.givenBy(raw, reply.raw, body));
+    reply.code(answer.statusCode).headers(answer.headers).send(answer.body);
+  }
+
+  /** Throws an `AppError` if the caller may not give orders, or if a session comes without its CSRF token. */
+  private async givenBy(request: IncomingMessage, response: ServerResponse, body: unknown): Promise<GivenOrder> {
+    const { signIn, credentials } = this;
+    const { people, callers } = signIn.options;
+    const { authorization } = request.headers;
+    const caller = await callers.caller(request);
+    if (caller?.token !== undefined && caller.roles.includes('operator')) {
+      // Coordinators may have no tokens, or there may be none, so the claim is marked here too.
+      const { by: claimed = '' } = (body ?? {}) as { readonly by?: unknown };
+      const marked = typeof claimed === 'string' ? withBy(body, holderOf(caller.token.name, claimed)) : body;
+      return { headers: authorization === undefined ? {} : { authorization }, body: marked };
+    }
+    const session = signIn.session(request, response);
+    const program = people.program(request.headers);
+    const person = program ?? (await people.signedIn(session));
+    // On the machine of a gateway without tokens, everybody is an operator but who has signed in as somebody else.
+    const refusal = whyNotAllowed('operator', person === null ? caller : { name: person.name, roles: [person.role] });
+    if (refusal !== null) throw new AppError(refusal.code, refusal.message, { statusCode: refusal.statusCode });
+    if (person === null) return { headers: authorization === undefined ? {} : { authorization }, body };
+    if (program === null) signIn.checkCsrf(session, request.headers['x-csrf-token']);
+    // Older coordinators know the name from the body only.
+    return { headers: credentials.toSpeakFor(person.name), body: withBy(body, person.name) };
+  }
+}
+
+const withBy = (body: unknown, by: string): unknown =>
+  typeof body === 'object' && body !== null && !Array.isArray(body) ? { ...body, by } : body;

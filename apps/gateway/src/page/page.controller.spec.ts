@@ -1,0 +1,70 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { AppErrorFilter } from '@muster/service-host';
+import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Test } from '@nestjs/testing';
+import { silentLogger } from '../../testing/silent-logger.js';
+import { PageFiles } from './page-files.js';
+import { PageModule } from './page.module.js';
+
+let folder = '';
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'muster-page-'));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+function build(text: string): void {
+  mkdirSync(join(folder, 'assets'), { recursive: true });
+  writeFileSync(join(folder, 'assets', 'index-abc.js'), 'script');
+  writeFileSync(join(folder, 'index.html'), text);
+  writeFileSync(join(folder, 'index.html.br'), `packed ${text}`);
+}
+
+async function asked(url: string, headers: Record<string, string> = {}) {
+  const module = await Test.createTestingModule({ imports: [PageModule] })
+    .overrideProvider(PageFiles)
+    .useValue(new PageFiles(folder))
+    .compile();
+  const app = module.createNestApplication<NestFastifyApplication>(new FastifyAdapter());
+  app.useGlobalFilters(new AppErrorFilter(silentLogger));
+  app.getHttpAdapter().get('/', () => ({ service: 'gateway' }));
+  await app.init();
+  const answer = await app.inject({ url, headers });
+  await app.close();
+  return answer;
+}
+const BROWSER = { accept: 'text/html,application/xhtml+xml', 'accept-encoding': 'gzip, br' };
+
+test('a browser that opens the gateway is led to the page, and a program gets JSON', async () => {
+  build('page');
+  expect(await asked('/', BROWSER)).toMatchObject({ statusCode: 302, headers: { location: '/ui/', vary: 'Accept' } });
+  expect((await asked('/', { accept: '*/*' })).json()).toEqual({ service: 'gateway' });
+  expect((await asked('/dashboard/x')).headers.location).toBe('/ui/');
+});
+
+test('every address below /ui/ is the page, which may load nothing from elsewhere and is asked for again each time', async () => {
+  build('page');
+  const answer = await asked('/ui/members/orders-1?x=1', BROWSER);
+  expect(answer.payload).toBe('packed page');
+  expect(answer.headers).toMatchObject({ 'content-encoding': 'br', 'cache-control': 'no-cache' });
+  expect(answer.headers['content-security-policy']).toMatch(
+    /^default-src 'none'; script-src 'self'; style-src 'self';/,
+  );
+  const known = { ...BROWSER, 'if-none-match': String(answer.headers.etag) };
+  expect((await asked('/ui/', known)).statusCode).toBe(304);
+  expect((await asked('/ui/')).payload).toBe('page');
+});
+
+test('files with a digest in their name are kept for ever, and one of another build is not the page', async () => {
+  build('page');
+  expect((await asked('/ui/assets/index-abc.js')).headers['cache-control']).toBe('public, max-age=31536000, immutable');
+  expect((await asked('/ui/assets/index-old.js')).statusCode).toBe(404);
+  expect((await asked('/ui/assets/..%2F..%2F..%2Fpackage.json')).statusCode).toBe(404);
+});
+
+test('a page that was not built says what to do, and leaves the gateway itself as it is', async () => {
+  const answer = await asked('/ui/', BROWSER);
+  expect([answer.statusCode, answer.payload]).toEqual([503, expect.stringContaining('npm run build')]);
+  expect((await asked('/', BROWSER)).json()).toEqual({ service: 'gateway' });
+});

@@ -1,0 +1,182 @@
+import type { Beat } from '@muster/contracts';
+import { Membership, membershipRules } from '@muster/membership';
+import { Judge } from './judge.js';
+import { Sight } from './sight.js';
+
+function newMembership(rules: ReturnType<typeof membershipRules>): Membership {
+  const membership = new Membership(rules);
+  membership.raise(2);
+  return membership;
+}
+
+const LIMITS = { suspectAfterMs: 15_000, downAfterMs: 30_000 };
+const RULES = membershipRules({ stabilisationMs: 30_000 });
+
+const beatOf = (nodeId: string, seq: number, facts: Partial<Beat> = {}): Beat => ({
+  v: 1,
+  nodeId,
+  incarnation: 1,
+  seq,
+  sentMonoMs: 0,
+  sentUnixMs: 0,
+  intervalMs: 1000,
+  state: 'running',
+  service: 'consumer',
+  zone: 'default',
+  tags: {},
+  resources: { cores: 1, memoryBytes: 1024 },
+  httpUrl: null,
+  probeUrl: null,
+  mainLagMs: 0,
+  vitals: { cpuProcess: 0, cpuHost: 0, memory: 0, eventLoopDelayMs: 0, errorRate: 0, checks: [] },
+  ...facts,
+});
+
+/** One gateway with its own clock. */
+class Gateway {
+  readonly membership = newMembership(RULES);
+  readonly sight = new Sight(LIMITS, 0);
+  readonly judge = new Judge({
+    membership: () => this.membership,
+    sight: this.sight,
+    brakeFraction: 0.3,
+    brakeHoldMs: 60_000,
+  });
+  private readonly seqs = new Map<string, number>();
+
+  beat(nodeIds: readonly string[], nowMs: number, facts: Partial<Beat> = {}): void {
+    for (const nodeId of nodeIds) {
+      const seq = (this.seqs.get(nodeId) ?? 0) + 1;
+      this.seqs.set(nodeId, seq);
+      this.sight.beat(beatOf(nodeId, seq, facts), nowMs, nowMs);
+    }
+  }
+
+  /** Beats once a second, and judges each time. */
+  beats(nodeIds: readonly string[], fromMs: number, toMs: number, facts: Partial<Beat> = {}): string {
+    for (let nowMs = fromMs; nowMs <= toMs; nowMs += 1000) {
+      this.beat(nodeIds, nowMs, facts);
+      this.look(nowMs);
+    }
+    return this.look(toMs);
+  }
+
+  /** Judges, and returns the members' states. */
+  look(nowMs: number): string {
+    const commands = this.judge.commands({ ms: nowMs, unixMs: nowMs });
+    if (commands.length > 0) {
+      const { index } = this.membership;
+      this.membership.apply({
+        index: index + 1,
+        term: 1,
+        command: { kind: 'many', term: 1, atUnixMs: nowMs, commands },
+      });
+      this.judge.changed();
+      for (const change of this.membership.changesAfter(index, 1000))
+        if (change.kind === 'transition' && ['JOINING', 'HEALTHY', 'DEGRADED'].includes(change.member.status))
+          this.sight.agreed(change.member.nodeId, change.member.incarnation, nowMs);
+    }
+    return [...this.membership.all()].map(({ record }) => [record.status, ...record.marks].join('+')).join(' ');
+  }
+
+  reasonOf(nodeId: string): string | undefined {
+    return this.membership.member(nodeId)?.record.reason;
+  }
+
+  /** All are HEALTHY at 4000. */
+  static with(...nodeIds: readonly string[]): Gateway {
+    const gateway = new Gateway();
+    gateway.beats(nodeIds, 1000, 4000);
+    return gateway;
+  }
+}
+
+test('a member is HEALTHY after a few beats, SUSPECT after half of the time-out, and DOWN after all of it', () => {
+  const gateway = Gateway.with('a');
+  expect([gateway.look(4000), gateway.reasonOf('a')]).toEqual(['HEALTHY', '3 beats in a row']);
+  expect(gateway.look(18_999)).toBe('HEALTHY');
+  expect(gateway.look(19_000)).toBe('SUSPECT');
+  expect(gateway.look(33_999)).toBe('SUSPECT');
+  expect(gateway.look(34_000)).toBe('DOWN');
+  expect(gateway.reasonOf('a')).toBe('no heartbeat for 30.0 s');
+});
+
+test('one that comes back after a failure is watched for the stabilisation period, as by coordinators', () => {
+  const gateway = Gateway.with('a');
+  gateway.look(19_000);
+  gateway.look(34_000);
+  expect(gateway.beats(['a'], 35_000, 64_000)).toBe('JOINING');
+  expect(gateway.beats(['a'], 65_000, 67_000)).toBe('HEALTHY');
+  expect(gateway.reasonOf('a')).toBe('stable for 30.0 s');
+});
+
+test('one that flaps is damped: it beats, and gets no traffic until its failures weigh less', () => {
+  const gateway = Gateway.with('a');
+  let nowMs = 4000;
+  for (let failure = 0; failure < 2; failure++) {
+    gateway.look((nowMs += 15_000));
+    gateway.beats(['a'], (nowMs += 1000), (nowMs += 2000));
+  }
+  expect(gateway.look(nowMs)).toBe('SUSPECT+damped');
+  expect(gateway.beats(['a'], nowMs + 1000, (nowMs += 30_000))).toBe('SUSPECT+damped');
+  expect(gateway.beats(['a'], nowMs + 1000, nowMs + 120_000)).toBe('HEALTHY');
+});
+
+test('a brake protects members that fall silent together, and lets go when most of them are back', () => {
+  const gateway = Gateway.with('a', 'b', 'c', 'd');
+  gateway.beats(['c', 'd'], 5000, 40_000);
+  expect(gateway.look(40_000)).toBe('SUSPECT SUSPECT HEALTHY HEALTHY');
+  expect(gateway.membership.brakes()).toMatchObject([{ reason: '2 of 4 members of the cluster are silent at once' }]);
+  expect(gateway.beats(['a', 'b', 'c', 'd'], 41_000, 44_000)).toBe('HEALTHY HEALTHY HEALTHY HEALTHY');
+  expect(gateway.membership.brakes()).toEqual([]);
+});
+
+test('those that stay silent under a brake are removed after it, one after the other', () => {
+  const gateway = Gateway.with('a', 'b', 'c', 'd');
+  expect(gateway.beats(['c', 'd'], 5000, 78_000)).toBe('SUSPECT SUSPECT HEALTHY HEALTHY');
+  expect(
+    gateway
+      .beats(['c', 'd'], 79_000, 81_000)
+      .split(' ')
+      .filter((status) => status === 'DOWN'),
+  ).toHaveLength(1);
+  expect(gateway.beats(['c', 'd'], 82_000, 95_000)).toBe('DOWN DOWN HEALTHY HEALTHY');
+});
+
+test('what another gateway heard keeps a member alive, and what this one could not hear is nobody’s silence', () => {
+  const gateway = Gateway.with('a');
+  gateway.sight.tell([{ nodeId: 'a', incarnation: 1, seq: 30, silentMs: 2000, healthScore: 90 }], 32_000);
+  expect(gateway.look(34_000)).toBe('HEALTHY');
+  gateway.sight.doubt(60_000);
+  expect(gateway.look(74_000)).toBe('HEALTHY');
+  expect(gateway.look(75_000)).toBe('SUSPECT');
+});
+
+test('a member leaves by its own word, and one that went silent on its way out has left', () => {
+  const gateway = Gateway.with('a', 'b');
+  gateway.beat(['a', 'b'], 5000, { state: 'leaving' });
+  expect(gateway.look(5000)).toBe('LEAVING LEAVING');
+  gateway.beat(['a'], 5100, { state: 'left' });
+  expect(gateway.look(5100)).toBe('LEFT LEAVING');
+  expect(gateway.look(20_000)).toBe('LEFT LEFT');
+  expect(gateway.reasonOf('b')).toBe('leaving, then silent for 15.0 s');
+});
+
+test('a failed check makes a member DEGRADED, and it is HEALTHY again once it is well', () => {
+  const gateway = Gateway.with('a');
+  const { vitals } = beatOf('a', 1);
+  const failed = { vitals: { ...vitals, checks: [{ name: 'database', ok: false }] } };
+  expect(gateway.beats(['a'], 5000, 15_000, failed)).toBe('DEGRADED');
+  expect(gateway.reasonOf('a')).toMatch(/^health score [\d.]+: .*database/);
+  expect(gateway.beats(['a'], 16_000, 26_000)).toBe('HEALTHY');
+});
+
+test('a process that is proven gone is DOWN at once, in the words of coordinators', () => {
+  const gateway = Gateway.with('a');
+  const member = gateway.membership.member('a');
+  expect(member && gateway.judge.ended(member, 'gateway-1', { ms: 4500, unixMs: 4500 })).toMatchObject({
+    kind: 'down',
+    failure: 'crashed',
+    reason: 'process is gone: its lane was closed, connection refused, as gateway-1 saw, no heartbeat for 0.5 s',
+  });
+});

@@ -1,0 +1,1 @@
+export { BackendView } from './backend-view.js';

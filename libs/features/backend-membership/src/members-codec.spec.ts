@@ -1,0 +1,30 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { membershipRules } from '@muster/membership';
+import { decodeMembers, encodeMembers } from './members-codec.js';
+
+const RULES = membershipRules({ stabilisationMs: 30_000 });
+const first = readFileSync(join(import.meta.dirname, '..', 'testdata', 'members-1.txt'), 'utf8');
+
+test('members that gateways kept in the first format are what they were, with all that happened', () => {
+  const membership = decodeMembers(first, RULES);
+  const about = (nodeId: string) => membership.member(nodeId);
+  expect(about('a')?.record).toMatchObject({ status: 'HEALTHY', marks: ['cordoned'], incarnation: 5, zone: 'zone-a' });
+  expect(about('b')).toMatchObject({ record: { status: 'SUSPECT' }, standing: 'HEALTHY', seq: 9 });
+  expect(about('c')).toMatchObject({ record: { status: 'DOWN', reason: 'evicted by ada' }, isEvicted: true });
+  const changes = membership.changesAfter(6, 100);
+  expect([membership.index, changes.map(({ kind }) => kind)]).toEqual([9, ['updated', 'transition', 'transition']]);
+});
+
+test('what is written is read again, and goes on from there', () => {
+  const before = decodeMembers(first, RULES);
+  const after = decodeMembers(encodeMembers(before), RULES);
+  expect(after.snapshot()).toEqual(before.snapshot());
+  const order = { kind: 'forget', term: 1, atUnixMs: 2e12, nodeId: 'c', reason: 'forgotten by ada' } as const;
+  expect(after.apply({ index: 10, term: 1, command: order })).toMatchObject({ kind: 'changed' });
+  expect(after.member('c')).toBeUndefined();
+});
+
+test('a later format is refused with what to do', () => {
+  expect(() => decodeMembers('members/9 x', RULES)).toThrow('upgrade this gateway');
+});

@@ -1,0 +1,117 @@
+/** The read routes below `/cluster`, at coordinators and at gateways. */
+import {
+  clusterHistorySchema,
+  clusterServicesSchema,
+  clusterStatusSchema,
+  consumerGroupsSchema,
+  coordinatorsViewSchema,
+  memberStatusViewSchema,
+  PARAMETER_SCHEMAS,
+  queryParameter,
+  whySchema,
+} from '@muster/contracts';
+import { Allow, ApiParameters, ApiRefusals } from '@muster/service-host';
+import { Controller, Get, Param } from '@nestjs/common';
+import { ApiOperation } from '@nestjs/swagger';
+import { z } from 'zod';
+import { type ClusterRequest, Incoming } from '../queries/cluster-request.js';
+import { MEMBER_FILTERS, memberQuery } from '../queries/member-query.js';
+import { STATUS_PARAMETERS, statusQuery } from '../queries/status-query.js';
+import { ClusterReads } from './cluster-reads.js';
+import { ApiRead, NODE_ID, UNKNOWN_MEMBER } from './descriptions.js';
+
+@Controller('cluster')
+export class ClusterController {
+  constructor(private readonly reads: ClusterReads) {}
+
+  @Get('status')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'getCluster',
+    summary: 'The agreed membership, with health score and suspicion as seen now, and the age of that view.',
+  })
+  @ApiParameters(...STATUS_PARAMETERS)
+  @ApiRead('members by name, quorum, leader, brakes', clusterStatusSchema)
+  status(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.status(request, statusQuery(request.url));
+  }
+
+  @Get('members')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'listMembers',
+    summary: 'All known members, ordered by name, or those that the filters name.',
+  })
+  @ApiParameters(...MEMBER_FILTERS)
+  @ApiRead('the members', z.object({ members: z.array(memberStatusViewSchema) }))
+  members(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.members(request, memberQuery(request.url));
+  }
+
+  @Get('members/:nodeId')
+  @Allow('reader')
+  @ApiOperation({ operationId: 'getMember', summary: 'One member.' })
+  @ApiParameters(NODE_ID)
+  @ApiRead('the member', memberStatusViewSchema)
+  @ApiRefusals(UNKNOWN_MEMBER)
+  member(@Incoming() request: ClusterRequest, @Param('nodeId') nodeId: string): Promise<object> {
+    return this.reads.member(request, nodeId);
+  }
+
+  @Get('members/:nodeId/why')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'explainMember',
+    summary:
+      'Explains the status of a member: the evidence, the probes, the last verdict, and what holds a verdict back.',
+  })
+  @ApiParameters(NODE_ID)
+  @ApiRead('the evidence', whySchema)
+  @ApiRefusals(UNKNOWN_MEMBER)
+  why(@Incoming() request: ClusterRequest, @Param('nodeId') nodeId: string): Promise<object> {
+    return this.reads.why(request, nodeId);
+  }
+
+  @Get('services')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'listServiceStates',
+    summary: 'Whether each service is serving, impaired or down, and why.',
+  })
+  @ApiRead('the services, worst first', clusterServicesSchema)
+  services(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.services(request);
+  }
+
+  @Get('history')
+  @Allow('reader')
+  @ApiOperation({ operationId: 'getHistory', summary: 'The number of unhealthy and of DOWN members over time.' })
+  @ApiParameters(queryParameter('minutes', 'How far back; 60 by default.', PARAMETER_SCHEMAS.whole(1, 1440)))
+  @ApiRead('the maximum in each step; null where the history is no longer kept', clusterHistorySchema)
+  history(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.history(request);
+  }
+
+  @Get('coordinators')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'listCoordinators',
+    summary: 'The coordinators, and how many of them may fail, as the leader sees it.',
+  })
+  @ApiRead('the coordinators; none where gateways share a backend', coordinatorsViewSchema)
+  coordinators(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.coordinators(request);
+  }
+
+  @Get('groups')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'listConsumerGroups',
+    summary: 'How each consumer group gets on, as the leader knows it.',
+  })
+  @ApiParameters(queryParameter('group', 'Only this group, with its partitions.'))
+  @ApiRead('the groups, worst first', consumerGroupsSchema)
+  groups(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.groups(request);
+  }
+}

@@ -1,0 +1,76 @@
+/** What the OpenAPI descriptions of the routes below `/cluster` and `/raft` have in common. */
+import {
+  answerSchema,
+  CONSISTENCIES,
+  type OperatorOrder,
+  operatorRequestSchema,
+  operatorResultSchema,
+  PARAMETER_SCHEMAS,
+  queryParameter,
+  READ_HEADERS,
+} from '@muster/contracts';
+import { ApiJsonBody, ApiParameters, ApiRefusals } from '@muster/service-host';
+import { applyDecorators } from '@nestjs/common';
+import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
+import type { z } from 'zod';
+
+export const NODE_ID = { name: 'nodeId', in: 'path', required: true, schema: PARAMETER_SCHEMAS.nodeId() };
+
+export const CONSISTENCY = queryParameter(
+  'consistency',
+  'Read consistency: the view of the node that is asked (stale), that of the leader, or one that includes every acknowledged change (linearizable).',
+  { type: 'string', enum: CONSISTENCIES },
+);
+
+export const UNKNOWN_MEMBER = { 404: 'No member has that name.' };
+
+/** The content of an answer that has one of these forms. */
+export const anyOf = (first: z.ZodType, ...others: readonly z.ZodType[]): { readonly schema: object } => ({
+  schema: others.length === 0 ? answerSchema(first) : { anyOf: [first, ...others].map((one) => answerSchema(one)) },
+});
+
+const STAMPS = {
+  [READ_HEADERS.index]: {
+    description: 'Everything up to this index of the log is in the answer.',
+    schema: { type: 'integer' },
+  },
+  [READ_HEADERS.term]: { description: 'Term of the group.', schema: { type: 'integer' } },
+  [READ_HEADERS.ageMs]: {
+    description: 'Time since the answer was last known to be current; absent if it never was. Milliseconds.',
+    schema: { type: 'integer' },
+  },
+  [READ_HEADERS.servedBy]: { description: 'The node that answered.', schema: { type: 'string' } },
+};
+
+/** A read that takes `consistency`, and says in its headers how fresh it is. */
+export const ApiRead = (description: string, standardSchema: z.ZodType): MethodDecorator =>
+  applyDecorators(
+    ApiParameters(CONSISTENCY),
+    ApiOkResponse({ description, standardSchema, headers: STAMPS }),
+    ApiRefusals({ 503: 'This node knows nothing of the cluster yet, or no leader answers.' }),
+  );
+
+const ORDERS: Readonly<Record<OperatorOrder, string>> = {
+  cordon: 'Gives the node no new work, even after restarts, until it is uncordoned.',
+  uncordon: 'Undoes cordon and drain.',
+  drain: 'No new work for this process: it finishes what it has, and may be stopped then.',
+  evict: 'Declares the process DOWN permanently; the node must restart to join again.',
+  forget: 'Drops a member that is DOWN or LEFT, with its marks. Needs version 2 of the agreed state.',
+};
+
+/** An operator's order about a member. */
+export const ApiOrder = (order: OperatorOrder): MethodDecorator =>
+  applyDecorators(
+    ApiOperation({ operationId: `${order}Member`, summary: ORDERS[order] }),
+    ApiParameters(NODE_ID),
+    ApiJsonBody(operatorRequestSchema),
+    ApiOkResponse({
+      description: 'the member as it is now, and the index of the change',
+      standardSchema: operatorResultSchema,
+    }),
+    ApiRefusals({
+      ...UNKNOWN_MEMBER,
+      409: 'The state of the member does not allow that.',
+      503: 'The order was not agreed on; the message says whether it may have been carried out.',
+    }),
+  );

@@ -1,0 +1,2 @@
+export { FileLock, isBusy } from './file-lock.js';
+export { untouched } from './untouched.js';

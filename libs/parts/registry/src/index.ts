@@ -1,2 +1,0 @@
-export { type SeenNode } from './node-table.js';
-export { type BackendState, Registry } from './registry.js';

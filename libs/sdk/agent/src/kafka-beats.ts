@@ -1,0 +1,62 @@
+/** Sends heartbeats through Kafka for the option `heartbeat.kafka`. A failed producer is replaced after a pause. */
+import { messageOf } from '@muster/base';
+import type { Logger, MessageBus } from '@muster/contracts';
+import type { connectProducer } from './kafka-producer.js';
+import type { KafkaBeatOptions } from './options.js';
+
+type Producer = Awaited<ReturnType<typeof connectProducer>>;
+
+/** After a failure, heartbeats take the direct lanes for this long before Kafka is tried again. Milliseconds. */
+const PAUSE_MS = 2000;
+
+export class KafkaBeats implements Pick<MessageBus, 'publish'> {
+  private turn = 0;
+  private producer: Promise<Producer> | null = null;
+  private failure: { readonly error: unknown; readonly untilMs: number } | null = null;
+  private isClosed = false;
+
+  constructor(
+    private readonly options: KafkaBeatOptions,
+    private readonly logger: Logger,
+  ) {}
+
+  async publish(...[topic, records]: Parameters<MessageBus['publish']>): Promise<void> {
+    if (this.isClosed) throw new Error('the agent has stopped');
+    if (this.failure !== null && performance.now() < this.failure.untilMs) throw this.failure.error;
+    const prefixed = (this.options.prefix ?? '') + topic;
+    const used = (this.producer ??= this.connect());
+    const messages = records.map(({ key, value }) => ({ key, value: value && Buffer.from(value) }));
+    try {
+      await (await used).send({ topic: prefixed, messages, acks: 1 });
+      if (this.failure !== null) this.logger.info({}, 'Kafka takes heartbeats again');
+      this.failure = null;
+    } catch (error) {
+      // A new producer also learns the brokers and leaders anew.
+      if (this.producer === used) this.disconnect();
+      if (this.failure === null && !this.isClosed)
+        this.logger.warn(
+          {},
+          `Kafka takes no heartbeats for ${prefixed}, so they go straight to the coordinators: ${messageOf(error)}`,
+        );
+      this.failure = { error, untilMs: performance.now() + PAUSE_MS };
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.disconnect();
+  }
+
+  private async connect(): Promise<Producer> {
+    const loaded = await import('./kafka-producer.js').catch((cause: unknown) => {
+      throw new Error('heartbeat.kafka needs the package kafkajs: run npm install kafkajs', { cause });
+    });
+    return loaded.connectProducer(this.options, this.turn++);
+  }
+
+  private disconnect(): void {
+    void this.producer?.then((producer) => producer.disconnect()).catch(() => undefined);
+    this.producer = null;
+  }
+}
