@@ -29,6 +29,13 @@ export function mainLoopStallMs({ mainLagMs, mainLagAtMs }: NodeFacts, nowMs: nu
   return mainLagMs < MAIN_LOOP_STALL_MS ? 0 : mainLagMs + Math.max(0, nowMs - mainLagAtMs);
 }
 
+/** Whether its lane was closed while its heartbeats were on time, and no new one was opened. */
+export function hasHungUp({ nodeId }: NodeFacts, { silenceMs }: Sight, facts: KnownFacts, nowMs: number): boolean {
+  if (facts.laneOf(nodeId) !== 'closed') return false;
+  const lateAtMs = nowMs - silenceMs + (facts.nodes.detectors.rhythm(nodeId)?.lateAfterMs ?? 0);
+  return (facts.investigations.get(nodeId)?.laneClosedAtMs ?? Infinity) < lateAtMs;
+}
+
 function evidenceAbout(node: NodeFacts, sight: Sight, facts: KnownFacts, ownId: string, nowMs: number): Evidence {
   const investigation = facts.investigations.get(node.nodeId);
   const rhythm = facts.nodes.detectors.rhythm(node.nodeId);
@@ -42,9 +49,7 @@ function evidenceAbout(node: NodeFacts, sight: Sight, facts: KnownFacts, ownId: 
     mainLoopStallMs: mainLoopStallMs(node, nowMs),
     stallMs: Math.min(sight.silenceMs, nowMs - node.stallCountsFromMs),
     wasHeard: node.vitals !== null,
-    hasHungUp:
-      facts.laneOf(node.nodeId) === 'closed' &&
-      (investigation?.laneClosedAtMs ?? Infinity) < silentSinceMs + (rhythm?.lateAfterMs ?? 0),
+    hasHungUp: hasHungUp(node, sight, facts, nowMs),
     isProbeable: node.isProbeable,
     // A suspect on probation that sends heartbeats is suspected anew with each silence.
     suspectedAtMs: Math.max(node.suspectedAtMs, silentSinceMs + (rhythm?.suspectAfterMs ?? 0)),

@@ -1,7 +1,7 @@
 /** Explains to people why a member is in its state: what is agreed, what this coordinator sees, and what it waits for. */
 import type { Evidence as ShownEvidence, EvidenceClass, Why } from '@muster/contracts';
 import { type Member, recordFactsOf } from '@muster/membership';
-import { findingOf, mainLoopStallMs } from './findings.js';
+import { findingOf, hasHungUp, mainLoopStallMs } from './findings.js';
 import type { Now } from './input.js';
 import type { KnownFacts } from './known-facts.js';
 import type { NodeFacts } from './node-facts.js';
@@ -101,6 +101,7 @@ function evidenceOf(
     gapDeviationMs: rhythm?.gapDeviationMs ?? 0,
     mainLagMs: stallMs,
     lane: facts.laneOf(nodeId),
+    ...(hasHungUp(node, sight, facts, nowMs) ? { hasHungUp: true } : {}),
     probes: (facts.investigations.get(nodeId)?.probes ?? []).map(({ by, result, atMs, mainLagMs }) => ({
       by,
       result,

@@ -29,6 +29,7 @@ export const HOLDS_FROM: Readonly<Record<Command['kind'], number>> = {
   published: 1,
   forget: 2,
   mark: 3,
+  note: 3,
 };
 
 /** Explains to an operator why the state version does not allow the command; null if it does. */

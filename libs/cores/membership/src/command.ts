@@ -64,6 +64,12 @@ export interface OperatorCommand extends CommandBase {
   readonly incarnation?: number;
 }
 
+/** Records, as an event, something that was done about a member. Its `reason` says what. Changes nothing else. */
+export interface NoteCommand extends CommandBase {
+  readonly kind: 'note';
+  readonly nodeId: string;
+}
+
 /** Protects members that fell silent together from being declared dead. Extends an existing brake. */
 export interface BrakeCommand extends CommandBase {
   readonly kind: 'brake';
@@ -86,7 +92,13 @@ export interface RulesCommand extends CommandBase {
 }
 
 /** A command that can be part of a `ManyCommand`. */
-export type SingleCommand = MemberCommand | OperatorCommand | BrakeCommand | ReleaseCommand | RulesCommand;
+export type SingleCommand =
+  | MemberCommand
+  | OperatorCommand
+  | NoteCommand
+  | BrakeCommand
+  | ReleaseCommand
+  | RulesCommand;
 
 /** One entry for many nodes: each command is applied or rejected on its own, in order. Not empty. */
 export interface ManyCommand {

@@ -13,6 +13,7 @@ import type {
   Command,
   FailureClass,
   MemberCommand,
+  NoteCommand,
   OperatorCommand,
   ReleaseCommand,
   SingleCommand,
@@ -284,6 +285,7 @@ export class Membership {
       case 'drain':
       case 'evict':
       case 'forget':
+      case 'note':
         return this.order(command, at);
       case 'brake':
         return this.brake(command, at);
@@ -362,7 +364,7 @@ export class Membership {
     return failure === 'hung' && this.version >= 2 ? 'still' : null;
   }
 
-  private order(command: OperatorCommand, at: At): SingleOutcome {
+  private order(command: OperatorCommand | NoteCommand, at: At): SingleOutcome {
     const { nodeId, reason } = command;
     const before = this.members.get(nodeId);
     const next = ordered(before, command, at);
@@ -394,7 +396,11 @@ export class Membership {
   }
 
   /** Emits an `updated` change that carries the reason, then the removal. `isQuiet`: only if a service changes. */
-  private forgotten(command: MemberCommand | OperatorCommand, { index, term }: At, { isQuiet = false } = {}): Changed {
+  private forgotten(
+    command: MemberCommand | OperatorCommand | NoteCommand,
+    { index, term }: At,
+    { isQuiet = false } = {},
+  ): Changed {
     const { nodeId, reason, atUnixMs } = command;
     const known = this.members.get(nodeId);
     invariant(known !== undefined, 'only a member is forgotten', { nodeId });

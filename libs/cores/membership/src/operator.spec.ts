@@ -234,3 +234,15 @@ test('nobody is forgotten by order before version 2 of the agreed state', () => 
   expect(tell(order('forget'))).toBe('not-yet');
   expect(membership.member('a')).toBeDefined();
 });
+
+test('a note is an event about a member of any status, and changes nothing else', () => {
+  const { membership, apply, tell } = serving();
+  const note = { kind: 'note', nodeId: 'a', term: 1, atUnixMs: T0, reason: 'it was removed' } as const;
+  apply(command('down'));
+  expect(tell(note)).toBe('not-yet');
+  membership.raise(3);
+  const before = membership.member('a')!;
+  expect(apply(note)).toMatchObject({ change: { kind: 'updated', reason: 'it was removed' } });
+  expect(membership.member('a')).toEqual({ ...before, record: { ...before.record, index: membership.index } });
+  expect(tell({ ...note, nodeId: 'b' })).toBe('unknown-member');
+});

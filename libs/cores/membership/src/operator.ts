@@ -1,19 +1,19 @@
 /**
- * Applies an operator's order to one member. Beats never make an order stale. An order that would change nothing is
+ * Applies an operator's order, or a note, to one member. Beats never make an order stale. An order that would change nothing is
  * rejected as `already`.
  */
 import type { MemberMark } from '@muster/contracts';
-import type { OperatorCommand } from './command.js';
+import type { NoteCommand, OperatorCommand } from './command.js';
 import { withMark, withoutFailing, withoutMarks } from './marks.js';
 import { isGone, type Member } from './member.js';
 import type { Rejection } from './rejection.js';
 import type { At, Next } from './transition.js';
 
-export function ordered(member: Member | undefined, command: OperatorCommand, at: At): Next {
+export function ordered(member: Member | undefined, command: OperatorCommand | NoteCommand, at: At): Next {
   const { nodeId, kind } = command;
   if (member === undefined) return reject({ kind: 'unknown-member', nodeId });
   const { record } = member;
-  if (command.incarnation !== undefined && command.incarnation !== record.incarnation) {
+  if (kind !== 'note' && command.incarnation !== undefined && command.incarnation !== record.incarnation) {
     return reject({ kind: 'stale-incarnation', nodeId, seen: command.incarnation, current: record.incarnation });
   }
   const already = (is: string): ReturnType<typeof reject> => reject({ kind: 'already', nodeId, command: kind, is });
@@ -22,6 +22,8 @@ export function ordered(member: Member | undefined, command: OperatorCommand, at
     member: { ...member, record: { ...record, marks, index: at.index, term: at.term } },
   });
   switch (kind) {
+    case 'note':
+      return marked(record.marks);
     // Applies to dead members too: a cordon is meant to keep the next incarnation from serving.
     case 'cordon':
       return record.marks.includes('cordoned') ? already('cordoned') : marked(withMark(record.marks, 'cordoned'));

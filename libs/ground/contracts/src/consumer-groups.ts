@@ -43,6 +43,8 @@ export const consumerGroupSchema = z.object({
   group: z.string(),
   ...progress,
   stuckPartitions: z.int(),
+  /** Only while it is stuck: one for each consumer that stands still, at most 20. `nodeId` as in a partition's owner. */
+  reasons: z.array(z.object({ nodeId: z.string().nullable(), reason: z.string() })).optional(),
   /** Members of the cluster that consume in it. */
   members: z.array(z.string()),
   /** Only in the answer about one group. */
@@ -52,7 +54,14 @@ export type ConsumerGroup = z.infer<typeof consumerGroupSchema>;
 
 export const consumerGroupsSchema = z.object({
   /** Each Kafka that is asked. `problem` says what cannot be seen and why; empty when all is well. */
-  kafkas: z.array(z.object({ name: z.string(), problem: z.string() })),
+  kafkas: z.array(
+    z.object({
+      name: z.string(),
+      problem: z.string(),
+      /** Only with `groups.removeCrashed`. `problem` says what keeps crashed members from being removed. */
+      handOver: z.object({ problem: z.string() }).optional(),
+    }),
+  ),
   /** Worst first. */
   groups: z.array(consumerGroupSchema),
 });

@@ -85,6 +85,8 @@ export interface Subscription {
   readonly ready: Promise<void>;
   /** Partitions held now. */
   assigned(): readonly TopicPartition[];
+  /** The id that Kafka gave this member of the group; null before it has joined. Absent on other buses. */
+  memberId?(): string | null;
   /** Records not yet handled, over the partitions held. Count; null before the first batch or position is known. */
   lag(): number | null;
   /** Stops fetching; held until `resume`. */

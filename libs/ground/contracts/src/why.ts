@@ -50,6 +50,8 @@ export const evidenceSchema = z.object({
   mainLagMs: z.number().min(0),
   /** The direct lane to this coordinator. */
   lane: z.enum(['open', 'closed', 'none']),
+  /** Its host closed that lane while its heartbeats were on time, as when a container is killed. Missing: no. */
+  hasHungUp: z.boolean().optional(),
   /** Newest first, at most 16. */
   probes: z.array(probeSeenSchema).max(16),
   phiTrace: z.array(phiPointSchema).max(32),
