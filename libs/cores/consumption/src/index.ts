@@ -1,10 +1,11 @@
-export { checkNameOf, checkOf, reportIn, withBlame } from './check.js';
+export { checkNameOf, checkOf, idCheckNameOf, isReportedAs, reportIn, withBlame } from './check.js';
 export {
   type BrokerAnswer,
   ConsumerJudge,
   type ConsumerVerdict,
   type FetchWatch,
   LOOK_INSIDE_MS,
+  type StuckCause,
 } from './inside/consumer-judge.js';
 export { type PartitionWork } from './inside/partition-work.js';
 export { GroupJudge, LOOK_OUTSIDE_MS } from './outside/group-judge.js';
@@ -13,3 +14,13 @@ export { type Doubt } from './outside/partition-track.js';
 export type { GroupReading, KafkaReading, Owner, PartitionReading, Recognise } from './outside/reading.js';
 export { MemberReports, type ReportingMember } from './member-reports.js';
 export { RemedyTurns } from './remedy-turns.js';
+export {
+  type Death,
+  type GroupSeat,
+  missingRightText,
+  permissionFor,
+  type Removal,
+  removalText,
+  seatsIn,
+  unclaimed,
+} from './hand-over.js';

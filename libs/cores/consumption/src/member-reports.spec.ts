@@ -52,3 +52,22 @@ test('reports join the group that brokers know, in the right Kafka; those of dea
     { kafka: null, group: 'mail', state: 'idle', members: ['c'] },
   ]);
 });
+
+test('members that are stuck for different reasons are all named, beside what only the brokers see', () => {
+  const stuck = (nodeId: string, detail: string) => ({
+    nodeId,
+    status: 'DEGRADED',
+    vitals: { checks: [{ name: 'consumes:billing', ok: false, detail }] },
+  });
+  const reasons = [
+    { nodeId: 'a', reason: 'partition 0 has not moved' },
+    { nodeId: null, reason: 'partition 2 has not moved' },
+  ];
+  const seen = { kafka: 'main', group: 'billing', state: 'stuck' as const, detail: '', lagRecords: 9, lagSeconds: 20 };
+  const reports = new MemberReports([stuck('a', 'it hangs'), stuck('b', 'it fails')]);
+  expect(reports.merged([{ ...seen, stuckPartitions: 2, members: ['a'], reasons }])[0]?.reasons).toEqual([
+    { nodeId: 'a', reason: 'it hangs' },
+    { nodeId: 'b', reason: 'it fails' },
+    reasons[1],
+  ]);
+});

@@ -1,8 +1,8 @@
 /** What the agents of all members say of their consumers, put beside what the brokers say. */
 import type { CheckResult, ConsumerGroup, ConsumptionState } from '@muster/contracts';
-import { type ConsumerReport, groupInCheck, reportIn } from './check.js';
+import { type ConsumerReport, groupInCheck, reportsIn } from './check.js';
 import type { Recognise } from './outside/reading.js';
-import { RANK } from './states.js';
+import { RANK, REASONS_MAX } from './states.js';
 
 export interface ReportingMember {
   readonly nodeId: string;
@@ -34,10 +34,7 @@ export class MemberReports {
     for (const { nodeId, status, vitals } of members) {
       if (status === 'DOWN' || status === 'LEFT') continue;
       this.nodeIds.add(nodeId);
-      for (const check of vitals?.checks ?? []) {
-        const report = reportIn(check);
-        if (report !== null) reports.push({ ...report, nodeId });
-      }
+      for (const report of reportsIn(vitals?.checks ?? [])) reports.push({ ...report, nodeId });
     }
     this.byGroup = Map.groupBy(reports, ({ group }) => group);
   }
@@ -98,7 +95,10 @@ function withReports(seen: ConsumerGroup, reports: readonly Report[]): ConsumerG
   const stuck = reports.filter(({ state }) => state === 'stuck');
   if (stuck[0] !== undefined) {
     const stuckPartitions = Math.max(seen.stuckPartitions, stuck.length);
-    return { ...seen, members, state: 'stuck', detail: `${stuck[0].nodeId}: ${stuck[0].reason}`, stuckPartitions };
+    const unreported = (seen.reasons ?? []).filter(({ nodeId }) => !stuck.some((it) => it.nodeId === nodeId));
+    const reasons = [...stuck.map(({ nodeId, reason }) => ({ nodeId, reason })), ...unreported].slice(0, REASONS_MAX);
+    const detail = `${stuck[0].nodeId}: ${stuck[0].reason}`;
+    return { ...seen, members, state: 'stuck', detail, stuckPartitions, reasons };
   }
   const [worst] = reports
     .map(({ state }) => STATES.get(state) ?? (['unknown', ''] as const))

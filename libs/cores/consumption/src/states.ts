@@ -13,3 +13,6 @@ export const RANK: Readonly<Record<ConsumptionState, number>> = {
   idle: 8,
   unknown: 9,
 };
+
+/** Standstills that are listed for one group. */
+export const REASONS_MAX = 20;

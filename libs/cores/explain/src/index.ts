@@ -46,3 +46,4 @@ export {
   spellTotal,
   unknownSentence,
 } from './history.js';
+export { kafkaProblems, reasonsOf } from './consumer-groups.js';

@@ -79,12 +79,82 @@ test('a record that keeps failing is named through restarts and repeats of earli
   expect(after(1).state).toBe('flowing');
 });
 
-test('a handler that pauses its partition, or asks to be called later, is not stuck', () => {
+test('a handler that pauses its partition after an error, or asks to be called later, is not stuck', () => {
   const { judge, work, after } = consumer('unwatched');
   judge.paused([AT]);
-  expect(after(60, () => work.failed('busy')).state).toBe('paused');
+  work.failed('busy');
+  expect(after(600).state).toBe('paused');
   judge.paused([]);
   expect(after(60, () => work.postponed()).state).toBe('waiting');
+});
+
+test.each([
+  ['long pauses', (judge: ConsumerJudge) => judge.paused([AT]), 300],
+  ['the loss of the partition', (judge: ConsumerJudge) => judge.assigned([]), 10],
+])('a record that keeps failing is named through %s', (_, between, seconds) => {
+  const { judge, after } = consumer('unwatched');
+  const attempt = (): ConsumerVerdict => {
+    between(judge);
+    after(seconds);
+    judge.assigned([AT]);
+    judge.paused([]);
+    const work = judge.partition(AT.topic, AT.partition);
+    work.started(10, 1);
+    work.failed('no such customer');
+    return after(1);
+  };
+  expect([attempt(), attempt(), attempt()]).toMatchObject([
+    { state: 'idle' },
+    { state: 'idle' },
+    { reason: expect.stringContaining('offset 10 has failed 3 times: no such customer') },
+  ]);
+  expect(judge.needsRestart).toBe(false);
+});
+
+test('a partition that comes back is not blamed for a record that another member may have passed', () => {
+  const { judge, work, after } = consumer('unwatched');
+  work.started(10, 1);
+  expect(after(7, () => work.failed('busy')).state).toBe('stuck');
+  judge.assigned([]);
+  expect(after(1).state).toBe('idle');
+  judge.assigned([AT]);
+  expect(after(10).state).toBe('idle');
+});
+
+test('a handler that succeeds and seeks back is stuck until it reads something new', () => {
+  const { work, after } = consumer('unwatched');
+  const read = (...offsets: number[]): void => {
+    for (const offset of offsets) {
+      work.started(offset, 1);
+      work.finished(offset);
+    }
+  };
+  expect(after(8, () => read(10, 11))).toMatchObject({
+    cause: 'failing',
+    reason: expect.stringContaining('it has gone back to offset 10 15 times'),
+  });
+  read(12);
+  expect(after(1).state).toBe('flowing');
+});
+
+test('records that are read again after rebalances are no repetition', () => {
+  const { judge, work, after } = consumer('unwatched');
+  const rebalance = (): void => {
+    judge.joining();
+    judge.assigned([AT]);
+    work.started(10, 1);
+    work.finished(10);
+  };
+  expect(after(60, rebalance).state).toBe('flowing');
+});
+
+test('a restart cures a hang, also beside a record that fails, but not while the brokers are away', () => {
+  const { judge, work, after } = consumer();
+  judge.partition('orders', 4).started(0, 1);
+  expect(after(7, () => work.failed('no such customer'))).toMatchObject({ cause: 'hanging' });
+  expect([judge.needsRestart, judge.wantsBrokersAsked]).toEqual([true, true]);
+  judge.brokers('away');
+  expect([after(1).state, judge.needsRestart]).toEqual(['stuck', false]);
 });
 
 test('fetches that end are the fault of the consumer only while brokers answer', () => {

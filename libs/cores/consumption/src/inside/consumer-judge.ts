@@ -6,7 +6,7 @@
 import type { TopicPartition } from '@muster/contracts';
 import { BATCH_MS_MAX, StallTolerance, RECOVERY_MS } from '../stall-tolerance.js';
 import { quoted, standstill } from '../texts.js';
-import { PartitionWork } from './partition-work.js';
+import { type Failure, PartitionWork } from './partition-work.js';
 
 export const LOOK_INSIDE_MS = 500;
 const HANDLER_MS_MIN = 6000;
@@ -20,10 +20,10 @@ const FAILURE_KEPT_MS = 120_000;
 /** Records over which the pace of the handler is averaged. */
 const PACE_RECORDS = 10_000;
 
-type Cause = 'hanging' | 'failing' | 'not-fetching' | 'crashed';
+export type StuckCause = 'hanging' | 'failing' | 'not-fetching' | 'crashed';
 export type ConsumerVerdict =
   | { readonly state: 'idle' | 'flowing' | 'working' | 'paused' | 'waiting' | 'joining' }
-  | { readonly state: 'stuck'; readonly cause: Cause; readonly reason: string };
+  | { readonly state: 'stuck'; readonly cause: StuckCause; readonly reason: string };
 
 /** How a dead fetch loop shows: fetches stop being `reported`, it is `inferred` from records that wait, or not at all. */
 export type FetchWatch = 'reported' | 'inferred' | 'unwatched';
@@ -33,6 +33,8 @@ export class ConsumerJudge {
   group = '';
   private readonly topics = new Map<string, Map<number, PartitionWork>>();
   private held: PartitionWork[] = [];
+  /** Partitions that were taken away while a record of theirs kept failing. */
+  private readonly lost = new Set<PartitionWork>();
   private readonly handler: StallTolerance;
   private readonly fetching: StallTolerance;
   private verdict: ConsumerVerdict = { state: 'joining' };
@@ -58,8 +60,8 @@ export class ConsumerJudge {
   /** A partition that is worked on is held, whether or not its assignment was told. */
   partition(topic: string, partition: number): PartitionWork {
     const known = this.topics.get(topic)?.get(partition);
-    if (known !== undefined) return known;
-    const work = new PartitionWork(topic, partition);
+    if (known !== undefined && (this.lost.size === 0 || !this.lost.delete(known))) return known;
+    const work = known ?? new PartitionWork(topic, partition);
     this.topics.set(topic, (this.topics.get(topic) ?? new Map<number, PartitionWork>()).set(partition, work));
     this.held.push(work);
     this.isJoining = false;
@@ -73,7 +75,7 @@ export class ConsumerJudge {
       if (work.inHand > 0) kept.add(work);
       // Another member may have read on meanwhile.
       else if (work.failure === null) work.endOffset = -1;
-      if (!kept.has(work)) this.topics.get(work.topic)?.delete(work.partition);
+      if (!kept.has(work)) this.lose(work);
     }
     this.held = [...kept];
     this.isJoining = false;
@@ -92,7 +94,11 @@ export class ConsumerJudge {
   /** No handler runs, and nothing is fetched until the next assignment. */
   joining(): void {
     this.isJoining = true;
-    for (const work of this.held) work.released();
+    for (const work of this.held) {
+      work.released();
+      // Reading goes on from the last commit, which is no repetition.
+      work.repetition = null;
+    }
   }
 
   fetched(): void {
@@ -108,9 +114,17 @@ export class ConsumerJudge {
     return this.crash !== null;
   }
 
+  /** Whether a restart of the process would help. It does not for a record that always fails, or absent brokers. */
+  get needsRestart(): boolean {
+    const { verdict } = this;
+    if (verdict.state !== 'stuck' || verdict.cause === 'failing') return false;
+    return verdict.cause === 'crashed' || this.graceMs === 0;
+  }
+
   /** Something stands still: whether the brokers answer decides whose fault that is. */
   get wantsBrokersAsked(): boolean {
-    if (this.isJoining || this.verdict.state === 'stuck') return false;
+    if (this.isJoining) return false;
+    if (this.verdict.state === 'stuck') return this.verdict.cause === 'hanging';
     if (this.silentMs >= FETCH_MS_MIN / 2) return true;
     return this.held.some(({ stillMs }) => stillMs >= this.handler.limitMs - ASK_AHEAD_MS);
   }
@@ -127,10 +141,25 @@ export class ConsumerJudge {
     this.idleMs += passedMs;
     this.timeFetches(passedMs, nowMs);
     for (const work of this.held) this.timeWork(work, passedMs, nowMs);
+    for (const work of this.lost) this.timeLost(work, passedMs);
     const stuck = this.whyStuck();
     const isExcused = this.graceMs > 0 && this.verdict.state !== 'stuck' && this.crash === null;
     this.verdict = stuck === null ? { state: this.state() } : isExcused ? { state: 'waiting' } : stuck;
     return this.verdict;
+  }
+
+  private lose(work: PartitionWork): void {
+    work.repetition = null;
+    if (work.failure === null) return void this.topics.get(work.topic)?.delete(work.partition);
+    work.failure.isCurrent = work.isPaused = false;
+    this.lost.add(work);
+  }
+
+  private timeLost(work: PartitionWork, passedMs: number): void {
+    work.failure = aged(work.failure, passedMs, false);
+    if (work.failure !== null) return;
+    this.lost.delete(work);
+    this.lose(work);
   }
 
   private timeFetches(passedMs: number, nowMs: number): void {
@@ -154,11 +183,8 @@ export class ConsumerJudge {
       work.handled = work.stillMs = this.idleMs = 0;
     }
     if (work.inHand > 0) work.stillMs += passedMs;
-    const { failure } = work;
-    if (failure === null) return;
-    failure.forMs += passedMs;
-    failure.quietMs += passedMs;
-    if (work.isPaused || work.isPostponed || failure.quietMs > FAILURE_KEPT_MS) work.failure = null;
+    work.failure = work.isPostponed ? null : aged(work.failure, passedMs, work.isPaused);
+    work.repetition = aged(work.repetition, passedMs, work.isPaused);
   }
 
   private learn({ stillMs, handled }: PartitionWork, nowMs: number): void {
@@ -179,14 +205,19 @@ export class ConsumerJudge {
       const reason = `its consumer of group ${quoted(this.group)} has crashed and does not restart: ${this.crash}`;
       return { state: 'stuck', cause: 'crashed', reason };
     }
+    const hanging = this.held.find((work) => work.stillMs > this.allowanceMs(work));
+    if (hanging !== undefined)
+      return this.stuck('hanging', hanging, hanging.stillMs, `its handler hangs at offset ${hanging.offset}`);
     for (const work of this.held) {
-      const { failure, stillMs, offset } = work;
-      if (failure !== null && failure.count >= FAILURES_MIN && failure.forMs > this.handler.limitMs) {
+      const { failure, repetition } = work;
+      if (failure !== null && this.persists(failure)) {
         const fails = `offset ${failure.offset} has failed ${failure.count} times`;
         return this.stuck('failing', work, failure.forMs, failure.error === '' ? fails : `${fails}: ${failure.error}`);
       }
-      if (stillMs > this.allowanceMs(work))
-        return this.stuck('hanging', work, stillMs, `its handler hangs at offset ${offset}`);
+      if (repetition !== null && this.persists(repetition)) {
+        const { offset, count, forMs } = repetition;
+        return this.stuck('failing', work, forMs, `it has gone back to offset ${offset} ${count} times`);
+      }
     }
     const unfinished = this.silentMs > this.fetching.limitMs ? this.unfinished() : undefined;
     if (unfinished === undefined) return null;
@@ -197,7 +228,11 @@ export class ConsumerJudge {
     return this.stuck('not-fetching', unfinished, this.silentMs, why);
   }
 
-  private stuck(cause: Cause, work: PartitionWork, stillMs: number, why: string): ConsumerVerdict {
+  private persists({ isCurrent, count, forMs }: Failure): boolean {
+    return isCurrent && count >= FAILURES_MIN && forMs > this.handler.limitMs;
+  }
+
+  private stuck(cause: StuckCause, work: PartitionWork, stillMs: number, why: string): ConsumerVerdict {
     return {
       state: 'stuck',
       cause,
@@ -212,4 +247,12 @@ export class ConsumerJudge {
     if (this.held.some(({ inHand }) => inHand > 0)) return 'working';
     return this.idleMs < HANDLER_MS_MIN ? 'flowing' : 'idle';
   }
+}
+
+/** Null once the record is not tried any more. A pause between two attempts may be of any length. */
+function aged(failure: Failure | null, passedMs: number, isPaused: boolean): Failure | null {
+  if (failure === null) return null;
+  failure.forMs += passedMs;
+  if (!isPaused) failure.quietMs += passedMs;
+  return failure.quietMs > FAILURE_KEPT_MS ? null : failure;
 }

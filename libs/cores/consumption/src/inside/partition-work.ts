@@ -1,12 +1,15 @@
 /** What a consumer does with one partition. Told of every record, so it only counts; time is added at each look. */
 
-interface Failure {
+/** Attempts at one offset that did not get past it. */
+export interface Failure {
   readonly offset: number;
   count: number;
   error: string;
   /** Since the first attempt that failed, and since the latest. */
   forMs: number;
   quietMs: number;
+  /** False once the partition was away: another member may have got past the record meanwhile. */
+  isCurrent: boolean;
 }
 
 export class PartitionWork {
@@ -23,6 +26,10 @@ export class PartitionWork {
   /** The handler asked to be called again later, and has not succeeded since. */
   isPostponed = false;
   failure: Failure | null = null;
+  /** The handler succeeds, and then goes back to the same offset, as one that seeks after an error does. */
+  repetition: Failure | null = null;
+  /** The first offset that the repetition has not reached. */
+  private unreached = -1;
 
   constructor(
     readonly topic: string,
@@ -34,6 +41,10 @@ export class PartitionWork {
   }
 
   started(offset: number, records: number): void {
+    if (offset < this.offset) {
+      this.repetition = counted(this.repetition, offset, '');
+      this.unreached = this.offset;
+    } else if (offset >= this.unreached) this.repetition = null;
     this.offset = offset;
     this.inHand = records;
   }
@@ -54,11 +65,7 @@ export class PartitionWork {
   failed(error: string): void {
     this.released();
     this.isPostponed = false;
-    if (this.failure?.offset !== this.offset)
-      this.failure = { offset: this.offset, count: 0, error, forMs: 0, quietMs: 0 };
-    this.failure.count++;
-    this.failure.quietMs = 0;
-    if (error !== '') this.failure.error = error;
+    this.failure = counted(this.failure, this.offset, error);
   }
 
   postponed(): void {
@@ -78,4 +85,14 @@ export class PartitionWork {
     // A consumer that starts again repeats the records before the bad one: that is no recovery.
     if (this.failure !== null && offset >= this.failure.offset) this.failure = null;
   }
+}
+
+function counted(before: Failure | null, offset: number, error: string): Failure {
+  const failure =
+    before?.offset === offset ? before : { offset, count: 0, error, forMs: 0, quietMs: 0, isCurrent: true };
+  failure.count++;
+  failure.quietMs = 0;
+  failure.isCurrent = true;
+  if (error !== '') failure.error = error;
+  return failure;
 }

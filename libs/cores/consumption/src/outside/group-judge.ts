@@ -4,7 +4,7 @@
  */
 import type { ConsumerGroup, ConsumptionState, GroupPartition } from '@muster/contracts';
 import { BATCH_MS_MAX, StallTolerance, RECOVERY_MS } from '../stall-tolerance.js';
-import { RANK } from '../states.js';
+import { RANK, REASONS_MAX } from '../states.js';
 import { duration, place, recordsWait, standstill } from '../texts.js';
 import { type Doubt, PartitionTrack } from './partition-track.js';
 import type { GroupReading, Owner, PartitionReading, Recognise } from './reading.js';
@@ -21,7 +21,11 @@ const GROWTHS_MIN = 3;
 
 const NO_OPINION = {
   rebalancing: 'the group is rebalancing',
-  'newer-protocol': 'the group uses the newer consumer protocol (KIP-848), whose members Muster cannot list',
+  moving: 'it is being moved to another member',
+  'newer-protocol': 'the brokers list the group, but describe it neither as a classic one nor as one of KIP-848',
+  share: 'it is a share group, which Muster does not judge',
+  streams: 'it is a streams group, which Muster does not judge',
+  unlisted: 'the brokers no longer list it: it was deleted, or moves to another broker',
   refused: 'the brokers refuse to tell: allow Describe on the group and its topics',
   unavailable: 'the broker in charge does not answer',
   gone: 'the topic no longer exists',
@@ -29,6 +33,8 @@ const NO_OPINION = {
   unread: 'the offsets that wait may be transaction markers: allow Read on the topic to find out',
   new: 'records wait, and no commit was seen yet',
 } as const;
+
+const HOLDS_ON = 'it does not give the partition up to the member that is to take it';
 
 export class GroupJudge {
   /** To be resolved before the next look. */
@@ -61,7 +67,7 @@ export class GroupJudge {
     this.known = new Map();
     for (const [memberId, tracks] of Map.groupBy(this.tracks, ({ reading }) => reading.owner?.memberId)) {
       if (memberId === undefined) continue;
-      // The check of a stuck consumer has no room for its member id.
+      // Older agents send no member id for a consumer that is stuck.
       const nodeId = knownBefore.get(memberId)?.nodeId;
       const member = recognise(this.group, tracks[0]!.reading.owner!);
       this.known.set(memberId, member ?? (nodeId === undefined ? null : { nodeId, says: null }));
@@ -76,7 +82,9 @@ export class GroupJudge {
       const nodeId = track.isStuck ? this.memberOf(track.reading.owner)?.nodeId : undefined;
       if (nodeId === undefined || reasons.has(nodeId)) continue;
       const sentence = standstill(this.group, track, track.stillMs(this.nowMs), track.lag);
-      reasons.set(nodeId, `${sentence}; the brokers see no commit after offset ${track.reading.committed}`);
+      const { committed, awaited } = track.reading;
+      const why = awaited === undefined ? `the brokers see no commit after offset ${committed}` : HOLDS_ON;
+      reasons.set(nodeId, `${sentence}; ${why}`);
     }
     return reasons;
   }
@@ -104,19 +112,21 @@ export class GroupJudge {
     const measured = partitions.filter(({ lagRecords }) => lagRecords !== null);
     const worst = partitions.reduce((a, b) => (a && RANK[a.state] <= RANK[b.state] ? a : b), partitions[0]);
     const detail = worst?.detail ?? NO_OPINION[this.phase === 'settled' ? 'uncommitted' : this.phase];
+    const stuck = partitions.filter(({ state }) => state === 'stuck');
     return {
       group: this.group,
       state: worst?.state ?? 'unknown',
       detail: worst === undefined || worst.state === 'unknown' || detail === '' ? detail : `${place(worst)}: ${detail}`,
       lagRecords: measured.length === 0 ? null : measured.reduce((sum, it) => sum + (it.lagRecords ?? 0), 0),
       lagSeconds: measured.length === 0 ? null : measured.reduce((most, it) => Math.max(most, it.lagSeconds ?? 0), 0),
-      stuckPartitions: partitions.filter(({ state }) => state === 'stuck').length,
+      stuckPartitions: stuck.length,
+      ...(stuck.length === 0 ? {} : { reasons: reasonsOf(stuck) }),
       members: [...new Set([...this.known.values()].flatMap((member) => member?.nodeId ?? []))],
     };
   }
 
   private get isBlind(): boolean {
-    return this.phase === 'unavailable' || this.phase === 'refused';
+    return this.phase === 'unavailable' || this.phase === 'refused' || this.phase === 'unlisted';
   }
 
   private get limitMs(): number {
@@ -130,10 +140,11 @@ export class GroupJudge {
   private follow(partitions: readonly PartitionReading[]): void {
     let waitedMs = -1;
     const before = this.tracks;
-    this.tracks = partitions.map((reading) => {
-      let ofTopic = this.topics.get(reading.topic);
-      if (ofTopic === undefined) this.topics.set(reading.topic, (ofTopic = []));
-      const track = (ofTopic[reading.partition] ??= new PartitionTrack(reading));
+    this.tracks = partitions.map((given) => {
+      let ofTopic = this.topics.get(given.topic);
+      if (ofTopic === undefined) this.topics.set(given.topic, (ofTopic = []));
+      const track = (ofTopic[given.partition] ??= new PartitionTrack(given));
+      const reading = withHolder(given, track.reading.owner);
       // A wait that ends because another consumer took over is no habit of the group.
       const isSameOwner = track.reading.owner?.memberId === reading.owner?.memberId;
       const step = track.take(reading, this.nowMs);
@@ -170,13 +181,17 @@ export class GroupJudge {
 
   private stateOf(track: PartitionTrack): readonly [ConsumptionState, string] {
     const { nowMs, phase } = this;
-    const { log, committed, owner } = track.reading;
+    const { log, committed, owner, awaited } = track.reading;
     const stillMs = track.stillMs(nowMs);
     if (phase !== 'settled' && phase !== 'rebalancing') return ['unknown', NO_OPINION[phase]];
     if (typeof log === 'string') return ['unknown', NO_OPINION[log]];
     if (committed === null) return ['unknown', NO_OPINION.uncommitted];
     // It stays stuck when the group expels its owner, until it moves or another takes it.
-    if (track.isStuck) return ['stuck', `has not moved for ${duration(stillMs)}, and ${recordsWait(track.lag)}`];
+    if (track.isStuck) {
+      const still = `has not moved for ${duration(stillMs)}, and ${recordsWait(track.lag)}`;
+      return ['stuck', awaited === undefined || owner === null ? still : `${still}; its owner does not give it up`];
+    }
+    if (awaited !== undefined) return ['unknown', NO_OPINION.moving];
     if (phase === 'rebalancing') {
       const forMs = nowMs - Math.max(this.phaseSinceMs, track.movedAtMs);
       const isEndless = forMs > TURN_MS_MAX && track.lag > 1;
@@ -194,4 +209,18 @@ export class GroupJudge {
     }
     return track.movedAtMs === -Infinity ? ['unknown', NO_OPINION.new] : [track.pace(nowMs), ''];
   }
+}
+
+/** Brokers show no owner for a partition that its owner was told to give up, and still holds. */
+const withHolder = (reading: PartitionReading, before: Owner | null): PartitionReading =>
+  reading.owner === null && before !== null && reading.awaited?.includes(before.memberId) === true
+    ? { ...reading, owner: before }
+    : reading;
+
+/** The first stuck partition of each owner. */
+function reasonsOf(stuck: readonly GroupPartition[]): NonNullable<ConsumerGroup['reasons']> {
+  const byOwner = Map.groupBy(stuck, ({ owner }) => owner && (owner.nodeId ?? `${owner.clientId} ${owner.host}`));
+  return [...byOwner.values()]
+    .slice(0, REASONS_MAX)
+    .map(([first]) => ({ nodeId: first!.owner?.nodeId ?? null, reason: `${place(first!)}: ${first!.detail}` }));
 }

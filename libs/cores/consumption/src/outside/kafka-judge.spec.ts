@@ -68,6 +68,9 @@ test.each<[string, Partial<Scene>, number, number, string]>([
 test.each<[string, Partial<Scene>]>([
   ['rebalancing', { phase: 'rebalancing' }],
   ['KIP-848', { phase: 'newer-protocol' }],
+  ['share group', { phase: 'share' }],
+  ['streams group', { phase: 'streams' }],
+  ['being moved', { instead: { owner: null, awaited: [] } }],
   ['allow Describe', { phase: 'refused' }],
   ['does not answer', { instead: { log: 'unavailable' } }],
   ['no longer exists', { instead: { log: 'gone' } }],
@@ -116,11 +119,34 @@ test('a clock that jumps makes nobody stuck', () => {
   expect(scene.after(5, 100, 0)).toMatchObject({ state: 'flowing', lagSeconds: 15 });
 });
 
-test('a group is forgotten only when all brokers have answered without it', () => {
+test('a group is forgotten only when all brokers have answered without it for 90 s', () => {
   const { judge } = new Scene();
-  const sizes = [false, true].map((isComplete) => {
-    judge.take({ groups: [], isComplete, problem: '' }, 0, () => null);
+  const without = (seconds: number, isComplete: boolean): number => {
+    for (let look = 0; look < seconds / 5; look++) judge.take({ groups: [], isComplete, problem: '' }, 0, () => null);
     return judge.groups.size;
-  });
-  expect(sizes).toEqual([1, 0]);
+  };
+  expect([without(600, false), without(90, true), without(5, true)]).toEqual([1, 1, 0]);
+});
+
+test('a stuck group that no broker lists for a minute comes back with its history', () => {
+  const scene = new Scene();
+  scene.after(25, 100, 0);
+  for (let look = 0; look < 12; look++) scene.judge.take({ groups: [], isComplete: true, problem: '' }, 0, () => null);
+  expect(scene.judge.groups.get('billing')?.summary().detail).toContain('no longer list it');
+  expect(scene.after(5, 100, 0)).toMatchObject({ state: 'stuck', lagSeconds: 85 });
+});
+
+test('while a partition is moved the others are judged, and an owner that holds on to it is named', () => {
+  const scene = new Scene();
+  const other = { ...OWNER, memberId: 'm-2' };
+  scene.beside = () => [
+    { topic: 'orders', partition: 0, committed: scene.end, log: { start: 0, end: scene.end }, owner: other },
+  ];
+  scene.after(15, 100, 0);
+  scene.instead = { owner: null, awaited: [OWNER.memberId] };
+  expect(scene.after(20, 100, 0)).toMatchObject({ state: 'flowing', stuckPartitions: 0 });
+  expect(scene.after(40, 100, 0).reasons).toEqual([
+    { nodeId: 'billing-2', reason: expect.stringMatching(/^partition 3 .* its owner does not give it up$/) },
+  ]);
+  expect(scene.judge.groups.get('billing')?.blamed().get('billing-2')).toContain('does not give the partition up');
 });

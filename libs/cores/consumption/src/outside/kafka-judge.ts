@@ -6,9 +6,13 @@ import type { KafkaReading, Recognise } from './reading.js';
 /** Partitions that are read in one round. */
 const DOUBTS_MAX = 100;
 
+/** A group whose coordinator moves is listed by no broker until the next one has loaded it. */
+const UNLISTED_MS_MAX = 90_000;
+
 export class KafkaJudge {
   readonly groups = new Map<string, GroupJudge>();
   problem = 'the brokers have not been asked yet';
+  private readonly unlistedSinceMs = new Map<string, number>();
   private observedMs = 0;
   private lookedAtMs: number | null = null;
   private doubtsAsked = 0;
@@ -24,13 +28,23 @@ export class KafkaJudge {
       const judge = this.groups.get(one.group) ?? new GroupJudge(one.group);
       this.groups.set(one.group, judge);
       missing.delete(one.group);
+      this.unlistedSinceMs.delete(one.group);
       judge.take(one, this.observedMs, recognise);
     }
     for (const [group, judge] of missing) {
-      if (reading.isComplete) this.groups.delete(group);
-      else judge.take({ phase: 'unavailable', partitions: [] }, this.observedMs, recognise);
+      const phase = reading.isComplete ? 'unlisted' : 'unavailable';
+      judge.take({ phase, partitions: [] }, this.observedMs, recognise);
+      if (reading.isComplete) this.forgetInTime(group);
     }
     return this.nextDoubts();
+  }
+
+  private forgetInTime(group: string): void {
+    const sinceMs = this.unlistedSinceMs.get(group) ?? this.observedMs;
+    this.unlistedSinceMs.set(group, sinceMs);
+    if (this.observedMs - sinceMs < UNLISTED_MS_MAX) return;
+    this.groups.delete(group);
+    this.unlistedSinceMs.delete(group);
   }
 
   /** In turns, so that doubts which cannot be resolved do not keep the others waiting. */

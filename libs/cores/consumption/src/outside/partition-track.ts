@@ -60,6 +60,8 @@ export class PartitionTrack implements Doubt {
   /** Returns the step forward since the last look, if there was one. */
   take(reading: PartitionReading, nowMs: number): Step | null {
     const { committed, log, owner } = reading;
+    // An owner that is told to give the partition up gets time for that.
+    if (reading.awaited !== undefined && this.reading.awaited === undefined && !this.isStuck) this.restart();
     this.reading = reading;
     this.seenAtMs = nowMs;
     if (committed === null || typeof log === 'string') {

@@ -15,12 +15,28 @@ export interface PartitionReading {
   /** `end` is the last stable offset: records of open transactions do not wait for anybody yet. */
   readonly log: { readonly start: number; readonly end: number } | 'gone' | 'refused' | 'unavailable';
   readonly owner: Owner | null;
+  /**
+   * Only while a group of KIP-848 moves this partition to another member: the ids of the members that have not yet
+   * given up what they were told to.
+   */
+  readonly awaited?: readonly string[] | undefined;
 }
 
 export interface GroupReading {
   readonly group: string;
-  readonly phase: 'settled' | 'rebalancing' | 'newer-protocol' | 'refused' | 'unavailable';
+  /** `rebalancing` stops the whole group, so a group of KIP-848 never is. */
+  readonly phase:
+    | 'settled'
+    | 'rebalancing'
+    | 'newer-protocol'
+    | 'share'
+    | 'streams'
+    | 'refused'
+    | 'unavailable'
+    | 'unlisted';
   readonly partitions: readonly PartitionReading[];
+  /** Whether the brokers let us remove a member; absent unless they were asked. */
+  readonly mayRemove?: boolean | undefined;
 }
 
 export interface KafkaReading {
