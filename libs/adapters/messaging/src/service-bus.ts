@@ -8,6 +8,7 @@ import type { Tracer } from '@muster/base';
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { Registry } from 'prom-client';
 import { createMessageBus, parseBusUrl } from './create-message-bus.js';
+import { mskTokens } from './kafka/security/msk-tokens.js';
 import { tokenClient } from './kafka/security/token-client.js';
 import type { Compression, KafkaOptions, KafkaSasl, KafkaTlsFiles } from './shared/kafka-options.js';
 import { TracedBus } from './shared/traced-bus.js';
@@ -28,6 +29,7 @@ export interface KafkaSettings {
   readonly tokenFile?: string | undefined;
   readonly tokenUrl?: string | undefined;
   readonly tokenScope?: string | undefined;
+  readonly awsRegion?: string | undefined;
 }
 
 export interface ServiceBusParts {
@@ -67,12 +69,14 @@ function tlsOf({
   tlsCaFile: caFile,
   tlsCertFile: certFile,
   tlsKeyFile: keyFile,
+  awsRegion,
 }: KafkaSettings): boolean | KafkaTlsFiles {
-  const isWanted = tls ?? (caFile ?? certFile) !== undefined;
+  const isWanted = tls ?? (caFile ?? certFile ?? awsRegion) !== undefined;
   return isWanted && { caFile, certFile, keyFile };
 }
 
 function saslOf(settings: KafkaSettings): KafkaSasl | undefined {
+  if (settings.awsRegion !== undefined) return { mechanism: 'oauthbearer', token: mskTokens(settings.awsRegion) };
   const { saslMechanism: mechanism = 'plain', username = '', password = '', passwordFile } = settings;
   const secret = passwordFile === undefined ? (): string => password : secretIn('kafka.passwordFile', passwordFile);
   if (mechanism !== 'oauthbearer') return username === '' ? undefined : { mechanism, username, password: secret };

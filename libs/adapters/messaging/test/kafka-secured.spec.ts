@@ -89,6 +89,37 @@ if ('reason' in kafka) {
       }
     });
 
+    it('removes a member only with the right Read on its group, and knows that beforehand', async () => {
+      const topic = topicOf('mine');
+      const bus = clients.logIn({ mechanism: 'plain', username: 'member', password });
+      await bus.ensureTopics([topic]);
+      const subscription = await bus.subscribe({
+        topics: [topic.name],
+        group: topic.name,
+        from: 'earliest',
+        onBatch: () => Promise.resolve(),
+      });
+      await subscription.ready;
+      const sasl = { mechanism: 'oauthbearer', token: () => unsignedToken('remover') } as const;
+      const options = { clientId: 'remover', kafka: { tls: { caFile: kafka.authority.caFile }, sasl } };
+      const reader = new GroupReader([kafka.saslUrl], options, true);
+      const removal = async (mayRemove: boolean) => {
+        await until(`mayRemove is ${mayRemove}`, async () =>
+          (await reader.read()).groups.some((it) => it.group === topic.name && it.mayRemove === mayRemove),
+        );
+        return reader.remove(topic.name, subscription.memberId?.() ?? '');
+      };
+      try {
+        await clients.allow('remover', [['GROUP', 'mine', 'DESCRIBE']]);
+        expect(await removal(false)).toBe('refused');
+        await clients.allow('remover', [['GROUP', 'mine', 'READ']]);
+        expect(await removal(true)).toBe('removed');
+      } finally {
+        reader.close();
+        await subscription.close();
+      }
+    });
+
     it('says who it is by its certificate', async () => {
       const own = await kafka.authority.issue('member');
       await roundTrip(clients.connect({ tls: { caFile: kafka.authority.caFile, ...own } }, kafka.certificateUrl));

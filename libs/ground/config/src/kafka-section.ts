@@ -28,10 +28,10 @@ const fields = z.strictObject({
     raising: 'More brokers may be lost before records are; writing takes longer.',
     defaultDoc: '3 where there are three brokers, else the default of the brokers',
   }),
-  tls: z
-    .boolean()
-    .optional()
-    .meta({ doc: 'Whether connections are encrypted.', defaultDoc: 'true when one of the files below is named' }),
+  tls: z.boolean().optional().meta({
+    doc: 'Whether connections are encrypted.',
+    defaultDoc: 'true when one of the files below, or `kafka.awsRegion`, is set',
+  }),
   tlsCaFile: file(
     'PEM file of the CA certificates to trust for brokers; by default those of Node. Changes to this and the next two files apply from the next connection.',
   ),
@@ -65,6 +65,13 @@ const fields = z.strictObject({
     .optional()
     .meta({ doc: 'For `oauthbearer`: token endpoint of the identity provider, called with the client id and secret.' }),
   tokenScope: z.string().min(1).optional().meta({ doc: 'For `kafka.tokenUrl`: the scope to ask for.' }),
+  awsRegion: z
+    .string()
+    .regex(/^[a-z]{2,}(-[a-z]+)+-\d+$/, 'must be a region of AWS, such as "eu-west-1"')
+    .optional()
+    .meta({
+      doc: 'Logs in to Amazon MSK in this region with IAM, over TLS. Needs the package `aws-msk-iam-sasl-signer-js`.',
+    }),
 });
 
 type Fields = z.output<typeof fields>;
@@ -76,7 +83,8 @@ export const kafka = fields.superRefine((given, context) => {
   checkFiles(given, refuse);
   if (given.password !== undefined && given.passwordFile !== undefined)
     refuse('passwordFile', 'must be left out when kafka.password is set, or the other way round');
-  if (given.saslMechanism === 'oauthbearer') checkTokens(given, refuse);
+  if (given.awsRegion !== undefined) checkIam(given, refuse);
+  else if (given.saslMechanism === 'oauthbearer') checkTokens(given, refuse);
   else checkPassword(given, refuse);
 });
 
@@ -90,6 +98,13 @@ function checkFiles({ tls, tlsCaFile, tlsCertFile, tlsKeyFile }: Fields, refuse:
 }
 
 const hasPassword = ({ password, passwordFile }: Fields): boolean => (password ?? passwordFile) !== undefined;
+
+function checkIam(given: Fields, refuse: Refuse): void {
+  const { saslMechanism = 'oauthbearer', username, tokenFile, tokenUrl } = given;
+  if (saslMechanism !== 'oauthbearer' || hasPassword(given) || (username ?? tokenFile ?? tokenUrl) !== undefined)
+    refuse('awsRegion', 'is a log-in of its own: leave out the other mechanism, name, password or token');
+  if (given.tls === false) refuse('tls', 'must be true, or left out, with kafka.awsRegion');
+}
 
 function checkTokens(given: Fields, refuse: Refuse): void {
   if ((given.tokenFile === undefined) === (given.tokenUrl === undefined))

@@ -21,3 +21,4 @@ export { RedisGroup, whyNoRedisGroup } from './redis-group.js';
 export { type OwnDatabase, ownDatabase } from './own-database.js';
 export { OwnPostgres } from './own-postgres.js';
 export { RedisCluster, type RedisClusterTls } from './redis-cluster.js';
+export { kafkaProgram, launchJavaClient } from './kafka-program.js';

@@ -51,10 +51,23 @@ export async function formatStorage(
 export const launchBroker = (program: KafkaProgram, settings: string, before: readonly string[] = []): TestProcess =>
   run(program, [...before, program.java, '-Xmx384m'], ['kafka.Kafka', settings]);
 
-function run({ jars, env, folder }: KafkaProgram, java: readonly string[], main: readonly string[]): TestProcess {
+/** Runs a Java source file with Kafka's clients on its class path. Needs a JDK. */
+export const launchJavaClient = (program: KafkaProgram, file: string, args: readonly string[]): TestProcess =>
+  run(program, [program.java, '-Xmx128m'], [file, ...args], 'pipe');
+
+function run(
+  { jars, env, folder }: KafkaProgram,
+  java: readonly string[],
+  main: readonly string[],
+  input: 'pipe' | 'ignore' = 'ignore',
+): TestProcess {
   const [command = '', ...args] = java;
   const logging = `-Dlog4j2.configurationFile=${join(folder, 'log4j2.properties')}`;
-  return new TestProcess(command, [...args, ...JVM, logging, '-cp', join(jars, '*'), ...main], { cwd: folder, env });
+  return new TestProcess(command, [...args, ...JVM, logging, '-cp', join(jars, '*'), ...main], {
+    cwd: folder,
+    env,
+    stdio: [input, 'pipe', 'pipe'],
+  });
 }
 
 async function usableJava({ env }: SearchOptions): Promise<{ readonly program: string } | { readonly reason: string }> {

@@ -47,6 +47,8 @@ const LEAVE_MS_MAX = 3000;
 export class ConsumerRun {
   /** Rejects when the consumer crashed. */
   readonly crashed: Promise<never>;
+  /** Given by Kafka at the first join. */
+  memberId: string | null = null;
   readonly #crash = deferred<never>();
   readonly #consumer: Consumer;
   /** Time of the last group heartbeat. Monotonic milliseconds. */
@@ -193,6 +195,7 @@ export class ConsumerRun {
     });
     consumer.on(events.GROUP_JOIN, ({ payload }) => {
       beat();
+      this.memberId = payload.memberId;
       this.#joined(payload.memberAssignment);
     });
     consumer.on(events.CRASH, ({ payload }) => this.#fail(payload.error));

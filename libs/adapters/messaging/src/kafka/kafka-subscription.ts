@@ -73,6 +73,10 @@ export class KafkaSubscription implements Subscription {
     return this.#held.all().map(({ topic, partition }) => ({ topic, partition }));
   }
 
+  memberId(): string | null {
+    return this.#run?.memberId ?? null;
+  }
+
   lag(): number | null {
     return this.#held.lag();
   }

@@ -50,6 +50,7 @@ export class PrefixedBus implements MessageBus {
     return {
       ready: subscription.ready,
       assigned: () => subscription.assigned().map((at) => this.#ownPlace(at)),
+      memberId: () => subscription.memberId?.() ?? null,
       lag: () => subscription.lag(),
       pause: () => subscription.pause(),
       resume: () => subscription.resume(),

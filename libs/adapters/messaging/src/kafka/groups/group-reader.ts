@@ -1,5 +1,5 @@
-/** Asks the brokers of one Kafka about all consumer groups. Joins no group, and writes nothing. */
-import type { Doubt, GroupReading, KafkaReading, PartitionReading } from '@muster/consumption';
+/** Asks the brokers of one Kafka about all consumer groups. Joins no group, and changes nothing but by `remove`. */
+import type { Doubt, GroupReading, KafkaReading, PartitionReading, Removal } from '@muster/consumption';
 import type { Cluster } from 'kafkajs';
 import { busSettings, type MessageBusOptions } from '../../shared/options.js';
 import type { FencedClient } from '../fenced-client.js';
@@ -9,6 +9,7 @@ import { busErrorOf, RIGHTS_HINT, withRemedy } from '../kafka-errors.js';
 import { KafkaLink } from '../kafka-link.js';
 import { GROUPS_PER_BROKER_MAX, groupsOf, type ListedGroup } from './broker-groups.js';
 import { PartitionLogs } from './partition-logs.js';
+import { removeMember } from './remove-member.js';
 
 interface Session {
   readonly client: FencedClient;
@@ -23,7 +24,12 @@ export class GroupReader {
   #session: Session | null = null;
   #isComplete = true;
 
-  constructor(brokers: readonly string[], options: MessageBusOptions) {
+  /** `asksRights`: each reading says whether members of the group may be removed. */
+  constructor(
+    brokers: readonly string[],
+    options: MessageBusOptions,
+    private readonly asksRights = false,
+  ) {
     this.#link = new KafkaLink(brokers, busSettings(options), () => undefined);
   }
 
@@ -45,6 +51,12 @@ export class GroupReader {
       const { logs } = this.#session;
       await Promise.allSettled(doubts.slice(at, at + PEEKS_AT_ONCE).map((doubt) => logs.resolve(doubt)));
     }
+  }
+
+  /** Uses the connections of `read`. Rejects when another attempt may succeed. */
+  async remove(group: string, memberId: string): Promise<Removal> {
+    if (this.#session === null) throw new Error('the brokers are not connected');
+    return removeMember(this.#session.cluster, group, memberId);
   }
 
   close(): void {
@@ -73,7 +85,7 @@ export class GroupReader {
     const answers = new Map<number, ListedGroup[]>();
     const ask = async (nodeId: number): Promise<void> => {
       try {
-        answers.set(nodeId, await groupsOf(await brokerOf(cluster, nodeId), library));
+        answers.set(nodeId, await groupsOf(await brokerOf(cluster, nodeId), library, this.asksRights));
       } catch (error) {
         problems.push(problemOf(error, `broker ${nodeId}`));
       }
@@ -107,11 +119,11 @@ function limitOf(answers: readonly ListedGroup[][]): string {
   return isCut ? `only the first ${GROUPS_PER_BROKER_MAX} groups of each broker are watched` : '';
 }
 
-function withLogs({ group, phase, topics }: ListedGroup, logs: PartitionLogs): GroupReading {
+function withLogs({ topics, ...group }: ListedGroup, logs: PartitionLogs): GroupReading {
   const partitions: PartitionReading[] = [];
   for (const [topic, places] of topics)
-    places.forEach(({ committed, owner }, partition) =>
-      partitions.push({ topic, partition, committed, owner, log: logs.of(topic, partition) }),
+    places.forEach(({ committed, owner, awaited }, partition) =>
+      partitions.push({ topic, partition, committed, owner, awaited, log: logs.of(topic, partition) }),
     );
-  return { group, phase, partitions };
+  return { ...group, partitions };
 }
