@@ -21,7 +21,15 @@ class OrdersController {
 }
 
 @Module({
-  imports: [AgentModule.forRoot({ service: 'mailer', nodeId: 'mailer-1', coordinators, watchConsumers: true })],
+  imports: [
+    AgentModule.forRoot({
+      service: 'mailer',
+      nodeId: 'mailer-1',
+      coordinators,
+      probe: { host: '127.0.0.1' }, // where coordinators reach it: without HTTP, this is how they prove a crash
+      watchConsumers: true,
+    }),
+  ],
   controllers: [OrdersController],
 })
 class MailerModule {}

@@ -17,9 +17,10 @@ import { type AbstractHttpAdapter, HttpAdapterHost, ModulesContainer } from '@ne
 import type { Subscription } from 'rxjs';
 import { Agent } from './agent.js';
 import type { AgentAsyncOptions } from './agent.module.js';
+import { ConsumerHealth } from './consumers/consumer-health.js';
 import { watchNestConsumers } from './consumers/watch-nest.js';
 import { FirstToStop } from './nest/first-to-stop.js';
-import { countMessages, type StreamClass } from './nest/messages.js';
+import { countMessages, type StreamClass, wrapHandlers } from './nest/messages.js';
 import { terminusCheck } from './nest/terminus.js';
 import { loggerOf } from './logger.js';
 import type { RequestSource } from './vitals/requests.js';
@@ -83,10 +84,10 @@ class AgentWiring implements OnModuleInit, OnApplicationBootstrap, OnModuleDestr
   ) {
     if (options.enabled === false) return;
     modules.getRpcTargetRegistry?.().subscribe(() => void (this.microserviceCount += 1));
+    const Observable = host.listen$.constructor as StreamClass;
     if (options.countRequests !== false)
-      this.noteControllers = countMessages(modules, host.listen$.constructor as StreamClass, (ok) =>
-        agent.countMessage(ok),
-      );
+      this.noteControllers = countMessages(modules, Observable, (ok) => agent.countMessage(ok));
+    else if (options.watchConsumers) wrapHandlers(modules, Observable);
   }
 
   onModuleInit(): void {
@@ -149,9 +150,10 @@ export function agentNestModule({ imports = [], inject = [], useFactory }: Agent
     providers: [
       { provide: AGENT_OPTIONS, useFactory, inject },
       { provide: Agent, useFactory: agentOf, inject: [AGENT_OPTIONS, ModulesContainer] },
+      { provide: ConsumerHealth, useFactory: (agent: Agent) => agent.consumerHealth, inject: [Agent] },
       AgentLifecycle,
       AgentWiring,
     ],
-    exports: [Agent],
+    exports: [Agent, ConsumerHealth],
   };
 }

@@ -5,6 +5,7 @@
  * and only when a module is asked for: a bare member weighs 30 MB less without it.
  */
 import type { DynamicModule, FactoryProvider, ModuleMetadata } from '@nestjs/common';
+import type { ConsumerHealthOptions } from './consumers/consumer-health.js';
 import type { AgentOptions } from './options.js';
 
 export interface AgentAsyncOptions extends Pick<ModuleMetadata, 'imports'> {
@@ -21,6 +22,14 @@ export class AgentModule {
   static async forRootAsync(options: AgentAsyncOptions): Promise<DynamicModule> {
     const { agentNestModule } = await import('./agent-lifecycle.js').catch(explainMissingNest);
     return agentNestModule(options);
+  }
+}
+
+/** Watches every Kafka microservice of the application, without a cluster; inject `ConsumerHealth` for the verdict. */
+export class ConsumerHealthModule {
+  static async forRoot(options: ConsumerHealthOptions = {}): Promise<DynamicModule> {
+    const { consumerHealthModule } = await import('./nest/consumer-health-module.js').catch(explainMissingNest);
+    return consumerHealthModule(options);
   }
 }
 

@@ -26,7 +26,15 @@ import {
 import { ClientTls } from '@muster/net';
 import { agentMetrics, type AgentMetrics } from './agent-metrics.js';
 import { BusLane } from './bus-lane.js';
-import type { ConsumerPort, ConsumerWatch, KafkaJsConsumer, WatchOptions } from './consumers/port.js';
+import { ConsumerHealth } from './consumers/consumer-health.js';
+import type {
+  ConsumerPort,
+  ConsumerWatch,
+  KafkaJsConsumer,
+  WatchableConsumer,
+  WatchOptions,
+} from './consumers/port.js';
+import { Remedies } from './consumers/remedies.js';
 import { Watches } from './consumers/watches.js';
 import { CoordinatorList } from './coordinator-list.js';
 import { deferred } from './deferred.js';
@@ -240,8 +248,11 @@ export class Agent {
   }
 
   /** Makes this member DEGRADED while a consumer of kafkajs is stuck. Call it before `consumer.run()`. */
-  watchConsumer(consumer: KafkaJsConsumer, options: WatchOptions = {}): ConsumerWatch {
-    return this.consumers().kafkaJs(consumer, options);
+  watchConsumer(consumer: KafkaJsConsumer, options?: WatchOptions): ConsumerWatch;
+  /** The same for a consumer of `@platformatic/kafka`, or of Confluent's client, which needs the option `group`. */
+  watchConsumer(consumer: WatchableConsumer, options?: WatchOptions): ConsumerWatch;
+  watchConsumer(consumer: WatchableConsumer, options: WatchOptions = {}): ConsumerWatch {
+    return this.consumers().consumer(consumer, options);
   }
 
   /** The same for any other client: the application tells the port what its consumer does. */
@@ -254,16 +265,25 @@ export class Agent {
     return this.consumers().bus(bus, options);
   }
 
+  /** The verdict on the consumers that this agent watches, for a liveness probe. */
+  get consumerHealth(): ConsumerHealth {
+    return ConsumerHealth.of(this.consumers());
+  }
+
   private consumers(): Watches {
-    const host = {
+    if (this.watches !== null) return this.watches;
+    const remedies = new Remedies({
       nodeId: this.nodeId,
       logger: this.logger,
       tls: this.options.tls,
       coordinators: () => this.coordinators.urls,
       token: () => this.facts.token,
       leave: () => this.leave(),
-    };
-    return (this.watches ??= new Watches(host, (name, check) => this.registerCheck(name, check)));
+    });
+    return (this.watches = new Watches(this.logger, {
+      registerCheck: (name, check) => this.registerCheck(name, check),
+      remedy: (watch) => void remedies.consider(watch),
+    }));
   }
 
   private reportAtOnce({ name, ok, detail = 'no reason given' }: CheckResult): void {

@@ -1,8 +1,20 @@
 export { Agent } from './agent.js';
-export { type AgentAsyncOptions, AgentModule } from './agent.module.js';
+export { type AgentAsyncOptions, AgentModule, ConsumerHealthModule } from './agent.module.js';
 export { type RequestSource } from './vitals/requests.js';
 export { type CheckFunction, type CheckOptions, type CheckOutcome, type AnyCheck } from './vitals/checks.js';
-export type { ConsumerPort, ConsumerWatch, KafkaJsConsumer, RecordPlace, WatchOptions } from './consumers/port.js';
+export { ConsumerHealth, type ConsumerHealthOptions, type ConsumerIndicator } from './consumers/consumer-health.js';
+export type {
+  ConfluentConsumer,
+  ConsumerPort,
+  ConsumerStatus,
+  ConsumerWatch,
+  KafkaJsConsumer,
+  Liveness,
+  PlatformaticConsumer,
+  RecordPlace,
+  WatchableConsumer,
+  WatchOptions,
+} from './consumers/port.js';
 export { CoordinatorList, type CoordinatorListOptions, type CoordinatorSource } from './coordinator-list.js';
 export { type HeldNodeId, holdNodeId } from './held-node-id.js';
 export { defaultNodeId } from './incarnation.js';

@@ -1,6 +1,10 @@
-/** Wraps the handlers given to `consumer.run`, because kafkajs events report neither single records nor errors. */
+/**
+ * Wraps the handlers given to `consumer.run`, because kafkajs events report neither single records nor errors.
+ * Confluent's client has the same handlers, and no events at all.
+ */
 import type { ConsumerJudge, PartitionWork } from '@muster/consumption';
 import type { TopicPartition } from '@muster/contracts';
+import { type Attempt, during } from './masked-errors.js';
 import { errorText } from './watch.js';
 
 interface EachMessage extends TopicPartition {
@@ -10,12 +14,17 @@ interface EachMessage extends TopicPartition {
 interface EachBatch {
   readonly batch: TopicPartition & {
     readonly messages: readonly { readonly offset: string }[];
+    /** Negative while Confluent's client does not know it. */
+    readonly highWatermark?: string;
     lastOffset(): string;
   };
-  resolveOffset(offset: string): void;
+  resolveOffset(offset: string, ...more: unknown[]): void;
+  isRunning(): boolean;
+  isStale(): boolean;
 }
 
 export interface RunConfig {
+  readonly eachBatchAutoResolve?: boolean | undefined;
   readonly eachMessage?: ((payload: EachMessage) => unknown) | undefined;
   readonly eachBatch?: ((payload: EachBatch) => unknown) | undefined;
 }
@@ -25,45 +34,64 @@ const GROUP_CHANGES = /^(REBALANCE_IN_PROGRESS|NOT_COORDINATOR_FOR_GROUP|ILLEGAL
 const BROKER_FAULTS = /^KafkaJS(Connection|RequestTimeout|NumberOfRetriesExceeded|BrokerNotFound)/;
 
 export function watchedHandlers(config: RunConfig, judge: ConsumerJudge): RunConfig {
-  const { eachMessage, eachBatch } = config;
+  const { eachMessage, eachBatch, eachBatchAutoResolve = true } = config;
   return {
     ...config,
-    eachMessage:
-      eachMessage &&
-      (async (payload) => {
-        const work = judge.partition(payload.topic, payload.partition);
-        const offset = Number(payload.message.offset);
-        work.started(offset, 1);
-        try {
-          await eachMessage(payload);
-        } catch (error) {
-          throw noted(work, error);
-        }
-        work.finished(offset);
-      }),
-    eachBatch:
-      eachBatch &&
-      (async (payload) => {
-        const { batch } = payload;
-        const work = judge.partition(batch.topic, batch.partition);
-        const resolveOffset = (offset: string): void => {
-          work.advanced(Number(offset));
-          payload.resolveOffset(offset);
-        };
-        work.started(Number(batch.messages[0]?.offset), batch.messages.length);
-        try {
-          await eachBatch({ ...payload, resolveOffset });
-        } catch (error) {
-          throw noted(work, error);
-        }
-        work.finished(Number(batch.lastOffset()));
-      }),
+    ...(eachMessage && { eachMessage: watchedMessages(eachMessage, judge) }),
+    ...(eachBatch && { eachBatch: watchedBatches(eachBatch, judge, eachBatchAutoResolve) }),
   };
 }
 
-function noted(work: PartitionWork, error: unknown): unknown {
+const watchedMessages =
+  (handler: (payload: EachMessage) => unknown, judge: ConsumerJudge) =>
+  async (payload: EachMessage): Promise<void> => {
+    const work = judge.partition(payload.topic, payload.partition);
+    const offset = Number(payload.message.offset);
+    work.started(offset, 1);
+    const attempt: Attempt | null = work.failure === null ? null : {};
+    try {
+      await (attempt === null ? handler(payload) : during(attempt, () => handler(payload)));
+    } catch (error) {
+      noted(work, attempt?.error ?? error);
+      throw error;
+    }
+    work.finished(offset);
+  };
+
+const watchedBatches =
+  (handler: (payload: EachBatch) => unknown, judge: ConsumerJudge, isResolvedOnReturn: boolean) =>
+  async (payload: EachBatch): Promise<void> => {
+    const { batch } = payload;
+    const work = judge.partition(batch.topic, batch.partition);
+    const resolveOffset = (offset: string, ...more: unknown[]): void => {
+      work.advanced(Number(offset));
+      payload.resolveOffset(offset, ...more);
+    };
+    const first = Number(batch.messages[0]?.offset);
+    if (Number(batch.highWatermark) >= 0) work.endOffset = Number(batch.highWatermark);
+    work.started(first, batch.messages.length);
+    try {
+      await handler({ ...payload, resolveOffset });
+    } catch (error) {
+      noted(work, error);
+      throw error;
+    }
+    if (isResolvedOnReturn) work.finished(Number(batch.lastOffset()));
+    else if (work.offset > first || !payload.isRunning()) work.released();
+    // After a seek it may go on elsewhere.
+    else if (payload.isStale()) work.finished(first);
+    else work.failed('its handler returns without resolving it');
+  };
+
+export const placesOf = (topic: string, partitions: readonly number[]): TopicPartition[] =>
+  partitions.map((partition) => ({ topic, partition }));
+
+export const placesIn = (
+  topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
+): TopicPartition[] => topics.flatMap(({ topic, partitions }) => placesOf(topic, partitions));
+
+function noted(work: PartitionWork, error: unknown): void {
   const { name, type } = Object(error) as { readonly name?: unknown; readonly type?: unknown };
   if (BROKER_FAULTS.test(String(name)) || GROUP_CHANGES.test(String(type))) work.released();
   else work.failed(errorText(error));
-  return error;
 }

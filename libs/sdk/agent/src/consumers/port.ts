@@ -12,6 +12,10 @@ export interface WatchOptions {
    * the consumer. Coordinators allow it to one member of a group at a time, with growing pauses. Default: nothing.
    */
   readonly remedy?: 'exit' | ((reason: string) => unknown) | undefined;
+  /** How long a consumer must stay stuck before it fails liveness. Milliseconds. Default 30000. */
+  readonly livenessGraceMs?: number | undefined;
+  /** The id of the group. Needed only for `@confluentinc/kafka-javascript`, whose consumers do not tell it. */
+  readonly group?: string | undefined;
 }
 
 /** Kafka clients differ in the type of their offsets. */
@@ -30,6 +34,8 @@ export interface ConsumerWatch {
 
 /** For any Kafka client: the application reports what its consumer does. */
 export interface ConsumerPort extends ConsumerWatch {
+  /** The member id that Kafka gave the consumer, after each join. With it, a crash is followed by a hand-over. */
+  joined(memberId: string): void;
   /** All partitions that the consumer holds now. */
   assigned(partitions: readonly TopicPartition[]): void;
   /** All partitions that are paused now. */
@@ -46,4 +52,37 @@ export interface KafkaJsConsumer {
   readonly events: object;
   run(config?: never): Promise<void>;
   describeGroup(): Promise<{ readonly groupId: string; readonly state: string }>;
+}
+
+/** A consumer of the KafkaJS interface of `@confluentinc/kafka-javascript`, by its shape. */
+export interface ConfluentConsumer {
+  run(config?: never): Promise<void>;
+  assignment(): readonly TopicPartition[];
+}
+
+/** A consumer of `@platformatic/kafka`, by its shape. */
+export interface PlatformaticConsumer {
+  readonly groupId: string;
+  readonly memberId: string | null;
+  consume(options: never): unknown;
+}
+
+export type WatchableConsumer = KafkaJsConsumer | ConfluentConsumer | PlatformaticConsumer;
+
+export interface ConsumerStatus {
+  readonly group: string;
+  readonly state: 'joining' | 'idle' | 'flowing' | 'working' | 'paused' | 'waiting' | 'stuck';
+  /** Only when it is stuck. */
+  readonly cause?: 'hanging' | 'failing' | 'not-fetching' | 'crashed';
+  readonly reason?: string;
+  /** It is stuck in a way that a restart cures, and its `livenessGraceMs` is over. */
+  readonly needsRestart: boolean;
+}
+
+export interface Liveness {
+  /** False if any consumer needs a restart. */
+  readonly isAlive: boolean;
+  /** Why not; empty while it is alive. */
+  readonly reason: string;
+  readonly consumers: readonly ConsumerStatus[];
 }

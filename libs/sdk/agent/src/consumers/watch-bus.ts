@@ -27,6 +27,7 @@ export async function watchedSubscribe(
   const subscription = await bus.subscribe({ ...options, onBatch });
   watch.beforeLook = () => {
     const held = subscription.assigned();
+    watch.memberId = subscription.memberId?.() ?? null;
     judge.assigned(held);
     judge.paused(isPaused ? held : []);
     if (judge.wantsBrokersAsked && bus.status().state === 'down') judge.brokers('away');
@@ -35,6 +36,7 @@ export async function watchedSubscribe(
   return {
     ready: subscription.ready,
     assigned: () => subscription.assigned(),
+    memberId: () => subscription.memberId?.() ?? null,
     lag: () => subscription.lag(),
     pause() {
       isPaused = true;

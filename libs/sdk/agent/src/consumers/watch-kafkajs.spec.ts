@@ -1,11 +1,12 @@
 /** Real consumers of kafkajs, alone and inside NestJS, on the broker named by KAFKA_BROKERS. */
 import 'reflect-metadata';
 import { randomUUID } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '@muster/testing';
 import { Controller, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { EventPattern, Transport } from '@nestjs/microservices';
-import kafkajs, { type ConsumerConfig, type ConsumerRunConfig } from 'kafkajs';
+import kafkajs, { type Consumer, type ConsumerConfig, type ConsumerRunConfig } from 'kafkajs';
 import { FakeBus } from '../../testing/fake-bus.js';
 import { Agent } from '../agent.js';
 import { AgentModule } from '../agent.module.js';
@@ -61,8 +62,10 @@ else
       await app.listen();
 
       const agent = app.get(Agent);
+      const byName = new Map<string, Consumer>();
       const consume = async (name: string, run: ConsumerRunConfig, retry: ConsumerConfig['retry'] = {}) => {
         const consumer = kafka.consumer({ ...inGroup(name), retry });
+        byName.set(name, consumer);
         if (name !== 'late') agent.watchConsumer(consumer);
         await consumer.connect();
         await consumer.subscribe({ topic, fromBeginning: true });
@@ -82,6 +85,24 @@ else
         }),
         consume('late', { eachMessage: () => gate.promise }),
         consume('failing', fails, { retries: 10_000, maxRetryTime: 300 }),
+        consume('unresolved', {
+          eachBatchAutoResolve: false,
+          eachBatch: (payload) =>
+            pause(100).then(() => void (payload.batch.firstOffset() === '0' && payload.resolveOffset('0'))),
+        }),
+        consume('backs-off', {
+          async eachMessage(payload) {
+            if (payload.message.offset !== '1') return;
+            setTimeout(payload.pause(), 3000).unref();
+            throw new Error('too many requests');
+          },
+        }),
+        consume('seeks', {
+          async eachMessage({ partition, message: { offset } }) {
+            await pause(100);
+            if (offset === '1') byName.get('seeks')?.seek({ topic, partition, offset });
+          },
+        }),
         consume('crashed', fails, { maxRetryTime: 300, restartOnFailure: () => Promise.resolve(false) }),
       ]);
       const checks = () => bus.beats.at(-1)?.vitals.checks ?? [];
@@ -91,6 +112,9 @@ else
           ['batch', false, /2 records wait; its handler hangs at offset 1$/],
           ['late', false, /its handler hangs at offset 0$/],
           ['failing', false, /offset 1 has failed \d+ times: no such customer$/],
+          ['unresolved', false, /offset 1 has failed \d+ times: its handler returns without resolving it$/],
+          ['backs-off', false, /offset 1 has failed \d+ times: too many requests$/],
+          ['seeks', false, /it has gone back to offset 1 \d+ times$/],
           ['crashed', false, /has crashed and does not restart: no such customer$/],
           ['paused', true, /^paused as kafkajs-/],
           ['well', true, /^idle as kafkajs-/],

@@ -1,7 +1,8 @@
 /** Tells the judge what a consumer of kafkajs does, through its public events and methods alone. */
 import type { TopicPartition } from '@muster/contracts';
-import { type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
-import type { ConsumerWatch, KafkaJsConsumer } from './port.js';
+import { BrokerQuestion } from './broker-question.js';
+import { placesIn, placesOf, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
+import type { ConsumerWatch, KafkaJsConsumer, WatchableConsumer } from './port.js';
 import { errorText, type Watch } from './watch.js';
 
 interface BatchEvent extends TopicPartition {
@@ -39,19 +40,13 @@ interface Consumer extends KafkaJsConsumer {
   disconnect: () => Promise<void>;
 }
 
-/** Brokers that take longer count as away. Shorter than the lead time with which the judge requests an answer. */
-const ANSWER_MS_MAX = 3000;
-const ASK_EVERY_MS = 2000;
-
-export function requireKafkaJs(consumer: KafkaJsConsumer): asserts consumer is Consumer {
+export function isKafkaJs(consumer: WatchableConsumer): consumer is Consumer {
   try {
-    if ('GROUP_JOIN' in consumer.events && typeof consumer.run === 'function') return;
+    return 'events' in consumer && 'GROUP_JOIN' in consumer.events && typeof consumer.run === 'function';
   } catch {
     // Look-alikes have no events, or throw when asked for them.
+    return false;
   }
-  throw new Error(
-    'watchConsumer takes what kafka.consumer() of kafkajs returns; for other clients use agent.consumerPort(group)',
-  );
 }
 
 export const watchKafkaJs = (consumer: Consumer, watch: Watch): ConsumerWatch => new KafkaJsWatch(consumer, watch);
@@ -60,19 +55,23 @@ class KafkaJsWatch implements ConsumerWatch {
   private readonly undo: (() => void)[] = [];
   /** Null when the consumer ran before it was watched: then only whole batches are seen. */
   private config: RunConfig | null = null;
-  private askedAtMs = -Infinity;
-  private isAsking = false;
+  private readonly brokers: BrokerQuestion;
 
   constructor(
     private readonly consumer: Consumer,
     private readonly watch: Watch,
   ) {
+    this.brokers = new BrokerQuestion(watch.judge, async () => {
+      const { groupId, state } = await consumer.describeGroup();
+      if (watch.judge.group === '') watch.begin(groupId);
+      return state.includes('Rebalance') ? 'rebalancing' : 'answering';
+    });
     this.wrapMethods();
     this.followGroup();
     this.followBatches();
     watch.beforeLook = () => {
-      watch.judge.paused(consumer.paused().flatMap(({ topic, partitions }) => placesOf(topic, partitions)));
-      if (watch.judge.wantsBrokersAsked) this.askBrokers();
+      watch.judge.paused(placesIn(consumer.paused()));
+      if (watch.judge.wantsBrokersAsked) this.brokers.ask();
     };
   }
 
@@ -137,7 +136,7 @@ class KafkaJsWatch implements ConsumerWatch {
       const work = judge.partition(topic, partition);
       work.endOffset = Number(highWatermark);
       if (this.config !== null) return;
-      if (judge.group === '') this.askBrokers();
+      if (judge.group === '') this.brokers.ask();
       // A batch that begins again without having ended has failed.
       if (work.inHand > 0) work.failed('');
       work.started(Number(firstOffset), batchSize);
@@ -146,25 +145,4 @@ class KafkaJsWatch implements ConsumerWatch {
       if (this.config === null) judge.partition(topic, partition).finished(Number(lastOffset));
     });
   }
-
-  /** One request at a time: kafkajs retries it while brokers are unreachable. */
-  private askBrokers(): void {
-    const { judge } = this.watch;
-    const sinceMs = performance.now() - this.askedAtMs;
-    if (this.isAsking && sinceMs > ANSWER_MS_MAX) judge.brokers('away');
-    if (this.isAsking || sinceMs < ASK_EVERY_MS) return;
-    this.isAsking = true;
-    this.askedAtMs = performance.now();
-    void this.consumer
-      .describeGroup()
-      .then(({ groupId, state }) => {
-        if (judge.group === '') this.watch.begin(groupId);
-        judge.brokers(state.includes('Rebalance') ? 'rebalancing' : 'answering');
-      })
-      .catch(() => judge.brokers('away'))
-      .finally(() => (this.isAsking = false));
-  }
 }
-
-const placesOf = (topic: string, partitions: readonly number[]): TopicPartition[] =>
-  partitions.map((partition) => ({ topic, partition }));

@@ -1,12 +1,10 @@
 /** Passes an application's reports about its consumer to the judge. */
-import { inspect } from 'node:util';
 import type { PartitionWork } from '@muster/consumption';
 import type { ConsumerPort, RecordPlace } from './port.js';
-import { errorText, type Watch } from './watch.js';
+import { errorText, requireGroup, type Watch } from './watch.js';
 
 export function portOf(group: string, watch: Watch): ConsumerPort {
-  if (typeof group !== 'string' || group === '')
-    throw new Error(`the group is ${inspect(group)}: give the id of the consumer group, such as 'billing'`);
+  requireGroup(group);
   const { judge } = watch;
   const workAt = ({ topic, partition, endOffset }: RecordPlace): PartitionWork => {
     const work = judge.partition(topic, Number(partition));
@@ -15,6 +13,7 @@ export function portOf(group: string, watch: Watch): ConsumerPort {
   };
   watch.begin(group);
   return {
+    joined: (memberId) => void (watch.memberId = String(memberId)),
     assigned: (partitions) => judge.assigned(partitions),
     paused: (partitions) => judge.paused(partitions),
     started: (at, records = 1) => workAt(at).started(Number(at.offset), records),

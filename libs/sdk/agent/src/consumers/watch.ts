@@ -3,12 +3,20 @@ import { inspect } from 'node:util';
 import { checkOf, ConsumerJudge, type ConsumerVerdict, type FetchWatch, LOOK_INSIDE_MS } from '@muster/consumption';
 import type { Logger } from '@muster/contracts';
 import type { CheckFunction } from '../vitals/checks.js';
-import type { WatchOptions } from './port.js';
+import type { ConsumerStatus, WatchOptions } from './port.js';
+
+export interface Enrolment {
+  /** Adds or takes away the check that carries the member id of a stuck consumer. */
+  sendMemberId(isWanted: boolean): void;
+  withdraw(): void;
+}
+
+const LIVENESS_GRACE_MS = 30_000;
 
 export interface WatchHost {
   readonly logger: Logger;
-  /** Adds a watch's check to the heartbeats and returns its remover. Null if that fails or the agent has stopped. */
-  enrol(watch: Watch, check: CheckFunction): (() => void) | null;
+  /** Adds a watch's check to the heartbeats. Null if the agent has stopped. */
+  enrol(watch: Watch, check: CheckFunction): Enrolment | null;
   /** Called at every evaluation while the consumer is stuck. */
   stuck(watch: Watch): void;
 }
@@ -20,7 +28,9 @@ export class Watch {
   /** Tells the judge what the client does not announce by itself. */
   beforeLook: () => void = () => undefined;
   private timer: NodeJS.Timeout | undefined;
-  private withdraw: (() => void) | null = null;
+  private enrolment: Enrolment | null = null;
+  /** Observed time for which a restart has been the cure; null while it is not. */
+  private curableMs: number | null = null;
   private isClosed = false;
 
   constructor(
@@ -28,29 +38,31 @@ export class Watch {
     fetches: FetchWatch,
     readonly options: WatchOptions,
   ) {
-    const { patienceMs = 0, remedy, ...others } = options;
-    const [unknown] = Object.keys(others);
-    if (unknown !== undefined)
-      throw new Error(`a watched consumer has no option ${unknown}: there are patienceMs and remedy`);
-    if (remedy !== undefined && remedy !== 'exit' && typeof remedy !== 'function')
-      throw new Error(`remedy is ${inspect(remedy)}: give it 'exit', or a function that replaces the consumer`);
-    if (!Number.isFinite(patienceMs) || patienceMs < 0)
-      throw new Error(`patienceMs is ${inspect(patienceMs)}: give it a number of milliseconds, such as 60000`);
-    this.judge = new ConsumerJudge(fetches, patienceMs);
+    requireWatchOptions(options);
+    this.judge = new ConsumerJudge(fetches, options.patienceMs);
+  }
+
+  get status(): ConsumerStatus {
+    const graceMs = this.options.livenessGraceMs ?? LIVENESS_GRACE_MS;
+    return {
+      group: this.judge.group,
+      ...this.verdict,
+      needsRestart: this.curableMs !== null && this.curableMs >= graceMs,
+    };
   }
 
   begin(group: string): void {
-    if (this.isClosed || this.withdraw !== null) return;
+    if (this.isClosed || this.enrolment !== null) return;
     this.judge.group = group;
-    this.withdraw = this.host.enrol(this, () => checkOf(this.verdict, this.memberId));
-    if (this.withdraw !== null) this.timer = setInterval(() => this.look(), LOOK_INSIDE_MS).unref();
+    this.enrolment = this.host.enrol(this, () => checkOf(this.verdict, this.memberId));
+    if (this.enrolment !== null) this.timer = setInterval(() => this.look(), LOOK_INSIDE_MS).unref();
   }
 
   /** The application stopped its consumer, and may run it again. */
   rest(): void {
     clearInterval(this.timer);
-    this.withdraw?.();
-    this.withdraw = null;
+    this.enrolment?.withdraw();
+    this.enrolment = this.curableMs = null;
     this.judge.joining();
     this.judge.assigned([]);
     this.verdict = { state: 'joining' };
@@ -65,7 +77,10 @@ export class Watch {
     const { group } = this.judge;
     const wasStuck = this.verdict.state === 'stuck';
     this.beforeLook();
+    if (this.enrolment === null) return;
     const verdict = (this.verdict = this.judge.look(performance.now()));
+    this.curableMs = this.judge.needsRestart ? (this.curableMs ?? -LOOK_INSIDE_MS) + LOOK_INSIDE_MS : null;
+    this.enrolment?.sendMemberId(verdict.state === 'stuck' && this.memberId !== null);
     if (verdict.state !== 'stuck') {
       if (wasStuck) this.host.logger.info({ group }, 'the consumer is no longer stuck');
       return;
@@ -74,6 +89,25 @@ export class Watch {
       this.host.logger.warn({ group, cause: verdict.cause, reason: verdict.reason }, 'a consumer is stuck');
     this.host.stuck(this);
   }
+}
+
+export function requireWatchOptions({ patienceMs, livenessGraceMs, remedy, group, ...others }: WatchOptions): void {
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined)
+    throw new Error(
+      `a watched consumer has no option ${unknown}: there are patienceMs, remedy, livenessGraceMs and group`,
+    );
+  if (remedy !== undefined && remedy !== 'exit' && typeof remedy !== 'function')
+    throw new Error(`remedy is ${inspect(remedy)}: give it 'exit', or a function that replaces the consumer`);
+  if (group !== undefined) requireGroup(group);
+  for (const [name, ms = 0] of Object.entries({ patienceMs, livenessGraceMs }))
+    if (!Number.isFinite(ms) || ms < 0)
+      throw new Error(`${name} is ${inspect(ms)}: give it a number of milliseconds, such as 60000`);
+}
+
+export function requireGroup(group: string): void {
+  if (typeof group !== 'string' || group === '')
+    throw new Error(`the group is ${inspect(group)}: give the id of the consumer group, such as 'billing'`);
 }
 
 /** Handlers throw anything; NestJS throws plain objects with a message. */

@@ -7,6 +7,7 @@ import { type MessageBus, type RecordBatch, RetryLater, type SubscribeOptions } 
 import { until } from '@muster/testing';
 import { recorder } from '../../testing/agents.js';
 import type { CheckFunction } from '../vitals/checks.js';
+import { Remedies } from './remedies.js';
 import { Watches } from './watches.js';
 
 const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };
@@ -31,9 +32,13 @@ function watching(coordinators: string[] = []) {
     token: () => 'secret',
     leave: () => Promise.resolve(),
   };
-  const watches = new Watches(host, (name, check) => {
-    checks.set(name, check);
-    return () => void checks.delete(name);
+  const remedies = new Remedies(host);
+  const watches = new Watches(logger, {
+    registerCheck(name, check) {
+      checks.set(name, check);
+      return () => void checks.delete(name);
+    },
+    remedy: (watch) => void remedies.consider(watch),
   });
   const after = (seconds: number) => {
     jest.advanceTimersByTime(seconds * 1000);
@@ -57,9 +62,19 @@ test.each([7, '7', 7n])('the port takes the offset %p, and leaves no check or ti
   expect([after(1), jest.getTimerCount()]).toEqual([{}, 0]);
 });
 
+test('the member id of a stuck consumer goes on in a check of its own', () => {
+  const { watches, after } = watching();
+  const port = watches.port('billing', {});
+  port.joined('m-1');
+  port.started({ ...AT, offset: 0 });
+  expect(after(8)).toMatchObject({ 'consumes:billing': { ok: false }, 'joined:billing': { ok: true, detail: 'm-1' } });
+  port.progress({ ...AT, offset: 0 });
+  expect(after(1)).toEqual({ 'consumes:billing': { ok: true, detail: 'flowing as m-1' } });
+});
+
 test('what cannot be watched is refused with the cause', () => {
   const { watches } = watching();
-  expect(() => watches.kafkaJs({} as never, {})).toThrow('for other clients use agent.consumerPort');
+  expect(() => watches.consumer({} as never, {})).toThrow('for other clients use consumerPort');
   expect(() => watches.port('', {})).toThrow('give the id of the consumer group');
   expect(() => watches.port('a', { patienceMs: Number.NaN })).toThrow('patienceMs is NaN');
   expect(() => watches.port('a', { remedy: 'restart' as never })).toThrow("remedy is 'restart'");

@@ -1,73 +1,116 @@
-/** The watched consumers of one agent. Made when the first is watched. */
-import { checkNameOf } from '@muster/consumption';
+/** The watched consumers of one process. With an agent they are checks in its heartbeats; without, they are only judged. */
+import { checkNameOf, type FetchWatch, idCheckNameOf } from '@muster/consumption';
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { CheckFunction } from '../vitals/checks.js';
-import type { ConsumerPort, ConsumerWatch, KafkaJsConsumer, WatchOptions } from './port.js';
-import { Remedies, type RemedyHost } from './remedies.js';
+import type { ConsumerPort, ConsumerStatus, ConsumerWatch, WatchableConsumer, WatchOptions } from './port.js';
 import { watchedSubscribe } from './watch-bus.js';
-import { requireKafkaJs, watchKafkaJs } from './watch-kafkajs.js';
+import { isConfluent, watchConfluent } from './watch-confluent.js';
+import { isKafkaJs, watchKafkaJs } from './watch-kafkajs.js';
+import { isPlatformatic, watchPlatformatic } from './watch-platformatic.js';
 import { portOf } from './watch-port.js';
-import { errorText, Watch, type WatchHost } from './watch.js';
+import { type Enrolment, errorText, Watch, type WatchHost } from './watch.js';
+
+/** What an agent does for its watches. */
+export interface WatchingMember {
+  registerCheck(name: string, check: CheckFunction): () => void;
+  /** Called at every evaluation while the consumer is stuck. */
+  remedy(watch: Watch): void;
+}
+
+export const NO_REMEDY = 'remedy needs an agent, because coordinators give out the turns: use agent.watchConsumer()';
+
+const nothing = (): void => undefined;
 
 export class Watches implements WatchHost {
-  readonly logger: Logger;
-  private readonly remedies: Remedies;
   private readonly byCheck = new Map<string, Watch>();
   private readonly byConsumer = new WeakMap<object, ConsumerWatch>();
   private isClosed = false;
 
   constructor(
-    host: RemedyHost,
-    private readonly registerCheck: (name: string, check: CheckFunction) => () => void,
-  ) {
-    this.logger = host.logger;
-    this.remedies = new Remedies(host);
-  }
+    readonly logger: Logger,
+    private readonly member: WatchingMember | null,
+  ) {}
 
-  kafkaJs(consumer: KafkaJsConsumer, options: WatchOptions): ConsumerWatch {
-    requireKafkaJs(consumer);
+  consumer(consumer: WatchableConsumer, options: WatchOptions): ConsumerWatch {
+    const begin = this.watcherOf(consumer, options);
     this.byConsumer.get(consumer)?.close();
-    const watch = watchKafkaJs(consumer, new Watch(this, 'reported', options));
+    const watch = begin();
     this.byConsumer.set(consumer, watch);
     return watch;
   }
 
   port(group: string, options: WatchOptions): ConsumerPort {
-    return portOf(group, new Watch(this, 'inferred', options));
+    return portOf(group, this.watch('inferred', options));
   }
 
   /** The bus replaces a consumer whose fetches have ended, so only handlers are watched. */
   bus(bus: MessageBus, options: WatchOptions): MessageBus['subscribe'] {
-    return (subscription) => watchedSubscribe(bus, subscription, new Watch(this, 'unwatched', options));
+    return (subscription) => watchedSubscribe(bus, subscription, this.watch('unwatched', options));
   }
 
-  enrol(watch: Watch, check: CheckFunction): (() => void) | null {
+  statuses(): ConsumerStatus[] {
+    return [...this.byCheck.values()].map(({ status }) => status);
+  }
+
+  enrol(watch: Watch, check: CheckFunction): Enrolment | null {
     if (this.isClosed) return null;
     const { group } = watch.judge;
     this.crashedIn(group)?.rest();
     let ordinal = 1;
     while (this.byCheck.has(checkNameOf(group, ordinal))) ordinal++;
     const name = checkNameOf(group, ordinal);
-    try {
-      const unregister = this.registerCheck(name, check);
-      this.byCheck.set(name, watch);
-      return () => {
+    const unregister = this.register(group, name, check);
+    this.byCheck.set(name, watch);
+    let unregisterId: (() => void) | null = null;
+    const sendMemberId = (isWanted: boolean): void => {
+      if (isWanted)
+        unregisterId ??= this.register(group, idCheckNameOf(name), () => ({ ok: true, detail: watch.memberId ?? '' }));
+      else {
+        unregisterId?.();
+        unregisterId = null;
+      }
+    };
+    return {
+      sendMemberId,
+      withdraw: () => {
+        sendMemberId(false);
         unregister();
         this.byCheck.delete(name);
-      };
-    } catch (error) {
-      this.logger.error({ group, error: errorText(error) }, 'a consumer cannot be watched');
-      return null;
-    }
+      },
+    };
   }
 
   stuck(watch: Watch): void {
-    void this.remedies.consider(watch);
+    this.member?.remedy(watch);
   }
 
   close(): void {
     this.isClosed = true;
     for (const watch of this.byCheck.values()) watch.close();
+  }
+
+  private watcherOf(consumer: WatchableConsumer, options: WatchOptions): () => ConsumerWatch {
+    if (isKafkaJs(consumer)) return () => watchKafkaJs(consumer, this.watch('reported', options));
+    if (isConfluent(consumer)) return () => watchConfluent(consumer, this.watch('unwatched', options));
+    if (isPlatformatic(consumer)) return () => watchPlatformatic(consumer, this.watch('unwatched', options));
+    throw new Error(
+      'watchConsumer takes a consumer of kafkajs, @confluentinc/kafka-javascript (its KafkaJS interface) or @platformatic/kafka; for other clients use consumerPort(group)',
+    );
+  }
+
+  private watch(fetches: FetchWatch, options: WatchOptions): Watch {
+    if (this.member === null && options.remedy !== undefined) throw new Error(NO_REMEDY);
+    return new Watch(this, fetches, options);
+  }
+
+  /** A consumer for which the heartbeats have no room is still judged. */
+  private register(group: string, name: string, check: CheckFunction): () => void {
+    try {
+      return this.member?.registerCheck(name, check) ?? nothing;
+    } catch (error) {
+      this.logger.error({ group, error: errorText(error) }, 'a consumer cannot be watched by the cluster');
+      return nothing;
+    }
   }
 
   /** Applications answer a crash with a new consumer, which takes the place of the old one. */

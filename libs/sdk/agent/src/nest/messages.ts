@@ -1,12 +1,17 @@
 /**
- * Counts the messages that the handlers of a NestJS application finish. It wraps the methods: an interceptor would not
- * reach the microservices of a hybrid application, and the transport sees only masked errors.
+ * Counts the messages that the handlers of a NestJS application finish, and keeps their errors. It wraps the methods: an
+ * interceptor would not reach the microservices of a hybrid application, and the transport sees only masked errors.
  */
 import type { ModulesContainer } from '@nestjs/core';
+import { currentAttempt } from '../consumers/masked-errors.js';
 
 type Handler = (this: object, ...args: unknown[]) => unknown;
 type Count = (ok: boolean) => void;
 type Fields = Readonly<Partial<Record<string, unknown>>>;
+interface Outcome {
+  succeeded(): void;
+  failed(error: unknown): void;
+}
 interface Observer {
   next(value: unknown): void;
   error(error: unknown): void;
@@ -26,13 +31,23 @@ const reflect = Reflect as unknown as { getMetadata(key: string, target: object)
 const counts = new WeakMap<object, Count>();
 const wrappers = new WeakSet<object>();
 
+const controllersOf = (modules: ModulesContainer) =>
+  [...modules.values()].flatMap((one) => [...one.controllers.values()]);
+const prototypesOf = (modules: ModulesContainer): object[] =>
+  controllersOf(modules).flatMap(({ metatype }) => (metatype?.prototype as object | undefined) ?? []);
+
 /** Call it before Nest binds the handlers. Returns a function to call once the controllers exist. */
 export function countMessages(modules: ModulesContainer, Observable: StreamClass, count: Count): () => void {
-  const controllers = [...modules.values()].flatMap((one) => [...one.controllers.values()]);
-  for (const { metatype } of controllers) {
-    const prototype = metatype?.prototype as Record<string, unknown> | undefined;
-    if (prototype === undefined) continue;
-    counts.set(prototype, count);
+  wrapHandlers(modules, Observable);
+  for (const prototype of prototypesOf(modules)) counts.set(prototype, count);
+  return () => {
+    for (const { instance } of controllersOf(modules)) if (instance) counts.set(instance as object, count);
+  };
+}
+
+/** Call it before Nest binds the handlers. */
+export function wrapHandlers(modules: ModulesContainer, Observable: StreamClass): void {
+  for (const prototype of prototypesOf(modules))
     for (const [name, handler] of handlersOf(prototype))
       if (!wrappers.has(handler))
         Object.defineProperty(prototype, name, {
@@ -40,10 +55,6 @@ export function countMessages(modules: ModulesContainer, Observable: StreamClass
           writable: true,
           configurable: true,
         });
-  }
-  return () => {
-    for (const { instance } of controllers) if (instance) counts.set(instance as object, count);
-  };
 }
 
 function handlersOf(prototype: object): [string, Handler][] {
@@ -60,14 +71,22 @@ function handlersOf(prototype: object): [string, Handler][] {
 function counted(handler: Handler, Observable: StreamClass): Handler {
   const wrapper: Handler = function (...args) {
     const count = counts.get(this) ?? counts.get(Object.getPrototypeOf(this ?? {}) as object);
-    if (count === undefined) return handler.apply(this, args);
+    const attempt = currentAttempt();
+    if (count === undefined && attempt === undefined) return handler.apply(this, args);
+    const outcome: Outcome = {
+      succeeded: () => count?.(true),
+      failed(error) {
+        if (attempt !== undefined) attempt.error = error;
+        count?.(!isFault(error));
+      },
+    };
     const fail = (error: unknown): never => {
-      count(!isFault(error));
+      outcome.failed(error);
       throw error;
     };
     const end = (result: unknown): unknown => {
-      if (result instanceof Observable) return new Observable((to) => result.subscribe(countedInto(to, count)));
-      count(true);
+      if (result instanceof Observable) return new Observable((to) => result.subscribe(observedInto(to, outcome)));
+      outcome.succeeded();
       return result;
     };
     try {
@@ -83,14 +102,14 @@ function counted(handler: Handler, Observable: StreamClass): Handler {
   return Object.defineProperties(wrapper, { name: { value: handler.name }, length: { value: handler.length } });
 }
 
-const countedInto = (to: Observer, count: Count): Observer => ({
+const observedInto = (to: Observer, outcome: Outcome): Observer => ({
   next: (value) => to.next(value),
   error(error) {
-    count(!isFault(error));
+    outcome.failed(error);
     to.error(error);
   },
   complete() {
-    count(true);
+    outcome.succeeded();
     to.complete();
   },
 });

@@ -56,5 +56,10 @@ export class ProcessVitals {
 /** Three decimals are more than the readings are good for, and a beat is read by people too. */
 function rounded(vitals: ProcessReadings): ProcessReadings {
   const round = (value: number): number => Math.round(value * 1000) / 1000;
-  return { cpuProcess: round(vitals.cpuProcess), cpuHost: round(vitals.cpuHost), memory: round(vitals.memory) };
+  return {
+    ...vitals,
+    cpuProcess: round(vitals.cpuProcess),
+    cpuHost: round(vitals.cpuHost),
+    memory: round(vitals.memory),
+  };
 }

@@ -1,0 +1,29 @@
+/** Finds out whether the brokers answer a consumer, by a request of its own client. */
+import type { BrokerAnswer, ConsumerJudge } from '@muster/consumption';
+
+/** Brokers that take longer count as away. Shorter than the lead time with which the judge requests an answer. */
+export const ANSWER_MS_MAX = 3000;
+const ASK_EVERY_MS = 2000;
+
+export class BrokerQuestion {
+  private askedAtMs = -Infinity;
+  private isAsking = false;
+
+  constructor(
+    private readonly judge: ConsumerJudge,
+    private readonly request: () => Promise<BrokerAnswer>,
+  ) {}
+
+  /** One request at a time: clients retry it while brokers are unreachable. */
+  ask(): void {
+    const sinceMs = performance.now() - this.askedAtMs;
+    if (this.isAsking && sinceMs > ANSWER_MS_MAX) this.judge.brokers('away');
+    if (this.isAsking || sinceMs < ASK_EVERY_MS) return;
+    this.isAsking = true;
+    this.askedAtMs = performance.now();
+    void this.request()
+      .catch(() => 'away' as const)
+      .then((answer) => this.judge.brokers(answer))
+      .finally(() => (this.isAsking = false));
+  }
+}

@@ -1,0 +1,59 @@
+/** Tells the judge what a consumer of `@confluentinc/kafka-javascript` does. It has no events, so it is polled. */
+import type { TopicPartition } from '@muster/contracts';
+import { ANSWER_MS_MAX, BrokerQuestion } from './broker-question.js';
+import { placesIn, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
+import type { ConfluentConsumer, ConsumerWatch, WatchableConsumer } from './port.js';
+import type { Watch } from './watch.js';
+
+interface Consumer extends ConfluentConsumer {
+  paused(): Parameters<typeof placesIn>[0];
+  committed(partitions: readonly TopicPartition[], timeoutMs: number): Promise<unknown>;
+  run: (config?: RunConfig) => Promise<void>;
+  disconnect: () => Promise<void>;
+}
+
+export const isConfluent = (consumer: WatchableConsumer): consumer is Consumer =>
+  ['run', 'assignment', 'paused', 'committed'].every(
+    (name) => typeof Reflect.get(Object(consumer), name) === 'function',
+  );
+
+export function watchConfluent(consumer: Consumer, watch: Watch): ConsumerWatch {
+  const { judge } = watch;
+  const { group } = watch.options;
+  if (group === undefined)
+    throw new Error(
+      "a consumer of @confluentinc/kafka-javascript does not tell its group: add the option { group: 'billing' }",
+    );
+  if (heldBy(consumer).length > 0) throw new Error('this consumer runs already: watch it before run()');
+  const brokers = new BrokerQuestion(judge, async () => {
+    const some = heldBy(consumer).slice(0, 1);
+    if (some.length > 0) await consumer.committed(some, ANSWER_MS_MAX);
+    return 'answering';
+  });
+  watch.beforeLook = () => {
+    judge.assigned(heldBy(consumer));
+    judge.paused(placesIn(consumer.paused()));
+    if (judge.wantsBrokersAsked) brokers.ask();
+  };
+  const { run, disconnect } = consumer;
+  consumer.run = async (config = {}) => {
+    await run.call(consumer, watchedHandlers(config, judge));
+    watch.begin(group);
+  };
+  consumer.disconnect = () => disconnect.call(consumer).then(() => watch.rest());
+  return {
+    close() {
+      Object.assign(consumer, { run, disconnect });
+      watch.close();
+    },
+  };
+}
+
+function heldBy(consumer: Consumer): readonly TopicPartition[] {
+  try {
+    return consumer.assignment();
+  } catch {
+    // It is not connected.
+    return [];
+  }
+}

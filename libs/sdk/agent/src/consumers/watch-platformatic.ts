@@ -1,0 +1,76 @@
+/** Tells the judge what a consumer of `@platformatic/kafka` does. It has no handler: the reader of its streams is watched. */
+import type { EventEmitter } from 'node:events';
+import type { Readable } from 'node:stream';
+import { ANSWER_MS_MAX } from './broker-question.js';
+import { placesIn } from './kafkajs-handlers.js';
+import type { ConsumerWatch, PlatformaticConsumer, WatchableConsumer } from './port.js';
+import { StreamReading } from './stream-reading.js';
+import type { Watch } from './watch.js';
+
+type Consumed = (error: unknown, stream?: Readable) => void;
+
+interface Consumer extends PlatformaticConsumer, EventEmitter {
+  readonly assignments: Parameters<typeof placesIn>[0] | null;
+  readonly streamsCount: number;
+  readonly closed: boolean;
+  consume: (options: unknown, callback?: Consumed) => Promise<Readable> | undefined;
+}
+
+export const isPlatformatic = (consumer: WatchableConsumer): consumer is Consumer =>
+  typeof Reflect.get(Object(consumer), 'consume') === 'function' && 'streamsCount' in consumer && 'groupId' in consumer;
+
+export function watchPlatformatic(consumer: Consumer, watch: Watch): ConsumerWatch {
+  if (consumer.streamsCount > 0) throw new Error('this consumer reads already: watch it before consume()');
+  const { judge } = watch;
+  const readings = new Set<StreamReading>();
+  const heartbeats = followHeartbeats(consumer);
+  const follow = (stream: Readable): Readable => {
+    const reading = new StreamReading(stream, judge, (fault) => {
+      readings.delete(reading);
+      // Without a stream the consumer keeps its partitions, and nobody reads them.
+      if (fault !== null && readings.size === 0) judge.crashed(fault);
+      else if (readings.size === 0) watch.rest();
+    });
+    readings.add(reading);
+    watch.begin(consumer.groupId);
+    return stream;
+  };
+  watch.beforeLook = () => {
+    watch.memberId = consumer.memberId === '' ? null : consumer.memberId;
+    if (consumer.closed) return watch.rest();
+    if (readings.size === 0) return;
+    const held = placesIn(consumer.assignments ?? []);
+    judge.assigned(held);
+    judge.paused([...readings].filter((reading) => reading.restsOnPurpose()).length === readings.size ? held : []);
+    if (judge.wantsBrokersAsked && heartbeats.areFailing()) judge.brokers('away');
+  };
+  const { consume } = consumer;
+  consumer.consume = (options, callback) =>
+    callback === undefined
+      ? consume.call(consumer, options)?.then(follow)
+      : consume.call(consumer, options, (error, stream) => callback(error, stream && follow(stream)));
+  return {
+    close() {
+      consumer.consume = consume;
+      heartbeats.stop();
+      watch.close();
+    },
+  };
+}
+
+/** Its heartbeats go on beside the reader, so they tell whether the brokers answer. */
+function followHeartbeats(consumer: Consumer): { areFailing(): boolean; stop(): void } {
+  let unansweredSinceMs = Infinity;
+  const sent = (): void => void (unansweredSinceMs = Math.min(unansweredSinceMs, performance.now()));
+  const answered = (): void => void (unansweredSinceMs = Infinity);
+  const listeners = [
+    ['consumer:heartbeat:start', sent],
+    ['consumer:heartbeat:end', answered],
+    ['consumer:group:join', answered],
+  ] as const;
+  for (const [name, listener] of listeners) consumer.on(name, listener);
+  return {
+    areFailing: () => performance.now() - unansweredSinceMs > ANSWER_MS_MAX,
+    stop: () => listeners.forEach(([name, listener]) => consumer.off(name, listener)),
+  };
+}
