@@ -41,6 +41,7 @@ x-environment: &environment
 x-coordinator-environment: &coordinator-environment
   <<: *environment
   MUSTER_GROUPS_KAFKA: kafka:9092
+  MUSTER_GROUPS_REMOVE_CRASHED: 'true'
   MUSTER_HTTP_PORT: 8081
   MUSTER_ACCESS_PUBLISHED_ON: ${COORDINATOR_HOST:-127.0.0.1}
   MUSTER_RAFT_PORT: 7081

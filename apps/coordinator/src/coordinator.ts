@@ -34,8 +34,10 @@ import type { GroupCredentials } from './connections/group-credentials.js';
 import { groupOptions } from './connections/group-options.js';
 import { laneLimit } from './connections/lane-limit.js';
 import { passOn } from './connections/leader-client.js';
+import { haveLost } from './connections/peer-lanes.js';
 import { observeGroups } from './consumer-groups/group-metrics.js';
-import { GroupWatch, readersOf } from './consumer-groups/group-watch.js';
+import { GroupWatch, readersOf, removingIn } from './consumer-groups/group-watch.js';
+import { HandOver } from './consumer-groups/hand-over.js';
 import { Detection, type DetectionOptions } from './detection/detection.js';
 import { CoordinatorMetrics } from './metrics/metrics.js';
 import { observeState } from './metrics/state-metrics.js';
@@ -91,6 +93,7 @@ export class Coordinator {
   readonly vouched: AuthenticatedMembers;
   readonly agent: Agent;
   readonly consumerGroups: GroupWatch;
+  private handOver: HandOver | null = null;
   private readonly publisher: Publisher;
   private readonly partitions: HeartbeatPartitions;
   private readonly clock: Clock;
@@ -200,8 +203,10 @@ export class Coordinator {
   /** Does not wait for a leader: everything but verdicts works without one. */
   async start(): Promise<void> {
     const { cluster } = this;
+    if (removingIn(this.parts.config.groups).length > 0) this.handOver = this.handOverOf();
     cluster.listen((changes) => {
       this.lanes.follow(changes);
+      this.handOver?.follow(changes);
       for (const change of changes) if (change.kind === 'removed') this.vouched.forget(change.nodeId);
       // Only the leader counts, so each change is counted once.
       if (cluster.mandate().isLeader) this.metrics.detection.changed(changes);
@@ -232,6 +237,7 @@ export class Coordinator {
   }
 
   private async closeOnce(): Promise<void> {
+    this.handOver?.close();
     this.consumerGroups.close();
     await this.cluster.handOver();
     await this.lastWords();
@@ -301,8 +307,34 @@ export class Coordinator {
     });
   }
 
+  private handOverOf(): HandOver {
+    const { cluster, detection, clock } = this;
+    const { nodeId, logger, clientTls } = this.parts;
+    const livingPeers = (): string[] =>
+      this.group
+        .status()
+        .peers.filter(
+          (peer) =>
+            peer.nodeId !== nodeId && isLive(cluster.membership.member(peer.nodeId)?.record.status ?? 'JOINING'),
+        )
+        .map(({ httpUrl }) => httpUrl);
+    return new HandOver({
+      cluster,
+      detection,
+      members: () => this.views.members(),
+      kafkas: () => this.consumerGroups.removing,
+      haveOthersLost: (member) => haveLost(livingPeers(), member, { token: this.token(), tls: clientTls }),
+      clock,
+      logger,
+    });
+  }
+
+  private token(): string | undefined {
+    return this.parts.credentials.secrets.slice(0, 1).map(coordinatorToken)[0];
+  }
+
   private ownAgent(): Agent {
-    const { config, nodeId, httpUrl, bus, metrics, logger, credentials, onIncarnation } = this.parts;
+    const { config, nodeId, httpUrl, bus, metrics, logger, onIncarnation } = this.parts;
     return new Agent({
       nodeId,
       service: 'coordinator',
@@ -319,7 +351,7 @@ export class Coordinator {
       }),
       // No lane to ourselves: our own beats are delivered locally.
       coordinators: () => this.others(),
-      token: () => credentials.secrets.slice(0, 1).map(coordinatorToken)[0],
+      token: () => this.token(),
       tls: config.tls,
       knownIncarnation: () => this.detection.incarnation(nodeId),
       // No worker thread: while the main loop is stalled, this coordinator judges nobody, so there is nobody to report
@@ -346,7 +378,14 @@ function groupWatchOf(
   views: Views,
 ): GroupWatch {
   const readers = readersOf(config.groups, nodeId, logger);
-  const watch = new GroupWatch({ readers, prefix: config.kafka.prefix, members: () => views.members(), clock, logger });
+  const watch = new GroupWatch({
+    readers,
+    removingIn: removingIn(config.groups),
+    prefix: config.kafka.prefix,
+    members: () => views.members(),
+    clock,
+    logger,
+  });
   observeGroups(metrics, watch);
   return watch;
 }

@@ -40,7 +40,6 @@ const LAG_MAX = 10_000;
 const DISK_FREE_BYTES_MIN = 250_000_000;
 /** As in the alert `MusterBusAway`. */
 const CANARY_SECONDS_MAX = 10;
-/** Members that are named in one line. */
 
 export function diagnose(
   status: ClusterStatus,

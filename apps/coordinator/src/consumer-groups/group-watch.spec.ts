@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { beat } from '../../testing/beats.js';
 import { SimClock, turns } from '../../testing/sim-clock.js';
 import { observeGroups } from './group-metrics.js';
-import { GroupWatch } from './group-watch.js';
+import { GroupWatch, removingIn } from './group-watch.js';
 import type { Reader } from './kafka-watch.js';
 import { groups } from './settings.js';
 
@@ -23,12 +23,13 @@ function stallingKafka(): Reader {
         { topic: 'orders', partition: 3, committed: Math.min(50, end), log: { start: 0, end }, owner },
       ];
       return Promise.resolve({
-        groups: [{ group: 'billing', phase: 'settled', partitions }],
+        groups: [{ group: 'billing', phase: 'settled', partitions, mayRemove: false }],
         isComplete: true,
         problem: '',
       });
     },
     resolve: (doubts) => Promise.resolve(doubts.forEach((it) => it.resolve({ offset: it.position, isRecord: true }))),
+    remove: () => Promise.resolve('absent'),
     close: quiet,
   };
 }
@@ -45,6 +46,7 @@ test('while it leads, a coordinator blames the owner of a stuck partition, whate
   ]);
   const watch = new GroupWatch({
     readers,
+    removingIn: ['main'],
     prefix: '',
     clock,
     logger,
@@ -59,7 +61,10 @@ test('while it leads, a coordinator blames the owner of a stuck partition, whate
   ]);
   expect(watch.amend(beat({ nodeId: 'node-2' })).vitals.checks).toEqual([]);
   expect(watch.view('billing')).toMatchObject({
-    kafkas: [{ problem: '' }, { name: 'edge', problem: 'no such file' }],
+    kafkas: [
+      { problem: '', handOver: { problem: expect.stringContaining('group "billing": allow Read on it') } },
+      { name: 'edge', problem: 'no such file' },
+    ],
     groups: [{ state: 'stuck', partitions: [{ partition: 3, owner: { nodeId: 'node-1' } }] }],
   });
   expect((await registry.metrics()).split('\n')).toEqual(
@@ -99,6 +104,13 @@ describe('groups.kafka', () => {
     ['main=a:1,edge=c:3', { main: { brokers: ['a:1'] }, edge: { brokers: ['c:3'] } }],
     ['main=a:1,b:2, edge=kafka://c:3', { main: { brokers: ['a:1', 'b:2'] }, edge: { brokers: ['c:3'] } }],
   ])('reads %s', (text, expected) => expect(load({ MUSTER_GROUPS_KAFKA: text })).toMatchObject(expected));
+
+  test('members are removed where it is allowed, and that needs a Kafka', () => {
+    const kafka = { main: 'a:1', edge: { brokers: 'b:2', removeCrashed: false } };
+    expect(removingIn(groups.parse({ kafka, removeCrashed: true }))).toEqual(['main']);
+    expect(removingIn(groups.parse({ kafka }))).toEqual([]);
+    expect(() => load({ MUSTER_GROUPS_REMOVE_CRASHED: 'true' })).toThrow('needs groups.kafka');
+  });
 
   test('takes a log-in from a file, and says what is wrong without showing the password', () => {
     expect(fromFile('{ main: { brokers: "a:1", username: ada, password: hush } }')).toMatchObject({

@@ -8,6 +8,8 @@ import type { GroupsSettings } from './settings.js';
 
 export interface GroupWatchOptions {
   readonly readers: ReadonlyMap<string, () => Reader>;
+  /** The Kafkas from whose groups crashed members are removed. */
+  readonly removingIn?: readonly string[];
   /** `kafka.prefix`. */
   readonly prefix: string;
   readonly members: () => Iterable<ReportingMember>;
@@ -29,13 +31,17 @@ export class GroupWatch {
     return this.turns !== null;
   }
 
+  get removing(): readonly KafkaWatch[] {
+    return this.kafkas.filter(({ name }) => this.options.removingIn?.includes(name));
+  }
+
   lead(isLeader: boolean): void {
     if (this.isClosed || isLeader === this.isLeading) return;
-    const { readers, clock, logger } = this.options;
+    const { readers, prefix, clock, logger } = this.options;
     const recognise = () => this.reports().recognise;
     for (const kafka of this.kafkas) kafka.close();
     this.kafkas = isLeader
-      ? [...readers].map(([name, open]) => new KafkaWatch({ name, open, recognise, clock, logger }))
+      ? [...readers].map(([name, open]) => new KafkaWatch({ name, open, recognise, prefix, clock, logger }))
       : [];
     this.turns = isLeader ? new RemedyTurns(clock.nowMs()) : null;
   }
@@ -56,7 +62,11 @@ export class GroupWatch {
 
   /** With a name: only the groups of that name, and their partitions. */
   view(name: string | null = null): ConsumerGroups {
-    const kafkas = this.kafkas.map((kafka) => ({ name: kafka.name, problem: kafka.judge.problem }));
+    const kafkas = this.kafkas.map((kafka) => ({
+      name: kafka.name,
+      problem: kafka.judge.problem,
+      ...(this.removing.includes(kafka) ? { handOver: { problem: kafka.handOverProblem } } : {}),
+    }));
     const groups = this.reports().merged(this.kafkas.flatMap((kafka) => kafka.groups));
     if (name === null) return { kafkas, groups };
     const partitionsIn = (kafka: string | null) =>
@@ -83,10 +93,18 @@ export class GroupWatch {
   }
 }
 
-export const readersOf = ({ kafka }: GroupsSettings, clientId: string, logger: Logger): GroupWatchOptions['readers'] =>
+export const removingIn = ({ kafka, removeCrashed }: GroupsSettings): string[] =>
+  Object.keys(kafka).filter((name) => kafka[name]?.removeCrashed ?? removeCrashed);
+
+export const readersOf = (groups: GroupsSettings, clientId: string, logger: Logger): GroupWatchOptions['readers'] =>
   new Map(
-    Object.entries(kafka).map(([name, settings]) => [
+    Object.entries(groups.kafka).map(([name, settings]) => [
       name,
-      () => new GroupReader(settings.brokers, { clientId, logger, kafka: kafkaOptions(settings) }),
+      () =>
+        new GroupReader(
+          settings.brokers,
+          { clientId, logger, kafka: kafkaOptions(settings) },
+          removingIn(groups).includes(name),
+        ),
     ]),
   );

@@ -1,16 +1,25 @@
 /** Asks one Kafka about its groups, round after round, for as long as this coordinator leads. */
-import { KafkaJudge, LOOK_OUTSIDE_MS, type Recognise } from '@muster/consumption';
+import {
+  isReportedAs,
+  KafkaJudge,
+  LOOK_OUTSIDE_MS,
+  missingRightText,
+  type Recognise,
+  type Removal,
+} from '@muster/consumption';
 import type { ConsumerGroup, Logger } from '@muster/contracts';
 import type { GroupReader } from '@muster/messaging';
 import type { Clock } from '../time/clock.js';
 
-export type Reader = Pick<GroupReader, 'read' | 'resolve' | 'close'>;
+export type Reader = Pick<GroupReader, 'read' | 'resolve' | 'remove' | 'close'>;
 
 export interface KafkaWatchOptions {
   readonly name: string;
   /** Throws when a file that the settings name cannot be used. */
   readonly open: () => Reader;
   readonly recognise: () => Recognise;
+  /** `kafka.prefix`. */
+  readonly prefix: string;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -21,6 +30,8 @@ export class KafkaWatch {
   /** By node id. */
   blamed = new Map<string, { readonly group: string; readonly reason: string }>();
   isAnswering = true;
+  /** Groups whose members the brokers do not let us remove. */
+  private forbidden = new Set<string>();
   private reader: Reader | null = null;
   private timer: { cancel(): void } | null = null;
   private isClosed = false;
@@ -31,6 +42,22 @@ export class KafkaWatch {
 
   get name(): string {
     return this.options.name;
+  }
+
+  /** What keeps crashed members from being removed; empty when nothing does. Groups without a member do not matter. */
+  get handOverProblem(): string {
+    const groups = this.groups.filter(({ group, members }) => members.length > 0 && this.forbidden.has(group));
+    return groups.length === 0 ? '' : missingRightText(groups.map(({ group }) => group).toSorted());
+  }
+
+  groupsReportedAs(reported: string): string[] {
+    return [...this.judge.groups.keys()].filter((group) => isReportedAs(group, reported, this.options.prefix));
+  }
+
+  /** Rejects when another attempt may succeed. */
+  async remove(group: string, memberId: string): Promise<Removal> {
+    if (this.reader === null || this.isClosed) throw new Error('the brokers are not connected');
+    return this.reader.remove(group, memberId);
   }
 
   close(): void {
@@ -48,6 +75,7 @@ export class KafkaWatch {
       const reading = await (this.reader ??= open()).read();
       if (this.isClosed) return;
       this.isAnswering = reading.isComplete;
+      this.forbidden = new Set(reading.groups.filter(({ mayRemove }) => mayRemove === false).map(({ group }) => group));
       const doubts = this.judge.take(reading, clock.nowMs(), recognise());
       this.publish();
       await this.reader.resolve(doubts);

@@ -17,7 +17,7 @@ const brokers = z.preprocess(
 
 const oneKafka = z.preprocess(
   (value) => (typeof value === 'string' || Array.isArray(value) ? { brokers: value } : value),
-  sections.kafka.safeExtend({ brokers }),
+  sections.kafka.safeExtend({ brokers, removeCrashed: z.boolean().optional() }),
 );
 
 /** `a:9092,b:9092`, or `main=a:9092,b:9092,edge=c:9092`: a comma parts brokers as well as Kafkas. */
@@ -28,14 +28,22 @@ function byName(value: unknown): unknown {
   return Object.fromEntries(entries.map(([, name = 'default', addresses]) => [name.trim(), addresses]));
 }
 
-export const groups = z.strictObject({
-  kafka: z
-    .preprocess(byName, z.record(z.string().min(1).max(64), oneKafka))
-    .prefault({})
-    .meta({
-      doc: 'Kafkas whose consumer groups the leading coordinator watches: `a:9092,b:9092`, or several by name, `main=a:9092,edge=c:9092`. In a file each may have `brokers` and the TLS and log-in settings of the section `kafka`; none is inherited from there. See docs/guides/stuck-consumers.md.',
-      defaultDoc: 'none',
+export const groups = z
+  .strictObject({
+    kafka: z
+      .preprocess(byName, z.record(z.string().min(1).max(64), oneKafka))
+      .prefault({})
+      .meta({
+        doc: 'Kafkas whose consumer groups the leading coordinator watches: `a:9092,b:9092`, or several by name, `main=a:9092,edge=c:9092`. In a file each may have `brokers` and the TLS and log-in settings of the section `kafka`; none is inherited from there. See docs/guides/stuck-consumers.md.',
+        defaultDoc: 'none',
+      }),
+    removeCrashed: z.boolean().default(false).meta({
+      doc: 'Whether the leader removes a crashed member from its consumer groups in `groups.kafka`, so that its partitions move at once. Needs the right `Read` on these groups. In a file, each Kafka may have its own `removeCrashed`.',
     }),
-});
+  })
+  .refine(({ kafka, removeCrashed }) => !removeCrashed || Object.keys(kafka).length > 0, {
+    path: ['removeCrashed'],
+    error: 'needs groups.kafka: the brokers from whose groups members are removed',
+  });
 
 export type GroupsSettings = z.output<typeof groups>;

@@ -25,6 +25,8 @@ async function cluster(facts: {
   /** Metrics in addition to those of a healthy service. */
   readonly metrics?: string;
   readonly probeUrl?: string;
+  /** The answer about consumer groups. */
+  readonly groups?: object;
   /** Further fields of the member. */
   readonly member?: object;
 }) {
@@ -38,6 +40,7 @@ async function cluster(facts: {
         isReady ? 200 : 503,
         { status: 'ready', checks: [{ name: 'database', ok: isReady, detail: 'no answer from it' }] },
       ];
+    if (path === '/cluster/groups' && facts.groups !== undefined) return [200, facts.groups];
     if (path === '/stats') return [200, { lag }];
     if (path === '/metrics') return [200, METRICS + (facts.metrics ?? '')];
     const member = {
@@ -208,4 +211,13 @@ test('a closed port beside a failing check is blamed on the server, not on the a
   const vitals = { checks: [{ name: 'nginx', ok: false }] };
   const { out } = await doctor({ probeUrl: `http://127.0.0.1:${await freePort()}`, member: { vitals } });
   expect(out).toContain('start the server that should listen there');
+});
+
+test('a right that the hand-over lacks, a stuck group and a consumer without a probe port are named', async () => {
+  const kafkas = [{ name: 'main', problem: '', handOver: { problem: 'allow Read on "billing"' } }];
+  const groups = { kafkas, groups: [{ kafka: 'main', group: 'orders', state: 'stuck', members: ['consumer-1'] }] };
+  const { code, out } = await visit.muster(['doctor', ...(await cluster({ groups, member: { httpUrl: null } }))]);
+  expect(code).toBe(EXIT.unhealthy);
+  expect(out).toMatch(/✗ groups +stuck: orders[^]*✗ groups +Kafka "main": allow Read on "billing"/);
+  expect(out).toContain('no probe port at consumer-1');
 });

@@ -1,7 +1,7 @@
 /** `muster doctor`: what is wrong with the cluster, and what to do about it. */
-import type { MemberStatusView } from '@muster/contracts';
-import { readStatus } from '../../cluster-client/cluster-client.js';
-import { getText, type TextAnswer, type Token } from '../../cluster-client/http-json.js';
+import type { ConsumerGroups, MemberStatusView } from '@muster/contracts';
+import { askFirst, readStatus } from '../../cluster-client/cluster-client.js';
+import { getJson, getText, type TextAnswer, type Token } from '../../cluster-client/http-json.js';
 import { tryPort } from '../../cluster-client/port-trial.js';
 import { readRaft } from '../../cluster-client/raft-client.js';
 import { readTokenAt } from '../../cluster-client/token-rule.js';
@@ -11,7 +11,9 @@ import { findHome, readState } from '../../local-cluster/state-file.js';
 import { type ClusterOptions, forSameCluster, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { diagnose, diagnoseLocal, type SelfReport } from '../../terminal/diagnosis.js';
+import { ofGroups } from '../../terminal/group-findings.js';
 import { padRight } from '../../terminal/layout.js';
+import { isGroups } from './groups.js';
 
 const ANSWER_MS_MAX = 2_000;
 /** Maximum number of members to query. In a larger cluster, this sample is enough. */
@@ -25,13 +27,18 @@ export async function runDoctor(context: CliContext, options: ClusterOptions): P
   const { status } = await readStatus(urls.toReversed(), token);
   const living = Object.values(status.membership).filter((one) => one.status !== 'DOWN' && one.status !== 'LEFT');
   const ownFirst = [...living.filter(isOwn), ...living.filter((member) => !isOwn(member))];
-  const [raft, reports] = await Promise.all([
+  const [raft, groups, reports] = await Promise.all([
     readRaft(urls, token).catch(() => null),
+    status.hasQuorum ? groupsOf(urls, token) : null,
     Promise.all(ownFirst.slice(0, ASKED_MAX).map((member) => reportOf(context, member, token))),
   ]);
   const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
   const processes = local !== null && local.urls[0] === urls[0] ? local.processes : [];
-  const findings = [...diagnoseLocal(processes), ...diagnose(status, raft, reports, context.nowUnixMs())];
+  const findings = [
+    ...diagnoseLocal(processes),
+    ...diagnose(status, raft, reports, context.nowUnixMs()),
+    ...ofGroups(groups, living),
+  ];
   const { terminal } = context;
   const { green, red, dim } = terminal.colours;
   if (options.json) terminal.print(JSON.stringify(findings, null, 2));
@@ -47,6 +54,15 @@ export async function runDoctor(context: CliContext, options: ClusterOptions): P
 }
 
 const isOwn = ({ service }: MemberStatusView): boolean => OWN_SERVICES.includes(service);
+
+async function groupsOf(urls: readonly string[], token: Token): Promise<ConsumerGroups | null> {
+  const answer: unknown = await askFirst(
+    urls,
+    (url, given) => getJson(`${url}/cluster/groups`, ANSWER_MS_MAX, { token: given }),
+    { token },
+  ).catch(() => null);
+  return isGroups(answer) ? answer : null;
+}
 
 /** Sends no token: health endpoints are public, and a consumer gets a pass. */
 async function reportOf(context: CliContext, member: MemberStatusView, token: Token): Promise<SelfReport> {

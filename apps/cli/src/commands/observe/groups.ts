@@ -1,6 +1,6 @@
 /** `muster groups [GROUP]`: shows the progress of consumer groups, and why any are stuck. */
 import type { ConsumerGroup, ConsumerGroups, GroupPartition } from '@muster/contracts';
-import { plain, spellNames, spellNumber, spellSeconds } from '@muster/explain';
+import { kafkaProblems, plain, reasonsOf, spellNames, spellNumber, spellSeconds } from '@muster/explain';
 import { askFirst } from '../../cluster-client/cluster-client.js';
 import { getJson } from '../../cluster-client/http-json.js';
 import type { CliContext } from '../../context.js';
@@ -40,9 +40,7 @@ export async function runGroups(
     return stale;
   });
   if (!isGroups(answer)) throw new CliError(EXIT.failed, 'the answer is no list of consumer groups: check --url');
-  const problems = answer.kafkas
-    .filter(({ problem }) => problem !== '')
-    .map(({ name, problem }) => plain(`Kafka "${name}": ${problem}`));
+  const problems = kafkaProblems(answer).map((problem) => plain(problem));
   if (group !== undefined && answer.groups.length === 0) {
     const unknown = `no group is called '${group}': \`${sameCluster(terminal.command, 'groups', options)}\` lists them`;
     throw new CliError(EXIT.usage, [unknown, ...problems].join('\n'));
@@ -63,9 +61,11 @@ function printGroups(terminal: Terminal, { kafkas, groups }: ConsumerGroups, pro
       groups.map((one) => [nameOf(one), ...progressOf(terminal, one), spellNames(one.members)]),
     );
   // Most Kafkas have many abandoned groups, and their rows say all there is to say.
-  const explained = groups.filter(({ state, detail }) => detail !== '' && state !== 'unowned');
-  for (const [detail, alike] of Map.groupBy(explained, (one) => one.detail))
-    printNote(terminal, `${spellNames(alike.map(nameOf))}: ${detail}`);
+  const explained = groups
+    .filter(({ state }) => state !== 'unowned')
+    .flatMap((one) => reasonsOf(one).map((reason) => ({ name: nameOf(one), reason })));
+  for (const [reason, alike] of Map.groupBy(explained, (one) => one.reason))
+    printNote(terminal, `${spellNames(alike.map(({ name }) => name))}: ${reason}`);
   for (const { partitions = [], detail } of groups)
     if (partitions.length > 0) printPartitions(terminal, partitions, detail);
   for (const problem of problems) printNote(terminal, problem);
@@ -122,7 +122,7 @@ function printNote(terminal: Terminal, text: string): void {
   for (const line of ['', ...wrap(plain(text), terminal.columns ?? Infinity)]) terminal.print(line);
 }
 
-function isGroups(body: unknown): body is ConsumerGroups {
+export function isGroups(body: unknown): body is ConsumerGroups {
   const { kafkas, groups } = (body ?? {}) as Partial<ConsumerGroups>;
   return Array.isArray(kafkas) && Array.isArray(groups);
 }

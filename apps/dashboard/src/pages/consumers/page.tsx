@@ -1,6 +1,6 @@
 /** Shows the progress of consumer groups, and why any are stuck. */
 import type { ConsumerGroup, ConsumerGroups } from '@muster/contracts';
-import { spellNumber, spellSeconds } from '@muster/explain';
+import { reasonsOf, spellNumber, spellSeconds } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { useAnswer } from '../../data/hooks.js';
@@ -55,7 +55,8 @@ export function ConsumersPage(): ReactNode {
   );
 }
 
-function Row({ kafka, group, state, detail, lagRecords, lagSeconds, members }: ConsumerGroup): ReactNode {
+function Row(one: ConsumerGroup): ReactNode {
+  const { kafka, group, state, lagRecords, lagSeconds, members } = one;
   const [shape, word] = STANDINGS[state] ?? STANDINGS.unknown;
   return (
     <tr>
@@ -65,7 +66,9 @@ function Row({ kafka, group, state, detail, lagRecords, lagSeconds, members }: C
       </th>
       <td className={styles.state}>
         {word}
-        {detail === '' ? null : <small>{detail}</small>}
+        {[...new Set(reasonsOf(one))].map((reason) => (
+          <small key={reason}>{reason}</small>
+        ))}
       </td>
       <td className={styles.number} data-name="Waiting">
         {lagRecords === null ? '–' : spellNumber(lagRecords)}

@@ -1,6 +1,6 @@
 /** Texts of the consumers page. */
 import type { ConsumerGroups, ConsumptionState } from '@muster/contracts';
-import { spellCount, type State } from '@muster/explain';
+import { kafkaProblems, spellCount, type State } from '@muster/explain';
 
 export const STANDINGS: Readonly<Record<ConsumptionState, readonly [State, string]>> = {
   stuck: ['down', 'stuck'],
@@ -27,8 +27,10 @@ export function headlineOf({ groups }: ConsumerGroups): string {
   return isSure ? 'No consumer group is stuck.' : 'No consumer group is known to be stuck.';
 }
 
-export function leadOf({ kafkas }: ConsumerGroups): string {
-  if (kafkas.length === 0)
+export function leadOf(answer: ConsumerGroups): string {
+  if (answer.kafkas.length === 0)
     return 'This is what members report. For lag and for services without an agent, set groups.kafka at the coordinators.';
-  return kafkas.flatMap(({ name, problem }) => (problem === '' ? [] : `Kafka "${name}": ${problem}.`)).join(' ');
+  return kafkaProblems(answer)
+    .map((problem) => `${problem}.`)
+    .join(' ');
 }
