@@ -36,11 +36,5 @@ case $MODE in
 esac
 
 cd "$root"
-node_inside --input-type=module - "$gateway" "$bus" "${STUCK_MS_MAX:-10000}" "$hold" <"$here/lib/stuck-consumer.mjs" |
-  while read -r kind text; do
-    case $kind in
-      title | kept | broken) "$kind" "$text" ;;
-      *) note "$text" ;;
-    esac
-  done
+node_inside --input-type=module - "$gateway" "$bus" "${STUCK_MS_MAX:-10000}" "$hold" <"$here/lib/stuck-consumer.mjs" | print_findings
 title 'Every promise was kept.'

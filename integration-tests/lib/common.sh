@@ -156,3 +156,14 @@ node_inside() {
     *) "$NODE" "$@" ;;
   esac
 }
+
+# Prints the lines of a drill, each of which begins with `title`, `kept`, `broken` or `note`.
+print_findings() {
+  local kind text
+  while read -r kind text; do
+    case $kind in
+      title | kept | broken) "$kind" "$text" ;;
+      *) note "$text" ;;
+    esac
+  done
+}

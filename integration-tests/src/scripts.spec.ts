@@ -12,6 +12,7 @@ const SCRIPTS = [
   'load-test.sh',
   'test-ha-cluster.sh',
   'stuck-consumer.sh',
+  'hand-over.sh',
 ];
 const folder = fileURLToPath(new URL('..', import.meta.url));
 

@@ -6,6 +6,9 @@ import { repositoryFile } from './repository.js';
 
 const brokers = process.env['KAFKA_BROKERS'] ?? '';
 process.env['MUSTER_GROUPS_KAFKA'] = brokers;
+process.env['MUSTER_GROUPS_REMOVE_CRASHED'] = String(brokers !== '');
+// Times are the benchmark's business.
+process.env['HAND_OVER_MS_MAX'] = '20000';
 const cluster = new StartedCluster();
 const services = new Map<string, ChildProcess>();
 const nameOf = (how: string): string => `${how}-${process.pid}`;
@@ -48,3 +51,15 @@ else
     const isBlamed = () => /DEGRADED[^]*the brokers see no commit/.test(cluster.muster('why', unwatched).out);
     await cluster.eventually('the other is DEGRADED', isBlamed, 200_000);
   }, 500_000);
+
+if (brokers === '') test.todo('a dead consumer is removed from its group (set KAFKA_BROKERS=host:port to run it)');
+else
+  test('hand-over.sh kills a consumer, and the leader removes it from its group', () => {
+    expect(cluster.script('hand-over.sh')).toEqual({
+      code: 0,
+      out: expect.stringMatching(/with an agent is killed[^]*read again[^]*left to the broker[^]*read again/),
+    });
+    expect(cluster.muster('events', '--service', 'drill').out).toContain(
+      'removed from the Kafka group "muster-drill-watched"',
+    );
+  }, 400_000);

@@ -1,4 +1,5 @@
 /** The benchmarks of stuck-consumer detection. */
+import { INSIDE, runInside } from '@muster/test-cluster';
 import type { Command } from 'commander';
 import type { BenchReport } from '../report.js';
 
@@ -27,6 +28,23 @@ export function addConsumerBenchmarks(
     'of 50 groups on real Kafka five hang and one stops fetching: who is named, and when',
     async () => (await import('./found.js')).found(),
   );
+  add(
+    'consumers-handover',
+    "from kill -9 of a consumer until its partitions are read again, on three brokers; the broker's own time-out beside",
+    async (options: { trials: number }) => (await import('./hand-over.js')).handOver(options),
+  ).option('--trials <n>', 'of each client', count, 15);
+  add(
+    'consumers-no-removal',
+    'consumers are paused, cut off, restarted and killed while leaders change: is a living one removed from its group?',
+    async (options: { rounds: number; seed: number }) => {
+      if (process.env[INSIDE] !== undefined) return (await import('./no-removal.js')).noRemoval(options);
+      const code = await runInside(process.env);
+      if (code === null) throw new Error('this needs Linux with `unshare`, `nsenter`, `ip` and `iptables`');
+      return process.exit(code);
+    },
+  )
+    .option('--rounds <n>', 'harms in all', count, 200)
+    .option('--seed <n>', 'of their order', count, 1);
   add(
     'consumers-cost',
     'what the watch costs a leader with many groups of 50 partitions, and a consumer for each record',

@@ -1,14 +1,12 @@
 /** The CPU cost of publishing and reading through real Kafka: our bus on kafkajs, and the bare peer, in turns. */
 import { randomUUID } from 'node:crypto';
-import { rmSync } from 'node:fs';
 import type { MessageBus } from '@muster/contracts';
 import { createMessageBus } from '@muster/messaging';
-import { scratchFolder } from '@muster/test-cluster';
 import { findServers } from '@muster/test-servers';
 import { machineConditions } from '../conditions.js';
 import { type BenchReport, spread } from '../report.js';
 import { withPeerFetches } from './peer-fetches.js';
-import { type Client, installPeer, PEER, platformatic } from './platformatic.js';
+import { type Client, loadPeer, PEER, platformatic } from './platformatic.js';
 
 const VALUE = Buffer.alloc(400, 'x');
 const BATCH = Array.from({ length: 1000 }, (_, at) => ({ key: `node-${at}`, value: VALUE }));
@@ -32,11 +30,10 @@ export async function kafkaClients({ runs }: { readonly runs: number }): Promise
     records: `${BATCHES * BATCH.length} of ${VALUE.length} bytes, 3 partitions`,
   };
   const servers = await findServers({ needed: ['kafka'] });
-  const folder = scratchFolder('peer');
   const bus = createMessageBus(`kafka://${servers.kafka.url}`, { clientId: 'bench-clients' });
   const clients = new Map([[OURS, clientOn(bus)]]);
   try {
-    const library = installPeer(folder);
+    const library = loadPeer();
     clients.set(PEER, platformatic(library, servers.kafka.url));
     const readers: Reader[] = [
       ...[...clients].map(([name, client]): Reader => [name, (...what) => client.read(...what)]),
@@ -61,7 +58,6 @@ export async function kafkaClients({ runs }: { readonly runs: number }): Promise
   } finally {
     await Promise.all([...clients.values()].map((client) => client.close()));
     await servers.stop();
-    rmSync(folder, { recursive: true, force: true });
   }
 }
 

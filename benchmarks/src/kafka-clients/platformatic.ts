@@ -1,8 +1,6 @@
-/** `@platformatic/kafka` as a peer. It is installed for the run, because nothing else in the project needs it. */
-import { execFileSync } from 'node:child_process';
+/** `@platformatic/kafka` as a peer. */
 import { randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { OutgoingRecord } from '@muster/contracts';
 import type { FetchLibrary } from './peer-fetches.js';
@@ -26,10 +24,7 @@ interface Library extends FetchLibrary {
   readonly stringDeserializer: unknown;
 }
 
-export function installPeer(folder: string): Library {
-  execFileSync('npm', ['install', '--prefix', folder, '--ignore-scripts', '--no-audit', '--no-fund', PEER]);
-  return createRequire(join(folder, 'package.json'))('@platformatic/kafka') as Library;
-}
+export const loadPeer = (): Library => createRequire(import.meta.url)('@platformatic/kafka') as Library;
 
 /** Has the guarantees and fetch sizes of our adapter. */
 export function platformatic(library: Library, brokers: string): Client {

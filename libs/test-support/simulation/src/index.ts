@@ -3,3 +3,4 @@ export { simulateConsumer } from './consumers/simulate-consumer.js';
 export { feedDamagedPackets } from './gossip/damaged-packets.js';
 export { coordinateErrors, falseAlarms, losses, propagation, quietBytesPerSecond } from './gossip/scenarios.js';
 export { crashKnownMs, pairedRuns, settingsOf } from './gossip/with-coordinator.js';
+export { SeededRandom } from './seeded-random.js';

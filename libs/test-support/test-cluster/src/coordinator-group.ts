@@ -4,6 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { type RaftStatus, raftStatusSchema } from '@muster/contracts';
 import { isApart, Link } from './own-network.js';
 import { freePort } from '@muster/testing';
@@ -52,6 +53,12 @@ export class Seat {
 
   get output(): string {
     return this.service?.output ?? '';
+  }
+
+  /** Calls the listener with each line that its present process logs from now on. */
+  onLine(listener: (line: string) => void): void {
+    const output = this.service?.child.stdout;
+    if (output) createInterface(output).on('line', listener);
   }
 
   /** `slot` is the number of its link, or null to share our network. */
