@@ -12,6 +12,11 @@ const WELL: ConsumerGroup = {
   members: [],
 };
 
+const HANGS =
+  'it holds partition 3 of "orders" for group "billing", has not moved for 12 s, and 4,211 records wait; its handler hangs at offset 90210';
+const FAILS =
+  'it holds partition 0 of "orders" for group "billing" and has not moved for 9 s; offset 731 has failed 6 times: cannot parse order 7';
+
 export const CONSUMER_GROUPS: ConsumerGroups = {
   kafkas: [{ name: 'main', problem: '' }],
   groups: [
@@ -19,11 +24,14 @@ export const CONSUMER_GROUPS: ConsumerGroups = {
       ...WELL,
       group: 'billing',
       state: 'stuck',
-      detail:
-        'billing-2: it holds partition 3 of "orders" for group "billing", has not moved for 12 s, and 4,211 records wait; its handler hangs at offset 90210',
+      detail: `billing-2: ${HANGS}`,
+      reasons: [
+        { nodeId: 'billing-2', reason: HANGS },
+        { nodeId: 'billing-1', reason: FAILS },
+      ],
       lagRecords: 4211,
       lagSeconds: 12,
-      stuckPartitions: 1,
+      stuckPartitions: 2,
       members: ['billing-1', 'billing-2'],
     },
     { ...WELL, group: 'search-index', state: 'falling-behind', lagRecords: 182_044, lagSeconds: 340 },

@@ -57,8 +57,9 @@ export class HandOver {
   private async pursue(death: Death, verdictIndex: number): Promise<void> {
     const { clock, members, kafkas } = this.options;
     const endMs = clock.nowMs() + TRYING_MS_MAX;
-    let open = death.seats;
-    for (let pauseMs = 0; open.length > 0 && clock.nowMs() < endMs; pauseMs = PAUSE_MS) {
+    /** Null until the first attempt. */
+    let open: readonly GroupSeat[] | null = null;
+    for (let pauseMs = 0; open?.length !== 0 && clock.nowMs() < endMs; pauseMs = PAUSE_MS) {
       await new Promise<void>((resolve) => clock.wakeAfter(pauseMs, resolve));
       if (this.isClosed) return;
       if (kafkas().length === 0) continue;
@@ -67,7 +68,7 @@ export class HandOver {
       if (permission === 'wait') continue;
       if (permission === 'ask-peers' && !(await this.options.haveOthersLost(death.member.nodeId))) continue;
       if (this.permission(death, verdictIndex) === 'leave') return;
-      open = await this.attempt(death, unclaimed(open, members()));
+      open = await this.attempt(death, open ?? unclaimed(death.seats, members()));
     }
   }
 

@@ -32,6 +32,16 @@ test('a group is shown with its partitions, the reason as plain text, and what c
   expect(JSON.parse((await visit.muster(['groups', '--json', '--url', url])).out)).toEqual(body);
 });
 
+test('each consumer that stands still has its reason', async () => {
+  const reasons = [
+    { nodeId: 'billing-1', reason: 'it hangs' },
+    { nodeId: null, reason: 'partition 2 has not moved' },
+  ];
+  const url = await visit.serve(() => [200, { ...body, groups: [{ ...body.groups[0], reasons }] }]);
+  const { out } = await visit.muster(['groups', 'billing', '--url', url]);
+  expect(out).toContain('billing (main): billing-1: it hangs\n\nbilling (main): partition 2 has not moved');
+});
+
 test('a group that nobody knows is an error, told together with the Kafka that does not answer', async () => {
   const url = await visit.serve(() => [200, { ...body, groups: [] }]);
   const { code, err } = await visit.muster(['groups', 'mail', '--url', url]);

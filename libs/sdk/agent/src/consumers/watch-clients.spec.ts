@@ -10,7 +10,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { HealthCheckService, TerminusModule } from '@nestjs/terminus';
 import { Consumer } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
-import { ConsumerHealthModule } from '../agent.module.js';
+import { AgentModule, ConsumerHealthModule } from '../agent.module.js';
 import { ConsumerHealth } from './consumer-health.js';
 
 const brokers = (process.env['KAFKA_BROKERS'] ?? '').split(',');
@@ -38,6 +38,14 @@ const shows = (health: ConsumerHealth, group: string, text: RegExp) =>
     (it) => text.test(it?.reason ?? it?.state ?? ''),
     LIMIT_MS,
   );
+
+test('an application with both modules is told to keep one', async () => {
+  @Module({ imports: [AgentModule.forRoot({ service: 'billing', enabled: false }), ConsumerHealthModule.forRoot()] })
+  class Billing {}
+  await expect(NestFactory.createApplicationContext(Billing, { logger: false, abortOnError: false })).rejects.toThrow(
+    'leave ConsumerHealthModule out',
+  );
+});
 
 if (brokers[0] === '') test.todo('consumers of other clients are watched (set KAFKA_BROKERS=host:port to run it)');
 else {

@@ -1,6 +1,7 @@
 /** The module behind `ConsumerHealthModule`, which loads this file on demand. */
 import { type DynamicModule, Logger, Module } from '@nestjs/common';
 import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
+import { Agent } from '../agent.js';
 import { ConsumerHealth, type ConsumerHealthOptions } from '../consumers/consumer-health.js';
 import { watchNestConsumers } from '../consumers/watch-nest.js';
 import { type StreamClass, wrapHandlers } from './messages.js';
@@ -10,6 +11,11 @@ class ConsumerHealthNestModule {}
 
 export function consumerHealthModule(options: ConsumerHealthOptions): DynamicModule {
   const useFactory = (modules: ModulesContainer, host: HttpAdapterHost): ConsumerHealth => {
+    // Both would provide `ConsumerHealth`, and the application might get the one that watches nothing.
+    if ([...modules.values()].some(({ providers }) => providers.has(Agent)))
+      throw new Error(
+        'AgentModule provides ConsumerHealth itself: give it watchConsumers, and leave ConsumerHealthModule out',
+      );
     const health = new ConsumerHealth({ logger: new Logger('muster'), ...options });
     wrapHandlers(modules, host.listen$.constructor as StreamClass);
     watchNestConsumers(modules, (consumer) => health.watch(consumer));
