@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
+import { Agent } from '@muster/agent';
 import kafkajs from 'kafkajs';
 
 const [gateway, brokers, handOverMsMax] = process.argv.slice(2);
@@ -80,6 +81,14 @@ async function addressTowards({ hostname, port }) {
   return localAddress;
 }
 
+/** Takes the name of the killed member and leaves in order, so that the drill leaves nobody DOWN. */
+async function signOff(nodeId, coordinators) {
+  const agent = new Agent({ service: 'drill', nodeId, coordinators, worker: false, logger: false });
+  await agent.start();
+  await until(`${nodeId} is back`, async () => (await read(`members/${nodeId}`)).status !== 'DOWN', 200);
+  await agent.leave();
+}
+
 async function drill() {
   const { kafkas = [] } = await read('groups');
   if (!kafkas.some(({ handOver }) => handOver !== undefined))
@@ -107,6 +116,7 @@ async function drill() {
 
   console.log('title A consumer without an agent is killed: that is left to the broker');
   console.log(`note after ${seconds(await standstillMs(alone))} its partition was read again`);
+  await signOff(nodeId, coordinators);
 }
 
 const kafka = new kafkajs.Kafka({ brokers: brokers.split(','), logLevel: kafkajs.logLevel.NOTHING });
