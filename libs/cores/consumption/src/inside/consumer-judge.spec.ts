@@ -157,6 +157,18 @@ test('a restart cures a hang, also beside a record that fails, but not while the
   expect([after(1).state, judge.needsRestart]).toEqual(['stuck', false]);
 });
 
+test('a crash names the record that caused it, and needs a restart', () => {
+  const { judge, work, after } = consumer();
+  work.started(7, 1);
+  work.failed('x is null');
+  judge.crashed('x is null');
+  expect(after(600)).toMatchObject({
+    cause: 'crashed',
+    reason: expect.stringContaining('does not restart: offset 7 of partition 3 of "orders" has failed: x is null'),
+  });
+  expect(judge.needsRestart).toBe(true);
+});
+
 test('fetches that end are the fault of the consumer only while brokers answer', () => {
   const { judge, after } = consumer();
   expect([after(60, () => judge.fetched()).state, judge.wantsBrokersAsked]).toEqual(['idle', false]);

@@ -5,7 +5,7 @@
  */
 import type { TopicPartition } from '@muster/contracts';
 import { BATCH_MS_MAX, StallTolerance, RECOVERY_MS } from '../stall-tolerance.js';
-import { quoted, standstill } from '../texts.js';
+import { place, quoted, standstill } from '../texts.js';
 import { type Failure, PartitionWork } from './partition-work.js';
 
 export const LOOK_INSIDE_MS = 500;
@@ -107,7 +107,8 @@ export class ConsumerJudge {
 
   /** It ended and does not start again by itself. */
   crashed(error: string): void {
-    this.crash = error;
+    const fatal = this.held.find(({ failure }) => failure?.error === error);
+    this.crash = fatal === undefined ? error : `offset ${fatal.offset} of ${place(fatal)} has failed: ${error}`;
   }
 
   get hasCrashed(): boolean {

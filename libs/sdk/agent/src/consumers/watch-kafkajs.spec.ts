@@ -115,7 +115,7 @@ else
           ['unresolved', false, /offset 1 has failed \d+ times: its handler returns without resolving it$/],
           ['backs-off', false, /offset 1 has failed \d+ times: too many requests$/],
           ['seeks', false, /it has gone back to offset 1 \d+ times$/],
-          ['crashed', false, /has crashed and does not restart: no such customer$/],
+          ['crashed', false, /has crashed and does not restart: offset 1 of partition 0 .*: no such customer$/],
           ['paused', true, /^paused as kafkajs-/],
           ['well', true, /^idle as kafkajs-/],
         ] as const) {

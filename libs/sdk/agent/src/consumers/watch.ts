@@ -95,7 +95,7 @@ export function requireWatchOptions({ patienceMs, livenessGraceMs, remedy, group
   const [unknown] = Object.keys(others);
   if (unknown !== undefined)
     throw new Error(
-      `a watched consumer has no option ${unknown}: there are patienceMs, remedy, livenessGraceMs and group`,
+      `a watched consumer has no option ${unknown}: there are patienceMs, livenessGraceMs, group and, with an agent, remedy`,
     );
   if (remedy !== undefined && remedy !== 'exit' && typeof remedy !== 'function')
     throw new Error(`remedy is ${inspect(remedy)}: give it 'exit', or a function that replaces the consumer`);

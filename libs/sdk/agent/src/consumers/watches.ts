@@ -94,7 +94,7 @@ export class Watches implements WatchHost {
     if (isConfluent(consumer)) return () => watchConfluent(consumer, this.watch('unwatched', options));
     if (isPlatformatic(consumer)) return () => watchPlatformatic(consumer, this.watch('unwatched', options));
     throw new Error(
-      'watchConsumer takes a consumer of kafkajs, @confluentinc/kafka-javascript (its KafkaJS interface) or @platformatic/kafka; for other clients use consumerPort(group)',
+      'this is no consumer of kafkajs, @confluentinc/kafka-javascript (its KafkaJS interface) or @platformatic/kafka; for other clients use consumerPort(group)',
     );
   }
 
