@@ -40,7 +40,12 @@ const shows = (health: ConsumerHealth, group: string, text: RegExp) =>
   );
 
 test('an application with both modules is told to keep one', async () => {
-  @Module({ imports: [AgentModule.forRoot({ service: 'billing', enabled: false }), ConsumerHealthModule.forRoot()] })
+  @Module({
+    imports: [
+      AgentModule.forRoot({ service: 'billing', coordinators: [], enabled: false }),
+      ConsumerHealthModule.forRoot(),
+    ],
+  })
   class Billing {}
   await expect(NestFactory.createApplicationContext(Billing, { logger: false, abortOnError: false })).rejects.toThrow(
     'leave ConsumerHealthModule out',
