@@ -29,7 +29,7 @@ export async function runDoctor(context: CliContext, options: ClusterOptions): P
   const ownFirst = [...living.filter(isOwn), ...living.filter((member) => !isOwn(member))];
   const [raft, groups, reports] = await Promise.all([
     readRaft(urls, token).catch(() => null),
-    status.hasQuorum ? groupsOf(urls, token) : null,
+    status.hasQuorum ? groupsOf(urls.toReversed(), token) : null,
     Promise.all(ownFirst.slice(0, ASKED_MAX).map((member) => reportOf(context, member, token))),
   ]);
   const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
