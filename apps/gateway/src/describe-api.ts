@@ -28,9 +28,7 @@ export function describeApi(document: ApiDocument): void {
     // Operation ids are unique.
     if (path.startsWith('/api/fleet/')) get.operationId += 'OfFleet';
   }
-  const { get: events } = document.paths['/cluster/events'] as { get: { responses: Record<200, { content: object }> } };
-  // Only coordinators stream events.
-  Reflect.deleteProperty(events.responses[200].content, 'text/event-stream');
+  narrowReads(document);
   document.paths['/ui/'] = { get: PAGE };
   for (const route of DEFAULT_ROUTES)
     for (const rest of route.exact === true ? [''] : ['', '/{path}']) {
@@ -38,6 +36,30 @@ export function describeApi(document: ApiDocument): void {
       const methods = (route.methods ?? []).map((method) => [method.toLowerCase(), passedOn(route, rest, method)]);
       document.paths[path] = { ...document.paths[path], ...Object.fromEntries(methods) };
     }
+}
+
+interface Read {
+  parameters: { readonly name: string }[];
+  readonly responses: Record<200, { content: object }>;
+}
+
+/** The reads below `/cluster` are described for coordinators too, which do a little more. */
+function narrowReads({ paths }: ApiDocument): void {
+  const readAt = (path: string): Read => (paths[`/cluster/${path}`] as { get: Read }).get;
+  const ignores = (read: Read, ignored: string): void => {
+    read.parameters = read.parameters.filter(({ name }) => name !== ignored);
+  };
+  ignores(readAt('watch'), 'known');
+  ignores(readAt('coordinators'), 'consistency');
+  // Only coordinators stream events.
+  const events = readAt('events');
+  Reflect.deleteProperty(events.responses[200].content, 'text/event-stream');
+  const onlyPages = {
+    required: true,
+    description: 'A gateway gives pages only.',
+    schema: { type: 'string', enum: ['json'] },
+  };
+  events.parameters = events.parameters.map((one) => (one.name === 'format' ? { ...one, ...onlyPages } : one));
 }
 
 function passedOn({ target, service }: Route, rest: string, method: string): object {
