@@ -2,7 +2,7 @@
 # Kills one of two kafkajs consumers with -9, and prints how long its partitions stood still: once with Muster's
 # hand-over, and once left to the broker. It reads the topic muster.drill.hand-over, which stays. No other member is harmed.
 #
-#   integration-tests/hand-over.sh
+#   integration-tests/hand-over.sh [--help]
 #
 #   BASE_URL           the gateway (http://127.0.0.1:8080)
 #   KAFKA_BROKERS      beside `npm start`: the brokers in the coordinators' groups.kafka

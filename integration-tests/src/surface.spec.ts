@@ -59,11 +59,11 @@ test('what is taken from a build is found, each by its name', async () => {
   change(copy, 'libs/sdk/agent/dist/index.d.ts', `export { defaultNodeId } from './incarnation.js';`, '');
   change(copy, 'libs/sdk/agent/dist/options.d.ts', 'readonly zone?: string | undefined;', 'readonly zone: string;');
   change(copy, 'libs/ground/contracts/dist/log-record.js', 'producerId: z', 'producer: z');
-  change(copy, 'apps/cli/dist/program.js', `.option('--fresh',`, `.option('--anew',`);
+  change(copy, 'apps/cli/dist/commands/local/declare.js', `.option('--fresh',`, `.option('--anew',`);
   change(copy, 'apps/consumer/dist/config.js', 'default(8)', 'default(9)');
   change(
     copy,
-    'apps/consumer/dist/api-description.js',
+    'apps/consumer/dist/query/parameters.js',
     `queryParameter('cursor', '\`nextCursor\` of the page before', form('cursor')),`,
     '',
   );
