@@ -23,7 +23,7 @@ const UNKNOWN: TermValues = { heartbeat: 1, cpu: 1, memory: 1, eventLoop: 1, err
 
 export class HealthTracker {
   /** Updated in place by every beat. */
-  private values: { -readonly [Name in keyof TermValues]: TermValues[Name] } = { ...UNKNOWN };
+  private values: { -readonly [Name in keyof TermValues]: TermValues[Name] } = { ...UNKNOWN, unmeasured: undefined };
   private readAtMs: number | null = null;
   private current: Grade;
   private latest: number;
@@ -51,6 +51,7 @@ export class HealthTracker {
     values.errors = fresh.errors;
     values.checks = fresh.checks;
     values.moving = fresh.moving;
+    values.unmeasured = fresh.unmeasured;
     this.readAtMs = nowMs;
     this.regrade();
   }

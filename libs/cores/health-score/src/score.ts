@@ -8,6 +8,8 @@
  * stands still (`moving`, which also bounds the term `eventLoop`), and that nobody can connect to it (`served`, which is
  * named only then), or that it answers much slower than its peers (`speed`, likewise). Load alone never does, except
  * for memory close to its limit (`headroom`), at which the process is killed.
+ *
+ * A term that the member cannot measure is left out, and the others share its weight.
  */
 import type { Beat, HealthGate, ScoreTerm, Vitals } from '@muster/contracts';
 import type { Ramp, ScoreConfig } from './config.js';
@@ -24,6 +26,7 @@ type TermName = keyof ScoreConfig['weights'];
 export type TermValues = Readonly<Record<TermName | 'moving', number>> & {
   readonly served?: number;
   readonly speed?: number;
+  readonly unmeasured?: Vitals['unmeasured'];
 };
 
 /** What a member says of itself. */
@@ -44,15 +47,28 @@ export function termValues(config: ScoreConfig, rhythm: Rhythm, { vitals, mainLa
     errors: ramp(config.errorRate, vitals.errorRate),
     checks: checksValue(config, vitals),
     moving: ramp(config.mainLagMs, mainLagMs),
+    unmeasured: vitals.unmeasured,
   };
+}
+
+/** An unmeasured term counts as soon as others find fault with it, as gateways do with errors. */
+function weightsOf({ weights }: ScoreConfig, values: TermValues): ScoreConfig['weights'] {
+  const { unmeasured } = values;
+  if (unmeasured === undefined) return weights;
+  const kept = (name: TermName): number =>
+    name !== 'checks' && unmeasured[name] === true && termValue(values, name) === 1 ? 0 : weights[name];
+  const total = TERM_NAMES.reduce((sum, name) => sum + kept(name), 0);
+  return Object.fromEntries(TERM_NAMES.map((name) => [name, kept(name) / total])) as ScoreConfig['weights'];
 }
 
 /** The terms for people, to three decimals. */
 export function namedTerms(config: ScoreConfig, values: TermValues): ScoreTerm[] {
-  const terms: ScoreTerm[] = TERM_NAMES.map((name) => ({
+  const weights = weightsOf(config, values);
+  const counted = weights === config.weights ? TERM_NAMES : TERM_NAMES.filter((name) => weights[name] > 0);
+  const terms: ScoreTerm[] = counted.map((name) => ({
     name,
     value: Math.round(termValue(values, name) * 1000) / 1000,
-    weight: config.weights[name],
+    weight: Math.round(weights[name] * 1000) / 1000,
   }));
   // These only act as gates, so their weight is 0.
   const { served = 1, speed = 1 } = values;
@@ -64,7 +80,7 @@ export function namedTerms(config: ScoreConfig, values: TermValues): ScoreTerm[]
 /** 0..100, to one decimal. */
 export function scoreOf(config: ScoreConfig, values: TermValues): number {
   // Written out instead of a loop, because this runs for every beat.
-  const { weights } = config;
+  const weights = weightsOf(config, values);
   const { heartbeat, cpu, memory, errors, checks, moving, served = 1, speed = 1 } = values;
   const sum =
     weights.heartbeat * heartbeat +

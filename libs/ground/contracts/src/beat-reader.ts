@@ -147,7 +147,7 @@ function readUnreachedItem(json: unknown): NonNullable<Beat['unreached']>[number
 
 function readVitals(json: unknown): Beat['vitals'] | null {
   if (!isFields(json)) return null;
-  const { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate, checks } = json;
+  const { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate, checks, unmeasured } = json;
   if (!isNumber(cpuProcess, 0, 1)) return null;
   if (!isNumber(cpuHost, 0, 1)) return null;
   if (!isNumber(memory, 0, 1)) return null;
@@ -155,7 +155,27 @@ function readVitals(json: unknown): Beat['vitals'] | null {
   if (!isNumber(errorRate, 0, 1)) return null;
   const checksRead = readList(checks, 32, readChecksItem);
   if (checksRead === null) return null;
+  const unmeasuredRead = unmeasured === undefined ? undefined : readUnmeasured(unmeasured);
+  if (unmeasuredRead === null) return null;
   const result: Beat['vitals'] = { cpuProcess, cpuHost, memory, eventLoopDelayMs, errorRate, checks: checksRead };
+  if (unmeasuredRead !== undefined) result.unmeasured = unmeasuredRead;
+  return result;
+}
+
+function readUnmeasured(json: unknown): NonNullable<Beat['vitals']['unmeasured']> | null {
+  if (!isFields(json)) return null;
+  const { heartbeat, cpu, memory, eventLoop, errors } = json;
+  if (heartbeat !== undefined && !(typeof heartbeat === 'boolean')) return null;
+  if (cpu !== undefined && !(typeof cpu === 'boolean')) return null;
+  if (memory !== undefined && !(typeof memory === 'boolean')) return null;
+  if (eventLoop !== undefined && !(typeof eventLoop === 'boolean')) return null;
+  if (errors !== undefined && !(typeof errors === 'boolean')) return null;
+  const result: NonNullable<Beat['vitals']['unmeasured']> = {};
+  if (heartbeat !== undefined) result.heartbeat = heartbeat;
+  if (cpu !== undefined) result.cpu = cpu;
+  if (memory !== undefined) result.memory = memory;
+  if (eventLoop !== undefined) result.eventLoop = eventLoop;
+  if (errors !== undefined) result.errors = errors;
   return result;
 }
 

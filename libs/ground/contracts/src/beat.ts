@@ -19,7 +19,7 @@ import {
   zoneSchema,
 } from './identity.js';
 
-const ratio = z.number().min(0).max(1);
+export const ratio = z.number().min(0).max(1);
 
 export const checkResultSchema = z.object({
   name: z.string().min(1).max(64),
@@ -44,6 +44,16 @@ export const vitalsSchema = z.object({
   errorRate: ratio,
   /** Checks that the application registered. At most 32. */
   checks: z.array(checkResultSchema).max(32),
+  /** Terms of the health score that the member cannot measure. Their readings are 0, and do not count. Absent: none. */
+  unmeasured: z
+    .object({
+      heartbeat: z.boolean().optional(),
+      cpu: z.boolean().optional(),
+      memory: z.boolean().optional(),
+      eventLoop: z.boolean().optional(),
+      errors: z.boolean().optional(),
+    })
+    .optional(),
 });
 export type Vitals = z.infer<typeof vitalsSchema>;
 

@@ -30,6 +30,17 @@ export const urlSchema = z.url({ protocol: /^https?$/ }).max(512);
 /** An address without user, password and query. Nothing uses them, and everybody who reads the cluster would see them. */
 export const publicUrl = (url: string): string => url.replace(/^((?:[^/@]*\/\/)?)[^/]*@/, '$1').replace(/[?#].*/s, '');
 
+/** Where a program listens. `host:port` alone means HTTP, and `tcp://` any other protocol. */
+export const addressSchema = z
+  .string()
+  .max(256)
+  .overwrite((text) => (text.includes('://') ? text : `http://${text}`))
+  .refine(
+    (text) => urlSchema.safeParse(text).success || (PROBE_URL.test(text) && URL.canParse(text)),
+    'must be http://host:port, https://host:port, or tcp://host:port for other protocols',
+  )
+  .overwrite(publicUrl);
+
 /** A probe port: `tcp://host:port`. */
 export const probeUrlSchema = z.string().regex(PROBE_URL, 'must be tcp://host:port').max(512);
 

@@ -293,3 +293,19 @@ export {
   type ServiceStatus,
 } from './service-status.js';
 export { sortedJsonPieces } from './sorted-json.js';
+export { type Checked, checkedSchema, type CheckOutcome, type CheckSeen, type ConsulService } from './checked.js';
+export {
+  type Check,
+  type CheckRequest,
+  checkSchema,
+  isCheckUrl,
+  REGISTRATION_BODIES,
+  type RegistrationAction,
+  type RegistrationKind,
+  type RegistrationRequest,
+  type RegistrationResult,
+  registrationResultSchema,
+  registrationSchema,
+  type RegistrationTarget,
+} from './registration.js';
+export { decodeSmallBeat, isSmallBeat, type SmallBeat, smallBeatSchema } from './small-beat.js';

@@ -1,5 +1,6 @@
 /** A member as the cluster agreed on it: the record kept in `cluster.membership`, one per node. */
 import { z } from 'zod';
+import { checkedSchema } from './checked.js';
 import { decode, type Decoded, encode, type Format } from './decoded.js';
 import {
   incarnationSchema,
@@ -66,6 +67,8 @@ export const memberRecordSchema = z.object({
   failing: failingSchema.optional(),
   /** It is DOWN, and its service has as many HEALTHY members as before. From version 3 of the agreed state on. */
   isReplaced: z.boolean().optional(),
+  /** It has no agent, and coordinators check it. From version 3 of the agreed state on. */
+  checked: checkedSchema.optional(),
   /** Wall time of the change to this status, by the coordinator that proposed it. Milliseconds since 1970. */
   changedAtUnixMs: z.int().min(0),
   /** Raft index and term of the change. */

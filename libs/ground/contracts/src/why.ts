@@ -4,6 +4,7 @@
  */
 import { z } from 'zod';
 import { UNREACHED_WHYS } from './beat.js';
+import { checkSeenSchema } from './checked.js';
 import { incarnationSchema, nodeIdSchema, probeUrlSchema, urlSchema } from './identity.js';
 import { failingSchema, memberMarkSchema, memberStatusSchema } from './member.js';
 import { probeResultSchema } from './probe.js';
@@ -82,6 +83,8 @@ export const whySchema = z.object({
   failing: failingSchema.optional(),
   /** Null for a member that serves no HTTP. Absent where that is not known. */
   httpUrl: urlSchema.nullable().optional(),
+  /** Only for a checked member, which has no evidence from heartbeats. */
+  checks: z.array(checkSeenSchema).optional(),
   /** What is seen now; null for a member that this coordinator did not see. */
   now: evidenceSchema.nullable(),
   /** Why a verdict is withheld despite the evidence (self-check, brake, damping, no leader); empty if none is. */
