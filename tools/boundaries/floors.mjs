@@ -10,9 +10,10 @@ const WITHIN_FLOOR = {
   config: ['net'],
   'raft-group': ['raft'],
   history: ['membership'],
+  checks: ['membership'],
   'backend-membership': ['cluster-api'],
   sightings: ['evidence', 'explain', 'health-score', 'membership'],
-  evidence: ['explain', 'failure-detector', 'health-score', 'membership'],
+  evidence: ['checks', 'explain', 'failure-detector', 'health-score', 'membership'],
 };
 /** npm packages that a floor may import. Other floors may import any that they declare. */
 export const PACKAGES = { ground: ['zod', 'yaml'], cores: [] };

@@ -3,6 +3,7 @@ import { gossipOf } from '@muster/gossip-node';
 import { SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { type DynamicModule, Module } from '@nestjs/common';
 import { BeatsModule } from './beats/beats.module.js';
+import { CheckedModule } from './checked/checked.module.js';
 import type { CoordinatorConfig } from './config.js';
 import { RemedyModule } from './consumer-groups/remedy.module.js';
 import { Coordinator } from './coordinator.js';
@@ -14,7 +15,7 @@ import { RaftModule } from './raft/raft.module.js';
 import { StatusModule } from './status/status.module.js';
 
 @Module({
-  imports: [StatusModule, OrdersModule, RaftModule, BeatsModule, RemedyModule],
+  imports: [StatusModule, OrdersModule, RaftModule, BeatsModule, CheckedModule, RemedyModule],
   providers: [
     CoordinatorLifecycle,
     {

@@ -20,6 +20,9 @@ const coordinator = z.strictObject({
     range: '1 to 100000',
     raising: 'More memory.',
   }),
+  membersFile: z.string().min(1).optional().meta({
+    doc: 'YAML file of [checked members](../guides/checked-members.md), reloaded when it changes. Give all coordinators the same: that of the leader counts.',
+  }),
   watchersMax: z.int().min(1).max(10_000).default(1000).meta({
     doc: 'Maximum number of open event streams; further ones are refused.',
     unit: 'count',

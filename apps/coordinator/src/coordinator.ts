@@ -14,7 +14,7 @@ import { SCORE_DEFAULTS } from '@muster/health-score';
 import { Lanes } from '@muster/lane-server';
 import { type Member, type MembershipRules, membershipRules, type Outcome } from '@muster/membership';
 import type { ClientTls } from '@muster/net';
-import { probe, Reach } from '@muster/prober';
+import { probe, Reach, runCheck } from '@muster/prober';
 import { RaftGroup } from '@muster/raft-node';
 import { canAgree, isNeeded, RaftLog } from '@muster/replicated-log';
 import { type Access, coordinatorToken, isLoopback } from '@muster/service-host';
@@ -29,6 +29,8 @@ import { Canary } from './beats/canary.js';
 import { askForCompactBeats } from './beats/compact-beats.js';
 import { HeartbeatPartitions } from './beats/heartbeat-partitions.js';
 import { ownBeats } from './beats/own-beats.js';
+import { Checker } from './checked/checker.js';
+import { MembersFile } from './checked/members-file.js';
 import type { CoordinatorConfig } from './config.js';
 import type { GroupCredentials } from './connections/group-credentials.js';
 import { groupOptions } from './connections/group-options.js';
@@ -93,6 +95,10 @@ export class Coordinator {
   readonly vouched: AuthenticatedMembers;
   readonly agent: Agent;
   readonly consumerGroups: GroupWatch;
+  readonly checker: Checker;
+  /** Which of the addresses that members announce are valid from here. */
+  readonly reach: Reach;
+  private readonly membersFile: MembersFile | null;
   private handOver: HandOver | null = null;
   private readonly publisher: Publisher;
   private readonly partitions: HeartbeatPartitions;
@@ -150,8 +156,7 @@ export class Coordinator {
       unixMs: clock.nowUnixMs(),
     });
     const ask: DetectionOptions['ask'] = (by, target, timeLimitMs) => this.lanes.ask(by, target, timeLimitMs);
-    // Members announce their probe addresses; our own address determines which of those are valid from here.
-    const reach = new Reach([parts.httpUrl]);
+    const reach = (this.reach = new Reach([parts.httpUrl]));
     const look: DetectionOptions['probe'] = (target, timeLimitMs) => probe(target, timeLimitMs, reach);
     this.detection = new Detection({
       nodeId,
@@ -164,28 +169,17 @@ export class Coordinator {
       logger,
       isBusUp: () => bus.status().state === 'up',
     });
+    this.checker = this.checkerOf();
+    this.membersFile = this.membersFileOf();
     const isExposed = parts.access.isOpen && config.tls.clientCerts !== 'require' && !isLoopback(config.http.host);
     if (isExposed) logger.warn({ host: config.http.host }, EXPOSED);
     this.vouched = new AuthenticatedMembers(parts.access, config.coordinator.membersMax);
-    const isLoopbackOnly = isLoopback(config.access.publishedOn ?? '');
-    this.views = new Views(this.cluster, this.detection, clock, { isExposed, isLoopbackOnly, vouched: this.vouched });
+    this.views = this.viewsOf(isExposed);
     this.streams = new Streams(this.cluster, this.views, config.coordinator.watchersMax);
     this.intake = this.intakeOf(canary);
     this.consumerGroups = groupWatchOf(parts, this.views);
     this.relay = relayOf(parts, group);
-    this.lanes = new Lanes({
-      coordinatorId: nodeId,
-      ...laneLimit(config.coordinator.lanesMax, logger),
-      whyNot: (authorization, nodeIds) => parts.access.whyBody('agent', authorization, nodeIds),
-      whyNotBeat: (authorization, beat) => parts.access.whyBody('agent', authorization, [beat]),
-      beat: (beat, authorization) => this.intake.fromLane(beat, authorization),
-      knownIncarnation: (id) => this.detection.incarnation(id),
-      isGone: (id, incarnation) => hasEnded(this.cluster.membership.member(id), incarnation),
-      changed: (id, incarnation, is) => this.detection.laneChanged(id, incarnation, is),
-      member: (id) => this.cluster.membership.member(id)?.record ?? null,
-      metrics: metrics.lanes,
-      logger,
-    });
+    this.lanes = this.lanesOf();
     this.publisher = new Publisher({ cluster: this.cluster, bus, clock, metrics, logger });
     this.agent = this.ownAgent();
     observeState(parts.metrics, {
@@ -224,6 +218,8 @@ export class Coordinator {
     cluster.onRaise(lead);
     lead();
     this.detection.start();
+    this.checker.start();
+    this.membersFile?.start();
     if (this.parts.config.coordinator.beatFormat === 'compact') askForCompactBeats(cluster, this.lanes);
     this.lanes.open();
     this.publisher.start();
@@ -238,6 +234,8 @@ export class Coordinator {
 
   private async closeOnce(): Promise<void> {
     this.handOver?.close();
+    this.membersFile?.close();
+    this.checker.close();
     this.consumerGroups.close();
     await this.cluster.handOver();
     await this.lastWords();
@@ -295,6 +293,48 @@ export class Coordinator {
     return (await discover()).filter((url) => url !== httpUrl);
   }
 
+  private checkerOf(): Checker {
+    const { cluster, detection, clock, reach } = this;
+    return new Checker({
+      cluster,
+      detection,
+      clock,
+      run: (check) => runCheck(check, reach),
+      metrics: this.parts.metrics,
+    });
+  }
+
+  private membersFileOf(): MembersFile | null {
+    const { cluster, clock, reach } = this;
+    const { membersFile: path, membersMax } = this.parts.config.coordinator;
+    return path === undefined
+      ? null
+      : new MembersFile({ path, cluster, reach, membersMax, clock, logger: this.parts.logger });
+  }
+
+  private viewsOf(isExposed: boolean): Views {
+    const { cluster, detection, clock, vouched, checker } = this;
+    const isLoopbackOnly = isLoopback(this.parts.config.access.publishedOn ?? '');
+    return new Views(cluster, detection, clock, { isExposed, isLoopbackOnly, vouched, checker });
+  }
+
+  private lanesOf(): Lanes {
+    const { config, nodeId, access, logger } = this.parts;
+    return new Lanes({
+      coordinatorId: nodeId,
+      ...laneLimit(config.coordinator.lanesMax, logger),
+      whyNot: (authorization, nodeIds) => access.whyBody('agent', authorization, nodeIds),
+      whyNotBeat: (authorization, beat) => access.whyBody('agent', authorization, [beat]),
+      beat: (beat, authorization) => this.intake.fromLane(beat, authorization),
+      knownIncarnation: (id) => this.detection.incarnation(id),
+      isGone: (id, incarnation) => hasEnded(this.cluster.membership.member(id), incarnation),
+      changed: (id, incarnation, is) => this.detection.laneChanged(id, incarnation, is),
+      member: (id) => this.cluster.membership.member(id)?.record ?? null,
+      metrics: this.metrics.lanes,
+      logger,
+    });
+  }
+
   private intakeOf(canary: Canary): BeatIntake {
     return new BeatIntake({
       detection: this.detection,
@@ -303,6 +343,7 @@ export class Coordinator {
       membersMax: this.parts.config.coordinator.membersMax,
       nodeId: this.parts.nodeId,
       vouched: this.vouched,
+      known: (nodeId) => ({ heard: this.detection.latest(nodeId), agreed: this.cluster.membership.member(nodeId) }),
       amend: (beat) => this.consumerGroups.amend(beat),
     });
   }

@@ -4,11 +4,13 @@ import { coordinatorAddresses } from '@muster/config';
 import type { MessageBus } from '@muster/contracts';
 import { MESSAGE_BUS, MessagingModule, serviceBus } from '@muster/messaging';
 import { ClientTls } from '@muster/net';
+import { Reach } from '@muster/prober';
 import { Access, accessOf, AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { type DynamicModule, type FactoryProvider, type InjectionToken, Module } from '@nestjs/common';
 import { Cluster } from './agreement/cluster.js';
 import { BeatIntake } from './beats/beat-intake.js';
 import { BeatRelay } from './beats/beat-relay.js';
+import { Checker } from './checked/checker.js';
 import type { CoordinatorConfig } from './config.js';
 import { GroupCredentials, requireNamed } from './connections/group-credentials.js';
 import { GroupWatch } from './consumer-groups/group-watch.js';
@@ -62,6 +64,8 @@ const PARTS = [
   part(Streams, 'streams'),
   part(BeatIntake, 'intake'),
   part(BeatRelay, 'relay'),
+  part(Checker, 'checker'),
+  part(Reach, 'reach'),
   part(GroupWatch, 'consumerGroups'),
 ];
 

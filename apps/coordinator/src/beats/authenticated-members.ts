@@ -3,6 +3,7 @@
  * which others can write to. Every coordinator hears every member by direct lane or HTTP, so each tracks it locally.
  */
 import type { Beat, MemberRecord } from '@muster/contracts';
+import type { Registration } from '@muster/membership';
 import type { Access } from '@muster/service-host';
 
 type Claim = Pick<Beat, 'incarnation' | 'service' | 'httpUrl' | 'tags'>;
@@ -33,10 +34,12 @@ export class AuthenticatedMembers {
 
   /**
    * Whether the record matches an authenticated beat. Undefined if no token is required, or if this coordinator has
-   * just started and the member has not reached it yet: gateways then keep what they knew, and open nothing new.
+   * just started and the member has not reached it yet: gateways then keep what they knew, and open nothing new. For a
+   * checked member, its `registration` says so: the bus cannot register one.
    */
-  holds(record: MemberRecord): boolean | undefined {
+  holds(record: MemberRecord, registration?: Registration): boolean | undefined {
     if (this.access.isOpen) return undefined;
+    if (registration !== undefined) return registration.isAuthenticated;
     const claim = this.claims.get(record.nodeId);
     if (claim === undefined && this.nowMs() < this.startEndsAtMs) return undefined;
     return claim !== undefined && isSame(claim, record);

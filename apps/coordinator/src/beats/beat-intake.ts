@@ -2,7 +2,9 @@
  * Decodes beats from any lane and passes the newest of each node to detection. Unlike stale beats, unreadable ones are
  * the sender's fault and are reported.
  */
-import { type Beat, BeatDecoder, type BeatResult, decodeBeatsJson, type Decoded } from '@muster/contracts';
+import type { KnownNode } from '@muster/checks';
+import { decodeHttpBeats } from '@muster/cluster-api';
+import { type Beat, BeatDecoder, type BeatResult, type Decoded } from '@muster/contracts';
 import { type Lane, type NewestBeat, newestBeats } from '@muster/evidence';
 import type { Detection } from '../detection/detection.js';
 import type { CoordinatorMetrics } from '../metrics/metrics.js';
@@ -18,12 +20,16 @@ export interface BeatIntakeOptions {
   readonly nodeId: string;
   /** Records beats that came with a credential. */
   readonly vouched?: Pick<AuthenticatedMembers, 'note'>;
+  /** What is known of the sender of a small beat. Default: nothing. */
+  readonly known?: (nodeId: string) => KnownNode;
   /** Adds to a beat what others know of its sender. */
   readonly amend?: (beat: Beat) => Beat;
 }
 
 type Unreadable = Exclude<Decoded<unknown>, { kind: 'ok' }>;
 type Outcome = 'accepted' | 'stale' | 'full';
+
+const UNKNOWN: KnownNode = { heard: undefined, agreed: undefined };
 
 export class BeatIntake {
   private readonly decoder = new BeatDecoder();
@@ -54,7 +60,7 @@ export class BeatIntake {
 
   /** Takes the body of a request, and the credential that it came with: one result per beat, in order. */
   fromHttp(values: readonly unknown[], authorization?: string): BeatResult[] {
-    const decoded = decodeBeatsJson(values);
+    const decoded = decodeHttpBeats(values, this.options.known ?? (() => UNKNOWN));
     const beats = decoded.flatMap((beat) => (beat.kind === 'ok' ? [beat.value] : []));
     this.options.metrics.beatsReceived('http', beats.length);
     for (const beat of beats) this.options.vouched?.note(beat, authorization);

@@ -4,7 +4,7 @@
  *
  * A relay is neither awaited nor retried: the next heartbeat supersedes it. Relayed heartbeats are not relayed again.
  */
-import { type BeatResult, FORWARDED_HEADER, type RaftPeer } from '@muster/contracts';
+import { type BeatResult, FORWARDED_HEADER, isSmallBeat, type RaftPeer } from '@muster/contracts';
 import { Counter, type Registry } from 'prom-client';
 import { passOn } from '../connections/leader-client.js';
 
@@ -39,7 +39,12 @@ export class BeatRelay {
 
   /** Relays the raw `beats` that `results` marks as accepted. Each peer checks the sender's `authorization` itself. */
   handOn(beats: readonly unknown[], results: readonly BeatResult[], authorization?: string): void {
-    const news = beats.filter((_, position) => results[position]?.outcome === 'accepted');
+    const news = beats.flatMap((beat, position) => {
+      const result = results[position];
+      if (result?.outcome !== 'accepted') return [];
+      // All coordinators must count a small beat for the same incarnation.
+      return [isSmallBeat(beat) ? { ...beat, incarnation: result.knownIncarnation } : beat];
+    });
     const others = this.options.peers().filter(({ nodeId }) => nodeId !== this.options.nodeId);
     if (news.length === 0 || others.length === 0 || this.isClosed) return;
     const text = JSON.stringify(news);

@@ -2,6 +2,7 @@
  * Runs the observer: feeds it beats, time, changes and probe results, and performs its effects. Decides nothing:
  * `evidence` plans probes and proposals, and `membership` accepts or rejects the proposals.
  */
+import type { CheckReading } from '@muster/checks';
 import type { Beat, Logger, ProbeTarget, Why } from '@muster/contracts';
 import {
   type Lane,
@@ -31,7 +32,7 @@ export interface DetectionOptions {
   readonly nodeId: string;
   readonly observer: Pick<
     Observer,
-    'step' | 'stillHolds' | 'isNews' | 'pulse' | 'next' | 'why' | 'doubtReason' | 'incarnation' | 'size'
+    'step' | 'stillHolds' | 'isNews' | 'pulse' | 'next' | 'why' | 'doubtReason' | 'incarnation' | 'latest' | 'size'
   >;
   readonly cluster: Pick<Cluster, 'propose' | 'mandate' | 'onMandate' | 'listen'>;
   readonly clock: Clock;
@@ -112,6 +113,10 @@ export class Detection {
     this.runner.give({ kind: 'lane', nodeId, incarnation, is });
   }
 
+  checked(nodeId: string, incarnation: number, reading: CheckReading): void {
+    this.runner.give({ kind: 'checked', nodeId, incarnation, reading });
+  }
+
   surveyed(survey: Survey): void {
     this.runner.give({ kind: 'surveyed', ...survey });
   }
@@ -124,6 +129,10 @@ export class Detection {
   /** Highest incarnation that was seen of a node; null when it is unknown. */
   incarnation(nodeId: string): number | null {
     return this.options.observer.incarnation(nodeId);
+  }
+
+  latest(nodeId: string): Pick<Beat, 'incarnation' | 'seq'> | undefined {
+    return this.options.observer.latest(nodeId);
   }
 
   /** Nodes that are watched. */

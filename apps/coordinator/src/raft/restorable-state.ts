@@ -2,7 +2,7 @@
  * Validates a saved state before it is proposed. Pure. All coordinators apply a committed entry, also after each
  * restart, so an unreadable state would break the group permanently.
  */
-import { describeIssues, memberRecordSchema } from '@muster/contracts';
+import { checkSchema, describeIssues, memberRecordSchema } from '@muster/contracts';
 import { type MembershipSnapshot, membershipRules, rulesIn } from '@muster/membership';
 import { z } from 'zod';
 
@@ -19,6 +19,7 @@ const member = z.looseObject({
   failuresUnixMs: z.array(z.number()),
   damping: z.looseObject({ penalty: z.number(), atMs: z.number(), charged: z.number() }),
   isEvicted: z.boolean(),
+  registration: z.looseObject({ checks: z.array(checkSchema), isAuthenticated: z.boolean() }).optional(),
 });
 const brake = z.looseObject({
   zone: z.string().nullable(),

@@ -14,6 +14,7 @@ import type { Next, ObservedPulse } from '@muster/evidence';
 import { accountOf, type Change, recordFactsOf } from '@muster/membership';
 import type { Cluster } from '../agreement/cluster.js';
 import type { AuthenticatedMembers } from '../beats/authenticated-members.js';
+import type { Checker } from '../checked/checker.js';
 import type { Stamp } from '../leader/reads.js';
 import type { Clock } from '../time/clock.js';
 
@@ -31,6 +32,7 @@ export interface ViewsOptions {
   readonly isExposed?: boolean;
   readonly isLoopbackOnly?: boolean;
   readonly vouched?: Pick<AuthenticatedMembers, 'holds'>;
+  readonly checker?: Pick<Checker, 'seen'>;
 }
 
 const LEADERLESS = 'leaderless: this coordinator has no contact with a majority';
@@ -112,6 +114,7 @@ export class Views {
       ...recordFactsOf(record),
       ...(failing === undefined ? {} : { failing }),
       httpUrl: record.httpUrl,
+      ...(record.checked === undefined ? {} : { checks: this.options.checker?.seen(nodeId) ?? [] }),
       now,
       withheld: this.cluster.status().hasQuorum ? withheld : LEADERLESS,
       doubt,
@@ -228,6 +231,7 @@ export class Views {
       marks: record.marks,
       ...(record.failing === undefined ? {} : { failing: record.failing }),
       ...(record.isReplaced === undefined ? {} : { isReplaced: record.isReplaced }),
+      ...(record.checked === undefined ? {} : { checked: record.checked }),
       changedAtUnixMs: record.changedAtUnixMs,
       index: record.index,
       term: record.term,
@@ -248,7 +252,10 @@ export class Views {
   }
 
   private authenticity(record: MemberRecord): Pick<MemberStatusView, 'isAuthenticated'> {
-    const isAuthenticated = this.options.vouched?.holds(record);
+    const isAuthenticated = this.options.vouched?.holds(
+      record,
+      this.cluster.membership.member(record.nodeId)?.registration,
+    );
     return isAuthenticated === undefined ? {} : { isAuthenticated };
   }
 }

@@ -2,3 +2,4 @@ export { readProbeAnswer } from './probe-answer.js';
 export { type ProbeFinding } from './probe-finding.js';
 export { probe } from './probe.js';
 export { Reach } from './reach.js';
+export { type CheckTarget, runCheck } from './run-check.js';

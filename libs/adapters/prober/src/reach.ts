@@ -65,7 +65,8 @@ export class Reach {
     };
   }
 
-  private allows(url: string | null): boolean {
+  /** A name is judged again when it is resolved. */
+  allows(url: string | null): boolean {
     const host = hostOf(url);
     if (host === '') return false;
     if (host === 'localhost' || host.endsWith('.localhost')) return this.isLocal;
@@ -84,7 +85,7 @@ function isLoopback(host: string): boolean {
 
 /** In lower case and without brackets; empty when there is none. */
 function hostOf(url: string | null): string {
-  const host = /^[a-z]+:\/\/(?:\[([^\]]+)\]|([^:/?#]+))/i.exec(url ?? '');
+  const host = /^[a-z]+:\/\/(?:[^/?#\\]*@)?(?:\[([^\]]+)\]|([^:/?#\\]+))/i.exec(url ?? '');
   const written = (host?.[1] ?? host?.[2] ?? '').toLowerCase();
   // Other spellings of an IPv4 address, such as 0x7f.1.
   const read = URL.canParse(`http://${written}`) ? new URL(`http://${written}`).hostname : written;

@@ -94,6 +94,8 @@ export class BrakeControl {
    * host may be paused.
    */
   private isSilent(nodeId: string, extent: Extent, nowMs: number): boolean {
+    const contact = this.facts.nodes.get(nodeId)?.reading?.contact;
+    if (contact !== undefined) return contact === 'silent' || (contact === 'stalled' && extent === 'still');
     const investigation = this.facts.investigations.get(nodeId);
     if (investigation === undefined || investigation.provenGoneAtMs !== null) return false;
     const stage = this.facts.nodes.detectors.stage(nodeId, nowMs);

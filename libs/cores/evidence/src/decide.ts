@@ -55,7 +55,8 @@ export function decideMark({ member, sight, finding }: Omit<Case, 'isBelieved'>)
   if (incarnation !== sight.incarnation || isGone(status) || status === 'LEAVING') return null;
   if (isSameFault(failing, fault)) return null;
   if (fault !== null) return { kind: 'mark', failing: fault, reason: fault.detail };
-  return sight.joiningBeats < UNMARK_BEATS ? null : { kind: 'mark', failing: null, reason: 'it does its job again' };
+  const reason = sight.isChecked && failing?.cause === 'check' ? 'it passes its checks' : 'it does its job again';
+  return sight.joiningBeats < UNMARK_BEATS ? null : { kind: 'mark', failing: null, reason };
 }
 
 function newerIncarnation({ record }: Member, sight: Sight): Proposal | null {
@@ -73,8 +74,10 @@ function leaving({ record }: Member, sight: Sight, finding: Finding): Proposal |
 
 function running(member: Member, sight: Sight, finding: Finding, isBelieved: boolean): Proposal | null {
   const { record } = member;
-  if (record.status === 'DOWN')
-    return isBack(member, sight, finding) && isBelieved ? join(sight, 'beats again after it was taken for dead') : null;
+  if (record.status === 'DOWN') {
+    const reason = sight.isChecked ? 'back after DOWN' : 'beats again after it was taken for dead';
+    return isBack(member, sight, finding) && isBelieved ? join(sight, reason) : null;
+  }
   if (record.status === 'LEFT') return null;
   // It announced that it leaves, and we have restarted since.
   if (record.status === 'LEAVING') return departed(sight, finding);
@@ -136,11 +139,13 @@ function well(member: Member, sight: Sight, isBelieved: boolean): Proposal | nul
  */
 function cleared(member: Member, sight: Sight): Proposal | null {
   if (sight.isAnsweringOnly) return { kind: 'clear', reason: 'answers probes' };
-  return sight.seq > member.seq ? { kind: 'clear', reason: 'beats again' } : null;
+  const reason = sight.isChecked ? 'answers its checks again' : 'beats again';
+  return sight.seq > member.seq ? { kind: 'clear', reason } : null;
 }
 
 function admission({ admission: due }: Member, sight: Sight): Proposal | null {
   if (sight.joiningBeats < due.beats || sight.joiningMs < due.periodMs) return null;
+  if (sight.isChecked) return { kind: 'admit', reason: 'ready for requests' };
   return {
     kind: 'admit',
     reason: due.periodMs > 0 ? `stable for ${seconds(due.periodMs)}` : `${due.beats} beats in a row`,

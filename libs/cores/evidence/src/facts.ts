@@ -3,8 +3,9 @@
  * agreed changes go in here. It also decides whom to probe next. `findings.ts` finds out what the facts amount
  * to, and only reads them (`known-facts.ts`).
  */
+import type { CheckReading } from '@muster/checks';
 import type { ProbeResult } from '@muster/contracts';
-import { type Change, isGone, type Profile } from '@muster/membership';
+import { type Change, isGone, type Member, type Profile } from '@muster/membership';
 import { DuplicateIds } from './duplicate-ids.js';
 import type { Effect } from './effect.js';
 import { ForgottenProcesses } from './forgotten-processes.js';
@@ -83,6 +84,28 @@ export class Facts {
       this.nodes.adopt(member, now);
       if (!isGone(status)) this.plan.introduce(nodeId);
     }
+  }
+
+  /** Takes the reading of a checked member; null if it is about another process than the agreed one. */
+  takeReading(nodeId: string, incarnation: number, reading: CheckReading, now: Now): NodeFacts | null {
+    const member = this.options.membership.member(nodeId);
+    if (member?.record.incarnation !== incarnation) return null;
+    if ((this.nodes.get(nodeId)?.incarnation ?? -1) < incarnation) this.nodes.adopt(member, now);
+    const node = this.nodes.get(nodeId);
+    if (node?.incarnation !== incarnation) return null;
+    this.nodes.takeReading(node, reading, member, now);
+    return this.reviewChecked(member, now.ms);
+  }
+
+  /** Adds what others know of a checked member to its latest reading; null if there is none. */
+  reviewChecked({ record, seq }: Member, nowMs: number): NodeFacts | null {
+    const node = this.nodes.get(record.nodeId);
+    if (node?.incarnation !== record.incarnation || node.reading === null || node.vitals === null) return null;
+    node.seq = Math.max(node.seq, seq);
+    this.nodes.describe(node, record);
+    this.serving.update(node, node.vitals, nowMs);
+    this.nodes.readHealth(node, { vitals: node.vitals, mainLagMs: 0 }, nowMs);
+    return node;
   }
 
   /** To be called at every step. Returns the time in which this process did not run, after excusing it. */
@@ -204,7 +227,10 @@ export class Facts {
         const { nodeId, incarnation, status } = change.member;
         const node = this.nodes.get(nodeId);
         if (node !== undefined) node.isProfileAgreed = false;
-        if (node?.incarnation === incarnation && status === 'DOWN')
+        if (node?.incarnation === incarnation && node.reading !== null)
+          // Only an answer after the verdict counts against it.
+          node.seq = this.options.membership.member(nodeId)?.seq ?? node.seq;
+        else if (node?.incarnation === incarnation && status === 'DOWN')
           node.crashedSeq = change.failure === 'crashed' ? node.seq : 0;
         this.nodes.statusAgreed(change.member, change.from, nowMs);
         if (status === 'JOINING') this.plan.introduce(nodeId);
@@ -382,7 +408,8 @@ export class Facts {
 
   private isWatched(nodeId: string): boolean {
     const member = this.options.membership.member(nodeId);
-    return member !== undefined && !isGone(member.record.status) && nodeId !== this.options.nodeId;
+    if (member === undefined || member.registration !== undefined) return false;
+    return !isGone(member.record.status) && nodeId !== this.options.nodeId;
   }
 
   private planNextProbe(investigation: Investigation, result: ProbeResult | null, nowMs: number): void {

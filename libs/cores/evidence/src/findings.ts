@@ -1,4 +1,5 @@
 /** Collects what counts for or against one node, and has it judged. Changes nothing. */
+import { findingOfChecks } from './checked.js';
 import { gossipHoldMs, heldByGossip } from './gossip-evidence.js';
 import { type Evidence, judge } from './judge.js';
 import type { KnownFacts, KnownInvestigation } from './known-facts.js';
@@ -13,6 +14,7 @@ type Options = Pick<ObserverOptions, 'nodeId' | 'rules'>;
 /** What the facts about one node amount to now. `sight`: of the same moment. */
 export function findingOf(node: NodeFacts, sight: Sight, facts: KnownFacts, options: Options, nowMs: number): Finding {
   if (node.nodeId === options.nodeId) return WELL;
+  if (node.reading !== null) return findingOfChecks(node.reading, sight, options.rules);
   const investigation = facts.investigations.get(node.nodeId);
   if (investigation === undefined && mainLoopStallMs(node, nowMs) === 0 && sight.stage === 'alive') return WELL;
   const finding = judge(evidenceAbout(node, sight, facts, options.nodeId, nowMs), options.rules, nowMs);

@@ -1,4 +1,5 @@
 /** The input of an observer. It learns everything through these messages, each with its time. */
+import type { CheckReading } from '@muster/checks';
 import type { ProbeResult } from '@muster/contracts';
 import type { Change, Outcome } from '@muster/membership';
 import type { Survey } from './gossip-evidence.js';
@@ -45,6 +46,8 @@ export type ObserverInput =
       /** How late the event loop of the prober was meanwhile. Milliseconds. */
       readonly lateMs: number;
     }
+  /** What the checks of a checked member amount to, after each result. */
+  | { readonly kind: 'checked'; readonly nodeId: string; readonly incarnation: number; readonly reading: CheckReading }
   /** The result of indirect probes through gossip, where it is on. */
   | ({ readonly kind: 'surveyed' } & Survey)
   /** A direct lane to us was opened or closed, for whatever reason. */

@@ -181,6 +181,8 @@ function whyUnconfirmed(
   if (isAddressed && (own === undefined || own.result === 'answered')) return 'our own probe has not come back yet';
   // After that much silence, nobody else is needed.
   if (sight.stage === 'silent') return '';
+  // Requests fill the listen queue of a paused server, and further connections then get no response.
+  if (isAddressed && sight.profile.probeUrl === null) return 'it has no probe port, so it has to be silent for longer';
   if (own?.result !== 'silent' || own.inRow < OWN_SILENT_PROBES) return 'our own probes have not failed twice yet';
   if (counts.trusted === 0) return 'no other member has probed it, so it has to be silent for longer';
   if (counts.trusted * 2 < counts.asked)

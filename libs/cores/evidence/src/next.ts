@@ -29,6 +29,8 @@ function afterSuspicion(node: NodeFacts, facts: KnownFacts, options: Options, no
   const sight = facts.nodes.sight(node, now.ms);
   const finding = findingOf(node, sight, facts, options, now.ms);
   const down = (inMs: number): Next => ({ status: 'DOWN', inMs: Math.max(0, inMs) });
+  if (sight.isChecked && (finding.kind === 'silent' || finding.kind === 'stalled'))
+    return down(rules.failureTimeoutMs - sight.silenceMs);
   switch (finding.kind) {
     case 'crashed':
       return down(0);
@@ -54,9 +56,10 @@ function afterSuspicion(node: NodeFacts, facts: KnownFacts, options: Options, no
 function afterJoining(node: NodeFacts, facts: KnownFacts, { membership }: Options, now: Now): Next | null {
   const member = membership.member(node.nodeId);
   const rhythm = facts.nodes.detectors.rhythm(node.nodeId);
-  if (member === undefined || rhythm === null || member.record.incarnation !== node.incarnation) return null;
+  if (member?.record.incarnation !== node.incarnation || (rhythm === null && node.reading?.isReady !== true))
+    return null;
   if (node.isUnsteady || membership.damping(node.nodeId, now.unixMs).isDamped) return null;
   const { beats, periodMs } = member.admission;
-  const beatsMs = (beats - node.joiningBeats) * rhythm.intervalMs;
+  const beatsMs = (beats - node.joiningBeats) * (rhythm?.intervalMs ?? 0);
   return { status: 'HEALTHY', inMs: Math.max(0, beatsMs, periodMs - (now.ms - node.joiningSinceMs)) };
 }

@@ -2,6 +2,7 @@
  * What one observer knows of one process of a node. One record per node, which `Facts` changes in place because every
  * heartbeat writes to it. All others may only read it.
  */
+import type { CheckReading } from '@muster/checks';
 import type { Beat, MemberRecord, Vitals } from '@muster/contracts';
 import type { HealthTracker } from '@muster/health-score';
 import type { Fault, Profile } from '@muster/membership';
@@ -64,6 +65,8 @@ export interface NodeFacts {
   readonly isProbeable: boolean;
   /** Its sequence number when it was proved to be gone; 0 when it was not. */
   readonly crashedSeq: number;
+  /** Null for a member that sends heartbeats. For a checked one, `seq` counts the readings in which it answered. */
+  readonly reading: CheckReading | null;
 }
 
 /** The same record for those who write it: `Facts` and its table of nodes. */

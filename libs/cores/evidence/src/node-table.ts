@@ -2,10 +2,11 @@
  * The facts about every node that follow from its heartbeats and from answered probes: rhythm, health, losses, and what
  * the node says of itself. Reads no clock, and judges nothing. What was agreed is in `membership`.
  */
+import { type CheckReading, NO_READING } from '@muster/checks';
 import type { Beat, MemberRecord, MemberStatus, Pulse } from '@muster/contracts';
 import { type DetectorConfig, DetectorSet, type Reading } from '@muster/failure-detector';
-import { HealthTracker, type Rhythm, type ScoreConfig } from '@muster/health-score';
-import { isGone, type Member } from '@muster/membership';
+import { HealthTracker, type Readings, type Rhythm, type ScoreConfig } from '@muster/health-score';
+import { isGone, type Member, type Profile } from '@muster/membership';
 import {
   ALL_RECEIVED,
   countLost,
@@ -18,6 +19,7 @@ import {
   withNewer,
   withOlder,
 } from './beat-history.js';
+import { sightOfChecks, vitalsOf } from './checked.js';
 import type { Now } from './input.js';
 import type { NewestBeat } from './newest-beats.js';
 import { isSameProfile, type NodeFacts, profileOf, stateOf, type WritableFacts } from './node-facts.js';
@@ -54,6 +56,7 @@ export interface NodeTableOptions {
 export type ObservedPulse = Omit<Pulse, 'lastHeartbeatTime' | 'next'> & { readonly lastBeatUnixMs: number };
 
 const UNHEARD: Rhythm = { suspicion: 1, irregularity: 0 };
+const STEADY: Rhythm = { suspicion: 0, irregularity: 0 };
 
 export class NodeTable {
   private readonly nodes = new Map<string, WritableFacts>();
@@ -77,7 +80,28 @@ export class NodeTable {
     node.lastBeatUnixMs = record.changedAtUnixMs;
     node.joiningSinceMs = now.ms - waitedMs;
     if (status === 'SUSPECT') node.suspectedAtMs = now.ms;
-    if (!isGone(status)) this.detectors.watch(nodeId, { intervalMs: this.options.intervalMs, nowMs: now.ms });
+    if (record.checked !== undefined) {
+      node.reading = NO_READING;
+      this.detectors.forget(nodeId);
+    } else if (!isGone(status)) this.detectors.watch(nodeId, { intervalMs: this.options.intervalMs, nowMs: now.ms });
+  }
+
+  /** Takes the reading of a checked member. `member` is its agreed state. */
+  takeReading(node: WritableFacts, reading: CheckReading, member: Member, now: Now): void {
+    const answers = reading.contact === 'answers';
+    node.reading = reading;
+    node.seq = Math.max(node.seq, member.seq) + (answers ? 1 : 0);
+    node.vitals = vitalsOf(reading);
+    if (answers) node.lastBeatUnixMs = now.unixMs;
+  }
+
+  /** Takes the address and tags of a node. */
+  describe(node: WritableFacts, profile: Profile): void {
+    if (isSameProfile(node.profile, profile)) return;
+    this.count(node, -1);
+    node.profile = profileOf(profile);
+    this.count(node, 1);
+    node.isProfileAgreed = false;
   }
 
   /** Takes the newest heartbeat of one node that arrived in a batch; null when it is not new. */
@@ -102,12 +126,7 @@ export class NodeTable {
     this.noteReceived(node, beat, came, now.ms);
     node.seq = beat.seq;
     node.state = beat.state;
-    if (!isSameProfile(node.profile, beat)) {
-      this.count(node, -1);
-      node.profile = profileOf(beat);
-      this.count(node, 1);
-      node.isProfileAgreed = false;
-    }
+    this.describe(node, beat);
     const wasHeard = node.vitals !== null;
     node.vitals = beat.vitals;
     node.lastBeatUnixMs = now.unixMs;
@@ -123,12 +142,13 @@ export class NodeTable {
   }
 
   /** Updates the score from a heartbeat, once its results and the node's fault have been taken. */
-  readHealth({ nodeId, health, results, fault }: WritableFacts, beat: Beat, nowMs: number): void {
+  readHealth(node: WritableFacts, beat: Readings, nowMs: number): void {
+    const { health, results, fault } = node;
     const { vitals, mainLagMs } = beat;
     const errorRate = fault?.cause === 'errors' ? 1 : (results?.errorRate ?? vitals.errorRate);
     health.readSpeed(fault?.cause !== 'slow');
     const readings = errorRate === vitals.errorRate ? beat : { vitals: { ...vitals, errorRate }, mainLagMs };
-    health.read(readings, this.rhythm(nodeId, nowMs), nowMs);
+    health.read(readings, this.rhythm(node, nowMs), nowMs);
   }
 
   /** A probe sent at `askedAtMs` was answered by this process. Its silence ends, although heartbeats may be missing. */
@@ -210,7 +230,7 @@ export class NodeTable {
     const { nodeId } = node;
     const reading = this.detectors.reading(nodeId, nowMs);
     const isAnsweringOnly = reading === null || (reading.stage === 'alive' && reading.isBeatLate);
-    return {
+    const sight: Sight = {
       nodeId,
       incarnation: node.incarnation,
       seq: node.seq,
@@ -229,6 +249,7 @@ export class NodeTable {
       fault: node.fault,
       isAnsweringOnly: isAnsweringOnly && reading !== null,
     };
+    return node.reading === null ? sight : { ...sight, ...sightOfChecks(node, node.reading, nowMs) };
   }
 
   /**
@@ -247,7 +268,9 @@ export class NodeTable {
     const node = this.nodes.get(nodeId);
     if (node === undefined) return null;
     const reading = this.detectors.reading(nodeId, nowMs);
-    const { score, terms, gate } = node.health.shown(reading === null ? UNHEARD : this.rhythmOf(reading));
+    const { score, terms, gate } = node.health.shown(
+      reading === null ? this.rhythm(node, nowMs) : this.rhythmOf(reading),
+    );
     return {
       nodeId,
       incarnation: node.incarnation,
@@ -358,6 +381,7 @@ export class NodeTable {
       answeringSinceMs: Infinity,
       isProbeable: false,
       crashedSeq: 0,
+      reading: null,
     };
     this.drop(about.nodeId);
     this.nodes.set(about.nodeId, node);
@@ -389,7 +413,8 @@ export class NodeTable {
     if (wasSilent) node.lastFindingAtMs = nowMs;
   }
 
-  private rhythm(nodeId: string, nowMs: number): Rhythm {
+  private rhythm({ nodeId, reading: checked }: NodeFacts, nowMs: number): Rhythm {
+    if (checked !== null) return STEADY;
     const reading = this.detectors.reading(nodeId, nowMs);
     return reading === null ? UNHEARD : this.rhythmOf(reading);
   }

@@ -8,6 +8,7 @@ import type { Beat, Why } from '@muster/contracts';
 import { type Change, isGone, type SingleCommand } from '@muster/membership';
 import { assess, type Assessment, hasMarks } from './assess.js';
 import { BrakeControl } from './brake-control.js';
+import { isExpired, isListed } from './checked.js';
 import { waitsForMoreCrashes } from './crash-batch.js';
 import type { Proposal } from './decide.js';
 import type { Effect, Note } from './effect.js';
@@ -118,6 +119,11 @@ export class Observer {
     return this.facts.nodes.get(nodeId)?.incarnation ?? null;
   }
 
+  /** The latest beat that is known of a node. */
+  latest(nodeId: string): Pick<Beat, 'incarnation' | 'seq'> | undefined {
+    return this.facts.nodes.get(nodeId);
+  }
+
   /** Known nodes. Count. */
   get size(): number {
     return this.facts.nodes.size;
@@ -145,6 +151,11 @@ export class Observer {
       case 'probed':
         this.probed(input, now);
         return true;
+      case 'checked': {
+        const node = this.facts.takeReading(input.nodeId, input.incarnation, input.reading, now);
+        if (node !== null && !this.isAsAgreed(node)) this.consider(node, now);
+        return false;
+      }
       case 'surveyed':
         this.facts.takeSurvey(input, now.ms);
         return false;
@@ -216,6 +227,7 @@ export class Observer {
   /** Nearly every heartbeat ends here: the member is well, and the agreed state says so. */
   private isAsAgreed(node: NodeFacts): boolean {
     if (node.state !== 'running' || node.mainLagMs >= MAIN_LOOP_STALL_MS || !node.isProfileAgreed) return false;
+    if (node.reading !== null && node.reading.contact !== 'answers') return false;
     if (this.withheld.has(node.nodeId) || this.facts.investigations.has(node.nodeId)) return false;
     const { membership } = this.options;
     const record = membership.member(node.nodeId)?.record;
@@ -228,6 +240,7 @@ export class Observer {
     // The alarm finds late members. Those under investigation are reviewed at every tick as well.
     this.brakes.isGrowing = true;
     if (this.facts.investigations.size > 0) this.review(now);
+    if (now.ms - this.adoptedAtMs >= ADOPT_EVERY_MS) this.reviewChecked(now);
     this.brakes.isGrowing = false;
     this.effects.push(...this.facts.firstProbes(now.ms));
     if (this.role.isLeader) this.brakes.release(this.role, now);
@@ -238,6 +251,20 @@ export class Observer {
   private review(now: Now): void {
     for (const node of this.facts.updateInvestigations(now.ms)) this.consider(node, now);
     this.effects.push(...this.facts.dueProbes(now.ms));
+  }
+
+  /** Time, and the reports of gateways, may change the state of a checked member between two checks. */
+  private reviewChecked(now: Now): void {
+    for (const member of this.options.membership.all()) {
+      const node = member.registration === undefined ? null : this.facts.reviewChecked(member, now.ms);
+      if (node === null) continue;
+      const { nodeId } = node;
+      if (!this.isAsAgreed(node)) this.consider(node, now);
+      const isFree = !this.proposals.isPending(nodeId) && !this.proposals.isDrafted(nodeId);
+      if (!this.role.isLeader || !isFree || !isExpired(member, now.unixMs)) continue;
+      const reason = 'deregistered: DOWN for as long as its registration allows';
+      this.proposals.add({ kind: 'deregister', nodeId, reason, term: this.role.term, atUnixMs: now.unixMs });
+    }
   }
 
   private probed(input: Extract<ObserverInput, { kind: 'probed' }>, now: Now): void {
@@ -300,7 +327,7 @@ export class Observer {
     if (this.proposals.isPending(nodeId) || this.proposals.isDrafted(nodeId)) return;
     if (this.facts.mayHaveEnded(node, now.ms)) return;
     const { sight, finding } = this.judged(node, now);
-    const isProvenGone = finding.kind === 'crashed';
+    const isProvenGone = finding.kind === 'crashed' && node.reading === null;
     this.facts.setProvenGone(nodeId, isProvenGone, now.ms);
     this.facts.reviewed(node, now.ms);
     if (isProvenGone && waitsForMoreCrashes(this.facts, this.proposals, this.options.nodeId, now.ms)) return;
@@ -379,7 +406,7 @@ export class Observer {
       this.forget(nodeId);
     }
     if (!this.role.isLeader) return;
-    for (const { record, seq } of membership.reapable(now.unixMs)) {
+    for (const { record, seq } of membership.reapable(now.unixMs).filter((member) => !isListed(member))) {
       const { nodeId, incarnation } = record;
       // One that still sends heartbeats would join again at once, and the reason for its state would be lost.
       if (this.proposals.isPending(nodeId) || this.facts.nodes.isBeating(nodeId, now.ms)) continue;

@@ -1,5 +1,5 @@
 /** Collects the evidence on whether members do their job: their results, and the reports of gateways. `fault.ts` judges it. */
-import type { Beat, Faulted } from '@muster/contracts';
+import type { Beat, Faulted, Vitals } from '@muster/contracts';
 import { ConnectionReports, describeReports, isHeldAgainst, type UnreachedBy } from './connection-reports.js';
 import { faultOf, type Peers } from './fault.js';
 import type { WritableFacts } from './node-facts.js';
@@ -36,8 +36,13 @@ export class Serving {
         : new ResultHistory(results, nowMs);
       node.results.take(results, () => this.peersOf(node, nowMs), nowMs);
     }
+    this.update(node, beat.vitals, nowMs);
+  }
+
+  /** The same without a heartbeat: for a checked member. */
+  update(node: WritableFacts, vitals: Vitals, nowMs: number): void {
     this.updateConnections(node);
-    this.updateFault(node, beat, nowMs);
+    this.updateFault(node, vitals, nowMs);
   }
 
   forget(nodeId: string): void {
@@ -54,7 +59,7 @@ export class Serving {
     node.health.readServed(!counts);
   }
 
-  private updateFault(node: WritableFacts, { vitals: { checks } }: Beat, nowMs: number): void {
+  private updateFault(node: WritableFacts, { checks }: Vitals, nowMs: number): void {
     const episode = node.results?.episode ?? null;
     const reports = this.faulted.size === 0 ? null : this.reportsAbout(node);
     // Nearly every heartbeat ends here.

@@ -30,6 +30,8 @@ export interface Sight {
   readonly fault?: Fault | null;
   /** It answers probes although its heartbeats are missing. */
   readonly isAnsweringOnly: boolean;
+  /** It has no agent: coordinators check it. */
+  readonly isChecked?: true;
 }
 
 /** What the evidence about a node amounts to. */

@@ -30,16 +30,21 @@ export function whyOf(
   const member = membership.member(nodeId);
   if (member === undefined) return null;
   const { reception, nodes } = facts;
-  const node = nodes.get(nodeId);
+  const isChecked = member.record.checked !== undefined;
+  const node = isChecked ? undefined : nodes.get(nodeId);
   const canaryAgeMs =
     node === undefined || node.partition < 0 ? null : reception.selfCheck.canaryAgeMs(node.partition, now.ms);
   const damping = membership.damping(nodeId, now.unixMs);
   return {
     ...recordFactsOf(member.record),
-    ...presentMark(member, node),
+    ...presentMark(member, nodes.get(nodeId)),
     now: node === undefined ? null : shownOf(node, facts, options, now).evidence,
     withheld: own.withheld === undefined ? '' : `${own.withheld.cause}: ${own.withheld.detail}`,
-    doubt: node === undefined ? reception.selfCheck.reason(now.ms) : reception.doubtAbout(node, now.ms),
+    doubt: isChecked
+      ? ''
+      : node === undefined
+        ? reception.selfCheck.reason(now.ms)
+        : reception.doubtAbout(node, now.ms),
     canary:
       node === undefined || canaryAgeMs === null
         ? null
@@ -52,7 +57,7 @@ export function whyOf(
     },
     brake: membership.brakes().find((it) => it.nodeIds.includes(nodeId))?.reason ?? '',
     doubled: facts.duplicateIds.get(nodeId, now.ms),
-    lastVerdict: own.lastVerdict,
+    lastVerdict: isChecked ? null : own.lastVerdict,
   };
 }
 

@@ -11,6 +11,8 @@ export interface Listed
     Pick<MemberStatusView, 'status' | 'reason' | 'changedAtUnixMs'>,
     Partial<Pick<MemberStatusView, 'marks' | 'failing' | 'httpUrl'>>,
     Readings {
+  /** Present for a checked member, which sends no heartbeats. */
+  readonly checked?: object | undefined;
   /** What it becomes if nothing changes, and when. */
   readonly next?: { readonly status: MemberStatus; readonly atUnixMs: number } | null | undefined;
   /** Who set each mark, and why. */
@@ -50,7 +52,7 @@ export function briefly(member: Listed, nowUnixMs: number): string {
     return `${failingSentence(presentMark(member.failing, member))}${routingOf(member)}`;
   switch (state) {
     case 'healthy':
-      return 'Its heartbeats arrive on time.';
+      return member.checked === undefined ? 'Its heartbeats arrive on time.' : 'Its checks pass.';
     case 'degraded':
       return degraded(member);
     case 'suspected':
@@ -62,7 +64,7 @@ export function briefly(member: Listed, nowUnixMs: number): string {
     case 'leaving':
       return 'It is shutting down: it finishes its work and gets no new requests.';
     case 'left':
-      return 'It shut down by itself.';
+      return member.checked === undefined ? 'It shut down by itself.' : 'It was deregistered.';
     case 'held back':
       return heldBack(member);
   }
@@ -157,14 +159,18 @@ function down(cause: Cause): string {
 }
 
 function arrival(reason: string): string {
-  if (reason === 'first beat') return 'It is new.';
+  if (reason === 'first beat' || reason.startsWith('registered')) return 'It is new.';
   if (reason.startsWith('beats again')) return 'It was taken for dead, and sends heartbeats again.';
   return /^(back|restarted)/.test(reason) ? 'It was started again.' : 'It has just joined.';
 }
 
-function admission({ next }: Listed, nowUnixMs: number): string {
+function admission({ next, checked }: Listed, nowUnixMs: number): string {
   const leftMs = next?.status === 'HEALTHY' ? next.atUnixMs - nowUnixMs : 0;
+  const [stays, hasStayed] =
+    checked === undefined
+      ? ['its heartbeats stay steady', 'its heartbeats have been steady']
+      : ['its checks go on passing', 'its checks have passed'];
   return leftMs > 0
-    ? `It gets its full share of requests in ${spellSeconds(leftMs)} if its heartbeats stay steady.`
-    : 'It gets few requests until its heartbeats have been steady for a while.';
+    ? `It gets its full share of requests in ${spellSeconds(leftMs)} if ${stays}.`
+    : `It gets few requests until ${hasStayed} for a while.`;
 }

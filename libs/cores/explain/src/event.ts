@@ -37,6 +37,8 @@ const PLURAL: ReadonlyArray<readonly [RegExp, string]> = [
   [/^its CPU is/, 'their CPUs are'],
   [/^it uses (\S+) of its/, 'they use $1 of their'],
   [/^it fails the check/, 'they fail the check'],
+  [/^it passes its/, 'they pass their'],
+  [/^answers its/, 'answer their'],
   [/^it does its job/, 'they do their job'],
   [/^the CPU of its host is/, 'the CPUs of their hosts are'],
   [/^its /, 'their '],

@@ -47,3 +47,4 @@ export {
   unknownSentence,
 } from './history.js';
 export { kafkaProblems, reasonsOf } from './consumer-groups.js';
+export { spellCheck } from './checked.js';

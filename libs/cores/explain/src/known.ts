@@ -2,6 +2,7 @@
 import type { Evidence, ProbeResult, Why } from '@muster/contracts';
 import { stateOf } from './brief.js';
 import { spellReason } from './cause.js';
+import { spellCheck } from './checked.js';
 import { happened } from './event.js';
 import { capital, spellDuration } from './spelling.js';
 import { isVerdictAgreed } from './why.js';
@@ -41,7 +42,13 @@ export function howWeKnow(why: Why, nowUnixMs: number): Step[] {
   }));
   const agreed = [...before, decision, ...marks].toSorted((a, b) => a.atUnixMs - b.atUnixMs);
   const since = agreed.at(-1)?.atUnixMs ?? 0;
-  return now === null ? agreed : [...agreed, ...nowSteps(now, nowUnixMs, agreed, since)];
+  const checks = (why.checks ?? []).map((check): Step => ({
+    atUnixMs: nowUnixMs,
+    text: `The check ${spellCheck(check)}`,
+    by: [],
+    kind: 'now',
+  }));
+  return now === null ? [...agreed, ...checks] : [...agreed, ...nowSteps(now, nowUnixMs, agreed, since)];
 }
 
 /** The last heartbeat, then the first occurrence of each probe result. */

@@ -5,6 +5,7 @@
 import type { Evidence, OperatorOrder, Why } from '@muster/contracts';
 import { briefly, stateOf } from './brief.js';
 import { type Cause, causeOf, EVIDENCE_WORDS } from './cause.js';
+import { checkedLines } from './checked.js';
 import { markSentence } from './marks.js';
 import { spellCount, spellDuration, spellNames, spellSeconds, withStop } from './spelling.js';
 import { WELL_FROM } from './symptom.js';
@@ -30,7 +31,8 @@ export function verdictSentence(why: Why, nowUnixMs: number): string {
 const LEADERLESS = 'leaderless:';
 const SEEN_WELL: ReadonlySet<Evidence['class']> = new Set(['alive', 'overloaded', 'left', 'replaced', 'evicted']);
 
-function agreedSentence(why: Why, nowUnixMs: number): string {
+function agreedSentence(given: Why, nowUnixMs: number): string {
+  const why = { ...given, checked: given.checks };
   const { status, now, reason, marks, marked } = why;
   const held = marks.map((mark) => markSentence(mark, marked)).join(' ');
   const and = (sentence: string): string => `${sentence} ${held}`.trim();
@@ -40,7 +42,7 @@ function agreedSentence(why: Why, nowUnixMs: number): string {
       // A mark says what follows for its requests.
       return and(briefly({ ...why, marks: [], ...(held === '' ? {} : { httpUrl: null }) }, nowUnixMs));
     case 'SUSPECT':
-      return `${suspicion(now, causeOf(reason))} It gets no new requests while others can take them.`;
+      return `${why.checks === undefined ? suspicion(now, causeOf(reason)) : briefly(why, nowUnixMs)} It gets no new requests while others can take them.`;
     case 'DOWN':
       return down(why);
     case 'JOINING':
@@ -110,7 +112,8 @@ export function whatWouldChange(why: Why, reader: Reader): string[] {
     const untilUnixMs = trustedAt(why);
     const when =
       untilUnixMs === null || untilUnixMs <= reader.nowUnixMs ? 'when' : `at about ${reader.clock(untilUnixMs)} if`;
-    lines.push(`It is trusted again ${when} its heartbeats are steady and no failure follows.`);
+    const steady = why.checks === undefined ? 'its heartbeats are steady' : 'its checks pass';
+    lines.push(`It is trusted again ${when} ${steady} and no failure follows.`);
   }
   if (why.forgetting !== undefined && why.forgetting !== null) lines.push(forgettingLine(why.forgetting, reader));
   return lines;
@@ -139,6 +142,10 @@ function recoveryLines({ status, failing }: Why): string[] {
 
 function statusLines(why: Why, { nowUnixMs, clock }: Reader): string[] {
   const { status, now, reason, admission, marks } = why;
+  if (why.checks !== undefined) {
+    const readyUnixMs = trustedAt(why) ?? 0;
+    return checkedLines(why, causeOf(reason).kind === 'ordered', readyUnixMs > nowUnixMs ? clock(readyUnixMs) : null);
+  }
   switch (status) {
     case 'HEALTHY':
     case 'DEGRADED':

@@ -30,6 +30,9 @@ export const HOLDS_FROM: Readonly<Record<Command['kind'], number>> = {
   forget: 2,
   mark: 3,
   note: 3,
+  register: 3,
+  deregister: 3,
+  maintain: 3,
 };
 
 /** Explains to an operator why the state version does not allow the command; null if it does. */

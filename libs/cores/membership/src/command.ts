@@ -2,8 +2,8 @@
  * The commands that can be proposed. A verdict carries what its proposer knew (term, incarnation, last sequence
  * number), so it can be rejected if it is stale when applied. An operator's order applies to the current member.
  */
-import type { Failing } from '@muster/contracts';
-import type { Profile } from './member.js';
+import type { Checked, Failing } from '@muster/contracts';
+import type { Profile, Registration } from './member.js';
 import type { MembershipRules } from './rules.js';
 
 interface CommandBase {
@@ -70,6 +70,20 @@ export interface NoteCommand extends CommandBase {
   readonly nodeId: string;
 }
 
+/** Everything that is agreed about a checked member before it is checked. */
+export interface Registered {
+  readonly nodeId: string;
+  readonly profile: Profile;
+  readonly checked: Checked;
+  readonly registration: Registration;
+}
+
+export type RegistrationCommand =
+  | (CommandBase & Registered & { readonly kind: 'register' })
+  | (CommandBase & { readonly kind: 'deregister'; readonly nodeId: string })
+  /** A checked member cordons itself, or ends that. */
+  | (CommandBase & { readonly kind: 'maintain'; readonly nodeId: string; readonly isOn: boolean });
+
 /** Protects members that fell silent together from being declared dead. Extends an existing brake. */
 export interface BrakeCommand extends CommandBase {
   readonly kind: 'brake';
@@ -96,6 +110,7 @@ export type SingleCommand =
   | MemberCommand
   | OperatorCommand
   | NoteCommand
+  | RegistrationCommand
   | BrakeCommand
   | ReleaseCommand
   | RulesCommand;

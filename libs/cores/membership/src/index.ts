@@ -8,14 +8,25 @@ export {
   type MemberCommand,
   type OperatorCommand,
   type PublishedCommand,
+  type Registered,
+  type RegistrationCommand,
   type SingleCommand,
   type SuspectCause,
 } from './command.js';
 export { hindranceTo, HOLDS_FROM } from './command-versions.js';
-export { type Admission, type Damping, isGone, type Member, type Profile, type Standing } from './member.js';
+export {
+  type Admission,
+  type Damping,
+  isGone,
+  type Member,
+  type Profile,
+  type Registration,
+  type Standing,
+} from './member.js';
 export { type Entry, Membership } from './membership.js';
 export { changesOf, type Outcome, type SingleOutcome } from './outcome.js';
-export { type Forgetting } from './membership.js';
+export { isRegisteredAs } from './registration.js';
+export { type Forgetting } from './replacement.js';
 export { Publishing, type SendingTask } from './publishing.js';
 export { describeRejection, type Rejection } from './rejection.js';
 export { type MembershipRules, membershipRules, type MembershipSettings, rulesIn } from './rules.js';

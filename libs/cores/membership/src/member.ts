@@ -1,5 +1,5 @@
 /** What the replicated state holds of one member. */
-import type { MemberRecord, MemberStatus } from '@muster/contracts';
+import type { Check, MemberRecord, MemberStatus } from '@muster/contracts';
 
 /** What a node says of itself besides its identity. */
 export type Profile = Pick<MemberRecord, 'service' | 'zone' | 'tags' | 'resources' | 'httpUrl' | 'probeUrl'>;
@@ -39,6 +39,19 @@ export interface Member {
   readonly isEvicted: boolean;
   /** Set when the member becomes DOWN or LEFT, from state version 2 on. */
   readonly gone?: Gone;
+  /** Only for a checked member, until it is deregistered. From state version 3 on. */
+  readonly registration?: Registration;
+  /** The member itself asked for its cordon, and may end it. */
+  readonly isInMaintenance?: true;
+}
+
+/** The part of a registration that readers do not see: checks may hold secrets. */
+export interface Registration {
+  readonly checks: readonly Check[];
+  /** It comes from an operator's file, or with a token for its name and service. */
+  readonly isAuthenticated: boolean;
+  /** It is deregistered once it has been DOWN for so long. Milliseconds. */
+  readonly removeAfterMs?: number;
 }
 
 export interface Gone {

@@ -15,6 +15,7 @@ import type {
   MemberCommand,
   NoteCommand,
   OperatorCommand,
+  RegistrationCommand,
   ReleaseCommand,
   SingleCommand,
 } from './command.js';
@@ -25,12 +26,13 @@ import { invariant } from './invariant.js';
 import { isGone, type Member } from './member.js';
 import { ordered } from './operator.js';
 import type { Outcome, SingleOutcome } from './outcome.js';
+import { registered } from './registration.js';
 import type { Rejection } from './rejection.js';
-import { isReplaced, type Replacement, replacementOf, strengthOf } from './replacement.js';
+import { type Forgetting, isReplaced, type Replacement, replacementOf, strengthOf } from './replacement.js';
 import { isSameRules, type MembershipRules, rulesIn } from './rules.js';
 import { ServiceTally } from './service-tally.js';
 import { type MembershipSnapshot, type MembershipSnapshotV1, readable, upgraded } from './snapshot.js';
-import { type At, transition } from './transition.js';
+import { type At, type Next, transition } from './transition.js';
 
 export interface Entry {
   /** Grows from entry to entry. >= 1. */
@@ -39,20 +41,20 @@ export interface Entry {
   readonly command: Command;
 }
 
-/** When a DOWN or LEFT member will be forgotten, if nothing changes. */
-export interface Forgetting {
-  readonly atUnixMs: number;
-  /**
-   * HEALTHY members of its service: how many are needed to forget it sooner, and how many exist. Null if only time
-   * counts.
-   */
-  readonly others: { readonly needed: number; readonly healthy: number } | null;
-}
-
+type Order = OperatorCommand | NoteCommand | RegistrationCommand;
 type Changed = Extract<SingleOutcome, { kind: 'changed' }>;
 
 /** Commands that remove a member from its brakes. */
-const LEAVES_BRAKE: ReadonlySet<SingleCommand['kind']> = new Set(['join', 'clear', 'down', 'leave', 'left', 'evict']);
+const LEAVES_BRAKE: ReadonlySet<SingleCommand['kind']> = new Set([
+  'join',
+  'clear',
+  'down',
+  'leave',
+  'left',
+  'evict',
+  'register',
+  'deregister',
+]);
 
 export class Membership {
   private readonly members = new Map<string, Member>();
@@ -286,7 +288,11 @@ export class Membership {
       case 'evict':
       case 'forget':
       case 'note':
-        return this.order(command, at);
+        return this.order(command, ordered(this.member(command.nodeId), command, at), at);
+      case 'register':
+      case 'deregister':
+      case 'maintain':
+        return this.order(command, registered(this.agreedRules, this.member(command.nodeId), command, at), at);
       case 'brake':
         return this.brake(command, at);
       case 'release':
@@ -364,17 +370,18 @@ export class Membership {
     return failure === 'hung' && this.version >= 2 ? 'still' : null;
   }
 
-  private order(command: OperatorCommand | NoteCommand, at: At): SingleOutcome {
+  private order(command: Order, next: Next, at: At): SingleOutcome {
     const { nodeId, reason } = command;
     const before = this.members.get(nodeId);
-    const next = ordered(before, command, at);
     if (next.kind === 'rejected') return next;
     if (next.kind === 'forgotten') return this.forgotten(command, at);
     const effect = this.store(nodeId, this.noted(before, next.member, at));
     const { record: member } = next.member;
     const from = before?.record.status ?? null;
-    if (from === member.status) return this.changed({ kind: 'updated', member, reason, ...effect }, command);
-    return this.changed({ kind: 'transition', from, member, silenceMs: null, failure: 'evicted', ...effect }, command);
+    if (from === member.status && before?.record.incarnation === member.incarnation)
+      return this.changed({ kind: 'updated', member, reason, ...effect }, command);
+    const failure = command.kind === 'evict' ? 'evicted' : null;
+    return this.changed({ kind: 'transition', from, member, silenceMs: null, failure, ...effect }, command);
   }
 
   private replacementOf(member: Member): Replacement | null {
@@ -396,11 +403,7 @@ export class Membership {
   }
 
   /** Emits an `updated` change that carries the reason, then the removal. `isQuiet`: only if a service changes. */
-  private forgotten(
-    command: MemberCommand | OperatorCommand | NoteCommand,
-    { index, term }: At,
-    { isQuiet = false } = {},
-  ): Changed {
+  private forgotten(command: MemberCommand | Order, { index, term }: At, { isQuiet = false } = {}): Changed {
     const { nodeId, reason, atUnixMs } = command;
     const known = this.members.get(nodeId);
     invariant(known !== undefined, 'only a member is forgotten', { nodeId });

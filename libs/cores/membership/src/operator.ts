@@ -29,7 +29,9 @@ export function ordered(member: Member | undefined, command: OperatorCommand | N
       return record.marks.includes('cordoned') ? already('cordoned') : marked(withMark(record.marks, 'cordoned'));
     case 'uncordon': {
       const marks = withoutMarks(record.marks, 'cordoned', 'draining');
-      return marks.length === record.marks.length ? already('neither cordoned nor draining') : marked(marks);
+      if (marks.length === record.marks.length) return already('neither cordoned nor draining');
+      const { isInMaintenance: _, ...rest } = member;
+      return { kind: 'next', member: { ...rest, record: { ...record, marks, index: at.index, term: at.term } } };
     }
     case 'drain':
       if (isGone(record.status) || record.status === 'LEAVING')

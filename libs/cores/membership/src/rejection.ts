@@ -17,6 +17,8 @@ export type Rejection =
   | { readonly kind: 'too-early'; readonly nodeId: string; readonly untilUnixMs: number }
   /** The member is already in the requested state. */
   | { readonly kind: 'already'; readonly nodeId: string; readonly command: Command['kind']; readonly is: string }
+  /** The node id belongs to a live member with an agent. */
+  | { readonly kind: 'has-agent'; readonly nodeId: string }
   /** Evicted by an operator: this incarnation is not taken back. */
   | { readonly kind: 'evicted'; readonly nodeId: string; readonly incarnation: number }
   /** The member is damped: its status cannot improve before that time. */
@@ -57,6 +59,8 @@ export function describeRejection(rejection: Rejection): string {
       return `${rejection.nodeId} is kept until ${rejection.untilUnixMs}`;
     case 'already':
       return `${rejection.nodeId} is ${rejection.is} already`;
+    case 'has-agent':
+      return `${rejection.nodeId} is a member that sends heartbeats: choose another node id`;
     case 'evicted':
       return `incarnation ${rejection.incarnation} of ${rejection.nodeId} was evicted: only a restart of it joins again`;
     case 'damped':

@@ -63,3 +63,13 @@ export function replacementOf(
 export function isReplaced(replacement: Replacement | null, agreedMs: number): replacement is Replacement {
   return replacement !== null && replacement.healthy >= replacement.needed && agreedMs >= replacement.fromMs;
 }
+
+/** When a DOWN or LEFT member will be forgotten, if nothing changes. */
+export interface Forgetting {
+  readonly atUnixMs: number;
+  /**
+   * HEALTHY members of its service: how many are needed to forget it sooner, and how many exist. Null if only time
+   * counts.
+   */
+  readonly others: { readonly needed: number; readonly healthy: number } | null;
+}

@@ -129,14 +129,19 @@ function refuted(rules: MembershipRules, member: Member, command: Join, at: At):
   if (member.isEvicted) return evicted(member);
   if (command.seq <= member.seq)
     return reject({ kind: 'stale-evidence', nodeId, seen: command.seq, current: member.seq });
-  return believed(rules, member, command, at, () =>
-    joined(command, at, {
-      admission: afterFailure(rules, failuresUnixMs),
-      failuresUnixMs,
-      damping: over(damping),
-      marks: withoutMarks(record.marks, 'damped'),
-    }),
-  );
+  const back = joined(command, at, {
+    admission: afterFailure(rules, failuresUnixMs),
+    failuresUnixMs,
+    damping: over(damping),
+    marks: withoutMarks(record.marks, 'damped'),
+  });
+  return believed(rules, member, command, at, () => ({ ...back, member: stillRegistered(member, back.member) }));
+}
+
+/** A checked member that answers again keeps its registration. */
+function stillRegistered({ registration, isInMaintenance, record: { checked } }: Member, next: Member): Member {
+  if (registration === undefined) return next;
+  return { ...next, registration, ...(isInMaintenance && { isInMaintenance }), record: { ...next.record, checked } };
 }
 
 /** A newer incarnation always replaces the old one. The restart counts as a failure unless a leave was announced. */
@@ -178,7 +183,7 @@ function joined(
   { nodeId, incarnation, reason, profile, atUnixMs, seq }: Join,
   { index, term }: At,
   { marks, ...past }: Past,
-): Next {
+): Extract<Next, { kind: 'next' }> {
   const record: MemberRecord = {
     v: 1,
     nodeId,

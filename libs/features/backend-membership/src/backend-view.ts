@@ -223,6 +223,13 @@ export class BackendView {
     this.wasRead();
   }
 
+  /** The latest beat of a node that this gateway or another one has received. */
+  latest(nodeId: string): Pick<Beat, 'incarnation' | 'seq'> | undefined {
+    return [this.sight.receivedOf(nodeId)?.beat, this.sight.reportedOf(nodeId)]
+      .filter((one) => one !== undefined)
+      .toSorted((one, other) => other.incarnation - one.incarnation || other.seq - one.seq)[0];
+  }
+
   beat(beat: Beat): BeatResult {
     const known = this.members.member(beat.nodeId)?.record.incarnation ?? null;
     if (known === null && this.sight.receivedOf(beat.nodeId) === undefined && this.sight.size >= MEMBERS_MAX)

@@ -20,3 +20,12 @@ export { onwardPage, onwardQuery, sinceOf } from './past/onward-pages.js';
 export { type ClusterRequest, consistencyOf, Incoming, queryOf } from './queries/cluster-request.js';
 export { MEMBER_FILTERS, memberQuery, type MemberTest } from './queries/member-query.js';
 export { type MemberPart, type StatusPart, statusQuery } from './queries/status-query.js';
+export { decodeHttpBeats } from './http/http-beats.js';
+export {
+  invalidRegistration,
+  Registrar,
+  REGISTRATION_BODY_BYTES,
+  registrationAction,
+  REGISTRATIONS_PATH,
+  RegistrationsController,
+} from './http/registrations.controller.js';

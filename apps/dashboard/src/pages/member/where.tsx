@@ -9,9 +9,16 @@ const GIB = 1024 ** 3;
 /** An incarnation is the time of the start in milliseconds, times 1024. Smaller ones were counted by hand. */
 const STARTED_MIN = Date.UTC(2020) * 1024;
 
+const SOURCES: Readonly<Record<string, string>> = {
+  file: 'the file of members',
+  api: 'the API',
+  consul: "Consul's API",
+};
+
 export const Where = ({ member }: { readonly member: Member }): ReactNode => {
-  const { service, zone, httpUrl, tags, resources, incarnation } = member;
+  const { service, zone, httpUrl, tags, resources, incarnation, checked } = member;
   const { cores, memoryBytes } = resources;
+  const host = `${cores} ${cores === 1 ? 'core' : 'cores'}, ${(memoryBytes / GIB).toFixed(memoryBytes < 10 * GIB ? 1 : 0)} GB`;
   const own = Object.entries(tags);
   return (
     <>
@@ -25,16 +32,15 @@ export const Where = ({ member }: { readonly member: Member }): ReactNode => {
               ? []
               : [
                   [
-                    'Started',
+                    checked === undefined ? 'Started' : 'Registered',
                     <span key="started">
                       <Ago unixMs={Math.floor(incarnation / 1024)} /> ago
                     </span>,
                   ] as const,
                 ]),
-            [
-              'Host',
-              `${cores} ${cores === 1 ? 'core' : 'cores'}, ${(memoryBytes / GIB).toFixed(memoryBytes < 10 * GIB ? 1 : 0)} GB`,
-            ],
+            ...(checked === undefined ? [] : [['Registered by', SOURCES[checked.source] ?? checked.source] as const]),
+            // One byte stands for a host that is not known.
+            ...(memoryBytes === 1 ? [] : [['Host', host] as const]),
           ]}
         />
       </Section>

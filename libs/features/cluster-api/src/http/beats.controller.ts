@@ -7,9 +7,11 @@ import {
   beatSchema,
   type BeatsResponse,
   beatsResponseSchema,
+  isSmallBeat,
   type KnownIncarnation,
   knownIncarnationSchema,
   nodeIdSchema,
+  smallBeatSchema,
 } from '@muster/contracts';
 import {
   Access,
@@ -47,10 +49,22 @@ export class BeatsController {
   @Post('beats')
   @Allow('agent', BEATS_BODY_BYTES)
   @HttpCode(200)
-  @ApiOperation({ operationId: 'sendBeats', summary: `Takes 1 to ${BEATS_MAX} beats; one result per beat, in order.` })
-  @ApiJsonBody(z.array(beatSchema).min(1).max(BEATS_MAX))
+  @ApiOperation({
+    operationId: 'sendBeats',
+    summary: `Takes 1 to ${BEATS_MAX} beats, or one small beat; one result per beat, in order.`,
+  })
+  @ApiJsonBody(
+    z.union([
+      z
+        .array(z.union([beatSchema, smallBeatSchema]))
+        .min(1)
+        .max(BEATS_MAX),
+      smallBeatSchema,
+    ]),
+  )
   @ApiOkResponse({ description: 'a result for each heartbeat', standardSchema: beatsResponseSchema })
   beats(@Body() body: unknown, @Incoming() { headers }: ClusterRequest): BeatsResponse {
+    if (isSmallBeat(body)) return this.smallBeat(body, headers);
     if (!Array.isArray(body))
       throw new AppError('BEATS_INVALID', `the body must be a JSON array of 1 to ${BEATS_MAX} beats`, {
         statusCode: 400,
@@ -79,6 +93,15 @@ export class BeatsController {
         { statusCode: 400 },
       );
     return { nodeId, knownIncarnation: this.receiver.incarnation(nodeId) };
+  }
+
+  /** A short script does not read the results, so a refusal is an error. */
+  private smallBeat(beat: object, headers: ClusterRequest['headers']): BeatsResponse {
+    this.access.check('agent', headers.authorization, claimsOf([beat]));
+    const results = this.receiver.receive([beat], headers);
+    const refused = results.find(({ outcome }) => outcome === 'rejected');
+    if (refused === undefined) return { results };
+    throw new AppError('BEATS_INVALID', refused.reason ?? 'the heartbeat was refused', { statusCode: 400 });
   }
 }
 

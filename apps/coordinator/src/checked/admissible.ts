@@ -1,0 +1,18 @@
+/** Which registrations a coordinator takes, by API and from the file alike. */
+import { checkedSchema, describeIssues, tagsSchema } from '@muster/contracts';
+import type { Registered } from '@muster/membership';
+import type { Reach } from '@muster/prober';
+import { OWN_SERVICES } from '@muster/service-host';
+
+/** Null if it may be registered. */
+export function whyInadmissible({ profile, checked }: Registered, reach: Pick<Reach, 'allows'>): string | null {
+  if (OWN_SERVICES.includes(profile.service))
+    return `${profile.service} is a service of Muster itself: choose another name, such as my-${profile.service}`;
+  if (!tagsSchema.safeParse(profile.tags).success) return 'a member with a tcp:// address has at most 31 tags';
+  const parsed = checkedSchema.safeParse(checked);
+  if (!parsed.success) return describeIssues(parsed.error).replace('(root): ', '');
+  const forbidden = checked.checks.find(({ url }) => url !== null && !reach.allows(new URL(url).href));
+  return forbidden === undefined
+    ? null
+    : `coordinators do not check ${forbidden.url}: link-local and multicast addresses never, and loopback only if they listen there themselves. Give an address under which they reach it`;
+}

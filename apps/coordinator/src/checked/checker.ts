@@ -1,0 +1,131 @@
+/** Runs the checks of all checked members, and gives their readings to detection. `@muster/checks` plans them. */
+import { type CheckOrder, CheckWatch } from '@muster/checks';
+import { type CheckOutcome, type CheckSeen, isLive } from '@muster/contracts';
+import { TICK_MS } from '@muster/evidence';
+import type { CheckTarget } from '@muster/prober';
+import { Counter, Gauge, type Registry } from 'prom-client';
+import type { Cluster } from '../agreement/cluster.js';
+import type { Detection } from '../detection/detection.js';
+import type { Clock } from '../time/clock.js';
+
+export interface CheckerOptions {
+  readonly cluster: Pick<Cluster, 'membership' | 'listen' | 'onMandate' | 'status'>;
+  readonly detection: Pick<Detection, 'checked'>;
+  readonly run: (check: CheckTarget) => Promise<CheckOutcome>;
+  readonly clock: Clock;
+  readonly metrics: Registry;
+}
+
+/** Checks that run at once, and that begin at one tick. Further ones wait. */
+const UNDERWAY_MAX = 2000;
+const PER_TICK_MAX = 400;
+/** A longer gap between two ticks means that this process did not run. Milliseconds. */
+const PAUSE_MS = 3 * TICK_MS;
+
+export class Checker {
+  private readonly watch = new CheckWatch();
+  private readonly results: Counter<'result'>;
+  private underway = 0;
+  private tickedMs = 0;
+  private resumedMs = -Infinity;
+  private stop: (() => void) | null = null;
+
+  constructor(private readonly options: CheckerOptions) {
+    const registers = [options.metrics];
+    this.results = new Counter({
+      name: 'coordinator_checks_total',
+      help: 'Checks of checked members that this coordinator ran, by result.',
+      labelNames: ['result'],
+      registers,
+    });
+    const underway: Gauge = new Gauge({
+      name: 'coordinator_checks_underway',
+      help: `Checks that wait for an answer. From ${UNDERWAY_MAX} on, further ones are delayed.`,
+      registers,
+      collect: () => underway.set(this.underway),
+    });
+  }
+
+  start(): void {
+    const { cluster, clock } = this.options;
+    this.tickedMs = clock.nowMs();
+    const ticker = clock.every(TICK_MS, () => this.tick());
+    const stopListening = cluster.listen((changes) => {
+      for (const change of changes)
+        if (change.kind !== 'brake') this.follow(change.kind === 'removed' ? change.nodeId : change.member.nodeId);
+    });
+    this.stop = () => {
+      ticker.cancel();
+      stopListening();
+    };
+    cluster.onMandate(() => this.restartTtls());
+    for (const { record } of cluster.membership.all()) this.follow(record.nodeId);
+  }
+
+  close(): void {
+    this.stop?.();
+    this.stop = null;
+  }
+
+  /** Takes what a program reports to one of its TTL checks. */
+  report(nodeId: string, name: string, outcome: CheckOutcome): void {
+    this.watch.report(nodeId, name, outcome, this.options.clock.nowMs());
+    this.tell(nodeId);
+  }
+
+  seen(nodeId: string): CheckSeen[] {
+    return this.watch.seen(nodeId, this.options.clock.nowMs());
+  }
+
+  /** A new member is checked at once. */
+  private follow(nodeId: string): void {
+    const { cluster, clock } = this.options;
+    if (!this.watch.follow(nodeId, cluster.membership.member(nodeId), clock.nowMs())) return;
+    this.tell(nodeId);
+    if (this.underway < PER_TICK_MAX) this.begin(nodeId);
+  }
+
+  private tick(): void {
+    const { cluster, clock } = this.options;
+    const nowMs = clock.nowMs();
+    if (nowMs - this.tickedMs > PAUSE_MS) this.resumedMs = nowMs;
+    this.tickedMs = nowMs;
+    if (this.watch.size === 0) return;
+    // Reports go through the leader.
+    if (this.resumedMs === nowMs || !cluster.status().hasQuorum) this.restartTtls();
+    const hasGateway = [...cluster.membership.all()].some(
+      ({ record }) => record.service === 'gateway' && isLive(record.status) && record.status !== 'SUSPECT',
+    );
+    for (const nodeId of this.watch.expire(nowMs, hasGateway)) this.tell(nodeId);
+    this.begin();
+  }
+
+  private restartTtls(): void {
+    for (const nodeId of this.watch.restartTtls(this.options.clock.nowMs())) this.tell(nodeId);
+  }
+
+  private begin(only?: string): void {
+    const room = Math.min(PER_TICK_MAX, UNDERWAY_MAX - this.underway);
+    for (const order of this.watch.start(this.options.clock.nowMs(), room, only)) void this.perform(order);
+  }
+
+  private async perform(order: CheckOrder): Promise<void> {
+    const { clock, run } = this.options;
+    const startedMs = clock.nowMs();
+    this.underway += 1;
+    const outcome = await run(order.check as CheckTarget);
+    this.underway -= 1;
+    if (this.stop === null) return;
+    this.results.inc({ result: outcome.result });
+    const nowMs = clock.nowMs();
+    const wasAway = startedMs < this.resumedMs || nowMs - this.tickedMs > PAUSE_MS;
+    const isDoubtful = wasAway && (outcome.result === 'silent' || outcome.result === 'stalled');
+    if (this.watch.finish(order, isDoubtful ? null : outcome, nowMs)) this.tell(order.nodeId);
+    else if (!isDoubtful) this.begin(order.nodeId);
+  }
+
+  private tell(nodeId: string): void {
+    const reading = this.watch.read(nodeId, this.options.clock.nowMs());
+    if (reading !== null) this.options.detection.checked(nodeId, reading.incarnation, reading);
+  }
+}

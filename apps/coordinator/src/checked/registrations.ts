@@ -1,0 +1,160 @@
+/** Carries out requests about checked members at the leader, with the rights that an agent of that member needs. */
+import { FILE, findRegistered, type Found, registeredOf, withChecks } from '@muster/checks';
+import { type ClusterRequest, invalidRegistration, type Registrar } from '@muster/cluster-api';
+import type {
+  RegistrationAction,
+  RegistrationRequest,
+  RegistrationResult,
+  RegistrationTarget,
+} from '@muster/contracts';
+import { describeRejection, type Registered, type RegistrationCommand } from '@muster/membership';
+import { Reach } from '@muster/prober';
+import { Access, AppError, SERVICE_CONFIG } from '@muster/service-host';
+import { Inject, Injectable } from '@nestjs/common';
+import { Cluster } from '../agreement/cluster.js';
+import type { CoordinatorConfig } from '../config.js';
+import { AtLeader, NotNow } from '../leader/at-leader.js';
+import { type Clock, CLOCK } from '../time/clock.js';
+import { whyInadmissible } from './admissible.js';
+import { Checker } from './checker.js';
+import { ReportRelay } from './report-relay.js';
+
+type Report = Extract<RegistrationAction, { kind: 'report' }>['body'];
+type Draft<C = RegistrationCommand> = C extends unknown ? Omit<C, 'term' | 'atUnixMs'> : never;
+
+const refused = (reason: string): AppError => new AppError('REGISTRATION_REFUSED', reason, { statusCode: 409 });
+
+@Injectable()
+export class Registrations implements Registrar {
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly checker: Checker,
+    private readonly relay: ReportRelay,
+    private readonly atLeader: AtLeader,
+    private readonly access: Access,
+    private readonly reach: Reach,
+    @Inject(SERVICE_CONFIG) private readonly config: CoordinatorConfig,
+    @Inject(CLOCK) private readonly clock: Pick<Clock, 'nowUnixMs'>,
+  ) {}
+
+  async perform(action: RegistrationAction, request: ClusterRequest): Promise<RegistrationResult> {
+    const { authorization } = request.headers;
+    if (action.kind === 'report' && action.body.isRelayed === true) return this.report(action.body, authorization);
+    return this.atLeader.perform(request, () => {
+      if (!this.cluster.mandate().isLeader) throw new NotNow('this coordinator has not caught up with the log yet');
+      return this.asLeader(action, authorization);
+    });
+  }
+
+  private asLeader(
+    action: RegistrationAction,
+    authorization: string | undefined,
+  ): Promise<RegistrationResult> | RegistrationResult {
+    if (action.kind === 'register') return this.register(action.body, authorization);
+    if (action.kind === 'report') return this.report(action.body, authorization);
+    const { registered, check } = this.find(action.body, authorization);
+    const { nodeId, registration } = registered;
+    switch (action.kind) {
+      case 'deregister':
+        return this.propose({ kind: 'deregister', nodeId, reason: 'deregistered' });
+      case 'maintenance': {
+        const { isOn, reason } = action.body;
+        const words = `${isOn ? 'cordoned' : 'uncordoned'} by its maintenance mode${reason === '' ? '' : `: ${reason}`}`;
+        return this.propose({ kind: 'maintain', nodeId, isOn, reason: words });
+      }
+      case 'add-check': {
+        const { add } = action.body;
+        // In Consul's API only the default check has no id. It gives way to the first real one.
+        const kept = registration.checks.filter(({ id, name }) =>
+          add.id === undefined ? name !== add.name : id !== add.id && id !== undefined,
+        );
+        return this.replace(withChecks(registered, [...kept, add]), 'a check was added');
+      }
+      case 'remove-check':
+        return this.replace(
+          withChecks(
+            registered,
+            registration.checks.filter((one) => one !== check),
+          ),
+          'a check was removed',
+        );
+    }
+  }
+
+  private register(request: RegistrationRequest, authorization: string | undefined): Promise<RegistrationResult> {
+    const { nodeId, service, consul } = request;
+    const { membership } = this.cluster;
+    const before = membership.member(nodeId);
+    // Who replaces a registration needs the rights for the old service too.
+    const services = before?.registration === undefined ? [service] : [service, before.record.service];
+    this.access.check(
+      'agent',
+      authorization,
+      services.map((one) => ({ nodeId, service: one })),
+    );
+    const { membersMax } = this.config.coordinator;
+    if (before === undefined && membership.size >= membersMax)
+      throw refused(`this coordinator keeps ${membersMax} members: raise coordinator.membersMax`);
+    const origin = { source: consul === undefined ? 'api' : 'consul', isAuthenticated: !this.access.isOpen };
+    return this.replace(
+      registeredOf(request, origin),
+      consul === undefined ? 'registered' : "registered by Consul's API",
+    );
+  }
+
+  private replace(registered: Registered, reason: string): Promise<RegistrationResult> {
+    const before = this.cluster.membership.member(registered.nodeId);
+    if (before?.registration !== undefined && before.record.checked?.source === FILE)
+      throw refused(`${registered.nodeId} is in coordinator.membersFile: change it there`);
+    const fault = whyInadmissible(registered, this.reach);
+    if (fault !== null) throw invalidRegistration(fault);
+    return this.propose({ kind: 'register', ...registered, reason });
+  }
+
+  private report(report: Report, authorization: string | undefined): RegistrationResult {
+    const { registered, check: named } = this.find(report, authorization);
+    const { nodeId, registration } = registered;
+    const check = named ?? registration.checks.find(({ ttlMs }) => ttlMs !== undefined);
+    if (check?.ttlMs === undefined)
+      throw invalidRegistration(
+        `${named === undefined ? nodeId : `the check ${named.name}`} has no TTL, and takes no reports`,
+      );
+    const { status, note, isRelayed } = report;
+    this.checker.report(nodeId, check.name, { result: status, detail: note || `it reports ${status}` });
+    if (isRelayed !== true) this.relay.handOn({ nodeId, check: check.name, status, note }, authorization);
+    return this.resultOf(nodeId, false);
+  }
+
+  private find(target: RegistrationTarget, authorization: string | undefined): Extract<Found, { kind: 'found' }> {
+    const found = findRegistered(target, this.cluster.membership);
+    if (found.kind !== 'found')
+      throw found.kind === 'ambiguous'
+        ? refused(found.reason)
+        : new AppError('REGISTRATION_UNKNOWN', found.reason, { statusCode: 404 });
+    const { nodeId, profile } = found.registered;
+    this.access.check('agent', authorization, [{ nodeId, service: profile.service }]);
+    return found;
+  }
+
+  private async propose(draft: Draft): Promise<RegistrationResult> {
+    const { term } = this.cluster.mandate();
+    const proposed = await this.cluster.propose({ ...draft, term, atUnixMs: this.clock.nowUnixMs() });
+    if (proposed.kind === 'withdrawn') throw new NotNow('it was withdrawn');
+    if (proposed.kind === 'unavailable') {
+      if (proposed.code === 'refused') throw refused(proposed.reason);
+      if (proposed.code !== 'unknown') throw new NotNow(proposed.reason);
+      const message = `it is not known whether that was done: ${proposed.reason}. Send it again, which does no harm`;
+      throw new AppError('NOT_COMMITTED', message, { statusCode: 503 });
+    }
+    const { outcome } = proposed;
+    if (outcome.kind !== 'rejected') return this.resultOf(draft.nodeId, true);
+    if (outcome.rejection.kind === 'already') return this.resultOf(draft.nodeId, false);
+    if (outcome.rejection.kind === 'has-agent') throw refused(describeRejection(outcome.rejection));
+    // Another entry came first. The next try sees it.
+    throw new NotNow(describeRejection(outcome.rejection));
+  }
+
+  private resultOf(nodeId: string, changed: boolean): RegistrationResult {
+    return { nodeId, changed, index: this.cluster.membership.member(nodeId)?.record.index ?? 0 };
+  }
+}

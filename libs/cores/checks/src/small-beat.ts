@@ -1,0 +1,56 @@
+/** Completes the heartbeat of a program that counts neither its starts nor its beats. Each receiver counts for itself. */
+import type { Beat, SmallBeat } from '@muster/contracts';
+import type { Member } from '@muster/membership';
+import { profileOf } from './profile.js';
+
+export interface KnownNode {
+  /** The latest beat that this receiver knows of. */
+  readonly heard: Pick<Beat, 'incarnation' | 'seq'> | undefined;
+  readonly agreed: Member | undefined;
+}
+
+const INCARNATIONS_PER_MS = 1024;
+
+export function fullBeat(small: SmallBeat, known: KnownNode, now: { ms: number; unixMs: number }): Beat {
+  const { nodeId, intervalMs, state, cpu, memory, errorRate, checks } = small;
+  const { heard, agreed } = known;
+  const incarnation = small.incarnation ?? incarnationOf(known, now.unixMs);
+  const heardSeq = heard?.incarnation === incarnation ? heard.seq : 0;
+  const agreedSeq = agreed?.record.incarnation === incarnation ? agreed.seq : 0;
+  return {
+    v: 1,
+    nodeId,
+    incarnation,
+    seq: Math.max(heardSeq, agreedSeq) + 1,
+    sentMonoMs: now.ms,
+    sentUnixMs: now.unixMs,
+    intervalMs,
+    state,
+    ...profileOf(small),
+    mainLagMs: 0,
+    vitals: {
+      cpuProcess: cpu ?? 0,
+      cpuHost: 0,
+      memory: memory ?? 0,
+      eventLoopDelayMs: 0,
+      errorRate: errorRate ?? 0,
+      checks,
+      unmeasured: {
+        cpu: cpu === undefined,
+        memory: memory === undefined,
+        eventLoop: true,
+        errors: errorRate === undefined,
+      },
+    },
+  };
+}
+
+/** The known one goes on, unless it has left or was another kind of member. */
+function incarnationOf({ heard, agreed }: KnownNode, nowUnixMs: number): number {
+  const record = agreed?.record;
+  const latest = Math.max(heard?.incarnation ?? 0, record?.incarnation ?? 0);
+  const isOver =
+    record?.incarnation === latest &&
+    (record.status === 'LEFT' || record.probeUrl !== null || record.checked !== undefined);
+  return latest === 0 || isOver ? Math.max(latest + 1, nowUnixMs * INCARNATIONS_PER_MS) : latest;
+}

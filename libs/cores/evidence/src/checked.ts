@@ -1,0 +1,64 @@
+/**
+ * What the reading of a checked member amounts to. Such a member sends no heartbeats and is not probed: its checks stand
+ * for both. The rules that follow, from marks to brakes and damping, are those of all members.
+ */
+import { type CheckReading, FILE, isUnanswered } from '@muster/checks';
+import type { Vitals } from '@muster/contracts';
+import type { Member } from '@muster/membership';
+import type { NodeFacts } from './node-facts.js';
+import type { ObserverRules } from './rules.js';
+import { type Finding, type Sight, WELL } from './sight.js';
+
+const UNMEASURED = { heartbeat: true, cpu: true, memory: true, eventLoop: true, errors: true };
+
+export const vitalsOf = ({ checks }: CheckReading): Vitals => ({
+  cpuProcess: 0,
+  cpuHost: 0,
+  memory: 0,
+  eventLoopDelayMs: 0,
+  errorRate: 0,
+  checks,
+  unmeasured: UNMEASURED,
+});
+
+/** The part of a sight that heartbeats give for other members. Passing checks stand for any number of them. */
+export function sightOfChecks(node: NodeFacts, reading: CheckReading, nowMs: number): Partial<Sight> {
+  return {
+    isChecked: true,
+    stage: reading.contact === 'answers' ? 'alive' : 'overdue',
+    silenceMs: isUnanswered(reading) ? Math.max(0, nowMs - Math.max(reading.sinceMs, node.stallCountsFromMs)) : 0,
+    joiningBeats: reading.isReady ? Infinity : 0,
+  };
+}
+
+/** A full listen queue looks like a lost host, so neither is DOWN before `failure.timeoutMs`. */
+export function findingOfChecks({ contact, detail }: CheckReading, sight: Sight, rules: ObserverRules): Finding {
+  const waiting = `it may give no answer for ${(rules.failureTimeoutMs / 1000).toFixed(1)} s`;
+  const withheld =
+    sight.silenceMs >= rules.failureTimeoutMs
+      ? null
+      : ({ cause: 'unconfirmed', detail: waiting, isRoutine: true } as const);
+  switch (contact) {
+    case 'answers':
+      return WELL;
+    case 'unknown':
+      return {
+        kind: 'unsure',
+        withheld: { cause: 'unconfirmed', detail: 'it has not answered a check yet', isRoutine: true },
+      };
+    case 'refused':
+      return { kind: 'crashed', observers: [], reason: `process is gone: ${detail}` };
+    case 'stalled':
+      return { kind: 'stalled', observers: [], reason: `process does not run: ${detail}`, withheld };
+    case 'silent':
+      return { kind: 'silent', observers: [], reason: detail, withheld };
+  }
+}
+
+/** The file of an operator would register it again. */
+export const isListed = ({ record, registration }: Member): boolean =>
+  registration !== undefined && record.checked?.source === FILE;
+
+/** Whether it has been DOWN for as long as its registration allows. */
+export const isExpired = ({ record, registration }: Member, nowUnixMs: number): boolean =>
+  record.status === 'DOWN' && nowUnixMs - record.changedAtUnixMs >= (registration?.removeAfterMs ?? Infinity);
