@@ -16,7 +16,7 @@ export function boundMember<T extends { readonly nodeId: string }>(members: read
 }
 
 /** FNV-1a, mixed once more because node ids often differ in their last letter only. */
-function hash(text: string): number {
+export function hash(text: string): number {
   let value = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) value = Math.imul(value ^ text.charCodeAt(at), 0x01000193);
   value = Math.imul(value ^ (value >>> 16), 0x85ebca6b);

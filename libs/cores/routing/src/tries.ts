@@ -24,6 +24,8 @@ export interface TriesOptions {
   readonly isLasting?: boolean;
   /** Members that must not get this request. */
   readonly excluded?: ReadonlySet<string> | undefined;
+  /** `excluded` and more: the first try leaves them out, as long as another member is routable. */
+  readonly avoided?: ReadonlySet<string> | undefined;
   /** Called when the budget refuses a retry. */
   readonly onDenied?: () => void;
 }
@@ -90,9 +92,13 @@ export class Tries {
 
   private look(moment: Moment): Chosen | null {
     if (this.tried.size >= TRIES_MAX || this.tried.size - this.unreached >= SENT_MAX) return null;
-    const { router, random, zone, excluded, affinity = null, isLasting = false } = this.options;
+    const { router, random, zone, excluded, avoided, affinity = null, isLasting = false } = this.options;
     const { nowMs, isViewStale } = moment;
     const isRetry = this.tried.size > 0;
+    if (avoided !== undefined && !isRetry) {
+      const first = router.choose({ nowMs, isViewStale, zone, tried: avoided, affinity, isLasting }, random);
+      if (first.kind === 'member' && first.tier === 'routable') return first;
+    }
     const tried = excluded === undefined ? this.tried : isRetry ? new Set([...excluded, ...this.tried]) : excluded;
     const choice = router.choose({ nowMs, isViewStale, zone, tried, isRetry, affinity, isLasting }, random);
     return choice.kind === 'member' ? choice : null;

@@ -8,3 +8,5 @@ export { type Interceptor } from './libraries/undici-interceptor.js';
 export { type ClientOptions } from './options.js';
 export { type CallInit, type InstancesListener, Service } from './service.js';
 export { type Instance } from './view/instance.js';
+export { type ServiceOptions } from './call/callee.js';
+export { type Grpc } from './libraries/grpc-resolver.js';

@@ -3,9 +3,11 @@
  * service that is asked for.
  */
 import { ClientTls } from '@muster/net';
+import { type Callee, ruleOf, type ServiceOptions } from './call/callee.js';
 import { Caller } from './call/caller.js';
 import { clientLogger } from './client-logger.js';
 import { Connections } from './http/connections.js';
+import { type Grpc, registerGrpcResolver } from './libraries/grpc-resolver.js';
 import { type Interceptor, interceptorOf } from './libraries/undici-interceptor.js';
 import { type ClientOptions, settingsOf } from './options.js';
 import { Service } from './service.js';
@@ -27,7 +29,7 @@ export interface ClientStatus {
 const SERVICE = /^[a-z][a-z0-9-]{0,62}$/;
 
 export class Muster {
-  private readonly services = new Map<string, Service>();
+  private readonly services = new Map<string, { readonly service: Service; readonly callee: Callee }>();
   private readonly changes: Changes;
   private readonly follower: ClientFollower;
   private readonly caller: Caller;
@@ -60,20 +62,18 @@ export class Muster {
     });
   }
 
-  /** Returns the same object for the same name. */
-  service(name: string): Service {
-    this.changes.check();
-    const known = this.services.get(name);
-    if (known !== undefined) return known;
-    if (typeof name !== 'string' || !SERVICE.test(name))
-      throw new TypeError(
-        `'${String(name)}' is no name of a service: 1-63 lower-case letters, digits or '-', as its agents have it under \`service\``,
-      );
-    const { caller, connections, timeoutMs, changes } = this;
-    const service = new Service(name, { caller, connections, timeoutMs, changes });
-    this.services.set(name, service);
-    this.follower.start();
-    return service;
+  /** Returns the same object for the same name and options. */
+  service(name: string, options: ServiceOptions = {}): Service {
+    return this.entryOf(name, options).service;
+  }
+
+  /**
+   * Lets channels of `@grpc/grpc-js` (1.14 or later) find services: `muster:///billing`, or by tags
+   * `muster:///billing?version=2`. Pass the package as it was imported.
+   */
+  resolveGrpc(grpc: Grpc): void {
+    const { caller, changes } = this;
+    registerGrpcResolver(grpc, { caller, changes, calleeOf: (name, tags) => this.entryOf(name, { tags }).callee });
   }
 
   /**
@@ -82,7 +82,7 @@ export class Muster {
    */
   interceptor(...services: readonly string[]): Interceptor {
     const { caller, timeoutMs } = this;
-    return interceptorOf(new Set(services.map((name) => this.service(name).name)), { caller, timeoutMs });
+    return interceptorOf(new Map(services.map((name) => [name, this.entryOf(name, {}).callee])), { caller, timeoutMs });
   }
 
   status(): ClientStatus {
@@ -96,6 +96,24 @@ export class Muster {
     this.follower.close();
     this.changes.close();
     this.connections.close();
+  }
+
+  private entryOf(name: string, options: ServiceOptions): { readonly service: Service; readonly callee: Callee } {
+    this.changes.check();
+    const rule = ruleOf(options);
+    const key = rule === null ? name : `${name} ${JSON.stringify(rule)}`;
+    const known = this.services.get(key);
+    if (known !== undefined) return known;
+    if (typeof name !== 'string' || !SERVICE.test(name))
+      throw new TypeError(
+        `'${String(name)}' is no name of a service: 1-63 lower-case letters, digits or '-', as its agents have it under \`service\``,
+      );
+    const { caller, connections, timeoutMs, changes } = this;
+    const callee = { service: name, rule };
+    const entry = { service: new Service(name, { callee, caller, connections, timeoutMs, changes }), callee };
+    this.services.set(key, entry);
+    this.follower.start();
+    return entry;
   }
 }
 

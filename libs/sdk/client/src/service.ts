@@ -1,6 +1,7 @@
 /** One service as its callers see it. */
 import { type BodyGiven, bodyOf } from './call/body.js';
 import { httpCarrier } from './call/attempt.js';
+import type { Callee } from './call/callee.js';
 import type { Caller } from './call/caller.js';
 import { headersOf } from './call/headers.js';
 import { responseOf } from './call/response.js';
@@ -32,6 +33,7 @@ export interface CallInit {
 export type InstancesListener = (instances: readonly Instance[]) => void;
 
 export interface ServiceParts {
+  readonly callee: Callee;
   readonly caller: Caller;
   readonly connections: Connections;
   readonly timeoutMs: number;
@@ -57,9 +59,9 @@ export class Service {
     const body = await bodyOf(init.body === undefined ? request && (await bytesOf(request)) : init.body);
     const method = (init.method ?? request?.method ?? 'GET').toUpperCase();
     const headers = headersOf(init.headers ?? request?.headers, body);
-    const { caller, connections, timeoutMs } = this.parts;
+    const { callee, caller, connections, timeoutMs } = this.parts;
     const signal = init.signal ?? request?.signal;
-    const answered = await caller.send(this.name, httpCarrier({ method, path, headers, body }, connections, init), {
+    const answered = await caller.send(callee, httpCarrier({ method, path, headers, body }, connections, init), {
       signal,
       timeoutMs: duration('timeoutMs', init.timeoutMs ?? timeoutMs, 1),
     });
@@ -79,13 +81,12 @@ export class Service {
     TcpClient: C,
     options: NestClientOptions<C> = {} as NestClientOptions<C>,
   ): InstanceType<C> {
-    const { caller, timeoutMs } = this.parts;
-    return nestClientOf(TcpClient, options, { service: this.name, caller, timeoutMs });
+    return nestClientOf(TcpClient, options, this.parts);
   }
 
   /** Picks an instance as `fetch` would, for callers that use another protocol. */
   pick(): Promise<Instance> {
-    return this.parts.caller.pick(this.name);
+    return this.parts.caller.pick(this.parts.callee);
   }
 
   /**
@@ -101,7 +102,7 @@ export class Service {
   private tell(listener: InstancesListener, onClose?: () => void): () => void {
     let told: string | null = null;
     const look = (): void => {
-      const instances = this.parts.caller.usable(this.name);
+      const instances = this.parts.caller.usable(this.parts.callee);
       const facts = JSON.stringify(instances, FACTS);
       if (facts === told || (told === null && instances.length === 0)) return;
       told = facts;

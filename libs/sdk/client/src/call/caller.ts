@@ -18,7 +18,8 @@ import type { Settings } from '../options.js';
 import type { Changes } from '../view/changes.js';
 import type { ClusterView } from '../view/cluster-view.js';
 import type { Instance } from '../view/instance.js';
-import { type ServiceRoute, Services } from '../view/services.js';
+import { selectionOf, type ServiceRoute, Services } from '../view/services.js';
+import type { Callee } from './callee.js';
 import type { AttemptResult, Carrier, Failure, Running } from './carrier.js';
 import { type CallOptions, Limits } from './limits.js';
 import { noMember, unanswered } from './refusals.js';
@@ -53,15 +54,15 @@ export class Caller {
   private lookout: NodeJS.Timeout | null = null;
   private lookedMs = 0;
   private doubtsItselfUntilMs = 0;
-  /** For each service without an instance: until when calls wait for one. */
-  private readonly awaitedUntilMs = new Map<string, number>();
+  /** For each callee without an instance: until when calls wait for one. */
+  private readonly awaitedUntilMs = new Map<Callee, number>();
 
   constructor(private readonly options: CallerOptions) {}
 
   update(view: ClusterView): void {
     this.services.update(view);
-    for (const service of this.awaitedUntilMs.keys())
-      if (this.usable(service).length > 0) this.awaitedUntilMs.delete(service);
+    for (const callee of this.awaitedUntilMs.keys())
+      if (this.usable(callee).length > 0) this.awaitedUntilMs.delete(callee);
     if (!this.waiting.isEmpty) this.waiting.update([...view.members.values()], view.braked);
   }
 
@@ -70,11 +71,16 @@ export class Caller {
     return { nowMs, isViewStale: this.options.view().ageMs(nowMs) > VIEW_STALE_MS };
   }
 
-  async pick(service: string): Promise<Instance> {
+  async pick(callee: Callee): Promise<Instance> {
     const { settings, view } = this.options;
-    const route = this.services.of(service, view());
-    return this.awaited(service, () => {
-      const choice = route.router.choose({ ...this.moment(), zone: settings.zone, tried: new Set() }, random);
+    const route = this.services.of(callee.service, view());
+    const choose = (tried: ReadonlySet<string> = new Set()) =>
+      route.router.choose({ ...this.moment(), zone: settings.zone, tried }, random);
+    return this.awaited(callee, () => {
+      const selection = selectionOf(route, callee.rule);
+      const first = choose(selection?.outsideGroup(random) ?? selection?.excluded);
+      const isFinal = selection === null || (first.kind === 'member' && first.tier === 'routable');
+      const choice = isFinal ? first : choose(selection.excluded);
       return choice.kind === 'member' ? (route.instances.get(choice.nodeId) ?? null) : null;
     });
   }
@@ -85,49 +91,47 @@ export class Caller {
   }
 
   /** The instances that currently get requests. */
-  usable(service: string): readonly Instance[] {
-    const { router, instances } = this.services.of(service, this.options.view());
-    const standings = router.standings(performance.now());
+  usable({ service, rule }: Callee): readonly Instance[] {
+    const route = this.services.of(service, this.options.view());
+    const { router, instances } = route;
+    const excluded = selectionOf(route, rule)?.excluded;
+    const standings = router.standings(performance.now()).filter(({ nodeId }) => excluded?.has(nodeId) !== true);
     const best = TIERS.find((tier) => tier !== 'down' && standings.some((standing) => standing.tier === tier));
     return standings.flatMap(({ nodeId, tier }) => (tier === best ? (instances.get(nodeId) ?? []) : []));
   }
 
   /** Returns the result of `choose`. Waits up to `waitMs` for an instance to appear, then rejects. */
-  private async awaited<T>(service: string, choose: () => T | null): Promise<T> {
+  private async awaited<T>(callee: Callee, choose: () => T | null): Promise<T> {
     for (;;) {
       this.options.changes.check();
       const found = choose();
       if (found !== null) return found;
       const nowMs = performance.now();
-      const untilMs = this.awaitedUntilMs.get(service) ?? nowMs + this.options.settings.waitMs;
-      this.awaitedUntilMs.set(service, untilMs);
-      if (nowMs >= untilMs) throw this.noMember(service);
+      const untilMs = this.awaitedUntilMs.get(callee) ?? nowMs + this.options.settings.waitMs;
+      this.awaitedUntilMs.set(callee, untilMs);
+      if (nowMs >= untilMs) throw this.noMember(callee);
       await this.options.changes.next(untilMs - nowMs);
     }
   }
 
-  async send<T>(service: string, carrier: Carrier<T>, options: CallOptions): Promise<Answered<T>> {
+  async send<T>(callee: Callee, carrier: Carrier<T>, options: CallOptions): Promise<Answered<T>> {
     this.options.changes.check();
     checkRetryOn(carrier.policy?.retryOn);
+    const { service } = callee;
     const route = this.services.of(service, this.options.view());
-    const { zone } = this.options.settings;
-    const { router, budget } = route;
-    const tries = new Tries(
-      { router, budget, random, method: carrier.method, zone, policy: carrier.policy },
-      performance.now(),
-    );
+    const tries = this.triesOf(route, callee, carrier);
     const limits = new Limits(options);
     try {
       const next = (): Chosen | null => tries.next(this.moment());
       // Avoids a promise in the usual case that an instance is available.
       let chosen: Chosen | null =
-        next() ?? (await limits.within(this.awaited(service, next), () => this.noMember(service)));
+        next() ?? (await limits.within(this.awaited(callee, next), () => this.noMember(callee)));
       let last: Failure | null = null;
       let lastNodeId = '';
       while (chosen !== null) {
         const instance = route.instances.get(chosen.nodeId);
         if (instance === undefined) break;
-        if (route.isRpcOnly && carrier.isMessage !== true) throw this.noMember(service);
+        if (route.isRpcOnly && carrier.isMessage !== true) throw this.noMember(callee);
         const { result, status } = await this.tryOne({ route, instance, chosen, tries, carrier, limits });
         if (result.kind === 'answered') {
           if (carrier.discard === undefined || !tries.mayRepeat(status, carrier.isBodyUsed(), this.moment()))
@@ -150,8 +154,30 @@ export class Caller {
     }
   }
 
-  private noMember(service: string): Error {
-    return noMember(service, this.options.view(), this.options.fault());
+  private triesOf(
+    route: ServiceRoute,
+    { rule }: Callee,
+    { method, policy }: Pick<Carrier<unknown>, 'method' | 'policy'>,
+  ): Tries {
+    const { router, budget } = route;
+    const options = { router, budget, random, method, zone: this.options.settings.zone, policy };
+    if (rule === null) return new Tries(options, performance.now());
+    // The view may change while the call waits for an instance.
+    const tagged = {
+      ...options,
+      get excluded() {
+        return selectionOf(route, rule)?.excluded;
+      },
+      get avoided() {
+        return selectionOf(route, rule)?.outsideGroup(random);
+      },
+    };
+    return new Tries(tagged, performance.now());
+  }
+
+  /** The error for a callee without an instance. */
+  noMember(callee: Callee): Error {
+    return noMember(callee, this.options.view(), this.options.fault());
   }
 
   private async tryOne<T>(trial: Trial<T>): Promise<{ result: AttemptResult<T>; status: number }> {

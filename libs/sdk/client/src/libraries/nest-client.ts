@@ -2,6 +2,7 @@
  * A NestJS client that sends messages (`@MessagePattern`) to a healthy, nearby instance. It extends the application's
  * `ClientTCP`, so nothing of NestJS is loaded here.
  */
+import type { Callee } from '../call/callee.js';
 import type { Caller } from '../call/caller.js';
 import { type Instance, rpcUrlOf } from '../view/instance.js';
 import { type Deliver, MessageAttempt, type MessageClient, type OnAnswer } from './message-attempt.js';
@@ -19,7 +20,7 @@ export type NestClientOptions<C extends TcpClientClass> = Omit<
 };
 
 export interface NestClientParts {
-  readonly service: string;
+  readonly callee: Callee;
   readonly caller: Caller;
   /** Until an answer begins. Milliseconds. */
   readonly timeoutMs: number;
@@ -30,7 +31,7 @@ const PORT_DEFAULT = 3000;
 export function nestClientOf<C extends TcpClientClass>(
   TcpClient: C,
   options: NestClientOptions<C>,
-  { service, caller, timeoutMs }: NestClientParts,
+  { callee, caller, timeoutMs }: NestClientParts,
 ): InstanceType<C> {
   const Base = TcpClient as unknown as new (options: object) => MessageClient;
   const connections = new MessageConnections(Base, options);
@@ -40,12 +41,12 @@ export function nestClientOf<C extends TcpClientClass>(
     const stopping = new AbortController();
     let latest: MessageAttempt | null = null;
     const begin = (instance: Instance, onHead: () => void): MessageAttempt => {
-      const client = connections.to(instance, caller.instancesOf(service));
+      const client = connections.to(instance, caller.instancesOf(callee.service));
       return (latest = new MessageAttempt({ client, deliver, onAnswer, onHead }));
     };
     // A message may not be idempotent, so it is retried only if it was not sent.
     const carrier = { method: 'POST', isMessage: true, isBodyUsed: () => false, begin };
-    caller.send(service, carrier, { signal: stopping.signal, timeoutMs }).catch((err: unknown) => {
+    caller.send(callee, carrier, { signal: stopping.signal, timeoutMs }).catch((err: unknown) => {
       if (!stopping.signal.aborted) onAnswer({ err });
     });
     return () => {

@@ -1,4 +1,5 @@
 /** Lets undici and Node's `fetch` request `http://billing/…`. Muster picks the instance; undici does the rest. */
+import type { Callee } from '../call/callee.js';
 import type { Caller } from '../call/caller.js';
 import type { Carrier } from '../call/carrier.js';
 import { pathAt, targetOf } from '../call/target.js';
@@ -19,13 +20,13 @@ export interface InterceptorParts {
 const UNLIMITED_MS = 2 ** 31 - 1;
 
 /** Requests to other hosts go on as they are. */
-export function interceptorOf(services: ReadonlySet<string>, parts: InterceptorParts): Interceptor {
+export function interceptorOf(services: ReadonlyMap<string, Callee>, parts: InterceptorParts): Interceptor {
   const intercept =
     (dispatch: Dispatch): Dispatch =>
     (options, handler) => {
-      const service = hostOf(options.origin);
-      if (!services.has(service)) return dispatch(options, handler);
-      void send(service, { dispatch, options, handler }, parts);
+      const callee = services.get(hostOf(options.origin));
+      if (callee === undefined) return dispatch(options, handler);
+      void send(callee, { dispatch, options, handler }, parts);
       return true;
     };
   return intercept as unknown as Interceptor;
@@ -37,19 +38,19 @@ interface Intercepted {
   readonly handler: DispatchHandler;
 }
 
-async function send(service: string, request: Intercepted, { caller, timeoutMs }: InterceptorParts): Promise<void> {
+async function send(callee: Callee, request: Intercepted, { caller, timeoutMs }: InterceptorParts): Promise<void> {
   const { dispatch, options, handler } = request;
   const relay = new Relay(handler);
   try {
-    const path = targetOf(service, options.path);
+    const path = targetOf(callee.service, options.path);
     if (isConnection(options)) {
-      const instance = await caller.pick(service);
+      const instance = await caller.pick(callee);
       dispatch({ ...options, origin: instance.url, path: pathAt(instance, path) }, handler);
       return;
     }
     handler.onRequestStart?.(relay, {});
     const limitMs = options.headersTimeout ?? timeoutMs;
-    const { answer } = await caller.send(service, carrierOf(dispatch, { ...options, path }), {
+    const { answer } = await caller.send(callee, carrierOf(dispatch, { ...options, path }), {
       signal: relay.signal,
       timeoutMs: limitMs === 0 ? UNLIMITED_MS : limitMs,
     });

@@ -1,5 +1,5 @@
 /** One router and one retry budget per service that is called, fed from the view. */
-import { RetryBudget, Router, ROUTING_DEFAULTS, type RoutingConfig } from '@muster/routing';
+import { RetryBudget, Router, ROUTING_DEFAULTS, type RoutingConfig, Selection, type TagRule } from '@muster/routing';
 import type { ClusterView } from './cluster-view.js';
 import { type Instance, rpcUrlOf } from './instance.js';
 import type { Member } from './read-news.js';
@@ -11,6 +11,8 @@ export interface ServiceRoute {
   instances: ReadonlyMap<string, Instance>;
   /** The instances announce only an `rpcUrl`, so they take messages and no HTTP. */
   isRpcOnly: boolean;
+  /** For the current instances, by rule. */
+  selections: WeakMap<TagRule, Selection>;
 }
 
 /**
@@ -27,7 +29,13 @@ export class Services {
   of(service: string, view: ClusterView): ServiceRoute {
     const known = this.routes.get(service);
     if (known !== undefined) return known;
-    const route = { router: new Router(CONFIG), budget: new RetryBudget(), instances: new Map(), isRpcOnly: false };
+    const route = {
+      router: new Router(CONFIG),
+      budget: new RetryBudget(),
+      instances: new Map(),
+      isRpcOnly: false,
+      selections: new WeakMap(),
+    };
     this.routes.set(service, route);
     fill(service, route, view);
     return route;
@@ -43,6 +51,14 @@ export class Services {
   }
 }
 
+/** The instances that a rule allows; null without a rule. */
+export function selectionOf({ instances, selections }: ServiceRoute, rule: TagRule | null): Selection | null {
+  if (rule === null) return null;
+  const selection = selections.get(rule) ?? new Selection([...instances.values()], rule);
+  selections.set(rule, selection);
+  return selection;
+}
+
 /** For a service in which nobody answers HTTP. */
 function atRpcUrl(member: Member): Instance[] {
   const url = rpcUrlOf(member);
@@ -53,6 +69,7 @@ function fill(service: string, route: ServiceRoute, view: ClusterView): void {
   const members = [...view.members.values()].filter((member) => member.service === service);
   const withHttp = members.filter((member): member is Member & Instance => member.url !== null);
   const instances = withHttp.length > 0 ? withHttp : members.flatMap(atRpcUrl);
+  route.selections = new WeakMap();
   route.isRpcOnly = withHttp.length === 0;
   route.instances = new Map(instances.map((instance) => [instance.nodeId, instance]));
   route.router.update(instances, view.braked, performance.now());

@@ -1,0 +1,107 @@
+/** A resolver for `@grpc/grpc-js` that follows the client's view. gRPC keeps the connections, and takes turns among them. */
+import type { Callee } from '../call/callee.js';
+import type { Caller } from '../call/caller.js';
+import type { Changes } from '../view/changes.js';
+import { type Instance, rpcUrlOf } from '../view/instance.js';
+
+/** The part of `@grpc/grpc-js` that is used. */
+export interface Grpc {
+  readonly experimental: { registerResolver(scheme: string, resolver: never): void };
+}
+
+export interface ResolverParts {
+  readonly caller: Pick<Caller, 'usable' | 'pick' | 'noMember'>;
+  readonly changes: Changes;
+  readonly calleeOf: (name: string, tags: Readonly<Record<string, string>>) => Callee;
+}
+
+type Outcome<T> = { ok: true; value: T } | { ok: false; error: { code: number; details: string; metadata: object } };
+type Listener = (
+  endpoints: Outcome<object[]>,
+  attributes: object,
+  config: Outcome<object> | null,
+  note: string,
+) => void;
+interface Target {
+  readonly path: string;
+}
+
+const UNAVAILABLE = 14;
+/** Without it, gRPC would send all calls to the first instance. */
+const ROUND_ROBIN = { ok: true, value: { loadBalancingConfig: [{ round_robin: {} }], methodConfig: [] } } as const;
+
+export function registerGrpcResolver(grpc: Grpc, parts: ResolverParts): void {
+  const { experimental, Metadata } = (grpc ?? {}) as { experimental?: object; Metadata: new () => object };
+  if (experimental === undefined || !('statusOrFromValue' in experimental))
+    throw new TypeError(
+      "resolveGrpc takes the package @grpc/grpc-js, 1.14 or later: import * as grpc from '@grpc/grpc-js'",
+    );
+  class MusterResolver extends Resolver {
+    constructor(target: Target, listener: Listener, options: Readonly<Record<string, unknown>>) {
+      const [name = '', query] = target.path.split('?', 2);
+      const config = options['grpc.service_config'] === undefined ? ROUND_ROBIN : null;
+      super(parts, parts.calleeOf(name, Object.fromEntries(new URLSearchParams(query))), (found) => {
+        if (found instanceof Error)
+          listener(
+            { ok: false, error: { code: UNAVAILABLE, details: found.message, metadata: new Metadata() } },
+            {},
+            config,
+            '',
+          );
+        else listener({ ok: true, value: found.map(endpointOf) }, {}, config, '');
+      });
+    }
+
+    static getDefaultAuthority({ path }: Target): string {
+      return path.split('?', 1)[0] ?? '';
+    }
+  }
+  grpc.experimental.registerResolver('muster', MusterResolver as never);
+}
+
+class Resolver {
+  private stop: (() => void) | null = null;
+  /** The addresses that gRPC has; null if it waits for an answer. */
+  private told: string | null = null;
+
+  constructor(
+    private readonly parts: ResolverParts,
+    private readonly callee: Callee,
+    private readonly tell: (found: readonly Instance[] | Error) => void,
+  ) {}
+
+  /** gRPC asks at the first call, after each lost connection, and after an idle time. The answer must come later. */
+  updateResolution(): void {
+    this.told = null;
+    try {
+      this.stop ??= this.parts.changes.listen(() => this.look(false));
+    } catch (error) {
+      // The client was closed.
+      return queueMicrotask(() => this.tell(error as Error));
+    }
+    // This waits for a first instance as long as any other call does.
+    const look = (): void => this.look(true);
+    this.parts.caller.pick(this.callee).then(look, look);
+  }
+
+  destroy(): void {
+    this.stop?.();
+    this.stop = null;
+  }
+
+  private look(isDue: boolean): void {
+    const instances = this.parts.caller.usable(this.callee);
+    const addresses = instances.map(addressOf).toSorted().join(' ');
+    if (this.stop === null || addresses === this.told || (addresses === '' && this.told === null && !isDue)) return;
+    this.told = addresses;
+    this.tell(instances.length > 0 ? instances : this.parts.caller.noMember(this.callee));
+  }
+}
+
+const addressOf = (instance: Instance): string => rpcUrlOf(instance) ?? instance.url;
+
+function endpointOf(instance: Instance): object {
+  const { hostname, port, protocol } = new URL(addressOf(instance));
+  const host = hostname.replace(/^\[|\]$/g, '');
+  return { addresses: [{ host, port: Number(port) || (protocol === 'https:' ? 443 : 80) }] };
+}
