@@ -39,8 +39,8 @@ export function gatewayGate({ access, callers, openness, hasSignIn, takesLanes }
       const role = roleFor(allow, openness);
       // Nobody could prove to be a viewer at a gateway without any credentials.
       if (role === null || (allow === 'viewer' && access.isOpen && !hasSignIn())) return null;
-      if (role === 'agent') return { refusal: access.why(role, request.headers.authorization) };
       takeConsulToken(path, request.headers);
+      if (role === 'agent') return { refusal: access.why(role, request.headers.authorization) };
       return admitCaller(role, entry);
     },
   };

@@ -11,6 +11,7 @@ import { BeatsModule } from './membership/beats.module.js';
 import { MembershipModule } from './membership/membership.module.js';
 import { OrdersModule } from './orders/orders.module.js';
 import { PageModule } from './page/page.module.js';
+import { RegistrationModule } from './registration/registration.module.js';
 import { SignInModule } from './sign-in/sign-in.module.js';
 import { StatusModule } from './status/status.module.js';
 import { MEMBERSHIP_SOURCE, type MembershipSource } from './view/membership-source.js';
@@ -24,6 +25,7 @@ import { MEMBERSHIP_SOURCE, type MembershipSource } from './view/membership-sour
     SignInModule,
     FleetModule,
     DiscoveryModule,
+    RegistrationModule,
     PageModule,
   ],
 })

@@ -1,9 +1,9 @@
 /** Members kept by the gateways themselves, in a shared backend: no coordinator, no bus. */
 import { memberOptions } from '@muster/agent';
 import { BackendView } from '@muster/backend-membership';
-import type { BeatReceiver } from '@muster/cluster-api';
+import { type BeatReceiver, decodeHttpBeats } from '@muster/cluster-api';
 import { clusterSecrets, tokenSource } from '@muster/config';
-import { decodeBeatsJson, isLive, LANE_PATH } from '@muster/contracts';
+import { isLive, LANE_PATH } from '@muster/contracts';
 import { LaneMetrics, type LaneNews, Lanes } from '@muster/lane-server';
 import { type Change, type Membership, type MembershipRules, membershipRules } from '@muster/membership';
 import { type Access, coordinatorToken, type ServiceHost } from '@muster/service-host';
@@ -115,10 +115,11 @@ function lanesOf(view: BackendView, { nodeId, metrics, logger }: ServiceHost, ac
 
 const beatsOf = (view: BackendView): BeatReceiver => ({
   receive: (beats) =>
-    decodeBeatsJson(beats).map((beat) =>
-      beat.kind === 'ok'
-        ? view.beat(beat.value)
-        : { nodeId: null, outcome: 'rejected', knownIncarnation: null, reason: beat.reason },
+    decodeHttpBeats(beats, (nodeId) => ({ heard: view.latest(nodeId), agreed: view.members.member(nodeId) })).map(
+      (beat) =>
+        beat.kind === 'ok'
+          ? view.beat(beat.value)
+          : { nodeId: null, outcome: 'rejected', knownIncarnation: null, reason: beat.reason },
     ),
   incarnation: (nodeId) => view.members.member(nodeId)?.record.incarnation ?? null,
 });

@@ -7,6 +7,7 @@ import { Proxy } from '../proxy/proxy.js';
 import type { RoutesView } from '../proxy/routes-view.js';
 import { ProxyThreads } from '../threads/proxy-threads.js';
 
+const tagsSchema = z.record(z.string(), z.string());
 const routesSchema = z.object({
   routes: z.array(
     z.object({
@@ -15,6 +16,8 @@ const routesSchema = z.object({
       path: z.string(),
       methods: z.array(z.string()).nullable(),
       allow: z.string(),
+      tags: tagsSchema.optional(),
+      split: z.array(z.object({ tags: tagsSchema, weight: z.number() })).optional(),
       from: z.enum(['built-in', 'file', 'tag']),
     }),
   ),

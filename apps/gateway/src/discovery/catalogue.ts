@@ -1,4 +1,5 @@
 /** The instances with their routing tier and weight. Built on demand and cached until the view changes. */
+import { withinMs } from '@muster/base';
 import type { Brake, ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { Changes, type Instance, instancesOf } from '@muster/discovery';
 import { tierOf, weightOf } from '@muster/routing';
@@ -62,6 +63,18 @@ export class Catalogue {
   /** Called when the view changed. */
   onChange(listener: () => void): void {
     this.listeners.add(listener);
+  }
+
+  /** Resolves when the view has that change of a member, or a later one, and after `limitMs` at the latest. */
+  async shows(nodeId: string, index: number, limitMs: number): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const look = (): void => {
+      if (this.members.some((member) => member.nodeId === nodeId && member.index >= index)) resolve();
+    };
+    this.listeners.add(look);
+    look();
+    await withinMs(promise, limitMs);
+    this.listeners.delete(look);
   }
 
   private made(): Listing {

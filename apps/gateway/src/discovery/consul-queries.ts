@@ -1,7 +1,7 @@
 /** What all queries of the Consul API share: parameters, waiting for a change, and headers. */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { ClusterRequest } from '@muster/cluster-api';
-import { type ConsulQuery, hostPort, type Instance, readQuery, selected } from '@muster/discovery';
+import { type ConsulQuery, hostPort, type Instance, readQuery, selected, serviceNamed } from '@muster/discovery';
 import { AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Injectable } from '@nestjs/common';
 import type { GatewayConfig } from '../config.js';
@@ -46,7 +46,7 @@ export class ConsulQueries {
   /** The answer as JSON text, because it may be a string or null. */
   async answer(request: ClusterRequest, waitsFor: WaitsFor, body: (found: Found) => unknown): Promise<string> {
     const query = this.queryOf(request);
-    const service = typeof waitsFor === 'object' ? waitsFor.service : null;
+    const service = typeof waitsFor === 'object' ? serviceNamed(waitsFor.service) : null;
     if (waitsFor !== 'nothing') await this.waiting.until({ service, ...query, request: request.raw });
     const listing = this.catalogue.listing();
     const { hasQuorum, ageMs } = this.catalogue.freshness();

@@ -24,6 +24,7 @@ import { PrometheusController } from './prometheus.controller.js';
         new BlockingQueries(catalogue, { ...discovery, metrics }),
     },
   ],
+  exports: [Catalogue, ConsulQueries],
 })
 export class DiscoveryModule implements OnModuleInit, BeforeApplicationShutdown {
   private readonly closing = new AbortController();

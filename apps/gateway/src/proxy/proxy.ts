@@ -309,7 +309,7 @@ export class Proxy {
         return '1xx';
       }
       case 'unanswered':
-        refuse(response, sent.wasSent ? unanswered(sent) : nobody(route.service, triedCount, sent.fault));
+        refuse(response, sent.wasSent ? unanswered(sent) : nobody(route, triedCount, sent.fault));
         return '5xx';
     }
   }

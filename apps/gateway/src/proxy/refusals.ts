@@ -1,6 +1,8 @@
 /** The gateway's error responses, for when there is no member's response to forward. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorBody } from '@muster/contracts';
+import { spellRule } from '@muster/routing';
+import type { Route } from '../routes/route.js';
 import { EXPOSE_TAG } from './exposure.js';
 import { RESPONSE_HEADERS_MAX } from './pools.js';
 
@@ -25,10 +27,12 @@ export function unanswered({ fault, isTimeout }: { readonly fault: string; reado
   };
 }
 
-export function nobody(service: string, triedCount: number, lastFault: string): ErrorBody {
+export function nobody(route: Route, triedCount: number, lastFault: string): ErrorBody {
+  const { service } = route;
+  const tagged = spellRule(route) === '' ? '' : ` with ${spellRule(route)}`;
   const what =
     triedCount === 0
-      ? `no member of the service '${service}' can take requests`
+      ? `no member of the service '${service}'${tagged} can take requests`
       : `none of the ${triedCount} members of the service '${service}' that were tried could be reached (${lastFault})`;
   return {
     statusCode: 503,

@@ -1,10 +1,10 @@
 /** The response of `GET /cluster/routes`: the routes, and this gateway's statistics for their members. Pure. */
-import type { Standing } from '@muster/routing';
+import type { Standing, TagRule } from '@muster/routing';
 import { type Route, TAGGED_PREFIX } from '../routes/route.js';
 import type { Experience } from './experiences.js';
 import type { ServiceReport } from './service-routers.js';
 
-export interface RouteView {
+export interface RouteView extends TagRule {
   readonly prefix: string;
   readonly service: string;
   /** What the member gets in place of the prefix. */
@@ -52,6 +52,8 @@ export function routesView(
         path: route.target,
         methods: route.methods ?? null,
         allow: route.allow,
+        ...(route.tags && { tags: route.tags }),
+        ...(route.split && { split: route.split }),
         from: route.isBuiltIn === true ? 'built-in' : 'file',
       })),
       ...services

@@ -135,23 +135,9 @@ export class Sender {
       if (whole === null) return { kind: 'client-gone' };
       Object.assign(bodyUse, { whole, isUsed: false });
     }
-    const { router, budget, closed, isSticky } = this.routers.of(service);
+    const { router, isSticky } = this.routers.of(service);
     const affinity = (route.sticky ?? isSticky) ? affinityOf(passage) : null;
-    const tries = new Tries(
-      {
-        router,
-        budget,
-        random,
-        affinity,
-        method: request.method ?? '',
-        zone: this.options.zone,
-        policy: route,
-        isLasting: passage.upgrade !== null,
-        excluded: route.byTag === true && closed.size > 0 ? closed : undefined,
-        onDenied: () => this.metrics().retriesDenied.inc({ service }),
-      },
-      performance.now(),
-    );
+    const tries = this.triesOf(passage, affinity);
     const { streamAfterMs, queueTimeoutMs } = this.options.limits;
     let last: Sent & { kind: 'unanswered' } = { kind: 'unanswered', fault: '', isTimeout: false, wasSent: false };
     for (let chosen = tries.next(this.moment()); chosen !== null; chosen = tries.next(this.moment())) {
@@ -249,6 +235,28 @@ export class Sender {
   private stopLooking(): void {
     if (this.lookout !== null) clearInterval(this.lookout);
     this.lookout = null;
+  }
+
+  private triesOf({ request, route, upgrade }: Passage, affinity: Affinity | null): Tries {
+    const { service } = route;
+    const { router, budget, closed } = this.routers.of(service);
+    const selection = this.routers.selectionOf(route);
+    return new Tries(
+      {
+        router,
+        budget,
+        random,
+        affinity,
+        method: request.method ?? '',
+        zone: this.options.zone,
+        policy: route,
+        isLasting: upgrade !== null,
+        excluded: route.byTag === true && closed.size > 0 ? closed : selection?.excluded,
+        avoided: selection?.outsideGroup(random, affinity),
+        onDenied: () => this.metrics().retriesDenied.inc({ service }),
+      },
+      performance.now(),
+    );
   }
 
   private moment(): Moment {

@@ -1,6 +1,7 @@
 /** One router and one retry budget per service, fed from the live view; only members that answer HTTP take part. */
 import type { MemberStatusView } from '@muster/contracts';
-import { type Finding, RetryBudget, Router, ROUTING_DEFAULTS, type Standing } from '@muster/routing';
+import { type Finding, RetryBudget, Router, ROUTING_DEFAULTS, Selection, type Standing } from '@muster/routing';
+import type { Route } from '../routes/route.js';
 import { hasTag, isOpenedByTag } from './exposure.js';
 
 export type Reachable = MemberStatusView & { readonly httpUrl: string };
@@ -27,6 +28,8 @@ export class ServiceRouters {
   private readonly routes = new Map<string, ServiceRoute>();
   private members = new Map<string, Reachable>();
   private byService = new Map<string, Reachable[]>();
+  /** For the current view, by route. */
+  private selections = new WeakMap<Route, Selection>();
   private braked: ReadonlySet<string> = new Set();
 
   constructor(
@@ -42,6 +45,7 @@ export class ServiceRouters {
     this.members = new Map(reachable.map((member) => [member.nodeId, member]));
     this.byService = Map.groupBy(reachable, ({ service }) => service);
     this.braked = braked;
+    this.selections = new WeakMap();
     for (const [service, route] of this.routes) this.fill(service, route);
   }
 
@@ -54,6 +58,14 @@ export class ServiceRouters {
     this.routes.set(service, route);
     this.fill(service, route);
     return route;
+  }
+
+  /** The members that a route may use by their tags; null if it names none. */
+  selectionOf(route: Route): Selection | null {
+    if (route.tags === undefined && route.split === undefined) return null;
+    const selection = this.selections.get(route) ?? new Selection(this.byService.get(route.service) ?? [], route);
+    this.selections.set(route, selection);
+    return selection;
   }
 
   /** Whether a member opens the service by a tag. */

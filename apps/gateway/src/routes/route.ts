@@ -1,12 +1,12 @@
 /** What a route says: which paths go to which service, how, and for whom. */
-import type { RetryPolicy } from '@muster/routing';
+import type { RetryPolicy, TagRule } from '@muster/routing';
 import { type Openness, roleFor, SMALL_BODY_BYTES } from '@muster/service-host';
 
 /** `anyone` needs no credential; `signed-in`: any caller that is known. */
 export type Allowed = 'anyone' | 'signed-in' | 'viewer' | 'writer' | 'operator';
 export const ALLOWED: readonly Allowed[] = ['anyone', 'signed-in', 'viewer', 'writer', 'operator'];
 
-export interface Route extends RetryPolicy {
+export interface Route extends RetryPolicy, TagRule {
   /** Matches this path and everything below it. Begins with `/`; no trailing slash except for the root. */
   readonly prefix: string;
   /** Takes the place of `prefix` at the member. */

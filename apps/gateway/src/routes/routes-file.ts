@@ -42,10 +42,26 @@ const origin = z
   .string()
   .refine((text) => URL.parse(text)?.origin === text, 'must be an origin without a path, such as https://app.example');
 
+/** YAML reads `2` and `true` as other types. It reads `1.10` as 1.1, so fractions need quotes. */
+const tags = z.record(
+  z.string().min(1).max(64),
+  z.preprocess(
+    (value) => (Number.isInteger(value) || typeof value === 'boolean' ? String(value) : value),
+    z.string('must be text: put it in quotes').max(256),
+  ),
+);
+
+const split = z
+  .array(z.strictObject({ tags, weight: z.number().min(0) }))
+  .max(16)
+  .refine((groups) => groups.some(({ weight }) => weight > 0), 'must have a group with a weight above 0');
+
 const routeSchema = z.strictObject({
   prefix: path,
   service: serviceSchema,
   path: path.default('/'),
+  tags: tags.optional(),
+  split: split.optional(),
   methods: methods.optional(),
   allow: z.enum(ALLOWED as [Allowed, ...Allowed[]]).default('signed-in'),
   headersTimeoutMs: z.int().min(100).max(3_600_000).optional(),
@@ -61,7 +77,7 @@ const routeSchema = z.strictObject({
 type WrittenRoute = z.output<typeof routeSchema>;
 
 const fileSchema = z.strictObject({ routes: z.array(routeSchema).max(ROUTES_MAX) });
-const NAMES = ['routes', ...Object.keys(routeSchema.shape)];
+const NAMES = ['routes', ...Object.keys(routeSchema.shape), 'weight'];
 
 export function readRoutes(text: string): ReadRoutes {
   const read = readDocument(fileSchema, text, NAMES);

@@ -27,7 +27,7 @@ export interface Address {
 
 export interface Instance {
   readonly member: MemberStatusView;
-  /** Null for a member that serves no HTTP. */
+  /** Of its HTTP server, else of its tag `rpc-url`; null if it has neither. */
   readonly address: Address | null;
   readonly health: Health;
   /** Integer, 1..100. */
@@ -48,7 +48,7 @@ export function instancesOf(
   const others = { routable: servicesWith(isRoutable), braked: servicesWith(({ tier }) => tier === 'braked') };
   return standings.map((one) => ({
     member: one.member,
-    address: addressOf(one.member.httpUrl),
+    address: addressOf(one.member.httpUrl) ?? rpcAddressOf(one.member.tags['rpc-url']),
     health: healthOf(one, others),
     weight: Math.min(100, Math.max(1, Math.round(one.weight * 100))),
   }));
@@ -82,6 +82,11 @@ export function addressOf(url: string | null): Address | null {
   if (host === undefined) return null;
   const isSecure = scheme.toLowerCase() === 'https';
   return { host, port: port === undefined ? (isSecure ? 443 : 80) : Number(port), isSecure };
+}
+
+function rpcAddressOf(url = ''): Address | null {
+  const [, hostAndPort] = /^\w+:\/\/([^/]+:\d+)$/.exec(url) ?? [];
+  return hostAndPort === undefined ? null : addressOf(`http://${hostAndPort}`);
 }
 
 /** `host:port`, with the brackets that IPv6 takes there. */

@@ -7,12 +7,12 @@ export interface TargetGroup {
 }
 
 /**
- * One group for each member with an address. All labels but the scheme begin with `__meta_`: Prometheus drops them after
+ * One group for each member that serves HTTP. All labels but the scheme begin with `__meta_`: Prometheus drops them after
  * relabelling, so a change of state begins no new series.
  */
 export const targetGroups = (instances: readonly Instance[]): readonly TargetGroup[] =>
   instances.flatMap(({ member, address, health }) =>
-    address === null
+    address === null || member.httpUrl === null
       ? []
       : [
           {

@@ -1,5 +1,6 @@
 /** Parses and applies Consul's query parameters: filters, order and blocking. */
 import type { Instance } from '../instance.js';
+import { goDurationMs } from './duration.js';
 import { tagsOf } from './entries.js';
 
 export interface ConsulQuery {
@@ -21,10 +22,6 @@ export type QueryRead =
 
 const WAIT_MS_DEFAULT = 300_000;
 const WAIT_MS_MAX = 600_000;
-const UNIT_MS: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1000, m: 60_000, h: 3.6e6 };
-/** As Go writes durations: `1m30s`. */
-const DURATION = /^(?:\d+(?:\.\d+)?(?:ns|us|µs|ms|s|m|h))+$/;
-const PARTS = /(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/g;
 
 /** `parameters`: names and values as they were sent, decoded. */
 export function readQuery(parameters: Iterable<readonly [name: string, value: string]>, datacenter: string): QueryRead {
@@ -59,12 +56,8 @@ const cut = (text: string): string => text.slice(0, 60);
 /** Null if invalid. As in Consul, the default is 5 minutes and the maximum 10. */
 function durationMs(text: string): number | null {
   if (text === '' || text === '0') return WAIT_MS_DEFAULT;
-  if (!DURATION.test(text)) return null;
-  const ms = [...text.matchAll(PARTS)].reduce(
-    (sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0),
-    0,
-  );
-  return ms === 0 ? WAIT_MS_DEFAULT : Math.min(WAIT_MS_MAX, ms);
+  const ms = goDurationMs(text);
+  return ms === null ? null : ms === 0 ? WAIT_MS_DEFAULT : Math.min(WAIT_MS_MAX, ms);
 }
 
 export interface Nearby {

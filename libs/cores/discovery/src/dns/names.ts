@@ -40,7 +40,7 @@ export function nodeLabel(nodeId: string): string {
 
 const hasAddress = (instance: Instance): instance is Addressed => instance.address !== null;
 
-function fnv1a(text: string): number {
+export function fnv1a(text: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
   return hash >>> 0;
