@@ -10,6 +10,7 @@ import { declareOrders } from './commands/orders/declare.js';
 import { declarePeers } from './commands/peer/declare.js';
 import { declareRaft } from './commands/raft/declare.js';
 import { declareRollout } from './commands/rollout/declare.js';
+import { declareRun } from './commands/run/declare.js';
 import { declareSetup } from './commands/setup/declare.js';
 import { declareStatus } from './commands/status/declare.js';
 import { declareUser } from './commands/user/declare.js';
@@ -27,6 +28,7 @@ Exit codes:
      something is wrong (doctor)
   5  a local cluster runs here already (up)
   130  stopped at once by a second Ctrl-C (up), or by Ctrl-C before all was well (wait)
+  run ends with the exit code of its program
 
 Colour follows NO_COLOR and FORCE_COLOR.`;
 
@@ -65,6 +67,7 @@ export function declare(context: CliContext, done: (code: ExitCode) => void): Co
     .showSuggestionAfterError();
   declareUp(program, context, done);
   declareLocal(program, context, done);
+  declareRun(program, context, done);
   declareStatus(program, context, done);
   declareObserving(program, context, done);
   declareOrders(program, context, done);

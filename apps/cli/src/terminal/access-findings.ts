@@ -1,5 +1,5 @@
 /** What `muster doctor` says about the access settings of single services, from their metrics. Pure. */
-import { samplesOf } from '../cluster-client/metric-samples.js';
+import { labelOf, samplesOf } from '../cluster-client/metric-samples.js';
 import type { Finding, SelfReport } from './diagnosis.js';
 import { someOf } from './layout.js';
 
@@ -12,6 +12,7 @@ export const ofOpenDoors = (reports: readonly SelfReport[]): Finding[] => [
   ...ofForgotten(reports),
   ...ofGatewayTokens(reports),
   ...ofProxies(reports),
+  ...ofRegistrations(reports),
 ];
 
 /** A setting that is closed at some services was most likely forgotten at the others. */
@@ -45,6 +46,17 @@ function ofProxies(reports: readonly SelfReport[]): Finding[] {
   const text = `the X-Forwarded headers of any caller are passed on by ${someOf(gateways)}`;
   return [{ topic: 'proxies', state: 'ok', text, remedy: 'list your load balancers in accounts.proxies' }];
 }
+
+/** Many clients of Consul's API say nothing when they are refused. */
+const ofRegistrations = (reports: readonly SelfReport[]): Finding[] =>
+  reports.flatMap(({ member: { nodeId }, metrics }) =>
+    samplesOf(metrics, 'gateway_registration_refused').map((sample) => ({
+      topic: 'registration',
+      state: 'wrong',
+      text: `${nodeId} has refused ${labelOf(sample, 'of') || 'a program'} within the last hour: ${labelOf(sample, 'code')}`,
+      remedy: `its log has the reason, after "a registration was refused"`,
+    })),
+  );
 
 const reporting = (reports: readonly SelfReport[], metric: string, value: number, label = ''): string[] =>
   reports

@@ -124,7 +124,7 @@ function ofMembers({ membership, hasQuorum }: ClusterStatus, nowUnixMs: number):
 function ofServices(reports: readonly SelfReport[]): Finding[] {
   const answering = reports.filter(({ failing }) => failing !== null);
   const silent = reports
-    .filter(({ member, failing }) => failing === null && isServing(member))
+    .filter(({ member, failing }) => failing === null && isServing(member) && member.checked === undefined)
     .map(({ member }) => member.nodeId);
   const found = answering.flatMap(({ member, failing }) =>
     (failing ?? []).map((text) => wrong('services', `${member.nodeId} is not ready: ${text}`, null)),

@@ -4,6 +4,7 @@ import {
   EVIDENCE_WORDS,
   isVerdictAgreed,
   type Reader,
+  spellCheck,
   spellDamping,
   spellDeadlines,
   spellDoubled,
@@ -66,7 +67,7 @@ export function explain(why: Why, options: ExplainOptions): string[] {
 const causeOf = (reason: string): string => /^(?:cordoned|drained)( by .*)$/s.exec(reason)?.[1] ?? `: ${reason}`;
 
 function factsOf(why: Why, nowUnixMs: number): Fact[] {
-  const { now, lastVerdict, marked = [], doubled = null } = why;
+  const { lastVerdict, marked = [], doubled = null } = why;
   return [
     ['agreed', `${why.status}: ${why.reason} (last change at index ${why.index}, term ${why.term})`],
     ...(marked.length === 0
@@ -78,16 +79,18 @@ function factsOf(why: Why, nowUnixMs: number): Fact[] {
           ] as const,
         ]),
     ...(doubled === null ? [] : [['node id', spellDoubled(doubled, nowUnixMs)] as const]),
-    ...(now === null
-      ? [['seen now', 'nothing: this coordinator does not watch it'] as const]
-      : why.status !== 'DOWN' && why.status !== 'LEFT'
-        ? evidenceFacts(now, why.failing !== undefined)
-        : goneFacts(now)),
+    ...seenFacts(why),
     ['observer', spellObserver(why)],
     ...(why.brake === '' ? [] : [['brake', `not declared DOWN for silence alone: ${why.brake}`] as const]),
     ['damping', spellDamping(why.damping)],
     ...(lastVerdict === null ? [] : [verdictFact(lastVerdict, isVerdictAgreed(why), nowUnixMs)]),
   ];
+}
+
+function seenFacts({ now, checks, status, failing }: Why): Fact[] {
+  if (checks !== undefined) return [['checks', ...checks.map(spellCheck)]];
+  if (now === null) return [['seen now', 'nothing: this coordinator does not watch it']];
+  return status === 'DOWN' || status === 'LEFT' ? goneFacts(now) : evidenceFacts(now, failing !== undefined);
 }
 
 /** The facts for a member that is DOWN or LEFT. Its rhythm and deadlines no longer matter. */

@@ -305,6 +305,7 @@ export class Agent {
       wire: WIRE,
       probe: probeHostsOf(this.options.probe, this.facts.httpUrl ?? this.options.rpcUrl ?? null),
       tls: this.options.tls,
+      vitalsOf: this.options.vitalsOf,
       // The embedded bus serves one machine. It stores and delivers simultaneous beats in one go.
       beatsTogether: this.options.bus?.kind === 'embedded',
     };

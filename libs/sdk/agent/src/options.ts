@@ -82,6 +82,11 @@ export interface AgentOptions {
    * Default true, but false when TypeScript sources are run without being built.
    */
   readonly worker?: boolean | undefined;
+  /**
+   * For an agent that stands for another program: the pid whose CPU time counts, with that of its descendants, or false
+   * if the program cannot be measured from here. Default: this process, with its event loop.
+   */
+  readonly vitalsOf?: number | false | undefined;
   /** Returns the incarnation that the cluster knows, or null. If set, the first beat waits for no coordinator. */
   readonly knownIncarnation?: (() => number | null) | undefined;
   /** For `AgentModule`: watch the consumers of all Kafka microservices of the application. Default false. */

@@ -39,6 +39,7 @@ const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
   heartbeat: [isFields, 'write it as { intervalMs: 1000 }'],
   probe: [(value) => value === false || isFields(value), "write it as { host: '0.0.0.0' }, or false"],
   worker: [(value) => typeof value === 'boolean', 'give it true or false'],
+  vitalsOf: [(value) => value === false || Number.isInteger(value), 'give it a pid, or false'],
   watchConsumers: [
     (value) => typeof value === 'boolean' || isFields(value),
     "give it true, or options such as { remedy: 'exit' }",

@@ -81,7 +81,8 @@ async function readinessOf(
   token: Token,
 ): Promise<Pick<SelfReport, 'failing' | 'aheadMs' | 'lag'>> {
   const none = { failing: null, aheadMs: null, lag: null };
-  if (member.httpUrl === null) return none;
+  // A checked member is asked only what its registration names.
+  if (member.httpUrl === null || member.checked !== undefined) return none;
   const askedUnixMs = context.nowUnixMs();
   try {
     const answer = await getText(`${member.httpUrl}/health/ready`, ANSWER_MS_MAX);

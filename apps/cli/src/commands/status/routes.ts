@@ -11,6 +11,7 @@ import { layOutTable } from '../../terminal/layout.js';
 
 const ANSWER_MS_MAX = 5_000;
 
+type Tags = Readonly<Record<string, string>>;
 interface Route {
   readonly prefix: string;
   readonly service: string;
@@ -18,6 +19,8 @@ interface Route {
   readonly methods: readonly string[] | null;
   readonly allow: string;
   readonly from: string;
+  readonly tags?: Tags;
+  readonly split?: readonly { readonly tags: Tags; readonly weight: number }[];
 }
 interface Member {
   readonly nodeId: string;
@@ -54,9 +57,9 @@ export async function runRoutes(context: CliContext, options: ClusterOptions): P
   print(
     layOutTable(
       ['PATH', 'SERVICE', 'AS', 'METHODS', 'FOR', 'FROM'].map((title) => ({ title })),
-      routes.map(({ prefix, service, path, methods, allow, from }) => [
+      routes.map(({ prefix, service, path, methods, allow, from, ...rule }) => [
         prefix,
-        service,
+        `${service}${spellTags(rule)}`,
         path,
         methods?.join(',') ?? 'all',
         allow,
@@ -120,4 +123,16 @@ async function readRoutes(context: CliContext, options: ClusterOptions): Promise
 function isRoutes(body: unknown): body is Routes {
   const { routes, members } = (body ?? {}) as Partial<Routes>;
   return Array.isArray(routes) && Array.isArray(members);
+}
+
+/** ` (version=1 95 %, version=2 5 %)`; empty for a route to all members. */
+function spellTags({ tags, split = [] }: Pick<Route, 'tags' | 'split'>): string {
+  const spell = (all: Tags): string =>
+    Object.entries(all)
+      .map(([name, value]) => `${name}=${value}`)
+      .join(' ');
+  const total = split.reduce((sum, { weight }) => sum + weight, 0);
+  const groups = split.map((group) => `${spell(group.tags)} ${Math.round((1000 * group.weight) / total) / 10} %`);
+  const parts = [...(tags === undefined ? [] : [spell(tags)]), ...groups];
+  return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
 }

@@ -65,7 +65,7 @@ interface Word {
 
 export class Engine {
   private readonly shared: SharedCounters;
-  private readonly vitals = new ProcessVitals(new HostLimits());
+  private readonly vitals: ProcessVitals;
   private readonly watch = new MainWatch({ markMs: TICK_MS, graceMs: MAIN_GRACE_MS });
   private readonly lanes: DirectLanes;
   private readonly desk: BeatDesk;
@@ -96,6 +96,7 @@ export class Engine {
     private readonly post: (message: FromEngine) => void,
   ) {
     this.shared = new SharedCounters(setup.shared);
+    this.vitals = new ProcessVitals(new HostLimits(), setup.vitalsOf);
     this.state = setup.state;
     this.facts = setup.facts;
     this.incarnation = setup.incarnation;

@@ -30,6 +30,8 @@ export interface EngineSetup {
   readonly probe: { readonly host: string; readonly advertiseHost: string } | null;
   /** File names only: the engine checks the files at each connection. */
   readonly tls?: ClientTlsOptions | undefined;
+  /** See the option of the agent. */
+  readonly vitalsOf?: number | false | undefined;
   /** Moves the beats to the same moments as those of the other members on this machine. */
   readonly beatsTogether?: boolean;
   /** Whether the main loop is another thread's, and can stand still while the engine runs. */
@@ -60,7 +62,11 @@ export type ToEngine =
 export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   ...beat,
   httpUrl: facts.httpUrl,
-  vitals: { ...beat.vitals, ...facts.vitals },
+  vitals: {
+    ...beat.vitals,
+    ...facts.vitals,
+    ...(beat.vitals.unmeasured?.eventLoop === true && { eventLoopDelayMs: 0 }),
+  },
   ...(facts.results === undefined ? {} : { results: facts.results }),
   ...(facts.unreached === undefined ? {} : { unreached: facts.unreached }),
   ...(facts.faulted === undefined ? {} : { faulted: facts.faulted }),

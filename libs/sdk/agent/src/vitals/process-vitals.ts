@@ -8,43 +8,61 @@ import type { Vitals } from '@muster/contracts';
 import { monoMs } from '../mono-clock.js';
 import { type CpuTimes, cpuTimesOf, cpuTimesOfProcStat, hostShare, processShare, ratio } from './cpu-share.js';
 import type { HostLimits } from './host-limits.js';
+import { treeCpuMicros } from './process-tree.js';
 
 /** A reading over less time than this is noise; the one before is given again. Milliseconds. */
 const WINDOW_MS_MIN = 10;
 
-export type ProcessReadings = Pick<Vitals, 'cpuProcess' | 'cpuHost' | 'memory'>;
+export type ProcessReadings = Pick<Vitals, 'cpuProcess' | 'cpuHost' | 'memory' | 'unmeasured'>;
+
+/** What nobody sees of a program from outside. */
+const INSIDE = { eventLoop: true, errors: true };
+const NO_READINGS = { cpuProcess: 0, cpuHost: 0, memory: 0, unmeasured: { ...INSIDE, cpu: true, memory: true } };
 
 export class ProcessVitals {
   private hostBefore: CpuTimes;
-  private processBefore = process.cpuUsage();
+  private microsBefore: number;
   private readAtMs = monoMs();
   private latest: ProcessReadings | null = null;
 
-  constructor(private readonly limits: HostLimits) {
+  /** `of`: the pid of another program, false for one that cannot be measured, and undefined for this process. */
+  constructor(
+    private readonly limits: HostLimits,
+    private readonly of?: number | false,
+  ) {
+    this.microsBefore = this.cpuMicros();
     this.hostBefore = this.hostTimes();
   }
 
   /** Readings since the last call; begins a new window. */
   read(): ProcessReadings {
+    if (this.of === false) return NO_READINGS;
     const nowMs = monoMs();
     const elapsedMs = nowMs - this.readAtMs;
     if (this.latest !== null && elapsedMs < WINDOW_MS_MIN) return this.latest;
-    const used = process.cpuUsage();
+    const micros = this.cpuMicros();
     const host = this.hostTimes();
     const memory = this.limits.memory();
     this.latest = rounded({
       cpuProcess: processShare({
-        cpuMicros: used.user + used.system - this.processBefore.user - this.processBefore.system,
+        cpuMicros: micros - this.microsBefore,
         elapsedMs,
         cores: this.limits.cores,
       }),
       cpuHost: hostShare(this.hostBefore, host),
       memory: ratio(memory.usedBytes, memory.limitBytes),
+      ...(this.of !== undefined && { unmeasured: INSIDE }),
     });
     this.hostBefore = host;
-    this.processBefore = used;
+    this.microsBefore = micros;
     this.readAtMs = nowMs;
     return this.latest;
+  }
+
+  private cpuMicros(): number {
+    if (typeof this.of === 'number') return treeCpuMicros(this.of);
+    const { user, system } = process.cpuUsage();
+    return user + system;
   }
 
   /** `os.cpus()` opens several files per core and is kept for systems without `/proc`. */

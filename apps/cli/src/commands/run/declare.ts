@@ -1,0 +1,66 @@
+/** Declares `muster run`. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { CliContext } from '../../context.js';
+import type { ExitCode } from '../../exit-codes.js';
+import { duration } from '../../options/duration-option.js';
+import { tokenOption } from '../../options/token-option.js';
+import { count } from '../../options/value-parsers.js';
+import type { RunFlags } from './plan.js';
+
+const EXAMPLES = `
+Examples:
+  muster run --service web --port 8000 --check /health --tag expose=true -- python3 app.py
+  muster run --service postgres --port 5432 --scheme tcp      without a command: watches a port beside it
+
+It ends with the exit code of the program, or 128 plus the number of the signal that ended it.`;
+
+const each = (value: string, before: readonly string[] = []): string[] => [...before, value];
+
+function tag(given: string, before: Readonly<Record<string, string>> = {}): Record<string, string> {
+  const [, name, value = ''] = /^([^=]+)=(.*)$/s.exec(given) ?? [];
+  if (name === undefined) throw new InvalidArgumentError('Write it as NAME=VALUE, such as version=2.');
+  return { ...before, [name]: value };
+}
+
+export function declareRun(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
+  program
+    .command('run')
+    .description('run any program as a member, or watch its port')
+    .usage('--service <name> [options] [-- command...]')
+    .argument('[command...]', 'the program and its arguments, after --')
+    .requiredOption('--service <name>', 'what it serves: lower-case letters, digits and -')
+    .option('--port <port>', 'where it takes requests (default: it takes none)', count(1, 65_535))
+    .addOption(
+      new Option('--scheme <scheme>', 'what that port speaks; tcp for anything but HTTP')
+        .choices(['http', 'https', 'tcp'])
+        .default('http'),
+    )
+    .option(
+      '--check <url>',
+      'a path, or http(s)://, tcp://, grpc(s)://HOST:PORT/SERVICE; may be repeated (default: TCP at its port)',
+      each,
+    )
+    .option('--check-interval <time>', 'time between two checks (default: 1s)', duration)
+    .option('--check-timeout <time>', 'a check that takes longer has failed (default: 2s)', duration)
+    .option('--tag <name=value>', 'may be repeated; expose=true opens it at the gateway', tag)
+    .option('--node-id <id>', 'default: MUSTER_NODE_ID, else SERVICE-HOSTNAME')
+    .option('--zone <zone>', 'default: MUSTER_NODE_ZONE')
+    .option(
+      '--host <host>',
+      'where others reach it (default: MUSTER_NODE_ADVERTISE_HOST, else the address towards the coordinators)',
+    )
+    .option('--leave-delay <time>', 'time between leaving and passing SIGTERM on (default: 0.5s)', duration)
+    .option(
+      '--coordinator <url>',
+      'may be repeated (default: MUSTER_CLUSTER_COORDINATORS, else the local cluster)',
+      each,
+    )
+    .option('--data <folder>', 'folder of the local cluster (default: the nearest .muster)')
+    .addOption(tokenOption())
+    .addHelpText('after', EXAMPLES)
+    .action(async (command: string[], _: unknown, called: Command) => {
+      const { runProgram } = await import('./run.js');
+      // The code is the program's, and need not be one of ours.
+      done((await runProgram(context, called.optsWithGlobals<RunFlags>(), command)) as ExitCode);
+    });
+}

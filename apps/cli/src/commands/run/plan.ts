@@ -1,0 +1,147 @@
+/** What `muster run` is to do, from its options, the environment and the local cluster. */
+import { createSocket } from 'node:dgram';
+import { isIP } from 'node:net';
+import { hostname } from 'node:os';
+import { resolve } from 'node:path';
+import type { AgentOptions } from '@muster/agent';
+import { coordinatorSource, variableOf } from '@muster/config';
+import type { CheckTarget } from '@muster/prober';
+import type { TlsFlags } from '../../cluster-client/tls-files.js';
+import type { CliContext } from '../../context.js';
+import { CliError, EXIT } from '../../exit-codes.js';
+import { COORDINATOR_COUNT, coordinatorUrlsAt } from '../../local-cluster/cluster-plan.js';
+import { findHome, readState, stateFileOf } from '../../local-cluster/state-file.js';
+import { usableUrl } from '../../options/cluster-urls.js';
+import { tokenFor } from '../../options/credentials.js';
+
+export interface RunFlags extends TlsFlags {
+  readonly service: string;
+  readonly port?: number;
+  readonly scheme: 'http' | 'https' | 'tcp';
+  readonly check?: readonly string[];
+  readonly checkInterval?: number;
+  readonly checkTimeout?: number;
+  readonly tag?: Readonly<Record<string, string>>;
+  readonly nodeId?: string;
+  readonly zone?: string;
+  readonly host?: string;
+  readonly leaveDelay?: number;
+  readonly coordinator?: readonly string[];
+  readonly data?: string;
+  readonly tokenFile?: string;
+}
+
+export interface RunPlan {
+  readonly agent: AgentOptions;
+  /** Null: it takes no requests. */
+  readonly address: string | null;
+  readonly checks: readonly (CheckTarget & { readonly name: string })[];
+  readonly checkIntervalMs: number;
+  readonly leaveDelayMs: number;
+}
+
+const CHECK_MS = { least: 100, most: 3_600_000 };
+const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/;
+
+const usage = (message: string): CliError => new CliError(EXIT.usage, message);
+const plainHost = (host: string): string => host.replace(/^\[|\]$/g, '');
+
+export async function planOf(context: CliContext, flags: RunFlags): Promise<RunPlan> {
+  const { env } = context;
+  const { service, port, scheme, checkInterval = 1000, checkTimeout = 2000, leaveDelay = 500 } = flags;
+  if ([checkInterval, checkTimeout].some((ms) => ms < CHECK_MS.least || ms > CHECK_MS.most))
+    throw usage('--check-interval and --check-timeout must lie between 0.1s and 1h');
+  const coordinators = coordinatorsOf(context, flags);
+  const host = plainHost(
+    flags.host ?? variableOf(env, 'MUSTER_NODE_ADVERTISE_HOST') ?? (await hostTowards(coordinators)),
+  );
+  const at = `${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
+  if (!/^[\w.:-]+$/.test(host) || (host.includes(':') && isIP(host) !== 6))
+    throw usage(`--host ${host} is no host name or IP address: leave out scheme and port`);
+  const address = port === undefined ? null : `${scheme}://${at}`;
+  const urls = (flags.check ?? (address === null ? [] : [`tcp://${at}`])).map((given) => checkUrlOf(given, address));
+  return {
+    agent: {
+      service,
+      nodeId: flags.nodeId ?? variableOf(env, 'MUSTER_NODE_ID') ?? undefined,
+      zone: flags.zone ?? variableOf(env, 'MUSTER_NODE_ZONE') ?? undefined,
+      tags: flags.tag,
+      ...(address !== null && (scheme === 'tcp' ? { rpcUrl: address } : { httpUrl: address })),
+      // A name, or an address behind NAT, need not be one of this machine.
+      probe: { host: LOOPBACK.test(host) ? host : isIP(host) === 6 ? '::' : '0.0.0.0', advertiseHost: host },
+      coordinators: coordinatorSource(coordinators),
+      token: tokenOf(context, flags),
+      tls: tlsOf(context, flags),
+      // This process does nothing that could block its loop.
+      worker: false,
+    },
+    address,
+    checks: urls.map((url, index) => ({
+      name: `${new URL(url).protocol.replace(/s?:/, '')}${index === 0 ? '' : `-${index + 1}`}`,
+      url,
+      timeoutMs: checkTimeout,
+      // The program's certificate names its public address, which a local check does not use.
+      verifyTls: false,
+    })),
+    checkIntervalMs: checkInterval,
+    leaveDelayMs: leaveDelay,
+  };
+}
+
+function checkUrlOf(given: string, address: string | null): string {
+  if (given.startsWith('/') && address?.startsWith('http') !== true)
+    throw usage(`--check ${given} is a path: give --port too, or the whole URL`);
+  const text = given.startsWith('/') ? `${address}${given}` : given;
+  const { protocol = '', port = '' } = URL.parse(text) ?? {};
+  if (/^https?:$/.test(protocol) || (/^(tcp|grpcs?):$/.test(protocol) && port !== '')) return text;
+  throw usage(
+    `--check ${given} cannot be checked: write /path, http://host:port/path, tcp://host:port or grpc://host:port/service`,
+  );
+}
+
+function coordinatorsOf({ env, cwd }: CliContext, { coordinator, data }: RunFlags): readonly string[] {
+  const source = coordinator === undefined ? 'MUSTER_CLUSTER_COORDINATORS' : '--coordinator';
+  const listed = coordinator?.join() ?? (data === undefined ? variableOf(env, source) : null) ?? '';
+  const urls = listed.split(/[\s,"']+/).filter((url) => url !== '');
+  for (const url of urls) usableUrl(url.replace(/^dns\+/, ''), source);
+  if (urls.length > 0) return urls;
+  const home = findHome(cwd, data);
+  const state = readState(home);
+  if (state === null && data !== undefined)
+    throw new CliError(EXIT.noCluster, `no local cluster runs there (there is no ${stateFileOf(home)})`);
+  const local = state?.processes.flatMap(({ role, httpUrl }) => (role === 'coordinator' ? (httpUrl ?? []) : [])) ?? [];
+  return local.length > 0 ? local : coordinatorUrlsAt(0, COORDINATOR_COUNT);
+}
+
+/** The address from which this machine reaches the coordinators. Connecting a UDP socket sends nothing. */
+function hostTowards([first = '']: readonly string[]): Promise<string> {
+  const host = plainHost(new URL(first.replace(/^dns\+/, '')).hostname);
+  if (LOOPBACK.test(host)) return Promise.resolve(host === '::1' ? host : '127.0.0.1');
+  return new Promise((found) => {
+    const socket = createSocket(isIP(host) === 6 ? 'udp6' : 'udp4');
+    socket.connect(9, host, (error?: Error) => {
+      found(error === undefined ? socket.address().address : hostname());
+      socket.close();
+    });
+  });
+}
+
+/** A file is read at every heartbeat, so that the token can be renewed. */
+function tokenOf(context: CliContext, flags: RunFlags): AgentOptions['token'] {
+  const tokenFile = flags.tokenFile ?? variableOf(context.env, 'MUSTER_ACCESS_TOKEN_FILE') ?? undefined;
+  const first = tokenFor(context, { tokenFile }) ?? undefined;
+  return tokenFile === undefined ? first : () => tokenFor(context, { tokenFile }) ?? undefined;
+}
+
+function tlsOf({ env, cwd }: CliContext, flags: RunFlags): AgentOptions['tls'] {
+  const fileOf = (given: string | undefined, name: string): string | undefined => {
+    const file = given ?? variableOf(env, `MUSTER_TLS_${name}_FILE`);
+    return file === null ? undefined : resolve(cwd, file);
+  };
+  return {
+    caFile: fileOf(flags.caFile, 'CA'),
+    certFile: fileOf(flags.certFile, 'CERT'),
+    keyFile: fileOf(flags.keyFile, 'KEY'),
+    serverName: variableOf(env, 'MUSTER_TLS_SERVER_NAME') ?? undefined,
+  };
+}
