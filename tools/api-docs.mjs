@@ -82,8 +82,9 @@ function faultsOf(service, { paths }) {
       if (operationId === undefined) faults.push(`${what} has no operationId`);
       else if (ids.has(operationId)) faults.push(`${what} has the operationId of ${ids.get(operationId)}`);
       ids.set(operationId, `${method.toUpperCase()} ${path}`);
-      for (const [status, { content }] of Object.entries(responses)) {
-        const hasNoBody = method === 'head' || status === '204' || status.startsWith('3');
+      for (const [status, { content, headers }] of Object.entries(responses)) {
+        const isEmpty = headers?.['content-length']?.schema?.maximum === 0;
+        const hasNoBody = isEmpty || method === 'head' || status === '204' || status.startsWith('3');
         if (!hasNoBody && !Object.values(content ?? {}).some(({ schema }) => schema !== undefined))
           faults.push(`${what} has no schema for its answer ${status}`);
       }

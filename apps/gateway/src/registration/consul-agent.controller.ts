@@ -40,7 +40,10 @@ const Write = (path: string, operationId: string, summary: string): MethodDecora
     Put(path),
     Allow('agent', REGISTRATION_BODY_BYTES),
     ApiOperation({ operationId, summary }),
-    ApiOkResponse({ description: 'done; there is no body' }),
+    ApiOkResponse({
+      description: 'done; there is no body',
+      headers: { 'content-length': { schema: { type: 'integer', maximum: 0 } } },
+    }),
   );
 const Read = (path: string, operationId: string, summary: string): MethodDecorator =>
   applyDecorators(

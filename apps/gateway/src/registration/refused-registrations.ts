@@ -42,7 +42,10 @@ export class RefusedRegistrations {
     const service = typeof named === 'string' ? serviceNamed(named) : UNKNOWN;
     this.latest.delete(service);
     if (refusal === null) return;
-    const { code = 'UNKNOWN', message: reason } = JSON.parse(refusal) as { code?: string; message?: string };
+    const { code = 'REGISTRATION_REFUSED', message: reason } = JSON.parse(refusal) as {
+      code?: string;
+      message?: string;
+    };
     const atMs = performance.now();
     this.latest.set(service, { code, atMs });
     for (const oldest of [...this.latest.keys()].slice(0, -KEPT_MAX)) this.latest.delete(oldest);
