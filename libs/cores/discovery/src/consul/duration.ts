@@ -1,8 +1,8 @@
 /** Durations as Go writes them: `1m30s`. */
 
 const UNIT_MS: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1000, m: 60_000, h: 3.6e6 };
-const DURATION = /^(?:\d+(?:\.\d+)?(?:ns|us|µs|ms|s|m|h))+$/;
-const PARTS = /(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/g;
+const DURATION = /^(?:0|(?:(?:\d+(?:\.\d+)?|\.\d+)(?:ns|us|µs|ms|s|m|h))+)$/;
+const PARTS = /([\d.]+)(ns|us|µs|ms|s|m|h)/g;
 
 /** Null if invalid. */
 export function goDurationMs(text: string): number | null {

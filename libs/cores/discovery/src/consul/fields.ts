@@ -77,6 +77,10 @@ export class Fields {
   }
 
   private invalid(name: string, wanted: string): InvalidBody {
-    return new InvalidBody(`${name} is ${JSON.stringify(this.raw(name)).slice(0, SHOWN_MAX)}: give it ${wanted}`);
+    // Deep nesting would overflow the stack, so only the first level is shown.
+    const shown = JSON.stringify(this.raw(name), (_, value: unknown) =>
+      value === this.raw(name) || typeof value !== 'object' || value === null ? value : '…',
+    );
+    return new InvalidBody(`${name} is ${shown.slice(0, SHOWN_MAX)}: give it ${wanted}`);
   }
 }
