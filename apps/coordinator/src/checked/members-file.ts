@@ -1,7 +1,7 @@
 /** Keeps the checked members of `coordinator.membersFile` registered. Only the leader's file counts. */
 import { FILE, fileChanges, registeredOf } from '@muster/checks';
 import { ConfigError, readDocument, WatchedText } from '@muster/config';
-import { checkSchema, type Logger, registrationSchema } from '@muster/contracts';
+import { checkSchema, type Logger, registrationSchema, roomForAddress } from '@muster/contracts';
 import type { Registered } from '@muster/membership';
 import type { Reach } from '@muster/prober';
 import { z } from 'zod';
@@ -27,7 +27,7 @@ const REASONS = {
   deregister: 'deregistered: not in the file of members',
 };
 
-const entrySchema = registrationSchema.omit({ consul: true, removeAfterMs: true });
+const entrySchema = registrationSchema.omit({ consul: true, removeAfterMs: true }).check(roomForAddress);
 const NAMES = ['members', ...Object.keys(entrySchema.shape), ...Object.keys(checkSchema.shape)];
 
 /** Throws with every problem and its line. */

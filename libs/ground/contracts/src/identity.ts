@@ -41,6 +41,12 @@ export const addressSchema = z
   )
   .overwrite(publicUrl);
 
+/** A `tcp://` address travels as the tag `rpc-url`, so it counts towards the limit of tags. */
+export const roomForAddress = z.refine<{ readonly address?: string | undefined; readonly tags: object }>(
+  ({ address, tags }) => address?.startsWith('tcp:') !== true || Object.keys({ ...tags, 'rpc-url': '' }).length <= 32,
+  { path: ['tags'], message: 'at most 31 tags beside a tcp:// address' },
+);
+
 /** A probe port: `tcp://host:port`. */
 export const probeUrlSchema = z.string().regex(PROBE_URL, 'must be tcp://host:port').max(512);
 

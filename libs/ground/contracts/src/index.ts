@@ -60,6 +60,7 @@ export {
   probeUrlSchema,
   type Resources,
   resourcesSchema,
+  roomForAddress,
   serviceSchema,
   tagsSchema,
   publicUrl,

@@ -1,7 +1,7 @@
 /** Bodies of `POST /cluster/registrations/…`, and entries of the file of checked members. */
 import { z } from 'zod';
 import { CHECKS_MAX, consulServiceSchema } from './checked.js';
-import { addressSchema, nodeIdSchema, serviceSchema, tagsSchema, zoneSchema } from './identity.js';
+import { addressSchema, nodeIdSchema, roomForAddress, serviceSchema, tagsSchema, zoneSchema } from './identity.js';
 
 const DAY_MS = 86_400_000;
 const name = z.string().min(1).max(512);
@@ -88,7 +88,7 @@ export interface RegistrationTarget {
 
 /** The body of each action, by the last part of its path. */
 export const REGISTRATION_BODIES = {
-  register: registrationSchema,
+  register: registrationSchema.check(roomForAddress),
   deregister: about({}),
   maintenance: about({ isOn: z.boolean(), reason: z.string().max(256).default('') }),
   'add-check': about({ add: checkSchema }),
