@@ -1,0 +1,38 @@
+import { type Beat, beatSchema, smallBeatSchema } from '@muster/contracts';
+import { registered, unchecked } from '../testing/members.js';
+import { fullBeat, type KnownNode } from './small-beat.js';
+
+const NEW = 1000 * 1024;
+const beatOf = (given: object, known: Partial<KnownNode> = {}): Beat =>
+  fullBeat(
+    smallBeatSchema.parse({ nodeId: 'a', service: 'web', address: 'host:80', ...given }),
+    { heard: undefined, agreed: undefined, ...known },
+    { ms: 5, unixMs: 1000 },
+  );
+const heard = (incarnation: number, seq: number) => ({ heard: { incarnation, seq } });
+
+test.each([
+  ['an unknown node begins', {}, {}, [NEW, 1]],
+  ['a heard node goes on', {}, heard(7, 3), [7, 4]],
+  ['the agreed number counts if it is greater', {}, { ...heard(1, 3), agreed: unchecked('a', {}, 9) }, [1, 10]],
+  ['a node that was DOWN goes on', {}, { agreed: unchecked('a', { status: 'DOWN' }, 2) }, [1, 3]],
+  ['a node that has left begins again', {}, { agreed: unchecked('a', { status: 'LEFT' }, 2) }, [NEW, 1]],
+  ['it begins again only once', {}, { ...heard(7, 1), agreed: unchecked('a', { status: 'LEFT' }) }, [7, 2]],
+  ['it follows an agent', {}, { agreed: unchecked('a', { probeUrl: 'tcp://host:1' }) }, [NEW, 1]],
+  ['it follows a checked member', {}, { agreed: unchecked('a', { checked: registered('a').checked }) }, [NEW, 1]],
+  ['a slow clock does no harm', {}, { agreed: unchecked('a', { status: 'LEFT', incarnation: NEW + 5 }) }, [NEW + 6, 1]],
+  ['a given incarnation holds', { incarnation: 8 }, heard(7, 3), [8, 1]],
+])('%s', (_, given, known, numbers) => {
+  const { incarnation, seq } = beatOf(given, known);
+  expect([incarnation, seq]).toEqual(numbers);
+});
+
+test.each([
+  [{}, { unmeasured: { cpu: true, memory: true, eventLoop: true, errors: true } }],
+  [
+    { cpu: 0, memory: 0.5, errorRate: 0.1 },
+    { cpuProcess: 0, memory: 0.5, errorRate: 0.1, unmeasured: { cpu: false, memory: false, errors: false } },
+  ],
+])('%j gives a valid beat that marks what is not measured', (given, vitals) => {
+  expect(beatSchema.parse(beatOf(given))).toMatchObject({ httpUrl: 'http://host:80', probeUrl: null, vitals });
+});
