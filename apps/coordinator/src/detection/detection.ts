@@ -2,7 +2,7 @@
  * Runs the observer: feeds it beats, time, changes and probe results, and performs its effects. Decides nothing:
  * `evidence` plans probes and proposals, and `membership` accepts or rejects the proposals.
  */
-import type { CheckReading } from '@muster/checks';
+import type { CheckReading, KnownNode } from '@muster/checks';
 import type { Beat, Logger, ProbeTarget, Why } from '@muster/contracts';
 import {
   type Lane,
@@ -131,7 +131,7 @@ export class Detection {
     return this.options.observer.incarnation(nodeId);
   }
 
-  latest(nodeId: string): Pick<Beat, 'incarnation' | 'seq'> | undefined {
+  latest(nodeId: string): KnownNode['heard'] {
     return this.options.observer.latest(nodeId);
   }
 

@@ -4,12 +4,16 @@ import type { Member } from '@muster/membership';
 import { profileOf } from './profile.js';
 
 export interface KnownNode {
-  /** The latest beat that this receiver knows of. */
-  readonly heard: Pick<Beat, 'incarnation' | 'seq'> | undefined;
+  /** The latest beat that this receiver knows of. A receiver that also gets relayed beats gives its state and time. */
+  readonly heard:
+    | (Pick<Beat, 'incarnation' | 'seq'> & { readonly state?: Beat['state']; readonly lastBeatUnixMs?: number })
+    | undefined;
   readonly agreed: Member | undefined;
 }
 
 const INCARNATIONS_PER_MS = 1024;
+/** A beat that follows another within this share of the interval is a copy: its sender writes to every coordinator. */
+const COPY_SHARE = 0.3;
 
 export function fullBeat(small: SmallBeat, known: KnownNode, now: { ms: number; unixMs: number }): Beat {
   const { nodeId, intervalMs, state, cpu, memory, errorRate, checks } = small;
@@ -17,11 +21,13 @@ export function fullBeat(small: SmallBeat, known: KnownNode, now: { ms: number; 
   const incarnation = small.incarnation ?? incarnationOf(known, now.unixMs);
   const heardSeq = heard?.incarnation === incarnation ? heard.seq : 0;
   const agreedSeq = agreed?.record.incarnation === incarnation ? agreed.seq : 0;
+  const ageMs = now.unixMs - (heard?.lastBeatUnixMs ?? -Infinity);
+  const isCopy = heardSeq > 0 && heard?.state === state && ageMs >= 0 && ageMs < intervalMs * COPY_SHARE;
   return {
     v: 1,
     nodeId,
     incarnation,
-    seq: Math.max(heardSeq, agreedSeq) + 1,
+    seq: isCopy ? heardSeq : Math.max(heardSeq, agreedSeq) + 1,
     sentMonoMs: now.ms,
     sentUnixMs: now.unixMs,
     intervalMs,

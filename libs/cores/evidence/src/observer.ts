@@ -4,6 +4,7 @@
  * Inputs come with their time, and effects are returned as data. It reads no clock, sends nothing and holds no timer. The
  * agreed state is read from `membership`, and only changes through proposals.
  */
+import type { KnownNode } from '@muster/checks';
 import type { Beat, Why } from '@muster/contracts';
 import { type Change, isGone, type SingleCommand } from '@muster/membership';
 import { assess, type Assessment, hasMarks } from './assess.js';
@@ -120,7 +121,7 @@ export class Observer {
   }
 
   /** The latest beat that is known of a node. */
-  latest(nodeId: string): Pick<Beat, 'incarnation' | 'seq'> | undefined {
+  latest(nodeId: string): KnownNode['heard'] {
     return this.facts.nodes.get(nodeId);
   }
 
