@@ -17,21 +17,23 @@ export function ordered(member: Member | undefined, command: OperatorCommand | N
     return reject({ kind: 'stale-incarnation', nodeId, seen: command.incarnation, current: record.incarnation });
   }
   const already = (is: string): ReturnType<typeof reject> => reject({ kind: 'already', nodeId, command: kind, is });
-  const marked = (marks: MemberMark[]): Next => ({
+  const { isInMaintenance: _, ...outOfMaintenance } = member;
+  const marked = (marks: MemberMark[], of: Member = member): Next => ({
     kind: 'next',
-    member: { ...member, record: { ...record, marks, index: at.index, term: at.term } },
+    member: { ...of, record: { ...record, marks, index: at.index, term: at.term } },
   });
   switch (kind) {
     case 'note':
       return marked(record.marks);
     // Applies to dead members too: a cordon is meant to keep the next incarnation from serving.
     case 'cordon':
+      // The operator takes the cordon over, so that the end of the maintenance does not lift it.
+      if (member.isInMaintenance === true) return marked(record.marks, outOfMaintenance);
       return record.marks.includes('cordoned') ? already('cordoned') : marked(withMark(record.marks, 'cordoned'));
     case 'uncordon': {
       const marks = withoutMarks(record.marks, 'cordoned', 'draining');
       if (marks.length === record.marks.length) return already('neither cordoned nor draining');
-      const { isInMaintenance: _, ...rest } = member;
-      return { kind: 'next', member: { ...rest, record: { ...record, marks, index: at.index, term: at.term } } };
+      return marked(marks, outOfMaintenance);
     }
     case 'drain':
       if (isGone(record.status) || record.status === 'LEAVING')
