@@ -1,5 +1,5 @@
 /** Carries out requests about checked members at the leader, with the rights that an agent of that member needs. */
-import { FILE, findRegistered, type Found, registeredOf, withChecks } from '@muster/checks';
+import { findRegistered, type Found, registeredOf, withChecks } from '@muster/checks';
 import { type ClusterRequest, invalidRegistration, type Registrar } from '@muster/cluster-api';
 import type {
   RegistrationAction,
@@ -7,6 +7,7 @@ import type {
   RegistrationResult,
   RegistrationTarget,
 } from '@muster/contracts';
+import { isListed } from '@muster/evidence';
 import { describeRejection, type Registered, type RegistrationCommand } from '@muster/membership';
 import { Reach } from '@muster/prober';
 import { Access, AppError, SERVICE_CONFIG } from '@muster/service-host';
@@ -56,6 +57,7 @@ export class Registrations implements Registrar {
     const { nodeId, registration } = registered;
     switch (action.kind) {
       case 'deregister':
+        this.refuseListed(nodeId);
         return this.propose({ kind: 'deregister', nodeId, reason: 'deregistered' });
       case 'maintenance': {
         const { isOn, reason } = action.body;
@@ -66,7 +68,9 @@ export class Registrations implements Registrar {
         const { add } = action.body;
         // In Consul's API only the default check has no id. It gives way to the first real one.
         const kept = registration.checks.filter(({ id, name }) =>
-          add.id === undefined ? name !== add.name : id !== add.id && id !== undefined,
+          add.id === undefined
+            ? name !== add.name
+            : id !== add.id && (id !== undefined || registered.checked.consul === undefined),
         );
         return this.replace(withChecks(registered, [...kept, add]), 'a check was added');
       }
@@ -103,12 +107,17 @@ export class Registrations implements Registrar {
   }
 
   private replace(registered: Registered, reason: string): Promise<RegistrationResult> {
-    const before = this.cluster.membership.member(registered.nodeId);
-    if (before?.registration !== undefined && before.record.checked?.source === FILE)
-      throw refused(`${registered.nodeId} is in coordinator.membersFile: change it there`);
+    this.refuseListed(registered.nodeId);
     const fault = whyInadmissible(registered, this.reach);
     if (fault !== null) throw invalidRegistration(fault);
     return this.propose({ kind: 'register', ...registered, reason });
+  }
+
+  /** Once the setting is gone, the API may remove what the file has left behind. */
+  private refuseListed(nodeId: string): void {
+    const member = this.cluster.membership.member(nodeId);
+    if (member !== undefined && isListed(member) && this.config.coordinator.membersFile !== undefined)
+      throw refused(`${nodeId} is in coordinator.membersFile: change it there`);
   }
 
   private report(report: Report, authorization: string | undefined): RegistrationResult {

@@ -20,3 +20,4 @@ export {
   type Settlement,
   type Submission,
 } from './observer-runner.js';
+export { isListed } from './checked.js';

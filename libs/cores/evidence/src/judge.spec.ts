@@ -1,5 +1,5 @@
 import type { ProbeResult } from '@muster/contracts';
-import { sight } from '../testing/fixtures.js';
+import { sight as anySight } from '../testing/fixtures.js';
 import { type Evidence, judge } from './judge.js';
 import type { Sight } from './sight.js';
 import { Investigation } from './investigation.js';
@@ -20,12 +20,23 @@ interface Case extends Partial<Omit<Evidence, 'sight'>> {
   readonly expected: string;
 }
 
+/** Of a member with an agent, which has a probe port. */
+const sight = (more: Partial<Sight> = {}): Sight =>
+  anySight({ profile: { ...anySight().profile, probeUrl: 'http://127.0.0.1:9464' }, ...more });
+
 const suspected = { suspectedAtMs: NOW - 1000 };
 const twiceSilent = ['self silent', 'self silent'];
 
 const cases: readonly Case[] = [
   { name: 'beats arrive', sight: {}, expected: 'well' },
   { name: 'a late beat alone', sight: late, expected: 'well' },
+  {
+    name: 'a suspect without a probe port is silent to us twice and to another, as with a full listen queue',
+    sight: { ...overdue, profile: anySight().profile },
+    ...suspected,
+    probes: [...twiceSilent, 'b silent'],
+    expected: 'silent',
+  },
   // crashed
   {
     name: 'its lane was closed and two are refused',

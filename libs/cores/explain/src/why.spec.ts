@@ -289,3 +289,10 @@ test('a damped member is promised the later of its two waits', () => {
   const lines = whatWouldChange(why({ status: 'JOINING', marks: ['damped'], damping, admission }), reader);
   expect(lines.join(' ').match(/T\+\d+/g)).toEqual(['T+241', 'T+241']);
 });
+
+test.each(MEMBER_STATUSES)('what would change a checked member that is %s names no heartbeat', (status) => {
+  const checks = [{ name: 'http', url: 'http://web/', everyMs: 5000, result: null, detail: '', ageMs: 0 }];
+  const words = JSON.stringify(whatWouldChange(why({ status, checks }), reader));
+  expect(words).toMatch(/check|registered/);
+  expect(words).not.toMatch(/beat/);
+});

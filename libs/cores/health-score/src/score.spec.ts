@@ -126,3 +126,17 @@ test('a gate names what is broken', () => {
   expect(gate({ checks: [ok, broken] })).toEqual({ factor: 0.75, by: 'checks' });
   expect(gate({ errorRate: 0.2 }, 700)).toEqual({ factor: 0.5, by: 'moving' });
 });
+
+test('a vital that is not measured counts neither for nor against', () => {
+  const unmeasured = { cpu: true, memory: true, eventLoop: true, errors: true };
+  const vitals = { ...idle, cpuProcess: 0, cpuHost: 0, memory: 0, eventLoopDelayMs: 0, checks: [ok, broken] };
+  const score = (given: Vitals) =>
+    scoreOf(SCORE_DEFAULTS, termValues(SCORE_DEFAULTS, steady, { vitals: given, mainLagMs: 0 }));
+  expect(score({ ...vitals, checks: [ok], unmeasured })).toBe(100);
+  expect(score({ ...vitals, unmeasured })).toBeLessThan(score(vitals));
+  const terms = namedTerms(
+    SCORE_DEFAULTS,
+    termValues(SCORE_DEFAULTS, steady, { vitals: { ...vitals, unmeasured }, mainLagMs: 0 }),
+  );
+  expect(terms.map(({ name }) => name).toSorted()).toEqual(['checks', 'heartbeat']);
+});

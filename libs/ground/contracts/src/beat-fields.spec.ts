@@ -5,7 +5,11 @@ import { type Beat, BeatDecoder, beatSchema, decodeBeat, encodeBeat, encodeCompa
 
 const usual: Beat = {
   ...sampleBeat,
-  vitals: { ...sampleBeat.vitals, checks: [{ name: 'bus', ok: false, detail: 'down', critical: true }] },
+  vitals: {
+    ...sampleBeat.vitals,
+    checks: [{ name: 'bus', ok: false, detail: 'down', critical: true }],
+    unmeasured: { heartbeat: true, cpu: true, memory: false, eventLoop: true, errors: true },
+  },
   results: { count: 9, failed: 2, status: 500 },
 };
 const figures = { count: 9, failed: 2, latencyMs: 1 };
