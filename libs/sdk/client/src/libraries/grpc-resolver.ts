@@ -15,7 +15,7 @@ export interface ResolverParts {
   readonly calleeOf: (name: string, tags: Readonly<Record<string, string>>) => Callee;
 }
 
-type Outcome<T> = { ok: true; value: T } | { ok: false; error: { code: number; details: string; metadata: object } };
+type Outcome<T> = { readonly ok: true; readonly value: T };
 type Listener = (
   endpoints: Outcome<object[]>,
   attributes: object,
@@ -26,12 +26,11 @@ interface Target {
   readonly path: string;
 }
 
-const UNAVAILABLE = 14;
 /** Without it, gRPC would send all calls to the first instance. */
 const ROUND_ROBIN = { ok: true, value: { loadBalancingConfig: [{ round_robin: {} }], methodConfig: [] } } as const;
 
 export function registerGrpcResolver(grpc: Grpc, parts: ResolverParts): void {
-  const { experimental, Metadata } = (grpc ?? {}) as { experimental?: object; Metadata: new () => object };
+  const { experimental } = (grpc ?? {}) as { experimental?: object };
   if (experimental === undefined || !('statusOrFromValue' in experimental))
     throw new TypeError(
       "resolveGrpc takes the package @grpc/grpc-js, 1.14 or later: import * as grpc from '@grpc/grpc-js'",
@@ -41,14 +40,9 @@ export function registerGrpcResolver(grpc: Grpc, parts: ResolverParts): void {
       const [name = '', query] = target.path.split('?', 2);
       const config = options['grpc.service_config'] === undefined ? ROUND_ROBIN : null;
       super(parts, parts.calleeOf(name, Object.fromEntries(new URLSearchParams(query))), (found) => {
-        if (found instanceof Error)
-          listener(
-            { ok: false, error: { code: UNAVAILABLE, details: found.message, metadata: new Metadata() } },
-            {},
-            config,
-            '',
-          );
-        else listener({ ok: true, value: found.map(endpointOf) }, {}, config, '');
+        // Told of an error, gRPC would go on calling the instances that it had.
+        const [instances, note] = found instanceof Error ? [[], found.message] : [found, ''];
+        listener({ ok: true, value: instances.map(endpointOf) }, {}, config, note);
       });
     }
 

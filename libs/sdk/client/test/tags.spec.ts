@@ -1,0 +1,104 @@
+/** Calls by tag, over HTTP and with `@grpc/grpc-js`. */
+import * as grpc from '@grpc/grpc-js';
+import { until } from '@muster/testing';
+import { clientOf, closeAll, clusterOf, later } from '../testing/cluster.js';
+import { FakeTeller, memberAt } from '../testing/fake-teller.js';
+
+afterEach(closeAll);
+
+const versioned = (urls: readonly string[]) =>
+  urls.map((url, at) => memberAt(url, { nodeId: `billing-${at + 1}`, tags: { version: at === 0 ? '1' : '2' } }));
+
+async function billing() {
+  const { teller, instances } = await clusterOf(3);
+  teller.set(versioned(instances.map(({ url }) => url)));
+  return { muster: clientOf(teller.url, { waitMs: 2000 }), counts: () => instances.map(({ seen }) => seen.length) };
+}
+
+test('only instances with the tags are called', async () => {
+  const { muster, counts } = await billing();
+  const service = muster.service('billing', { tags: { version: 1 } });
+  for (let call = 0; call < 20; call++) await (await service.fetch('/')).text();
+  expect(counts()).toEqual([20, 0, 0]);
+  expect(muster.service('billing', { tags: { version: '1' } })).toBe(service);
+  await expect(muster.service('billing', { tags: { version: 3 } }).pick()).rejects.toThrow('billing with version=3');
+});
+
+test('a split follows the weights and not the number of instances', async () => {
+  const { muster } = await billing();
+  const split = [
+    { tags: { version: 1 }, weight: 90 },
+    { tags: { version: 2 }, weight: 10 },
+  ];
+  const picks = await Promise.all(Array.from({ length: 2000 }, () => muster.service('billing', { split }).pick()));
+  const canary = picks.filter(({ nodeId }) => nodeId !== 'billing-1').length;
+  // 200, with a standard deviation of 13.
+  expect(Math.abs(canary - 200)).toBeLessThan(90);
+});
+
+test.each([
+  [{ version: '2' }, 'no option version'],
+  [{ tags: ['version=2'] }, 'an object of strings'],
+  [{ split: [{ tags: {}, weight: 0 }] }, 'groups with weights'],
+])('the options %j are refused', async (options, words) => {
+  const { muster } = await billing();
+  expect(() => muster.service('billing', options as never)).toThrow(words);
+});
+
+describe('gRPC', () => {
+  const bytes = (text: string): Buffer => Buffer.from(text);
+  const who = {
+    path: '/billing.Billing/Who',
+    requestStream: false,
+    responseStream: false,
+    requestSerialize: bytes,
+    requestDeserialize: String,
+    responseSerialize: bytes,
+    responseDeserialize: String,
+  };
+
+  async function serve(name: string): Promise<string> {
+    const server = new grpc.Server();
+    server.addService({ who }, { who: (_: unknown, answer: grpc.sendUnaryData<string>) => answer(null, name) });
+    later(() => server.forceShutdown());
+    const port = await new Promise((resolve, reject) =>
+      server.bindAsync('127.0.0.1:0', grpc.ServerCredentials.createInsecure(), (error, bound) =>
+        error === null ? resolve(bound) : reject(error),
+      ),
+    );
+    return `http://127.0.0.1:${String(port)}`;
+  }
+
+  function caller(target: string): () => Promise<string | undefined> {
+    const client = new grpc.Client(target, grpc.credentials.createInsecure());
+    later(() => client.close());
+    return () =>
+      new Promise((resolve) =>
+        client.makeUnaryRequest(who.path, bytes, String, 'who?', { deadline: Date.now() + 10_000 }, (error, name) =>
+          resolve(error?.details ?? name),
+        ),
+      );
+  }
+
+  test('a channel takes turns among the instances, and follows the view', async () => {
+    const members = versioned(await Promise.all(['one', 'two', 'three'].map(serve)));
+    const teller = await FakeTeller.start(members);
+    later(() => teller.close());
+    clientOf(teller.url, { waitMs: 2000 }).resolveGrpc(grpc);
+    const [any, second] = [caller('muster:///billing'), caller('muster:///billing?version=2')];
+    const answering = (call: typeof any, wanted: string) =>
+      until(
+        wanted,
+        async () => [...new Set(await Promise.all(Array.from({ length: 6 }, call)))].toSorted().join() === wanted,
+      );
+
+    await answering(any, 'one,three,two');
+    await answering(second, 'three,two');
+    teller.set(members.slice(0, 1));
+    await answering(any, 'one');
+    await until('the refusal', async () => (await second())?.includes('no instance of billing with version=2'));
+    teller.set(members);
+    await answering(second, 'three,two');
+    expect(await caller('muster:///shipping')()).toContain('shipping');
+  }, 60_000);
+});
