@@ -241,22 +241,23 @@ export class Sender {
     const { service } = route;
     const { router, budget, closed } = this.routers.of(service);
     const selection = this.routers.selectionOf(route);
-    return new Tries(
-      {
-        router,
-        budget,
-        random,
-        affinity,
-        method: request.method ?? '',
-        zone: this.options.zone,
-        policy: route,
-        isLasting: upgrade !== null,
-        excluded: route.byTag === true && closed.size > 0 ? closed : selection?.excluded,
-        avoided: selection?.outsideGroup(random, affinity),
-        onDenied: () => this.metrics().retriesDenied.inc({ service }),
-      },
-      performance.now(),
-    );
+    const options = {
+      router,
+      budget,
+      random,
+      affinity,
+      method: request.method ?? '',
+      zone: this.options.zone,
+      policy: route,
+      isLasting: upgrade !== null,
+      excluded: route.byTag === true && closed.size > 0 ? closed : selection?.excluded,
+      avoided: selection?.outsideGroup(random, affinity),
+      onDenied: () => this.metrics().retriesDenied.inc({ service }),
+    };
+    // A member with other tags may join between two tries.
+    if (selection !== null)
+      Object.defineProperty(options, 'excluded', { get: () => this.routers.selectionOf(route)?.excluded });
+    return new Tries(options, performance.now());
   }
 
   private moment(): Moment {
