@@ -39,7 +39,7 @@ export function gatewayGate({ access, callers, openness, hasSignIn, takesLanes }
       const role = roleFor(allow, openness);
       // Nobody could prove to be a viewer at a gateway without any credentials.
       if (role === null || (allow === 'viewer' && access.isOpen && !hasSignIn())) return null;
-      takeConsulToken(path, request.headers);
+      takeConsulToken(path, request);
       if (role === 'agent') return { refusal: access.why(role, request.headers.authorization) };
       return admitCaller(role, entry);
     },

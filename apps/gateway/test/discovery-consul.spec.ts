@@ -132,4 +132,6 @@ test('where reads are closed, members are told to tokens of viewers only, as cli
   const withToken = async (token: string) =>
     (await get('/v1/catalog/nodes', { headers: { 'X-Consul-Token': token } })).status;
   expect([await withToken('token-of-an-agent'), await withToken('token-of-a-viewer')]).toEqual([401, 200]);
+  const inQuery = async (token: string) => (await get(`/v1/catalog/nodes?token=${token}&stale`)).status;
+  expect([await inQuery('token-of-an-agent'), await inQuery('token-of-a-viewer')]).toEqual([401, 200]);
 });

@@ -233,3 +233,22 @@ test('two processes with one node id are reported, and the older one is back whe
     (a) => a?.status === 'HEALTHY' && new URL(a.httpUrl ?? '').port === '1',
   );
 });
+
+test('a small heartbeat makes a member, and a registration is refused in one line', async () => {
+  const running = await gateway('gateway-1');
+  const send = (method: string, path: string, body: object) =>
+    ask(running, path, { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } });
+  await until('the member', async () => {
+    await (await send('POST', '/cluster/beats', { nodeId: 'py-1', service: 'py', address: '127.0.0.1:9' })).text();
+    const { membership } = clusterStatusSchema.parse(await read(running, '/cluster/status'));
+    return membership['py-1']?.httpUrl === 'http://127.0.0.1:9';
+  });
+  for (const answer of [
+    await send('PUT', '/v1/agent/service/register', { Name: 'web', Port: 9 }),
+    await send('POST', '/cluster/registrations/register', { nodeId: 'web-1', service: 'web' }),
+  ])
+    expect(await answer.json()).toMatchObject({
+      statusCode: 409,
+      message: expect.stringMatching(/^checked members need coordinators.*$/),
+    });
+});

@@ -1,5 +1,5 @@
 /** What all queries of the Consul API share: parameters, waiting for a change, and headers. */
-import type { IncomingHttpHeaders } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { ClusterRequest } from '@muster/cluster-api';
 import { type ConsulQuery, hostPort, type Instance, readQuery, selected, serviceNamed } from '@muster/discovery';
 import { AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
@@ -11,11 +11,19 @@ import { Catalogue, type Listing } from './catalogue.js';
 /** The whole API is served under each prefix. */
 export const CONSUL_PATHS = ['/v1', '/cluster/discovery/consul/v1'] as const;
 
-/** Treats `X-Consul-Token` as a bearer token, on the routes of this API. */
-export function takeConsulToken(route: string, headers: IncomingHttpHeaders): void {
-  const token = headers['x-consul-token'];
-  if (typeof token === 'string' && token !== '' && CONSUL_PATHS.some((path) => route.startsWith(`${path}/`)))
-    headers.authorization ??= `Bearer ${token}`;
+/**
+ * Treats `X-Consul-Token` as a bearer token, on the routes of this API. Spring Cloud Consul 4 sends the parameter `token`
+ * instead. That is taken out of the URL, which may be logged.
+ */
+export function takeConsulToken(route: string, request: Pick<IncomingMessage, 'headers' | 'url'>): void {
+  if (!CONSUL_PATHS.some((path) => route.startsWith(`${path}/`))) return;
+  const [, path, search] = /^([^?]*)\?(.*)$/s.exec(request.url ?? '') ?? [];
+  const query = new URLSearchParams(search);
+  const token = request.headers['x-consul-token'] || query.get('token');
+  if (typeof token === 'string' && token !== '') request.headers.authorization ??= `Bearer ${token}`;
+  if (!query.has('token')) return;
+  query.delete('token');
+  request.url = `${path}?${query.toString()}`;
 }
 
 /** What ends a blocking query: a change of one service, or of any. */

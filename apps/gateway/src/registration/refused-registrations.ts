@@ -20,7 +20,10 @@ export interface Attempt {
 
 @Injectable()
 export class RefusedRegistrations {
-  private readonly latest = new Map<string, { readonly code: string; readonly atMs: number }>();
+  private readonly latest = new Map<
+    string,
+    { readonly code: string; readonly atMs: number; readonly from: Attempt['from'] }
+  >();
   private readonly throttle = new LogThrottle();
 
   constructor(@Inject(SERVICE_HOST) private readonly host: ServiceHost) {
@@ -41,13 +44,14 @@ export class RefusedRegistrations {
     const named = Object.entries(body ?? {}).find(([key]) => /^(name|service)$/i.test(key))?.[1];
     const service = typeof named === 'string' ? serviceNamed(named) : UNKNOWN;
     this.latest.delete(service);
+    if (this.latest.get(UNKNOWN)?.from === from) this.latest.delete(UNKNOWN);
     if (refusal === null) return;
     const { code = 'REGISTRATION_REFUSED', message: reason } = JSON.parse(refusal) as {
       code?: string;
       message?: string;
     };
     const atMs = performance.now();
-    this.latest.set(service, { code, atMs });
+    this.latest.set(service, { code, atMs, from });
     for (const oldest of [...this.latest.keys()].slice(0, -KEPT_MAX)) this.latest.delete(oldest);
     if (this.throttle.admit(service, atMs) !== null)
       this.host.logger.warn({ of: service, from, code, reason }, 'a registration was refused');

@@ -85,3 +85,8 @@ describe('a member that is out by the mark failing', () => {
     expect(agentCheckReply('out', beside('failing'))).toBe('up 50%');
   });
 });
+
+test('a member that has never passed its checks does not pass, even as the only one', () => {
+  const members = [memberOf('new', { status: 'JOINING' })];
+  expect(told(members, { new: { tier: 'failing', weight: 1 } })).toEqual({ new: ['critical', 100] });
+});

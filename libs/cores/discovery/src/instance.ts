@@ -59,8 +59,9 @@ interface Standings extends Standing {
 }
 
 /** A gateway sends JOINING members some traffic. Other clients lack its retries, so they must wait. */
-const isRoutable = ({ member, tier, skipsAdmission = false }: Standings): boolean =>
-  tier === 'routable' && (member.status !== 'JOINING' || skipsAdmission);
+const isAdmitted = ({ member, skipsAdmission = false }: Standings): boolean =>
+  member.status !== 'JOINING' || skipsAdmission;
+const isRoutable = (one: Standings): boolean => one.tier === 'routable' && isAdmitted(one);
 
 /** `others`: the services that have an instance in that tier. */
 function healthOf(one: Standings, others: Readonly<Record<'routable' | 'braked', ReadonlySet<string>>>): Health {
@@ -70,7 +71,7 @@ function healthOf(one: Standings, others: Readonly<Record<'routable' | 'braked',
   // If no instance is routable, a failure of detection is likelier than a failure of them all.
   if (one.tier === 'braked') return isServed ? 'warning' : 'passing';
   // If all fail, they share the cause, and their own answers tell callers more than an empty list.
-  return one.tier === 'failing' && !isServed && !others.braked.has(service) ? 'passing' : 'critical';
+  return one.tier === 'failing' && isAdmitted(one) && !isServed && !others.braked.has(service) ? 'passing' : 'critical';
 }
 
 /** As URLs are in the contract: `http` or `https`, a host, maybe a port and a path. */
