@@ -118,7 +118,7 @@ function evidenceFacts(now: Evidence, isFailing: boolean): Fact[] {
     ['deadlines', spellDeadlines(now)],
     ...(rhythm === '' ? [] : [['rhythm', rhythm] as const]),
     ...(now.phiTrace.length > 1 ? [['phi', ...phiLines(now)] as const] : []),
-    ['event loop', spellLoop(now)],
+    ...(now.isLoopUnmeasured === true ? [] : [['event loop', spellLoop(now)] as const]),
     ['lane', spellLane(now)],
     ...(unreached.length === 0 ? [] : [['requests', ...unreached] as const]),
     ['probes', ...(now.probes.length === 0 ? ['none: there was no reason to probe it'] : probeLines(now.probes))],

@@ -33,7 +33,7 @@ export function sightOfChecks(node: NodeFacts, reading: CheckReading, nowMs: num
 
 /** A full listen queue looks like a lost host, so neither is DOWN before `failure.timeoutMs`. */
 export function findingOfChecks({ contact, detail }: CheckReading, sight: Sight, rules: ObserverRules): Finding {
-  const waiting = `it may give no answer for ${(rules.failureTimeoutMs / 1000).toFixed(1)} s`;
+  const waiting = `it is DOWN only after ${(rules.failureTimeoutMs / 1000).toFixed(1)} s without an answer`;
   const withheld =
     sight.silenceMs >= rules.failureTimeoutMs
       ? null

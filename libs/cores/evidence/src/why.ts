@@ -105,6 +105,7 @@ function evidenceOf(
     gapMeanMs: rhythm?.gapMeanMs ?? 0,
     gapDeviationMs: rhythm?.gapDeviationMs ?? 0,
     mainLagMs: stallMs,
+    ...(node.vitals?.unmeasured?.eventLoop === true ? { isLoopUnmeasured: true } : {}),
     lane: facts.laneOf(nodeId),
     ...(hasHungUp(node, sight, facts, nowMs) ? { hasHungUp: true } : {}),
     probes: (facts.investigations.get(nodeId)?.probes ?? []).map(({ by, result, atMs, mainLagMs }) => ({

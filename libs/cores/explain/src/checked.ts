@@ -14,7 +14,7 @@ const RESULTS: Readonly<Record<NonNullable<CheckSeen['result']>, string>> = {
 /** `http passes: it answers 200 (http://10.0.0.7/health, every 5 s; 1.2 s ago)`. */
 export function spellCheck({ name, url, everyMs, result, detail, ageMs }: CheckSeen): string {
   const how =
-    url === null ? `reported within ${spellSeconds(everyMs)}` : `${plain(url)}, every ${spellSeconds(everyMs)}`;
+    url === null ? `must be reported every ${spellSeconds(everyMs)}` : `${plain(url)}, every ${spellSeconds(everyMs)}`;
   if (result === null) return `${plain(name)} has no result yet (${how})`;
   return `${plain(name)} ${RESULTS[result]}${detail === '' ? '' : `: ${plain(detail)}`} (${how}; ${spellDuration(ageMs)} ago)`;
 }

@@ -134,7 +134,9 @@ const RECOVERIES: Readonly<Record<string, string>> = {
   slow: 'It recovers by itself once it answers as fast as the others.',
 };
 
-function recoveryLines({ status, failing }: Why): string[] {
+function recoveryLines({ status, failing, checks }: Why): string[] {
+  // A checked member begins as failing, and has nothing to recover from.
+  if (status === 'JOINING' && checks !== undefined) return [];
   const line = failing === undefined ? undefined : RECOVERIES[failing.cause];
   if (line !== undefined) return [line];
   return status === 'DEGRADED' ? [`It is HEALTHY again once its health score reaches ${WELL_FROM}.`] : [];

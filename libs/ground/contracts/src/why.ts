@@ -49,6 +49,8 @@ export const evidenceSchema = z.object({
   gapMeanMs: z.number().min(0),
   gapDeviationMs: z.number().min(0),
   mainLagMs: z.number().min(0),
+  /** It has no agent inside, so nobody sees its event loop, if it has one. Missing: no. */
+  isLoopUnmeasured: z.boolean().optional(),
   /** The direct lane to this coordinator. */
   lane: z.enum(['open', 'closed', 'none']),
   /** Its host closed that lane while its heartbeats were on time, as when a container is killed. Missing: no. */
