@@ -10,6 +10,9 @@ const beatOf = (given: object, known: Partial<KnownNode> = {}): Beat =>
     { ms: 5, unixMs: 1000 },
   );
 const heard = (incarnation: number, seq: number) => ({ heard: { incarnation, seq } });
+const heardAt = (lastBeatUnixMs: number) => ({
+  heard: { incarnation: 7, seq: 3, state: 'running' as const, lastBeatUnixMs },
+});
 
 test.each([
   ['an unknown node begins', {}, {}, [NEW, 1]],
@@ -21,6 +24,10 @@ test.each([
   ['it follows an agent', {}, { agreed: unchecked('a', { probeUrl: 'tcp://host:1' }) }, [NEW, 1]],
   ['it follows a checked member', {}, { agreed: unchecked('a', { checked: registered('a').checked }) }, [NEW, 1]],
   ['a slow clock does no harm', {}, { agreed: unchecked('a', { status: 'LEFT', incarnation: NEW + 5 }) }, [NEW + 6, 1]],
+  ['a copy keeps the number', {}, heardAt(900), [7, 3]],
+  ['a beat after half an interval is no copy', {}, heardAt(500), [7, 4]],
+  ['a beat with another state is no copy', { state: 'left' }, heardAt(900), [7, 4]],
+  ['a beat after the clock was set back is no copy', {}, heardAt(5000), [7, 4]],
   ['a given incarnation holds', { incarnation: 8 }, heard(7, 3), [8, 1]],
 ])('%s', (_, given, known, numbers) => {
   const { incarnation, seq } = beatOf(given, known);
