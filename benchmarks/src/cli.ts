@@ -23,7 +23,7 @@ const COMMANDS = [
 const run = promisify(execFile);
 
 /** Lays the command out as the package `muster-cluster` does. */
-async function packagedIn(folder: string): Promise<string> {
+export async function packagedIn(folder: string): Promise<string> {
   await run(process.execPath, [join(ROOT, 'tools', 'bundle', 'services.mjs'), join(folder, 'services')]);
   for (const part of ['bin', 'package.json'])
     cpSync(join(ROOT, 'apps', 'cli', part), join(folder, part), { recursive: true });

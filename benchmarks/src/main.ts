@@ -10,6 +10,7 @@ import { CASE_KEYS } from './detection/plan.js';
 import type { CostOptions } from './gateway/cost.js';
 import type { GroupOptions } from './gateway/group.js';
 import type { GossipOptions } from './gossip/gossip.js';
+import type { OtherProgramsOptions } from './other-programs/other-programs.js';
 import { type BenchReport, toTable } from './report.js';
 import type { RestOptions } from './rest.js';
 import type { ScaleOptions } from './scale/scale.js';
@@ -149,6 +150,17 @@ program
   .option('--json', 'machine-readable')
   .action(async (options: { runs: number; json?: boolean }) =>
     print(await (await import('./cli.js')).cli(options), options.json),
+  );
+
+program
+  .command('other-programs')
+  .description('programs without an agent: kill -9 until it is out, CPU of checks, memory of muster run; Consul beside')
+  .option('--trials <n>', 'of each kind of kill', count, 12)
+  .option('--members <n>', 'that are checked', count, 1000)
+  .option('--seconds <n>', 'how long CPU time is measured, without and with them', count, 30)
+  .option('--json', 'machine-readable')
+  .action(async (options: OtherProgramsOptions & { json?: boolean }) =>
+    print(await (await import('./other-programs/other-programs.js')).otherPrograms(options), options.json),
   );
 
 program
