@@ -87,6 +87,7 @@ function isLoopback(host: string): boolean {
 function hostOf(url: string | null): string {
   const host = /^[a-z]+:\/\/(?:[^/?#\\]*@)?(?:\[([^\]]+)\]|([^:/?#\\]+))/i.exec(url ?? '');
   const written = (host?.[1] ?? host?.[2] ?? '').toLowerCase();
+  if (isIP(written) === 4) return written;
   // Other spellings of an IPv4 address, such as 0x7f.1.
   const read = URL.canParse(`http://${written}`) ? new URL(`http://${written}`).hostname : written;
   return isIP(read) === 4 ? read : written;

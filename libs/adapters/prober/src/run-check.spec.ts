@@ -66,6 +66,14 @@ test('a request has the method, path, credentials and headers of its check', asy
   expect(seen).toEqual(['HEAD', '/up?deep=1', `Basic ${btoa('me:word')}`, 'shop', 'mine']);
 });
 
+test.each(['http', 'tcp', 'grpc'])('%s resolves a name through the guard', async (scheme) => {
+  const port = (await http((_, response) => response.end())).split(':')[1];
+  const reach = new Reach(['http://127.0.0.1:8081']);
+  reach.lookupFor = () => (_name, _options, done) => process.nextTick(done, new Error('forbidden'), '');
+  expect(await check(`${scheme}://localhost:${port}`, {}, reach)).toEqual({ result: 'silent', detail: 'forbidden' });
+  expect(connections).toBe(0);
+});
+
 test('a body that never ends passes, and its connection is closed', async () => {
   const at = await http((_, response) => response.write('more'));
   expect((await check(`http://${at}`)).result).toBe('passing');

@@ -25,6 +25,7 @@ export interface Run {
 /** How long the body of an answer is read and dropped, and how much of it. */
 const BODY_MS_MAX = 100;
 const BODY_BYTES_MAX = 65_536;
+const HTTP_PORT = 80;
 
 /** Never rejects. Without `reach`, every address is allowed. */
 export function runCheck(target: CheckTarget, reach?: Reach): Promise<CheckOutcome> {
@@ -62,7 +63,7 @@ export function runCheck(target: CheckTarget, reach?: Reach): Promise<CheckOutco
 async function begin(run: Run): Promise<void> {
   const { protocol } = run.url;
   if (protocol.startsWith('http')) return byHttp(run);
-  const host = run.url.hostname.replace(/^\[|\]$/g, '');
+  const host = hostOf(run.url);
   const socket = connect({ host, port: Number(run.url.port), lookup: run.lookup }).on('error', run.fail);
   run.use(socket);
   if (protocol === 'tcp:') return void socket.once('connect', () => run.end({ result: 'passing', detail: '' }));
@@ -70,11 +71,19 @@ async function begin(run: Run): Promise<void> {
   if (!socket.destroyed) byGrpc(run, socket, host);
 }
 
+const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
+
 /** 2xx passes, and 429 is a warning. */
 function byHttp({ url, target, lookup, use, end, fail }: Run): void {
   const { method = 'GET', verifyTls = true } = target;
   const headers = { 'user-agent': 'muster-check', accept: '*/*', ...target.headers };
-  requestOf(url.protocol)(url, { method, headers, lookup, agent: false, ...{ rejectUnauthorized: verifyTls } })
+  // With `agent: false`, Node builds an agent for each request, which is a large part of the cost of a plain check.
+  const createConnection = (): Socket => connect({ host: hostOf(url), port: Number(url.port || HTTP_PORT), lookup });
+  const way =
+    url.protocol === 'http:'
+      ? { createConnection, defaultPort: HTTP_PORT }
+      : { lookup, agent: false, rejectUnauthorized: verifyTls };
+  requestOf(url.protocol)(url, { method, headers, ...way })
     .once('socket', use)
     .on('error', fail)
     .once('response', (response) => {
