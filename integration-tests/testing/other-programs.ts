@@ -15,7 +15,8 @@ export interface Answer {
   readonly checks: number;
 }
 
-export const WAIT_MS = 60_000;
+/** Spring can take a minute to start on a busy machine. */
+const WAIT_MS = 120_000;
 export const PLAIN_SERVER = repositoryFile('integration-tests/testing/plain-server.mjs');
 
 export const eventually = (what: string, holds: () => boolean | Promise<boolean>): Promise<true> =>
