@@ -1,6 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { clusterStatusSchema, OPERATOR_ORDERS, type WatchMessage, watchMessageSchema } from '@muster/contracts';
+import {
+  clusterStatusSchema,
+  OPERATOR_ORDERS,
+  REGISTRATION_BODIES,
+  type WatchMessage,
+  watchMessageSchema,
+} from '@muster/contracts';
 import type { RunningService } from '@muster/service-host';
 import { eventually, until } from '@muster/testing';
 import { createParser } from 'eventsource-parser';
@@ -359,6 +365,7 @@ test('the API document has the data path beside the paths of the gateway itself,
     '/cluster/routes',
     ...['services', 'services/{name}', 'members/{name}', 'at'].map((rest) => `/cluster/history/${rest}`),
     ...OPERATOR_ORDERS.map((order) => `/cluster/members/{nodeId}/${order}`),
+    ...Object.keys(REGISTRATION_BODIES).map((kind) => `/cluster/registrations/${kind}`),
   ];
   expect(new Set(Object.keys(paths).filter((path) => path.startsWith('/cluster/')))).toEqual(new Set(questions));
   expect(Object.keys(paths)).toEqual(expect.arrayContaining(['/api/logs', '/api/logs/{path}', '/health/ready']));
