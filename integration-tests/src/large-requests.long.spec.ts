@@ -232,6 +232,9 @@ test.each(['gateway-1', 'coordinator-1'] as const)(
     } finally {
       for (const socket of sockets) socket.destroy();
     }
+    // Node needs about half a second to close them all. That must not fall into the next flood.
+    await fetch(`${urls.get(node)}/health/live`);
+    await verdicts.untilHealthy(NODES, 60_000);
   },
   120_000,
 );
