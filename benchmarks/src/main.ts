@@ -155,9 +155,9 @@ program
 program
   .command('other-programs')
   .description('programs without an agent: kill -9 until it is out, CPU of checks, memory of muster run; Consul beside')
-  .option('--trials <n>', 'of each kind of kill', count, 12)
+  .option('--trials <n>', 'of each kind of kill', count, 10)
   .option('--members <n>', 'that are checked', count, 1000)
-  .option('--seconds <n>', 'how long CPU time is measured, without and with them', count, 30)
+  .option('--seconds <n>', 'how long CPU time is measured, without and with them', count, 20)
   .option('--json', 'machine-readable')
   .action(async (options: OtherProgramsOptions & { json?: boolean }) =>
     print(await (await import('./other-programs/other-programs.js')).otherPrograms(options), options.json),

@@ -44,14 +44,16 @@ export async function checkCost(
       });
       servers.push(server);
       await once(server.listen(0, '127.0.0.1'), 'listening');
-      for (const registry of registries)
-        await registry.register(name, (server.address() as AddressInfo).port, INTERVAL_S);
+      const { port } = server.address() as AddressInfo;
+      await Promise.all(registries.map((registry) => registry.register(name, port, INTERVAL_S)));
       tellProgress(`other-programs: ${servers.length} of ${members} members`);
     }
-    for (const registry of registries) await registry.untilPassing(name, count);
   };
   try {
-    await Promise.all(names.map((name, at) => fill(name, Math.floor((members + at) / SERVICES))));
+    const countOf = (at: number): number => Math.floor((members + at) / SERVICES);
+    await Promise.all(names.map((name, at) => fill(name, countOf(at))));
+    for (const registry of registries)
+      for (const [at, name] of names.entries()) await registry.untilPassing(name, countOf(at));
     await pause(SETTLE_MS);
     [arrived.ours, arrived.peer] = [0, 0];
     const busy = await coresOf(checkers, seconds);

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { Service, until } from '@muster/test-cluster';
 import { freePort, programIn } from '@muster/testing';
 
-export const WAIT_MS_MAX = 60_000;
+const WAIT_MS_MAX = 120_000;
 
 export class Registry {
   /** `peer`: name and version, if it is not ours. */
@@ -24,14 +24,18 @@ export class Registry {
 
   /** Follows the service by blocking queries. Resolves with the time at which `count` instances pass. */
   async untilPassing(name: string, count: number): Promise<number> {
+    let passing = 0;
     const signal = AbortSignal.timeout(WAIT_MS_MAX);
     for (let index = '0'; ;) {
       const path = `/v1/health/service/${name}?passing&index=${index}`;
       const answer = await fetch(this.url + path, { signal }).catch((error: unknown) => {
-        throw new Error(`${this.peer ?? 'the gateway'} did not show ${count} of ${name} as passing`, { cause: error });
+        throw new Error(`${this.peer ?? 'the gateway'} shows ${passing} of ${name} as passing, not ${count}`, {
+          cause: error,
+        });
       });
       if (!answer.ok) throw new Error(`${path} was answered with ${answer.status}: ${await answer.text()}`);
-      if (((await answer.json()) as unknown[]).length === count) return performance.now();
+      passing = ((await answer.json()) as unknown[]).length;
+      if (passing === count) return performance.now();
       index = answer.headers.get('x-consul-index') ?? index;
     }
   }
