@@ -17,6 +17,11 @@ const cases: ReadonlyArray<{
 }> = [
   { name: 'idle', score: 100 },
   { name: 'with its host busy to the last core', vitals: { cpuHost: 1 }, score: 85 },
+  {
+    name: 'on a busy host, seen from outside',
+    vitals: { cpuHost: 1, unmeasured: { eventLoop: true, errors: true } },
+    score: 85,
+  },
   { name: 'with its own CPU limit used up', vitals: { cpuProcess: 1 }, score: 85 },
   { name: 'with the host three quarters busy', vitals: { cpuHost: 0.75 }, score: 90.4 },
   { name: 'with one core of two busy beside its own work', vitals: { cpuHost: 0.58 }, score: 94 },

@@ -57,8 +57,11 @@ function weightsOf({ weights }: ScoreConfig, values: TermValues): ScoreConfig['w
   if (unmeasured === undefined) return weights;
   const kept = (name: TermName): number =>
     name !== 'checks' && unmeasured[name] === true && termValue(values, name) === 1 ? 0 : weights[name];
-  const total = TERM_NAMES.reduce((sum, name) => sum + kept(name), 0);
-  return Object.fromEntries(TERM_NAMES.map((name) => [name, kept(name) / total])) as ScoreConfig['weights'];
+  // The CPU keeps its weight. With more, a busy host alone would hold a member DEGRADED.
+  const cpu = kept('cpu');
+  const scale = (1 - cpu) / (TERM_NAMES.reduce((sum, name) => sum + kept(name), 0) - cpu);
+  const shared = TERM_NAMES.map((name) => [name, name === 'cpu' ? cpu : kept(name) * scale]);
+  return Object.fromEntries(shared) as ScoreConfig['weights'];
 }
 
 /** The terms for people, to three decimals. */
