@@ -121,6 +121,11 @@ test.each(verdicts)('%s', (_, of, sentence) => expect(verdictSentence(of, NOW)).
 
 const damping = { penalty: 1.8, suppressAt: 1.5, reuseBelow: 0.75, untilUnixMs: NOW + 75_000 };
 const changes: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
+  [
+    'healthy without a lane',
+    why({ now: evidence({ lane: 'none' }) }),
+    ['It becomes SUSPECT after 2.5 s without a heartbeat, and DOWN when probes show that its process has ended.'],
+  ],
   ['healthy', why(), ['It becomes SUSPECT after 2.5 s without a heartbeat, and DOWN at once if its process ends.']],
   [
     'joining until a time',

@@ -154,7 +154,7 @@ function statusLines(why: Why, { nowUnixMs, clock }: Reader): string[] {
       return now === null
         ? []
         : [
-            `It becomes SUSPECT after ${spellDuration(now.suspectAfterMs)} without a heartbeat, and DOWN at once if its process ends.`,
+            `It becomes SUSPECT after ${spellDuration(now.suspectAfterMs)} without a heartbeat, and DOWN ${now.lane === 'open' ? 'at once if its process ends' : 'when probes show that its process has ended'}.`,
           ];
     case 'JOINING':
       return [
