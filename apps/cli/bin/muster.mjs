@@ -40,7 +40,7 @@ if (Number(process.versions.node.split('.')[0]) >= NODE_MAJOR_TO_RUN) {
     // So that hints name the command that was called.
     argv0: process.argv[1],
   });
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2']) {
     // A terminal sends Ctrl-C to the child as well; sending it twice would read as "stop at once".
     process.on(signal, () => {
       if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal);

@@ -1,9 +1,8 @@
-import { spawn } from 'node:child_process';
-import { until } from '@muster/testing';
+import { launch, until } from '@muster/testing';
 import { treeCpuMicros } from './process-tree.js';
 
 test('the work of a child counts for its parent, and a process that is gone has done none', async () => {
-  const parent = spawn('/bin/sh', ['-c', '(while :; do :; done) & wait'], { detached: true, stdio: 'ignore' });
+  const parent = launch('/bin/sh', ['-c', '(while :; do :; done) & wait'], { detached: true, stdio: 'ignore' });
   const pid = parent.pid ?? NaN;
   try {
     await until('a tenth of a second of work', () => treeCpuMicros(pid) >= 100_000);
