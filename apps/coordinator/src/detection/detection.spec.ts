@@ -55,6 +55,7 @@ function world() {
     next: () => null,
     doubtReason: () => '',
     incarnation: () => null,
+    latest: () => undefined,
     size: 0,
   };
   const detection = new Detection({

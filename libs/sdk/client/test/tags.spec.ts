@@ -89,7 +89,8 @@ describe('gRPC', () => {
     const answering = (call: typeof any, wanted: string) =>
       until(
         wanted,
-        async () => [...new Set(await Promise.all(Array.from({ length: 6 }, call)))].toSorted().join() === wanted,
+        async () =>
+          [...new Set(await Promise.all(Array.from({ length: 6 }, call)))].map(String).toSorted().join() === wanted,
       );
 
     await answering(any, 'one,three,two');
