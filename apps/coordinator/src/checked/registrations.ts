@@ -1,5 +1,5 @@
 /** Carries out requests about checked members at the leader, with the rights that an agent of that member needs. */
-import { findRegistered, type Found, registeredOf, withChecks } from '@muster/checks';
+import { findRegistered, type Found, isListed, registeredOf, withChecks } from '@muster/checks';
 import { type ClusterRequest, invalidRegistration, type Registrar } from '@muster/cluster-api';
 import type {
   RegistrationAction,
@@ -7,7 +7,6 @@ import type {
   RegistrationResult,
   RegistrationTarget,
 } from '@muster/contracts';
-import { isListed } from '@muster/evidence';
 import { describeRejection, type Registered, type RegistrationCommand } from '@muster/membership';
 import { Reach } from '@muster/prober';
 import { Access, AppError, SERVICE_CONFIG } from '@muster/service-host';

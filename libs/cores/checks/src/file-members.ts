@@ -1,8 +1,12 @@
 /** Compares the members of an operator's file with the agreed state. */
-import { isGone, isRegisteredAs, type Membership, type Registered } from '@muster/membership';
+import { isGone, isRegisteredAs, type Member, type Membership, type Registered } from '@muster/membership';
 
 /** The source of members that come from the file. */
 export const FILE = 'file';
+
+/** Whether the file has registered it, and would do so again. */
+export const isListed = ({ record, registration }: Member): boolean =>
+  registration !== undefined && record.checked?.source === FILE;
 
 export type FileChange =
   | ({ readonly kind: 'register' } & Registered)
@@ -22,8 +26,9 @@ export function fileChanges(
     else if (!isRegisteredAs(member, entry)) changes.push({ kind: 'register', ...entry });
   }
   const listed = new Set(wanted.map(({ nodeId }) => nodeId));
-  for (const { record, registration } of members.all())
-    if (registration !== undefined && record.checked?.source === FILE && !listed.has(record.nodeId))
-      changes.push({ kind: 'deregister', nodeId: record.nodeId });
+  for (const member of members.all()) {
+    const { nodeId } = member.record;
+    if (isListed(member) && !listed.has(nodeId)) changes.push({ kind: 'deregister', nodeId });
+  }
   return { changes, taken };
 }

@@ -1,5 +1,5 @@
 export { type CheckOrder, CheckWatch } from './check-watch.js';
-export { FILE, type FileChange, fileChanges } from './file-members.js';
+export { FILE, type FileChange, fileChanges, isListed } from './file-members.js';
 export { findRegistered, type Found } from './lookup.js';
 export { type CheckReading, isUnanswered, NO_READING } from './reading.js';
 export { type Origin, registeredOf, withChecks } from './registered.js';

@@ -1,6 +1,6 @@
 /** Completes the heartbeat of a program that counts neither its starts nor its beats. Each receiver counts for itself. */
 import type { Beat, SmallBeat } from '@muster/contracts';
-import type { Member } from '@muster/membership';
+import { incarnationAfter, type Member } from '@muster/membership';
 import { profileOf } from './profile.js';
 
 export interface KnownNode {
@@ -11,7 +11,6 @@ export interface KnownNode {
   readonly agreed: Member | undefined;
 }
 
-const INCARNATIONS_PER_MS = 1024;
 /** A beat that follows another within this share of the interval is a copy: its sender writes to every coordinator. */
 const COPY_SHARE = 0.3;
 
@@ -58,5 +57,5 @@ function incarnationOf({ heard, agreed }: KnownNode, nowUnixMs: number): number 
   const isOver =
     record?.incarnation === latest &&
     (record.status === 'LEFT' || record.probeUrl !== null || record.checked !== undefined);
-  return latest === 0 || isOver ? Math.max(latest + 1, nowUnixMs * INCARNATIONS_PER_MS) : latest;
+  return latest === 0 || isOver ? incarnationAfter(latest, nowUnixMs) : latest;
 }

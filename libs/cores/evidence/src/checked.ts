@@ -2,7 +2,7 @@
  * What the reading of a checked member amounts to. Such a member sends no heartbeats and is not probed: its checks stand
  * for both. The rules that follow, from marks to brakes and damping, are those of all members.
  */
-import { type CheckReading, FILE, isUnanswered } from '@muster/checks';
+import { type CheckReading, isUnanswered } from '@muster/checks';
 import type { Vitals } from '@muster/contracts';
 import type { Member } from '@muster/membership';
 import type { NodeFacts } from './node-facts.js';
@@ -54,10 +54,6 @@ export function findingOfChecks({ contact, detail }: CheckReading, sight: Sight,
       return { kind: 'silent', observers: [], reason: detail, withheld };
   }
 }
-
-/** The file of an operator would register it again. */
-export const isListed = ({ record, registration }: Member): boolean =>
-  registration !== undefined && record.checked?.source === FILE;
 
 /** Whether it has been DOWN for as long as its registration allows. */
 export const isExpired = ({ record, registration }: Member, nowUnixMs: number): boolean =>

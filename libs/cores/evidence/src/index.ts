@@ -20,4 +20,3 @@ export {
   type Settlement,
   type Submission,
 } from './observer-runner.js';
-export { isListed } from './checked.js';

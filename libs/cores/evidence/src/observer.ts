@@ -4,12 +4,12 @@
  * Inputs come with their time, and effects are returned as data. It reads no clock, sends nothing and holds no timer. The
  * agreed state is read from `membership`, and only changes through proposals.
  */
-import type { KnownNode } from '@muster/checks';
+import { isListed, type KnownNode } from '@muster/checks';
 import type { Beat, Why } from '@muster/contracts';
 import { type Change, isGone, type SingleCommand } from '@muster/membership';
 import { assess, type Assessment, hasMarks } from './assess.js';
 import { BrakeControl } from './brake-control.js';
-import { isExpired, isListed } from './checked.js';
+import { isExpired } from './checked.js';
 import { waitsForMoreCrashes } from './crash-batch.js';
 import type { Proposal } from './decide.js';
 import type { Effect, Note } from './effect.js';

@@ -25,7 +25,7 @@ export {
 } from './member.js';
 export { type Entry, Membership } from './membership.js';
 export { changesOf, type Outcome, type SingleOutcome } from './outcome.js';
-export { isRegisteredAs } from './registration.js';
+export { incarnationAfter, isRegisteredAs } from './registration.js';
 export { type Forgetting } from './replacement.js';
 export { Publishing, type SendingTask } from './publishing.js';
 export { describeRejection, type Rejection } from './rejection.js';

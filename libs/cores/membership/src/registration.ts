@@ -16,6 +16,10 @@ type Register = Extract<RegistrationCommand, { kind: 'register' }>;
 const INCARNATIONS_PER_MS = 1024;
 const UNCHECKED = { cause: 'check', detail: 'it has not passed its checks yet', isTotal: true, isOut: true } as const;
 
+/** For a member that does not count its own starts. `latest`: the highest one known, or 0. */
+export const incarnationAfter = (latest: number, nowUnixMs: number): number =>
+  Math.max(latest + 1, nowUnixMs * INCARNATIONS_PER_MS);
+
 export function registered(
   rules: MembershipRules,
   member: Member | undefined,
@@ -57,7 +61,7 @@ function register(rules: MembershipRules, member: Member | undefined, command: R
     if (addressOf(member.record) === addressOf(profile))
       return changed({ ...member, registration }, { ...profile, checked }, at);
   }
-  const incarnation = Math.max(atUnixMs * INCARNATIONS_PER_MS, (member?.record.incarnation ?? 0) + 1);
+  const incarnation = incarnationAfter(member?.record.incarnation ?? 0, atUnixMs);
   const before = member === undefined ? undefined : outOfMaintenance(member);
   const next = transition(rules, before, { ...command, kind: 'join', incarnation, seq: 0 }, at);
   if (next.kind !== 'next') return next;

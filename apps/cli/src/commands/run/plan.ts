@@ -5,6 +5,7 @@ import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { AgentOptions } from '@muster/agent';
 import { coordinatorSource, variableOf } from '@muster/config';
+import { isCheckUrl } from '@muster/contracts';
 import type { CheckTarget } from '@muster/prober';
 import type { TlsFlags } from '../../cluster-client/tls-files.js';
 import type { CliContext } from '../../context.js';
@@ -92,8 +93,7 @@ function checkUrlOf(given: string, address: string | null): string {
   if (given.startsWith('/') && address?.startsWith('http') !== true)
     throw usage(`--check ${given} is a path: give --port too, or the whole URL`);
   const text = given.startsWith('/') ? `${address}${given}` : given;
-  const { protocol = '', port = '' } = URL.parse(text) ?? {};
-  if (/^https?:$/.test(protocol) || (/^(tcp|grpcs?):$/.test(protocol) && port !== '')) return text;
+  if (isCheckUrl(text)) return text;
   throw usage(
     `--check ${given} cannot be checked: write /path, http://host:port/path, tcp://host:port or grpc://host:port/service`,
   );
