@@ -6,7 +6,7 @@
  * group. The creator of the bus closes it.
  */
 import { Agent } from '@muster/agent';
-import { isLive, type Logger, type MessageBus } from '@muster/contracts';
+import { isLive, type Logger, type MessageBus, type RaftPeer } from '@muster/contracts';
 import { type AgreedView, Observer, type ObserverOptions } from '@muster/evidence';
 import { spellSymptom, worstSymptom } from '@muster/explain';
 import { detectorConfig } from '@muster/failure-detector';
@@ -36,7 +36,7 @@ import type { GroupCredentials } from './connections/group-credentials.js';
 import { groupOptions } from './connections/group-options.js';
 import { laneLimit } from './connections/lane-limit.js';
 import { passOn } from './connections/leader-client.js';
-import { haveLost } from './connections/peer-lanes.js';
+import { PeerViews } from './connections/peer-views.js';
 import { observeGroups } from './consumer-groups/group-metrics.js';
 import { GroupWatch, readersOf, removingIn } from './consumer-groups/group-watch.js';
 import { HandOver } from './consumer-groups/hand-over.js';
@@ -300,6 +300,7 @@ export class Coordinator {
       detection,
       clock,
       run: (check) => runCheck(check, reach),
+      peers: this.peerViews(),
       metrics: this.parts.metrics,
     });
   }
@@ -350,24 +351,24 @@ export class Coordinator {
 
   private handOverOf(): HandOver {
     const { cluster, detection, clock } = this;
-    const { nodeId, logger, clientTls } = this.parts;
-    const livingPeers = (): string[] =>
-      this.group
-        .status()
-        .peers.filter(
-          (peer) =>
-            peer.nodeId !== nodeId && isLive(cluster.membership.member(peer.nodeId)?.record.status ?? 'JOINING'),
-        )
-        .map(({ httpUrl }) => httpUrl);
+    const { logger } = this.parts;
+    const peers = this.peerViews();
     return new HandOver({
       cluster,
       detection,
       members: () => this.views.members(),
       kafkas: () => this.consumerGroups.removing,
-      haveOthersLost: (member) => haveLost(livingPeers(), member, { token: this.token(), tls: clientTls }),
+      haveOthersLost: (member) => peers.haveLost(member),
       clock,
       logger,
     });
+  }
+
+  private peerViews(): PeerViews {
+    const isLiving = ({ nodeId }: { readonly nodeId: string }): boolean =>
+      nodeId !== this.parts.nodeId && isLive(this.cluster.membership.member(nodeId)?.record.status ?? 'JOINING');
+    const peers = (): RaftPeer[] => this.group.status().peers.filter(isLiving);
+    return new PeerViews({ peers, token: () => this.token(), tls: this.parts.clientTls });
   }
 
   private token(): string | undefined {

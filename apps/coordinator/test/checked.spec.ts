@@ -5,8 +5,10 @@ import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { jest } from '@jest/globals';
 import { whySchema } from '@muster/contracts';
 import { until } from '@muster/testing';
+import { Checker, type CheckerOptions } from '../src/checked/checker.js';
 import { readMembers } from '../src/checked/members-file.js';
 import { CoordinatorTrio, type Place } from '../testing/coordinator-trio.js';
 
@@ -24,14 +26,14 @@ beforeAll(async () => {
   );
 }, LIMIT_MS);
 afterAll(async () => {
-  for (const server of servers) server.close();
+  for (const server of servers) server.close().closeAllConnections();
   await trio.close();
   rmSync(folder, { recursive: true });
 }, LIMIT_MS);
 
 async function program() {
-  const state = { status: 200 };
-  const server = createServer((_, response) => response.writeHead(state.status).end());
+  const state = { status: 200, isFrozen: false };
+  const server = createServer((_, response) => state.isFrozen || response.writeHead(state.status).end());
   servers.push(server);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -77,6 +79,30 @@ test(
     expect((await whyAt(await trio.leader(), 'web-1')).checks).toMatchObject([{ name: 'http', result: 'refused' }]);
     await post(place, 'deregister', { nodeId: 'web-1' });
     await trio.until(place, 'web-1', 'LEFT');
+  },
+  LIMIT_MS,
+);
+
+test(
+  'a member that only the leader cannot reach stays HEALTHY, and is SUSPECT once it answers nobody',
+  async () => {
+    const { state, address } = await program();
+    const leader = await trio.leader();
+    const checks = [{ url: address, intervalMs: 1000, timeoutMs: 1000 }];
+    await post(leader, 'register', { nodeId: 'web-2', service: 'far', address, checks });
+    await trio.until(leader, 'web-2', 'HEALTHY');
+    const { changedAtUnixMs } = recordAt(leader, 'web-2')!;
+    const { options } = leader.service.app.get(Checker) as unknown as { options: CheckerOptions };
+    const run = jest.spyOn(options, 'run').mockResolvedValue({ result: 'silent', detail: 'no connection' });
+    await until('five timeouts', () => run.mock.calls.length > 5, LIMIT_MS);
+    expect(recordAt(leader, 'web-2')).toMatchObject({ status: 'HEALTHY', changedAtUnixMs });
+    expect((await whyAt(leader, 'web-2')).checks?.[0]?.detail).toMatch(/^no connection, but \S+ gets an answer$/);
+
+    state.isFrozen = true;
+    await until('a verdict', () => recordAt(leader, 'web-2')?.status !== 'HEALTHY', LIMIT_MS);
+    expect(recordAt(leader, 'web-2')?.reason).toContain('no connection');
+    run.mockRestore();
+    await post(leader, 'deregister', { nodeId: 'web-2' });
   },
   LIMIT_MS,
 );

@@ -1,10 +1,11 @@
 /** Runs the checks of all checked members, and gives their readings to detection. `@muster/checks` plans them. */
-import { type CheckOrder, CheckWatch } from '@muster/checks';
+import { type CheckOrder, CheckWatch, type Question } from '@muster/checks';
 import { type CheckOutcome, type CheckSeen, isLive } from '@muster/contracts';
 import { TICK_MS } from '@muster/evidence';
 import type { CheckTarget } from '@muster/prober';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { Cluster } from '../agreement/cluster.js';
+import type { PeerViews } from '../connections/peer-views.js';
 import type { Detection } from '../detection/detection.js';
 import type { Clock } from '../time/clock.js';
 
@@ -12,6 +13,7 @@ export interface CheckerOptions {
   readonly cluster: Pick<Cluster, 'membership' | 'listen' | 'onMandate' | 'status'>;
   readonly detection: Pick<Detection, 'checked'>;
   readonly run: (check: CheckTarget) => Promise<CheckOutcome>;
+  readonly peers: Pick<PeerViews, 'opinionsOn'>;
   readonly clock: Clock;
   readonly metrics: Registry;
 }
@@ -19,6 +21,8 @@ export interface CheckerOptions {
 /** Checks that run at once, and that begin at one tick. Further ones wait. */
 const UNDERWAY_MAX = 2000;
 const PER_TICK_MAX = 400;
+/** Questions to the other coordinators that begin between two ticks. Each ends within a second. */
+const QUESTIONS_PER_TICK_MAX = 16;
 /** A longer gap between two ticks means that this process did not run. Milliseconds. */
 const PAUSE_MS = 3 * TICK_MS;
 
@@ -26,6 +30,7 @@ export class Checker {
   private readonly watch = new CheckWatch();
   private readonly results: Counter<'result'>;
   private underway = 0;
+  private questionsLeft = QUESTIONS_PER_TICK_MAX;
   private tickedMs = 0;
   private resumedMs = -Infinity;
   private stop: (() => void) | null = null;
@@ -98,6 +103,8 @@ export class Checker {
     );
     for (const nodeId of this.watch.expire(nowMs, hasGateway)) this.tell(nodeId);
     this.begin();
+    this.questionsLeft = QUESTIONS_PER_TICK_MAX;
+    this.ask();
   }
 
   private restartTtls(): void {
@@ -122,6 +129,20 @@ export class Checker {
     const isDoubtful = wasAway && (outcome.result === 'silent' || outcome.result === 'stalled');
     if (this.watch.finish(order, isDoubtful ? null : outcome, nowMs)) this.tell(order.nodeId);
     else if (!isDoubtful) this.begin(order.nodeId);
+    this.ask(order.nodeId);
+  }
+
+  private ask(only?: string): void {
+    const questions = this.watch.ask(this.options.clock.nowMs(), this.questionsLeft, only);
+    this.questionsLeft -= questions.length;
+    for (const question of questions) void this.put(question);
+  }
+
+  private async put(question: Question): Promise<void> {
+    const opinions = await this.options.peers.opinionsOn(question.nodeId);
+    if (this.stop === null) return;
+    this.watch.hear(question, opinions, this.options.clock.nowMs());
+    this.tell(question.nodeId);
   }
 
   private tell(nodeId: string): void {

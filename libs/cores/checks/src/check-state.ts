@@ -1,6 +1,7 @@
 /** One check of one member: when it is due, and which of its results count. */
 import type { Check, CheckOutcome } from '@muster/contracts';
-import { isGood } from './reading.js';
+import { isAnswer, isGood } from './reading.js';
+import { SecondOpinion } from './second-opinion.js';
 
 /** A check that is new, or has just lost contact, runs this often for `HURRY_FOR_MS`. Milliseconds. */
 const HURRY_MS = 1000;
@@ -9,9 +10,11 @@ const HURRY_FOR_MS = 60_000;
 const REFUSALS_MIN = 2;
 
 export class CheckState {
-  /** The result that counts; null before the first. */
+  /** The latest result here that counts; null before the first. */
   outcome: CheckOutcome | null = null;
   outcomeAtMs = 0;
+  /** Set while its runs time out. */
+  secondOpinion: SecondOpinion | null = null;
   /** When it has to run, or to report, next. Infinity while it runs. */
   dueMs: number;
   private startedMs = 0;
@@ -30,6 +33,11 @@ export class CheckState {
     this.dueMs = nowMs + (check.ttlMs ?? 0);
     this.hurriesUntilMs = isNew ? nowMs + HURRY_FOR_MS : -Infinity;
     if (check.ttlMs !== undefined && check.isPassing && isNew) this.report({ result: 'passing', detail: '' }, nowMs);
+  }
+
+  /** The result by which the member is judged. */
+  outcomeAt(nowMs: number): CheckOutcome | null {
+    return this.secondOpinion?.answerAt(nowMs) ?? this.outcome;
   }
 
   start(nowMs: number): void {
@@ -73,6 +81,9 @@ export class CheckState {
     if (refusals > 0 && refusals < REFUSALS_MIN) return;
     if (good) this.hasPassed = true;
     if (wasGood && isLost(outcome)) this.hurriesUntilMs = nowMs + HURRY_FOR_MS;
+    const lastAnswer = this.outcome !== null && isAnswer(this.outcome) ? this.outcome : null;
+    if (isLost(outcome)) this.secondOpinion ??= new SecondOpinion(this.check, lastAnswer, nowMs);
+    else this.secondOpinion = null;
     this.outcome = outcome;
     this.outcomeAtMs = nowMs;
   }

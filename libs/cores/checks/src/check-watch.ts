@@ -4,10 +4,17 @@ import type { Member } from '@muster/membership';
 import { CheckState } from './check-state.js';
 import { type CheckReading, isAnswer, isGood } from './reading.js';
 import { viewOf } from './registered.js';
+import type { Opinion, SecondOpinion } from './second-opinion.js';
 
 export interface CheckOrder {
   readonly nodeId: string;
   readonly check: Check;
+}
+
+/** To be put to the other coordinators: what do the checks of this member find there? */
+export interface Question {
+  readonly nodeId: string;
+  readonly waiting: readonly SecondOpinion[];
 }
 
 interface Watched {
@@ -80,6 +87,25 @@ export class CheckWatch {
     return outcome !== null && state?.outcome === outcome;
   }
 
+  /** Starts the questions that are due, at most `countMax`, of one member or of all. Each needs one `hear`. */
+  ask(nowMs: number, countMax: number, only?: string): Question[] {
+    const due: (Question & { readonly dueMs: number })[] = [];
+    for (const nodeId of only === undefined ? this.watched.keys() : [only]) {
+      const states = this.watched.get(nodeId)?.states ?? [];
+      if (!states.some(({ secondOpinion }) => secondOpinion !== null && secondOpinion.dueMs <= nowMs)) continue;
+      const waiting = states.flatMap(({ secondOpinion }) => secondOpinion ?? []);
+      due.push({ nodeId, waiting, dueMs: Math.min(...waiting.map(({ dueMs }) => dueMs)) });
+    }
+    const questions = due.sort((one, other) => one.dueMs - other.dueMs).slice(0, countMax);
+    for (const { waiting } of questions) for (const one of waiting) one.dueMs = Infinity;
+    return questions;
+  }
+
+  /** Null: there are other coordinators, but none of them has answered. */
+  hear({ waiting }: Question, opinions: readonly Opinion[] | null, nowMs: number): void {
+    for (const one of waiting) one.hear(opinions, nowMs);
+  }
+
   /** Takes what a program reports to one of its TTL checks. */
   report(nodeId: string, name: string, outcome: CheckOutcome, nowMs: number): void {
     this.watched
@@ -121,7 +147,10 @@ export class CheckWatch {
     const watched = this.watched.get(nodeId);
     if (watched === undefined) return null;
     const { incarnation, states } = watched;
-    const known = states.flatMap(({ check, outcome }) => (outcome === null ? [] : [{ check, outcome }]));
+    const known = states.flatMap((state) => {
+      const outcome = state.outcomeAt(nowMs);
+      return outcome === null ? [] : [{ check: state.check, outcome }];
+    });
     const checks = known.map(({ check, outcome }) => resultOf(check, outcome));
     const isComplete = known.length === states.length;
     if (states.length === 0 || known.some(({ outcome }) => isAnswer(outcome))) {
@@ -142,12 +171,12 @@ export class CheckWatch {
     return { incarnation, contact: found.contact, detail, sinceMs, checks, isReady: false };
   }
 
-  /** For people. */
+  /** This coordinator's own results, for people and for the other coordinators. */
   seen(nodeId: string, nowMs: number): CheckSeen[] {
-    return (this.watched.get(nodeId)?.states ?? []).map(({ check, outcome, outcomeAtMs }) => ({
+    return (this.watched.get(nodeId)?.states ?? []).map(({ check, outcome, outcomeAtMs, secondOpinion }) => ({
       ...viewOf(check),
       result: outcome?.result ?? null,
-      detail: outcome?.detail ?? '',
+      detail: `${outcome?.detail ?? ''}${secondOpinion?.from ? `, but ${secondOpinion.from} gets an answer` : ''}`,
       ageMs: outcome === null ? 0 : Math.max(0, nowMs - outcomeAtMs),
     }));
   }

@@ -1,0 +1,51 @@
+/** Asks the other coordinators what they see of a member. */
+import type { Opinion } from '@muster/checks';
+import { type RaftPeer, type Why, whySchema } from '@muster/contracts';
+import { bearer, type ClientTls, exchange } from '@muster/net';
+
+const ANSWER_MS_MAX = 1000;
+const ANSWER_BYTES_MAX = 256 * 1024;
+
+export interface PeerViewsOptions {
+  /** The other coordinators that may be running. */
+  readonly peers: () => readonly Pick<RaftPeer, 'nodeId' | 'httpUrl'>[];
+  readonly token: () => string | undefined;
+  readonly tls: ClientTls;
+}
+
+export class PeerViews {
+  constructor(private readonly options: PeerViewsOptions) {}
+
+  /** False if any of them has an open lane from the member, or does not say. */
+  async haveLost(nodeId: string): Promise<boolean> {
+    return (await this.ask(nodeId)).every(({ why }) => why !== null && why.now?.lane !== 'open');
+  }
+
+  /** Their results for a checked member. Null if there are others, and none of them says. */
+  async opinionsOn(nodeId: string): Promise<Opinion[] | null> {
+    const answers = await this.ask(nodeId);
+    const opinions = answers.flatMap(({ coordinatorId, why }) =>
+      why === null ? [] : [{ coordinatorId, checks: why.checks ?? [] }],
+    );
+    return answers.length > 0 && opinions.length === 0 ? null : opinions;
+  }
+
+  private ask(nodeId: string): Promise<{ readonly coordinatorId: string; readonly why: Why | null }[]> {
+    return Promise.all(
+      this.options.peers().map(async (peer) => ({
+        coordinatorId: peer.nodeId,
+        why: await this.whyAt(peer.httpUrl, nodeId).catch(() => null),
+      })),
+    );
+  }
+
+  private async whyAt(url: string, nodeId: string): Promise<Why> {
+    const { text } = await exchange(`${url}/cluster/members/${encodeURIComponent(nodeId)}/why?consistency=stale`, {
+      headers: bearer(this.options.token()),
+      tls: this.options.tls.connect(),
+      timeoutMs: ANSWER_MS_MAX,
+      bytesMax: ANSWER_BYTES_MAX,
+    });
+    return whySchema.parse(JSON.parse(text));
+  }
+}
