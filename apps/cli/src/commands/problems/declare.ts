@@ -1,5 +1,5 @@
 /** Declares `muster problems`, `mute`, `unmute` and `notify test`. Each is loaded only when it runs. */
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import type { CliContext } from '../../context.js';
 import type { ExitCode } from '../../exit-codes.js';
 import { type ClusterFlags, clusterOptionsOf, withClusterOptions } from '../../options/common-options.js';
@@ -8,6 +8,13 @@ import { text } from '../../options/value-parsers.js';
 
 const KEY =
   'a key as `problems` shows it, such as group/orders, or the name of a service or of a member with a problem';
+
+/** In whole milliseconds. Coordinators take 0 for the end of a mute. */
+function muteTime(given: string): number {
+  const ms = Math.round(duration(given));
+  if (ms === 0) throw new InvalidArgumentError('Give it a time above 0. To end a mute, use `unmute`.');
+  return ms;
+}
 
 export function declareProblems(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
   withClusterOptions(
@@ -24,12 +31,12 @@ export function declareProblems(program: Command, context: CliContext, done: (co
       .command('mute')
       .description('send no notifications about a problem for a time')
       .argument('<key>', KEY)
-      .option('--for <time>', 'how long, such as 30m, 2h or 1d (default: 1h)', duration)
+      .option('--for <time>', 'how long, such as 30m, 2h or 1d (default: 1h)', muteTime)
       .option('--reason <text>', 'reason to show with the mute', text(256), ''),
   ).action(async (key: string, flags: ClusterFlags & { readonly for?: number; readonly reason: string }) => {
     const { runMute } = await import('./mute.js');
     const { for: forMs = 3_600_000, reason } = flags;
-    done(await runMute(context, { ...clusterOptionsOf(flags), key, forMs: Math.round(forMs), reason }));
+    done(await runMute(context, { ...clusterOptionsOf(flags), key, forMs, reason }));
   });
   withClusterOptions(program.command('unmute').description('end a mute').argument('<key>', KEY)).action(
     async (key: string, flags: ClusterFlags) => {

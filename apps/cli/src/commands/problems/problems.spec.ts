@@ -52,6 +52,19 @@ test('a mute ahead of time says which problems are open instead', async () => {
   expect(await visit.muster(['mute', 'web', '--for', '31d', '--url', url])).toMatchObject({ code: EXIT.usage });
 });
 
+test.each(['0s', '0.0001s'])('a mute for %s is refused, and does not end the one that holds', async (time) => {
+  const asked: string[] = [];
+  const url = await visit.serve(({ path }) => {
+    asked.push(path);
+    return [200, { ...answer, mutes: [mute], mute: null }];
+  });
+  expect(await visit.muster(['mute', 'web', '--for', time, '--url', url])).toMatchObject({
+    code: EXIT.usage,
+    err: expect.stringContaining('To end a mute, use `unmute`'),
+  });
+  expect(asked).toEqual([]);
+});
+
 test('a member stands for its problem, and a typo ends no mute', () => {
   const known = { ...answer, problems: [problem, { ...problem, key: 'group/a/b', nodeIds: [] }], mutes: [mute] };
   expect(['web-2', 'web', 'a/b', 'zone/x'].map((given) => keyToMute(given, known))).toEqual([
