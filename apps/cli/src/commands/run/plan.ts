@@ -5,10 +5,10 @@ import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { AgentOptions } from '@muster/agent';
-import { messageOf } from '@muster/base';
-import { coordinatorSource, variableOf } from '@muster/config';
+import { ConfigError, coordinatorSource, loadConfig, savedText, sections, variableOf } from '@muster/config';
 import { isCheckUrl } from '@muster/contracts';
 import type { CheckTarget } from '@muster/prober';
+import { z } from 'zod';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
 import { type ConnectionFlags, coordinatorsOf, tlsOf, tokenOf } from '../../options/coordinator-connection.js';
@@ -89,13 +89,16 @@ export async function planOf(context: CliContext, flags: RunFlags): Promise<RunP
   };
 }
 
-function zoneOf({ env, cwd }: CliContext): string | undefined {
-  const [zone, file] = [variableOf(env, 'MUSTER_NODE_ZONE'), variableOf(env, 'MUSTER_NODE_ZONE_FILE')];
-  if (zone !== null || file === null) return zone ?? undefined;
+/** Reads the zone as a service does. Other variables are left out, because they may be meant for the program. */
+function zoneOf({ env, cwd }: CliContext): string {
+  const named = ['MUSTER_NODE_ZONE', 'MUSTER_NODE_ZONE_FILE'].map((name) => [name, variableOf(env, name) ?? '']);
   try {
-    return readFileSync(resolve(cwd, file), 'utf8').trim() || undefined;
+    return loadConfig(z.strictObject({ node: sections.node }), {
+      env: Object.fromEntries(named),
+      readFile: (path) => savedText(readFileSync(resolve(cwd, path))),
+    }).node.zone;
   } catch (error) {
-    throw usage(`MUSTER_NODE_ZONE_FILE names ${file}, which cannot be read: ${messageOf(error)}`);
+    throw error instanceof ConfigError ? usage(error.problems.join('\n')) : error;
   }
 }
 

@@ -73,6 +73,11 @@ test.each(Object.entries(READERS))('%s is in the zone of its node, unless it is 
   expect(await zoneBy({ ...env, MUSTER_NODE_ZONE: 'given' })).toBe('given');
 });
 
+test.each(Object.entries(READERS))('%s reads a zone that was saved as UTF-16', async (_, zoneBy) => {
+  writeFileSync(file, '\uFEFFeu-1c\r\n', 'utf16le');
+  expect(await zoneBy({ MUSTER_NODE_ZONE_FILE: file })).toBe('eu-1c');
+});
+
 test('another label may name the zone', async () => {
   expect((await zone({}, '--label', 'rack')).out).toBe('r7\n');
 });
