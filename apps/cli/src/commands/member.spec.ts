@@ -196,7 +196,11 @@ test('coordinators, which are named last, are asked first', async () => {
   const good = await coordinator(result(true));
   await muster('drain', 'a', '--url', gateway.url, good.url);
   await muster('why', 'a', '--url', gateway.url, good.url);
-  expect([gateway.asked.length, good.asked.length]).toEqual([0, 2]);
+  expect(gateway.asked).toEqual([]);
+  expect(good.asked.map(({ path }) => path)).toEqual([
+    '/cluster/members/a/drain',
+    '/cluster/members/a/why?consistency=leader',
+  ]);
 });
 
 /** What a coordinator answers to `why` of a member that is well. */
@@ -225,6 +229,36 @@ test('why explains on a terminal, and gives the answer as it is with --json', as
   });
   expect(JSON.parse((await muster('why', 'a/b', '--json', '--url', url)).out)).toEqual(explanation);
   expect(asked[0]).toMatchObject({ method: 'GET', path: '/cluster/members/a%2Fb/why?consistency=leader' });
+});
+
+const lease = (name: string, nodeId: string, state = 'held'): object => ({
+  name,
+  holder: { nodeId, state, token: 77, ageMs: 9000 },
+});
+const whyBeside = async (leases: readonly [code: number, body: object | string]) =>
+  muster(
+    'why',
+    'a/b',
+    '--url',
+    await visit.serve(({ path }) => (path === '/cluster/leases' ? leases : [200, explanation])),
+  );
+
+test('why lists the leases that the member holds, and no others', async () => {
+  const leases = [lease('night\nly', 'a/b'), lease('other', 'c'), lease('kept', 'a/b', 'released'), { holder: null }];
+  expect((await whyBeside([200, { leases }])).out).toMatch(/\n {2}leases +night\\x0aly: held for 9\S* s, token 77\n$/);
+  const many = Array.from({ length: 7 }, (_, at) => lease(`job-${at}`, 'a/b'));
+  expect((await whyBeside([200, { leases: many }])).out).toMatch(/job-4: .*\n +and 2 more: `muster leases --url/);
+});
+
+test.each([
+  [404, refusal(404, 'NOT_FOUND')],
+  [502, 'Bad Gateway'],
+])('why explains without leases where their list gets %i', async (code, body) => {
+  expect(await whyBeside([code, body])).toMatchObject({
+    code: EXIT.ok,
+    out: expect.stringMatching(/^a\/b {2}HEALTHY(?![^]*leases)/),
+    err: '',
+  });
 });
 
 test('why takes the evidence of a coordinator that is cut off where the leader has none to give', async () => {

@@ -1,5 +1,5 @@
 /** How the answer to "why" is laid out on a terminal: a sentence, then the facts, then what would change it. */
-import type { Evidence, ProbeResult, Why } from '@muster/contracts';
+import type { Evidence, LeaseView, ProbeResult, Why } from '@muster/contracts';
 import {
   EVIDENCE_WORDS,
   isVerdictAgreed,
@@ -21,6 +21,7 @@ import {
 import { padRight, spellClock, wrap } from './layout.js';
 import type { Colours } from './terminal.js';
 import { marksOf } from './marks.js';
+import { shortened } from './printable.js';
 import { paintStatus } from './timeline.js';
 
 export interface ExplainOptions {
@@ -30,10 +31,13 @@ export interface ExplainOptions {
   readonly nowUnixMs: number;
   /** Builds the full command line for this cluster from words such as `drain a`. */
   readonly command: (words: string) => string;
+  /** Leases of the cluster. Those that the member holds are shown. */
+  readonly leases?: readonly LeaseView[];
 }
 
 const INDENT = 2;
 const LABEL_WIDTH = 11;
+const LEASES_SHOWN_MAX = 5;
 const BARS = '▁▂▃▄▅▆▇█';
 /** φ that fills the bars: twice the usual limit, so that the limit is in the middle. */
 const PHI_SHOWN_MAX = 16;
@@ -58,6 +62,7 @@ export function explain(why: Why, options: ExplainOptions): string[] {
     ...indented(verdictSentence(why, nowUnixMs), options.columns),
     '',
     ...factsOf(why, nowUnixMs).flatMap((fact) => laidOut(fact, options)),
+    ...laidOut(['leases', ...leaseLines(why, options)], options),
     ...laidOut(['next', ...whatWouldChange(why, reader)], options),
     ...laidOut(['to do', ...whatToDo(why, reader)], options),
   ];
@@ -85,6 +90,16 @@ function factsOf(why: Why, nowUnixMs: number): Fact[] {
     ['damping', spellDamping(why.damping)],
     ...(lastVerdict === null ? [] : [verdictFact(lastVerdict, isVerdictAgreed(why), nowUnixMs)]),
   ];
+}
+
+function leaseLines({ nodeId }: Why, { leases = [], command }: ExplainOptions): string[] {
+  const held = leases.flatMap(({ name, holder }) =>
+    holder?.nodeId === nodeId && holder.state === 'held'
+      ? [`${shortened(name)}: held for ${spellDuration(holder.ageMs)}, token ${holder.token}`]
+      : [],
+  );
+  if (held.length <= LEASES_SHOWN_MAX) return held;
+  return [...held.slice(0, LEASES_SHOWN_MAX), `and ${held.length - LEASES_SHOWN_MAX} more: \`${command('leases')}\``];
 }
 
 function seenFacts({ now, checks, status, failing }: Why): Fact[] {

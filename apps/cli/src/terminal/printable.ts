@@ -11,6 +11,14 @@ export const printableBut = (text: string, kept: string): string =>
 
 export const printable = (text: string): string => printableBut(text, '');
 
+const NAME_SHOWN_MAX = 60;
+
+/** A printable name that leaves room on its line. `--json` has it whole. */
+export function shortened(name: string): string {
+  const shown = printable(name);
+  return shown.length > NAME_SHOWN_MAX ? `${shown.slice(0, NAME_SHOWN_MAX - 1).toWellFormed()}…` : shown;
+}
+
 /** The same JSON value, with the characters escaped that `JSON.stringify` leaves as they are. Null for other text. */
 export function printableJson(text: string): string | null {
   if (!/^[[{]/.test(text)) return null;

@@ -8,11 +8,9 @@ import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { type Column, layOutTable, wrap } from '../../terminal/layout.js';
-import { printable } from '../../terminal/printable.js';
+import { printable, shortened } from '../../terminal/printable.js';
 
 const ANSWER_MS_MAX = 8000;
-/** One long name would widen every row. `--json` has it whole. */
-const NAME_SHOWN_MAX = 60;
 const COLUMNS: readonly Column[] = [
   { title: 'SERVICE' },
   { title: 'LEASE' },
@@ -55,10 +53,9 @@ export async function runLeases(
 }
 
 function rowOf({ service, name, holder, last }: LeaseView, nowUnixMs: number): string[] {
-  const shown = printable(name);
   return [
     service,
-    shown.length > NAME_SHOWN_MAX ? `${shown.slice(0, NAME_SHOWN_MAX - 1).toWellFormed()}…` : shown,
+    shortened(name),
     spellLeaseHolder(holder),
     String(holder?.token ?? ''),
     holder === null ? '' : spellDuration(holder.ageMs),

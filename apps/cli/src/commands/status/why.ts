@@ -1,5 +1,5 @@
 /** `muster why`: shows the evidence behind a member's status. */
-import type { Why } from '@muster/contracts';
+import type { ClusterLeases, LeaseView, Why } from '@muster/contracts';
 import { askFirst } from '../../cluster-client/cluster-client.js';
 import { getJson, type JsonAnswer, type Token } from '../../cluster-client/http-json.js';
 import type { CliContext } from '../../context.js';
@@ -10,6 +10,7 @@ import { explain } from '../../terminal/explanation.js';
 import { unknownMember } from '../unknown-member.js';
 
 const ANSWER_MS_MAX = 5_000;
+const LEASES_MS_MAX = 2_000;
 
 export async function runWhy(
   context: CliContext,
@@ -18,10 +19,14 @@ export async function runWhy(
   const { terminal } = context;
   const token = tokenFor(context, options);
   const path = `/cluster/members/${encodeURIComponent(options.node)}/why`;
+  let answeredBy = { url: '', proof: token as Token };
   // Try coordinators first: they hold the evidence, and a gateway might not forward the request.
   const answer = await askFirst(
     urlsFor(context, options).toReversed(),
-    (url, proof) => fromLeader(`${url}${path}`, proof),
+    (url, proof) => {
+      answeredBy = { url, proof };
+      return fromLeader(`${url}${path}`, proof);
+    },
     {
       unknownMember: () => unknownMember(context, options.node, options),
       token,
@@ -39,6 +44,7 @@ export async function runWhy(
       command: (words) => sameCluster(terminal.command, words, options),
       columns: terminal.columns,
       nowUnixMs: context.nowUnixMs(),
+      leases: await leasesAt(answeredBy.url, answeredBy.proof),
     }))
       terminal.print(line);
   return EXIT.ok;
@@ -48,6 +54,13 @@ export async function runWhy(
 async function fromLeader(url: string, token: Token): Promise<JsonAnswer> {
   const answer = await getJson(`${url}?consistency=leader`, ANSWER_MS_MAX, { token });
   return answer.status === 503 ? getJson(url, ANSWER_MS_MAX, { token }) : answer;
+}
+
+/** Empty if they cannot be read: earlier releases and clusters without coordinators have none. */
+async function leasesAt(url: string, token: Token): Promise<readonly LeaseView[]> {
+  const answer = await getJson(`${url}/cluster/leases`, LEASES_MS_MAX, { token }).catch(() => null);
+  const leases = (answer?.body as Partial<ClusterLeases> | null | undefined)?.leases;
+  return Array.isArray(leases) ? leases : [];
 }
 
 function looksLikeWhy(body: unknown): body is Why {
