@@ -6,11 +6,14 @@ import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { expectAll, inRelease, kindsIn } from './kinds.mjs';
+import { liveOn } from './later-versions.mjs';
 import { liveThrough, Proposer, RULES } from './membership.mjs';
 
 const CLUSTER_ID = '7b1f9e2c-0d00-8b04-8b67-eab639a5d95e';
 /** Enough changes to fill the history and make the state exceed one entry. */
 const ORDERS = 1000;
+/** The first release that has more than state version 2 has this one. */
+const LEASES_FROM = 4;
 
 const quiet = { debug() {}, info() {}, warn() {}, error() {} };
 const peer = (number, storeId = `store-of-${number}`) => ({
@@ -29,7 +32,9 @@ async function partsOfRelease(load) {
     partsOf: (await load('libs/raft-node/dist/group/assembly.js')).partsOf,
     ...(await load('apps/coordinator/dist/agreement/agreed-state.js', 'apps/coordinator/dist/agreed-state.js')),
     ...(await load('libs/replicated-log/dist/state-codec.js', 'apps/coordinator/dist/log/state-codec.js')),
-    ...(await load('apps/coordinator/dist/http/saved-document.js')),
+    ...(await load('apps/coordinator/dist/raft/saved-document.js', 'apps/coordinator/dist/http/saved-document.js')),
+    // The first release has no versions.
+    versionMax: (await load('libs/raft-group/dist/index.js', 'libs/raft-node/dist/index.js')).STATE_VERSION_MAX ?? 1,
     Membership: (await load('libs/membership/dist/index.js')).Membership,
   };
 }
@@ -122,6 +127,8 @@ function firstTerm(log, proposer) {
   proposer.term = 2;
   proposer.agree({ kind: 'rules', rules: RULES, ...proposer.told('the first rules') });
   liveThrough(proposer, 'a');
+  // So that the snapshot and the saved state hold the newest version too.
+  if (log.release.versionMax >= LEASES_FROM) raised(log, proposer, 'a', 'd');
   proposer.agree({ kind: 'published', term: 2, upToIndex: log.index - 20 });
 }
 
@@ -130,10 +137,12 @@ async function savedBy({ savedDocument }, { agreed }, { index, term }, { unixMs 
   const facts = { format: 'muster-snapshot', v: 1, cluster: 'muster', clusterId: CLUSTER_ID, index, term };
   const document = await savedDocument(
     { ...facts, savedAtUnixMs: unixMs, savedBy: 'coordinator-1' },
-    agreed.snapshot(),
+    { ...agreed.membership.snapshot(), ...savedLeases(agreed) },
   );
   return JSON.parse(Buffer.concat(await document.toArray()).toString('utf8'));
 }
+
+const savedLeases = ({ leases }) => (leases === undefined ? {} : { leases: leases.table.saved() });
 
 /**
  * A state with a full history is restored: as a command in parts, with a snapshot of the store between the first part
@@ -149,7 +158,8 @@ function restored({ Membership, encodeState, partEntry, partsOf }, log, proposer
   proposer.healthy('a-too-late');
   proposer.order('a-cordoned', 'uncordon');
   proposer.agree({ kind: 'release', zone: null, ...proposer.told('all are back') });
-  const command = { kind: 'restore', term: log.term, atUnixMs: proposer.unixMs, state: saved.snapshot() };
+  const state = { ...saved.snapshot(), ...savedLeases(log.machine.agreed) };
+  const command = { kind: 'restore', term: log.term, atUnixMs: proposer.unixMs, state };
   const parts = partsOf('0b7f7c1e-6f0e-4c5c-9a51-2f6f1f6e6d11', encodeState(command));
   for (const [at, part] of parts.entries()) {
     if (at === parts.length - 1) log.compact();
@@ -170,24 +180,26 @@ function lastTerm(log, proposer) {
   log.directory({ kind: 'leave', nodeId: 'coordinator-3', storeId: 'store-of-3' });
   log.directory({ kind: 'bury', nodeId: 'coordinator-3', storeId: 'store-of-3' });
   liveThrough(proposer, 'b');
-  if (log.machine.agreed.raised !== undefined) raised(log, proposer);
+  if (log.release.versionMax > 1) raised(log, proposer, 'b', 'c');
   proposer.agree({ kind: 'published', term: 3, upToIndex: log.index - 20 });
   // The last one can go on alone, so that a test can start it.
   log.change({ voters: voters(1) });
   log.directory({ kind: 'sole', nodeId: 'coordinator-1' });
 }
 
-/** State version 2, with its rule and its command. The first release has no versions. */
-function raised(log, proposer) {
+/** Raises the state to the newest version, and uses its rules and commands on nodes prefixed with `name`. */
+function raised(log, proposer, nameBefore, name) {
+  const { versionMax } = log.release;
   const readBy = log.machine.group.directory.peers.map(({ storeId }) => storeId);
-  proposer.order('b-left', 'forget');
-  log.directory({ kind: 'raise', to: 2, readBy });
-  if (log.machine.agreed.membership.stateVersion !== 2) throw new Error('the state version was not raised');
-  log.store.raise(2);
+  proposer.order(`${nameBefore}-left`, 'forget');
+  for (let to = 2; to <= versionMax; to++) log.directory({ kind: 'raise', to, readBy });
+  if (log.machine.agreed.membership.stateVersion !== versionMax) throw new Error('the state version was not raised');
+  log.store.raise(versionMax);
   proposer.agree({ kind: 'rules', rules: { ...RULES, replacedAfterMs: 600_000 }, ...proposer.told('version 2') });
-  liveThrough(proposer, 'c');
-  proposer.order('c-healthy', 'forget');
-  proposer.order('c-left', 'forget');
+  liveThrough(proposer, name);
+  proposer.order(`${name}-healthy`, 'forget');
+  proposer.order(`${name}-left`, 'forget');
+  if (versionMax >= LEASES_FROM) liveOn(log, proposer, name);
 }
 
 function checkKinds(release, { store, release: { openEntry, decodeState }, outcomes, machine }) {
@@ -214,6 +226,12 @@ function checkKinds(release, { store, release: { openEntry, decodeState }, outco
     known('libs/membership/src/rejection.ts'),
     kinds(singles.flatMap(({ rejection }) => rejection ?? [])),
   );
+  if (machine.agreed.leases !== undefined) {
+    const within = (field) => kinds(commands.flatMap((command) => command[field] ?? []));
+    expectAll('edits of problems', known('libs/problems/src/book/book.ts'), within('edits'));
+    expectAll('leases', known('libs/leases/src/lease.ts'), new Set([...kinds(commands), ...within('own')]));
+    expectAll('steps of holders', ['acquire', 'renew', 'release'], within('steps'));
+  }
   const changes = machine.agreed.membership.changesAfter(0, Infinity);
   expectAll('changes', known('libs/membership/src/change.ts'), kinds(changes));
   const members = [...machine.agreed.membership.all()].map(({ record }) => record);
@@ -242,6 +260,7 @@ function readBack(release, path, unixMs) {
     return { ...place, holds: contentOf(release, entry.data), refused: refusalsIn(outcome) };
   });
   const { membership } = machine.agreed;
+  const { problems, leases } = machine.agreed.snapshot();
   return {
     identity,
     hard,
@@ -251,6 +270,8 @@ function readBack(release, path, unixMs) {
     unixMs,
     state: stateOf(membership, unixMs),
     changes: membership.changesAfter(0, Number.MAX_SAFE_INTEGER),
+    problems,
+    leases,
   };
 }
 

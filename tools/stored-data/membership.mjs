@@ -65,7 +65,7 @@ export class Proposer {
   }
 }
 
-function profileOf(nodeId, facts) {
+export function profileOf(nodeId, facts) {
   return {
     service: 'orders',
     zone: 'zürich-1',

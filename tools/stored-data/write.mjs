@@ -2,9 +2,10 @@
  * Writes small stores with the code of a past release, and what that code reads back from them. For their purpose and
  * how to add a format, see `integration-tests/testdata/format-1/README.md`.
  *
- *   node_modules/.bin/node tools/stored-data/write.mjs [COMMIT] [FOLDER]
+ *   node_modules/.bin/node tools/stored-data/write.mjs [COMMIT] [FOLDER] [coordinator]
  *
- * Needs PostgreSQL with pg_dump, Redis and GNU tar.
+ * With `coordinator`, it writes only the Raft store and the saved state. Needs GNU tar, and for the other stores
+ * PostgreSQL with pg_dump, and Redis.
  */
 import { execFileSync } from 'node:child_process';
 import crypto from 'node:crypto';
@@ -22,7 +23,8 @@ import { recordsOf } from './records.mjs';
 import { writeFollowed, writeView } from './small.mjs';
 import { inRelease } from './kinds.mjs';
 
-const [commit = FIRST_RELEASE, folder = 'integration-tests/testdata/format-1'] = process.argv.slice(2);
+const [commit = FIRST_RELEASE, folder = 'integration-tests/testdata/format-1', only] = process.argv.slice(2);
+if (only !== undefined && only !== 'coordinator') throw new Error(`'${only}' cannot be written alone: say coordinator`);
 /** Levels of `expected.json` that have a line for each value. */
 const LINES_DEEP = 4;
 
@@ -47,18 +49,21 @@ const place = {
 try {
   mkdirSync(place.folder);
   const coordinator = await writeCoordinator(place);
-  const records = await recordsOf(place.load);
-  const expected = {
-    ...coordinator,
-    ...(await writeBus(place, records)),
-    ...(await writeConsumer(place, records)),
-    ...(await writeView(place, coordinator.raft.state)),
-    ...(await writeFollowed(place)),
-  };
+  const expected = { ...coordinator, ...(only === undefined && (await writeOthers(coordinator.raft.state))) };
   writeFileSync(join(place.folder, 'expected.json'), `${inLines(JSON.parse(JSON.stringify(expected)), LINES_DEEP)}\n`);
   keep(place.folder);
 } finally {
   rmSync(work, { recursive: true, force: true });
+}
+
+async function writeOthers(state) {
+  const records = await recordsOf(place.load);
+  return {
+    ...(await writeBus(place, records)),
+    ...(await writeConsumer(place, records)),
+    ...(await writeView(place, state)),
+    ...(await writeFollowed(place)),
+  };
 }
 
 /** Replaces the old test data. Folders become archives, which compress their empty and repeated parts. */

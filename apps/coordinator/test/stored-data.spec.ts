@@ -7,6 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ClusterEvent, decodeClusterEvent, EVENTS_TOPIC } from '@muster/contracts';
+import type { LeasesSnapshot } from '@muster/leases';
 import { type Change, Membership, membershipRules } from '@muster/membership';
 import type { Directory } from '@muster/raft-group';
 import { GroupMachine, openEntry, RaftStore } from '@muster/raft-node';
@@ -26,9 +27,13 @@ interface Expected {
   readonly unixMs: number;
   readonly state: object;
   readonly changes: readonly Change[];
+  /** Both from format 4 on. */
+  readonly problems?: object;
+  readonly leases?: LeasesSnapshot;
 }
 
-describe.each(STORED_SETS)('the set %s', (set) => {
+/** The set of format 4 holds the coordinator's stores alone. */
+describe.each([...STORED_SETS, 4])('the set %s', (set) => {
   const expected = expectedOf<Expected>(set, 'raft');
   /** Different from the agreed rules: reading stored data must not depend on local settings. */
   const rules = membershipRules({ stabilisationMs: 1 });
@@ -98,6 +103,8 @@ describe.each(STORED_SETS)('the set %s', (set) => {
     expect(machine.directory).toMatchObject(expected.directory);
     expect(stateOf(agreed.membership)).toMatchObject(expected.state);
     expect(agreed.membership.changesAfter(0, Number.MAX_SAFE_INTEGER)).toMatchObject(expected.changes);
+    const { problems, leases } = agreed.snapshot();
+    expect({ problems, leases }).toMatchObject({ problems: expected.problems, leases: expected.leases });
   });
 
   test('a coordinator that starts on the store tells what was not told yet, takes orders, and has them after a restart', async () => {
@@ -126,6 +133,27 @@ describe.each(STORED_SETS)('the set %s', (set) => {
     const status = await eventually('it is back', second.status, ({ membership }) => 'b-healthy' in membership);
     expect(status.membership['b-healthy']).toMatchObject({ marks: ['cordoned'], tags: { build: '8' } });
   });
+
+  if (expected.leases !== undefined)
+    test('a holder goes on with its lease, and the next grant has a greater token', async () => {
+      const env = { MUSTER_NODE_ID: 'coordinator-1', MUSTER_NODE_DATA_DIR: join(folder, 'coordinator') };
+      const coordinator = await start(new MemoryBus(), env);
+      const acquire = { kind: 'acquire', owner: 'another', requestId: 'another', ttlMs: 1000 };
+      // The first lease is in the snapshot of the store, the others are in its log.
+      const steps = [
+        { kind: 'renew', name: 'd-held 🚀', owner: 'owner of held', ttlMs: 1000 },
+        { ...acquire, name: 'c-held 🚀' },
+        { ...acquire, name: 'c-released 🚀' },
+      ];
+      const { body } = await eventually(
+        'it takes steps',
+        () => coordinator.postTo('/cluster/leases/steps', { service: 'orders', nodeId: 'd-holder', steps }),
+        ({ code }) => code === 200,
+      );
+      const { results } = body as { readonly results: readonly { readonly token?: number }[] };
+      expect(results).toMatchObject([{ kind: 'renewed' }, { kind: 'held', nodeId: 'c-holder' }, { kind: 'granted' }]);
+      expect(results[2]?.token).toBeGreaterThan(expected.leases?.lastToken ?? Infinity);
+    });
 
   test('a saved state reads as it was saved, and takes the place of what is agreed', async () => {
     const saved = JSON.parse(readFileSync(storedFile(set, 'saved-state.json'), 'utf8')) as {

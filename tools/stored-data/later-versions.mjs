@@ -1,0 +1,141 @@
+/** What state versions 3 and 4 add: the mark `failing`, checked members, the book of problems, and leases. */
+import { profileOf } from './membership.mjs';
+
+const HOUR_MS = 3_600_000;
+const CHECK = {
+  intervalMs: 5000,
+  timeoutMs: 2000,
+  method: 'GET',
+  headers: {},
+  verifyTls: true,
+  passesMin: 1,
+  failuresMin: 1,
+  isPassing: false,
+};
+
+/** Plays them on names prefixed with `name`. `log` is where `proposer` appends. */
+export function liveOn(log, proposer, name) {
+  marks(proposer, name);
+  registrations(proposer, name);
+  problems(proposer, name);
+  leases(log, proposer, name);
+}
+
+function marks(proposer, name) {
+  const nodeId = `${name}-failing`;
+  const failing = { cause: 'check', detail: 'it fails the check Größe: 拒否', isTotal: true, isOut: true };
+  proposer.healthy(nodeId);
+  proposer.judge(nodeId, 'mark', { failing: { ...failing, cause: 'slow', isTotal: false, isOut: false } });
+  proposer.judge(nodeId, 'mark', { failing: null });
+  proposer.judge(nodeId, 'mark', { failing });
+  proposer.order(nodeId, 'note');
+}
+
+function registrations(proposer, name) {
+  const register = (nodeId, check, more = {}) =>
+    proposer.order(nodeId, 'register', {
+      profile: profileOf(nodeId, { service: 'web', httpUrl: null, probeUrl: null }),
+      checked: {
+        source: 'api',
+        checks: [{ name: check.name, url: check.url ?? null, everyMs: check.ttlMs ?? CHECK.intervalMs }],
+        ...more,
+      },
+      registration: { checks: [{ ...CHECK, ...check }], isAuthenticated: true, removeAfterMs: HOUR_MS },
+    });
+  const ttl = { name: 'reports', ttlMs: HOUR_MS };
+  const consul = {
+    id: 'web:1',
+    name: 'Web',
+    host: 'web.example',
+    port: 8000,
+    tags: ['Grüße'],
+    meta: { build: '7' },
+    caller: '10.0.0.9',
+  };
+  register(`${name}-checked`, ttl, { source: 'consul', consul });
+  register(`${name}-maintained`, ttl);
+  for (const isOn of [true, false, true]) proposer.order(`${name}-maintained`, 'maintain', { isOn });
+  // Deregistered, so that a coordinator that starts on this store calls nobody.
+  register(`${name}-deregistered`, { name: 'http', url: 'https://web.example/health', headers: { host: 'web' } });
+  proposer.order(`${name}-deregistered`, 'deregister');
+  register(`${name}-healthy`, ttl);
+}
+
+function problems(proposer, name) {
+  const { unixMs, term } = proposer;
+  const [open, closed] = ['open', 'closed'].map((word) => ({
+    key: `service/${name}-${word}`,
+    kind: 'failing',
+    severity: word === 'open' ? 'critical' : 'warning',
+    title: `${name}-failing fails`,
+    reason: 'it fails the check Größe: 拒否',
+    advice: 'Look at its log.',
+    service: `${name}-${word}`,
+    nodeIds: [`${name}-failing`],
+    memberCount: 1,
+    openedAtUnixMs: unixMs,
+  }));
+  const told = ({ key, openedAtUnixMs, severity }) => ({
+    receiver: 'webhook',
+    key,
+    openedAtUnixMs,
+    severity,
+    atUnixMs: unixMs + 5000,
+  });
+  const edits = [open, closed].flatMap((problem) => [
+    { kind: 'put', problem },
+    { kind: 'told', told: told(problem) },
+    { kind: 'mute', mute: { key: problem.key, untilUnixMs: unixMs + HOUR_MS, reason: 'by ada: "new" kernel' } },
+  ]);
+  edits.push(
+    { kind: 'close', problem: { ...closed, closedAtUnixMs: unixMs + 9000 } },
+    { kind: 'settled', told: told(closed) },
+    { kind: 'unmute', key: closed.key },
+  );
+  proposer.agree({ kind: 'problems', term, edits });
+}
+
+/** Ends with a lease in every state, and one that has ended in every way. */
+function leases(log, proposer, name) {
+  const group = log.store.identity.clusterId;
+  const holder = `${name}-holder`;
+  const crashing = `${name}-crashing`;
+  const agree = (steps, own = []) => {
+    proposer.later(250);
+    const limits = { perServiceMax: 2000, totalMax: 20_000 };
+    proposer.agree({ kind: 'leases', term: proposer.term, atUnixMs: proposer.unixMs, group, limits, own, steps });
+    return log.index;
+  };
+  const step = (kind, lease, nodeId, more) => ({
+    kind,
+    service: 'orders',
+    name: `${name}-${lease} 🚀`,
+    owner: `owner of ${lease}`,
+    nodeId,
+    incarnation: proposer.nodes.get(nodeId)?.incarnation ?? null,
+    ...more,
+  });
+  /** Returns what a step of the leader names. */
+  const acquire = (lease, nodeId, use = 'job') => {
+    const more = { requestId: `request for ${lease}`, use, ttlMs: HOUR_MS, afterCrashMs: use === 'lead' ? 0 : null };
+    const renewal = agree([step('acquire', lease, nodeId, more)]);
+    return { token: log.outcomes.at(-1).leases[0].token, renewal };
+  };
+  for (const nodeId of [holder, crashing]) proposer.healthy(nodeId);
+  agree([], [{ kind: 'resume', index: agree([], [{ kind: 'pause' }]) }]);
+  acquire('held', holder, 'lead');
+  acquire('released', holder);
+  acquire('kept', 'no-member', 'tick');
+  agree([
+    step('renew', 'held', holder, { ttlMs: 2 * HOUR_MS }),
+    step('release', 'released', holder, { keepMs: 0 }),
+    step('release', 'kept', 'no-member', { keepMs: HOUR_MS }),
+    step('renew', 'released', holder, { ttlMs: HOUR_MS }),
+  ]);
+  agree([], [{ kind: 'shorten', ...acquire('shortened', holder), ttlMs: HOUR_MS / 2 }]);
+  agree([], [{ kind: 'expire', ...acquire('expired', holder) }]);
+  acquire('crashed', crashing);
+  const freed = acquire('freed', crashing, 'lead');
+  proposer.judge(crashing, 'down', { silenceMs: 200, failure: 'crashed' });
+  agree([], [{ kind: 'expire', ...freed }]);
+}
