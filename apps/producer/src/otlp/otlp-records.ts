@@ -22,7 +22,7 @@ const GROUPS_MAX_MIN = 100_000;
 /** The attributes that can name the source, in order of preference. */
 const SOURCES = ['k8s.pod.name', 'host.name', 'service.instance.id'];
 
-/** Yields null for each resource and scope. Throws at the first fault; then none of the records may be used. */
+/** Yields null for the request, and for each resource and scope. Throws at the first fault; then none of the records may be used. */
 export function* otlpRecords(
   { bytes, form }: ReceivedBody,
   { nowUnixMs, producerId, recordsMax }: OtlpContext,
@@ -31,6 +31,8 @@ export function* otlpRecords(
   let [records, groups, chars] = [0, 0, 0];
   try {
     const request = form === 'protobuf' ? decodeRequest(bytes) : parseRequest(bytes);
+    // Each level of JSON is a scan of the whole body. Without a pause between them, a large one stalls the process.
+    yield null;
     for (const reading of readRequest(request, { nowUnixMs, isLocal: false })) {
       if (reading === null) {
         if (++groups > groupsMax) throw tooLarge(`${groupsMax} resources and scopes`);
