@@ -21,7 +21,6 @@ export interface MemorySample {
   /** Names one process, and not its successor. */
   readonly process: string;
   readonly ageMs: number;
-  /** Its resident memory without files, and without the empty part of its heaps. */
   readonly bytes: number;
 }
 

@@ -12,7 +12,6 @@ import { OwnPostgres } from '@muster/test-servers';
 import { Cable, Inbox } from '@muster/testing';
 import { BrokerHosts } from '../brokers/hosts.js';
 import type { ConsumerSettings } from '../consumers/consumer-main.js';
-import { Heaps } from './heaps.js';
 import { brokerTarget, coordinatorTarget, postgresTarget, programTarget, type Target } from './targets.js';
 
 /** The services of users, each behind the gateways at `/NAME`. */
@@ -40,7 +39,6 @@ export interface Stage {
   readonly gateways: readonly string[];
   /** Receives the notifications. */
   readonly inbox: Inbox;
-  readonly heaps: Heaps;
   readonly password: string;
   stop(): Promise<void>;
 }
@@ -59,7 +57,8 @@ export async function setStage(): Promise<Stage> {
   const hosts = await Promise.all(NAMES.map((_, at) => OwnHost.start(FIRST_SLOT + at)));
   const addressOf = (name: string): string => hosts[NAMES.indexOf(name)]!.address;
   const password = writeFiles(folder, addressOf);
-  const heaps = new Heaps(join(folder, 'heaps'));
+  // V8 enlarges the young generation after each burst, by up to 100 MiB in all, which would look like a leak.
+  process.env['NODE_OPTIONS'] = '--max-semi-space-size=1';
   const group = await CoordinatorGroup.start({
     count: 3,
     isApart: true,
@@ -92,7 +91,7 @@ export async function setStage(): Promise<Stage> {
     for (const target of targets) await target.kill();
     await Promise.all([group.stop(), kafka.stop(), postgres.stop()]);
   }
-  return { targets, programs, group, brokers, gateways, inbox, heaps, password, stop };
+  return { targets, programs, group, brokers, gateways, inbox, password, stop };
 }
 
 /** All temporary data of this process goes there, and is deleted however the drill ends. */

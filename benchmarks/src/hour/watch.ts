@@ -57,8 +57,7 @@ export class Watch {
       const process = `${name} (pid ${member.pid})`;
       const firstMs = this.firstSeenMs.get(process) ?? nowMs;
       this.firstSeenMs.set(process, firstMs);
-      const bytes = memoryOf(member.pid).anonymousBytes - this.stage.heaps.emptyBytesOf(member.pid);
-      this.memory.push({ process, ageMs: nowMs - firstMs, bytes });
+      this.memory.push({ process, ageMs: nowMs - firstMs, bytes: memoryOf(member.pid).anonymousBytes });
     }
   }
 
