@@ -117,16 +117,6 @@ test(
   LIMIT_MS,
 );
 
-/** A seed's run changes with the code, so each of these faults also has a test in its library. */
-test.each([
-  [1173, 'a repeated request got a grant that a recovery had brought back', true],
-  [1564, 'a waiter waited for ever for a grant that a recovery had dropped', true],
-  [324, 'a backup that was saved just after a restore caused no pause', false],
-  [9502, 'a snapshot lost the pause after the restore of a backup without tokens', true],
-])('seed %i keeps the promises; once %s', async (seed, _, namesGroup) => {
-  expect((await simulateLeases({ seed, minutes: 1, settings: { namesGroup } })).violations).toEqual([]);
-});
-
 test('a seed determines its run', async () => {
   const hashOf = async (seed: number): Promise<string> => (await simulateLeases({ seed, minutes: 1 })).hash;
   expect(await hashOf(7)).toBe(await hashOf(7));
