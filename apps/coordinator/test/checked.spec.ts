@@ -5,7 +5,6 @@ import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { jest } from '@jest/globals';
 import { whySchema } from '@muster/contracts';
 import { until } from '@muster/testing';
 import { Checker, type CheckerOptions } from '../src/checked/checker.js';
@@ -92,16 +91,18 @@ test(
     await post(leader, 'register', { nodeId: 'web-2', service: 'far', address, checks });
     await trio.until(leader, 'web-2', 'HEALTHY');
     const { changedAtUnixMs } = recordAt(leader, 'web-2')!;
-    const { options } = leader.service.app.get(Checker) as unknown as { options: CheckerOptions };
-    const run = jest.spyOn(options, 'run').mockResolvedValue({ result: 'silent', detail: 'no connection' });
-    await until('five timeouts', () => run.mock.calls.length > 5, LIMIT_MS);
+    const { options } = leader.service.app.get(Checker) as unknown as { options: { run: CheckerOptions['run'] } };
+    const { run } = options;
+    let timeouts = 0;
+    options.run = () => (timeouts++, Promise.resolve({ result: 'silent', detail: 'no connection' }));
+    await until('five timeouts', () => timeouts > 5, LIMIT_MS);
     expect(recordAt(leader, 'web-2')).toMatchObject({ status: 'HEALTHY', changedAtUnixMs });
     expect((await whyAt(leader, 'web-2')).checks?.[0]?.detail).toMatch(/^no connection, but \S+ gets an answer$/);
 
     state.isFrozen = true;
     await until('a verdict', () => recordAt(leader, 'web-2')?.status !== 'HEALTHY', LIMIT_MS);
     expect(recordAt(leader, 'web-2')?.reason).toContain('no connection');
-    run.mockRestore();
+    options.run = run;
     await post(leader, 'deregister', { nodeId: 'web-2' });
   },
   LIMIT_MS,
