@@ -224,7 +224,9 @@ function ofTopics(reports: readonly SelfReport[]): Finding[] {
   if (late.length > 0)
     return [wrong('topics', `${silent} of ${all} heartbeat partitions deliver nothing to ${nodesOf(late)}`, remedy)];
   if (refused.length > 0) return [wrong('topics', `cannot be used by ${nodesOf(refused)}`, remedy)];
-  return all === 0 ? [] : ok('topics', `heartbeats pass through all ${all} partitions`);
+  return all === 0
+    ? []
+    : ok('topics', `heartbeats pass through ${all === 1 ? 'their one partition' : `all ${all} partitions`}`);
 }
 
 function ofReplicas(reports: readonly SelfReport[]): Finding[] {

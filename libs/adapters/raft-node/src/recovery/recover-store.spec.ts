@@ -83,7 +83,7 @@ test('a dry run tells all of it and changes nothing', () => {
   expect(recovery.warnings).toEqual([
     expect.stringContaining('b, c never run again'),
     expect.stringContaining('beyond entry 4 of term 3'),
-    expect.stringContaining('1 entries at the end'),
+    expect.stringMatching(/^the log after entry \d+ may never/),
   ]);
   expect(inspectStore(path)).toEqual(before);
 });

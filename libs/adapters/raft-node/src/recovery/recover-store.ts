@@ -97,7 +97,7 @@ function warningsOf({ config, commitIndex, lastIndex, lastTerm }: StoreReport, n
   ];
   if (lastIndex > commitIndex)
     warnings.push(
-      `${lastIndex - commitIndex} entries at the end may never have been acknowledged, and count as committed from now on`,
+      `the log after entry ${commitIndex} may never have been acknowledged, and counts as committed from now on`,
     );
   if (!config.voters.includes(nodeId)) warnings.push(`'${nodeId}' was no voter: it may lack more than a voter would`);
   return warnings;
