@@ -48,8 +48,12 @@ async function listen(proxy: Server, port: number): Promise<void> {
 async function start(nodeId: string, probeWay: keyof typeof PROBE_PROXIES, hasHttpProxy: boolean): Promise<Service> {
   const [httpPort, probePort, onProbe] = [await freePort(), await freePort(), PROBE_PROXIES[probeWay]];
   if (hasHttpProxy) {
-    const statusInside = () => fetch(`http://${INSIDE}:${httpPort}`).then(({ status }) => status);
-    const proxy = createHttpServer(async (_, answer) => answer.writeHead(await statusInside().catch(() => 503)).end());
+    const statusInside = () =>
+      fetch(`http://${INSIDE}:${httpPort}`).then(
+        ({ status }) => status,
+        () => 503,
+      );
+    const proxy = createHttpServer((_, answer) => void statusInside().then((status) => answer.writeHead(status).end()));
     await listen(proxy, httpPort);
   }
   if (onProbe !== null) {
