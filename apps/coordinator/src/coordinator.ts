@@ -329,6 +329,7 @@ export class Coordinator {
       beat: (beat, authorization) => this.intake.fromLane(beat, authorization),
       knownIncarnation: (id) => this.detection.incarnation(id),
       isGone: (id, incarnation) => hasEnded(this.cluster.membership.member(id), incarnation),
+      coordinatorCount: (id) => this.livingPeersBeside(id).length,
       changed: (id, incarnation, is) => this.detection.laneChanged(id, incarnation, is),
       member: (id) => this.cluster.membership.member(id)?.record ?? null,
       metrics: this.metrics.lanes,
@@ -364,10 +365,13 @@ export class Coordinator {
     });
   }
 
+  private livingPeersBeside(id: string): RaftPeer[] {
+    const statusOf = (nodeId: string) => this.cluster.membership.member(nodeId)?.record.status ?? 'JOINING';
+    return this.group.status().peers.filter(({ nodeId }) => nodeId !== id && isLive(statusOf(nodeId)));
+  }
+
   private peerViews(): PeerViews {
-    const isLiving = ({ nodeId }: { readonly nodeId: string }): boolean =>
-      nodeId !== this.parts.nodeId && isLive(this.cluster.membership.member(nodeId)?.record.status ?? 'JOINING');
-    const peers = (): RaftPeer[] => this.group.status().peers.filter(isLiving);
+    const peers = (): RaftPeer[] => this.livingPeersBeside(this.parts.nodeId);
     return new PeerViews({ peers, token: () => this.token(), tls: this.parts.clientTls });
   }
 

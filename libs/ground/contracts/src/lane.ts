@@ -59,6 +59,8 @@ export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
     isGone: z.boolean().optional(),
     /** Every coordinator of the group reads compact beats from the bus, and this one asks for them. */
     wantsCompactBeats: z.boolean().optional(),
+    /** The coordinators that run, without the node that is welcomed. */
+    coordinatorCount: z.int().min(0).optional(),
   }),
   z.object({ v, kind: z.literal('heard'), seq: z.int().min(1), result: beatResultSchema }),
   /** Asks the agent to probe a member; answered by `probed` with the same id. */

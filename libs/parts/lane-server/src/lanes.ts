@@ -52,6 +52,8 @@ export interface LanesOptions {
   readonly knownIncarnation: (nodeId: string) => number | null;
   /** Whether that process of the node left or failed, and no operator took the node out. */
   readonly isGone: (nodeId: string, incarnation: number) => boolean;
+  /** How many coordinators run, apart from that node. Omitted where one lane is enough. */
+  readonly coordinatorCount?: (nodeId: string) => number;
   /** Called when a process opens a lane, and when its last one closes. */
   readonly changed: (nodeId: string, incarnation: number, is: 'open' | 'closed') => void;
   readonly member: (nodeId: string) => MemberRecord | null;
@@ -212,7 +214,7 @@ export class Lanes implements LaneListener {
   }
 
   private welcome(lane: Lane, nodeId: string): void {
-    const { coordinatorId, isGone } = this.options;
+    const { coordinatorId, isGone, coordinatorCount } = this.options;
     const knownIncarnation = this.options.knownIncarnation(nodeId);
     const wasLeft = knownIncarnation !== null && isGone(nodeId, knownIncarnation);
     this.say(lane, {
@@ -222,6 +224,7 @@ export class Lanes implements LaneListener {
       knownIncarnation,
       ...(wasLeft ? { isGone: true } : {}),
       ...(this.wantsCompactBeats ? { wantsCompactBeats: true } : {}),
+      ...(coordinatorCount === undefined ? {} : { coordinatorCount: coordinatorCount(nodeId) }),
     });
   }
 

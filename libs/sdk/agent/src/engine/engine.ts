@@ -30,6 +30,7 @@ import {
   type MainFacts,
   type ToEngine,
 } from './messages.js';
+import { ShortList } from './short-list.js';
 
 /** Time between checks of the main loop, the lanes and this thread's own delay. Milliseconds. */
 const LOOK_MS = 50;
@@ -72,6 +73,7 @@ export class Engine {
   private readonly duty: ProbeDuty;
   private readonly warnings = new LogThrottle<'pause' | 'stall'>();
   private readonly welcomed = deferred();
+  private readonly shortList = new ShortList();
   private readonly words = new Map<number, Word>();
   /** Coordinators that have reported their known incarnation. Null if a previous engine already asked them. */
   private readonly spoken: Set<string> | null;
@@ -334,6 +336,9 @@ export class Engine {
   private heard(beat: Beat, result: BeatResult): void {
     this.words.get(beat.seq)?.heard.resolve(result.outcome !== 'rejected');
     this.desk.heard(beat, result);
+    if (this.shared.get('laneInUse') !== LANE_CODES.direct) return;
+    const warning = this.shortList.look(this.lanes.count, this.lanes.coordinatorCount, monoMs());
+    if (warning !== null) this.log('warn', {}, warning);
   }
 
   private get isSettled(): boolean {

@@ -44,6 +44,7 @@ export class DirectLane {
   hasTried = false;
   /** As the latest welcome said. */
   wantsCompactBeats = false;
+  coordinatorCount: number | null = null;
   private readonly backOff = new LaneBackOff();
   private connection: LaneConnection | null = null;
   /** Null while it is not open. */
@@ -165,6 +166,7 @@ export class DirectLane {
   private welcomed(welcome: Welcome): void {
     const isAgain = this.isOpen;
     this.wantsCompactBeats = welcome.wantsCompactBeats === true;
+    this.coordinatorCount = welcome.coordinatorCount ?? null;
     if (!isAgain) {
       this.openedMs = monoMs();
       this.heardMs = this.openedMs;

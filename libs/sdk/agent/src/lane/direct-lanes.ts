@@ -75,6 +75,11 @@ export class DirectLanes implements LaneListener {
     return this.lanes.size;
   }
 
+  /** How many coordinators ran when an open lane was welcomed; null if none has said. */
+  get coordinatorCount(): number | null {
+    return this.openLanes.find(({ coordinatorCount }) => coordinatorCount !== null)?.coordinatorCount ?? null;
+  }
+
   /** True once every lane has connected or failed. */
   get haveAllTried(): boolean {
     return [...this.lanes.values()].every(({ hasTried }) => hasTried);

@@ -61,6 +61,7 @@ const message = fc.oneof(
     coordinatorId: likely(nodeId),
     knownIncarnation: likely(known),
     isGone: likely(fc.constantFrom(undefined, true, false)),
+    coordinatorCount: likely(fc.constantFrom(undefined, 0, 3)),
   }),
   fc.record({ v, kind: fc.constant('heard'), seq: likely(count), result: likely(result) }),
   fc.record({

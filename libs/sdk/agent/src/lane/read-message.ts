@@ -25,7 +25,9 @@ export function readCoordinatorMessage(line: string): CoordinatorMessage | null 
   return kind === 'drain' ? drain(from) : null;
 }
 
-function welcome({ coordinatorId, knownIncarnation, isGone, wantsCompactBeats }: Fields): CoordinatorMessage | null {
+function welcome(from: Fields): CoordinatorMessage | null {
+  const { coordinatorId, knownIncarnation, isGone, wantsCompactBeats, coordinatorCount } = from;
+  if (coordinatorCount !== undefined && !isCount(coordinatorCount, 0)) return null;
   if (!isNodeId(coordinatorId) || !isKnown(knownIncarnation)) return null;
   if (!isFlag(isGone) || !isFlag(wantsCompactBeats)) return null;
   return {
@@ -35,6 +37,7 @@ function welcome({ coordinatorId, knownIncarnation, isGone, wantsCompactBeats }:
     knownIncarnation,
     ...(isGone === undefined ? {} : { isGone }),
     ...(wantsCompactBeats === undefined ? {} : { wantsCompactBeats }),
+    ...(coordinatorCount === undefined ? {} : { coordinatorCount }),
   };
 }
 

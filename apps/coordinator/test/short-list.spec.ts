@@ -1,0 +1,31 @@
+/** A follower accepts the heartbeats of an agent that the leader never sees. */
+import { Agent } from '@muster/agent';
+import { until } from '@muster/testing';
+import { CoordinatorTrio } from '../testing/coordinator-trio.js';
+
+const LIMIT_MS = 90_000;
+
+test(
+  'an agent that knows only a follower says why it is no member, and one that knows all says nothing',
+  async () => {
+    const trio = await CoordinatorTrio.start();
+    const warnings: string[] = [];
+    const agentOf = (nodeId: string, coordinators: string[]): Agent => {
+      const warn = (_: object, text: string): void => void warnings.push(`${nodeId}: ${text}`);
+      const logger = { debug() {}, info() {}, warn, error() {} };
+      return new Agent({ nodeId, service: 'billing', coordinators, probe: { host: '127.0.0.1' }, logger });
+    };
+    const [follower] = trio.others(await trio.leader());
+    const agents = [agentOf('whole', [...trio.urls()]), agentOf('short', [follower.url])];
+    try {
+      for (const agent of agents) await agent.start();
+      const told = (): string[] => warnings.filter((text) => text.includes('list them all'));
+      await until('the warning', () => told().length > 0, LIMIT_MS);
+      expect(told()).toEqual([expect.stringMatching(/^short: this node knows 1 of 3 coordinators/)]);
+    } finally {
+      for (const agent of agents) agent.stop();
+      await trio.close();
+    }
+  },
+  2 * LIMIT_MS,
+);
