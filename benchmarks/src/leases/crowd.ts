@@ -10,7 +10,6 @@ import type { BenchResult } from '../report.js';
 export const TTL_MS = 30_000;
 const RENEW_MS = TTL_MS / 3;
 const SHORT_TTL_MS = 5000;
-const STEADY_HOLDERS = 20;
 const WAIT_MS_MAX = 60_000;
 
 /** The agents are not started, so that no heartbeats are measured. They renew at different times. */
@@ -43,10 +42,10 @@ async function lostOf(group: CoordinatorGroup, leases: readonly Lease[]): Promis
 /** The first leaders are killed. The others are stopped until their successor is elected. */
 export async function leaderChanges(
   group: CoordinatorGroup,
-  { changes, kills, serve }: { changes: number; kills: number; serve: number },
+  { changes, kills, serve, crowd }: { changes: number; kills: number; serve: number; crowd: number },
 ): Promise<BenchResult[]> {
   const ttlsMs = [TTL_MS, SHORT_TTL_MS];
-  const crowds = await Promise.all(ttlsMs.map((ttlMs) => take(group, STEADY_HOLDERS, 1, ttlMs)));
+  const crowds = await Promise.all(ttlsMs.map((ttlMs) => take(group, crowd, 1, ttlMs)));
   for (let done = 0; done < changes; done++) {
     tellProgress(`leases: ${done} of ${changes} changes of the leader`);
     const leader = await group.leader(WAIT_MS_MAX);

@@ -19,6 +19,7 @@ export interface LeasesOptions {
   readonly changes: number;
   readonly kills: number;
   readonly serve: number;
+  readonly crowd: number;
   readonly leases: number;
   readonly holders: readonly number[];
   readonly seconds: number;
