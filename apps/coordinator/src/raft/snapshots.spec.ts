@@ -48,8 +48,8 @@ test('what a coordinator saves it can go on from, and without any part of it non
     expect(faultOf({ ...state, members: [{ ...state.members[0], [name]: undefined }] })).toContain(`members.0.${name}`);
 });
 
-test('a state that was agreed on in a term that was over by then is not said to be restored', async () => {
-  const state = livedIn();
+/** Into a group at state version 1, whose term ends before the entry is appended. */
+function restore(state: MembershipSnapshot, isBeginning = false): Promise<unknown> {
   const source: SavedSource = {
     name: 'test',
     stateVersion: 1,
@@ -58,7 +58,7 @@ test('a state that was agreed on in a term that was over by then is not said to 
   };
   const here = { perform: (_: ClusterRequest, local: () => unknown) => local() } as unknown as AtLeader;
   const snapshots = new Snapshots(
-    {} as RaftControl,
+    { isBeginning: () => isBeginning } as RaftControl,
     source,
     here,
     new Operators({ secrets: [SECRET] }, new Access({ tokens: () => null })),
@@ -78,12 +78,20 @@ test('a state that was agreed on in a term that was over by then is not said to 
     digest: createHash('sha256').update(JSON.stringify(state)).digest('hex'),
     state,
   };
-  await expect(
-    snapshots.restore({
-      method: 'POST',
-      url: '/raft/restore',
-      headers: { authorization: `Bearer ${SECRET}` },
-      body: { confirm: 'test', snapshot },
-    } as ClusterRequest),
-  ).rejects.toThrow(NotNow);
+  return snapshots.restore({
+    method: 'POST',
+    url: '/raft/restore',
+    headers: { authorization: `Bearer ${SECRET}` },
+    body: { confirm: 'test', snapshot },
+  } as ClusterRequest);
+}
+
+test('a state that was agreed on in a term that was over by then is not said to be restored', async () => {
+  await expect(restore(livedIn())).rejects.toThrow(NotNow);
+});
+
+test('a newer state is refused, unless the group is new and about to reach that version', async () => {
+  const state = { ...livedIn(), v: 3, stateVersion: 2 } as MembershipSnapshot;
+  await expect(restore(state)).rejects.toThrow('Raise it first');
+  await expect(restore(state, true)).rejects.toThrow(new NotNow('the group is being founded'));
 });

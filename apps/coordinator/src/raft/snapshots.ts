@@ -76,6 +76,7 @@ export class Snapshots {
     return this.atLeader.perform(request, async () => {
       checked ??= this.restorable(typeof request.body === 'string' ? jsonIn(request.body) : request.body);
       const snapshot = await checked;
+      this.requireVersion(savedVersionOf(snapshot) ?? 1);
       const proposed = await this.source.restoreAll(snapshot, this.clock.nowUnixMs());
       if (proposed.kind === 'applied' && proposed.outcome.kind === 'rejected')
         throw new NotNow('the term ended before the proposal was appended');
@@ -94,6 +95,16 @@ export class Snapshots {
         { statusCode: 503 },
       );
     });
+  }
+
+  private requireVersion(version: number): void {
+    if (version <= this.source.stateVersion) return;
+    if (this.raft.isBeginning()) throw new NotNow('the group is being founded');
+    throw new AppError(
+      'RAFT_REFUSED',
+      `the snapshot has a state of version ${version}, and that of this group has version ${this.source.stateVersion}: nothing was restored. Raise it first, with \`muster raft upgrade\``,
+      { statusCode: 409 },
+    );
   }
 
   /** Validates the backup. Only the leader does; followers forward it unchanged. */
@@ -126,12 +137,6 @@ export class Snapshots {
         'SNAPSHOT_INVALID',
         `the snapshot has a state of ${version === null ? `an unknown form (v ${state.v})` : `version ${version}`}, and this coordinator reads it up to version ${STATE_VERSION_MAX}: restore it with the release that saved it`,
         { statusCode: 400 },
-      );
-    if (version > this.source.stateVersion)
-      throw new AppError(
-        'RAFT_REFUSED',
-        `the snapshot has a state of version ${version}, and that of this group has version ${this.source.stateVersion}: nothing was restored. Raise it first, with \`muster raft upgrade\``,
-        { statusCode: 409 },
       );
     const fault = faultOf(state);
     if (fault !== null)
