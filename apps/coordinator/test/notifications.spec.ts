@@ -113,6 +113,30 @@ test('429 is heeded and retried with the same id; a redirect is not followed; no
   expect(JSON.stringify([trial, await problemsAt(coordinator.url), metrics])).not.toContain('T0PSECRET');
 });
 
+test('a bus that starts later than the coordinator has the time of grace, and one that was up has 5 s', async () => {
+  const bus = new MemoryBus();
+  const statusOf = bus.status.bind(bus);
+  bus.status = () => ({ ...statusOf(), sinceUnixMs: Date.now() - 10_000 });
+  bus.take();
+  await start(bus, {
+    ...QUICK,
+    MUSTER_NOTIFY_WEBHOOK_URL: inbox.url + HOOK,
+    MUSTER_NOTIFY_ALIVE_URL: `${inbox.url}/alive`,
+    MUSTER_NOTIFY_ALIVE_EVERY_MS: '1000',
+  });
+  const looked = (): Promise<unknown> => {
+    const before = inbox.at('/alive').length;
+    return until('the leader has looked for problems three times', () => inbox.at('/alive')[before + 2]);
+  };
+  await looked();
+  bus.giveBack();
+  await looked();
+  expect(inbox.at(HOOK)).toEqual([]);
+  bus.take();
+  await until('the outage is told', () => inbox.at(HOOK)[0]);
+  expect(changesIn(inbox.at(HOOK))).toEqual(['opened cluster/bus']);
+});
+
 test('a new leader repeats nothing and tells the closing; a coordinator that is left alone says so', async () => {
   const trio = await CoordinatorTrio.start({ ...QUICK, MUSTER_NOTIFY_WEBHOOK_URL: inbox.url + HOOK });
   try {

@@ -17,8 +17,7 @@ export interface Sources {
 
 export function factsOf(
   { cluster, raft, groups, bus, settings }: Sources,
-  sinceUnixMs: number,
-  nowUnixMs: number,
+  { sinceUnixMs, nowUnixMs, wasBusUp }: Pick<Facts, 'sinceUnixMs' | 'nowUnixMs'> & { readonly wasBusUp: boolean },
 ): Facts {
   const { membership } = cluster;
   const { state, detail, sinceUnixMs: awaySinceUnixMs } = bus.status();
@@ -35,9 +34,7 @@ export function factsOf(
       silentSinceUnixMs === null ? [] : [{ name, detail: judge.problem, sinceUnixMs: silentSinceUnixMs }],
     ),
     bus:
-      state === 'up'
-        ? null
-        : { detail, sinceUnixMs: awaySinceUnixMs, wasUp: state === 'down', isKafka: bus.kind === 'kafka' },
+      state === 'up' ? null : { detail, sinceUnixMs: awaySinceUnixMs, wasUp: wasBusUp, isKafka: bus.kind === 'kafka' },
     minMembers: { coordinator: raft.status().peers.filter(({ voter }) => voter).length, ...settings.minMembers },
     graceMs: settings.graceMs,
   };

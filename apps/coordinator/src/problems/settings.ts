@@ -28,7 +28,7 @@ export const problems = z.strictObject({
     defaultDoc: 'none',
   }),
   graceMs: z.int().min(0).max(DAY_MS).default(GRACE_MS_DEFAULT).meta({
-    doc: 'How long these are no problem yet: too few members after an orderly stop, a member that is slow or not ready, a service whose members are all DEGRADED, a watched Kafka that does not answer.',
+    doc: 'How long these are no problem yet: too few members after an orderly stop, a member that is slow or not ready, a service whose members are all DEGRADED, a watched Kafka that does not answer, a bus that was never reached.',
     unit: 'ms',
     range: '0 to 86400000',
     raising: 'Slower rollouts stay silent; a service that was scaled down too far is told later.',
