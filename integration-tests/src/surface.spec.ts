@@ -92,6 +92,22 @@ test('what is taken from a build is found, each by its name', async () => {
   });
 });
 
+test('after a release, what was given up since a guarded commit is still excused, and nothing else', async () => {
+  const { exceptionsFor, unexcused } = (await load('exceptions.mjs')) as {
+    exceptionsFor: (losses: string[], exceptions: object[]) => object[];
+    unexcused: (losses: string[], exceptions: object[]) => string[];
+  };
+  const before = [
+    { loss: 'a', reason: 'it was wrong' },
+    { loss: ['b', 'c'], reason: 'it was refused' },
+  ];
+  const after = exceptionsFor(['c'], before);
+  expect(after).toEqual([{ loss: 'c', reason: 'it was refused' }]);
+  expect(unexcused(['c'], after)).toEqual([]);
+  expect(unexcused(['a', 'c'], after)).toEqual(['a']);
+  expect(unexcused(['c'], before)).toEqual(['a', 'b'].map((one) => expect.stringMatching(`^${one} .*not lost`)));
+});
+
 const nothing = { losses: [], additions: [] };
 const lost = (...losses: string[]): Findings => ({ losses, additions: [] });
 const added = (...additions: string[]): Findings => ({ losses: [], additions });

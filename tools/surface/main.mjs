@@ -11,6 +11,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compare } from './compare.mjs';
+import { exceptionsFor, unexcused } from './exceptions.mjs';
 import { readSurface } from './read.mjs';
 import { fromLines, toLines } from './shapes.mjs';
 
@@ -23,19 +24,19 @@ const isRelease = (name) => VERSION.test(name) || COMMIT.test(name);
 
 const fileOf = (version) => join(releases, `surface-${version}.json`);
 
-/** The highest version, then the commits that count as released since. */
+/** The commits that count as released, then the highest version. */
 function guardedReleases() {
   const names = readdirSync(releases).flatMap((name) => /^surface-(.*)\.json$/.exec(name)?.[1] ?? []);
   const versions = names
     .filter((name) => VERSION.test(name))
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  return [...versions.slice(-1), ...names.filter((name) => COMMIT.test(name))];
+  return [...names.filter((name) => COMMIT.test(name)), ...versions.slice(-1)];
 }
 
 /** What is lost since any of the releases, and what is new since the last of them. */
 async function compareWith(names, now) {
   const found = await Promise.all(names.map(async (name) => compare(await surfaceOf(name), now)));
-  return { losses: [...new Set(found.flatMap(({ losses }) => losses))], additions: found.at(-1).additions };
+  return { losses: [...new Set(found.flatMap(({ losses }) => losses))], additions: found.at(-1)?.additions ?? [] };
 }
 
 /** One fact a line, so that a diff shows what changed. */
@@ -70,7 +71,7 @@ async function keep(version, folder) {
   console.log(`docs/releases/surface-${version}.json is written`);
 }
 
-/** Prints and clears the exceptions: the next release is compared with this one. */
+/** Prints the exceptions, and keeps those of commits: the next release is compared with them and with this one. */
 async function endExceptions(version, text) {
   if (existsSync(fileOf(version)) && readFileSync(fileOf(version), 'utf8') !== text)
     throw new Error(`${version} is released, with another surface than this folder has: ${fileOf(version)} stays`);
@@ -80,7 +81,7 @@ async function endExceptions(version, text) {
   const problems = problemsOf((await compareWith(guarded, parse(text))).losses);
   if (problems.length > 0)
     throw new Error(`nothing is written, for this is lost since ${last}:\n${listed('-', problems)}`);
-  const exceptions = JSON.parse(readFileSync(exceptionsFile, 'utf8'));
+  const exceptions = readExceptions();
   if (exceptions.length === 0) return;
   console.log(
     `Changed on purpose since ${last}:\n${listed(
@@ -90,25 +91,15 @@ async function endExceptions(version, text) {
       ),
     )}\n`,
   );
-  writeFileSync(exceptionsFile, '[]\n');
+  const commits = guarded.filter((name) => COMMIT.test(name));
+  const { losses } = await compareWith(commits, parse(text));
+  writeFileSync(exceptionsFile, `${JSON.stringify(exceptionsFor(losses, exceptions), null, 2)}\n`);
 }
 
 const listed = (mark, lines) => lines.map((line) => `  ${mark} ${line}`).join('\n');
 
-/** Losses without an exception, and exceptions that are unused or lack a reason. */
-function problemsOf(losses) {
-  const exceptions = JSON.parse(readFileSync(exceptionsFile, 'utf8')).flatMap(({ loss, reason }) =>
-    [loss].flat().map((one) => ({ loss: one, reason })),
-  );
-  const excused = exceptions.map(({ loss }) => loss);
-  return [
-    ...losses.filter((loss) => !excused.includes(loss)),
-    ...exceptions.flatMap(({ loss, reason }) => {
-      if (!losses.includes(loss)) return [`${loss} (in exceptions.json, and not lost: take it out there)`];
-      return /\w \w/.test(reason ?? '') ? [] : [`${loss} (in exceptions.json without a reason)`];
-    }),
-  ];
-}
+const readExceptions = () => JSON.parse(readFileSync(exceptionsFile, 'utf8'));
+const problemsOf = (losses) => unexcused(losses, readExceptions());
 
 async function main() {
   const args = process.argv.slice(2);
