@@ -29,7 +29,7 @@ import {
 
 const root = resolve(import.meta.dirname, '..');
 const CHANGELOG = 'CHANGELOG.md';
-const TEST_SCRIPTS = { test: ['--test'], 'test:long': ['--test', '--long'] };
+const TEST_SCRIPTS = { test: ['--test'], 'test:long': ['--test', '--long', '--rest'] };
 const SURFACE = join('tools', 'surface', 'main.mjs');
 const SURFACE_EXCEPTIONS = 'tools/surface/exceptions.json';
 const RELEASES = 'docs/releases';

@@ -34,6 +34,6 @@ export default class CountsReporter {
       files,
     };
     mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, `${this.rootDir.replaceAll(/\W+/g, '-')}.json`), JSON.stringify(counts));
+    writeFileSync(join(folder, `${this.rootDir.replaceAll(/\W+/g, '-')}-${process.pid}.json`), JSON.stringify(counts));
   }
 }

@@ -4,7 +4,8 @@
  *
  *   npm test                      everything
  *   npm test -- messaging agent   the tests of these projects only
- *   npm run test:long [-- …]      the drills that `npm test` leaves out (`*.long.spec.ts`), one at a time
+ *   npm run test:long [-- …]      the drills that `npm test` leaves out (`*.long.spec.ts`), one file at a time
+ *   npm run test:long -- --rest   those of them that have not passed on this commit's tree
  *
  * The last line is always `N passed, N failed, N skipped`; the lines before it say which tests did not run and why, and
  * which files took longest.
@@ -12,10 +13,10 @@
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { delimiter, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findServer, SERVER_ENV, SERVER_KINDS } from '@muster/test-servers';
-import { committedTree, rememberPassed } from './release/passed-tests.mjs';
+import { committedTree, hasPassed, rememberPassed } from './release/passed-tests.mjs';
 import { workspaceFolders } from './workspace.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
@@ -26,6 +27,8 @@ const isCi = !['', '0', 'false', undefined].includes(process.env.CI);
 const ALONE = '@muster/integration-tests';
 const STOP_GRACE_MS = 10_000;
 const isLong = process.argv[2] === '--long';
+const REST = '--rest';
+const isRest = isLong && process.argv.includes(REST);
 const LONG_SPEC = '.long.spec.ts';
 /** A longer step is a hang, even on a busy machine. On an idle one, all of `npm test` takes a quarter of this. */
 const STEP_MS_MAX = 60 * 60_000;
@@ -56,8 +59,12 @@ let interruptedBy = null;
 function projectsWithTests() {
   return workspaceFolders(root)
     .map((folder) => join(root, folder))
-    .filter(hasSpec)
-    .map((folder) => ({ folder, name: JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')).name }));
+    .map((folder) => ({
+      folder,
+      name: JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')).name,
+      specs: specsIn(folder).map((file) => relative(root, file)),
+    }))
+    .filter(({ specs }) => specs.length > 0);
 }
 
 function projectsCalled(words) {
@@ -72,12 +79,27 @@ function projectsCalled(words) {
   return words.length === 0 ? all : all.filter(({ name }) => words.some((word) => isCalled(name, word)));
 }
 
-function hasSpec(folder) {
-  return readdirSync(folder, { withFileTypes: true }).some((entry) =>
-    entry.isDirectory()
-      ? !['node_modules', 'dist'].includes(entry.name) && hasSpec(join(folder, entry.name))
-      : entry.name.endsWith('.spec.ts') && entry.name.endsWith(LONG_SPEC) === isLong,
-  );
+function specsIn(folder) {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const file = join(folder, entry.name);
+    if (entry.isDirectory()) return ['node_modules', 'dist'].includes(entry.name) ? [] : specsIn(file);
+    return entry.name.endsWith('.spec.ts') && entry.name.endsWith(LONG_SPEC) === isLong ? [file] : [];
+  });
+}
+
+function withoutPassed(projects) {
+  const count = (some) => some.flatMap(({ specs }) => specs).length;
+  const rest = projects
+    .map((project) => ({ ...project, specs: project.specs.filter((spec) => !hasPassed(root, spec)) }))
+    .filter(({ specs }) => specs.length > 0);
+  say(`${count(projects) - count(rest)} of ${count(projects)} files have passed in this state already`);
+  return rest;
+}
+
+/** A pass counts for a release only with all servers, and if the checkout is still at `tree`. */
+function remember(what, tree) {
+  const isWhole = interruptedBy === null && servers.every((server) => server.found);
+  if (isWhole && tree !== null && committedTree(root) === tree) rememberPassed(root, what, tree);
 }
 
 /** Runs a step in its own process group, so that its children can be stopped too. Resolves with its success. */
@@ -152,16 +174,28 @@ function tellServers() {
   }
 }
 
-async function runTests(projects) {
+async function runTests(projects, tree) {
   rmSync(results, { recursive: true, force: true });
   mkdirSync(results, { recursive: true });
   const reporters = ['--reporters=default', `--reporters=${join(root, 'tools', 'test-reporter.mjs')}`];
-  const how = ['--skip-nx-cache', '--outputStyle=stream-without-prefixes', '--', ...reporters];
-  const run = (title, names, parallel) =>
-    step(title, [nx, 'run-many', '-t', 'test', '-p', names.join(','), `--parallel=${parallel}`, ...how]);
+  const how = ['--skip-nx-cache', '--outputStyle=stream-without-prefixes', '--'];
+  const run = (title, names, parallel, files = []) =>
+    step(title, [
+      nx,
+      'run-many',
+      '-t',
+      'test',
+      '-p',
+      names.join(','),
+      `--parallel=${parallel}`,
+      ...how,
+      ...files,
+      ...reporters,
+    ]);
   const names = projects.map((project) => project.name);
   if (isLong) {
-    for (const name of names) await run(`long tests of ${name}`, [name], 1);
+    for (const { name, specs } of projects)
+      for (const spec of specs) if (await run(spec, [name], 1, [join(root, spec)])) remember(spec, tree);
     return;
   }
   const together = names.filter((name) => name !== ALONE);
@@ -170,13 +204,13 @@ async function runTests(projects) {
   if (names.includes(ALONE)) await run('integration tests', [ALONE], 1);
 }
 
-/** The counts of each project. A project without counts did not finish, which is a failure. */
+/** The counts of each run of jest. A project without counts did not finish, which is a failure. */
 function collect(projects) {
   const files = readdirSync(results).map((name) => JSON.parse(readFileSync(join(results, name), 'utf8')));
-  return projects.map(({ folder, name }) => ({
-    name,
-    ...(files.find((file) => file.rootDir === folder) ?? { passed: 0, failed: 1, skipped: [], isLost: true }),
-  }));
+  return projects.flatMap(({ folder, name }) => {
+    const runs = files.filter((file) => file.rootDir === folder).map((run) => ({ name, ...run }));
+    return runs.length > 0 ? runs : [{ name, passed: 0, failed: 1, skipped: [], isLost: true }];
+  });
 }
 
 function tellSkipped(counts) {
@@ -227,9 +261,9 @@ function summarise(projects) {
 }
 
 async function main() {
-  const wanted = process.argv.slice(isLong ? 3 : 2);
-  const projects = projectsCalled(wanted);
-  const tree = wanted.length === 0 ? committedTree(root) : null;
+  const wanted = process.argv.slice(isLong ? 3 : 2).filter((word) => !isRest || word !== REST);
+  const projects = isRest ? withoutPassed(projectsCalled(wanted)) : projectsCalled(wanted);
+  const tree = committedTree(root);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt(signal));
   const search = Promise.all(SERVER_KINDS.map(lookFor));
   if (wanted.length === 0 && !isLong) {
@@ -260,15 +294,13 @@ async function main() {
   try {
     if (interruptedBy === null) {
       tellServers();
-      await runTests(projects);
+      await runTests(projects, tree);
     }
   } finally {
     await Promise.all(servers.map((server) => (server.found ? server.stop() : undefined)));
   }
   process.exitCode = interruptedBy === null ? summarise(projects) : 130;
-  const isWhole = process.exitCode === 0 && servers.every((server) => server.found);
-  if (isWhole && tree !== null && committedTree(root) === tree)
-    rememberPassed(root, isLong ? 'test:long' : 'test', tree);
+  if (process.exitCode === 0 && wanted.length === 0) remember(isLong ? 'test:long' : 'test', tree);
 }
 
 await main().catch((error) => {

@@ -17,7 +17,7 @@ export function committedTree(root) {
   return git('rev-parse', 'HEAD^{tree}').stdout.trim();
 }
 
-/** `kind` is the npm script, such as `test:long`. */
+/** `kind` is the npm script, such as `test:long`, or the path of one long test. */
 export function rememberPassed(root, kind, tree) {
   const file = fileOf(root);
   mkdirSync(dirname(file), { recursive: true });
