@@ -168,3 +168,11 @@ describe('the file', () => {
     expect(() => read(`members:\n${entry}`, false)).toThrow('line 2: coordinators do not check tcp://db:5432');
   });
 });
+
+test('a request waits while the group is being founded', async () => {
+  const leader = await trio.leader();
+  let askedCount = 0;
+  leader.group.isBeginning = () => ++askedCount <= 3;
+  expect(await post(leader, 'deregister', { nodeId: 'nobody' })).toMatchObject({ code: 'REGISTRATION_UNKNOWN' });
+  expect(askedCount).toBe(4);
+});

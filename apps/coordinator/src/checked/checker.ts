@@ -1,5 +1,5 @@
 /** Runs the checks of all checked members, and gives their readings to detection. `@muster/checks` plans them. */
-import { type CheckOrder, CheckWatch, type Question } from '@muster/checks';
+import { type CheckOrder, CheckWatch, isLost, type Question } from '@muster/checks';
 import { type CheckOutcome, type CheckSeen, isLive } from '@muster/contracts';
 import { TICK_MS } from '@muster/evidence';
 import type { CheckTarget } from '@muster/prober';
@@ -126,7 +126,7 @@ export class Checker {
     this.results.inc({ result: outcome.result });
     const nowMs = clock.nowMs();
     const wasAway = startedMs < this.resumedMs || nowMs - this.tickedMs > PAUSE_MS;
-    const isDoubtful = wasAway && (outcome.result === 'silent' || outcome.result === 'stalled');
+    const isDoubtful = wasAway && isLost(outcome);
     if (this.watch.finish(order, isDoubtful ? null : outcome, nowMs)) this.tell(order.nodeId);
     else if (!isDoubtful) this.begin(order.nodeId);
     this.ask(order.nodeId);

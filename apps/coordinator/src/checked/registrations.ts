@@ -14,7 +14,6 @@ import { Inject, Injectable } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
 import type { CoordinatorConfig } from '../config.js';
 import { AtLeader, NotNow } from '../leader/at-leader.js';
-import { RAFT_CONTROL, type RaftControl } from '../leader/raft-control.js';
 import { type Clock, CLOCK } from '../time/clock.js';
 import { whyInadmissible } from './admissible.js';
 import { Checker } from './checker.js';
@@ -34,7 +33,6 @@ export class Registrations implements Registrar {
     private readonly atLeader: AtLeader,
     private readonly access: Access,
     private readonly reach: Reach,
-    @Inject(RAFT_CONTROL) private readonly raft: Pick<RaftControl, 'isBeginning'>,
     @Inject(SERVICE_CONFIG) private readonly config: CoordinatorConfig,
     @Inject(CLOCK) private readonly clock: Pick<Clock, 'nowUnixMs'>,
   ) {}
@@ -43,7 +41,7 @@ export class Registrations implements Registrar {
     const { authorization } = request.headers;
     if (action.kind === 'report' && action.body.isRelayed === true) return this.report(action.body, authorization);
     return this.atLeader.perform(request, () => {
-      if (this.raft.isBeginning()) throw new NotNow('the group is being founded');
+      this.atLeader.requireFounded();
       if (!this.cluster.mandate().isLeader) throw new NotNow('this coordinator has not caught up with the log yet');
       return this.asLeader(action, authorization);
     });

@@ -83,6 +83,11 @@ export class AtLeader {
     });
   }
 
+  /** For a local handler that needs a newer state version: a new group reaches it a moment after its first election. */
+  requireFounded(): void {
+    if (this.raft.isBeginning()) throw new NotNow('the group is being founded');
+  }
+
   /** Resolves with a locally applied index. A read after that includes every change acknowledged before the call. */
   readIndex(request: ClusterRequest): Promise<number> {
     return this.counted(async () => {

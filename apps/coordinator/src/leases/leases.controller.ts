@@ -49,7 +49,7 @@ export class LeasesController {
     const { cluster, leases } = this;
     const asked = this.allowed(request, leaseRequestSchema);
     const answer = await this.atLeader.perform(request, async () => {
-      if (this.raft.isBeginning()) throw new NotNow('the group is being founded');
+      this.atLeader.requireFounded();
       const hindrance = cluster.mandate().isLeader ? cluster.hindranceToLeases : null;
       if (hindrance !== null) throw new AppError('RAFT_REFUSED', hindrance, { statusCode: 409 });
       const results = await leases.keeper.perform(asked);

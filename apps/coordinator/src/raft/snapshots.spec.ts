@@ -4,7 +4,8 @@ import type { ClusterRequest } from '@muster/cluster-api';
 import { SAVED_STATE_FORMAT } from '@muster/contracts';
 import { type Command, Membership, type MembershipSnapshot, membershipRules } from '@muster/membership';
 import { Access } from '@muster/service-host';
-import { type AtLeader, NotNow } from '../leader/at-leader.js';
+import { Registry } from 'prom-client';
+import { AtLeader, NotNow } from '../leader/at-leader.js';
 import type { RaftControl } from '../leader/raft-control.js';
 import { Operators } from './operators.js';
 import { faultOf } from './restorable-state.js';
@@ -56,9 +57,11 @@ function restore(state: MembershipSnapshot, isBeginning = false): Promise<unknow
     saved: () => state,
     restoreAll: () => Promise.resolve({ kind: 'applied', index: 9, term: 2, outcome: { kind: 'rejected' } }),
   };
-  const here = { perform: (_: ClusterRequest, local: () => unknown) => local() } as unknown as AtLeader;
+  const raft = { isBeginning: () => isBeginning } as RaftControl;
+  const here = new AtLeader({ raft, metrics: new Registry() });
+  here.perform = async (_, local) => local();
   const snapshots = new Snapshots(
-    { isBeginning: () => isBeginning } as RaftControl,
+    raft,
     source,
     here,
     new Operators({ secrets: [SECRET] }, new Access({ tokens: () => null })),

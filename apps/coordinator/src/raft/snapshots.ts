@@ -99,7 +99,7 @@ export class Snapshots {
 
   private requireVersion(version: number): void {
     if (version <= this.source.stateVersion) return;
-    if (this.raft.isBeginning()) throw new NotNow('the group is being founded');
+    this.atLeader.requireFounded();
     throw new AppError(
       'RAFT_REFUSED',
       `the snapshot has a state of version ${version}, and that of this group has version ${this.source.stateVersion}: nothing was restored. Raise it first, with \`muster raft upgrade\``,

@@ -98,4 +98,5 @@ export class CheckState {
   }
 }
 
-const isLost = ({ result }: CheckOutcome): boolean => result === 'silent' || result === 'stalled';
+/** No answer came, which may be the fault of the one who asked. */
+export const isLost = ({ result }: CheckOutcome): boolean => result === 'silent' || result === 'stalled';

@@ -1,3 +1,4 @@
+export { isLost } from './check-state.js';
 export { type CheckOrder, CheckWatch, type Question } from './check-watch.js';
 export { FILE, type FileChange, fileChanges, isListed } from './file-members.js';
 export { findRegistered, type Found } from './lookup.js';
