@@ -127,16 +127,9 @@ export class Coordinator {
     );
     parts.credentials.follow(group);
     log.use(group);
-    return new Coordinator(
-      parts,
-      state,
-      new Cluster(
-        { name: config.cluster.name, founding: () => group.status().clusterId, nodeId, rules, logger },
-        state,
-        log,
-      ),
-      group,
-    );
+    const ofGroup = { founding: () => group.status().clusterId, isBeginning: () => group.isBeginning() };
+    const cluster = new Cluster({ name: config.cluster.name, ...ofGroup, nodeId, rules, logger }, state, log);
+    return new Coordinator(parts, state, cluster, group);
   }
 
   private constructor(

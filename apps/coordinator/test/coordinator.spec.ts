@@ -13,6 +13,7 @@ import {
   isMemberEvent,
   memberStatusViewSchema,
   pastEventsSchema,
+  type RaftStatus,
   watchMessageSchema,
 } from '@muster/contracts';
 import { eventually } from '@muster/testing';
@@ -323,6 +324,11 @@ test('the event stream resumes where a reader left off, and the same events come
 test('past events go back from the newest, the last hour is counted, and the coordinators are told', async () => {
   const { bus, until, json } = await start();
   await until('c1', 'HEALTHY');
+  await eventually(
+    'the new group has the state version whose events name services',
+    () => json('/raft/status'),
+    ({ body }) => ((body as RaftStatus).stateVersion ?? 1) >= 3,
+  );
   const node = beating({ nodeId: 'n1' }, overBus(bus));
   await until('n1', 'HEALTHY');
   await node.stop();

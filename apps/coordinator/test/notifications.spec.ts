@@ -113,6 +113,13 @@ test('429 is heeded and retried with the same id; a redirect is not followed; no
   expect(JSON.stringify([trial, await problemsAt(coordinator.url), metrics])).not.toContain('T0PSECRET');
 });
 
+test('a mute that arrives with the first election waits for the version of the new group', async () => {
+  const { postTo } = await start();
+  const mute = () => postTo('/cluster/problems/mute', { key: 'service/mail', forMs: 60_000 });
+  const first = await eventually('a leader answers', mute, ({ code }) => code !== 503);
+  expect(first).toMatchObject({ code: 200, body: { mute: { key: 'service/mail' } } });
+});
+
 test('a bus that starts later than the coordinator has the time of grace, and one that was up has 5 s', async () => {
   const bus = new MemoryBus();
   const statusOf = bus.status.bind(bus);

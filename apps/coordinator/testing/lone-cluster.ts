@@ -19,6 +19,7 @@ export interface LoneOptions {
   readonly logger?: Logger;
   /** What an earlier one had agreed on. */
   readonly state?: MembershipSnapshot;
+  readonly isBeginning?: () => boolean;
 }
 
 export function loneCluster({
@@ -27,6 +28,7 @@ export function loneCluster({
   rules = membershipRules({ stabilisationMs: 1 }),
   logger = quiet,
   state,
+  isBeginning = () => false,
 }: LoneOptions = {}) {
   const agreed = new AgreedState(rules, logger);
   const log = new LoneLog<AgreedCommand, Outcome>(nodeId, agreed);
@@ -36,5 +38,5 @@ export function loneCluster({
     log.lead({ isLeader: true, term: state.term + 1 });
   }
   agreed.caughtUp();
-  return { cluster: new Cluster({ name, nodeId, rules, logger }, agreed, log), log, agreed };
+  return { cluster: new Cluster({ name, nodeId, rules, logger, isBeginning }, agreed, log), log, agreed };
 }

@@ -51,6 +51,18 @@ test('all changes of an entry are told at once, in their order; an entry that ch
   expect(told).toEqual([['a'], ['b', 'c']]);
 });
 
+test('a group that is being founded takes what holds already, and asks for patience with the rest', async () => {
+  const { cluster } = loneCluster({ isBeginning: () => true });
+  expect(await cluster.propose(joins('a'))).toMatchObject({ kind: 'applied' });
+  const reason = 'the group is being founded';
+  expect(await cluster.propose({ ...about, kind: 'forget', nodeId: 'a' })).toEqual({
+    kind: 'unavailable',
+    code: 'busy',
+    reason,
+  });
+  expect(cluster.hindranceToLeases).toBe(reason);
+});
+
 test('a command that does not hold yet is not even proposed, and the reason names the way to have it', async () => {
   // As if it had come with the newest version.
   const table = HOLDS_FROM as Record<string, number>;

@@ -29,11 +29,16 @@ export interface ClusterOptions {
   readonly name: string;
   /** The id of the Raft group; null before it is founded, and by default. */
   readonly founding?: () => string | null;
+  /** Whether the group is new, and still raises its state version by itself. Default: no. */
+  readonly isBeginning?: () => boolean;
   readonly nodeId: string;
   /** The rules from this coordinator's settings. */
   readonly rules: MembershipRules;
   readonly logger: Logger;
 }
+
+/** Why a new group cannot do yet what needs a later state version. No operator has to act. */
+export const BEING_FOUNDED = 'the group is being founded';
 
 export class Cluster {
   private foundingKnown: string | null = null;
@@ -78,11 +83,14 @@ export class Cluster {
   /** Null if the state version allows leases. */
   get hindranceToLeases(): string | null {
     if (this.stateVersion >= LEASES_FROM) return null;
+    if (this.isBeginning) return BEING_FOUNDED;
     return `leases need version ${LEASES_FROM} of the agreed state, which has version ${this.stateVersion}: let all coordinators run the new release, then \`muster raft upgrade\``;
   }
 
   propose(command: AgreedCommand, options?: ProposeOptions<AgreedCommand>): Promise<Proposed<AgreedOutcome>> {
     const reason = this.hindranceTo(command);
+    if (reason !== null && this.isBeginning)
+      return Promise.resolve({ kind: 'unavailable', code: 'busy', reason: BEING_FOUNDED });
     if (reason !== null) return Promise.resolve({ kind: 'unavailable', code: 'refused', reason });
     const propose = (): Promise<Proposed<AgreedOutcome>> => this.log.propose(command, options);
     return this.state.traces?.commit(command, propose) ?? propose();
@@ -153,6 +161,10 @@ export class Cluster {
 
   close(): Promise<void> {
     return this.log.close();
+  }
+
+  private get isBeginning(): boolean {
+    return this.options.isBeginning?.() ?? false;
   }
 
   private hindranceTo(command: AgreedCommand): string | null {

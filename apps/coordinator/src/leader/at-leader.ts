@@ -7,6 +7,7 @@ import { FORWARDED_HEADER, NONCE_HEADER, READ_HEADERS, SIGNATURE_HEADER, SPEAKS_
 import type { ClientTls } from '@muster/net';
 import { AppError } from '@muster/service-host';
 import { Counter, Gauge, type Registry } from 'prom-client';
+import { BEING_FOUNDED } from '../agreement/cluster.js';
 import { passOn, type Passed } from '../connections/leader-client.js';
 import { type LeaderAddress, type RaftControl, unavailability } from './raft-control.js';
 
@@ -85,7 +86,7 @@ export class AtLeader {
 
   /** For a local handler that needs a newer state version: a new group reaches it a moment after its first election. */
   requireFounded(): void {
-    if (this.raft.isBeginning()) throw new NotNow('the group is being founded');
+    if (this.raft.isBeginning()) throw new NotNow(BEING_FOUNDED);
   }
 
   /** Resolves with a locally applied index. A read after that includes every change acknowledged before the call. */

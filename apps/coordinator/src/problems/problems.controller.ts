@@ -44,7 +44,10 @@ export class ProblemsController {
   private async setMute(key: string, forMs: number, reason: string): Promise<MuteResult> {
     const { agreed, leads } = this.watch;
     if (!leads) throw new NotNow('this coordinator has not caught up with the log yet');
-    if (!this.cluster.hasBook) throw refused('mutes need version 3 of the agreed state: run `muster raft upgrade`');
+    if (!this.cluster.hasBook) {
+      this.atLeader.requireFounded();
+      throw refused('mutes need version 3 of the agreed state: run `muster raft upgrade`');
+    }
     if (forMs > 0 && agreed.book.mutes.filter((one) => one.key !== key).length >= MUTES_MAX)
       throw refused(`${MUTES_MAX} keys are muted already: end one of these mutes first`);
     const mute = forMs === 0 ? null : { key, untilUnixMs: this.clock.nowUnixMs() + forMs, reason };
