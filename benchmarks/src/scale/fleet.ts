@@ -20,7 +20,7 @@ export interface FleetSetup {
   readonly count: number;
   readonly busUrl: string;
   readonly coordinators: readonly string[];
-  /** The coordinators whose lanes are checked; the other lanes are only held open. */
+  /** The coordinators whose lanes are checked; the other lanes are only kept from being cut as idle. */
   readonly checked: readonly string[];
   readonly compact: boolean;
 }
@@ -29,6 +29,8 @@ const INTERVAL_MS = 1000;
 /** The members beat in this many groups, spread over the interval. */
 const GROUPS = 5;
 const LANE_CHECK_BEATS = 6;
+/** A multiple of that. Coordinators cut a lane that has been idle for three minutes. */
+const KEEP_LANE_BEATS = 120;
 const DIALS_AT_ONCE = 50;
 const UPGRADE = `GET ${LANE_PATH} HTTP/1.1\r\nHost: fleet\r\nConnection: Upgrade\r\nUpgrade: ${LANE_PROTOCOL}\r\n\r\n`;
 
@@ -70,7 +72,8 @@ function beatGroup(turn: number): void {
       const beat: Beat = Object.assign(beatOf(position, seq, INTERVAL_MS), own);
       if ((at + seq) % LANE_CHECK_BEATS === 0) {
         const line = lineOf({ kind: 'beat', beat });
-        for (const lane of checked.map((url) => lanes.get(url))) if (lane?.readable === true) lane.write(line);
+        const urls = (at + seq) % KEEP_LANE_BEATS === 0 ? coordinators : checked;
+        for (const lane of urls.map((url) => lanes.get(url))) if (lane?.readable === true) lane.write(line);
       }
       return { key: beat.nodeId, value: compact ? encodeCompactBeat(beat) : encodeBeat(beat) };
     });
