@@ -26,6 +26,7 @@ import {
   CRASH_BATCH_MS_MAX,
   CRASH_BATCH_MS_MIN,
   DEAF_MS,
+  INVESTIGATIONS_BEHIND_MAX,
   PROBER_LATE_MS_MAX,
 } from './policy.js';
 import { ProbePlan } from './probe-plan.js';
@@ -324,8 +325,7 @@ export class Facts {
     for (const nodeId of late) {
       const node = this.investigations.has(nodeId) ? undefined : this.nodes.get(nodeId);
       if (node === undefined) continue;
-      // If we are behind with reading, only a node past its deadline is worth an investigation.
-      if (this.reception.isBehind(node, nowMs) && detectors.stage(nodeId, nowMs) === 'late') passedOver += 1;
+      if (this.reception.isBehind(node, nowMs) && !this.isWorthInvestigatingBehind(node, nowMs)) passedOver += 1;
       else if (this.isWatched(nodeId)) this.investigations.begin(nodeId, node.incarnation, nowMs);
     }
     return this.investigations.startReview(nowMs, passedOver).flatMap((nodeId) => this.nodes.get(nodeId) ?? []);
@@ -404,6 +404,17 @@ export class Facts {
     node.stallCountsFromMs = nowMs;
     if (node.suspectedAtMs !== Infinity)
       node.suspectedAtMs = nowMs + (this.nodes.detectors.rhythm(nodeId)?.suspectAfterMs ?? 0);
+  }
+
+  /**
+   * While we are behind with reading, nobody is probed, and only a node past its deadline is worth an investigation.
+   * Among hundreds it must also have missed a heartbeat that we would have read: we need the time to catch up.
+   */
+  private isWorthInvestigatingBehind(node: NodeFacts, nowMs: number): boolean {
+    const { detectors } = this.nodes;
+    if (detectors.stage(node.nodeId, nowMs) === 'late') return false;
+    if (this.investigations.size < INVESTIGATIONS_BEHIND_MAX) return true;
+    return this.reception.wouldReceive(node, detectors.missedAtMs(node.nodeId), nowMs);
   }
 
   private isWatched(nodeId: string): boolean {

@@ -30,11 +30,16 @@ test('who is proven gone is thought about at each look, because they wait for ea
 test('with thousands of questions looks are a quarter of a second apart, whatever comes in between', () => {
   const questions = many(5000);
   questions.startReview(1000);
-  for (let nowMs = 1001; nowMs < 1250; nowMs += 10) {
+  for (let nowMs = 1001; nowMs < 1255; nowMs += 10) {
     questions.noLaterThan(nowMs);
-    expect(questions.nextMs(Infinity, nowMs)).toBe(1250);
+    expect(questions.nextMs(Infinity, nowMs)).toBe(1255);
   }
   expect(questions.nextMs(Infinity, 1300)).toBe(1300);
+});
+
+test('each tick reviews the investigations, and every second one if there are ten thousand', () => {
+  expect([0, 1, 4000].map((count) => many(count).isReviewedAtTick(1))).toEqual([false, true, true]);
+  expect([250, 500].map((nowMs) => many(10_000).isReviewedAtTick(nowMs))).toEqual([false, true]);
 });
 
 test('with one question a deadline is kept to the millisecond', () => {
@@ -54,7 +59,7 @@ test('a question about a new life closes that about the old one', () => {
 test('thousands that are late because we are behind slow reviews down, so that we can catch up', () => {
   const investigations = new Investigations();
   investigations.startReview(1000, 5000);
-  expect(investigations.nextMs(1010, 1001)).toBe(1250);
-  investigations.startReview(1250);
-  expect(investigations.nextMs(1260, 1251)).toBe(1260);
+  expect(investigations.nextMs(1010, 1001)).toBe(1255);
+  investigations.startReview(1255);
+  expect(investigations.nextMs(1265, 1256)).toBe(1265);
 });

@@ -11,6 +11,7 @@ import {
   REVIEWS_APART_MS_EACH,
   REVIEWS_APART_MS_MAX,
   REVIEWS_APART_MS_MIN,
+  TICK_MS,
 } from './policy.js';
 
 export class Investigations {
@@ -86,8 +87,16 @@ export class Investigations {
 
   /** When to review next, if anything else changes at `elseMs`. */
   nextMs(elseMs: number, nowMs: number): number {
+    return Math.max(Math.min(this.nextAtMs, elseMs), this.reviewedAtMs + this.apartMs, nowMs);
+  }
+
+  /** Whether a tick reviews them. Not if they are so many that reviews must be further apart than ticks. */
+  isReviewedAtTick(nowMs: number): boolean {
+    return this.open.size > 0 && (this.apartMs <= TICK_MS || nowMs >= this.reviewedAtMs + this.apartMs);
+  }
+
+  private get apartMs(): number {
     const visited = this.open.size + this.passedOver;
-    const apartMs = Math.min(REVIEWS_APART_MS_MAX, REVIEWS_APART_MS_MIN + REVIEWS_APART_MS_EACH * visited);
-    return Math.max(Math.min(this.nextAtMs, elseMs), this.reviewedAtMs + apartMs, nowMs);
+    return Math.min(REVIEWS_APART_MS_MAX, REVIEWS_APART_MS_MIN + REVIEWS_APART_MS_EACH * visited);
   }
 }

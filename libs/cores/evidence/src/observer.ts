@@ -244,9 +244,9 @@ export class Observer {
 
   private tick(now: Now): void {
     for (const unobserved of this.facts.checkLanes(now.ms)) this.noteUnobserved(unobserved);
-    // The alarm finds late members. Those under investigation are reviewed at every tick as well.
+    // The alarm finds late members. Those under investigation are reviewed at ticks as well.
     this.brakes.isGrowing = true;
-    if (this.facts.investigations.size > 0) this.review(now);
+    if (this.facts.investigations.isReviewedAtTick(now.ms)) this.review(now);
     if (now.ms - this.adoptedAtMs >= ADOPT_EVERY_MS) this.reviewChecked(now);
     this.brakes.isGrowing = false;
     this.effects.push(...this.facts.firstProbes(now.ms));

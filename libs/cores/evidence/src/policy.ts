@@ -137,7 +137,9 @@ export const REVIEW_MS_MAX = 1000;
 /** Time between two reviews: with few investigations, for each one more, and at most. Milliseconds. */
 export const REVIEWS_APART_MS_MIN = 5;
 export const REVIEWS_APART_MS_EACH = 0.05;
-export const REVIEWS_APART_MS_MAX = 250;
+export const REVIEWS_APART_MS_MAX = 500;
+/** While we are behind with reading, no more than this many are opened that cannot lead to a verdict. Count. */
+export const INVESTIGATIONS_BEHIND_MAX = 256;
 
 // ---- Many at once ----
 

@@ -1,5 +1,6 @@
 /** What our own pauses, and a bus that brings nothing, do to verdicts by silence. */
 import { settled, until } from '../testing/settled.js';
+import { INVESTIGATIONS_BEHIND_MAX } from './policy.js';
 
 test('a lost beat of our own excuses nobody: it is no two seconds that we did not look', () => {
   const world = settled({ nodes: 1, partitions: 1 });
@@ -84,4 +85,28 @@ test('who is late because we are behind with reading is not asked why', () => {
   expect(world.effects.filter((effect) => effect.kind === 'probe')).toEqual([]);
   world.runUntil(fromMs + 30_000);
   expect(world.commits).toEqual([]);
+});
+
+test('of hundreds that are overdue because we fall further behind only some are investigated, and one that is gone is found', () => {
+  const world = settled({ nodes: 400 });
+  world.busLagMs = 1400;
+  world.runUntil(world.nowMs + 10_000);
+  const fromMs = world.nowMs;
+  world.loses = (_, nowMs) => nowMs < fromMs + 6000;
+  world.set('n400', 'gone');
+  world.runUntil(fromMs + 5900);
+  expect(world.observer.load.questions).toBe(INVESTIGATIONS_BEHIND_MAX);
+  world.busLagMs = 0;
+  expect(until(world, 'n400', 'DOWN', 10_000)).toBeLessThanOrEqual(6000);
+  expect(world.commits.flat().filter((change) => !change.includes('n400'))).toEqual([]);
+});
+
+test('while we stay behind, all are suspected whose beats we would have read, however many they are', () => {
+  const world = settled({ nodes: 400, addressed: false });
+  world.busLagMs = 1400;
+  world.runUntil(world.nowMs + 10_000);
+  const gone = [...world.nodes.keys()].slice(0, 300);
+  for (const nodeId of gone) world.set(nodeId, 'gone');
+  world.runUntil(world.nowMs + 8000);
+  expect([...world.nodes.keys()].filter((nodeId) => world.status(nodeId) !== 'HEALTHY')).toEqual(gone);
 });

@@ -65,6 +65,8 @@ export class World {
   readonly lines: string[] = [];
   readonly effects: Effect[] = [];
   isBusUp = true;
+  /** How much later than usual every beat on the bus is read. Milliseconds. */
+  busLagMs = 0;
   showsProbes = false;
   /** Nodes whose ports refuse whatever they do. */
   readonly refuses = new Set<string>();
@@ -413,7 +415,9 @@ export class World {
 
   private publish(beat: Beat, partition: number): void {
     if (!this.isBusUp || this.loses(beat, this.nowMs)) return;
-    this.after(BUS_MS, () => this.step({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'bus', partition }));
+    this.after(BUS_MS + this.busLagMs, () =>
+      this.step({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'bus', partition }),
+    );
   }
 
   private lagOf(node: Node): number {

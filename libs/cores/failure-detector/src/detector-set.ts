@@ -232,6 +232,12 @@ export class DetectorSet {
     };
   }
 
+  /** When its observed silence has lasted for longer than a beat should take; Infinity if it is not watched. */
+  missedAtMs(nodeId: string): number {
+    const slot = this.slotOf(nodeId);
+    return slot === undefined ? Infinity : this.columns[slot * STRIDE + OBSERVED]! + this.rhythms.lateAfterMs(slot);
+  }
+
   /** The estimated extra delay of the node's last beat. Milliseconds; 0 for a node that is not watched. */
   underwayMs(nodeId: string): number {
     const slot = this.slotOf(nodeId);
