@@ -123,7 +123,8 @@ test('a mute that arrives with the first election waits for the version of the n
 test('a bus that starts later than the coordinator has the time of grace, and one that was up has 5 s', async () => {
   const bus = new MemoryBus();
   const statusOf = bus.status.bind(bus);
-  bus.status = () => ({ ...statusOf(), sinceUnixMs: Date.now() - 10_000 });
+  let wasUp = false;
+  bus.status = () => ({ ...statusOf(), sinceUnixMs: Date.now() - 10_000, wasUp });
   bus.take();
   await start(bus, {
     ...QUICK,
@@ -139,6 +140,7 @@ test('a bus that starts later than the coordinator has the time of grace, and on
   bus.giveBack();
   await looked();
   expect(inbox.at(HOOK)).toEqual([]);
+  wasUp = true;
   bus.take();
   await until('the outage is told', () => inbox.at(HOOK)[0]);
   expect(changesIn(inbox.at(HOOK))).toEqual(['opened cluster/bus']);

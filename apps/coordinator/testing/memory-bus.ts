@@ -81,7 +81,7 @@ export class MemoryBus implements MessageBus {
   }
 
   status(): BusStatus {
-    return { state: this.isUp ? 'up' : 'down', detail: this.isUp ? '' : 'taken away', sinceUnixMs: 0 };
+    return { state: this.isUp ? 'up' : 'down', detail: this.isUp ? '' : 'taken away', sinceUnixMs: 0, wasUp: true };
   }
 
   close(): Promise<void> {

@@ -17,10 +17,10 @@ export interface Sources {
 
 export function factsOf(
   { cluster, raft, groups, bus, settings }: Sources,
-  { sinceUnixMs, nowUnixMs, wasBusUp }: Pick<Facts, 'sinceUnixMs' | 'nowUnixMs'> & { readonly wasBusUp: boolean },
+  { sinceUnixMs, nowUnixMs }: Pick<Facts, 'sinceUnixMs' | 'nowUnixMs'>,
 ): Facts {
   const { membership } = cluster;
-  const { state, detail, sinceUnixMs: awaySinceUnixMs } = bus.status();
+  const { state, detail, sinceUnixMs: awaySinceUnixMs, wasUp = false } = bus.status();
   const members = Array.from(membership.all(), ({ record, failuresUnixMs }) =>
     record.status === 'JOINING' ? { ...record, failedAtUnixMs: failuresUnixMs.at(-1) } : record,
   );
@@ -33,8 +33,7 @@ export function factsOf(
     kafkas: groups.kafkas.flatMap(({ name, judge, silentSinceUnixMs }) =>
       silentSinceUnixMs === null ? [] : [{ name, detail: judge.problem, sinceUnixMs: silentSinceUnixMs }],
     ),
-    bus:
-      state === 'up' ? null : { detail, sinceUnixMs: awaySinceUnixMs, wasUp: wasBusUp, isKafka: bus.kind === 'kafka' },
+    bus: state === 'up' ? null : { detail, sinceUnixMs: awaySinceUnixMs, wasUp, isKafka: bus.kind === 'kafka' },
     minMembers: { coordinator: raft.status().peers.filter(({ voter }) => voter).length, ...settings.minMembers },
     graceMs: settings.graceMs,
   };

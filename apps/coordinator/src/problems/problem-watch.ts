@@ -40,8 +40,6 @@ export class ProblemWatch {
   private readonly alive: readonly AliveCalls[];
   private readonly startedUnixMs: number;
   private leadsSinceUnixMs: number;
-  /** The state of the bus does not tell: it is `down` after the first failed attempt, too. */
-  private wasBusUp = false;
   private timer: { cancel(): void } | null = null;
   private readonly errors = new LogThrottle();
 
@@ -120,11 +118,10 @@ export class ProblemWatch {
 
   private async look(): Promise<void> {
     const nowUnixMs = this.options.clock.nowUnixMs();
-    this.wasBusUp ||= this.options.bus.status().state === 'up';
     await this.alone.take({ found: this.lasting(nowUnixMs), unknown: new Set(), covering: new Map() }, nowUnixMs);
     if (this.leads) {
       for (const calls of this.alive) calls.look();
-      const facts = factsOf(this.options, { sinceUnixMs: this.leadsSinceUnixMs, nowUnixMs, wasBusUp: this.wasBusUp });
+      const facts = factsOf(this.options, { sinceUnixMs: this.leadsSinceUnixMs, nowUnixMs });
       await this.agreed.take(find(facts, openKeys(this.agreed.book)), nowUnixMs);
     }
     if (this.timer === null) return;

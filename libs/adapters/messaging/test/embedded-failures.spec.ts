@@ -92,7 +92,7 @@ describe('an embedded broker in a process of its own', () => {
     await until('it is read', () => seen.length === 1);
     await broker.kill();
     await until('the client knows', () => bus.status().state === 'down');
-    expect(bus.status().detail).not.toBe('');
+    expect(bus.status()).toMatchObject({ detail: expect.stringMatching(/./), wasUp: true });
     const startMs = performance.now();
     expect(await failureOf(bus.publish(TOPIC.name, [{ key: 'k', value: text('lost') }]))).toMatchObject({
       code: 'BUS_DOWN',

@@ -80,6 +80,7 @@ describe('a bus on Kafka', () => {
       () => bus.status().detail,
       (detail) => detail.includes('ECONNREFUSED'),
     );
+    expect(bus.status().wasUp).toBe(false);
     const patient = connect(port, 30_000);
     await until('the patient one knows as well', () => patient.status().state === 'down');
     const startMs = performance.now();
@@ -178,7 +179,9 @@ describe('a bus on Kafka', () => {
     await bus.publish(topic.name, [{ key: 'k', value: text('first') }]);
     await reader.ready;
     await until('the record is read', () => seen.length === 1);
+    expect(bus.status().wasUp).toBe(false);
     await bus.close();
+    expect(bus.status()).toMatchObject({ state: 'down', wasUp: true });
     await door.close();
   });
 });

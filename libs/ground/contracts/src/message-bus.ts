@@ -109,6 +109,8 @@ export interface BusStatus {
   /** Why, when down; empty otherwise. */
   readonly detail: string;
   readonly sinceUnixMs: number;
+  /** Whether it was up at some time before this state began. A bus is `down` after its first failed attempt, too. */
+  readonly wasUp?: boolean;
   /** Absent when nothing is refused. A refusal ends when the same is tried again and works. */
   readonly refusals?: readonly BusRefusal[];
 }

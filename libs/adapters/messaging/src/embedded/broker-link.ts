@@ -8,6 +8,7 @@ import { type BackOff, jitteredBackOffMs, messageOf, systemTimers } from '@muste
 import { BusError, type BusErrorCode, type BusStatus } from '@muster/contracts';
 import type { BusSettings } from '../shared/options.js';
 import { Signal } from '../shared/signal.js';
+import { statusAfter } from '../shared/status.js';
 import { encodeFrame, type Frame, FrameReader } from './frames.js';
 import { ANSWER, FRAME_BYTES_MAX, PROTOCOL_VERSION, REQUEST, type RequestKind } from './protocol.js';
 import { socketAddress } from './socket-address.js';
@@ -170,8 +171,7 @@ export class BrokerLink {
   }
 
   #setStatus(state: BusStatus['state'], detail: string): void {
-    if (this.#status.state !== state) this.#status = { state, detail, sinceUnixMs: Date.now() };
-    else if (this.#status.detail !== detail) this.#status = { ...this.#status, detail };
+    this.#status = statusAfter(this.#status, state, detail);
     this.changed.ring();
   }
 

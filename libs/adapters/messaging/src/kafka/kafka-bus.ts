@@ -33,7 +33,6 @@ export class KafkaBus implements MessageBus {
   readonly #replicas: ReplicaWatch;
   readonly #subscriptions = new Set<KafkaSubscription>();
   readonly #deadLetterTopics = new Map<string, Promise<void>>();
-  #wasUp = false;
   #isClosed = false;
 
   constructor(brokers: readonly string[], options: MessageBusOptions) {
@@ -101,8 +100,7 @@ export class KafkaBus implements MessageBus {
   #onChange(state: BusStatus['state']): void {
     const { logger } = this.#link.settings;
     if (state === 'up') {
-      if (this.#wasUp) this.#metrics.reconnected();
-      this.#wasUp = true;
+      if (this.#link.status().wasUp === true) this.#metrics.reconnected();
       logger.info({ brokers: this.#link.brokers }, 'connected to Kafka');
     } else if (state === 'down') {
       logger.warn({ brokers: this.#link.brokers, detail: this.#link.status().detail }, 'Kafka is away');

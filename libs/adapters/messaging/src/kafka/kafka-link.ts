@@ -11,6 +11,7 @@ import type { Admin, KafkaConfig } from 'kafkajs';
 import type { BusSettings } from '../shared/options.js';
 import { Refusals } from '../shared/refusals.js';
 import { Signal } from '../shared/signal.js';
+import { statusAfter } from '../shared/status.js';
 import { BrokerProbes } from './broker-probes.js';
 import { type FencedClient, fencedClient, type KafkaLibrary } from './fenced-client.js';
 import { restIdleQueues } from './internals/idle-queues.js';
@@ -239,8 +240,7 @@ export class KafkaLink {
 
   #set(state: BusStatus['state'], detail: string): void {
     const before = this.#status.state;
-    if (before !== state) this.#status = { state, detail, sinceUnixMs: Date.now() };
-    else if (this.#status.detail !== detail) this.#status = { ...this.#status, detail };
+    this.#status = statusAfter(this.#status, state, detail);
     this.changed.ring();
     if (before !== state && !this.#isClosed) this.onChange(state);
   }
