@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BusRecord, deadLetterTopic, encodeLog, EVENTS_TOPIC, LOGS_TOPIC } from '@muster/contracts';
-import { createMessageBus, startEmbeddedBroker } from '@muster/messaging';
+import { createMessageBus, GroupReader, startEmbeddedBroker } from '@muster/messaging';
 import { until } from '@muster/testing';
 import { EXIT } from '../src/exit-codes.js';
 import { runMuster } from '../testing/run-muster.js';
@@ -65,7 +65,7 @@ async function refusing(url: string, values: readonly Buffer[]) {
   });
   await until('all are refused', () => refused === values.length);
   const env = { MUSTER_BUS_URL: url, MUSTER_KAFKA_PREFIX: prefix, MUSTER_BUS_REQUEST_TIMEOUT_MS: '60000' };
-  return { taken, dlq: (...args: string[]) => runMuster({ cwd: visit.cwd, env }, 'dlq', ...args) };
+  return { taken, prefix, dlq: (...args: string[]) => runMuster({ cwd: visit.cwd, env }, 'dlq', ...args) };
 }
 
 async function retriesOn(url: string): Promise<void> {
@@ -83,7 +83,23 @@ test('a retry publishes valid records as they were, and skips the others', async
 
 const brokers = process.env['KAFKA_BROKERS'];
 if (brokers === undefined) test.todo('the same on Kafka (needs KAFKA_BROKERS)');
-else test('the same on Kafka, under a prefix', () => retriesOn(`kafka://${brokers}`));
+else {
+  test('the same on Kafka, under a prefix', () => retriesOn(`kafka://${brokers}`));
+
+  test('reading leaves no offsets on Kafka, which would show as a group that lags', async () => {
+    const { dlq, prefix } = await refusing(`kafka://${brokers}`, [VALID]);
+    expect((await dlq('list')).out).toContain('Fault 0');
+    const reader = new GroupReader(brokers.split(','), { clientId: 'spec' }, false);
+    visit.afterwards(() => reader.close());
+    const groups = await until('the brokers list the groups', async () => {
+      const ours = (await reader.read()).groups.filter(({ group }) => group.startsWith(prefix));
+      return ours.some(({ group }) => group === `${prefix}consumers`) && ours;
+    });
+    expect(groups.filter(({ group, partitions }) => group.includes('muster-dlq-') && partitions.length > 0)).toEqual(
+      [],
+    );
+  });
+}
 
 test('the list has the newest with their reasons, and can be narrowed by reason', async () => {
   const { dlq } = await refusing(await embeddedBus(), [VALID, VALID, VALID]);

@@ -35,15 +35,20 @@ export class LetterBox {
     const sourceByTopic = new Map(sources.map((source) => [deadLetterTopic(TOPIC_OF[source]).name, source]));
     const topics = [...sourceByTopic.keys()];
     const ends = new Map<string, bigint>();
+    const positions = new Map<string, bigint>();
     const progress: Progress = { idleSinceMs: performance.now(), failure: null };
     const subscription = await this.bus.subscribe({
       topics,
       group: `muster-dlq-${randomUUID()}`,
       from: 'earliest',
+      // Kafka would keep a group with committed offsets for a week.
+      positions: () => Promise.resolve(positions),
+      commits: false,
       onBatch: async (batch) => {
         const source = sourceByTopic.get(batch.topic);
         const end = ends.get(partitionKey(batch)) ?? batch.highWatermark;
         ends.set(partitionKey(batch), end);
+        for (const { offset } of batch.records.slice(-1)) positions.set(partitionKey(batch), offset + 1n);
         const records = batch.records.filter(({ offset }) => offset < end);
         if (source === undefined || records.length === 0 || progress.failure !== null) return;
         progress.idleSinceMs = Number.POSITIVE_INFINITY;
