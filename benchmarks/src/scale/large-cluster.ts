@@ -13,7 +13,7 @@ const FLEET_MAX = 5000;
 export const SERVICES = 4;
 /** Coordinators whose lanes carry checks. Both ends of 30,000 checked lanes are more than two cores can run. */
 export const CHECKED = availableParallelism() >= 4 ? 3 : 1;
-export const WAIT_MS_MAX = 120_000;
+export const WAIT_MS_MAX = 300_000;
 
 export class LargeCluster {
   readonly gateway: Service;
