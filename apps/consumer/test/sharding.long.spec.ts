@@ -93,5 +93,8 @@ onServer('a changing list of databases', () => {
     await eventually('the wrong name is reported', readiness, (text) =>
       text.includes('database.url leads to the database'),
     );
+    // It must not keep partitions from the real consumer of b.
+    await fleet.publish(100);
+    await untilPlaced(['a', 'b']);
   });
 });

@@ -33,19 +33,29 @@ export function strategyOf({
   positions,
   holdings,
 }: SubscriptionParts): MessageBusStrategy {
-  const strategy = new MessageBusStrategy(bus, {
+  const subscribe = agent.watchBus(bus, { patienceMs: patienceMsOf(config) });
+  const isMisnamed = (): boolean => holdings !== null && holdings.conflict !== null;
+  const strategy: MessageBusStrategy = new MessageBusStrategy(bus, {
     group: busGroupOf(config),
     from: 'earliest',
     positions: async (assigned) => {
       // The first reading checks the name. The second learns of all parts that were gained before the new epoch.
-      await holdings?.read();
+      await holdings?.read().catch((error: unknown) => {
+        // Leaves the group, or the consumers that rightly have this name would never get these partitions.
+        if (isMisnamed()) strategy.restart();
+        throw error;
+      });
       const start = await positions.assign(assigned);
       await holdings?.read();
       return start;
     },
     partitionsConcurrent: database.state().kind === 'pglite' ? 1 : config.consumer.partitionsConcurrent,
     ensureTopics: ALL_TOPICS.filter(({ name }) => TOPICS.includes(name)),
-    subscribe: agent.watchBus(bus, { patienceMs: patienceMsOf(config) }),
+    subscribe: async (options) => {
+      // Rejects while the conflict lasts, and the strategy tries again.
+      if (isMisnamed()) await holdings?.read();
+      return subscribe(options);
+    },
     logger: host.logger,
   });
   database.look = (manager) => positions.look(manager);
