@@ -38,7 +38,8 @@ export async function startTracing(env: Environment, service: TracedService): Pr
 
 /** An endpoint alone does not turn the export on, because most platforms collect standard output already. */
 export async function startLogging(env: Environment, options: LoggingOptions & ServiceNames): Promise<Logging> {
-  if (isDisabled(env) || !/\botlp\b/i.test(env['OTEL_LOGS_EXPORTER'] ?? '')) return createLogging(options);
+  const exporter = variable(env, 'OTEL_LOGS_EXPORTER')?.toLowerCase() ?? 'none';
+  if (isDisabled(env) || exporter === 'none') return createLogging(options);
   const { exportedLogging } = await import('./exported-logging.js');
   return exportedLogging(env, options);
 }
