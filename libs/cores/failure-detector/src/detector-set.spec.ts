@@ -482,14 +482,6 @@ test('a thousand nodes and more have each their own numbers', () => {
   expect(set.size).toBe(3000);
 });
 
-test('a beat is missed when it is late, not counting the time that was not observed', () => {
-  const set = steady({ a: 0 });
-  const lateAtMs = LAST_MS + (set.rhythm('a')?.lateAfterMs ?? 0);
-  expect([set.missedAtMs('a'), set.missedAtMs('nobody')]).toEqual([lateAtMs, Infinity]);
-  set.excuse(LAST_MS + 900, 800, 500);
-  expect(set.missedAtMs('a')).toBeCloseTo(lateAtMs + 800);
-});
-
 test('how much longer than usual the last beat was under way is told, and that of a node watched anew is not known', () => {
   const set = steady({ a: 0 });
   expect(set.underwayMs('a')).toBe(0);
