@@ -407,8 +407,8 @@ export class Facts {
   }
 
   /**
-   * While we are behind with reading, nobody is probed, and only a node past its deadline is worth an investigation.
-   * Among hundreds it must also have missed a heartbeat that we would have read: we need the time to catch up.
+   * While we are behind with reading, only a node past its deadline is worth an investigation. Once hundreds are open,
+   * it must also have missed a heartbeat that we would have read: we need the time to catch up.
    */
   private isWorthInvestigatingBehind(node: NodeFacts, nowMs: number): boolean {
     const { detectors } = this.nodes;

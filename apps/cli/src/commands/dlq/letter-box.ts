@@ -48,7 +48,8 @@ export class LetterBox {
         const source = sourceByTopic.get(batch.topic);
         const end = ends.get(partitionKey(batch)) ?? batch.highWatermark;
         ends.set(partitionKey(batch), end);
-        for (const { offset } of batch.records.slice(-1)) positions.set(partitionKey(batch), offset + 1n);
+        const last = batch.records.at(-1);
+        if (last !== undefined) positions.set(partitionKey(batch), last.offset + 1n);
         const records = batch.records.filter(({ offset }) => offset < end);
         if (source === undefined || records.length === 0 || progress.failure !== null) return;
         progress.idleSinceMs = Number.POSITIVE_INFINITY;
