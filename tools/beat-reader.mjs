@@ -31,6 +31,8 @@ const described = z.toJSONSchema(beatSchema, {
 
 const patterns = new Map();
 const functions = [];
+/** The fields that each function reads, by its title. */
+const shapes = new Map();
 const capital = (name) => name[0].toUpperCase() + name.slice(1);
 const bound = (value, unset) => (value === Number.MAX_SAFE_INTEGER ? 'Infinity' : (value ?? unset));
 
@@ -70,6 +72,9 @@ function ruleOf(name, schema, type) {
 /** Adds the function that reads an object, and returns its name. */
 function reader(title, { properties, required = [], hasRuleInCode }, type) {
   if (properties === undefined || hasRuleInCode) throw new Error(`${title} is no plain object: add it to BY_HAND`);
+  const shape = JSON.stringify([properties, required]);
+  if (shapes.get(title) === shape) return `read${title}`;
+  shapes.set(title, shape);
   const [taken, checks, always, later] = [[], [], [], []];
   for (const [name, schema] of Object.entries(properties)) {
     const isOptional = !required.includes(name) && !('default' in schema);

@@ -18,3 +18,4 @@ export {
 export { withinMs, withinMsOrThrow } from './within-ms.js';
 export { pathOf } from './path-of.js';
 export { messageOf } from './message-of.js';
+export { errorClassOf, redact, redactedError } from './redact.js';

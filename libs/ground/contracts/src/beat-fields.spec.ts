@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { sampleBeat, sampleReportingBeat } from '../testing/samples.js';
 import { type Beat, BeatDecoder, beatSchema, decodeBeat, encodeBeat, encodeCompactBeat } from './index.js';
 
+const failures = { failed: 2, streak: 1, streakMs: 5, lastMs: 5, code: '500', error: '],{"count":', topic: 'paid' };
 const usual: Beat = {
   ...sampleBeat,
   vitals: {
@@ -10,7 +11,14 @@ const usual: Beat = {
     checks: [{ name: 'bus', ok: false, detail: 'down', critical: true }],
     unmeasured: { heartbeat: true, cpu: true, memory: false, eventLoop: true, errors: true },
   },
-  results: { count: 9, failed: 2, status: 500 },
+  results: {
+    count: 9,
+    failed: 2,
+    status: 500,
+    routes: [{ route: 'GET /', n: 9, failures }],
+    calls: [{ to: 'postgres://db:5432', n: 9, ms: 1.5, poolMs: 2, overdue: 2, queued: 1, failures }],
+  },
+  nearLimits: [{ resource: 'heap', used: 9, limit: 10 }],
 };
 const figures = { count: 9, failed: 2, latencyMs: 1 };
 const reporting: Beat = {

@@ -36,6 +36,7 @@ export function readBeat(json: unknown): Beat | null {
     unreached,
     faulted,
     results,
+    nearLimits,
   } = json;
   if (!(v === 1)) return null;
   if (!(isText(nodeId, 0, Infinity) && NODE_ID.test(nodeId))) return null;
@@ -62,6 +63,8 @@ export function readBeat(json: unknown): Beat | null {
   if (faultedRead === null) return null;
   const resultsRead = results === undefined ? undefined : readResults(results);
   if (resultsRead === null) return null;
+  const nearLimitsRead = nearLimits === undefined ? undefined : readList(nearLimits, 4, readNearLimitsItem);
+  if (nearLimitsRead === null) return null;
   const result: Beat = {
     v,
     nodeId,
@@ -83,17 +86,86 @@ export function readBeat(json: unknown): Beat | null {
   if (unreachedRead !== undefined) result.unreached = unreachedRead;
   if (faultedRead !== undefined) result.faulted = faultedRead;
   if (resultsRead !== undefined) result.results = resultsRead;
+  if (nearLimitsRead !== undefined) result.nearLimits = nearLimitsRead;
+  return result;
+}
+
+function readNearLimitsItem(json: unknown): NonNullable<Beat['nearLimits']>[number] | null {
+  if (!isFields(json)) return null;
+  const { resource, used, limit } = json;
+  if (!isText(resource, 1, 32)) return null;
+  if (!isWhole(used, 0, Infinity)) return null;
+  if (!isWhole(limit, 1, Infinity)) return null;
+  const result: NonNullable<Beat['nearLimits']>[number] = { resource, used, limit };
   return result;
 }
 
 export function readResults(json: unknown): NonNullable<Beat['results']> | null {
   if (!isFields(json)) return null;
-  const { count, failed, status } = json;
+  const { count, failed, status, routes, calls } = json;
   if (!isWhole(count, 0, Infinity)) return null;
   if (!isWhole(failed, 0, Infinity)) return null;
   if (status !== undefined && !isWhole(status, 100, 999)) return null;
+  const routesRead = routes === undefined ? undefined : readList(routes, 8, readRoutesItem);
+  if (routesRead === null) return null;
+  const callsRead = calls === undefined ? undefined : readList(calls, 32, readCallsItem);
+  if (callsRead === null) return null;
   const result: NonNullable<Beat['results']> = { count, failed };
   if (status !== undefined) result.status = status;
+  if (routesRead !== undefined) result.routes = routesRead;
+  if (callsRead !== undefined) result.calls = callsRead;
+  return result;
+}
+
+function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['calls']>[number] | null {
+  if (!isFields(json)) return null;
+  const { to, n, ms, poolMs, overdue, queued, failures } = json;
+  if (!isText(to, 1, 280)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  if (!isNumber(ms, 0, Infinity)) return null;
+  if (poolMs !== undefined && !isNumber(poolMs, 0, Infinity)) return null;
+  if (overdue !== undefined && !isWhole(overdue, 0, Infinity)) return null;
+  if (queued !== undefined && !isWhole(queued, 0, Infinity)) return null;
+  const failuresRead = failures === undefined ? undefined : readFailures(failures);
+  if (failuresRead === null) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['calls']>[number] = { to, n, ms };
+  if (poolMs !== undefined) result.poolMs = poolMs;
+  if (overdue !== undefined) result.overdue = overdue;
+  if (queued !== undefined) result.queued = queued;
+  if (failuresRead !== undefined) result.failures = failuresRead;
+  return result;
+}
+
+function readRoutesItem(json: unknown): NonNullable<NonNullable<Beat['results']>['routes']>[number] | null {
+  if (!isFields(json)) return null;
+  const { route, n, failures } = json;
+  if (!isText(route, 1, 200)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  const failuresRead = readFailures(failures);
+  if (failuresRead === null) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['routes']>[number] = { route, n, failures: failuresRead };
+  return result;
+}
+
+function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures'] | null {
+  if (!isFields(json)) return null;
+  const { failed, streak, streakMs, lastMs, code, error, topic } = json;
+  if (!isWhole(failed, 0, Infinity)) return null;
+  if (!isWhole(streak, 0, Infinity)) return null;
+  if (!isNumber(streakMs, 0, Infinity)) return null;
+  if (!isNumber(lastMs, 0, Infinity)) return null;
+  if (!isText(code, 1, 64)) return null;
+  if (error !== undefined && !isText(error, 0, 256)) return null;
+  if (topic !== undefined && !isText(topic, 0, 256)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures'] = {
+    failed,
+    streak,
+    streakMs,
+    lastMs,
+    code,
+  };
+  if (error !== undefined) result.error = error;
+  if (topic !== undefined) result.topic = topic;
   return result;
 }
 

@@ -18,6 +18,13 @@ import {
   urlSchema,
   zoneSchema,
 } from './identity.js';
+import {
+  CALL_TARGETS_MAX,
+  callReportSchema,
+  FAILING_ROUTES_MAX,
+  nearLimitSchema,
+  routeReportSchema,
+} from './traffic.js';
 
 export const ratio = z.number().min(0).max(1);
 
@@ -77,6 +84,10 @@ export const resultsSchema = z.object({
   failed: count,
   /** The commonest HTTP status of its latest failures. Absent: they were no HTTP answers. */
   status: httpStatus.optional(),
+  /** Its routes that have failed of late. Absent: none. */
+  routes: z.array(routeReportSchema).max(FAILING_ROUTES_MAX).optional(),
+  /** How its own calls go. They are no part of `count` and `failed`. Absent: it makes none, or does not count them. */
+  calls: z.array(callReportSchema).max(CALL_TARGETS_MAX).optional(),
 });
 export type Results = z.infer<typeof resultsSchema>;
 
@@ -130,6 +141,8 @@ export const beatSchema = z.object({
   faulted: z.array(faultedSchema).max(FAULTED_MAX).optional(),
   /** Absent until the process has finished something. */
   results: resultsSchema.optional(),
+  /** Resources of which the process has used nearly all that it may. Absent: none. */
+  nearLimits: z.array(nearLimitSchema).max(4).optional(),
 });
 export type Beat = z.infer<typeof beatSchema>;
 
@@ -141,7 +154,7 @@ export const BEAT_FORMAT: Format<Beat> = {
   read: readBeat,
   bytesMax: 131_072,
 };
-/** Values in a beat, or in a message on a lane. The largest beat has about 550. */
+/** Values in a beat, or in a message on a lane. The largest beat has about 1,100. */
 export const BEAT_VALUES_MAX = 2000;
 
 export const encodeBeat = (beat: Beat): Uint8Array => encode(BEAT_FORMAT, beat);

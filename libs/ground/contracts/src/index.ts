@@ -313,6 +313,7 @@ export {
   type RegistrationTarget,
 } from './registration.js';
 export { decodeSmallBeat, isSmallBeat, type SmallBeat, smallBeatSchema } from './small-beat.js';
+export * from './traffic.js';
 export * from './trends.js';
 export * from './topology.js';
 export * from './problems.js';

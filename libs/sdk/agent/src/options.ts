@@ -100,6 +100,10 @@ export interface AgentOptions {
   readonly terminus?: (abstract new (...dependencies: never[]) => object) | undefined;
   /** For `AgentModule`: count requests and messages, and those that fail. Default true. */
   readonly countRequests?: boolean | undefined;
+  /** Count the calls of this process to services, databases and Kafka. Default true, but false with `vitalsOf`. */
+  readonly countCalls?: boolean | undefined;
+  /** With false, only classes and codes of the application's errors leave the process, no messages. Default true. */
+  readonly errorMessages?: boolean | undefined;
   /** Where the agent's counters are registered. Default: it counts nothing. */
   readonly metrics?: Registry | undefined;
   /** Called with the number of this boot before the first beat, and again should the cluster make it grow. */

@@ -23,6 +23,8 @@ const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
   ],
   terminus: [isFunction, 'give it the class of the health controller'],
   countRequests: [(value) => typeof value === 'boolean', 'give it true or false'],
+  countCalls: [(value) => typeof value === 'boolean', 'give it true or false'],
+  errorMessages: [(value) => typeof value === 'boolean', 'give it true or false'],
   service: [isText, "say what this node serves, such as 'billing'"],
   coordinators: [
     (value) => Array.isArray(value) || isFunction(value),

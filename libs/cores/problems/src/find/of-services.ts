@@ -1,31 +1,13 @@
 /** At most one problem for each service: the worst thing that is the matter with its members. */
-import { asSentence, briefly, causeOf, remedies, spellCount, spellNumber, together } from '@muster/explain';
+import { asSentence, briefly, remedies, spellCount, spellNumber } from '@muster/explain';
 import { roleOf } from '@muster/membership';
 import { about, earliest, type Facts, type Finding, latest, type Watched } from './facts.js';
-import { isBack, isExcused, isServing } from './standing.js';
+import { back, damped, lost } from './of-losses.js';
+import { isExcused, isServing } from './standing.js';
+import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
 
 /** The tag with which members name the least number of them that their service needs. */
 export const MIN_MEMBERS_TAG = 'minMembers';
-const COORDINATOR = 'coordinator';
-/** A member that returns later than this after its failure opens no problem: the failure was reported already, or is too old. */
-const QUICK_RETURN_MS = 10_000;
-
-type Trouble = Pick<Finding, 'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs'> & {
-  readonly members: readonly Watched[];
-};
-
-interface Service {
-  readonly name: string;
-  /** All that are listed. */
-  readonly all: readonly Watched[];
-  /** Those that are meant to serve, and whose loss is no part of a larger problem. */
-  readonly own: readonly Watched[];
-  readonly servingCount: number;
-  readonly expectedCount: number;
-  /** How many it needs, if it has fewer than that; else null. */
-  readonly needed: number | null;
-  readonly isOpen: boolean;
-}
 
 export function ofServices(facts: Facts, open: ReadonlySet<string>, covering: ReadonlyMap<string, string>): Finding[] {
   const byName = Map.groupBy(facts.members, ({ service }) => service);
@@ -108,50 +90,6 @@ const TROUBLES: readonly ((service: Service, facts: Facts) => Trouble | null)[] 
   degraded,
 ];
 
-function damped({ name, own }: Service, { nowUnixMs }: Facts): Trouble | null {
-  const members = own.filter(({ marks }) => marks.includes('damped'));
-  const [first] = members;
-  if (first === undefined) return null;
-  const last = first.status === 'DOWN' ? `${ofOne(first, members, briefly(first, nowUnixMs))} ` : '';
-  return {
-    kind: 'damped',
-    title: titleOf(name, members, ['fails again and again', 'fail again and again']),
-    reason: `${last}A member that fails so often gets no requests until it has been steady for a while.`,
-    advice: 'Its log says what makes it fail.',
-    ...sinceChange(members),
-  };
-}
-
-const LOSSES: Readonly<Record<string, readonly [string, string]>> = {
-  ended: ['has crashed', 'have crashed'],
-  frozen: ['hangs', 'hang'],
-  silent: ['cannot be reached', 'cannot be reached'],
-  lossy: ['cannot be reached', 'cannot be reached'],
-};
-
-/** A suspect opens no problem, and keeps one open. */
-function lost({ name, own, isOpen }: Service, { nowUnixMs }: Facts): Trouble | null {
-  const down = own.filter(({ status }) => status === 'DOWN');
-  const members = down.length > 0 || !isOpen ? down : own.filter(({ status }) => status === 'SUSPECT');
-  const [first] = members;
-  if (first === undefined) return null;
-  const { kind } = causeOf(first.reason);
-  const isAlike = members.every(({ reason }) => causeOf(reason).kind === kind);
-  const words = down.length === 0 ? (['may be down', 'may be down'] as const) : isAlike ? LOSSES[kind] : undefined;
-  const isTogether = members.length > 1 && isAlike && words !== undefined;
-  const forget =
-    down.length === 0
-      ? ''
-      : `If it is gone for good: muster ${name === COORDINATOR ? 'raft peers remove' : 'forget'} ${first.nodeId}`;
-  return {
-    kind: 'lost',
-    title: titleOf(name, members, words ?? ['is down', 'are down']),
-    reason: isTogether ? together(members, nowUnixMs) : ofOne(first, members, briefly(first, nowUnixMs)),
-    advice: ofOne(first, members, [...remedies(first), forget].join(' ').trim()),
-    ...sinceChange(members),
-  };
-}
-
 const FAULTS: Readonly<Record<string, readonly [string, string]>> = {
   check: ['fails a critical check', 'fail a critical check'],
   unreached: ['cannot be reached by any gateway', 'cannot be reached by any gateway'],
@@ -179,25 +117,6 @@ function failingOnes({ name, own }: Service, { nowUnixMs, graceMs }: Facts): Tro
     advice: remedies({ ...first, status: 'DEGRADED' }).join(' ') || 'Read its log.',
     members,
     openedAtUnixMs: earliest(members.map(({ failing }) => failing?.sinceUnixMs ?? nowUnixMs)),
-  };
-}
-
-function back({ name, own, isOpen }: Service, { nowUnixMs, graceMs }: Facts): Trouble | null {
-  const members = own.filter((member) => {
-    const { changedAtUnixMs, failedAtUnixMs = -Infinity, failing } = member;
-    if (!isBack(member) || (failing !== undefined && nowUnixMs - failing.sinceUnixMs >= graceMs)) return false;
-    return isOpen || changedAtUnixMs - failedAtUnixMs < QUICK_RETURN_MS;
-  });
-  const [first] = members;
-  if (first === undefined) return null;
-  const what = first.reason.startsWith('beats again') ? 'was taken for dead' : 'has failed and was started again';
-  return {
-    kind: 'back',
-    title: titleOf(name, members, ['has failed, and is back', 'have failed, and are back']),
-    reason: ofOne(first, members, `It ${what}. It gets few requests until it has been steady for a while.`),
-    advice: 'Its log from before that time says why it failed.',
-    members,
-    openedAtUnixMs: earliest(members.map((one) => one.failedAtUnixMs ?? one.changedAtUnixMs)),
   };
 }
 
@@ -263,17 +182,3 @@ function degraded({ name, own }: Service, { nowUnixMs, graceMs }: Facts): Troubl
     openedAtUnixMs,
   };
 }
-
-const titleOf = (service: string, members: readonly Watched[], [one, many]: readonly [string, string]): string =>
-  members.length === 1
-    ? `${members[0]?.nodeId} ${one}`
-    : `${spellNumber(members.length)} members of ${service} ${many}`;
-
-/** A sentence about the first of several members names it. */
-const ofOne = (first: Watched, members: readonly Watched[], sentence: string): string =>
-  members.length === 1 ? sentence : `${first.nodeId}: ${sentence}`;
-
-const sinceChange = (members: readonly Watched[]): Pick<Trouble, 'members' | 'openedAtUnixMs'> => ({
-  members,
-  openedAtUnixMs: earliest(members.map(({ changedAtUnixMs }) => changedAtUnixMs)),
-});

@@ -11,6 +11,7 @@ export interface MainFacts {
   readonly unreached?: Beat['unreached'];
   readonly faulted?: Beat['faulted'];
   readonly results?: Beat['results'];
+  readonly nearLimits?: Beat['nearLimits'];
 }
 
 export type BeatIdentity = Pick<Beat, 'v' | 'nodeId' | 'intervalMs' | 'service' | 'zone' | 'tags' | 'resources'>;
@@ -68,6 +69,7 @@ export const completed = (beat: Beat, facts: MainFacts): Beat => ({
     ...(beat.vitals.unmeasured?.eventLoop === true && { eventLoopDelayMs: 0 }),
   },
   ...(facts.results === undefined ? {} : { results: facts.results }),
+  ...(facts.nearLimits === undefined ? {} : { nearLimits: facts.nearLimits }),
   ...(facts.unreached === undefined ? {} : { unreached: facts.unreached }),
   ...(facts.faulted === undefined ? {} : { faulted: facts.faulted }),
 });

@@ -1,0 +1,71 @@
+/** Members that have crashed, hang or cannot be reached, once or again and again. */
+import { briefly, causeOf, remedies, together } from '@muster/explain';
+import { earliest, type Facts } from './facts.js';
+import { isBack } from './standing.js';
+import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
+
+/** A member that returns later than this after its failure opens no problem: the failure was reported already, or is too old. */
+const QUICK_RETURN_MS = 10_000;
+
+export function damped({ name, own }: Service, { nowUnixMs }: Facts): Trouble | null {
+  const members = own.filter(({ marks }) => marks.includes('damped'));
+  const [first] = members;
+  if (first === undefined) return null;
+  const last = first.status === 'DOWN' ? `${ofOne(first, members, briefly(first, nowUnixMs))} ` : '';
+  return {
+    kind: 'damped',
+    title: titleOf(name, members, ['fails again and again', 'fail again and again']),
+    reason: `${last}A member that fails so often gets no requests until it has been steady for a while.`,
+    advice: 'Its log says what makes it fail.',
+    ...sinceChange(members),
+  };
+}
+
+const LOSSES: Readonly<Record<string, readonly [string, string]>> = {
+  ended: ['has crashed', 'have crashed'],
+  frozen: ['hangs', 'hang'],
+  silent: ['cannot be reached', 'cannot be reached'],
+  lossy: ['cannot be reached', 'cannot be reached'],
+};
+
+/** A suspect opens no problem, and keeps one open. */
+export function lost({ name, own, isOpen }: Service, { nowUnixMs }: Facts): Trouble | null {
+  const down = own.filter(({ status }) => status === 'DOWN');
+  const members = down.length > 0 || !isOpen ? down : own.filter(({ status }) => status === 'SUSPECT');
+  const [first] = members;
+  if (first === undefined) return null;
+  const { kind } = causeOf(first.reason);
+  const isAlike = members.every(({ reason }) => causeOf(reason).kind === kind);
+  const words = down.length === 0 ? (['may be down', 'may be down'] as const) : isAlike ? LOSSES[kind] : undefined;
+  const isTogether = members.length > 1 && isAlike && words !== undefined;
+  const forget =
+    down.length === 0
+      ? ''
+      : `If it is gone for good: muster ${name === COORDINATOR ? 'raft peers remove' : 'forget'} ${first.nodeId}`;
+  return {
+    kind: 'lost',
+    title: titleOf(name, members, words ?? ['is down', 'are down']),
+    reason: isTogether ? together(members, nowUnixMs) : ofOne(first, members, briefly(first, nowUnixMs)),
+    advice: ofOne(first, members, [...remedies(first), forget].join(' ').trim()),
+    ...sinceChange(members),
+  };
+}
+
+export function back({ name, own, isOpen }: Service, { nowUnixMs, graceMs }: Facts): Trouble | null {
+  const members = own.filter((member) => {
+    const { changedAtUnixMs, failedAtUnixMs = -Infinity, failing } = member;
+    if (!isBack(member) || (failing !== undefined && nowUnixMs - failing.sinceUnixMs >= graceMs)) return false;
+    return isOpen || changedAtUnixMs - failedAtUnixMs < QUICK_RETURN_MS;
+  });
+  const [first] = members;
+  if (first === undefined) return null;
+  const what = first.reason.startsWith('beats again') ? 'was taken for dead' : 'has failed and was started again';
+  return {
+    kind: 'back',
+    title: titleOf(name, members, ['has failed, and is back', 'have failed, and are back']),
+    reason: ofOne(first, members, `It ${what}. It gets few requests until it has been steady for a while.`),
+    advice: 'Its log from before that time says why it failed.',
+    members,
+    openedAtUnixMs: earliest(members.map((one) => one.failedAtUnixMs ?? one.changedAtUnixMs)),
+  };
+}

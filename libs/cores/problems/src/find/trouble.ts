@@ -1,0 +1,36 @@
+/** A service as its rules see it, and what a rule finds. */
+import { spellNumber } from '@muster/explain';
+import { earliest, type Finding, type Watched } from './facts.js';
+
+export const COORDINATOR = 'coordinator';
+
+export type Trouble = Pick<Finding, 'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs'> & {
+  readonly members: readonly Watched[];
+};
+
+export interface Service {
+  readonly name: string;
+  /** All that are listed. */
+  readonly all: readonly Watched[];
+  /** Those that are meant to serve, and whose loss is no part of a larger problem. */
+  readonly own: readonly Watched[];
+  readonly servingCount: number;
+  readonly expectedCount: number;
+  /** How many it needs, if it has fewer than that; else null. */
+  readonly needed: number | null;
+  readonly isOpen: boolean;
+}
+
+export const titleOf = (service: string, members: readonly Watched[], [one, many]: readonly [string, string]): string =>
+  members.length === 1
+    ? `${members[0]?.nodeId} ${one}`
+    : `${spellNumber(members.length)} members of ${service} ${many}`;
+
+/** A sentence about the first of several members names it. */
+export const ofOne = (first: Watched, members: readonly Watched[], sentence: string): string =>
+  members.length === 1 ? sentence : `${first.nodeId}: ${sentence}`;
+
+export const sinceChange = (members: readonly Watched[]): Pick<Trouble, 'members' | 'openedAtUnixMs'> => ({
+  members,
+  openedAtUnixMs: earliest(members.map(({ changedAtUnixMs }) => changedAtUnixMs)),
+});

@@ -1,0 +1,77 @@
+/**
+ * What a heartbeat says of a member's outgoing calls, its failing routes and its resource limits.
+ *
+ * The figures cover a sliding window, so the latest heartbeat is enough: a lost one, or a new leader, misses nothing.
+ * Fields that every heartbeat repeats have short names.
+ */
+import { z } from 'zod';
+
+/** The time that `n`, `ms` and `failed` cover. */
+export const TRAFFIC_WINDOW_MS = 10_000;
+/** Targets in one heartbeat. Failing ones come first, then the busiest. */
+export const CALL_TARGETS_MAX = 32;
+export const FAILING_ROUTES_MAX = 8;
+export const TARGET_LENGTH_MAX = 280;
+export const ROUTE_LENGTH_MAX = 200;
+
+const count = z.int().min(0);
+const durationMs = z.number().min(0);
+
+export const failuresSchema = z.object({
+  /** Failures in the window. */
+  failed: count,
+  /** Failures since the last success, also those before the window. */
+  streak: count,
+  /** Age of the first failure of the streak; 0 without a streak. */
+  streakMs: durationMs,
+  /** Age of the latest failure. */
+  lastMs: durationMs,
+  /**
+   * The commonest failure: a code such as `ECONNREFUSED` or `57P01`, an HTTP status such as `503`, or the class of an
+   * error. For routes also `hung`, `abandoned`, `broken` and `graphql`.
+   */
+  code: z.string().min(1).max(64),
+  /** Class and message of that failure, redacted. Absent if there is none, or messages are turned off. */
+  error: z.string().max(256).optional(),
+  /** The Kafka topic of that failure. */
+  topic: z.string().max(256).optional(),
+});
+export type Failures = z.infer<typeof failuresSchema>;
+
+export const callReportSchema = z.object({
+  /**
+   * `SCHEME://HOST:PORT`, with the scheme `http`, `https`, `grpc`, `postgres`, `redis`, `kafka` or `tcp`; more may be
+   * added. `muster://SERVICE` for calls through Muster's client.
+   */
+  to: z.string().min(1).max(TARGET_LENGTH_MAX),
+  /** Calls that ended in the window, failed ones included. For `tcp`: connections. */
+  n: count,
+  /** Their mean duration. */
+  ms: durationMs,
+  /** The mean wait for a connection of the pool. Absent: under 1 ms. */
+  poolMs: durationMs.optional(),
+  /** Calls that are under way for much longer than any recent one has needed, and for 5 s at least. Absent: none. */
+  overdue: count.optional(),
+  /** Those of them that still wait for a connection of the pool. Absent: none. */
+  queued: count.optional(),
+  /** Absent if the window has no failure and the latest call succeeded. */
+  failures: failuresSchema.optional(),
+});
+export type CallReport = z.infer<typeof callReportSchema>;
+
+export const routeReportSchema = z.object({
+  /** Method and pattern, such as `GET /orders/:id`, or the name of a message handler. */
+  route: z.string().min(1).max(ROUTE_LENGTH_MAX),
+  /** Requests that ended in the window, failed ones included. */
+  n: count,
+  failures: failuresSchema,
+});
+export type RouteReport = z.infer<typeof routeReportSchema>;
+
+export const nearLimitSchema = z.object({
+  /** `heap`, in bytes that survive a full collection, or `files`, in descriptors. More may be added. */
+  resource: z.string().min(1).max(32),
+  used: count,
+  limit: z.int().min(1),
+});
+export type NearLimit = z.infer<typeof nearLimitSchema>;

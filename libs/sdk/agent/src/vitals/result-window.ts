@@ -1,0 +1,105 @@
+/** The results of one target or route in a sliding window, in constant memory. The caller brings the time. */
+import { redactedError } from '@muster/base';
+import { type Failures, TRAFFIC_WINDOW_MS } from '@muster/contracts';
+
+export interface Failure {
+  /** See `failuresSchema`. */
+  readonly code: string;
+  /** What was thrown. */
+  readonly error?: unknown;
+  readonly topic?: string | undefined;
+}
+
+export interface WindowFigures {
+  readonly n: number;
+  readonly ms: number;
+  readonly failures?: Failures;
+}
+
+type Described = Pick<Failures, 'code' | 'error' | 'topic'>;
+
+interface Bucket {
+  readonly second: number;
+  count: number;
+  failed: number;
+  sumMs: number;
+  /** By code. Only the first error of each is redacted, so a storm of failures costs little. */
+  kinds?: Map<string, { count: number; readonly described: Described }>;
+}
+
+const SECONDS = TRAFFIC_WINDOW_MS / 1000;
+const KINDS_PER_SECOND_MAX = 4;
+
+export class ResultWindow {
+  /** When the latest result was added. */
+  usedAtMs = -Infinity;
+  private readonly buckets: Bucket[] = [];
+  private streak = 0;
+  private streakAtMs = 0;
+  private failedAtMs = 0;
+  private latest: Described | null = null;
+
+  /** `hasMessages`: the option `errorMessages`. */
+  constructor(private readonly hasMessages: boolean) {}
+
+  /** Without `failure` it is a success. */
+  add(nowMs: number, durationMs: number, failure?: Failure): void {
+    const bucket = this.bucketAt(Math.floor(nowMs / 1000));
+    this.usedAtMs = nowMs;
+    bucket.count += 1;
+    bucket.sumMs += Math.max(0, durationMs);
+    if (failure === undefined) {
+      this.streak = 0;
+      return;
+    }
+    if (this.streak++ === 0) this.streakAtMs = nowMs;
+    this.failedAtMs = nowMs;
+    bucket.failed += 1;
+    bucket.kinds ??= new Map();
+    const kind = bucket.kinds.get(failure.code);
+    if (kind !== undefined) kind.count += 1;
+    else if (bucket.kinds.size < KINDS_PER_SECOND_MAX)
+      bucket.kinds.set(failure.code, { count: 1, described: (this.latest = this.describe(failure)) });
+  }
+
+  figures(nowMs: number): WindowFigures {
+    const buckets = this.buckets.filter(({ second }) => second > Math.floor(nowMs / 1000) - SECONDS);
+    const sum = (field: 'count' | 'failed' | 'sumMs'): number => buckets.reduce((all, one) => all + one[field], 0);
+    const [n, failed] = [sum('count'), sum('failed')];
+    const ms = n === 0 ? 0 : Number((sum('sumMs') / n).toPrecision(2));
+    const { streak, latest } = this;
+    if (latest === null || failed + streak === 0) return { n, ms };
+    const ageMs = (atMs: number): number => Math.max(0, Math.round(nowMs - atMs));
+    const ages = { streakMs: streak === 0 ? 0 : ageMs(this.streakAtMs), lastMs: ageMs(this.failedAtMs) };
+    return { n, ms, failures: { failed, streak, ...ages, ...(commonest(buckets) ?? latest) } };
+  }
+
+  private bucketAt(second: number): Bucket {
+    const newest = this.buckets.at(-1);
+    if (newest !== undefined && newest.second >= second) return newest;
+    const bucket = { second, count: 0, failed: 0, sumMs: 0 };
+    if (this.buckets.push(bucket) > SECONDS) this.buckets.shift();
+    return bucket;
+  }
+
+  /** Coordinators refuse a whole heartbeat for one text that is too long. */
+  private describe({ code, error, topic }: Failure): Described {
+    return {
+      code: /^[\w.-]{1,64}$/.test(code) ? code : 'Error',
+      ...(this.hasMessages && error !== undefined && { error: redactedError(error) }),
+      ...(topic !== undefined && { topic: topic.slice(0, 256) }),
+    };
+  }
+}
+
+/** Of equally common ones, the newest. */
+function commonest(buckets: readonly Bucket[]): Described | undefined {
+  const counts = new Map<string, number>();
+  let best: { count: number; described: Described } | undefined;
+  for (const [code, kind] of buckets.flatMap(({ kinds }) => [...(kinds ?? [])])) {
+    const count = (counts.get(code) ?? 0) + kind.count;
+    counts.set(code, count);
+    if (count >= (best?.count ?? 0)) best = { count, described: kind.described };
+  }
+  return best?.described;
+}
