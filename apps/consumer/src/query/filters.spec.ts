@@ -152,3 +152,7 @@ test.each([
   const { pattern } = PARAMETER_SCHEMAS.form('moment') as { readonly pattern: string };
   expect([new RegExp(pattern).test(from), parseLogFilter({ from }).kind === 'ok']).toEqual([isTime, isTime]);
 });
+
+test.each(['zone', 'source'])('a NUL in %s is refused by the name of the parameter', (name) => {
+  expect(parseEventPage({ [name]: 'a\0' })).toMatchObject({ reason: expect.stringMatching(`^${name}.*NUL`) });
+});

@@ -42,6 +42,9 @@ const oneOf = <T extends string>(words: readonly T[]) =>
     .pipe(
       z.array(z.enum(words as readonly [T, ...T[]], { error: `must be one or several of ${words.join(',')}` })).min(1),
     );
+/** PostgreSQL takes no text with that character. */
+const hasNoNul = (text: string): boolean => !text.includes('\0');
+const NO_NUL = 'must not contain the character NUL';
 const several = (one: z.ZodType<string, string>) =>
   z
     .string()
@@ -106,16 +109,16 @@ const eventList = z
     ...range,
     nodeId: several(nodeIdSchema).optional(),
     service: several(serviceSchema).optional(),
-    zone: several(zoneSchema).optional(),
+    zone: several(zoneSchema.refine(hasNoNul, NO_NUL)).optional(),
     status: oneOf(EVENT_STATUSES).optional(),
-    source: z.string().min(1, 'must not be empty').max(TEXT_CHARS_MAX).optional(),
+    source: z.string().min(1, 'must not be empty').max(TEXT_CHARS_MAX).refine(hasNoNul, NO_NUL).optional(),
     before: z
       .string()
       .regex(/^\d{1,15}$/, 'must be an index of the log')
       .transform(Number)
       .optional(),
     limit,
-    cursor: cursor((id) => id.length <= 512).optional(),
+    cursor: cursor((id) => id.length <= 512 && hasNoNul(id)).optional(),
   })
   .refine(inOrder, ORDER);
 
