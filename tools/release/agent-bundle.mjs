@@ -83,7 +83,7 @@ const forBundlers = {
   renderChunk: (code) =>
     code
       .replaceAll(
-        /require\("(@nestjs\/\w+|kafkajs)"\)/g,
+        /require\("(@nestjs\/[\w/.-]+|kafkajs)"\)/g,
         '(() => { try { return $&; } catch (error) { throw error; } })()',
       )
       .replaceAll(/require\(("node:[\w/]+")\)/g, '(process.getBuiltinModule?.($1) ?? $&)'),

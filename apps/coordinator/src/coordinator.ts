@@ -18,6 +18,7 @@ import type { ClientTls } from '@muster/net';
 import { probe, Reach, runCheck } from '@muster/prober';
 import { RaftGroup, SYSTEM_PLATFORM } from '@muster/raft-node';
 import { RaftLog } from '@muster/replicated-log';
+import { Reports } from '@muster/reports';
 import { type Access, coordinatorToken, isLoopback } from '@muster/service-host';
 import type { Registry } from 'prom-client';
 import { type AgreedCommand, AgreedState } from './agreement/agreed-state.js';
@@ -79,6 +80,7 @@ const EXPOSED =
 
 export class Coordinator {
   readonly detection: Detection;
+  readonly reports = new Reports();
   readonly lanes: Lanes;
   readonly intake: BeatIntake;
   readonly relay: BeatRelay;
@@ -148,6 +150,7 @@ export class Coordinator {
     this.detection = new Detection({
       nodeId,
       observer,
+      reports: this.reports,
       cluster: this.cluster,
       timers,
       probe: look,
@@ -360,6 +363,9 @@ export class Coordinator {
       // No worker thread: while the main loop is stalled, this coordinator judges nobody, so there is nobody to report
       // to.
       worker: false,
+      countCalls: false,
+      countRequests: false,
+      watchConsumers: false,
       heartbeat: { intervalMs: config.heartbeat.intervalMs },
       metrics,
       logger,

@@ -6,6 +6,7 @@ import type { MessageBus } from '@muster/contracts';
 import { MESSAGE_BUS, MessagingModule, serviceBus } from '@muster/messaging';
 import { ClientTls } from '@muster/net';
 import { Reach } from '@muster/prober';
+import { Reports } from '@muster/reports';
 import { Access, accessOf, AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { type DynamicModule, type FactoryProvider, type InjectionToken, Module } from '@nestjs/common';
 import { Cluster } from './agreement/cluster.js';
@@ -62,6 +63,7 @@ const PARTS = [
   part(RAFT_CONTROL, 'group'),
   part(Cluster, 'cluster'),
   part(Detection, 'detection'),
+  part(Reports, 'reports'),
   part(Views, 'views'),
   part(Streams, 'streams'),
   part(BeatIntake, 'intake'),

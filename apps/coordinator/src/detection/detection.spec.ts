@@ -7,6 +7,7 @@ import type { Proposed, ProposeOptions } from '@muster/replicated-log';
 import { TestTimers, turns } from '@muster/testing';
 import { beat } from '../../testing/beats.js';
 import type { AgreedCommand } from '../agreement/agreed-state.js';
+import { Reports } from '@muster/reports';
 import { Detection } from './detection.js';
 
 const logger = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
@@ -60,6 +61,7 @@ function world() {
     size: 0,
   };
   const detection = new Detection({
+    reports: new Reports(),
     nodeId: 'self',
     observer,
     cluster: {

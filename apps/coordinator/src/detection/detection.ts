@@ -23,6 +23,7 @@ import {
 import type { HelperAnswer } from '@muster/lane-server';
 import type { ProbeFinding } from '@muster/prober';
 import type { Mandate } from '@muster/replicated-log';
+import type { Reports } from '@muster/reports';
 import type { Cluster } from '../agreement/cluster.js';
 import { DetectionLog } from './detection-log.js';
 import type { DetectionMetrics } from './detection-metrics.js';
@@ -45,6 +46,8 @@ export interface DetectionOptions {
     | 'size'
   >;
   readonly cluster: Pick<Cluster, 'propose' | 'mandate' | 'onMandate' | 'listen'>;
+  /** Gets every heartbeat, and adds last words to verdicts. */
+  readonly reports: Pick<Reports, 'takeBeat' | 'explained'>;
   readonly timers: Timers;
   /** Probes a member from this coordinator. */
   readonly probe: (target: ProbeTarget, timeLimitMs: number) => Promise<ProbeFinding>;
@@ -115,6 +118,8 @@ export class Detection {
   /** Takes a batch with the newest beat of each node. `partition` is null unless it came from the bus. */
   heard(beats: readonly NewestBeat[], lane: Lane, partition: number | null): void {
     if (beats.length === 0) return;
+    const nowMs = this.options.timers.nowMs();
+    for (const { beat } of beats) this.options.reports.takeBeat(beat, nowMs);
     this.noteSurroundings();
     this.runner.give({ kind: 'beats', beats, lane, partition });
   }
@@ -224,7 +229,13 @@ export class Detection {
   }
 
   private async propose({ command, revise }: Submission): Promise<Settlement> {
-    const proposed = await this.options.cluster.propose(command, { revise });
+    const { cluster, reports } = this.options;
+    const proposed = await cluster.propose(reports.explained(command), {
+      revise() {
+        const revised = revise();
+        return revised && reports.explained(revised);
+      },
+    });
     return { result: proposed.kind, outcome: proposed.kind === 'applied' ? proposed.outcome : null };
   }
 }

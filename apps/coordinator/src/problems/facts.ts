@@ -1,7 +1,9 @@
 /** Gathers what this coordinator knows, in the form in which problems are found. */
+import type { Timers } from '@muster/base';
 import { coordinatorsOf } from '@muster/cluster-api';
 import type { MessageBus } from '@muster/contracts';
 import { type Facts, type Finding, majorityLost } from '@muster/problems';
+import type { Reports } from '@muster/reports';
 import type { Cluster } from '../agreement/cluster.js';
 import type { GroupWatch } from '../consumer-groups/group-watch.js';
 import type { RaftControl } from '../leader/raft-control.js';
@@ -14,11 +16,13 @@ export interface Sources {
   readonly groups: Pick<GroupWatch, 'kafkas' | 'view'>;
   readonly leases: Pick<Leases, 'jobs'>;
   readonly bus: Pick<MessageBus, 'status' | 'kind'>;
+  readonly reports: Pick<Reports, 'view'>;
+  readonly clock: Pick<Timers, 'nowMs'>;
   readonly settings: ProblemSettings;
 }
 
 export function factsOf(
-  { cluster, raft, groups, leases, bus, settings }: Sources,
+  { cluster, raft, groups, leases, bus, reports, clock, settings }: Sources,
   { sinceUnixMs, nowUnixMs }: Pick<Facts, 'sinceUnixMs' | 'nowUnixMs'>,
 ): Facts {
   const { membership } = cluster;
@@ -30,6 +34,7 @@ export function factsOf(
     nowUnixMs,
     sinceUnixMs,
     members,
+    reports: reports.view(clock.nowMs()),
     brakes: membership.brakes(),
     groups: groups.kafkas.every(({ isAsked }) => isAsked) ? groups.view().groups : null,
     ...leases.jobs(),

@@ -2,6 +2,7 @@
 import { TIMERS, type Timers } from '@muster/base';
 import type { MessageBus } from '@muster/contracts';
 import { MESSAGE_BUS } from '@muster/messaging';
+import { Reports } from '@muster/reports';
 import { SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Module, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import type { CoordinatorConfig } from '../config.js';
@@ -20,7 +21,7 @@ import { ProblemsController } from './problems.controller.js';
   providers: [
     {
       provide: ProblemWatch,
-      inject: [SERVICE_CONFIG, SERVICE_HOST, Cluster, RAFT_CONTROL, GroupWatch, Leases, MESSAGE_BUS, TIMERS],
+      inject: [SERVICE_CONFIG, SERVICE_HOST, Cluster, RAFT_CONTROL, GroupWatch, Leases, MESSAGE_BUS, Reports, TIMERS],
       useFactory: (
         { problems: settings, notify }: CoordinatorConfig,
         { nodeId, logger, metrics }: ServiceHost,
@@ -29,8 +30,23 @@ import { ProblemsController } from './problems.controller.js';
         groups: GroupWatch,
         leases: Leases,
         bus: MessageBus,
+        reports: Reports,
         clock: Timers,
-      ) => new ProblemWatch({ settings, notify, nodeId, logger, metrics, cluster, raft, groups, leases, bus, clock }),
+      ) =>
+        new ProblemWatch({
+          settings,
+          notify,
+          nodeId,
+          logger,
+          metrics,
+          cluster,
+          raft,
+          groups,
+          leases,
+          bus,
+          reports,
+          clock,
+        }),
     },
   ],
   exports: [ProblemWatch],

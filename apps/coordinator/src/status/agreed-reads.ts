@@ -33,6 +33,7 @@ import { RAFT_CONTROL, type RaftControl } from '../leader/raft-control.js';
 import { Reads } from '../leader/reads.js';
 import { Leases } from '../leases/leases.js';
 import { ProblemWatch } from '../problems/problem-watch.js';
+import { ReportViews } from '../reports/report-views.js';
 import { Streams } from './streams.js';
 import { Views } from './views.js';
 
@@ -47,6 +48,7 @@ export class AgreedReads implements ClusterReads {
     private readonly consumerGroups: GroupWatch,
     private readonly problemWatch: ProblemWatch,
     private readonly heldLeases: Leases,
+    private readonly reports: ReportViews,
     @Inject(RAFT_CONTROL) private readonly raft: RaftControl,
     @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowUnixMs'>,
   ) {}
@@ -65,7 +67,7 @@ export class AgreedReads implements ClusterReads {
 
   /** The observations are those of the answering coordinator. */
   why(request: ClusterRequest, nodeId: string): Promise<object> {
-    return this.reads.answer(request, () => known(nodeId, this.views.why(nodeId)));
+    return this.reads.answer(request, () => this.reports.explained(known(nodeId, this.views.why(nodeId))));
   }
 
   services(request: ClusterRequest): Promise<ClusterServices> {
@@ -73,6 +75,10 @@ export class AgreedReads implements ClusterReads {
       hasQuorum: this.cluster.status().hasQuorum,
       services: servicesOf(Array.from(this.cluster.membership.all(), ({ record }) => record)),
     }));
+  }
+
+  dependencies(request: ClusterRequest): Promise<object> {
+    return this.reads.answer(request, () => this.reports.dependencies());
   }
 
   history(request: ClusterRequest): Promise<object> {

@@ -4,10 +4,11 @@ import { Module } from '@nestjs/common';
 import { LeaderModule } from '../leader/leader.module.js';
 import { LeasesModule } from '../leases/leases.module.js';
 import { ProblemsModule } from '../problems/problems.module.js';
+import { ReportsModule } from '../reports/reports.module.js';
 import { AgreedReads } from './agreed-reads.js';
 
 @Module({
-  imports: [LeaderModule, LeasesModule, ProblemsModule],
+  imports: [LeaderModule, LeasesModule, ProblemsModule, ReportsModule],
   controllers: [ClusterController, StreamsController],
   providers: [{ provide: ClusterReads, useClass: AgreedReads }],
 })

@@ -53,6 +53,7 @@ export class DataPath implements OnModuleInit, BeforeApplicationShutdown, OnAppl
     );
     agent.registerCheck('view', () => view.readiness());
     agent.reportUnreached(() => reachability.unreached());
+    agent.reportCalls(() => [...proxy.unserved.reports(performance.now()), ...threads.unserved()]);
     agent.reportFaulted(() => strongestFindings([...proxy.findings(), ...threads.findings()]));
   }
 

@@ -38,6 +38,7 @@ import { hasBody } from './request-body.js';
 import { type RoutesView, routesView } from './routes-view.js';
 import { Sender, type SenderLimits, type SenderOptions, type Sent } from './sender.js';
 import { type TunnelLimits, Tunnels } from './tunnels.js';
+import { UnservedTally } from './unserved-tally.js';
 
 export interface ProxyOptions extends SenderOptions {
   readonly routes: Pick<RouteSource, 'table' | 'close'>;
@@ -79,6 +80,7 @@ const ownAddressOf = ({ headers, socket }: IncomingMessage): string | undefined 
   headers['x-forwarded-for'] === undefined && headers.forwarded === undefined ? socket.remoteAddress : undefined;
 
 export class Proxy {
+  readonly unserved = new UnservedTally();
   private readonly requests: FairLimit;
   private readonly streams: FairLimit;
   private readonly calls = new CallTally();
@@ -106,6 +108,7 @@ export class Proxy {
     this.sender.update(members, brakes);
     this.tunnels.update(members);
     this.calls.update(members);
+    this.unserved.update(members);
   }
 
   /** Who called which service through this thread in the last hour. */
@@ -274,8 +277,10 @@ export class Proxy {
     // Authorise first, so that strangers cannot learn which services exist.
     const refusal = isListedPreflight(route, request) ? null : whyNotAllowed(route.allow, caller);
     if (refusal !== null) return refusal;
-    if (route.byTag === true && !this.sender.isOpen(route.service))
+    if (route.byTag === true && !this.sender.isOpen(route.service)) {
+      this.unserved.refused(route.service, false, performance.now());
       return closedService(route.service, this.sender.whyClosed(route.service));
+    }
     const { bodyBytesMax = Number.POSITIVE_INFINITY } = route;
     return Number(request.headers['content-length'] ?? 0) > bodyBytesMax ? bodyTooLarge(bodyBytesMax) : null;
   }
@@ -323,6 +328,8 @@ export class Proxy {
         return '1xx';
       }
       case 'unanswered':
+        // Every gateway has routes to Muster's own services, also in a cluster without them.
+        this.unserved.refused(route.service, !OWN_SERVICES.includes(route.service), performance.now());
         refuse(response, sent.wasSent ? unanswered(sent) : nobody(route, triedCount, sent.fault));
         return '5xx';
     }

@@ -60,6 +60,10 @@ export class ViewReads implements ClusterReads {
     return this.passOn(request);
   }
 
+  dependencies(request: ClusterRequest): Promise<object> {
+    return this.passOn(request);
+  }
+
   problems(request: ClusterRequest): Promise<object> {
     return this.passOn(request);
   }

@@ -1,6 +1,6 @@
 /** What the main thread and a proxy thread ask of each other. */
 import type { Socket } from 'node:net';
-import type { Brake, Logger, MemberStatusView } from '@muster/contracts';
+import type { Brake, CallReport, Logger, MemberStatusView } from '@muster/contracts';
 import type { Finding } from '@muster/routing';
 import type { Relayed, ServiceHost } from '@muster/service-host';
 import type { CookieRequest, ReadOptions } from '@muster/sessions';
@@ -41,6 +41,11 @@ export interface MainThread {
     readonly options: ReadOptions | undefined;
   }): Promise<Caller | undefined>;
   reportReachability(report: { readonly member: ReachedMember; readonly way: Reachability }): void;
-  reportFindings(findings: readonly Finding[]): void;
+  reportFindings(found: ThreadFindings): void;
   log(entry: { readonly level: keyof Logger; readonly facts: object; readonly message: string }): void;
+}
+
+export interface ThreadFindings {
+  readonly findings: readonly Finding[];
+  readonly unserved: readonly CallReport[];
 }

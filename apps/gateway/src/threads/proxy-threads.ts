@@ -18,7 +18,7 @@ import type { People } from '../sign-in/people.js';
 import type { MembershipView } from '../view/membership-view.js';
 import { paced } from '../view/paced.js';
 import { Calls } from './calls.js';
-import type { MainThread, ProxyThread, ThreadSetup } from './protocol.js';
+import type { MainThread, ProxyThread, ThreadSetup, ThreadFindings } from './protocol.js';
 import { includeInMetric, memberTotals } from './totals.js';
 
 /** A worker runs compiled code, also when tests run the sources. */
@@ -40,7 +40,7 @@ export class ProxyThreads implements FrontThreads {
   private readonly workers: Worker[] = [];
   private readonly threads: Calls<ProxyThread, MainThread>[] = [];
   /** The latest findings of each worker. */
-  private readonly found = new Map<Worker, readonly Finding[]>();
+  private readonly found = new Map<Worker, ThreadFindings>();
   private turn = 0;
   private isDealing = true;
 
@@ -88,7 +88,11 @@ export class ProxyThreads implements FrontThreads {
   }
 
   findings(): readonly Finding[] {
-    return [...this.found.values()].flat();
+    return [...this.found.values()].flatMap(({ findings }) => findings);
+  }
+
+  unserved(): ThreadFindings['unserved'] {
+    return [...this.found.values()].flatMap(({ unserved }) => unserved);
   }
 
   drain(): void {

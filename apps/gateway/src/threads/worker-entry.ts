@@ -64,8 +64,10 @@ function reportFindings(main: Main, proxy: Proxy): void {
   let hadAny = false;
   setInterval(() => {
     const findings = proxy.findings();
-    if (hadAny || findings.length > 0) main.tell('reportFindings', findings);
-    hadAny = findings.length > 0;
+    const unserved = proxy.unserved.reports(performance.now());
+    const hasAny = findings.length + unserved.length > 0;
+    if (hadAny || hasAny) main.tell('reportFindings', { findings, unserved });
+    hadAny = hasAny;
   }, FINDINGS_EVERY_MS).unref();
 }
 

@@ -4,7 +4,13 @@ import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { messageOf } from '@muster/base';
 import { type ClusterRequest, Incoming } from '@muster/cluster-api';
-import { consumerGroupsSchema, type Topology, TOPOLOGY_PATH, topologySchema } from '@muster/contracts';
+import {
+  clusterDependenciesSchema,
+  consumerGroupsSchema,
+  type Topology,
+  TOPOLOGY_PATH,
+  topologySchema,
+} from '@muster/contracts';
 import { Allow, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Controller, Get, Inject } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiServiceUnavailableResponse } from '@nestjs/swagger';
@@ -39,21 +45,31 @@ export class TopologyController {
   @ApiServiceUnavailableResponse({ description: 'the gateway knows nothing of the cluster yet' })
   async topology(@Incoming() request: ClusterRequest): Promise<Topology> {
     const members = Object.values(knownStatus(this.view).membership);
-    const [groups, ofThreads] = await Promise.all([this.groups(request.raw), this.threads.callCounts()]);
-    return topologyOf({
+    const [groups, observed, ofThreads] = await Promise.all([
+      this.groups(request.raw),
+      this.read('/cluster/dependencies', request.raw).catch(() => null),
+      this.threads.callCounts(),
+    ]);
+    const topology = topologyOf({
       servedBy: this.host.nodeId,
       members,
       routes: this.proxy.look().routes,
       counts: [...this.proxy.callCounts(), ...ofThreads],
       ...groups,
     });
+    return { ...topology, observed: clusterDependenciesSchema.safeParse(observed?.body).data };
+  }
+
+  private async read(path: string, request: IncomingMessage): Promise<{ statusCode: number; body: unknown }> {
+    const { statusCode, body } = await this.reads.ask(path, await this.credentials.toRead(request));
+    return { statusCode, body: body instanceof Readable ? await json(body) : body };
   }
 
   /** Never rejects: routes and calls are worth an answer also while no coordinator gives the groups. */
   private async groups(request: IncomingMessage): Promise<Groups> {
     try {
-      const { statusCode, body } = await this.reads.ask('/cluster/groups', await this.credentials.toRead(request));
-      const answer = consumerGroupsSchema.safeParse(body instanceof Readable ? await json(body) : body).data;
+      const { statusCode, body } = await this.read('/cluster/groups', request);
+      const answer = consumerGroupsSchema.safeParse(body).data;
       if (answer === undefined)
         return { groups: [], readsProblem: `/cluster/groups gave no groups (status ${statusCode})` };
       const problems = answer.kafkas.flatMap(({ name, problem }) =>

@@ -54,6 +54,8 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
       return servicesFrom(status);
     case '/cluster/problems':
       return problemsFrom(status, null);
+    case '/cluster/dependencies':
+      return { dependencies: [], services: [], omittedCount: 0 };
     case '/cluster/leases':
       return {
         hasQuorum: status.hasQuorum,

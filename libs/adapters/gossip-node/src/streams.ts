@@ -1,6 +1,7 @@
 /** Client and server for one request and one reply over TCP. */
 import type { Server as HttpServer } from 'node:http';
 import { connect, type Socket } from 'node:net';
+import { markOwn } from '@muster/net';
 import { unmappedIp } from '@muster/base';
 import type { Address } from '@muster/gossip';
 import { STREAM_BYTES_MAX, type Secrecy } from './wire/envelope.js';
@@ -20,7 +21,7 @@ const HELD_BYTES_MAX = 4 * STREAM_BYTES_MAX;
  */
 export function ask(to: Address, question: Buffer, secrecy: Secrecy, timeLimitMs: number): Promise<StreamMessage> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host: to.host, port: to.port, noDelay: true });
+    const socket = markOwn(connect({ host: to.host, port: to.port, noDelay: true }));
     const reader = new StreamReader(secrecy);
     const end = (settle: () => void): void => {
       clearTimeout(timer);

@@ -1,5 +1,6 @@
 /** Connects to the probe port of a member, and reads the line with which the member identifies itself. */
 import { connect, type LookupFunction } from 'node:net';
+import { markOwn } from '@muster/net';
 import type { ProbeTarget } from '@muster/contracts';
 import { readProbeAnswer } from './probe-answer.js';
 import { found, foundByFault, type ProbeAttempt, type ProbeFinding, twice } from './probe-finding.js';
@@ -14,7 +15,7 @@ function once(target: ProbeTarget, signal: AbortSignal, lookup: LookupFunction):
   const address = addressOf(target.probeUrl);
   if (address === null) return Promise.resolve(found('silent'));
   return new Promise((resolve) => {
-    const socket = connect({ ...address, lookup });
+    const socket = markOwn(connect({ ...address, lookup }));
     let isConnected = false;
     let said = '';
     const end = (finding: ProbeFinding | null): void => {

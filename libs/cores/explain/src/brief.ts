@@ -1,6 +1,7 @@
 /** A member in a list: the word for its state, and one sentence that says why. */
 import type { Failing, MemberMark, MemberStatus, MemberStatusView } from '@muster/contracts';
 import { type Cause, causeOf } from './cause.js';
+import { lastWordsIn } from './last-words.js';
 import { markSentence } from './marks.js';
 import { asSentence, plain, spellSeconds, withStop } from './spelling.js';
 import { isConsumerCheck, type Readings, spellSymptom, STUCK, type Symptom, worstSymptom } from './symptom.js';
@@ -64,7 +65,7 @@ export function briefly(member: Listed, nowUnixMs: number): string {
     case 'suspected':
       return suspected(causeOf(member.reason), member, nowUnixMs);
     case 'down':
-      return down(causeOf(member.reason));
+      return down(member.reason);
     case 'joining':
       return `${arrival(member.reason)} ${admission(member, nowUnixMs)}`;
     case 'leaving':
@@ -147,7 +148,13 @@ function suspected(cause: Cause, { next, changedAtUnixMs }: Listed, nowUnixMs: n
   }
 }
 
-function down(cause: Cause): string {
+function down(reason: string): string {
+  const [cause, words] = [causeOf(reason), asSentence(lastWordsIn(reason))];
+  if (words === '') return verdictOf(cause);
+  return cause.kind === 'ended' ? words : `${verdictOf(cause)} ${words}`;
+}
+
+function verdictOf(cause: Cause): string {
   switch (cause.kind) {
     case 'ended':
       return 'Its process has ended: its host is up and refuses connections.';

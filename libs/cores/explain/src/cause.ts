@@ -3,6 +3,7 @@
  * text stays fixed and is translated for display here.
  */
 import type { EvidenceClass } from '@muster/contracts';
+import { withoutLastWords } from './last-words.js';
 import { plain, spellDuration } from './spelling.js';
 
 export type Cause =
@@ -24,7 +25,7 @@ const SECONDS = /(\d+(?:\.\d+)?) s/;
 const msIn = (text: string): number => Number(SECONDS.exec(text)?.[1] ?? 0) * 1000;
 
 export function causeOf(agreed: string): Cause {
-  const reason = plain(agreed);
+  const reason = plain(withoutLastWords(agreed));
   if (reason.startsWith('process is gone') || reason.startsWith('its connection broke, and nobody listens'))
     return { kind: 'ended' };
   if (reason.startsWith('process does not run')) return { kind: 'frozen', forMs: null };

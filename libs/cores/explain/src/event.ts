@@ -1,6 +1,7 @@
 /** What happened, as a line of history. */
 import type { BrakeStep, MemberStatus } from '@muster/contracts';
 import { causeOf, ORDERED, spellReason } from './cause.js';
+import { lastWordsIn } from './last-words.js';
 import { brakeTitle } from './many.js';
 import { spellZone, withStop } from './spelling.js';
 
@@ -16,8 +17,9 @@ export function happened(change: {
   const { from, to, reason, update } = change;
   if (update !== undefined) return spellReason(update);
   if (to === 'HEALTHY' && from === 'DEGRADED') return 'runs well again';
-  if (to === 'DOWN' && causeOf(reason).kind === 'frozen') return 'its process did not respond for too long';
-  return spellReason(reason);
+  const [{ kind }, words] = [causeOf(reason), lastWordsIn(reason)];
+  const text = to === 'DOWN' && kind === 'frozen' ? 'its process did not respond for too long' : spellReason(reason);
+  return words === '' ? text : kind === 'ended' ? words : `${text}; ${words}`;
 }
 
 /** The plural form of `happened`. Text written by users stays unchanged. */
@@ -37,6 +39,7 @@ const PLURAL: ReadonlyArray<readonly [RegExp, string]> = [
   [/^its CPU is/, 'their CPUs are'],
   [/^it uses (\S+) of its/, 'they use $1 of their'],
   [/^it fails the check/, 'they fail the check'],
+  [/^it (ended|exited|reached)/, 'they $1'],
   [/^it passes its/, 'they pass their'],
   [/^answers its/, 'answer their'],
   [/^it does its job/, 'they do their job'],

@@ -52,3 +52,5 @@ export {
 export { kafkaProblems, reasonsOf } from './consumer-groups.js';
 export { spellCheck } from './checked.js';
 export { spellLeaseEnding, spellLeaseHolder, STALE_LEASES } from './leases.js';
+export { formatCalls } from './calls.js';
+export { lastWordsIn, NO_LAST_WORDS, withLastWords } from './last-words.js';

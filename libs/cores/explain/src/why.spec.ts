@@ -93,11 +93,15 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
     why({ status: 'SUSPECT', now: null }),
     `It is suspected. The coordinator that answers does not watch it.${NO_NEW}`,
   ],
-  ['ended', why({ status: 'DOWN', reason: gone }), 'Its process has ended: its host is up and refuses connections.'],
+  [
+    'ended',
+    why({ status: 'DOWN', reason: gone }),
+    'Its process has ended: its host is up and refuses connections. The reason is not known: there were no last words, as after a kill by a signal.',
+  ],
   [
     'ended, and damped',
     why({ status: 'DOWN', reason: gone, marks: ['damped'] }),
-    'Its process has ended: its host is up and refuses connections. It failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
+    'Its process has ended: its host is up and refuses connections. The reason is not known: there were no last words, as after a kill by a signal. It failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
   ],
   [
     'evicted after an older verdict',

@@ -6,6 +6,7 @@ import type { Evidence, OperatorAction, Why } from '@muster/contracts';
 import { briefly, stateOf } from './brief.js';
 import { type Cause, causeOf, EVIDENCE_WORDS } from './cause.js';
 import { checkedLines } from './checked.js';
+import { lastWordsIn, NO_LAST_WORDS, withoutLastWords } from './last-words.js';
 import { markSentence } from './marks.js';
 import { spellCount, spellDuration, spellNames, spellSeconds, withStop } from './spelling.js';
 import { STUCK, WELL_FROM } from './symptom.js';
@@ -21,7 +22,7 @@ export interface Reader {
 
 /** A short summary of the member's state. */
 export function verdictSentence(why: Why, nowUnixMs: number): string {
-  if (!why.withheld.startsWith(LEADERLESS)) return agreedSentence(why, nowUnixMs);
+  if (!why.withheld.startsWith(LEADERLESS)) return [agreedSentence(why, nowUnixMs), ...(why.reported ?? [])].join(' ');
   const { now, status } = why;
   const isNews = now !== null && !SEEN_WELL.has(now.class) && status !== 'DOWN' && status !== 'LEFT';
   const seen = isNews ? suspicion(now, causeOf(why.reason)) : agreedSentence(why, nowUnixMs);
@@ -86,11 +87,14 @@ function suspicion(now: Evidence | null, cause: Cause): string {
 
 /** Whether the last verdict caused the current status; an action or a restart may have superseded it. */
 export const isVerdictAgreed = ({ status, reason, lastVerdict }: Why): boolean =>
-  lastVerdict !== null && lastVerdict.status === status && lastVerdict.reason === reason;
+  lastVerdict !== null &&
+  lastVerdict.status === status &&
+  withoutLastWords(lastVerdict.reason) === withoutLastWords(reason);
 
 function down(why: Why): string {
   const { marks, marked } = why;
   const damped = marks.includes('damped') ? ` ${markSentence('damped', marked)}` : '';
+  if (lastWordsIn(why.reason) !== '') return `${briefly({ ...why, marks: [] }, 0)}${damped}`;
   const seen = isVerdictAgreed(why) ? why.lastVerdict?.evidence.class : undefined;
   const known: Partial<Record<Evidence['class'], string>> = {
     crashed: 'process is gone',
@@ -98,7 +102,8 @@ function down(why: Why): string {
     unreachable: 'no heartbeat for 0 s',
   };
   const reason = (seen === undefined ? undefined : known[seen]) ?? why.reason;
-  return `${briefly({ ...why, reason, marks: [] }, 0)}${damped}`;
+  const unknown = causeOf(reason).kind === 'ended' && why.checks === undefined ? ` ${NO_LAST_WORDS}` : '';
+  return `${briefly({ ...why, reason, marks: [] }, 0)}${unknown}${damped}`;
 }
 
 /** What would make it better or worse, most likely first. */
@@ -251,6 +256,8 @@ export function remedies(why: Advised): string[] {
     return [
       'Look for what blocks it: a long computation, a synchronous call, a paused process or host. Restart it if it does not recover.',
     ];
+  if (cause.kind === 'ended' && lastWordsIn(reason) !== '')
+    return ['Fix that cause, and start it if nothing restarts it.'];
   if (cause.kind === 'ended') return ['Start it again. The end of its log says why it stopped.'];
   if (cause.kind === 'ordered') return ['Restart it when it should join again.'];
   return ['Check whether its host runs, and the network to it.'];

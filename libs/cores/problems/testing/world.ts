@@ -1,5 +1,6 @@
 /** A leader's loop in virtual time: facts are reviewed once a second, and one receiver is notified. */
-import type { ConsumerGroup, MemberStatus, Problem } from '@muster/contracts';
+import type { Beat, ConsumerGroup, MemberStatus, Problem } from '@muster/contracts';
+import { Reports } from '@muster/reports';
 import {
   type ProblemState,
   delivered,
@@ -44,6 +45,8 @@ export class World {
   isReceiverUp = true;
   readonly members = new Map<string, Watched>();
   readonly messages: { readonly atUnixMs: number; readonly notifications: readonly ProblemNotification[] }[] = [];
+  readonly reports = new Reports();
+  private readonly beats = new Map<string, Partial<Beat>>();
   private present: readonly Problem[] = [];
 
   /** Adds HEALTHY members, numbered on from those that the service has. Returns their names. */
@@ -70,6 +73,11 @@ export class World {
       });
   }
 
+  /** From now on, their heartbeats have these fields. */
+  report(nodeIds: string | readonly string[], fields: Partial<Beat>): void {
+    for (const nodeId of [nodeIds].flat()) this.beats.set(nodeId, fields);
+  }
+
   /** Everything that is not in the problem state is lost. */
   elect(): void {
     this.present = [];
@@ -79,7 +87,13 @@ export class World {
   run(seconds: number): void {
     for (let second = 0; second < seconds; second++) {
       const nowUnixMs = (this.nowUnixMs += 1000);
-      const findings = find({ ...this.facts, members: [...this.members.values()], nowUnixMs }, openKeys(this.state));
+      const usual = { seq: nowUnixMs, intervalMs: 1000, mainLagMs: 0, vitals: { memory: 0 } };
+      for (const [nodeId, fields] of this.beats)
+        this.reports.takeBeat({ ...this.members.get(nodeId), ...usual, ...fields } as Beat, nowUnixMs);
+      const findings = find(
+        { ...this.facts, reports: this.reports.view(nowUnixMs), members: [...this.members.values()], nowUnixMs },
+        openKeys(this.state),
+      );
       const { edits, present } = review(this.state, findings, this.present, {
         nowUnixMs,
         closeAfterMs: 30_000,

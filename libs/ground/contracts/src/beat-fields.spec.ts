@@ -16,8 +16,9 @@ const usual: Beat = {
     failed: 2,
     status: 500,
     routes: [{ route: 'GET /', n: 9, failures }],
-    calls: [{ to: 'postgres://db:5432', n: 9, ms: 1.5, poolMs: 2, overdue: 2, queued: 1, failures }],
+    calls: [{ to: 'postgres://db:5432', n: 9, ms: 1.5, old: true, poolMs: 2, overdue: 2, queued: 1, failures }],
   },
+  blockedAt: 'rateOf (tax.js:41)',
   nearLimits: [{ resource: 'heap', used: 9, limit: 10 }],
 };
 const figures = { count: 9, failed: 2, latencyMs: 1 };

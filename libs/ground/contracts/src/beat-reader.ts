@@ -36,6 +36,7 @@ export function readBeat(json: unknown): Beat | null {
     unreached,
     faulted,
     results,
+    blockedAt,
     nearLimits,
   } = json;
   if (!(v === 1)) return null;
@@ -63,6 +64,7 @@ export function readBeat(json: unknown): Beat | null {
   if (faultedRead === null) return null;
   const resultsRead = results === undefined ? undefined : readResults(results);
   if (resultsRead === null) return null;
+  if (blockedAt !== undefined && !isText(blockedAt, 0, 400)) return null;
   const nearLimitsRead = nearLimits === undefined ? undefined : readList(nearLimits, 4, readNearLimitsItem);
   if (nearLimitsRead === null) return null;
   const result: Beat = {
@@ -86,6 +88,7 @@ export function readBeat(json: unknown): Beat | null {
   if (unreachedRead !== undefined) result.unreached = unreachedRead;
   if (faultedRead !== undefined) result.faulted = faultedRead;
   if (resultsRead !== undefined) result.results = resultsRead;
+  if (blockedAt !== undefined) result.blockedAt = blockedAt;
   if (nearLimitsRead !== undefined) result.nearLimits = nearLimitsRead;
   return result;
 }
@@ -119,16 +122,18 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
 
 function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['calls']>[number] | null {
   if (!isFields(json)) return null;
-  const { to, n, ms, poolMs, overdue, queued, failures } = json;
+  const { to, n, ms, old, poolMs, overdue, queued, failures } = json;
   if (!isText(to, 1, 280)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
+  if (old !== undefined && !(typeof old === 'boolean')) return null;
   if (poolMs !== undefined && !isNumber(poolMs, 0, Infinity)) return null;
   if (overdue !== undefined && !isWhole(overdue, 0, Infinity)) return null;
   if (queued !== undefined && !isWhole(queued, 0, Infinity)) return null;
   const failuresRead = failures === undefined ? undefined : readFailures(failures);
   if (failuresRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['calls']>[number] = { to, n, ms };
+  if (old !== undefined) result.old = old;
   if (poolMs !== undefined) result.poolMs = poolMs;
   if (overdue !== undefined) result.overdue = overdue;
   if (queued !== undefined) result.queued = queued;

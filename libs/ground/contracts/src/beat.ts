@@ -7,6 +7,7 @@
 import { z } from 'zod';
 import { readBeat } from './beat-reader.js';
 import { decode, type Decoded, decodeJson, encode, type Format, isValid } from './decoded.js';
+import { FRAMES_LENGTH_MAX } from './exits.js';
 import {
   incarnationSchema,
   nodeIdSchema,
@@ -141,6 +142,8 @@ export const beatSchema = z.object({
   faulted: z.array(faultedSchema).max(FAULTED_MAX).optional(),
   /** Absent until the process has finished something. */
   results: resultsSchema.optional(),
+  /** Where the stalled main loop stands: `rateOf (tax.js:41)`. Absent: it runs, or that is not known. */
+  blockedAt: z.string().max(FRAMES_LENGTH_MAX).optional(),
   /** Resources of which the process has used nearly all that it may. Absent: none. */
   nearLimits: z.array(nearLimitSchema).max(4).optional(),
 });

@@ -313,6 +313,8 @@ export {
   type RegistrationTarget,
 } from './registration.js';
 export { decodeSmallBeat, isSmallBeat, type SmallBeat, smallBeatSchema } from './small-beat.js';
+export * from './dependencies.js';
+export * from './exits.js';
 export * from './traffic.js';
 export * from './trends.js';
 export * from './topology.js';

@@ -30,7 +30,7 @@ export const problemKeySchema = z
   .string()
   .max(1100)
   .regex(
-    /^(service|group|job|script|zone|kafka|cluster)\/./,
+    /^(service|dependency|group|job|script|zone|kafka|cluster)\/./,
     'must be such as service/billing, group/orders or zone/eu-1',
   );
 
@@ -42,6 +42,8 @@ export function problemKeyFault(key: string): string | null {
   if (kind === 'cluster' && !CLUSTER_PROBLEMS.includes(name))
     return `the problems of the cluster are ${CLUSTER_PROBLEMS.map((one) => `cluster/${one}`).join(', ')}`;
   if (kind === 'service' || kind === 'zone') return nameFault(kind, name);
+  if (kind === 'dependency' && !/^(?!127\.0\.0\.1:|\[::1\])[a-z\d_.:[\]-]+:\d+$|^\//.test(name))
+    return 'the key of a dependency is dependency/HOST:PORT, with the address as `muster services` shows it';
   if (kind !== 'job' && kind !== 'script') return null;
   const [, service, lease = ''] = /^([^/]*)\/(.+)$/s.exec(name) ?? [];
   if (service === undefined)
@@ -53,8 +55,8 @@ export function problemKeyFault(key: string): string | null {
 
 export const problemSchema = z.object({
   /**
-   * `service/billing`, `group/orders`, `job/billing/invoices`, `script/scripts/backup`, `zone/eu-1`, `kafka/main` or
-   * `cluster/…`. One problem is open for a key at most.
+   * `service/billing`, `dependency/db:5432`, `group/orders`, `job/billing/invoices`, `script/scripts/backup`,
+   * `zone/eu-1`, `kafka/main` or `cluster/…`. One problem is open for a key at most.
    */
   key: z.string(),
   /** It may change while the problem is open, as may everything below but the opening. */

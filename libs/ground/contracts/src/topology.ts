@@ -1,6 +1,7 @@
 /** The response of `GET /cluster/topology`: routes, calls and topics. See `docs/guides/topology.md`. */
 import { z } from 'zod';
 import { consumerGroupSchema } from './consumer-groups.js';
+import { clusterDependenciesSchema } from './dependencies.js';
 
 export const TOPOLOGY_PATH = '/cluster/topology';
 
@@ -36,6 +37,8 @@ export const topologySchema = z.object({
     z.object({ service: z.string(), prefix: z.string(), methods: z.array(z.string()).nullable(), allow: z.string() }),
   ),
   calls: z.array(serviceCallSchema),
+  /** The calls that agents count in their processes. Absent while no coordinator gives them. */
+  observed: clusterDependenciesSchema.optional(),
   reads: z.array(serviceReadSchema),
   /** Why `reads` may be incomplete; empty when all is well. */
   readsProblem: z.string(),

@@ -8,7 +8,7 @@ import { z } from 'zod';
 
 /** The time that `n`, `ms` and `failed` cover. */
 export const TRAFFIC_WINDOW_MS = 10_000;
-/** Targets in one heartbeat. Failing ones come first, then the busiest. */
+/** Targets in one heartbeat. PostgreSQL and Kafka come first, then failing ones, then the busiest. */
 export const CALL_TARGETS_MAX = 32;
 export const FAILING_ROUTES_MAX = 8;
 export const TARGET_LENGTH_MAX = 280;
@@ -31,7 +31,7 @@ export const failuresSchema = z.object({
    * error. For routes also `hung`, `abandoned`, `broken` and `graphql`.
    */
   code: z.string().min(1).max(64),
-  /** Class and message of that failure, redacted. Absent if there is none, or messages are turned off. */
+  /** Class and message of that failure, redacted. Only the class where messages are turned off. */
   error: z.string().max(256).optional(),
   /** The Kafka topic of that failure. */
   topic: z.string().max(256).optional(),
@@ -48,6 +48,8 @@ export const callReportSchema = z.object({
   n: count,
   /** Their mean duration. */
   ms: durationMs,
+  /** None of them ended in the last 4 s, so they say nothing about trouble that began since. Absent: false. */
+  old: z.boolean().optional(),
   /** The mean wait for a connection of the pool. Absent: under 1 ms. */
   poolMs: durationMs.optional(),
   /** Calls that are under way for much longer than any recent one has needed, and for 5 s at least. Absent: none. */

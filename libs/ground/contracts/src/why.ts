@@ -83,6 +83,8 @@ export const whySchema = z.object({
   marks: z.array(memberMarkSchema),
   /** The mark `failing`, with the present figures where this coordinator has them. */
   failing: failingSchema.optional(),
+  /** Sentences on what the member has reported: crashes, limits, failing routes and calls. Absent: nothing. */
+  reported: z.array(z.string()).optional(),
   /** Null for a member that serves no HTTP. Absent where that is not known. */
   httpUrl: urlSchema.nullable().optional(),
   /** Only for a checked member, which has no evidence from heartbeats. */

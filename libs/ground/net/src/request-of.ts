@@ -1,6 +1,7 @@
 /** Node's HTTP clients, loaded at their first use. Importing `node:http` would also load WebSockets and TLS. */
 import type { Agent } from 'node:http';
 import { createRequire } from 'node:module';
+import { markOwn } from './own-calls.js';
 
 type Http = typeof import('node:http');
 type Https = typeof import('node:https');
@@ -14,7 +15,9 @@ const moduleOf = (protocol: string): Http | Https =>
   protocol === 'https:' ? secureHttp() : (http ??= createRequire(import.meta.url)('node:http') as Http);
 
 /** `protocol` is that of a URL, with its colon. */
-export const requestOf = (protocol: string): Http['request'] => moduleOf(protocol).request;
+export const requestOf = (protocol: string): Http['request'] =>
+  ((...args: Parameters<Http['request']>) =>
+    markOwn(moduleOf(protocol).request(...args)).once('socket', markOwn)) as Http['request'];
 
 /** Connections of one caller, for requests that are further apart than the 5 s for which Node keeps an idle one. */
 export class Connections {

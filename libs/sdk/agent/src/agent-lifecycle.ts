@@ -23,7 +23,7 @@ import { FirstToStop } from './nest/first-to-stop.js';
 import { countMessages, type StreamClass, wrapHandlers } from './nest/messages.js';
 import { terminusCheck } from './nest/terminus.js';
 import { loggerOf } from './logger.js';
-import type { RequestSource } from './vitals/requests.js';
+import type { RequestSource } from './requests/requests.js';
 import type { AgentOptions } from './options.js';
 
 const AGENT_OPTIONS = Symbol('AGENT_OPTIONS');
@@ -86,8 +86,8 @@ class AgentWiring implements OnModuleInit, OnApplicationBootstrap, OnModuleDestr
     modules.getRpcTargetRegistry?.().subscribe(() => void (this.microserviceCount += 1));
     const Observable = host.listen$.constructor as StreamClass;
     if (options.countRequests !== false)
-      this.noteControllers = countMessages(modules, Observable, (ok) => agent.countMessage(ok));
-    else if (options.watchConsumers) wrapHandlers(modules, Observable);
+      this.noteControllers = countMessages(modules, Observable, (...result) => agent.countMessage(...result));
+    else if (options.watchConsumers !== false) wrapHandlers(modules, Observable);
   }
 
   onModuleInit(): void {
@@ -131,7 +131,8 @@ class AgentWiring implements OnModuleInit, OnApplicationBootstrap, OnModuleDestr
 
 function agentOf(options: AgentOptions, modules: ModulesContainer): Agent {
   const agent = new Agent(options);
-  const { watchConsumers } = options;
+  // This also finds the consumers of a bundled kafkajs.
+  const { watchConsumers = options.enabled !== false && 'getRpcTargetRegistry' in modules } = options;
   if (watchConsumers)
     watchNestConsumers(modules, (consumer) =>
       agent.watchConsumer(consumer, watchConsumers === true ? {} : watchConsumers),

@@ -6,6 +6,8 @@
  */
 import type { DynamicModule, FactoryProvider, ModuleMetadata } from '@nestjs/common';
 import type { ConsumerHealthOptions } from './consumers/consumer-health.js';
+import { safely } from './hooks/guards.js';
+import { noteFatal, reportFailedStart } from './last-words.js';
 import type { AgentOptions } from './options.js';
 
 export interface AgentAsyncOptions extends Pick<ModuleMetadata, 'imports'> {
@@ -16,11 +18,13 @@ export interface AgentAsyncOptions extends Pick<ModuleMetadata, 'imports'> {
 export class AgentModule {
   /** Put the promise into `imports` as it is: Nest awaits it. */
   static forRoot(options: AgentOptions): Promise<DynamicModule> {
+    safely(() => reportFailedStart(options));
     return AgentModule.forRootAsync({ useFactory: () => options });
   }
 
   static async forRootAsync(options: AgentAsyncOptions): Promise<DynamicModule> {
     const { agentNestModule } = await import('./agent-lifecycle.js').catch(explainMissingNest);
+    (await import('./nest/errors.js').catch(() => null))?.observeNestErrors(noteFatal);
     return agentNestModule(options);
   }
 }

@@ -6,14 +6,13 @@
  * the service: an unreachable cluster is only logged.
  */
 import { hostname } from 'node:os';
-import { messageOf, onTimers, type Timers, timersIn, withinMs } from '@muster/base';
+import { messageOf, onTimers, type Timers, timersIn } from '@muster/base';
 import {
   type Beat,
+  type CallReport,
   type CheckResult,
+  type Ending,
   type Faulted,
-  LANE_LINE_BYTES_MAX,
-  LANE_PATH,
-  LANE_PROTOCOL,
   type Logger,
   type MessageBus,
   type Unreached,
@@ -44,41 +43,34 @@ import type {
   WatchableConsumer,
   WatchOptions,
 } from './consumers/port.js';
-import { Remedies } from './consumers/remedies.js';
-import { Watches } from './consumers/watches.js';
+import { watchesOf } from './consumers/member-watches.js';
+import type { Watches } from './consumers/watches.js';
 import { CoordinatorList } from './coordinator-list.js';
 import { deferred } from './deferred.js';
 import { EngineHost } from './engine/engine-host.js';
 import { markAt } from './engine/main-watch.js';
 import { completed, type EngineSetup, type FromEngine, type MainFacts } from './engine/messages.js';
 import { RUNS_FROM_SOURCE } from './engine/worker-program.js';
+import { type ExitingMember, reportExit, reportOwnExit } from './exit-reporter.js';
 import { firstBeat, requireTls, requireValid } from './first-beat.js';
 import { type HeldNodeId, heldOrGiven } from './held-node-id.js';
 import { defaultNodeId, incarnationAt, incarnationBeyond } from './incarnation.js';
 import { KafkaBeats } from './kafka-beats.js';
+import { LastBeats } from './last-beats.js';
 import { Listeners } from './listeners.js';
 import { loggerOf } from './logger.js';
 import { MainFactsSource } from './main-facts.js';
-import { type AgentOptions, type DrainListener, intervalMsOf, kafkaOf, probeHostsOf } from './options.js';
-import { requireOptions, warningsAbout } from './require-options.js';
+import { type AgentOptions, type DrainListener, intervalMsOf, kafkaOf, probeHostsOf, SWITCHED_OFF } from './options.js';
+import type { RequestSource } from './requests/requests.js';
+import { requireDestination, requireOptions, warningsAbout } from './require-options.js';
 import { SharedCounters } from './shared-counters.js';
 import { sharedPortWarning } from './shared-port.js';
 import type { AnyCheck, CheckOptions } from './vitals/checks.js';
-import { countRequests, type RequestSource } from './vitals/requests.js';
 
 type State = 'idle' | 'starting' | 'running' | 'leaving' | 'left' | 'stopped';
 
-/** Longest wait for a `leaving` or `left` beat to be acknowledged. Milliseconds. */
-const LAST_WORD_LIMIT_MS = 1500;
 /** Longest wait of `leave` for the functions of `lead`, after their grace periods. Milliseconds. */
 const LEADING_LIMIT_MS = 5000;
-const WIRE = { path: LANE_PATH, protocol: LANE_PROTOCOL, lineBytesMax: LANE_LINE_BYTES_MAX };
-const SWITCHED_OFF: AgentOptions = {
-  service: 'disabled',
-  nodeId: 'disabled',
-  coordinators: () => Promise.resolve([]),
-  logger: false,
-};
 
 export class Agent {
   readonly nodeId: string;
@@ -91,7 +83,7 @@ export class Agent {
   private facts: MainFacts;
   private watches: Watches | null = null;
   private readonly begun = deferred();
-  private readonly said = new Map<number, (wasHeard: boolean) => void>();
+  private readonly lastBeats: LastBeats;
   private readonly listeners: Listeners;
   private readonly coordinators: CoordinatorList;
   private readonly logger: Logger;
@@ -114,14 +106,7 @@ export class Agent {
     this.timers = timersIn(options);
     this.intervalMs = intervalMsOf(options);
     const kafka = kafkaOf(options);
-    if (
-      (options.bus ?? kafka) === null &&
-      typeof options.coordinators !== 'function' &&
-      options.coordinators.length === 0
-    )
-      throw new Error(
-        'an agent needs a bus or at least one coordinator: list them in the option coordinators (setting cluster.coordinators)',
-      );
+    requireDestination(options);
     requireTls(options);
     this.currentIncarnation = incarnationAt(this.timers.nowUnixMs(), Math.random());
     this.logger = loggerOf(options.logger ?? undefined, () => this.nodeId);
@@ -132,9 +117,7 @@ export class Agent {
       onChange: (urls) => this.engine.post({ kind: 'coordinators', urls }),
       logger: this.logger,
     });
-    this.source = new MainFactsSource(options.httpUrl, this.logger, options.token, (dueMs) =>
-      this.shared.set('mainMark', markAt(dueMs)),
-    );
+    this.source = new MainFactsSource(options, this.logger, (dueMs) => this.shared.set('mainMark', markAt(dueMs)));
     this.facts = { ...this.source.known(), vitals: { eventLoopDelayMs: 0, errorRate: 0, checks: [] } };
     const draft = firstBeat(
       options.nodeId ?? defaultNodeId(options.service, hostname()),
@@ -160,6 +143,7 @@ export class Agent {
         if (this.facts.httpUrl === null) this.leases.doubt('the probe port has closed, which looks like a crash');
       },
     });
+    this.lastBeats = new LastBeats(this.engine, (beat) => this.sendByBus(beat), this.timers);
     this.leases = this.leaseClient();
     // Comes last, so that a constructor that throws holds no node id.
     this.id = heldOrGiven(options.nodeId ?? undefined, options.service);
@@ -168,6 +152,7 @@ export class Agent {
     for (const warning of warningsAbout(options)) this.logger.warn({}, warning);
     this.source.checks.onCriticalChange = (result) => this.reportAtOnce(result);
     if (options === SWITCHED_OFF) this.stop();
+    else this.instrument();
   }
 
   /** A coordinator has accepted this node's token and a beat has gone out. Stays true through later outages. */
@@ -233,6 +218,11 @@ export class Agent {
     this.close();
   }
 
+  /** With `vitalsOf`: tells the coordinators how that program has ended. Call it before `stop`. Never rejects. */
+  reportExit(ending: Ending): Promise<void> {
+    return reportExit(this.exiting(), ending);
+  }
+
   /** Waits until this instance holds the lease of that name. Each service has its own names. */
   lease(name: string, options?: WaitOptions): Promise<Lease> {
     return this.leases.lease(name, options);
@@ -279,14 +269,19 @@ export class Agent {
     this.source.faulted = source;
   }
 
-  /** Counts the answers of a server; 5xx is a failure. Probes of health endpoints are left out. */
+  /** For gateways: heartbeats carry these calls, in place of counted ones. */
+  reportCalls(source: () => CallReport[]): void {
+    this.source.instrumentation.calls = source;
+  }
+
+  /** Counts the requests of this server. Without a call of it, those of every HTTP/1 server are counted. */
   countRequests(server: RequestSource): void {
-    countRequests(server, this.source.operations);
+    this.source.instrumentation.requests.count(server);
   }
 
   /** Counts a message that the application handled. `AgentModule` does it for the handlers of microservices. */
-  countMessage(ok: boolean): void {
-    this.source.operations.observe(ok);
+  countMessage(ok: boolean, handler?: string, error?: unknown): void {
+    this.source.instrumentation.requests.countMessage(ok, handler, error);
   }
 
   /** Counts an operation of the application. From the first call on, requests and messages are not counted. */
@@ -315,6 +310,20 @@ export class Agent {
   /** The verdict on the consumers that this agent watches, for a liveness probe. */
   get consumerHealth(): ConsumerHealth {
     return ConsumerHealth.of(this.consumers());
+  }
+
+  private instrument(): void {
+    this.source.instrumentation.start({
+      watchConsumer: (consumer, options) => this.watchConsumer(consumer, options),
+      onExit: (ending) => reportOwnExit(this.exiting(), ending, this.engine),
+      onHeapNear: () => this.beatAtOnce({ nearLimits: this.source.instrumentation.nearLimits() }),
+    });
+  }
+
+  private exiting(): ExitingMember {
+    const { nodeId, incarnation, state, coordinators } = this;
+    const { service, tls } = this.options;
+    return { nodeId, service, incarnation, state, coordinators, tls, token: this.source.known().token };
   }
 
   private close(): void {
@@ -346,18 +355,14 @@ export class Agent {
   }
 
   private consumers(): Watches {
-    if (this.watches !== null) return this.watches;
-    const remedies = new Remedies({
+    return (this.watches ??= watchesOf({
       nodeId: this.nodeId,
       logger: this.logger,
       tls: this.options.tls,
       coordinators: () => this.coordinators.urls,
       token: () => this.facts.token,
       leave: () => this.leave(),
-    });
-    return (this.watches = new Watches(this.logger, {
       registerCheck: (name, check) => this.registerCheck(name, check),
-      remedy: (watch) => void remedies.consider(watch),
     }));
   }
 
@@ -369,12 +374,16 @@ export class Agent {
         { check: name },
         `the critical check '${name}' fails: ${detail}`,
       );
-    this.facts = { ...this.facts, vitals: { ...this.facts.vitals, checks: this.source.checks.results() } };
-    if (this.state === 'running') this.engine.post({ kind: 'urgent', facts: this.facts });
+    this.beatAtOnce({ vitals: { ...this.facts.vitals, checks: this.source.checks.results() } });
     this.leases.healthChanged();
   }
 
-  private setup(): Omit<EngineSetup, 'watchesMain' | 'shared'> {
+  private beatAtOnce(changed: Partial<MainFacts>): void {
+    this.facts = { ...this.facts, ...changed };
+    if (this.state === 'running') this.engine.post({ kind: 'urgent', facts: this.facts });
+  }
+
+  private setup(): Omit<EngineSetup, 'watchesMain' | 'shared' | 'wire'> {
     const { v, nodeId, intervalMs, service, zone, tags, resources } = this.latest;
     return {
       identity: { v, nodeId, intervalMs, service, zone, tags, resources },
@@ -383,7 +392,6 @@ export class Agent {
       state: this.state === 'leaving' || this.state === 'left' ? this.state : 'running',
       facts: this.facts,
       coordinators: this.coordinators.urls,
-      wire: WIRE,
       probe: probeHostsOf(this.options.probe, this.facts.httpUrl ?? this.options.rpcUrl ?? null),
       tls: this.options.tls,
       vitalsOf: this.options.vitalsOf,
@@ -414,7 +422,7 @@ export class Agent {
         this.listeners.emitDrain(message.isDraining, message.reason);
         return this.leases.healthChanged();
       case 'said':
-        return this.said.get(message.seq)?.(message.wasHeard);
+        return this.lastBeats.answered(message.seq, message.wasHeard);
       case 'log':
         this.shared.add('logsTaken');
         return this.logger[message.level](message.facts, message.message);
@@ -473,28 +481,9 @@ export class Agent {
     this.close();
   }
 
-  /**
-   * Sends a beat by bus and direct lanes at once; true if either accepted it. The main thread makes this beat because
-   * it must not wait for a slow or dead engine.
-   */
-  private async say(state: 'leaving' | 'left'): Promise<boolean> {
-    const beat: Beat = {
-      ...completed(this.latest, this.source.take(0)),
-      incarnation: this.currentIncarnation,
-      seq: this.shared.add('seq'),
-      sentMonoMs: this.timers.nowMs(),
-      sentUnixMs: this.timers.nowUnixMs(),
-      state,
-      mainLagMs: 0,
-    };
-    const { promise, resolve } = deferred<boolean>();
-    this.said.set(beat.seq, resolve);
-    this.engine.post({ kind: 'say', beat });
-    const heard = await Promise.all([
-      withinMs(this.sendByBus(beat), LAST_WORD_LIMIT_MS, { timers: this.timers }),
-      withinMs(promise, LAST_WORD_LIMIT_MS, { timers: this.timers }),
-    ]);
-    this.said.delete(beat.seq);
-    return heard[0] === null || heard[1] === true;
+  /** The main thread makes this beat, because it must not wait for a slow or dead engine. */
+  private say(state: 'leaving' | 'left'): Promise<boolean> {
+    const beat = completed(this.latest, this.source.take(0));
+    return this.lastBeats.send({ ...beat, incarnation: this.currentIncarnation, seq: this.shared.add('seq'), state });
   }
 }

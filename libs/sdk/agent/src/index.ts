@@ -1,7 +1,8 @@
 export { Agent } from './agent.js';
 export { type AgentAsyncOptions, AgentModule, ConsumerHealthModule } from './agent.module.js';
-export { type RequestSource } from './vitals/requests.js';
+export { type RequestSource } from './requests/requests.js';
 export { type CheckFunction, type CheckOptions, type CheckOutcome, type AnyCheck } from './vitals/checks.js';
+export { countOomKills } from './vitals/host-limits.js';
 export { ConsumerHealth, type ConsumerHealthOptions, type ConsumerIndicator } from './consumers/consumer-health.js';
 export type {
   ConfluentConsumer,

@@ -1,4 +1,5 @@
 /** Connects a producer of the application's own kafkajs, by its public API. Loaded only for `heartbeat.kafka`. */
+import { markOwn } from '@muster/net';
 import kafkajs, { type Producer } from 'kafkajs';
 import type { KafkaBeatOptions } from './options.js';
 
@@ -18,7 +19,7 @@ export async function connectProducer({ brokers, ...config }: KafkaBeatOptions, 
     retry: { retries: 0 },
   });
   // Coordinators expect a node in the partition that Kafka's Java client would choose.
-  const producer = kafka.producer({
+  const producer = markOwn(kafka).producer({
     createPartitioner: Partitioners.DefaultPartitioner,
     allowAutoTopicCreation: false,
   });

@@ -13,6 +13,8 @@ import {
   urlSchema,
 } from '@muster/contracts';
 import type { MainFacts } from './engine/messages.js';
+import { Instrumentation } from './instrumentation.js';
+import type { AgentOptions } from './options.js';
 import { Checks } from './vitals/checks.js';
 import { LoopDelay } from './vitals/loop-delay.js';
 import { Operations } from './vitals/operations.js';
@@ -20,6 +22,7 @@ import { Operations } from './vitals/operations.js';
 export class MainFactsSource {
   readonly checks = new Checks();
   readonly operations = new Operations();
+  readonly instrumentation: Instrumentation;
   /** Members that the host of this agent cannot connect to. */
   unreached: () => readonly Unreached[] = () => [];
   /** Members whose answers the host of this agent finds failing or slow. */
@@ -28,17 +31,18 @@ export class MainFactsSource {
   private isUrlReported = false;
 
   constructor(
-    private readonly httpUrl: string | (() => string | undefined) | undefined,
+    private readonly options: AgentOptions,
     private readonly logger: Logger,
-    private readonly token?: string | (() => string | undefined),
     onTick?: (dueMs: number) => void,
   ) {
     this.delay = new LoopDelay(onTick);
+    this.instrumentation = new Instrumentation(options, this.operations);
   }
 
   /** Returns the facts since the last call and reruns the checks. `lateMs` is the delay of this call. */
   take(lateMs: number): MainFacts {
     this.checks.runAll();
+    const traffic = this.instrumentation.traffic();
     return {
       ...this.known(),
       vitals: {
@@ -46,7 +50,9 @@ export class MainFactsSource {
         errorRate: this.operations.takeErrorRate(),
         checks: this.checks.results(),
       },
-      results: this.operations.totals(),
+      results:
+        traffic === null ? this.operations.totals() : { count: 0, failed: 0, ...this.operations.totals(), ...traffic },
+      nearLimits: this.instrumentation.nearLimits(),
       unreached: reportsOf(this.unreached, UNREACHED_MAX),
       faulted: reportsOf(this.faulted, FAULTED_MAX),
     };
@@ -60,13 +66,15 @@ export class MainFactsSource {
   close(): void {
     this.delay.close();
     this.checks.close();
+    this.instrumentation.close();
   }
 
   /** A callback that throws must not stop the heartbeats. Trims the line break of a token read from a file. */
   private tokenNow(): string | undefined {
-    if (typeof this.token !== 'function') return this.token?.trim();
+    const { token } = this.options;
+    if (typeof token !== 'function') return token?.trim();
     try {
-      return this.token()?.trim();
+      return token()?.trim();
     } catch {
       return undefined;
     }
@@ -74,7 +82,7 @@ export class MainFactsSource {
 
   /** Null while unknown: a server has no port until it listens. */
   url(): string | null {
-    const { httpUrl } = this;
+    const { httpUrl } = this.options;
     if (typeof httpUrl !== 'function') return typeof httpUrl === 'string' ? publicUrl(httpUrl) : null;
     let url: string | undefined;
     try {

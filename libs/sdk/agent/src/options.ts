@@ -94,14 +94,17 @@ export interface AgentOptions {
   readonly vitalsOf?: number | false | undefined;
   /** Returns the incarnation that the cluster knows, or null. If set, the first beat waits for no coordinator. */
   readonly knownIncarnation?: (() => number | null) | undefined;
-  /** For `AgentModule`: watch the consumers of all Kafka microservices of the application. Default false. */
+  /** Watch every Kafka consumer of the process. A `remedy` applies to NestJS microservices only. Default true. */
   readonly watchConsumers?: boolean | WatchOptions | undefined;
   /** For `AgentModule`: the health controller of the application, run as the critical check `health`. Default: none. */
   readonly terminus?: (abstract new (...dependencies: never[]) => object) | undefined;
-  /** For `AgentModule`: count requests and messages, and those that fail. Default true. */
+  /** Count requests, with `AgentModule` also messages, and those that fail. Default true. */
   readonly countRequests?: boolean | undefined;
-  /** Count the calls of this process to services, databases and Kafka. Default true, but false with `vitalsOf`. */
-  readonly countCalls?: boolean | undefined;
+  /**
+   * Count the calls of this process to services, databases and Kafka. A function gets each target, such as
+   * `https://example.com:443`, and returns false to leave it out. Default true.
+   */
+  readonly countCalls?: boolean | ((target: string) => boolean) | undefined;
   /** With false, only classes and codes of the application's errors leave the process, no messages. Default true. */
   readonly errorMessages?: boolean | undefined;
   /** Where the agent's counters are registered. Default: it counts nothing. */
@@ -116,6 +119,14 @@ export interface AgentOptions {
    */
   readonly logger?: Logger | TextLogger | false | undefined;
 }
+
+/** What stands in for the options of an agent with `enabled: false`. */
+export const SWITCHED_OFF: AgentOptions = {
+  service: 'disabled',
+  nodeId: 'disabled',
+  coordinators: () => Promise.resolve([]),
+  logger: false,
+};
 
 export const INTERVAL_MS_DEFAULT = 1000;
 const INTERVAL_MS_MIN = 10;

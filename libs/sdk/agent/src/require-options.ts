@@ -1,6 +1,6 @@
 /** Validates options at run time, with one-line errors: for untyped callers and values from the environment. */
 import { inspect } from 'node:util';
-import type { AgentOptions } from './options.js';
+import { type AgentOptions, kafkaOf } from './options.js';
 
 type Fields = Readonly<Partial<Record<string, unknown>>>;
 type Rule = readonly [fits: (value: unknown) => boolean, remedy: string];
@@ -23,7 +23,10 @@ const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
   ],
   terminus: [isFunction, 'give it the class of the health controller'],
   countRequests: [(value) => typeof value === 'boolean', 'give it true or false'],
-  countCalls: [(value) => typeof value === 'boolean', 'give it true or false'],
+  countCalls: [
+    (value) => typeof value === 'boolean' || isFunction(value),
+    'give it true, false, or a function that chooses targets',
+  ],
   errorMessages: [(value) => typeof value === 'boolean', 'give it true or false'],
   service: [isText, "say what this node serves, such as 'billing'"],
   coordinators: [
@@ -76,6 +79,17 @@ export function requireOptions(options: unknown): asserts options is AgentOption
   const port = isFields(options['probe']) ? (options['probe']['port'] ?? 0) : 0;
   if (typeof port !== 'number' || !Number.isInteger(port) || port < 0 || port > 65_535)
     throw new Error(`probe.port is ${describe('port', port)}: give it a whole number from 1 to 65535, or 0 for any`);
+}
+
+export function requireDestination(options: AgentOptions): void {
+  if (
+    (options.bus ?? kafkaOf(options)) === null &&
+    typeof options.coordinators !== 'function' &&
+    options.coordinators.length === 0
+  )
+    throw new Error(
+      'an agent needs a bus or at least one coordinator: list them in the option coordinators (setting cluster.coordinators)',
+    );
 }
 
 /** What is allowed, but probably not meant. */

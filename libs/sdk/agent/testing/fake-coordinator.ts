@@ -2,12 +2,15 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import { json } from 'node:stream/consumers';
 import {
   type AgentMessage,
   type Beat,
   type BeatResult,
   type CoordinatorMessage,
   decodeAgentMessage,
+  type ExitReport,
+  exitReportSchema,
   LANE_PATH,
   LANE_PROTOCOL,
 } from '@muster/contracts';
@@ -17,6 +20,7 @@ type Answers = 'well' | 'with-another-protocol' | 'with-a-page' | 'nothing' | 'n
 
 export class FakeCoordinator {
   readonly beats: Beat[] = [];
+  readonly exits: ExitReport[] = [];
   readonly hellos: { readonly nodeId: string; readonly incarnation: number }[] = [];
   readonly probed: Extract<AgentMessage, { kind: 'probed' }>[] = [];
   readonly faults: string[] = [];
@@ -35,7 +39,10 @@ export class FakeCoordinator {
 
   /** Named after its port unless a name is given. */
   static async start(port = 0, nodeId: string | null = null): Promise<FakeCoordinator> {
-    const server = createServer((_request, response) => response.end('{"hello":1}'));
+    const server = createServer((request, response) => {
+      if (request.url !== '/cluster/exits') return void response.end('{"hello":1}');
+      void json(request).then((body) => fake.exits.push(exitReportSchema.parse(body)) && response.writeHead(204).end());
+    });
     const fake = new FakeCoordinator(server, nodeId);
     server.on('upgrade', (request, socket) => fake.upgrade(request.url ?? '', socket as Socket));
     const { promise, resolve, reject } = Promise.withResolvers<void>();

@@ -1,5 +1,6 @@
 /** What problems are found in, and what is found. */
 import type { Brake, ConsumerGroup, JobFailure, MemberRecord, Problem } from '@muster/contracts';
+import type { ReportsView } from '@muster/reports';
 
 export interface Watched extends Omit<MemberRecord, 'v'> {
   /** When it last failed. Absent: never, or not known. */
@@ -33,6 +34,8 @@ export interface Facts {
   /** Since when these facts have been watched. A new leader starts afresh. */
   readonly sinceUnixMs: number;
   readonly members: readonly Watched[];
+  /** Only coordinators have them. */
+  readonly reports?: ReportsView;
   readonly brakes: readonly Brake[];
   /** Null while they are not known. */
   readonly groups: readonly ConsumerGroup[] | null;

@@ -2,6 +2,7 @@
 import { plain } from '@muster/explain';
 import type { Facts, Finding, Findings } from './facts.js';
 import { ofKafka } from './of-cluster.js';
+import { ofDependencies, targetsIn } from './of-dependencies.js';
 import { ofGroups } from './of-groups.js';
 import { ofJobs } from './of-jobs.js';
 import { ofServices } from './of-services.js';
@@ -15,14 +16,21 @@ export function find(facts: Facts, open: ReadonlySet<string>): Findings {
   const zones = ofZones(facts, open);
   const groups = ofGroups(facts, open);
   const jobs = ofJobs(facts, open);
+  const targets = targetsIn(facts, open);
+  const dependencies = ofDependencies(targets, facts, open);
   const found = [
     ...ofKafka(facts, open),
+    ...dependencies.found,
     ...zones.found,
     ...groups.found,
-    ...ofServices(facts, open, zones.covering),
+    ...ofServices(facts, open, zones.covering, targets),
     ...jobs.found,
   ];
-  return { found: found.map(fitted), unknown: new Set([...groups.unknown, ...jobs.unknown]), covering: zones.covering };
+  return {
+    found: found.map(fitted),
+    unknown: new Set([...groups.unknown, ...jobs.unknown, ...dependencies.unknown]),
+    covering: zones.covering,
+  };
 }
 
 const fitted = (finding: Finding): Finding => ({

@@ -1,5 +1,5 @@
 /** Members that have crashed, hang or cannot be reached, once or again and again. */
-import { briefly, causeOf, remedies, together } from '@muster/explain';
+import { asSentence, briefly, causeOf, lastWordsIn, NO_LAST_WORDS, remedies, together } from '@muster/explain';
 import { earliest, type Facts } from './facts.js';
 import { isBack } from './standing.js';
 import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
@@ -32,12 +32,15 @@ const LOSSES: Readonly<Record<string, readonly [string, string]>> = {
 export function lost({ name, own, isOpen }: Service, { nowUnixMs }: Facts): Trouble | null {
   const down = own.filter(({ status }) => status === 'DOWN');
   const members = down.length > 0 || !isOpen ? down : own.filter(({ status }) => status === 'SUSPECT');
-  const [first] = members;
+  const spoken = members.find(({ reason }) => lastWordsIn(reason) !== '');
+  const first = spoken ?? members[0];
   if (first === undefined) return null;
   const { kind } = causeOf(first.reason);
   const isAlike = members.every(({ reason }) => causeOf(reason).kind === kind);
   const words = down.length === 0 ? (['may be down', 'may be down'] as const) : isAlike ? LOSSES[kind] : undefined;
-  const isTogether = members.length > 1 && isAlike && words !== undefined;
+  const isTogether = members.length > 1 && isAlike && words !== undefined && spoken === undefined;
+  const isUnexplained = down.length > 0 && kind === 'ended' && spoken === undefined && first.checked === undefined;
+  const what = isTogether ? together(members, nowUnixMs) : ofOne(first, members, briefly(first, nowUnixMs));
   const forget =
     down.length === 0
       ? ''
@@ -45,13 +48,13 @@ export function lost({ name, own, isOpen }: Service, { nowUnixMs }: Facts): Trou
   return {
     kind: 'lost',
     title: titleOf(name, members, words ?? ['is down', 'are down']),
-    reason: isTogether ? together(members, nowUnixMs) : ofOne(first, members, briefly(first, nowUnixMs)),
+    reason: isUnexplained ? `${what} ${NO_LAST_WORDS}` : what,
     advice: ofOne(first, members, [...remedies(first), forget].join(' ').trim()),
     ...sinceChange(members),
   };
 }
 
-export function back({ name, own, isOpen }: Service, { nowUnixMs, graceMs }: Facts): Trouble | null {
+export function back({ name, own, isOpen }: Service, { nowUnixMs, graceMs, reports }: Facts): Trouble | null {
   const members = own.filter((member) => {
     const { changedAtUnixMs, failedAtUnixMs = -Infinity, failing } = member;
     if (!isBack(member) || (failing !== undefined && nowUnixMs - failing.sinceUnixMs >= graceMs)) return false;
@@ -59,12 +62,21 @@ export function back({ name, own, isOpen }: Service, { nowUnixMs, graceMs }: Fac
   });
   const [first] = members;
   if (first === undefined) return null;
-  const what = first.reason.startsWith('beats again') ? 'was taken for dead' : 'has failed and was started again';
+  const isRestarted = !first.reason.startsWith('beats again');
+  const what = isRestarted ? 'has failed and was started again' : 'was taken for dead';
+  const words = isRestarted ? reports?.earlierWords(first.nodeId) : undefined;
   return {
     kind: 'back',
     title: titleOf(name, members, ['has failed, and is back', 'have failed, and are back']),
-    reason: ofOne(first, members, `It ${what}. It gets few requests until it has been steady for a while.`),
-    advice: 'Its log from before that time says why it failed.',
+    reason: ofOne(
+      first,
+      members,
+      `It ${what}. ${asSentence(words ?? '')} It gets few requests until it has been steady for a while.`,
+    ),
+    advice:
+      words === undefined
+        ? 'Its log from before that time says why it failed.'
+        : 'Fix that cause, or it will happen again.',
     members,
     openedAtUnixMs: earliest(members.map((one) => one.failedAtUnixMs ?? one.changedAtUnixMs)),
   };

@@ -21,7 +21,8 @@ test('a crash is told once within 10 s, with its reason and what to do, and clos
       severity: 'warning',
       service: 'web',
       title: 'web-2 has crashed',
-      reason: 'Its process has ended: its host is up and refuses connections. 2 of 3 members of web serve.',
+      reason:
+        'Its process has ended: its host is up and refuses connections. The reason is not known: there were no last words, as after a kill by a signal. 2 of 3 members of web serve.',
       advice: 'Start it again. The end of its log says why it stopped. If it is gone for good: muster forget web-2',
       nodeIds: ['web-2'],
       memberCount: 1,

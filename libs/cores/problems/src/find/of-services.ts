@@ -1,20 +1,38 @@
 /** At most one problem for each service: the worst thing that is the matter with its members. */
 import { asSentence, briefly, remedies, spellCount, spellNumber } from '@muster/explain';
 import { roleOf } from '@muster/membership';
+import type { Target } from '@muster/reports';
 import { about, earliest, type Facts, type Finding, latest, type Watched } from './facts.js';
+import { unanswered } from './of-dependencies.js';
 import { back, damped, lost } from './of-losses.js';
+import { crashLoop, nearLimit } from './of-processes.js';
+import { failingRoutes, worstRoute } from './of-routes.js';
 import { isExcused, isServing } from './standing.js';
 import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
 
 /** The tag with which members name the least number of them that their service needs. */
 export const MIN_MEMBERS_TAG = 'minMembers';
 
-export function ofServices(facts: Facts, open: ReadonlySet<string>, covering: ReadonlyMap<string, string>): Finding[] {
+export function ofServices(
+  facts: Facts,
+  open: ReadonlySet<string>,
+  covering: ReadonlyMap<string, string>,
+  targets: readonly Target[],
+): Finding[] {
   const byName = Map.groupBy(facts.members, ({ service }) => service);
-  for (const name of Object.keys(facts.minMembers)) if (!byName.has(name)) byName.set(name, []);
+  const crashes = Map.groupBy(facts.reports?.crashes ?? [], ({ service }) => service);
+  const called = new Map(
+    targets.filter(({ service, failing }) => service !== null && failing.length > 0).map((one) => [one.name, one]),
+  );
+  for (const name of [...Object.keys(facts.minMembers), ...crashes.keys(), ...called.keys()])
+    if (!byName.has(name)) byName.set(name, []);
   return [...byName].flatMap(([name, all]) => {
     const key = `service/${name}`;
-    const service = serviceOf(name, all, facts, covering, open.has(key));
+    const service = {
+      ...serviceOf(name, all, facts, covering, open.has(key)),
+      crashes: crashes.get(name) ?? [],
+      called: called.get(name),
+    };
     const trouble = TROUBLES.reduce<Trouble | null>((worst, find) => worst ?? find(service, facts), null);
     return trouble === null ? [] : [{ key, ...findingOf(service, trouble) }];
   });
@@ -26,7 +44,7 @@ function serviceOf(
   facts: Facts,
   covering: ReadonlyMap<string, string>,
   isOpen: boolean,
-): Service {
+): Omit<Service, 'crashes' | 'called'> {
   const expected = all.filter((member) => !isExcused(member));
   const least = Object.hasOwn(facts.minMembers, name) ? (facts.minMembers[name] ?? 0) : taggedMinimum(all);
   return {
@@ -81,12 +99,16 @@ function marginOf(servingCount: number, voters: number): string {
 
 /** The worst first. */
 const TROUBLES: readonly ((service: Service, facts: Facts) => Trouble | null)[] = [
+  crashLoop,
   damped,
   lost,
   failingOnes,
+  failingRoutes,
   back,
   tooFew,
   notReady,
+  unanswered,
+  nearLimit,
   degraded,
 ];
 
@@ -98,7 +120,8 @@ const FAULTS: Readonly<Record<string, readonly [string, string]>> = {
 };
 
 /** A member that starts may fail its checks at first, and slowness often passes. */
-function failingOnes({ name, own }: Service, { nowUnixMs, graceMs }: Facts): Trouble | null {
+function failingOnes({ name, own }: Service, facts: Facts): Trouble | null {
+  const { nowUnixMs, graceMs } = facts;
   const members = own
     .filter(({ failing, status }) => {
       if (failing === undefined || failing.cause === 'stuck' || status === 'JOINING') return false;
@@ -108,12 +131,13 @@ function failingOnes({ name, own }: Service, { nowUnixMs, graceMs }: Facts): Tro
   const [first] = members;
   if (first?.failing === undefined) return null;
   const { cause, detail } = first.failing;
+  const route = cause === 'errors' ? worstRoute(members, facts) : '';
   const isAlike = members.every(({ failing }) => failing?.cause === cause);
   return {
     kind: 'failing',
     title: titleOf(name, members, (isAlike ? FAULTS[cause] : undefined) ?? ['is failing', 'are failing']),
     // The mark keeps the figures of the time at which it was set.
-    reason: ofOne(first, members, asSentence(detail.replace(' in the last ', ' within '))),
+    reason: `${ofOne(first, members, asSentence(detail.replace(' in the last ', ' within ')))} ${route}`,
     advice: remedies({ ...first, status: 'DEGRADED' }).join(' ') || 'Read its log.',
     members,
     openedAtUnixMs: earliest(members.map(({ failing }) => failing?.sinceUnixMs ?? nowUnixMs)),

@@ -1,6 +1,6 @@
 /** Many members that are lost together are one problem: that of their zone, or of the whole cluster. */
 import type { Brake } from '@muster/contracts';
-import { asSentence, plain, spellCount, spellNames, spellNumber, spellZone } from '@muster/explain';
+import { asSentence, lastWordsIn, plain, spellCount, spellNames, spellNumber, spellZone } from '@muster/explain';
 import { about, type Facts, type Finding, type Findings, type Watched } from './facts.js';
 import { isBack, isExcused, isServing } from './standing.js';
 
@@ -56,7 +56,8 @@ function brakedZones(brakes: readonly Brake[], members: readonly Watched[]): Set
 
 /** One service that fails everywhere is no fault of a zone, however many of the zone's members it has. */
 function isLost(place: Place, zones: readonly Place[]): boolean {
-  const down = place.lost.filter(({ status }) => status === 'DOWN');
+  // A process that has said why it ended did not lose its host.
+  const down = place.lost.filter(({ status, reason }) => status === 'DOWN' && lastWordsIn(reason) === '');
   if (down.length < LOST_MIN || down.length <= LOST_SHARE.from * place.members.length) return false;
   const services = new Set(down.map(({ service }) => service));
   const elsewhere = zones.flatMap((other) => (other === place ? [] : other.members.filter(isServing)));
@@ -102,7 +103,9 @@ function effectsOf(lost: readonly Watched[], all: readonly Watched[]): string[] 
   const hit = [...new Set(lost.map(({ service }) => service))].sort();
   const without = hit.filter((service) => !serving.has(service));
   const coordinators = lost.filter(({ service }) => service === 'coordinator').map(({ nodeId }) => nodeId);
+  const spoken = lost.find(({ reason }) => lastWordsIn(reason) !== '');
   return [
+    spoken === undefined ? '' : `${spoken.nodeId}: ${asSentence(lastWordsIn(spoken.reason))}`,
     `They belong to ${spellNames(hit, 5)}.`,
     without.length === 0
       ? `${hit.length === 1 ? 'It' : 'Each of these'} still has a member that serves.`

@@ -1,5 +1,6 @@
 /** A service as its rules see it, and what a rule finds. */
 import { spellNumber } from '@muster/explain';
+import type { Crashes, Target } from '@muster/reports';
 import { earliest, type Finding, type Watched } from './facts.js';
 
 export const COORDINATOR = 'coordinator';
@@ -19,6 +20,10 @@ export interface Service {
   /** How many it needs, if it has fewer than that; else null. */
   readonly needed: number | null;
   readonly isOpen: boolean;
+  /** The latest one last. */
+  readonly crashes: readonly Crashes[];
+  /** Set while the calls to it fail. */
+  readonly called: Target | undefined;
 }
 
 export const titleOf = (service: string, members: readonly Watched[], [one, many]: readonly [string, string]): string =>

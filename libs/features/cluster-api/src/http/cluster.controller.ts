@@ -1,5 +1,6 @@
 /** The read routes below `/cluster`, at coordinators and at gateways. */
 import {
+  clusterDependenciesSchema,
   clusterHistorySchema,
   clusterLeasesSchema,
   clusterProblemsSchema,
@@ -82,6 +83,17 @@ export class ClusterController {
   @ApiRead('the services, worst first', clusterServicesSchema)
   services(@Incoming() request: ClusterRequest): Promise<object> {
     return this.reads.services(request);
+  }
+
+  @Get('dependencies')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'listDependencies',
+    summary: 'The dependencies and services that members call, and how their calls go.',
+  })
+  @ApiRead('the targets, failing ones first; none where gateways share a backend', clusterDependenciesSchema)
+  dependencies(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.dependencies(request);
   }
 
   @Get('problems')

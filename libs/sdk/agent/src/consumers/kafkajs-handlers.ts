@@ -5,7 +5,7 @@
 import type { ConsumerJudge, PartitionWork } from '@muster/consumption';
 import type { TopicPartition } from '@muster/contracts';
 import { type Attempt, during } from './masked-errors.js';
-import { errorText } from './watch.js';
+import { errorText } from './error-text.js';
 
 interface EachMessage extends TopicPartition {
   readonly message: { readonly offset: string };

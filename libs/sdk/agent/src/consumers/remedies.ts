@@ -1,7 +1,8 @@
 /** Applies the remedy of a stuck consumer, once the leading coordinator has given this member its turn. */
 import type { Logger, RemedyTurn } from '@muster/contracts';
 import { bearer, ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
-import { errorText, type Watch } from './watch.js';
+import { errorText } from './error-text.js';
+import type { Watch } from './watch.js';
 
 export interface RemedyHost {
   readonly nodeId: string;

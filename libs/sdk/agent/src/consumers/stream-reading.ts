@@ -5,7 +5,7 @@
 import type { Readable } from 'node:stream';
 import type { ConsumerJudge, PartitionWork } from '@muster/consumption';
 import type { RecordPlace } from './port.js';
-import { errorText } from './watch.js';
+import { errorText } from './error-text.js';
 
 export class StreamReading {
   private inHand: PartitionWork | null = null;

@@ -1,9 +1,11 @@
 /** Tells the judge what a consumer of kafkajs does, through its public events and methods alone. */
 import type { TopicPartition } from '@muster/contracts';
+import { before, type Method, wrap } from '../hooks/guards.js';
 import { BrokerQuestion } from './broker-question.js';
 import { placesIn, placesOf, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
 import type { ConsumerWatch, KafkaJsConsumer, WatchableConsumer } from './port.js';
-import { errorText, type Watch } from './watch.js';
+import { errorText } from './error-text.js';
+import type { Watch } from './watch.js';
 
 interface BatchEvent extends TopicPartition {
   readonly highWatermark: string;
@@ -87,14 +89,15 @@ class KafkaJsWatch implements ConsumerWatch {
   /** A crash emits the same events as a stop by the application, but does not go through these methods. */
   private wrapMethods(): void {
     const { consumer, watch } = this;
-    const { run, stop, disconnect } = consumer;
-    consumer.run = (config = {}) => {
-      this.config = config;
-      return run.call(consumer, watchedHandlers(config, watch.judge));
-    };
-    consumer.stop = () => stop.call(consumer).then(() => watch.rest());
-    consumer.disconnect = () => disconnect.call(consumer).then(() => watch.rest());
-    this.undo.push(() => void Object.assign(consumer, { run, stop, disconnect }));
+    const thenRest = (end: Method) => () => (end.call(consumer) as Promise<void>).then(() => watch.rest());
+    this.undo.push(
+      before(consumer, 'run', (_, args) => {
+        this.config = args[0] ?? {};
+        args[0] = watchedHandlers(this.config, watch.judge);
+      }),
+      wrap(consumer, 'stop', thenRest),
+      wrap(consumer, 'disconnect', thenRest),
+    );
   }
 
   private followGroup(): void {

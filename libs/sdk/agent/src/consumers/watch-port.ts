@@ -1,7 +1,8 @@
 /** Passes an application's reports about its consumer to the judge. */
 import type { PartitionWork } from '@muster/consumption';
 import type { ConsumerPort, RecordPlace } from './port.js';
-import { errorText, requireGroup, type Watch } from './watch.js';
+import { errorText } from './error-text.js';
+import { requireGroup, type Watch } from './watch.js';
 
 export function portOf(group: string, watch: Watch): ConsumerPort {
   requireGroup(group);

@@ -109,9 +109,3 @@ export function requireGroup(group: string): void {
   if (typeof group !== 'string' || group === '')
     throw new Error(`the group is ${inspect(group)}: give the id of the consumer group, such as 'billing'`);
 }
-
-/** Handlers throw anything; NestJS throws plain objects with a message. */
-export function errorText(error: unknown): string {
-  const { message = error } = Object(error) as { readonly message?: unknown };
-  return typeof message === 'string' ? message : inspect(message, { breakLength: Infinity });
-}

@@ -8,7 +8,8 @@ import { isConfluent, watchConfluent } from './watch-confluent.js';
 import { isKafkaJs, watchKafkaJs } from './watch-kafkajs.js';
 import { isPlatformatic, watchPlatformatic } from './watch-platformatic.js';
 import { portOf } from './watch-port.js';
-import { type Enrolment, errorText, Watch, type WatchHost } from './watch.js';
+import { errorText } from './error-text.js';
+import { type Enrolment, Watch, type WatchHost } from './watch.js';
 
 /** What an agent does for its watches. */
 export interface WatchingMember {

@@ -6,10 +6,11 @@
  */
 import { Worker } from 'node:worker_threads';
 import { systemTimers, type Timers } from '@muster/base';
-import type { Logger } from '@muster/contracts';
+import { LANE_LINE_BYTES_MAX, LANE_PATH, LANE_PROTOCOL, type Logger } from '@muster/contracts';
 import type { SharedCounters } from '../shared-counters.js';
 import { Engine } from './engine.js';
 import type { EngineSetup, FromEngine, ToEngine } from './messages.js';
+import type { ExitDelivery, ExitJob } from './send-exit.js';
 import { WorkerDeaths } from './worker-deaths.js';
 import { IS_PROGRAM_TEXT, WORKER_PROGRAM } from './worker-program.js';
 
@@ -20,13 +21,38 @@ export interface EngineHostOptions {
   readonly shared: SharedCounters;
   readonly logger: Logger;
   /** Called for each new engine. */
-  readonly setup: () => Omit<EngineSetup, 'watchesMain' | 'shared'>;
+  readonly setup: () => Omit<EngineSetup, 'watchesMain' | 'shared' | 'wire'>;
   readonly onMessage: (message: FromEngine) => void;
   readonly onDeath: () => void;
 }
 
 /** Far more than an engine uses (about 5 MB); a leak in it ends the worker and not the service. */
 const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 32, maxYoungGenerationSizeMb: 2, stackSizeMb: 1 };
+const WIRE = { path: LANE_PATH, protocol: LANE_PROTOCOL, lineBytesMax: LANE_LINE_BYTES_MAX };
+/** The longest delay of an exit, with the start of a thread on a busy machine. */
+const EXIT_MS_MAX = 2000;
+
+/** The worker must not inherit process flags, such as a debugger's. */
+const newWorker = (workerData: EngineSetup | ExitJob): Worker =>
+  new Worker(WORKER_PROGRAM, {
+    eval: IS_PROGRAM_TEXT,
+    workerData,
+    name: 'muster-agent',
+    execArgv: [],
+    resourceLimits: RESOURCE_LIMITS,
+  });
+
+/** The event loop of an exiting process runs no more, so a worker sends the report while this thread waits. */
+export function sendExitAndWait(delivery: ExitDelivery, worker: Worker | null): void {
+  if (delivery.coordinators.length === 0) return;
+  const job: ExitJob = { kind: 'exit', ...delivery, done: new Int32Array(new SharedArrayBuffer(4)) };
+  if (worker === null)
+    newWorker(job)
+      .on('error', () => undefined)
+      .unref();
+  else worker.postMessage(job);
+  Atomics.wait(job.done, 0, 0, EXIT_MS_MAX);
+}
 
 export class EngineHost {
   private worker: Worker | null = null;
@@ -47,6 +73,10 @@ export class EngineHost {
     this.worker?.postMessage(message);
   }
 
+  sendExit(delivery: ExitDelivery): void {
+    sendExitAndWait(delivery, this.worker);
+  }
+
   /** Stops immediately, without notifying the cluster. */
   stop(): void {
     this.isStopped = true;
@@ -58,7 +88,7 @@ export class EngineHost {
   private startInThread(): void {
     const { options } = this;
     this.engine = new Engine(
-      { ...options.setup(), watchesMain: false, shared: options.shared.buffer },
+      { ...options.setup(), wire: WIRE, watchesMain: false, shared: options.shared.buffer },
       options.onMessage,
       options.timers,
     );
@@ -67,15 +97,13 @@ export class EngineHost {
 
   private startWorker(): void {
     const { options } = this;
-    const workerData: EngineSetup = { ...options.setup(), watchesMain: true, shared: options.shared.buffer };
-    // The worker must not inherit process flags, such as a debugger's.
-    const worker = new Worker(WORKER_PROGRAM, {
-      eval: IS_PROGRAM_TEXT,
-      workerData,
-      name: 'muster-agent',
-      execArgv: [],
-      resourceLimits: RESOURCE_LIMITS,
-    });
+    const workerData: EngineSetup = {
+      ...options.setup(),
+      wire: WIRE,
+      watchesMain: true,
+      shared: options.shared.buffer,
+    };
+    const worker = newWorker(workerData);
     let fault: unknown = 'it ended';
     worker.on('message', (message: FromEngine) => {
       if (!this.isStopped) options.onMessage(message);

@@ -30,6 +30,7 @@ import {
   type ToEngine,
 } from './messages.js';
 import { ShortList } from './short-list.js';
+import { StallSampler } from './stall-sampler.js';
 
 /** Time between checks of the main loop, the lanes and this thread's own delay. Milliseconds. */
 const LOOK_MS = 50;
@@ -73,6 +74,7 @@ export class Engine {
   private readonly warnings = new LogThrottle<'pause' | 'stall'>();
   private readonly welcomed = deferred();
   private readonly shortList = new ShortList();
+  private readonly sampler = new StallSampler();
   private readonly words = new Map<number, Word>();
   /** Coordinators that have reported their known incarnation. Null if a previous engine already asked them. */
   private readonly spoken: Set<string> | null;
@@ -258,6 +260,7 @@ export class Engine {
       httpUrl,
       probeUrl: this.probeServer?.url ?? null,
       mainLagMs: this.watch.lagMs,
+      ...this.sampler.finding,
       vitals: {
         ...this.vitals.read(),
         ...vitals,
@@ -296,6 +299,7 @@ export class Engine {
     // One check falls on the moment at which the stall has to be reported.
     if (this.watch.isOverdue) this.lookSoon(lagMs < STALLED_MS ? Math.min(LOOK_MS, STALLED_MS - lagMs + 1) : LOOK_MS);
     this.shared.set('mainLagMs', Math.round(lagMs));
+    this.sampler.tick(lagMs, nowMs);
     if (this.isStalled ? lagMs > 0 : lagMs < STALLED_MS) return;
     this.isStalled = !this.isStalled;
     if (this.isStalled) this.stalledSinceMs = nowMs - lagMs;

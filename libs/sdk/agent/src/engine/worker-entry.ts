@@ -1,9 +1,22 @@
-/** The engine in a thread of its own. Nothing but the wiring; loaded by `EngineHost`. */
+/** The agent's thread: it runs the engine, and sends the last words of the process. Nothing but the wiring. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Engine } from './engine.js';
 import type { EngineSetup, ToEngine } from './messages.js';
+import { type ExitJob, sendExit } from './send-exit.js';
 
-const engine = new Engine(workerData as EngineSetup, (message) => parentPort?.postMessage(message));
-parentPort?.on('message', (message: ToEngine) => engine.receive(message));
-// A worker started from source text cannot use top-level `await`. A rejection still ends the thread.
-void engine.start();
+async function deliver(job: ExitJob): Promise<void> {
+  await sendExit(job);
+  Atomics.store(job.done, 0, 1);
+  Atomics.notify(job.done, 0);
+}
+
+const given = workerData as EngineSetup | ExitJob;
+if ('kind' in given) void deliver(given);
+else {
+  const engine = new Engine(given, (message) => parentPort?.postMessage(message));
+  parentPort?.on('message', (message: ToEngine | ExitJob) =>
+    message.kind === 'exit' ? void deliver(message) : engine.receive(message),
+  );
+  // A worker started from source text cannot use top-level `await`. A rejection still ends the thread.
+  void engine.start();
+}

@@ -4,10 +4,11 @@
  */
 import type { ModulesContainer } from '@nestjs/core';
 import { currentAttempt } from '../consumers/masked-errors.js';
+import { type Fields, safely } from '../hooks/guards.js';
+import { GRPC_FAULTS } from '../vitals/grpc-faults.js';
 
 type Handler = (this: object, ...args: unknown[]) => unknown;
-type Count = (ok: boolean) => void;
-type Fields = Readonly<Partial<Record<string, unknown>>>;
+type Count = (ok: boolean, handler: string, error?: unknown) => void;
 interface Outcome {
   succeeded(): void;
   failed(error: unknown): void;
@@ -24,8 +25,6 @@ export interface Stream {
 export type StreamClass = new (subscribe: (observer: Observer) => unknown) => Stream;
 
 const HANDLER_METADATA = 'microservices:handler_type';
-/** UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE and DATA_LOSS. */
-const GRPC_FAULTS: ReadonlySet<unknown> = new Set([2, 4, 13, 14, 15]);
 const reflect = Reflect as unknown as { getMetadata(key: string, target: object): unknown };
 /** By controller, or by its prototype for request-scoped ones: several applications may share a class. */
 const counts = new WeakMap<object, Count>();
@@ -51,7 +50,7 @@ export function wrapHandlers(modules: ModulesContainer, Observable: StreamClass)
     for (const [name, handler] of handlersOf(prototype))
       if (!wrappers.has(handler))
         Object.defineProperty(prototype, name, {
-          value: counted(handler, Observable),
+          value: counted(handler, `${prototype.constructor.name}.${name}`, Observable),
           writable: true,
           configurable: true,
         });
@@ -68,16 +67,16 @@ function handlersOf(prototype: object): [string, Handler][] {
   );
 }
 
-function counted(handler: Handler, Observable: StreamClass): Handler {
+function counted(handler: Handler, name: string, Observable: StreamClass): Handler {
   const wrapper: Handler = function (...args) {
     const count = counts.get(this) ?? counts.get(Object.getPrototypeOf(this ?? {}) as object);
     const attempt = currentAttempt();
     if (count === undefined && attempt === undefined) return handler.apply(this, args);
     const outcome: Outcome = {
-      succeeded: () => count?.(true),
+      succeeded: () => count?.(true, name),
       failed(error) {
         if (attempt !== undefined) attempt.error = error;
-        count?.(!isFault(error));
+        safely(() => count?.(!isFault(error), name, error));
       },
     };
     const fail = (error: unknown): never => {

@@ -64,7 +64,7 @@ export function workingSetBytes(usageText: string, statText: string): number {
   return Number.isFinite(usage) ? Math.max(0, usage - inactive) : 0;
 }
 
-function statValue(text: string, key: string): number | null {
+export function statValue(text: string, key: string): number | null {
   const line = text.split('\n').find((candidate) => candidate.startsWith(`${key} `));
   const value = Number(line?.slice(key.length + 1));
   return line !== undefined && Number.isFinite(value) ? value : null;

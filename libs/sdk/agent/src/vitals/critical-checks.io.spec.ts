@@ -5,7 +5,7 @@ import { CheckDamping } from './check-damping.js';
 import { outcomeOf, outcomeOfError } from './check-outcome.js';
 import { Checks } from './checks.js';
 import { Operations } from './operations.js';
-import { countRequests } from './requests.js';
+import { Requests } from '../requests/requests.js';
 
 test('a critical check recovers although its earlier run never returns', async () => {
   const checks = new Checks();
@@ -39,8 +39,9 @@ test('results of Terminus name the indicator and its message', () => {
 test('5xx fails, 4xx does not, probes do not count, and operations replace requests', async () => {
   const operations = new Operations();
   const server = createServer((request, response) => response.writeHead(Number(request.url?.slice(-3))).end());
-  countRequests(server, operations);
-  countRequests(server, operations);
+  const requests = new Requests(operations, true, () => 0);
+  requests.count(server);
+  requests.count(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const get = (path: string) => fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`);
   for (const path of ['/200', '/404', '/500', '/500', '/api/health?503']) await get(path);

@@ -13,6 +13,7 @@ import {
   groupPath,
   limitBytes,
   type MemoryGroup,
+  statValue,
   tightestCores,
   tightestMemory,
   workingSetBytes,
@@ -51,6 +52,17 @@ export class HostLimits {
         limitBytes: totalmem(),
       }
     );
+  }
+
+  /** How many processes of this control group the kernel has killed for lack of memory; 0 where that is not known. */
+  oomKills(): number {
+    const own = this.read('proc/self/cgroup') ?? '';
+    const version1 = groupPath(own, 'memory');
+    const files =
+      version1 === null
+        ? this.folders('sys/fs/cgroup', groupPath(own, null) ?? '/').map((folder) => `${folder}/memory.events`)
+        : this.folders('sys/fs/cgroup/memory', version1).map((folder) => `${folder}/memory.oom_control`);
+    return statValue(files.map((file) => this.read(file)).find((text) => text !== null) ?? '', 'oom_kill') ?? 0;
   }
 
   private quotaCores(procSelfCgroup: string): number | null {
@@ -108,3 +120,6 @@ export class HostLimits {
     }
   }
 }
+
+/** For wrappers, which compare it before and after the run of a program. */
+export const countOomKills = (): number => new HostLimits().oomKills();

@@ -7,7 +7,7 @@ export class Operations {
   private readonly statuses = new Map<number | undefined, number>();
   private before: Results = { count: 0, failed: 0 };
   /** The application counts for itself, so requests and messages would be counted twice. */
-  private isCountedByHand = false;
+  isCountedByHand = false;
 
   /** An operation that the application reports. */
   add(ok: boolean): void {

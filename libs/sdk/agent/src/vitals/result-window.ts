@@ -1,5 +1,5 @@
 /** The results of one target or route in a sliding window, in constant memory. The caller brings the time. */
-import { redactedError } from '@muster/base';
+import { errorClassOf, redactedError } from '@muster/base';
 import { type Failures, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 
 export interface Failure {
@@ -23,7 +23,7 @@ interface Bucket {
   count: number;
   failed: number;
   sumMs: number;
-  /** By code. Only the first error of each is redacted, so a storm of failures costs little. */
+  /** By code and class of error. Only the first error of each is redacted, so a storm of failures costs little. */
   kinds?: Map<string, { count: number; readonly described: Described }>;
 }
 
@@ -56,10 +56,11 @@ export class ResultWindow {
     this.failedAtMs = nowMs;
     bucket.failed += 1;
     bucket.kinds ??= new Map();
-    const kind = bucket.kinds.get(failure.code);
+    const key = `${failure.code} ${errorClassOf(failure.error)}`;
+    const kind = bucket.kinds.get(key);
     if (kind !== undefined) kind.count += 1;
     else if (bucket.kinds.size < KINDS_PER_SECOND_MAX)
-      bucket.kinds.set(failure.code, { count: 1, described: (this.latest = this.describe(failure)) });
+      bucket.kinds.set(key, { count: 1, described: (this.latest = this.describe(failure)) });
   }
 
   figures(nowMs: number): WindowFigures {
@@ -86,7 +87,7 @@ export class ResultWindow {
   private describe({ code, error, topic }: Failure): Described {
     return {
       code: /^[\w.-]{1,64}$/.test(code) ? code : 'Error',
-      ...(this.hasMessages && error !== undefined && { error: redactedError(error) }),
+      ...(error !== undefined && { error: this.hasMessages ? redactedError(error) : errorClassOf(error) }),
       ...(topic !== undefined && { topic: topic.slice(0, 256) }),
     };
   }

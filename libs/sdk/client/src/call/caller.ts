@@ -2,6 +2,7 @@
  * Tries instances until one answers, as far as retries are safe. `@muster/routing` picks instances and decides on
  * retries; this file adds connections, time limits and the view.
  */
+import { publishedCall, type ServiceCall } from '@muster/net';
 import {
   type Chosen,
   isLivenessInDoubt,
@@ -114,7 +115,16 @@ export class Caller {
     }
   }
 
-  async send<T>(callee: Callee, carrier: Carrier<T>, options: CallOptions): Promise<Answered<T>> {
+  send<T>(callee: Callee, carrier: Carrier<T>, options: CallOptions): Promise<Answered<T>> {
+    return publishedCall(callee.service, (call) => this.tryAll(callee, carrier, options, call));
+  }
+
+  private async tryAll<T>(
+    callee: Callee,
+    carrier: Carrier<T>,
+    options: CallOptions,
+    call: ServiceCall,
+  ): Promise<Answered<T>> {
     this.options.changes.check();
     checkRetryOn(carrier.policy?.retryOn);
     const { service } = callee;
@@ -134,6 +144,7 @@ export class Caller {
         if (route.isRpcOnly && carrier.isMessage !== true) throw this.noMember(callee);
         const { result, status } = await this.tryOne({ route, instance, chosen, tries, carrier, limits });
         if (result.kind === 'answered') {
+          call.status = status;
           if (carrier.discard === undefined || !tries.mayRepeat(status, carrier.isBodyUsed(), this.moment()))
             return { answer: result.answer, instance };
           carrier.discard(result.answer);

@@ -1,0 +1,39 @@
+/** What members have reported, in the forms that readers get. */
+import { TIMERS, type Timers } from '@muster/base';
+import type { ClusterDependencies, Why } from '@muster/contracts';
+import { openKeys } from '@muster/problems';
+import { dependenciesOf, reportedOf, Reports } from '@muster/reports';
+import { Inject, Injectable } from '@nestjs/common';
+import { Cluster } from '../agreement/cluster.js';
+
+/** The answer takes a pass over all members, so readers share one for this long. */
+const SHARED_MS = 500;
+
+@Injectable()
+export class ReportViews {
+  private last: { readonly atMs: number; readonly answer: ClusterDependencies } | null = null;
+
+  constructor(
+    private readonly reports: Reports,
+    private readonly cluster: Cluster,
+    @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowMs'>,
+  ) {}
+
+  dependencies(): ClusterDependencies {
+    const atMs = this.timers.nowMs();
+    if (this.last !== null && atMs - this.last.atMs < SHARED_MS) return this.last.answer;
+    const answer = dependenciesOf({
+      members: Array.from(this.cluster.membership.all(), ({ record }) => record),
+      reports: this.reports.view(atMs),
+      open: openKeys(this.cluster.problemState),
+    });
+    this.last = { atMs, answer };
+    return answer;
+  }
+
+  explained(why: Why): Why {
+    const record = this.cluster.membership.member(why.nodeId)?.record;
+    const reported = record === undefined ? [] : reportedOf(record, this.reports.view(this.timers.nowMs()));
+    return reported.length === 0 ? why : { ...why, reported };
+  }
+}

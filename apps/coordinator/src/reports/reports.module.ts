@@ -1,0 +1,34 @@
+/** What members report of their calls, routes, limits and exits. */
+import { type Timer, TIMERS, type Timers } from '@muster/base';
+import { Reports } from '@muster/reports';
+import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
+import { Detection } from '../detection/detection.js';
+import { observeCalls } from './call-metrics.js';
+import { ExitsController } from './exits.controller.js';
+import { ReportViews } from './report-views.js';
+
+const FORGET_EVERY_MS = 10_000;
+
+@Module({ controllers: [ExitsController], providers: [ReportViews], exports: [ReportViews] })
+export class ReportsModule implements OnModuleInit, OnModuleDestroy {
+  private timer: Timer | undefined;
+
+  constructor(
+    private readonly reports: Reports,
+    private readonly views: ReportViews,
+    private readonly detection: Detection,
+    @Inject(SERVICE_HOST) private readonly host: Pick<ServiceHost, 'metrics'>,
+    @Inject(TIMERS) private readonly timers: Pick<Timers, 'every'>,
+  ) {}
+
+  onModuleInit(): void {
+    observeCalls(this.host.metrics, () => this.views.dependencies());
+    const isWatched = (nodeId: string): boolean => this.detection.incarnation(nodeId) !== null;
+    this.timer = this.timers.every(FORGET_EVERY_MS, () => this.reports.keepOnly(isWatched));
+  }
+
+  onModuleDestroy(): void {
+    this.timer?.cancel();
+  }
+}

@@ -1,0 +1,19 @@
+/** Last words follow the reason of a verdict, so that older readers still know the reason by its beginning. */
+import { plain } from './spelling.js';
+
+const MARK = '; last words: ';
+/** That of `memberRecordSchema`. */
+const REASON_LENGTH_MAX = 512;
+
+export const NO_LAST_WORDS = 'The reason is not known: there were no last words, as after a kill by a signal.';
+
+export function withLastWords(reason: string, words: string): string {
+  const text = reason + MARK + words;
+  return (text.length <= REASON_LENGTH_MAX ? text : `${text.slice(0, REASON_LENGTH_MAX - 1)}…`).toWellFormed();
+}
+
+export const withoutLastWords = (reason: string): string => reason.split(MARK, 1).join('');
+
+/** Empty if the reason has none. */
+export const lastWordsIn = (reason: string): string =>
+  plain(reason.slice(withoutLastWords(reason).length + MARK.length));

@@ -1,0 +1,60 @@
+/** Processes that crash at their start or again and again, and those that are about to. */
+import { asSentence, spellCount, spellNames, spellSeconds } from '@muster/explain';
+import { type Crashes, formatNearLimit } from '@muster/reports';
+import type { Facts } from './facts.js';
+import { isServing } from './standing.js';
+import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
+
+const LOOP_FROM = 3;
+/** Supervisors double their pause, so a loop is over when the next crash is later than that. */
+const OVER_AFTER = { leastMs: 60_000, timesGap: 2.5 };
+/** One collection may count garbage that the next one frees. */
+const NEAR_MS = 2000;
+
+export function crashLoop({ name, all, crashes }: Service, { nowUnixMs, reports }: Facts): Trouble | null {
+  const isMended = ({ nodeId, lastAgoMs }: Crashes): boolean =>
+    all.some((one) => one.nodeId === nodeId && isServing(one) && (reports?.ageMs(nodeId) ?? Infinity) < lastAgoMs);
+  const lasting = crashes
+    .filter(({ lastAgoMs, gapMs }) => lastAgoMs < Math.max(OVER_AFTER.leastMs, OVER_AFTER.timesGap * gapMs))
+    .filter((one) => (one.isAtStart ? !isMended(one) : one.count >= LOOP_FROM));
+  const last = lasting.at(-1);
+  if (last === undefined) return null;
+  const count = lasting.reduce((sum, one) => sum + one.count, 0);
+  const forMs = Math.max(...lasting.map(({ firstAgoMs }) => firstAgoMs));
+  const nodeIds = lasting.map(({ nodeId }) => nodeId);
+  const often = count === 1 ? '' : ` ${spellCount(count, 'crash', 'crashes')} in ${spellSeconds(forMs)}.`;
+  return {
+    kind: last.isAtStart ? 'not-ready' : 'damped',
+    title: `${spellNames(nodeIds.toSorted())} ${nodeIds.length === 1 ? 'crashes' : 'crash'} ${last.isAtStart ? 'at start' : 'again and again'}`,
+    reason: `${nodeIds.length === 1 ? '' : `${last.nodeId}: `}${asSentence(last.lastWords)}${often}`,
+    advice: `Fix that error, or roll back the last change to ${name} or its settings.`,
+    members: all.filter(({ nodeId }) => nodeIds.includes(nodeId)),
+    openedAtUnixMs: Math.round(nowUnixMs - forMs),
+  };
+}
+
+export function nearLimit({ name, own }: Service, { nowUnixMs, reports }: Facts): Trouble | null {
+  const near = own.flatMap((member) => {
+    const { nearLimits: [limit] = [], nearForMs = 0, isStale = true } = reports?.of(member) ?? {};
+    return limit === undefined || isStale || nearForMs < NEAR_MS ? [] : { member, limit, nearForMs };
+  });
+  const [first] = near;
+  if (first === undefined) return null;
+  const members = near.filter(({ limit }) => limit.resource === first.limit.resource).map(({ member }) => member);
+  const isHeap = first.limit.resource === 'heap';
+  const what = `running out of ${isHeap ? 'heap' : 'file descriptors'}`;
+  return {
+    kind: 'degraded',
+    title: titleOf(name, members, [`is ${what}`, `are ${what}`]),
+    reason: ofOne(
+      first.member,
+      members,
+      `It uses ${formatNearLimit(first.limit)}${isHeap ? ', after a full garbage collection' : ''}.`,
+    ),
+    advice: isHeap
+      ? 'Restart it before it crashes. Then look for a leak, or raise --max-old-space-size.'
+      : 'Look for sockets or files that are never closed, or raise ulimit -n.',
+    members,
+    openedAtUnixMs: Math.round(nowUnixMs - first.nearForMs),
+  };
+}

@@ -1,0 +1,75 @@
+/** Which member or service an address belongs to, and what to call one that belongs to none. */
+import type { MemberRecord } from '@muster/contracts';
+
+export type Member = Omit<MemberRecord, 'v'>;
+
+export interface Address {
+  readonly scheme: string;
+  /** `HOST:PORT`, with `localhost` for its usual addresses. */
+  readonly place: string;
+}
+
+export interface Owner {
+  readonly service: string;
+  /** Absent where the address stands for the whole service. */
+  readonly member?: Member;
+}
+
+const URL_START = /^([a-z]+):\/\/([\w.:[\]-]+|\/[\w.:/-]+)/;
+const LOOPBACK = /^(?:127\.0\.0\.1|\[::1\])(?=:|$)/;
+/** `billing`, as in compose, or a name that only a private DNS knows. `billing.shop` might be anybody's domain. */
+const SERVICE_HOST = /^([a-z\d-]+)(?:(?:\.[\w-]+)*\.(?:svc|local|internal|consul)\.?)?:\d+$/;
+const DEFAULT_PORTS = new Map([
+  ['http', ':80'],
+  ['https', ':443'],
+]);
+/** By scheme or, where only connections are seen, by the registered port. */
+const PRODUCTS = new Map(
+  Object.entries({
+    postgres: 'PostgreSQL',
+    redis: 'Redis',
+    kafka: 'Kafka',
+    http: 'HTTP server',
+    https: 'HTTP server',
+    grpc: 'gRPC server',
+    1433: 'SQL Server',
+    3306: 'MySQL',
+    4222: 'NATS',
+    5432: 'PostgreSQL',
+    5672: 'RabbitMQ',
+    6379: 'Redis',
+    9092: 'Kafka',
+    11211: 'Memcached',
+    27017: 'MongoDB',
+  }),
+);
+
+export function addressIn(url: string): Address | null {
+  const [, scheme, host] = URL_START.exec(url.toLowerCase()) ?? [];
+  if (scheme === undefined || host === undefined) return null;
+  const port = /:\d+$/.test(host) ? '' : (DEFAULT_PORTS.get(scheme) ?? '');
+  return { scheme, place: host.replace(LOOPBACK, 'localhost') + port };
+}
+
+export const nameOf = ({ scheme, place }: Address): string =>
+  `${PRODUCTS.get(scheme) ?? PRODUCTS.get(place.slice(place.lastIndexOf(':') + 1)) ?? 'Server'} at ${place}`;
+
+export function ownersAmong(members: readonly Member[]): (address: Address) => Owner | null {
+  const services = new Set(members.map(({ service }) => service));
+  const byPlace = new Map<string, Member>();
+  for (const member of members)
+    for (const url of [member.httpUrl, member.tags['rpc-url']]) {
+      const place = url ? addressIn(url)?.place : undefined;
+      // An address may pass from a member that is gone to a new one.
+      if (place !== undefined && member.incarnation >= (byPlace.get(place)?.incarnation ?? 0))
+        byPlace.set(place, member);
+    }
+  return ({ scheme, place }) => {
+    if (scheme === 'muster') return /^[a-z\d-]{1,63}$/.test(place) ? { service: place } : null;
+    const member = byPlace.get(place);
+    if (member !== undefined) return { service: member.service, member };
+    // A database is often named after the service that owns it.
+    const service = /^(?:https?|grpc)$/.test(scheme) ? SERVICE_HOST.exec(place)?.[1] : undefined;
+    return service !== undefined && services.has(service) ? { service } : null;
+  };
+}

@@ -1,0 +1,61 @@
+/** Whether the failures of a target or a route are an outage, or the errors that every system has. */
+import type { CallReport } from '@muster/contracts';
+
+/** What one member reports. */
+export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'>;
+
+/** Less is needed to keep a problem open than to open it. */
+const MANY = { from: { count: 10, share: 0.2 }, until: { count: 3, share: 0.1 } };
+const OVERDUE = { count: 5, share: 0.2, afterMs: 5000 };
+/** A streak must last, because a restart or one broken connection fails several calls at once. */
+const STREAK = { count: 5, lastingMs: 4000 };
+const QUIET_STREAK = { count: 3, lastingMs: 20_000 };
+/** The latest failure must be this recent. */
+const RECENT_MS = { from: 10_000, until: 120_000 };
+
+export interface Judging {
+  readonly isOpen: boolean;
+  /** `streaks` where a share says nothing; `quiet` where short streaks are ordinary too. Default: every rule. */
+  readonly only?: 'streaks' | 'quiet' | undefined;
+}
+
+const sum = (all: readonly Figures[], of: (one: Figures) => number | undefined): number =>
+  all.reduce((total, one) => total + (of(one) ?? 0), 0);
+const lastedMs = ({ failures }: Figures): number => (failures?.streakMs ?? 0) - (failures?.lastMs ?? 0);
+const streakOf = ({ failures }: Figures): number => failures?.streak ?? 0;
+const isTroubled = ({ overdue = 0, failures }: Figures): boolean => overdue > 0 || failures !== undefined;
+
+/** Those of the members of one service that fail; empty unless it is an outage. */
+export function failingAmong<T extends Figures>(all: readonly T[], { isOpen, only }: Judging): T[] {
+  const troubled = all.filter(isTroubled);
+  if (troubled.length === 0) return [];
+  if (only === undefined && failOften(all, isOpen)) return troubled;
+  const isSomeWell = all.some((one) => one.n > 0 && streakOf(one) === 0);
+  const recentMs = isOpen && !isSomeWell ? RECENT_MS.until : RECENT_MS.from;
+  const inStreak = troubled.filter((one) => streakOf(one) > 0);
+  const recent = inStreak.filter(({ failures }) => (failures?.lastMs ?? 0) <= recentMs);
+  const rules = only === 'quiet' ? [QUIET_STREAK] : [STREAK, QUIET_STREAK];
+  const isLasting = (one: Figures): boolean =>
+    rules.some(({ count, lastingMs }) => streakOf(one) >= count && lastedMs(one) >= lastingMs);
+  if (recent.some(isLasting)) return recent;
+  // The few requests of a quiet service are spread over its members.
+  const isEverywhere = inStreak.length >= Math.min(all.length, QUIET_STREAK.count) && inStreak.length * 2 > all.length;
+  const isLong = sum(inStreak, streakOf) >= QUIET_STREAK.count && sinceMsOf(inStreak) >= QUIET_STREAK.lastingMs;
+  return !isSomeWell && recent.length > 0 && isEverywhere && isLong ? inStreak : [];
+}
+
+function failOften(all: readonly Figures[], isOpen: boolean): boolean {
+  const failed = sum(all, ({ failures }) => failures?.failed);
+  const overdue = sum(all, (one) => one.overdue);
+  const total = overdue + sum(all, ({ n }) => n);
+  const { count, share } = isOpen ? MANY.until : MANY.from;
+  if (failed + overdue >= count && failed + overdue >= share * total) return true;
+  return overdue >= OVERDUE.count && overdue >= OVERDUE.share * total;
+}
+
+/** How long ago the trouble began, at the latest. */
+export const sinceMsOf = (failing: readonly Figures[]): number =>
+  failing.reduce(
+    (most, { overdue, failures }) => Math.max(most, overdue ? OVERDUE.afterMs : 0, failures?.streakMs ?? 0),
+    0,
+  );

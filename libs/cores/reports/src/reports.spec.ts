@@ -1,0 +1,59 @@
+import type { Beat, Ending } from '@muster/contracts';
+import { happened } from '@muster/explain';
+import type { Command } from '@muster/membership';
+import { Reports } from './index.js';
+
+const who = { nodeId: 'a', service: 'shop', incarnation: 1 };
+const beatWith = (more: object = {}) =>
+  ({ ...who, seq: 1, intervalMs: 1000, mainLagMs: 0, vitals: { memory: 0.5 }, ...more }) as Beat;
+const reasonOf = (reports: Reports, more: object = {}): string =>
+  (
+    reports.explained({
+      ...who,
+      kind: 'down',
+      failure: 'crashed',
+      reason: 'process is gone',
+      ...more,
+    } as unknown as Command) as { reason: string }
+  ).reason;
+
+test.each<[object, Ending | null, string]>([
+  [{}, null, 'its process has ended'],
+  [
+    {},
+    { cause: 'exception', error: 'TypeError: no\u001B rate', frames: 'tax.ts:41' },
+    'it ended on an uncaught TypeError: no rate, at tax.ts:41',
+  ],
+  [{}, { cause: 'exit', code: 2, stderr: 'no disk' }, 'it exited with code 2, after writing: no disk'],
+  [
+    { nearLimits: [{ resource: 'heap', used: 95 << 20, limit: 100 << 20 }] },
+    null,
+    'it probably ran out of heap: it last used 95% of its heap limit of 100 MiB',
+  ],
+  [{ vitals: { memory: 0.99 } }, null, 'the kernel may have killed it (OOM): its memory was last 99% full'],
+  [{ mainLagMs: 5000, blockedAt: 'spin (a.js:3)' }, null, 'its event loop was blocked at spin (a.js:3)'],
+])('after the heartbeat %j and the ending %j, history says: %s', (beat, ending, line) => {
+  const reports = new Reports();
+  reports.takeBeat(beatWith(beat), 0);
+  if (ending !== null) reports.takeExit({ ...who, isAtStart: false, ...ending }, 0);
+  expect(happened({ from: 'HEALTHY', to: 'DOWN', reason: reasonOf(reports) })).toBe(line);
+});
+
+test('last words fit a record, explain a quick restart, and never the end of the next process', () => {
+  const reports = new Reports();
+  reports.takeBeat(beatWith(), 0);
+  reports.takeExit(
+    { ...who, isAtStart: false, cause: 'exception', error: 'e'.repeat(256), frames: 'f'.repeat(400) },
+    0,
+  );
+  expect(reasonOf(reports)).toHaveLength(512);
+  reports.takeBeat(beatWith({ incarnation: 2 }), 1);
+  expect(reasonOf(reports, { kind: 'join', incarnation: 2, reason: 'restarted without a word' })).toContain('eee');
+  expect(reasonOf(reports, { incarnation: 2 })).toBe('process is gone');
+});
+
+test('crashes of ever new names are bounded, and expire', () => {
+  const reports = new Reports();
+  for (let at = 0; at < 3000; at++) reports.takeExit({ ...who, nodeId: `n${at}`, isAtStart: true, cause: 'exit' }, at);
+  expect([3000, 400_000].map((nowMs) => reports.view(nowMs).crashes.length)).toEqual([1000, 0]);
+});

@@ -1,0 +1,196 @@
+/** What one coordinator has heard from each member, beside its health. The caller brings the monotonic time. */
+import type { Beat, CallReport, ExitReport, NearLimit, RouteReport } from '@muster/contracts';
+import { plain, spellShare, withLastWords } from '@muster/explain';
+import type { Command, SingleCommand } from '@muster/membership';
+import { formatEnding, formatNearLimit } from './ending-text.js';
+
+export interface Report {
+  readonly calls: readonly CallReport[];
+  readonly routes: readonly RouteReport[];
+  readonly nearLimits: readonly NearLimit[];
+  /** For how long it has been near a limit. */
+  readonly nearForMs: number;
+  readonly blockedAt: string | undefined;
+  /** Its process has ended, is silent or is blocked, so the figures are old. */
+  readonly isStale: boolean;
+}
+
+/** A series of crashes of one node. */
+export interface Crashes {
+  readonly nodeId: string;
+  readonly service: string;
+  readonly count: number;
+  readonly firstAgoMs: number;
+  readonly lastAgoMs: number;
+  /** Between the last two; 0 after the first. */
+  readonly gapMs: number;
+  /** Of the last one. */
+  readonly isAtStart: boolean;
+  readonly lastWords: string;
+}
+
+export interface ReportsView {
+  of(member: Process): Report | undefined;
+  /** Why the process before the present one has ended, if that is known. */
+  earlierWords(nodeId: string): string | undefined;
+  /** How long ago the first heartbeat of the present process came. */
+  ageMs(nodeId: string): number;
+  readonly crashes: readonly Crashes[];
+}
+
+type Process = Pick<Beat, 'nodeId' | 'incarnation'>;
+
+interface Heard {
+  readonly incarnation: number;
+  readonly firstAtMs: number;
+  readonly earlierWords: string | undefined;
+  seq: number;
+  freshUntilMs: number;
+  results: Beat['results'];
+  nearLimits: Beat['nearLimits'];
+  nearSinceMs: number;
+  blockedAt: string | undefined;
+  memory: number;
+  lastWords: string | undefined;
+}
+
+interface Series extends Omit<Crashes, 'firstAgoMs' | 'lastAgoMs'> {
+  readonly incarnation: number;
+  readonly firstAtMs: number;
+  readonly lastAtMs: number;
+}
+
+const FRESH_MS = 10_000;
+/** Longer than the five minutes that Kubernetes waits at most before a restart. */
+const SERIES_GAP_MS = 360_000;
+const SERIES_MAX = 1000;
+const MEMORY_FULL = 0.95;
+const NONE: readonly never[] = [];
+
+export class Reports {
+  private readonly heard = new Map<string, Heard>();
+  /** By service and node, the oldest first. */
+  private readonly series = new Map<string, Series>();
+
+  takeBeat(beat: Beat, nowMs: number): void {
+    let heard = this.heard.get(beat.nodeId);
+    if (heard === undefined || heard.incarnation < beat.incarnation)
+      this.heard.set(beat.nodeId, (heard = firstHeard(beat, heard, nowMs)));
+    if (beat.incarnation < heard.incarnation || beat.seq <= heard.seq) return;
+    heard.seq = beat.seq;
+    heard.blockedAt = beat.blockedAt;
+    heard.memory = beat.vitals.memory;
+    // A blocked process repeats old figures, or sends none.
+    if (beat.mainLagMs > 0) return;
+    if (heard.nearLimits === undefined) heard.nearSinceMs = nowMs;
+    heard.nearLimits = beat.nearLimits;
+    heard.results = beat.results;
+    heard.freshUntilMs = nowMs + beat.intervalMs + FRESH_MS;
+  }
+
+  takeExit(report: ExitReport, nowMs: number): void {
+    const { nodeId, service, incarnation, isAtStart } = report;
+    const lastWords = formatEnding(report);
+    const heard = this.heard.get(nodeId);
+    if (heard?.incarnation === incarnation) heard.lastWords = lastWords;
+    const key = `${service} ${nodeId}`;
+    this.expire(nowMs);
+    const before = this.series.get(key);
+    if (before?.incarnation === incarnation) return;
+    const times = {
+      firstAtMs: before?.firstAtMs ?? nowMs,
+      lastAtMs: nowMs,
+      gapMs: nowMs - (before?.lastAtMs ?? nowMs),
+    };
+    this.series.delete(key);
+    this.series.set(key, {
+      nodeId,
+      service,
+      incarnation,
+      isAtStart,
+      lastWords,
+      count: (before?.count ?? 0) + 1,
+      ...times,
+    });
+  }
+
+  /** Forgets the nodes that are no longer watched. */
+  keepOnly(isWatched: (nodeId: string) => boolean): void {
+    for (const nodeId of this.heard.keys()) if (!isWatched(nodeId)) this.heard.delete(nodeId);
+  }
+
+  view(nowMs: number): ReportsView {
+    this.expire(nowMs);
+    return {
+      of: ({ nodeId, incarnation }) => {
+        const heard = this.heard.get(nodeId);
+        return heard?.incarnation === incarnation ? reportOf(heard, nowMs) : undefined;
+      },
+      earlierWords: (nodeId) => this.heard.get(nodeId)?.earlierWords,
+      ageMs: (nodeId) => nowMs - (this.heard.get(nodeId)?.firstAtMs ?? -Infinity),
+      crashes: Array.from(this.series.values(), ({ firstAtMs, lastAtMs, ...series }) => ({
+        ...series,
+        firstAgoMs: nowMs - firstAtMs,
+        lastAgoMs: nowMs - lastAtMs,
+      })),
+    };
+  }
+
+  /** Adds last words to the reasons of verdicts, which carry them into events and history. */
+  explained(command: Command): Command {
+    if (command.kind === 'published') return command;
+    if (command.kind !== 'many') return this.explainedOne(command);
+    return { ...command, commands: command.commands.map((one) => this.explainedOne(one)) };
+  }
+
+  private explainedOne(command: SingleCommand): SingleCommand {
+    if (command.kind !== 'down' && command.kind !== 'join') return command;
+    const heard = this.heard.get(command.nodeId);
+    if (heard?.incarnation !== command.incarnation) return command;
+    const isUnnoticed = command.reason.startsWith('restarted without a word');
+    const words =
+      command.kind === 'down' ? lastWordsOf(heard, command.failure === 'crashed') : isUnnoticed && heard.earlierWords;
+    return words ? { ...command, reason: withLastWords(command.reason, words) } : command;
+  }
+
+  private expire(nowMs: number): void {
+    for (const [key, { lastAtMs }] of this.series) {
+      if (this.series.size <= SERIES_MAX && nowMs - lastAtMs < SERIES_GAP_MS) return;
+      this.series.delete(key);
+    }
+  }
+}
+
+const firstHeard = ({ incarnation }: Beat, earlier: Heard | undefined, nowMs: number): Heard => ({
+  incarnation,
+  firstAtMs: nowMs,
+  earlierWords: earlier && lastWordsOf(earlier, true),
+  seq: 0,
+  freshUntilMs: nowMs,
+  results: undefined,
+  nearLimits: undefined,
+  nearSinceMs: nowMs,
+  blockedAt: undefined,
+  memory: 0,
+  lastWords: undefined,
+});
+
+const reportOf = (heard: Heard, nowMs: number): Report => ({
+  calls: heard.results?.calls ?? NONE,
+  routes: heard.results?.routes ?? NONE,
+  nearLimits: heard.nearLimits ?? NONE,
+  nearForMs: nowMs - heard.nearSinceMs,
+  blockedAt: heard.blockedAt,
+  isStale: nowMs > heard.freshUntilMs || heard.lastWords !== undefined,
+});
+
+/** No code runs at the heap limit or at an OOM kill, so these are inferred from the last heartbeat, and said so. */
+function lastWordsOf({ lastWords, nearLimits, blockedAt, memory }: Heard, hasEnded: boolean): string | undefined {
+  if (lastWords !== undefined) return lastWords;
+  const probably = (what: string): string => (hasEnded ? `${what}: ` : '');
+  const heap = nearLimits?.find(({ resource }) => resource === 'heap');
+  if (heap !== undefined) return `${probably('it probably ran out of heap')}it last used ${formatNearLimit(heap)}`;
+  if (blockedAt !== undefined) return `its event loop was blocked at ${plain(blockedAt)}`;
+  if (memory < MEMORY_FULL) return undefined;
+  return `${probably('the kernel may have killed it (OOM)')}its memory was last ${spellShare(memory)} full`;
+}

@@ -1,0 +1,51 @@
+/** The targets as `GET /cluster/dependencies` gives them. */
+import type { CallerFigures, CallTarget, ClusterDependencies } from '@muster/contracts';
+import { formatFailure, memberCountOf, summaryOf, sumOf, symptomOf, worstOf } from './target-text.js';
+import { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
+
+const LISTED_MAX = 500;
+
+export function dependenciesOf(facts: TargetFacts): ClusterDependencies {
+  const all = targetsOf(facts).filter(({ calls }) => calls.length > 0);
+  const isFailing = ({ failing }: Target): number => Number(failing.length > 0);
+  const listed = all
+    .sort((a, b) => isFailing(b) - isFailing(a) || b.calls.length - a.calls.length)
+    .slice(0, LISTED_MAX)
+    .sort((a, b) => isFailing(b) - isFailing(a) || (a.name < b.name ? -1 : 1));
+  return {
+    dependencies: listed.filter(({ service }) => service === null).map(viewOf),
+    services: listed.filter(({ service }) => service !== null).map(viewOf),
+    omittedCount: all.length - listed.length,
+  };
+}
+
+function viewOf(target: Target): CallTarget {
+  const { key, name, calls, failing } = target;
+  const isFailing = failing.length > 0;
+  return {
+    key,
+    name,
+    state: isFailing ? 'failing' : calls.some(({ n }) => n > 0) ? 'working' : 'idle',
+    reason: isFailing ? `${symptomOf(target).title}. ${summaryOf(target)}` : '',
+    callers: [...Map.groupBy(calls, ({ from }) => from.service)]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([service, own]) => figuresOf(service, own)),
+  };
+}
+
+function figuresOf(service: string, calls: readonly Calls[]): CallerFigures {
+  const count = sumOf(calls, ({ n }) => n);
+  const mean = (field: 'ms' | 'poolMs'): number =>
+    Math.round((10 * sumOf(calls, (one) => one.n * (one[field] ?? 0))) / Math.max(1, count)) / 10;
+  const worst = worstOf(calls);
+  return {
+    service,
+    memberCount: memberCountOf(calls),
+    count,
+    failed: sumOf(calls, ({ failures }) => failures?.failed),
+    overdue: sumOf(calls, ({ overdue }) => overdue),
+    meanMs: mean('ms'),
+    poolWaitMs: mean('poolMs'),
+    error: worst === undefined ? '' : formatFailure(worst),
+  };
+}

@@ -1,0 +1,87 @@
+/** Joins the calls that members report into services and dependencies, each with its callers. */
+import type { CallReport } from '@muster/contracts';
+import { isServing } from '@muster/explain';
+import { addressIn, type Member, nameOf, type Owner, ownersAmong } from './addresses.js';
+import { failingAmong } from './failing.js';
+import type { ReportsView } from './reports.js';
+
+/** What one member reports of one address. */
+export interface Calls extends CallReport {
+  readonly from: Member;
+}
+
+export interface Target {
+  /** That of its problem: `service/billing` or `dependency/db:5432`. */
+  readonly key: string;
+  /** Null for a dependency. */
+  readonly service: string | null;
+  name: string;
+  scheme: string;
+  /** Empty if only members that are lost have called it. */
+  readonly calls: Calls[];
+  failing: Calls[];
+}
+
+export interface TargetFacts {
+  readonly members: readonly Member[];
+  readonly reports: ReportsView;
+  /** The keys of the open problems. */
+  readonly open: ReadonlySet<string>;
+}
+
+/** For this long, the window of a caller may hold failures from before a member started. */
+const STARTED_MS = 12_000;
+
+export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
+  const targets = new Map<string, Target>();
+  const resolve = resolver(members, targets);
+  const served = new Set(members.filter(isServing).map(({ service }) => service));
+  // While a member restarts, its direct callers fail over to the others.
+  const isRestarting = (member: Member, { failures }: CallReport): boolean =>
+    served.has(member.service) &&
+    (!isServing(member) || reports.ageMs(member.nodeId) < Math.max(STARTED_MS, failures?.lastMs ?? 0));
+  for (const from of members) {
+    const report = from.status === 'LEFT' || from.isReplaced === true ? undefined : reports.of(from);
+    for (const call of report?.calls ?? []) {
+      const { target, owner } = resolve(call.to) ?? {};
+      if (target === undefined || report?.isStale === true || from.status === 'DOWN') continue;
+      if (call.failures === undefined || !(owner?.member && isRestarting(owner.member, call)))
+        target.calls.push({ ...call, from });
+    }
+  }
+  for (const target of targets.values()) target.failing = failingOf(target, open.has(target.key));
+  return [...targets.values()];
+}
+
+/** Each calling service is judged by itself, so that a busy one that is well does not hide another. */
+function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[] {
+  // Idle connections break in bunches. And a service reports a share of errors by itself, with their route.
+  const only = scheme === 'tcp' || service !== null ? 'streaks' : undefined;
+  const ofAll = failingAmong(calls, { isOpen, only });
+  const byService = Map.groupBy(calls, ({ from }) => from.service);
+  return [...new Set([...ofAll, ...[...byService.values()].flatMap((own) => failingAmong(own, { isOpen, only }))])];
+}
+
+type Resolved = { readonly target: Target; readonly owner: Owner | null } | null;
+
+/** Thousands of members name the same few addresses, so each is parsed once. */
+function resolver(members: readonly Member[], targets: Map<string, Target>): (url: string) => Resolved {
+  const known = new Map<string, Resolved>();
+  let ownerOf: ReturnType<typeof ownersAmong> | undefined;
+  const resolve = (url: string): Resolved => {
+    const address = addressIn(url);
+    if (address === null) return null;
+    const owner = (ownerOf ??= ownersAmong(members))(address);
+    const service = owner?.service ?? null;
+    const key = service === null ? `dependency/${address.place}` : `service/${service}`;
+    const named = { name: service ?? nameOf(address), scheme: address.scheme };
+    const target = targets.get(key) ?? { key, service, ...named, calls: [], failing: [] };
+    // One caller with a known driver says what it is.
+    targets.set(key, target.scheme === 'tcp' ? Object.assign(target, named) : target);
+    return { target, owner };
+  };
+  return (url) => {
+    if (!known.has(url)) known.set(url, resolve(url));
+    return known.get(url) ?? null;
+  };
+}

@@ -1,0 +1,39 @@
+/** What `GET /cluster/dependencies` answers: whom members call, and how that goes. See `docs/guides/dependencies.md`. */
+import { z } from 'zod';
+
+/** The calls of one service to one target, in the last 10 s. */
+export const callerFiguresSchema = z.object({
+  service: z.string(),
+  memberCount: z.int().min(0),
+  count: z.number().min(0),
+  failed: z.number().min(0),
+  /** Calls that have waited for too long, and still do. */
+  overdue: z.number().min(0),
+  meanMs: z.number().min(0),
+  poolWaitMs: z.number().min(0),
+  /** The commonest recent error; empty if there is none. */
+  error: z.string(),
+});
+export type CallerFigures = z.infer<typeof callerFiguresSchema>;
+
+export const callTargetSchema = z.object({
+  /** That of its problem: `dependency/db:5432` or `service/billing`. */
+  key: z.string(),
+  /** `PostgreSQL at db:5432`, or the name of a service. */
+  name: z.string(),
+  /** `idle`: no call has ended in the last 10 s. */
+  state: z.enum(['failing', 'working', 'idle']),
+  /** Empty unless it is failing. */
+  reason: z.string(),
+  callers: z.array(callerFiguresSchema),
+});
+export type CallTarget = z.infer<typeof callTargetSchema>;
+
+export const clusterDependenciesSchema = z.object({
+  /** Addresses that belong to no member. Failing ones come first. */
+  dependencies: z.array(callTargetSchema),
+  services: z.array(callTargetSchema),
+  /** Targets beyond the 500 that are listed. */
+  omittedCount: z.int().min(0),
+});
+export type ClusterDependencies = z.infer<typeof clusterDependenciesSchema>;

@@ -1,0 +1,68 @@
+import { callReportSchema } from '@muster/contracts';
+import { CallTable } from './call-table.js';
+
+const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
+let nowMs = 0;
+const tableWith = (more = {}) =>
+  new CallTable({ nowMs: () => nowMs, hasMessages: true, isWanted: () => true, ...more });
+
+test('figures leave the window, a streak stays until a success, and an unused target goes', () => {
+  const table = tableWith();
+  const [good, ...bad] = [1, 2, 3, 4].map(() => table.begin('postgres', 'db:5432'));
+  nowMs += 20;
+  good?.succeeded();
+  bad.forEach((call, at) => call.failed(at === 2 ? new RangeError('rare') : refused));
+  expect(table.report()).toMatchObject([
+    { to: 'postgres://db:5432', n: 4, ms: 20, failures: { failed: 3, code: 'ECONNREFUSED' } },
+  ]);
+  nowMs += 11_000;
+  expect(table.report()).toMatchObject([{ n: 0, failures: { failed: 0, streak: 3, lastMs: 11_000 } }]);
+  table.begin('postgres', 'db:5432').succeeded();
+  expect(table.report()).toEqual([{ to: 'postgres://db:5432', n: 1, ms: 0 }]);
+  nowMs += 600_000;
+  expect(table.report()).toEqual([]);
+});
+
+test('a call that waits has the error of its socket, and a target that is always slow is not overdue', () => {
+  const table = tableWith();
+  const slow = table.begin('postgres', 'reports:5432');
+  nowMs += 8000;
+  slow.succeeded();
+  table.begin('postgres', 'reports:5432');
+  table.begin('redis', 'cache:6379');
+  table.target('tcp', 'cache:6379').add(nowMs, 0, { code: 'ECONNREFUSED' });
+  nowMs += 7000;
+  expect(table.report().map(({ overdue, failures }) => [overdue, failures?.code])).toEqual([
+    [undefined, undefined],
+    [1, 'ECONNREFUSED'],
+  ]);
+});
+
+test('a lost broker is no failure while another one answers', () => {
+  const table = tableWith();
+  for (const broker of ['a:9092', 'b:9092']) table.brokerAnswered(broker);
+  for (const broker of ['a:9092', 'b:9092'])
+    table.target('tcp', broker).add((nowMs += 10), 0, { code: 'ECONNREFUSED' });
+  expect(table.report()).toMatchObject([{ to: 'kafka://a:9092', failures: { streak: 1 } }]);
+  table.brokerAnswered('b:9092');
+  expect(table.report()).toEqual([{ to: 'kafka://a:9092', n: 1, ms: 0 }]);
+});
+
+test('many hosts and odd errors give a valid report that keeps the database', () => {
+  const table = tableWith({ isWanted: (target: string) => !target.includes('unwanted') });
+  table.begin('postgres', 'db:5432').succeeded();
+  for (const host of [...Array.from({ length: 2000 }, (_, at) => `h${at}`), 'unwanted', 'a:secret@b', 'x'.repeat(999)])
+    table.begin('https', `${host}:443`).failed({ code: host.repeat(50), message: 'long '.repeat(99) });
+  const targets = callReportSchema
+    .array()
+    .length(32)
+    .parse(table.report())
+    .map(({ to }) => to);
+  expect(targets.filter((to) => !/\/h\d+:/.test(to))).toEqual(['postgres://db:5432']);
+});
+
+test('without messages, only class and code are reported', () => {
+  const table = tableWith({ hasMessages: false });
+  table.begin('http', 'a:80').failed(new TypeError('fetch failed', { cause: refused }));
+  expect(table.report()[0]?.failures).toMatchObject({ code: 'ECONNREFUSED', error: 'TypeError' });
+});

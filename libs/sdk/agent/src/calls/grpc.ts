@@ -1,0 +1,34 @@
+/** Calls of `@grpc/grpc-js`, at its channel: generated clients keep the methods that `Client` had when they were made. */
+import { after, before, fieldsOf } from '../hooks/guards.js';
+import { prototypeOf, whenLoaded } from '../hooks/libraries.js';
+import { GRPC_FAULTS } from '../vitals/grpc-faults.js';
+import { CallTable, TELEMETRY } from './call-table.js';
+import type { Call } from './call.js';
+
+const CANCELLED = 1;
+/** Such as `dns:billing:50051`, `dns://8.8.8.8/billing` or `muster:///billing`. */
+const TARGET = /^(\w+):(?:\/\/[^/]*\/)?([^,?]+)/;
+
+export const observeGrpc = (): void =>
+  whenLoaded('@grpc/grpc-js/build/src/index.js', (grpc) => {
+    after(prototypeOf(grpc, 'Channel'), 'createCall', (made: object, channel: { getTarget(): string }, [method]) => {
+      before(made, 'start', (_, [, listener]) => {
+        const call = begin(channel.getTarget(), String(method));
+        if (call === undefined) return;
+        before(listener, 'onReceiveStatus', (_listener, [status]) => {
+          const { code, details } = fieldsOf(status);
+          const fault = GRPC_FAULTS.get(code);
+          if (code === CANCELLED) call.drop();
+          else call.end(fault === undefined ? undefined : { code: fault, error: details });
+        });
+      });
+    });
+  });
+
+/** A channel does not know which calls are streams, so none is overdue. Deadlines make failures of those that hang. */
+function begin(target: string, method: string): Call | undefined {
+  const [, resolver, name = ''] = TARGET.exec(target) ?? [];
+  const scheme = method.startsWith('/opentelemetry.') ? TELEMETRY : resolver === 'muster' ? 'muster' : 'grpc';
+  const address = resolver === 'dns' && !/:\d+$/.test(name) ? `${name}:443` : name;
+  return CallTable.current?.begin(scheme, address, { kind: 'open-ended' });
+}

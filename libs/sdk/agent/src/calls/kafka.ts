@@ -1,0 +1,54 @@
+/** Sends of kafkajs and `@platformatic/kafka`. A cluster is named after the first broker that a client has reached. */
+import type { EventEmitter } from 'node:events';
+import { fieldsOf, follow, safely } from '../hooks/guards.js';
+import { addressOf, CallTable } from './call-table.js';
+import { type Call, failureOf } from './call.js';
+
+export interface KafkaJsClient {
+  readonly events: { readonly REQUEST: string };
+  on(event: string, listener: (event: { readonly payload: { readonly broker: string } }) => void): unknown;
+}
+
+/** Undefined until a broker has answered. Until then, the failures of its sockets speak for a client. */
+type FirstBroker = () => string | undefined;
+
+const TOPIC_LENGTH_MAX = 249;
+const nothing = (): void => undefined;
+
+function followBrokers(listen: (answered: (address: string) => void) => void): FirstBroker {
+  let first: string | undefined;
+  listen((address) => {
+    first ??= address;
+    CallTable.current?.brokerAnswered(address);
+  });
+  return () => first;
+}
+
+export const followKafkaJs = (client: KafkaJsClient): FirstBroker =>
+  followBrokers((answered) => client.on(client.events.REQUEST, ({ payload }) => answered(payload.broker)));
+
+export const followPlatformatic = (client: EventEmitter): FirstBroker =>
+  followBrokers((answered) =>
+    client.on('client:broker:connect', (event: { broker: { host: string; port: number } }) =>
+      safely(() => answered(addressOf(event.broker.host, event.broker.port))),
+    ),
+  );
+
+export function countSends(producer: unknown, broker: FirstBroker): void {
+  for (const name of ['send', 'sendBatch']) follow(producer, name, (_, [record]) => beginSend(broker(), record));
+  follow(producer, 'transaction', () => ({
+    succeeded: (transaction) => countSends(transaction, broker),
+    failed: nothing,
+    drop: nothing,
+  }));
+}
+
+function beginSend(address: string | undefined, record: unknown): Call | undefined {
+  const table = CallTable.current;
+  if (table === null || address === undefined) return undefined;
+  const { topic: only, topicMessages, messages } = fieldsOf(record);
+  const given = only ?? fieldsOf(fieldsOf(topicMessages ?? messages)[0]).topic;
+  const topic = typeof given === 'string' ? given.slice(0, TOPIC_LENGTH_MAX) : undefined;
+  table.target('kafka', address).topic = topic;
+  return table.begin('kafka', address, { failureOf: (error) => ({ ...failureOf(error), topic }) });
+}

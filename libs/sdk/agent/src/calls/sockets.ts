@@ -1,0 +1,50 @@
+/**
+ * Connections that fail or break, for drivers that the agent does not know. The channel `net.client.socket` names no
+ * address, and misses TLS in older versions of Node.
+ */
+import { errorMonitor, type EventEmitter } from 'node:events';
+import { Socket } from 'node:net';
+import { isOwn } from '@muster/net';
+import { after, fieldsOf, safely, type Undo } from '../hooks/guards.js';
+import type { Failure } from '../vitals/result-window.js';
+import { addressOf, type CallTable } from './call-table.js';
+import { failureOf } from './call.js';
+import type { Target } from './target.js';
+
+/** A driver that closes a socket after connecting for this long has run into its own time limit. */
+const GIVEN_UP_MS = 900;
+
+export const observeSockets = (table: CallTable): Undo =>
+  after(Socket.prototype, 'connect', (_, socket: Socket, args) => {
+    // `net.connect` passes its arguments on as one array.
+    const [first, second] = args.flat();
+    const { host, port, path } = typeof first === 'object' ? fieldsOf(first) : fieldsOf({ port: first, host: second });
+    if (!path && Number(port) > 0) followSocket(socket, addressOf(host, port), table);
+  });
+
+function followSocket(socket: EventEmitter, address: string, table: CallTable): void {
+  const startedMs = performance.now();
+  let connected: Target | undefined;
+  let hasFailed = false;
+  const add = (failure?: Failure): Target | undefined => {
+    if (isOwn(socket)) return undefined;
+    const target = table.target('tcp', address);
+    target.add(performance.now(), connected === undefined ? performance.now() - startedMs : 0, failure);
+    return target;
+  };
+  const onConnect = (): void => {
+    connected = safely(add);
+    if (connected !== undefined) connected.openSockets += 1;
+  };
+  const onError = (error: unknown): void => {
+    hasFailed = true;
+    safely(() => add(failureOf(error)));
+  };
+  socket.once('connect', onConnect).once(errorMonitor, onError);
+  socket.once('close', () => {
+    // A socket may connect again.
+    socket.off('connect', onConnect).off(errorMonitor, onError);
+    if (connected !== undefined) connected.openSockets -= 1;
+    else if (!hasFailed && performance.now() - startedMs >= GIVEN_UP_MS) safely(() => add({ code: 'ETIMEDOUT' }));
+  });
+}

@@ -1,0 +1,81 @@
+/** The calls to one target: their results, and how long those under way have been waiting. Its memory is bounded. */
+import type { CallReport } from '@muster/contracts';
+import { type Failure, ResultWindow } from '../vitals/result-window.js';
+
+/** The calls that began at about the same time, and have not ended. */
+export interface Pending {
+  readonly atMs: number;
+  count: number;
+  queued: number;
+}
+
+/** Above the 20 s of the usual long poll. */
+const HTTP_OVERDUE_MS = 30_000;
+const OVERDUE_MS = 5000;
+const TIMES_USUAL = 4;
+/** Weight of one call in the usual duration. */
+const WEIGHT = 0.1;
+const OLD_MS = 4000;
+const GRAIN_MS = 500;
+/** After this time an unused target is no longer reported, and a call that never ended is forgotten. */
+const KEPT_MS = 600_000;
+
+export class Target {
+  usedAtMs = 0;
+  openSockets = 0;
+  /** The Kafka topic of the latest call. */
+  topic: string | undefined;
+  private readonly results: ResultWindow;
+  private readonly poolWaits = new ResultWindow(false);
+  private pending: Pending[] = [];
+  private usualMs = 0;
+
+  constructor(
+    readonly scheme: string,
+    readonly address: string,
+    readonly isIgnored: boolean,
+    hasMessages: boolean,
+  ) {
+    this.results = new ResultWindow(hasMessages);
+  }
+
+  pendingAt(nowMs: number): Pending {
+    const newest = this.pending.at(-1);
+    if (newest !== undefined && nowMs - newest.atMs < GRAIN_MS) return newest;
+    const next = { atMs: nowMs, count: 0, queued: 0 };
+    this.pending = [...this.pending.filter(({ count, atMs }) => count > 0 && nowMs - atMs < KEPT_MS), next];
+    return next;
+  }
+
+  add(nowMs: number, durationMs: number, failure?: Failure): void {
+    this.usedAtMs = nowMs;
+    this.results.add(nowMs, durationMs, failure);
+    if (failure === undefined) this.usualMs += (durationMs - this.usualMs) * (this.usualMs === 0 ? 1 : WEIGHT);
+  }
+
+  addPoolWait(nowMs: number, durationMs: number): void {
+    this.poolWaits.add(nowMs, durationMs);
+  }
+
+  isInUse(nowMs: number): boolean {
+    return this.openSockets > 0 || nowMs - this.usedAtMs < KEPT_MS;
+  }
+
+  report(nowMs: number): CallReport {
+    const figures = this.results.figures(nowMs);
+    const waits = this.poolWaits.figures(nowMs);
+    const poolMs = Math.round((waits.n * waits.ms) / Math.max(1, waits.n, figures.n));
+    const limitMs = Math.max(this.scheme.startsWith('http') ? HTTP_OVERDUE_MS : OVERDUE_MS, TIMES_USUAL * this.usualMs);
+    const late = this.pending.filter(({ atMs }) => nowMs - atMs >= limitMs + GRAIN_MS);
+    const overdue = late.reduce((sum, { count }) => sum + count, 0);
+    const queued = late.reduce((sum, one) => sum + one.queued, 0);
+    return {
+      to: `${this.scheme}://${this.address}`,
+      ...figures,
+      ...(figures.n > 0 && nowMs - this.results.usedAtMs >= OLD_MS && { old: true }),
+      ...(poolMs > 0 && { poolMs }),
+      ...(overdue > 0 && { overdue }),
+      ...(queued > 0 && { queued }),
+    };
+  }
+}

@@ -1,0 +1,17 @@
+/** The error of a consumer or of its handler, as heartbeats may carry it. */
+import { errorClassOf, redact } from '@muster/base';
+import { fieldsOf, safely, type Undo } from '../hooks/guards.js';
+
+/** Agents of this process with `errorMessages: false`. */
+let objections = 0;
+
+export function withoutMessages(): Undo {
+  objections += 1;
+  return () => void (objections -= 1);
+}
+
+/** Handlers throw anything; NestJS throws plain objects with a message. Any other object may be the record itself. */
+export function errorText(error: unknown): string {
+  const message = safely(() => fieldsOf(error).message) ?? error;
+  return objections > 0 || Object(message) === message ? errorClassOf(error) : redact(String(message));
+}

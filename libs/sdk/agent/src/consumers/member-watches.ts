@@ -1,0 +1,10 @@
+/** The watches of an agent: they are checks of its heartbeats, and may have remedies. */
+import { Remedies } from './remedies.js';
+import { Watches, type WatchingMember } from './watches.js';
+
+type Member = ConstructorParameters<typeof Remedies>[0] & Pick<WatchingMember, 'registerCheck'>;
+
+export function watchesOf(member: Member): Watches {
+  const remedies = new Remedies(member);
+  return new Watches(member.logger, { ...member, remedy: (watch) => void remedies.consider(watch) });
+}

@@ -1,0 +1,38 @@
+/** Tells every coordinator how a process has ended. */
+import { withinMs } from '@muster/base';
+import type { ExitReport } from '@muster/contracts';
+import { bearer, ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
+
+export interface ExitDelivery {
+  readonly report: ExitReport;
+  /** Base URLs, each with a slash at its end. */
+  readonly coordinators: readonly string[];
+  readonly token: string | undefined;
+  readonly tls: ClientTlsOptions | undefined;
+}
+
+/** A delivery for a worker thread, which sets `done` to 1 afterwards. */
+export interface ExitJob extends ExitDelivery {
+  readonly kind: 'exit';
+  readonly done: Int32Array;
+}
+
+const ANSWER_MS_MAX = 500;
+/** How long the others are waited for, once one coordinator has answered. */
+const OTHERS_MS_MAX = 100;
+
+/** Never rejects. An older coordinator answers 404, and then learns of the crash without its reason. */
+export async function sendExit({ report, coordinators, token, tls }: ExitDelivery): Promise<void> {
+  const answers = coordinators.map(async (url) =>
+    exchange(new URL('cluster/exits', url), {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', ...bearer(token) },
+      body: JSON.stringify(report),
+      tls: new ClientTls(tls).connect(),
+      timeoutMs: ANSWER_MS_MAX,
+      bytesMax: 4096,
+    }),
+  );
+  await Promise.any(answers).catch(() => undefined);
+  await withinMs(Promise.allSettled(answers), OTHERS_MS_MAX);
+}

@@ -1,0 +1,33 @@
+/** Sends the last words of a member, or of a program that ends before it is one. */
+import type { Ending, ExitReport } from '@muster/contracts';
+import type { CoordinatorList } from './coordinator-list.js';
+import type { EngineHost } from './engine/engine-host.js';
+import { type ExitDelivery, sendExit } from './engine/send-exit.js';
+
+export interface ExitingMember
+  extends Pick<ExitReport, 'nodeId' | 'service' | 'incarnation'>, Pick<ExitDelivery, 'token' | 'tls'> {
+  readonly state: string;
+  readonly coordinators: CoordinatorList;
+}
+
+/** Null for an orderly end: the member was leaving, or the program finished without ever joining. */
+function deliveryOf(
+  { state, coordinators, token, tls, ...identity }: ExitingMember,
+  ending: Ending,
+): ExitDelivery | null {
+  const isAtStart = state === 'idle' || state === 'starting';
+  if (isAtStart ? ending.code === 0 : state !== 'running') return null;
+  return { report: { ...identity, isAtStart, ...ending }, coordinators: coordinators.urls, token, tls };
+}
+
+/** For this process, which is exiting: it returns when the report is sent. */
+export function reportOwnExit(member: ExitingMember, ending: Ending, engine: EngineHost): void {
+  const delivery = deliveryOf(member, ending);
+  if (delivery !== null) engine.sendExit(delivery);
+}
+
+export async function reportExit(member: ExitingMember, ending: Ending): Promise<void> {
+  if (member.state === 'idle') await member.coordinators.start();
+  const delivery = deliveryOf(member, ending);
+  if (delivery !== null) await sendExit(delivery);
+}

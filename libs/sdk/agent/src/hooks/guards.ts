@@ -1,0 +1,123 @@
+/** Ways into the application's code that keep our own errors out of it. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+
+export type Undo = () => void;
+export type Method = (this: unknown, ...args: unknown[]) => unknown;
+export type Fields = Readonly<Partial<Record<string, unknown>>>;
+
+export const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
+
+/** Undefined if `run` throws. That loses one observation, which is better than failing the application's call. */
+export function safely<T>(run: () => T): T | undefined {
+  try {
+    return run();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Node would raise an error of a subscriber as an uncaught exception. */
+export function onChannel(name: string, take: (message: never) => void): Undo {
+  const subscriber = (message: unknown): void => safely(() => take(message as never));
+  subscribe(name, subscriber);
+  return () => void unsubscribe(name, subscriber);
+}
+
+/** Does nothing if there is no such method. Undoing leaves the wrapper in place once somebody else has wrapped it. */
+export function wrap(owner: unknown, name: string, wrapperOf: (original: Method) => Method): Undo {
+  const methods = Object(owner) as Record<string, unknown>;
+  const original = methods[name];
+  if (typeof original !== 'function') return () => undefined;
+  const wrapper = wrapperOf(original as Method);
+  Object.defineProperties(wrapper, { name: { value: original.name }, length: { value: original.length } });
+  Reflect.set(methods, name, wrapper);
+  return () => {
+    if (methods[name] === wrapper) Reflect.set(methods, name, original);
+  };
+}
+
+/** Calls `take` before each call of a method. It may replace arguments. */
+export const before = (owner: unknown, name: string, take: (self: never, args: unknown[]) => void): Undo =>
+  wrap(
+    owner,
+    name,
+    (original) =>
+      function (...args) {
+        safely(() => take(this as never, args));
+        return original.apply(this, args);
+      },
+  );
+
+/** Calls `take` with each result of a method. */
+export const after = (
+  owner: unknown,
+  name: string,
+  take: (result: never, self: never, args: unknown[]) => void,
+): Undo =>
+  wrap(
+    owner,
+    name,
+    (original) =>
+      function (...args) {
+        const result = original.apply(this, args);
+        safely(() => take(result as never, this as never, args));
+        return result;
+      },
+  );
+
+export interface Outcome {
+  succeeded(result?: unknown): void;
+  failed(error: unknown): void;
+  /** It says nothing about the other side. */
+  drop(): void;
+}
+
+/** Follows a method that takes a callback or returns a promise. `begin` returns nothing for a call to leave alone. */
+export const follow = (
+  owner: unknown,
+  name: string,
+  begin: (self: never, args: unknown[]) => Outcome | undefined,
+): Undo =>
+  wrap(
+    owner,
+    name,
+    (original) =>
+      function (...args) {
+        const outcome = safely(() => begin(this as never, args));
+        if (outcome === undefined) return original.apply(this, args);
+        const at = args.findLastIndex((one) => typeof one === 'function');
+        if (at >= 0) args[at] = followedCallback(args[at] as Method, outcome);
+        let hasReturned = false;
+        try {
+          const result = original.apply(this, args);
+          hasReturned = true;
+          return at >= 0 ? result : followedPromise(result, outcome);
+        } finally {
+          if (!hasReturned) outcome.drop();
+        }
+      },
+  );
+
+const followedCallback = (callback: Method, outcome: Outcome): Method =>
+  function (...args) {
+    safely(() => (args[0] ? outcome.failed(args[0]) : outcome.succeeded(args[1])));
+    return callback.apply(this, args);
+  };
+
+/** The caller gets the derived promise, so a rejection that it does not handle stays unhandled. */
+function followedPromise(result: unknown, outcome: Outcome): unknown {
+  if (typeof fieldsOf(result).then !== 'function') {
+    outcome.drop();
+    return result;
+  }
+  return (result as PromiseLike<unknown>).then(
+    (value) => {
+      safely(() => outcome.succeeded(value));
+      return value;
+    },
+    (error: unknown) => {
+      safely(() => outcome.failed(error));
+      throw error;
+    },
+  );
+}

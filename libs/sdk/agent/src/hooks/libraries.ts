@@ -1,0 +1,28 @@
+/**
+ * Finds the application's own copies of CommonJS libraries, loaded before or later, by `require` or by `import`. It
+ * loads none itself. A library inside a bundle is out of reach.
+ */
+import Module from 'node:module';
+import { sep } from 'node:path';
+import { after, fieldsOf, safely } from './guards.js';
+
+type Patch = (exports: never) => void;
+
+const patches = new Map<string, Patch>();
+
+/** Calls `patch` once for each copy of `file`, such as `pg/lib/index.js`. Further calls for that file do nothing. */
+export function whenLoaded(file: string, patch: Patch): void {
+  const suffix = `/node_modules/${file}`.replaceAll('/', sep);
+  if (patches.has(suffix)) return;
+  if (patches.size === 0)
+    after(Module.prototype, 'load', (_, module: Module) => patches.forEach((one, end) => apply(module, end, one)));
+  patches.set(suffix, patch);
+  for (const module of Object.values(fieldsOf(fieldsOf(Module)['_cache']))) apply(module as Module, suffix, patch);
+}
+
+const apply = (module: Module, suffix: string, patch: Patch): void =>
+  safely(() => {
+    if (module.loaded && module.filename.endsWith(suffix)) patch(module.exports as never);
+  });
+
+export const prototypeOf = (exports: unknown, name: string): unknown => fieldsOf(fieldsOf(exports)[name]).prototype;

@@ -1,0 +1,97 @@
+/**
+ * What an agent observes in its process without being asked: calls, requests, consumers, limits and the exit.
+ * These belong to the whole process, so of several agents only the first observes them.
+ */
+import { CALL_TARGETS_MAX, type CallReport, type Ending, type NearLimit, type Results } from '@muster/contracts';
+import { CallTable } from './calls/call-table.js';
+import { observeGrpc } from './calls/grpc.js';
+import { observeHttp } from './calls/http.js';
+import { observePostgres } from './calls/postgres.js';
+import { observeRedis } from './calls/redis.js';
+import { observeSockets } from './calls/sockets.js';
+import { withoutMessages } from './consumers/error-text.js';
+import type { WatchableConsumer, WatchOptions } from './consumers/port.js';
+import { safely, type Undo } from './hooks/guards.js';
+import { findKafkaClients, observePlatformatic, watchEveryConsumer } from './kafka-clients.js';
+import { reportLastWords } from './last-words.js';
+import type { AgentOptions } from './options.js';
+import { observeFrameworks } from './requests/exchange.js';
+import { Requests } from './requests/requests.js';
+import { NearLimits } from './vitals/near-limits.js';
+import type { Operations } from './vitals/operations.js';
+
+export interface InstrumentedAgent {
+  readonly watchConsumer: (consumer: WatchableConsumer, options: WatchOptions) => void;
+  readonly onExit: (ending: Ending) => void;
+  readonly onHeapNear: () => void;
+}
+
+// At import, because programs make their Kafka clients before their agent.
+safely(findKafkaClients);
+
+const nowMs = (): number => performance.now();
+let isProcessTaken = false;
+
+export class Instrumentation {
+  readonly requests: Requests;
+  calls: () => CallReport[] = () => [];
+  private readonly hasMessages: boolean;
+  private readonly undo: Undo[] = [];
+  private limits: NearLimits | null = null;
+
+  constructor(
+    private readonly options: AgentOptions,
+    operations: Operations,
+  ) {
+    this.hasMessages = options.errorMessages !== false;
+    this.requests = new Requests(operations, this.hasMessages, nowMs);
+  }
+
+  start({ watchConsumer, onExit, onHeapNear }: InstrumentedAgent): void {
+    const { hasMessages, options } = this;
+    const { vitalsOf, countCalls, countRequests, watchConsumers } = options;
+    const add = (hook: () => Undo | Undo[]): void => void this.undo.push(...[safely(hook) ?? []].flat());
+    if (!hasMessages) add(withoutMessages);
+    if (isProcessTaken || vitalsOf !== undefined) return;
+    isProcessTaken = true;
+    this.undo.push(() => void (isProcessTaken = false));
+    add(() => reportLastWords({ hasMessages, report: onExit }));
+    if (countCalls !== false) add(() => this.countCalls());
+    if (countRequests !== false) add(() => [this.requests.countAll(), ...observeFrameworks()]);
+    // A remedy may end the process, so it applies only to consumers that the application has named.
+    const given = { ...(typeof watchConsumers === 'object' && watchConsumers), remedy: undefined };
+    if (watchConsumers !== false)
+      add(() => watchEveryConsumer((one, group) => watchConsumer(one, { ...given, group })));
+    this.limits = safely(() => new NearLimits(onHeapNear)) ?? null;
+  }
+
+  /** Null if there is nothing to report. */
+  traffic(): Pick<Results, 'routes' | 'calls'> | null {
+    const routes = safely(() => this.requests.take()) ?? [];
+    const calls = safely(() => this.calls().slice(0, CALL_TARGETS_MAX)) ?? [];
+    if (routes.length + calls.length === 0) return null;
+    return { ...(routes.length > 0 && { routes }), ...(calls.length > 0 && { calls }) };
+  }
+
+  nearLimits(): NearLimit[] | undefined {
+    const near = this.limits?.take(performance.now());
+    return near?.length === 0 ? undefined : near;
+  }
+
+  close(): void {
+    for (const undo of this.undo.splice(0)) undo();
+    this.limits?.close();
+  }
+
+  private countCalls(): Undo[] {
+    const { countCalls } = this.options;
+    const isWanted = typeof countCalls === 'function' ? countCalls : () => true;
+    const table = new CallTable({ nowMs, hasMessages: this.hasMessages, isWanted });
+    CallTable.current = table;
+    this.calls = () => table.report();
+    observePostgres();
+    observeRedis();
+    observeGrpc();
+    return [() => void (CallTable.current = null), observeSockets(table), observePlatformatic(), ...observeHttp(table)];
+  }
+}

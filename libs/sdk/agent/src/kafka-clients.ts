@@ -1,0 +1,66 @@
+/**
+ * Finds the Kafka clients of the process as they are made. Those of kafkajs have no prototype, so one that was made
+ * before the hook cannot be found later.
+ */
+import type { EventEmitter } from 'node:events';
+import { isOwn } from '@muster/net';
+import { countSends, followKafkaJs, followPlatformatic, type KafkaJsClient } from './calls/kafka.js';
+import type { WatchableConsumer } from './consumers/port.js';
+import { after, fieldsOf, onChannel, safely, type Undo } from './hooks/guards.js';
+import { prototypeOf, whenLoaded } from './hooks/libraries.js';
+
+/** `group` is given where the consumer does not tell it. */
+type Watcher = (consumer: WatchableConsumer, group: string | undefined) => void;
+
+/** As many as a heartbeat has room for. */
+const WAITING_MAX = 32;
+/** Consumers that were made while no agent watched. */
+const waiting: [WeakRef<WatchableConsumer>, string | undefined][] = [];
+let watcher: Watcher | null = null;
+
+function found(consumer: WatchableConsumer, group?: string): void {
+  if (watcher !== null) watcher(consumer, group);
+  else if (waiting.push([new WeakRef(consumer), group]) > WAITING_MAX) waiting.shift();
+}
+
+export function watchEveryConsumer(watch: Watcher): Undo {
+  watcher = watch;
+  for (const [reference, group] of waiting.splice(0)) {
+    const consumer = reference.deref();
+    if (consumer !== undefined) safely(() => watch(consumer, group));
+  }
+  const undo = onChannel('plt:kafka:instances', ({ type, instance }: { type: string; instance: WatchableConsumer }) => {
+    if (type === 'consumer') watch(instance, undefined);
+  });
+  return () => {
+    watcher = null;
+    undo();
+  };
+}
+
+export const observePlatformatic = (): Undo =>
+  onChannel('plt:kafka:instances', ({ type, instance }: { type: string; instance: EventEmitter }) => {
+    if (type === 'producer') countSends(instance, followPlatformatic(instance));
+    else if (type === 'consumer' || type === 'admin') followPlatformatic(instance);
+  });
+
+export function findKafkaClients(): void {
+  whenLoaded('kafkajs/index.js', (kafkajs) => {
+    const kafka = prototypeOf(kafkajs, 'Kafka');
+    after(kafka, 'admin', followKafkaJs);
+    after(kafka, 'producer', (producer: KafkaJsClient, maker: object) => {
+      const broker = followKafkaJs(producer);
+      if (!isOwn(maker)) countSends(producer, broker);
+    });
+    after(kafka, 'consumer', (consumer: KafkaJsClient & WatchableConsumer) => {
+      followKafkaJs(consumer);
+      found(consumer);
+    });
+  });
+  whenLoaded('@confluentinc/kafka-javascript/lib/kafkajs/index.js', (confluent) => {
+    after(prototypeOf(confluent, 'Kafka'), 'consumer', (consumer: WatchableConsumer, _, [config]) => {
+      const group = fieldsOf(config)['group.id'] ?? fieldsOf(fieldsOf(config).kafkaJS).groupId;
+      if (typeof group === 'string') found(consumer, group);
+    });
+  });
+}

@@ -1,0 +1,38 @@
+/** Sends the `leaving` and `left` beats by bus and direct lanes at once. */
+import { type Timers, withinMs } from '@muster/base';
+import type { Beat } from '@muster/contracts';
+import { deferred } from './deferred.js';
+import type { EngineHost } from './engine/engine-host.js';
+
+/** Longest wait for such a beat to be acknowledged. Milliseconds. */
+const ANSWER_MS_MAX = 1500;
+
+export class LastBeats {
+  private readonly waiting = new Map<number, (wasHeard: boolean) => void>();
+
+  /** `sendByBus` resolves with null on success. */
+  constructor(
+    private readonly engine: Pick<EngineHost, 'post'>,
+    private readonly sendByBus: (beat: Beat) => Promise<string | null>,
+    private readonly timers: Timers,
+  ) {}
+
+  /** True if either way accepted it. */
+  async send(unstamped: Beat): Promise<boolean> {
+    const { timers } = this;
+    const beat = { ...unstamped, sentMonoMs: timers.nowMs(), sentUnixMs: timers.nowUnixMs(), mainLagMs: 0 };
+    const { promise, resolve } = deferred<boolean>();
+    this.waiting.set(beat.seq, resolve);
+    this.engine.post({ kind: 'say', beat });
+    const [busFault, wasHeard] = await Promise.all([
+      withinMs(this.sendByBus(beat), ANSWER_MS_MAX, { timers }),
+      withinMs(promise, ANSWER_MS_MAX, { timers }),
+    ]);
+    this.waiting.delete(beat.seq);
+    return busFault === null || wasHeard === true;
+  }
+
+  answered(seq: number, wasHeard: boolean): void {
+    this.waiting.get(seq)?.(wasHeard);
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * Reports why this process ends. It only listens to events that change nothing: there is no handler for exceptions,
+ * rejections or signals, so the process prints and exits as it would without an agent.
+ */
+import { hostname } from 'node:os';
+import { errorClassOf, redactedError } from '@muster/base';
+import type { Ending } from '@muster/contracts';
+import { sendExitAndWait } from './engine/engine-host.js';
+import { formatFrames, framesIn } from './engine/frames.js';
+import type { ExitDelivery } from './engine/send-exit.js';
+import { fieldsOf, safely, type Undo } from './hooks/guards.js';
+import { defaultNodeId, incarnationAt } from './incarnation.js';
+import { monoMs } from './mono-clock.js';
+import { type AgentOptions, coordinatorUrl } from './options.js';
+
+interface Reporter {
+  readonly hasMessages: boolean;
+  /** Must have finished when it returns. */
+  readonly report: (ending: Ending) => void;
+}
+
+/** A handler of the application may log an uncaught error before it exits. An older error was survived. */
+const FATAL_WITHIN_MS = 5000;
+
+let reporter: Reporter | null = null;
+let fatal: { readonly cause: string; readonly error: unknown; readonly atMs: number } | null = null;
+
+/** Also for a framework that catches an error, and then exits. */
+export function noteFatal(error: unknown, origin?: string): void {
+  fatal = { cause: origin === 'unhandledRejection' ? 'rejection' : 'exception', error, atMs: monoMs() };
+}
+
+const onExit = (code: number): void => safely(() => reporter?.report(endingOf(Number(code) & 255, reporter)));
+
+function endingOf(code: number, { hasMessages }: Reporter): Ending {
+  if (fatal === null || monoMs() - fatal.atMs > FATAL_WITHIN_MS) return { cause: 'exit', code };
+  const { cause, error } = fatal;
+  const frames = safely(() => {
+    const { stack, message } = fieldsOf(error);
+    // A message may hold lines that look like frames.
+    return formatFrames(framesIn(String(stack).replace(String(message), '')));
+  });
+  return { cause, code, error: hasMessages ? redactedError(error) : errorClassOf(error), ...(frames && { frames }) };
+}
+
+/** Replaces the reporter before it. */
+export function reportLastWords(next: Reporter): Undo {
+  if (reporter === null) process.on('uncaughtExceptionMonitor', noteFatal).on('exit', onExit);
+  reporter = next;
+  return () => {
+    if (reporter !== next) return;
+    reporter = fatal = null;
+    process.off('uncaughtExceptionMonitor', noteFatal).off('exit', onExit);
+  };
+}
+
+/** For the time until NestJS makes the agent, in which another provider may fail. */
+export function reportFailedStart(options: AgentOptions): void {
+  if (reporter !== null || options.enabled === false || options.vitalsOf !== undefined) return;
+  const { service, coordinators, token, tls } = options;
+  if (typeof coordinators === 'function') return;
+  const deliveryOf = (ending: Ending): ExitDelivery => ({
+    report: {
+      nodeId: options.nodeId ?? defaultNodeId(service, hostname()),
+      service,
+      incarnation: incarnationAt(Date.now(), Math.random()),
+      isAtStart: true,
+      ...ending,
+    },
+    coordinators: coordinators.map(coordinatorUrl),
+    token: (typeof token === 'function' ? token() : token)?.trim(),
+    tls,
+  });
+  reportLastWords({
+    hasMessages: options.errorMessages !== false,
+    report(ending) {
+      if (ending.code !== 0) sendExitAndWait(deliveryOf(ending), null);
+    },
+  });
+}

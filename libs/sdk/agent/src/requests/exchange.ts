@@ -1,0 +1,73 @@
+/** A request under way, and what frameworks add to it: the pattern of its route, and the error that it failed with. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { before, fieldsOf, onChannel, type Undo } from '../hooks/guards.js';
+import { prototypeOf, whenLoaded } from '../hooks/libraries.js';
+import type { Failure } from '../vitals/result-window.js';
+import { guessedPattern } from './request-kinds.js';
+
+export interface Exchange {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  /** As it came: routers rewrite it. */
+  readonly url: string;
+  readonly startedMs: number;
+  /** Its place among the requests that are not counted yet; -1 once it is. */
+  place: number;
+  pattern: string | undefined;
+  error: unknown;
+  /** A failure that the status does not show. */
+  failure: Failure | undefined;
+}
+
+interface FastifyMessage {
+  readonly request: object;
+  readonly route: { readonly url: string };
+  readonly error?: unknown;
+}
+
+export const EXCHANGE: unique symbol = Symbol('muster.exchange');
+export const slotOf = (request: unknown): { [EXCHANGE]?: Exchange } => Object(request) as object;
+const exchangeOf = (request: unknown): Exchange | undefined =>
+  slotOf(request)[EXCHANGE] ?? slotOf(fieldsOf(request).raw)[EXCHANGE];
+
+/** `request` is that of Node, Express or Fastify. */
+export function noteError(request: unknown, error: unknown): void {
+  const exchange = exchangeOf(request);
+  if (exchange !== undefined) exchange.error ??= error;
+}
+
+export const routeOf = ({ request, url, pattern }: Exchange): string =>
+  `${request.method} ${pattern ?? expressPattern(request) ?? guessedPattern(url)}`;
+
+/** `baseUrl` is a part of the real path, with its values. */
+function expressPattern(request: unknown): string | undefined {
+  const { route, baseUrl } = fieldsOf(request);
+  const { path } = fieldsOf(route);
+  if (typeof path !== 'string') return undefined;
+  return typeof baseUrl === 'string' && baseUrl !== '' ? guessedPattern(baseUrl) + (path === '/' ? '' : path) : path;
+}
+
+export function observeFrameworks(): Undo[] {
+  whenLoaded('express/index.js', (express) => {
+    before(prototypeOf(express, 'Route'), 'dispatch', (_, args) => {
+      const exchange = exchangeOf(args[0]);
+      if (exchange === undefined) return;
+      // Express resets `baseUrl` while an error travels up.
+      exchange.pattern = expressPattern(args[0]);
+      const done = args[2] as (error?: unknown) => unknown;
+      args[2] = (error?: unknown): unknown => {
+        if (typeof error === 'object' && error !== null) exchange.error ??= error;
+        return done(error);
+      };
+    });
+  });
+  return [
+    onChannel('tracing:fastify.request.handler:start', ({ request, route }: FastifyMessage) => {
+      const exchange = exchangeOf(request);
+      if (exchange !== undefined) exchange.pattern = route.url;
+    }),
+    onChannel('tracing:fastify.request.handler:error', ({ request, error }: FastifyMessage) =>
+      noteError(request, error),
+    ),
+  ];
+}

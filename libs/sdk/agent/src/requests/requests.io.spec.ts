@@ -1,0 +1,89 @@
+/** Real connections, on a clock that the test moves. */
+import { once } from 'node:events';
+import { createServer, get, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { Operations } from '../vitals/operations.js';
+import { Requests } from './requests.js';
+
+let nowMs = 0;
+let requests: Requests;
+let server: ReturnType<typeof createServer>;
+beforeEach(async () => {
+  requests = new Requests(new Operations(), true, () => nowMs);
+  requests.count((server = createServer()));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+});
+afterEach(() => server.close().closeAllConnections());
+
+type Act = (response: ServerResponse, giveUp: () => void) => unknown;
+const failures = () => requests.take().map(({ route, failures: { code, streak } }) => `${route} ${code} ${streak}`);
+
+async function ask(path: string, afterMs: number, act: Act): Promise<void> {
+  const request = get({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, path, agent: false }).on(
+    'error',
+    () => {},
+  );
+  const [, response] = (await once(server, 'request')) as [unknown, ServerResponse];
+  const closed = new Promise((resolve) => response.on('close', resolve));
+  await new Promise(setImmediate);
+  nowMs += afterMs;
+  act(response, () => request.destroy());
+  await closed;
+}
+const answer: Act = (response) => response.end();
+const leave: Act = (_, giveUp) => giveUp();
+const graphql =
+  (body: object): Act =>
+  (response) =>
+    response.end(JSON.stringify(body));
+
+test.each<[string, string, number, Act, string[]]>([
+  ['a 500', '/api/users/ada?key=1', 0, (response) => response.writeHead(500).end(), ['GET /api/users/* 500 1']],
+  ['a 400', '/pay', 0, (response) => response.writeHead(400).end(), []],
+  ['a caller who gives up', '/pay', 2000, leave, ['GET /pay abandoned 1']],
+  ['a caller who cancels at once', '/pay', 100, leave, []],
+  ['a long poll that is left', '/jobs?wait=30', 20_000, leave, []],
+  ['a stream that is left', '/feed', 90_000, (response, giveUp) => response.write('a', giveUp), []],
+  [
+    'an answer that breaks off',
+    '/pay',
+    0,
+    (response) => response.write('a', () => response.destroy(new Error('disk'))),
+    ['GET /pay broken 1'],
+  ],
+  ['a socket that the server ends', '/pay', 0, (response) => response.socket?.destroy(), ['GET /pay broken 1']],
+  [
+    'a failed resolver',
+    '/graphql',
+    0,
+    graphql({ errors: [{ message: 'a', path: ['me'] }], data: { me: null } }),
+    ['GET /graphql graphql 1'],
+  ],
+  ['partial data', '/graphql', 0, graphql({ errors: [{ path: ['me'] }], data: { me: null, news: [] } }), []],
+  ['an invalid query', '/graphql', 0, graphql({ errors: [{ message: 'Cannot query field' }] }), []],
+  [
+    'a missing login',
+    '/graphql',
+    0,
+    graphql({ errors: [{ path: ['me'], extensions: { code: 'UNAUTHENTICATED' } }] }),
+    [],
+  ],
+])('%s', async (_, path, afterMs, act, expected) => {
+  await ask(path, afterMs, act);
+  expect(failures()).toEqual(expected);
+});
+
+test('a request to a quick route hangs after 10 s, and counts once', async () => {
+  for (let count = 0; count < 20; count++) await ask('/pay', 5, answer);
+  await ask('/pay', 10_000, (_, giveUp) => {
+    expect(failures()).toEqual(['GET /pay hung 1']);
+    giveUp();
+  });
+  expect(failures()).toEqual(['GET /pay hung 1']);
+});
+
+test('a route that answers late by habit neither hangs nor is abandoned', async () => {
+  for (let count = 0; count < 25; count++) await ask('/next', 30_000, (response) => response.end(failures().join()));
+  await ask('/next', 20_000, leave);
+  expect(failures()).toEqual([]);
+});

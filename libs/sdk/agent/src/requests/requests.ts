@@ -1,0 +1,129 @@
+/** Counts the requests of HTTP servers as their callers experience them, whichever framework or middleware answers. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { errorClassOf } from '@muster/base';
+import type { RouteReport } from '@muster/contracts';
+import { onChannel, safely, type Undo } from '../hooks/guards.js';
+import type { Operations } from '../vitals/operations.js';
+import type { Failure } from '../vitals/result-window.js';
+import { EXCHANGE, type Exchange, routeOf, slotOf } from './exchange.js';
+import { GRAPHQL_PATH, observeGraphql } from './graphql.js';
+import { isMeantToWait, isProbe } from './request-kinds.js';
+import { RouteTable } from './route-table.js';
+
+/** A server of `node:http`, `node:https` or `node:http2`. */
+export interface RequestSource {
+  prependListener(event: 'request', listener: (request: IncomingMessage, response: ServerResponse) => void): unknown;
+}
+
+export class Requests {
+  private readonly routes: RouteTable;
+  /** In any order. An array costs less for each request than a `Set`. */
+  private readonly uncounted: Exchange[] = [];
+  private servers: WeakSet<RequestSource> | null = null;
+
+  constructor(
+    private readonly operations: Operations,
+    hasMessages: boolean,
+    private readonly nowMs: () => number,
+  ) {
+    this.routes = new RouteTable(hasMessages);
+  }
+
+  /** Counts every HTTP/1 server of the process, until the application names its servers. */
+  countAll(): Undo {
+    return onChannel('http.server.request.start', ({ request, response }: Pick<Exchange, 'request' | 'response'>) => {
+      if (this.servers === null) this.begin(request, response);
+    });
+  }
+
+  count(server: RequestSource): void {
+    this.servers ??= new WeakSet();
+    if (this.servers.has(server)) return;
+    this.servers.add(server);
+    // Comes first, because routers rewrite the URL.
+    server.prependListener('request', (request, response) => safely(() => this.begin(request, response)));
+  }
+
+  countMessage(ok: boolean, handler?: string, error?: unknown): void {
+    this.operations.observe(ok);
+    if (handler !== undefined)
+      this.routes.add(`handler ${handler}`, this.nowMs(), ok ? undefined : { code: errorClassOf(error), error });
+  }
+
+  /** Counts the requests that hang by now, and returns the routes that fail. */
+  take(): RouteReport[] {
+    const nowMs = this.nowMs();
+    const isHung = (one: Exchange): boolean => isOwed(one) && this.routes.isHung(routeOf(one), nowMs - one.startedMs);
+    for (const exchange of this.uncounted.filter(isHung)) {
+      this.remove(exchange);
+      this.operations.observe(false);
+      this.routes.add(routeOf(exchange), nowMs, { code: 'hung' });
+    }
+    // A pipelined request whose connection closes before its turn gets no event.
+    for (const exchange of this.uncounted.filter(
+      ({ response, request }) => response.socket === null && request.destroyed && request.socket.destroyed,
+    ))
+      this.remove(exchange);
+    return this.operations.isCountedByHand ? [] : this.routes.report(nowMs);
+  }
+
+  private begin(request: IncomingMessage, response: ServerResponse): void {
+    if (isProbe(request)) return;
+    const { url = '' } = request;
+    const exchange: Exchange = {
+      request,
+      response,
+      url,
+      startedMs: this.nowMs(),
+      place: this.uncounted.length,
+      pattern: undefined,
+      error: undefined,
+      failure: undefined,
+    };
+    this.uncounted.push((slotOf(request)[EXCHANGE] = exchange));
+    response.on('close', () => safely(() => this.end(exchange)));
+    if (GRAPHQL_PATH.test(url)) observeGraphql(response, (failure) => (exchange.failure = failure));
+  }
+
+  private end(exchange: Exchange): void {
+    const isCounted = exchange.place < 0;
+    if (!isCounted) this.remove(exchange);
+    const { headersSent, statusCode, writableEnded } = exchange.response;
+    const nowMs = this.nowMs();
+    const route = routeOf(exchange);
+    const failure = this.failureOf(exchange, route, nowMs - exchange.startedMs);
+    if (failure === undefined && writableEnded && statusCode < 400)
+      this.routes.answered(route, nowMs - exchange.startedMs);
+    if (isCounted || (failure === undefined && !headersSent)) return;
+    this.operations.observe(failure === undefined, isFault(statusCode) ? statusCode : undefined);
+    // Scanners ask for paths that do not exist.
+    if (statusCode !== 404 || this.routes.has(route)) this.routes.add(route, nowMs, failure);
+  }
+
+  private failureOf(exchange: Exchange, route: string, waitedMs: number): Failure | undefined {
+    const { response, error } = exchange;
+    if (response.headersSent && isFault(response.statusCode)) return { code: String(response.statusCode), error };
+    if (response.writableEnded) return exchange.failure;
+    if (isBrokenOff(exchange)) return { code: 'broken', error: error ?? response.errored ?? undefined };
+    return isOwed(exchange) && this.routes.isAbandoned(route, waitedMs) ? { code: 'abandoned' } : undefined;
+  }
+
+  private remove(exchange: Exchange): void {
+    const last = this.uncounted.pop();
+    if (last !== undefined && last !== exchange) this.uncounted[(last.place = exchange.place)] = last;
+    exchange.place = -1;
+  }
+}
+
+const isFault = (status: number): boolean => status >= 500 && status <= 599;
+
+/** The caller has sent all of its request, and waits for an answer that should come soon. */
+const isOwed = ({ request, response, url }: Exchange): boolean =>
+  !response.headersSent && (request.complete || request.method === 'GET') && !isMeantToWait(url, request.headers);
+
+/** This side closed the connection before the end of the answer. HTTP/2 does not say which side reset a stream. */
+function isBrokenOff({ request, response, url }: Exchange): boolean {
+  if (request.httpVersionMajor > 1 || !request.complete || isMeantToWait(url, request.headers)) return false;
+  const { readableEnded, errored } = request.socket;
+  return !readableEnded && (errored === null || errored === response.errored);
+}

@@ -1,0 +1,76 @@
+/** The results of each route, and how long its answers may take. */
+import { FAILING_ROUTES_MAX, ROUTE_LENGTH_MAX, type RouteReport } from '@muster/contracts';
+import { type Failure, ResultWindow } from '../vitals/result-window.js';
+
+const ROUTES_MAX = 256;
+/** A failure that nothing has followed is reported for this long. */
+const KEPT_MS = 600_000;
+/** A route that is not known yet may be a long poll, which rarely lasts beyond a minute. */
+const HUNG_MS = { known: 10_000, unknown: 65_000 };
+const KNOWN_FROM_ANSWERS = 20;
+const ABANDONED_MS = 1000;
+/** After so many quick answers in a row, a slow one was an incident, and is not the habit of the route. */
+const FORGETTING_ANSWERS = 200;
+
+interface Route {
+  readonly results: ResultWindow;
+  answers: number;
+  slowestMs: number;
+  quickInARow: number;
+}
+
+export class RouteTable {
+  private readonly routes = new Map<string, Route>();
+
+  constructor(private readonly hasMessages: boolean) {}
+
+  has(name: string): boolean {
+    return this.routes.has(name);
+  }
+
+  add(name: string, nowMs: number, failure?: Failure): void {
+    this.route(name).results.add(nowMs, 0, failure);
+  }
+
+  /** Learns from a good answer, also from one that came too late to count. */
+  answered(name: string, durationMs: number): void {
+    const route = this.route(name);
+    route.answers += 1;
+    route.quickInARow = durationMs < ABANDONED_MS ? route.quickInARow + 1 : 0;
+    route.slowestMs = route.quickInARow >= FORGETTING_ANSWERS ? 0 : Math.max(route.slowestMs, durationMs);
+  }
+
+  isHung(name: string, waitedMs: number): boolean {
+    const { answers = 0, slowestMs = 0 } = this.routes.get(name) ?? {};
+    return waitedMs >= Math.max(answers >= KNOWN_FROM_ANSWERS ? HUNG_MS.known : HUNG_MS.unknown, 2 * slowestMs);
+  }
+
+  /** Whether a caller who leaves after this time could have expected an answer. */
+  isAbandoned(name: string, waitedMs: number): boolean {
+    return waitedMs >= Math.max(ABANDONED_MS, this.routes.get(name)?.slowestMs ?? 0);
+  }
+
+  report(nowMs: number): RouteReport[] {
+    return [...this.routes]
+      .flatMap(([route, { results }]) => {
+        const { n, failures } = results.figures(nowMs);
+        return failures === undefined || failures.lastMs > KEPT_MS
+          ? []
+          : { route: route.slice(0, ROUTE_LENGTH_MAX), n, failures };
+      })
+      .sort(({ failures: a }, { failures: b }) => b.failed - a.failed || b.streak - a.streak)
+      .slice(0, FAILING_ROUTES_MAX);
+  }
+
+  private route(name: string): Route {
+    const known = this.routes.get(name);
+    if (known !== undefined) return known;
+    if (this.routes.size >= ROUTES_MAX) {
+      const byAge = [...this.routes].sort(([, a], [, b]) => a.results.usedAtMs - b.results.usedAtMs);
+      for (const [oldest] of byAge.slice(0, ROUTES_MAX / 4)) this.routes.delete(oldest);
+    }
+    const route = { results: new ResultWindow(this.hasMessages), answers: 0, slowestMs: 0, quickInARow: 0 };
+    this.routes.set(name, route);
+    return route;
+  }
+}
