@@ -1,6 +1,6 @@
 /** Walks every route that the running services say they have, as nobody and in each role. */
 import { request } from 'node:http';
-import { Inbox, until } from '@muster/testing';
+import { eventually, freePort, Inbox, until } from '@muster/testing';
 import { GuardedCluster, TOKEN_ROLES, tokenOf } from '../testing/guarded-cluster.js';
 import { bearer, type Headers, type Route, routesThatShow } from '../testing/route-answers.js';
 
@@ -331,7 +331,25 @@ describe.each([
     expect(shown).toEqual(['coordinator /raft/snapshot operator']);
     for (const command of ['status', 'problems', 'events'])
       expect(await cluster.muster(tokenOf('viewer'), command, '--json')).not.toMatch(SECRETS);
+    const backUp = (role: string) => cluster.muster(tokenOf(role), 'backup', `${role}.gz`).catch(String);
+    const [refused, listing] = [await backUp('viewer'), await backUp('operator')];
+    expect([refused, listing]).toEqual([expect.stringContaining('operator'), expect.stringContaining('Saved')]);
+    expect(refused + listing).not.toMatch(SECRETS);
     for (const name of ['gateway-1', 'coordinator-1', 'producer-1', 'consumer-1'])
       expect(JSON.stringify(cluster.log(name))).not.toMatch(SECRETS);
+  }, 180_000);
+
+  test('the error of a program that crashes at start is shown to those who may read logs, and to nobody else', async () => {
+    const run = ['run', '--service', 'doomed', '--port', String(await freePort()), '--coordinator', urls.coordinator];
+    const program = ['sh', '-c', `echo "no ledger, password=${MARKER}" > /dev/stderr; exit 3`];
+    await expect(cluster.muster(tokenOf('agent'), ...run, '--', ...program)).rejects.toThrow(/\nno ledger/);
+    const problems = async () =>
+      (await fetch(`${urls.gateway}/cluster/problems`, { headers: bearer('viewer') })).text();
+    await eventually('its problem', problems, (text) => text.includes('code 3, after writing: no ledger, password=…'));
+    for (const url of [urls.gateway, urls.coordinator])
+      expect(await routesThatShow(url, /no ledger/)).toEqual([
+        '/cluster/problems viewer',
+        '/cluster/problems operator',
+      ]);
   }, 180_000);
 });

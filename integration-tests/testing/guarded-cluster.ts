@@ -84,8 +84,9 @@ export class GuardedCluster {
 
   /** What the command prints. Rejects if it fails. */
   async muster(token: string, ...args: string[]): Promise<string> {
-    const env = { MUSTER_TOKEN: token, USER: 'ada' };
-    return (await run(process.execPath, [programOf('cli'), ...args, '--data', this.folder], { env })).stdout;
+    const env = { MUSTER_TOKEN: token, USER: 'ada', PATH: process.env['PATH'] };
+    return (await run(process.execPath, [programOf('cli'), '--data', this.folder, ...args], { env, cwd: this.folder }))
+      .stdout;
   }
 
   /** The lines that one process has logged. */

@@ -29,6 +29,8 @@ export interface ProgramOptions {
   readonly reachesWorkers: boolean;
   /** The program is killed if this process is. */
   readonly isGuarded: boolean;
+  /** A descriptor for its standard error. Default: ours. */
+  readonly stderr?: number | undefined;
   readonly say: (line: string) => void;
 }
 
@@ -98,7 +100,12 @@ export class WrappedProgram {
     const guard = options.isGuarded ? startGuard(marker) : null;
     try {
       const env = { ...options.env, [marker]: '1' };
-      const child = spawn(file, args, { cwd: options.cwd, env, stdio: 'inherit', detached: hasOwnSession });
+      const child = spawn(file, args, {
+        cwd: options.cwd,
+        env,
+        stdio: ['inherit', 'inherit', options.stderr ?? 'inherit'],
+        detached: hasOwnSession,
+      });
       await once(child, 'spawn');
       return new WrappedProgram(child, options, { marker, hasOwnSession, groupSignals, guard });
     } catch (error) {

@@ -3,7 +3,7 @@ import { type ClusterProblems, problemKeyFault } from '@muster/contracts';
 import { plain, spellNames } from '@muster/explain';
 import { CliError, EXIT } from '../../exit-codes.js';
 
-const KINDS = ['service', 'group', 'job', 'script', 'zone', 'kafka', 'cluster'];
+const KINDS = ['service', 'dependency', 'group', 'job', 'script', 'zone', 'kafka', 'cluster'];
 const nameIn = (key: string): string => key.slice(key.indexOf('/') + 1);
 const listOf = (keys: readonly string[]): string => plain(spellNames(keys, 10));
 
@@ -19,7 +19,7 @@ export function keyToMute(given: string, answer: ClusterProblems): string {
 function keyOf(given: string, { problems }: ClusterProblems): string {
   if (KINDS.some((kind) => given.startsWith(`${kind}/`)) && nameIn(given) !== '') return given;
   const keys = problems
-    .filter(({ key, nodeIds }) => nameIn(key) === given || nodeIds.includes(given))
+    .filter(({ key, nodeIds }) => nameIn(key) === given || (nodeIds.includes(given) && !key.startsWith('dependency/')))
     .map(({ key }) => key);
   if (keys.length > 1)
     throw new CliError(EXIT.usage, `'${plain(given)}' could mean ${listOf(keys)}: give one of these keys`);

@@ -58,6 +58,7 @@ export function declareRun(program: Command, context: CliContext, done: (code: E
       count(0, 65_535),
     )
     .option('--leave-delay <time>', 'time between leaving and passing SIGTERM on (default: 0.5s)', duration)
+    .option('--no-error-messages', 'report no lines of its standard error when it crashes')
     .addOption(stopTimeoutOption());
   withConnectionOptions(run)
     .addHelpText('after', EXAMPLES)

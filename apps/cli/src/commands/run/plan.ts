@@ -29,6 +29,7 @@ export interface RunFlags extends ConnectionFlags {
   readonly probePort?: number;
   readonly leaveDelay?: number;
   readonly stopTimeout?: number;
+  readonly errorMessages?: boolean;
 }
 
 export interface RunPlan {
@@ -76,6 +77,7 @@ export async function planOf(context: CliContext, flags: RunFlags): Promise<RunP
       coordinators: coordinatorSource(coordinators),
       token: tokenOf(context, flags),
       tls: tlsOf(context, flags),
+      errorMessages: flags.errorMessages,
       // This process does nothing that could block its loop.
       worker: false,
     },

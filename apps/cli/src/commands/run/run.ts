@@ -1,12 +1,15 @@
 /** `muster run`: runs any program as a member, or watches a port beside it. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Agent } from '@muster/agent';
+import { Agent, countOomKills } from '@muster/agent';
 import { messageOf } from '@muster/base';
+import type { Ending } from '@muster/contracts';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
 import { leaveProcessOne } from '../../process-tree/process-one.js';
 import { OTHER_SIGNALS, STOP_SIGNALS, type StopSignal } from '../../process-tree/signals.js';
+import { StderrTail } from '../../process-tree/stderr-tail.js';
 import { type ProgramOptions, WrappedProgram } from '../../process-tree/wrapped-program.js';
+import { endingOf } from './ending.js';
 import { planOf, type RunFlags, type RunPlan } from './plan.js';
 import { StandIn } from './stand-in.js';
 
@@ -29,7 +32,7 @@ export async function runProgram(context: CliContext, flags: RunFlags, command: 
 /** The agent checks its options. A fault should show before the program starts, not when it is ready. */
 function requireValid({ agent }: RunPlan): void {
   try {
-    new Agent({ ...agent, logger: false }).stop();
+    new Agent({ ...agent, logger: false, vitalsOf: false }).stop();
   } catch (error) {
     throw new CliError(EXIT.usage, messageOf(error));
   }
@@ -55,8 +58,18 @@ async function wrap(
   for (const signal of STOP_SIGNALS) process.on(signal, () => void stop(signal).catch(() => undefined));
   for (const signal of OTHER_SIGNALS)
     process.on(signal, () => void starting.then((started) => started.pass(signal)).catch(() => undefined));
-  const starting = WrappedProgram.start({ ...options, withDaemons: isServer, reachesWorkers: false, isGuarded: false });
-  const program = await starting;
+  const hasMessages = plan.agent.errorMessages !== false;
+  const [tail, oomKills] = [hasMessages ? StderrTail.open() : null, countOomKills()];
+  const ending = async (code: number | undefined): Promise<Ending> =>
+    endingOf({ code, stderr: (await tail?.text()) ?? '', wasOomKill: countOomKills() > oomKills });
+  const starting = WrappedProgram.start({
+    ...options,
+    stderr: tail?.descriptor,
+    withDaemons: isServer,
+    reachesWorkers: false,
+    isGuarded: false,
+  });
+  const program = await starting.finally(() => tail?.release());
   const member = new StandIn(plan, program.pid, say);
   async function stop(signal: StopSignal): Promise<void> {
     await starting;
@@ -66,11 +79,12 @@ async function wrap(
     await program.passStop(signal, state.leaving);
   }
   const isAsked = (): boolean => state.leaving !== undefined;
-  const fail = async (code: number): Promise<number> => {
-    const wasMember = member.crash();
+  const fail = async (code?: number): Promise<number> => {
+    const wasMember = await member.crash(ending(code));
     program.stop('SIGTERM');
     await Promise.all([program.ended, wasMember && process.ppid <= 1 && pause(LINGER_MS)]);
-    return code;
+    await tail?.text();
+    return code ?? EXIT.failed;
   };
   void member.join();
   const code = await program.firstEnded;
@@ -82,8 +96,8 @@ async function wrap(
   await program.ended;
   if (wasLaunched && isServer && !isAsked()) {
     say(`what ${command[0]} had started has ended unasked, with an unknown exit code: that counts as a failure`);
-    return fail(EXIT.failed);
+    return fail();
   }
-  await member.leave();
+  await Promise.all([member.leave(), tail?.text()]);
   return code;
 }

@@ -1,7 +1,7 @@
 /** The member that stands for a program: it joins when the program is ready, and reports its checks. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { Agent } from '@muster/agent';
-import type { CheckOutcome } from '@muster/contracts';
+import type { CheckOutcome, Ending } from '@muster/contracts';
 import { runCheck } from '@muster/prober';
 import type { RunPlan } from './plan.js';
 
@@ -62,10 +62,12 @@ export class StandIn {
     await this.agent?.leave();
   }
 
-  /** Closes the lanes and the probe port, as the end of an agent's process does. True if it was a member. */
-  crash(): boolean {
+  /** Reports the ending, then closes lanes and probe port, as a crash does. True if it was a member. */
+  async crash(ending: Promise<Ending>): Promise<boolean> {
     this.isOver = true;
-    this.agent?.stop();
+    const agent = this.agent ?? new Agent({ ...this.plan.agent, vitalsOf: false });
+    await agent.reportExit(await ending);
+    agent.stop();
     return this.agent !== null;
   }
 

@@ -9,14 +9,20 @@ import { tokenFor } from '../../options/credentials.js';
 import { layOutTable } from '../../terminal/layout.js';
 import type { Terminal } from '../../terminal/terminal.js';
 import { paintServiceState } from '../../terminal/timeline.js';
+import { printDependencies, readDependencies } from './dependencies.js';
 
 /** Computed from the status, so it also works with clusters that lack `GET /cluster/services`. */
 export async function runServices(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
-  const { status } = await readStatus(urlsFor(context, options), tokenFor(context, options));
+  const token = tokenFor(context, options);
+  const { status, url } = await readStatus(urlsFor(context, options), token);
+  const dependencies = await readDependencies(url, token);
   const services = servicesOf(Object.values(status.membership));
   const answer: ClusterServices = { hasQuorum: status.hasQuorum, services };
-  if (options.json) context.terminal.print(JSON.stringify(answer, null, 2));
-  else print(context.terminal, answer);
+  if (options.json) context.terminal.print(JSON.stringify({ ...answer, dependencies }, null, 2));
+  else {
+    print(context.terminal, answer);
+    printDependencies(context.terminal, dependencies);
+  }
   return status.hasQuorum && services.every(({ faultyCount }) => faultyCount === 0) ? EXIT.ok : EXIT.unhealthy;
 }
 

@@ -1,0 +1,35 @@
+/** The dependencies that `muster services` lists below the services. */
+import type { CallTarget, ClusterDependencies } from '@muster/contracts';
+import { formatCalls } from '@muster/explain';
+import { getJson, type Token } from '../../cluster-client/http-json.js';
+import { layOutTable, wrap } from '../../terminal/layout.js';
+import { printable } from '../../terminal/printable.js';
+import type { Terminal } from '../../terminal/terminal.js';
+
+const ANSWER_MS_MAX = 3000;
+
+/** Empty if the cluster is older, or no coordinator answers. */
+export async function readDependencies(url: string, token: Token): Promise<CallTarget[]> {
+  const answer = await getJson(`${url}/cluster/dependencies`, ANSWER_MS_MAX, { token }).catch(() => null);
+  const { dependencies } = Object(answer?.body) as Partial<ClusterDependencies>;
+  return Array.isArray(dependencies) ? dependencies : [];
+}
+
+export function printDependencies(terminal: Terminal, dependencies: readonly CallTarget[]): void {
+  if (dependencies.length === 0) return;
+  const { colours, columns } = terminal;
+  const paint = { failing: colours.red, working: colours.green, idle: colours.dim };
+  const [titles = '', ...lines] = layOutTable(
+    [{ title: 'DEPENDENCY' }, { title: 'STATE' }, { title: 'CALLER' }, { title: 'CALLS' }],
+    dependencies.flatMap(({ name, state, callers }) =>
+      callers.map((one, at) => [
+        ...(at === 0 ? [printable(name), paint[state](state)] : ['', '']),
+        one.service,
+        formatCalls(one),
+      ]),
+    ),
+  );
+  terminal.print('', colours.dim(titles), ...lines);
+  for (const { reason } of dependencies)
+    if (reason !== '') terminal.print('', ...wrap(printable(reason), columns ?? Infinity));
+}
