@@ -22,3 +22,7 @@ function queryOf(values: Readonly<Record<string, string | null | undefined>>): s
   const given = Object.entries(values).filter((entry): entry is [string, string] => typeof entry[1] === 'string');
   return given.length === 0 ? '' : `?${new URLSearchParams(given)}`;
 }
+
+/** A dependency has a page of its own only while it is a problem. */
+export const targetLink = ({ key, name, state }: Readonly<Record<'key' | 'name' | 'state', string>>): string =>
+  key.startsWith('service/') ? serviceLink(name) : state === 'failing' ? problemLink(key) : '/topology#dependencies';

@@ -1,5 +1,5 @@
 /** The first line of the page: whether requests are answered, and if not all is well, what is the matter. Pure. */
-import type { Brake, ServiceStatus } from '@muster/contracts';
+import type { Brake, Problem, ServiceStatus } from '@muster/contracts';
 import {
   asSentence,
   brakeTitle,
@@ -17,6 +17,8 @@ import type { Link } from '../../live/link.js';
 export interface Situation {
   readonly members: readonly Member[];
   readonly brakes: readonly Brake[];
+  /** The worst open problem. Members may all be well while their dependency or one of their routes fails. */
+  readonly problem?: Pick<Problem, 'title'> | undefined;
   readonly hasQuorum: boolean;
   readonly source?: 'gossip' | undefined;
   /** Members that take part in gossip. Older gateways do not say. */
@@ -88,6 +90,7 @@ export function headlineOf(situation: Situation): Headline {
     };
   const incident = incidentOf(present);
   if (incident !== '') return { headline: incident, rest: tail, lead: share };
+  if (situation.problem !== undefined) return { headline: `${situation.problem.title}.`, rest: '', lead: share };
   if (hasNoService(present))
     return { headline: 'No service has joined yet.', rest: '', lead: 'The cluster runs and waits for the first one.' };
   return wellOf(present, share, nowUnixMs);

@@ -4,6 +4,7 @@ import { type ReactNode, useMemo, useState } from 'react';
 import { useSearchParams } from 'wouter';
 import { isFiltering, readFilter } from '../../data/filter.js';
 import { useAnswer, useBrakes, useHasQuorum, useIsKnown, useLink, useMembers, useNow } from '../../data/hooks.js';
+import { useProblems } from '../../data/problems.js';
 import { store } from '../../data/store.js';
 import { Counts } from '../../parts/counts.js';
 import { Columns, Page, Section } from '../../parts/page.js';
@@ -98,6 +99,7 @@ function useHeadline(group: CoordinatorsView | undefined): {
     useNow(),
   ];
   const words = headlineOf({
+    problem: useProblems().value?.problems.find(({ kind }) => kind !== 'back'),
     members,
     brakes,
     hasQuorum,

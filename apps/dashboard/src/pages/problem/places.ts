@@ -8,6 +8,7 @@ export type Place = readonly [href: string, text: string];
 export function placesOf({ key, kafka, nodeIds, service, openedAtUnixMs: aroundUnixMs }: Problem): Place[] {
   // A script is no member, and its output goes to no log of the cluster.
   if (key.startsWith('script/')) return placesOfKey(key);
+  if (key.startsWith('dependency/')) return placesOfKey(key);
   const [nodeId] = nodeIds;
   const isOfMembers = /^(service|group|job)\//.test(key);
   const logs: Place =
@@ -24,6 +25,7 @@ export function placesOfKey(key: string, kafka?: string): Place[] {
   const [, kind, name = ''] = /^(\w+)\/(.+)$/s.exec(key) ?? [];
   const events = (of: Parameters<typeof queryFor>[0]): Place => [`/events${queryFor(of)}`, 'What happened before'];
   if (kind === 'service') return [[serviceLink(name), `The service ${name}`], events({ service: name })];
+  if (kind === 'dependency') return [['/topology', 'Who calls it']];
   if (kind === 'group') return [[groupLink(name, kafka), `The partitions of ${name}`]];
   if (kind === 'job' || kind === 'script') return [['/leases', 'The leases']];
   if (kind === 'zone')

@@ -23,6 +23,7 @@ import { Problems } from '../../parts/problems.js';
 import { Shape } from '../../parts/shape.js';
 import { ServiceTrends } from '../../parts/trends.js';
 import rows from '../overview/services.module.css';
+import { calledByRows, callsRows } from './observed.js';
 import styles from './page.module.css';
 import { standingOf } from './standing.js';
 import { CallRow, CallsNote, ReadRow, ReadsNote, TOPOLOGY } from './ties.js';
@@ -118,7 +119,12 @@ function Members({ name, members }: Named & { readonly members: readonly Member[
 function Ties({ name }: Named): ReactNode {
   const { value, fault } = useAnswer<Topology>(...TOPOLOGY);
   if (value === undefined) return <FaultLine fault={fault} what="Routes, callers and topics could not be read" />;
-  const calls = value.calls.filter(({ from }) => from === name);
+  const calls = [
+    ...callsRows(value, name),
+    ...value.calls
+      .filter(({ from }) => from === name)
+      .map((call) => <CallRow key={call.to} name={call.to} call={call} />),
+  ];
   return (
     <>
       <FaultLine fault={fault} what="Routes, callers and topics may be out of date" />
@@ -138,21 +144,18 @@ function Ties({ name }: Named): ReactNode {
       </Section>
       <Section title="Called by">
         <List none="No caller was seen.">
-          {value.calls
-            .filter(({ to }) => to === name)
-            .map((call) => (
-              <CallRow key={call.from} name={call.from} call={call} />
-            ))}
+          {[
+            ...calledByRows(value, name),
+            ...value.calls
+              .filter(({ to }) => to === name)
+              .map((call) => <CallRow key={call.from} name={call.from} call={call} />),
+          ]}
         </List>
         <CallsNote of={value} />
       </Section>
       {calls.length === 0 ? null : (
         <Section title="Calls">
-          <List none="">
-            {calls.map((call) => (
-              <CallRow key={call.to} name={call.to} call={call} />
-            ))}
-          </List>
+          <List none="">{calls}</List>
         </Section>
       )}
       <Section title="Topics it reads">

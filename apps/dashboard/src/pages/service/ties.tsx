@@ -46,8 +46,8 @@ export function ReadRow({ read }: { readonly read: ServiceRead }): ReactNode {
 
 export const CallsNote = ({ of, children }: { readonly of: Topology; readonly children?: ReactNode }): ReactNode => (
   <p className={styles.note}>
-    Requests are those through {of.servedBy} in the last hour. Muster does not see direct calls; a service can declare
-    them with the tag <code>calls</code>. {children}
+    Requests are those through {of.servedBy} in the last hour. Calls are counted by agents; any other program can
+    declare its own with the tag <code>calls</code>. {children}
   </p>
 );
 

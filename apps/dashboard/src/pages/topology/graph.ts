@@ -1,13 +1,13 @@
 /** The boxes and lines of the topology, with their words. Pure. */
-import type { ServiceRead, ServiceStatus, Topology } from '@muster/contracts';
+import type { CallTarget, ServiceRead, ServiceStatus, Topology } from '@muster/contracts';
 import type { State } from '@muster/explain';
-import { groupLink, serviceLink } from '../../data/links.js';
+import { groupLink, serviceLink, targetLink } from '../../data/links.js';
 import { STANDINGS } from '../consumers/texts.js';
 import { isOwn, standingOf } from '../service/standing.js';
 import type { Edge } from './layout.js';
 
 export interface Box {
-  readonly kind: 'entry' | 'service' | 'topic';
+  readonly kind: 'entry' | 'service' | 'dependency' | 'topic';
   readonly name: string;
   readonly href: string;
   readonly shape: State | null;
@@ -57,6 +57,14 @@ export function graphOf(topology: Topology, services: readonly ServiceStatus[], 
   for (const { service } of topology.routes)
     if (!isOwn(service) || boxes.has(service)) addCall(null, service, 'possible');
   for (const { from, to, requestCount } of topology.calls) addCall(from, to, requestCount > 0 ? 'call' : 'possible');
+  for (const { name, callers } of topology.observed?.services ?? [])
+    for (const { service } of callers) addCall(service, name, 'call');
+  for (const dependency of topology.observed?.dependencies ?? [])
+    for (const { service: from } of dependency.callers.filter(({ service }) => isShown(service))) {
+      addService(from);
+      boxes.set(dependency.name, dependencyBox(dependency));
+      lines.set(`${from}>${dependency.name}`, { from, to: dependency.name, kind: 'call' });
+    }
   // Groups come worst first, so a topic shows the worst of its groups.
   for (const read of topology.reads) {
     if (read.service === null || !isShown(read.service)) continue;
@@ -70,6 +78,14 @@ export function graphOf(topology: Topology, services: readonly ServiceStatus[], 
   // Sorted by id alone, so that a change of state moves nothing.
   const rank = ([key, { from }]: [string, Line]): string => (from === ENTRY ? ` ${key}` : key);
   return { boxes, lines: [...lines].toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1)).map(([, line]) => line) };
+}
+
+/** The address comes first, because it tells two servers apart, and a box has no room for the whole name. */
+export function dependencyBox(dependency: CallTarget): Box {
+  const { name, state } = dependency;
+  const [product, address = name] = name.split(' at ');
+  const shape = state === 'idle' ? null : state === 'failing' ? 'down' : 'healthy';
+  return { kind: 'dependency', name: address, href: targetLink(dependency), shape, note: `${product}, ${state}` };
 }
 
 function topicBox(topic: string | null, { group, kafka, state }: ServiceRead): Box {

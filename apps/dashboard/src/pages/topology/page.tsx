@@ -8,10 +8,11 @@ import { Button } from '../../parts/button.js';
 import { FaultLine } from '../../parts/fault.js';
 import { Page, Section } from '../../parts/page.js';
 import { useMedia } from '../../parts/use-media.js';
+import { calledByRows, callerRows, callsRows } from '../service/observed.js';
 import ties from '../service/page.module.css';
 import { foldedOf } from '../service/standing.js';
 import { CallRow, CallsNote, ReadRow, ReadsNote, TOPOLOGY } from '../service/ties.js';
-import { type Box, graphOf } from './graph.js';
+import { type Box, dependencyBox, graphOf } from './graph.js';
 import { layoutOf } from './layout.js';
 import styles from './page.module.css';
 import { BoxLink, Picture } from './picture.js';
@@ -70,6 +71,7 @@ function Known({ topology, children }: { readonly topology: Topology; readonly c
           </CallsNote>
           <ReadsNote of={topology} />
         </div>
+        <Dependencies of={topology} />
         <Section title="By service">
           <ul className={styles.list}>
             {services.map((box) => (
@@ -91,6 +93,23 @@ function Known({ topology, children }: { readonly topology: Topology; readonly c
   );
 }
 
+const Dependencies = ({ of: { observed } }: { readonly of: Topology }): ReactNode =>
+  observed === undefined || observed.dependencies.length === 0 ? null : (
+    <Section title="Dependencies" id="dependencies">
+      <ul className={styles.list}>
+        {observed.dependencies.map((dependency) => (
+          <li key={dependency.key}>
+            <BoxLink {...dependencyBox(dependency)} />
+            <div className={styles.callers}>
+              <h3>Called by</h3>
+              <ul className={ties.ties}>{callerRows(dependency)}</ul>
+            </div>
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
+
 function Entry({ box, topology }: { readonly box: Box; readonly topology: Topology }): ReactNode {
   const { name } = box;
   const { routes, calls, reads } = topology;
@@ -105,11 +124,17 @@ function Entry({ box, topology }: { readonly box: Box; readonly topology: Topolo
     ],
     [
       'Called by',
-      calls.filter(({ to }) => to === name).map((call, at) => <CallRow key={at} name={call.from} call={call} />),
+      [
+        ...calledByRows(topology, name),
+        ...calls.filter(({ to }) => to === name).map((call, at) => <CallRow key={at} name={call.from} call={call} />),
+      ],
     ],
     [
       'Calls',
-      calls.filter(({ from }) => from === name).map((call, at) => <CallRow key={at} name={call.to} call={call} />),
+      [
+        ...callsRows(topology, name),
+        ...calls.filter(({ from }) => from === name).map((call, at) => <CallRow key={at} name={call.to} call={call} />),
+      ],
     ],
     ['Reads', reads.filter(({ service }) => service === name).map((read, at) => <ReadRow key={at} read={read} />)],
   ];

@@ -8,7 +8,7 @@ import { BOX, type Layout } from './layout.js';
 import styles from './page.module.css';
 
 const LEGEND: readonly (readonly [Line['kind'], string])[] = [
-  ['call', 'requests in the last hour'],
+  ['call', 'recent calls'],
   ['possible', 'a route without requests, or a declared call'],
   ['read', 'records from a topic, which shows the state of its worst group'],
 ];

@@ -1,0 +1,36 @@
+/** Rows for the calls that agents count in their processes. */
+import type { CallerFigures, CallTarget, Topology } from '@muster/contracts';
+import { formatCalls } from '@muster/explain';
+import type { ReactNode } from 'react';
+import { Link } from 'wouter';
+import { serviceLink, targetLink } from '../../data/links.js';
+
+const Row = ({
+  name,
+  href,
+  of,
+}: {
+  readonly name: string;
+  readonly href: string;
+  readonly of: CallerFigures;
+}): ReactNode => (
+  <li>
+    <Link href={href}>{name}</Link>
+    <small>{[formatCalls(of), of.error].filter(Boolean).join('; ')}</small>
+  </li>
+);
+
+export const callerRows = (target: CallTarget | undefined): ReactNode[] =>
+  (target?.callers ?? []).map((of) => (
+    <Row key={`by ${of.service}`} name={of.service} href={serviceLink(of.service)} of={of} />
+  ));
+
+export const calledByRows = ({ observed }: Topology, service: string): ReactNode[] =>
+  callerRows(observed?.services.find(({ name }) => name === service));
+
+export const callsRows = ({ observed }: Topology, caller: string): ReactNode[] =>
+  [...(observed?.services ?? []), ...(observed?.dependencies ?? [])].flatMap((target) =>
+    target.callers
+      .filter(({ service }) => service === caller)
+      .map((of) => <Row key={target.key} name={target.name} href={targetLink(target)} of={of} />),
+  );
