@@ -15,6 +15,7 @@ import type { OtherProgramsOptions } from './other-programs/other-programs.js';
 import { type BenchReport, toTable } from './report.js';
 import type { RestOptions } from './rest.js';
 import type { ScaleOptions } from './scale/scale.js';
+import { addShopBenchmarks } from './shop/commands.js';
 
 const count = (text: string): number => {
   const value = Number(text);
@@ -189,6 +190,7 @@ program
   .option('--members <n,n>', 'sizes of the cluster', counts, [100, 1000, 10_000])
   .option('--seconds <n>', 'how long each is watched', count, 12)
   .option('--kills <n>', 'of the leader, at each size', countOrNone, 3)
+  .option('--calls', 'each member reports calls to five targets', false)
   .option('--compact', 'heartbeats in the compact format', false)
   .option('--json', 'machine-readable')
   .action(async (options: ScaleOptions & { json?: boolean }) =>
@@ -270,6 +272,7 @@ program
   });
 
 addConsumerBenchmarks(program, count, print);
+addShopBenchmarks(program, count, print);
 
 program
   .command('detector')

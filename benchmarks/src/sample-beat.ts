@@ -1,8 +1,16 @@
 /** The heartbeat of a typical member, for benchmarks that simulate thousands. */
-import type { Beat } from '@muster/contracts';
+import type { Beat, CallReport } from '@muster/contracts';
 
 export const nodeIdOf = (position: number): string => `payments-worker-${position}`;
 export const INCARNATION = 1_795_218_000_123_456;
+const TARGETS = [
+  'postgres://postgres:5432',
+  'redis://redis:6379',
+  'kafka://kafka-0.kafka:9092',
+  'http://catalog:3000',
+  'https://api.example.com:443',
+];
+export const FIVE_TARGETS: CallReport[] = TARGETS.map((to) => ({ to, n: 1234, ms: 2.5 }));
 
 export function beatOf(position: number, seq: number, intervalMs: number): Beat {
   return {

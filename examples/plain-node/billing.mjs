@@ -16,6 +16,5 @@ const server = createServer((request, response) => {
 });
 
 const agent = new Agent({ service: 'billing', nodeId, httpUrl: `http://127.0.0.1:${port}`, coordinators });
-agent.countRequests(server);
 server.listen(port, '127.0.0.1', () => void agent.start());
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void agent.leave().then(() => server.close()));

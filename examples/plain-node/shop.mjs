@@ -23,6 +23,5 @@ const agent = new Agent({
   coordinators,
   tags: { expose: 'true' }, // opens it at the gateway, below /svc/shop
 });
-agent.countRequests(server);
 server.listen(port, '127.0.0.1', () => void agent.start());
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void agent.leave().then(() => server.close()));

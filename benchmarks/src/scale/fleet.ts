@@ -13,7 +13,7 @@ import {
   LANE_PROTOCOL,
 } from '@muster/contracts';
 import { createMessageBus } from '@muster/messaging';
-import { beatOf, INCARNATION, nodeIdOf } from '../sample-beat.js';
+import { beatOf, FIVE_TARGETS, INCARNATION, nodeIdOf } from '../sample-beat.js';
 
 export interface FleetSetup {
   readonly from: number;
@@ -23,6 +23,8 @@ export interface FleetSetup {
   /** The coordinators whose lanes are checked; the other lanes are only kept from being cut as idle. */
   readonly checked: readonly string[];
   readonly compact: boolean;
+  /** Each member reports calls to five targets. */
+  readonly calls: boolean;
 }
 
 const INTERVAL_MS = 1000;
@@ -34,7 +36,7 @@ const KEEP_LANE_BEATS = 120;
 const DIALS_AT_ONCE = 50;
 const UPGRADE = `GET ${LANE_PATH} HTTP/1.1\r\nHost: fleet\r\nConnection: Upgrade\r\nUpgrade: ${LANE_PROTOCOL}\r\n\r\n`;
 
-const { from, count, busUrl, coordinators, checked, compact } = JSON.parse(process.argv[2]!) as FleetSetup;
+const { from, count, busUrl, coordinators, checked, compact, calls } = JSON.parse(process.argv[2]!) as FleetSetup;
 const bus = createMessageBus(busUrl, { clientId: `fleet-${from}` });
 const members = Array.from({ length: count }, (_, at) => ({ position: from + at, lanes: new Map<string, Socket>() }));
 const lineOf = (message: object): string => `${JSON.stringify({ v: 1, ...message })}\n`;
@@ -70,6 +72,7 @@ function beatGroup(turn: number): void {
     .filter(({ position }) => position % GROUPS === turn % GROUPS)
     .map(({ position, lanes }, at) => {
       const beat: Beat = Object.assign(beatOf(position, seq, INTERVAL_MS), own);
+      if (calls) beat.results = { count: 100 * seq, failed: 0, calls: FIVE_TARGETS };
       if ((at + seq) % LANE_CHECK_BEATS === 0) {
         const line = lineOf({ kind: 'beat', beat });
         const urls = (at + seq) % KEEP_LANE_BEATS === 0 ? coordinators : checked;

@@ -24,7 +24,7 @@ export class LargeCluster {
     readonly group: CoordinatorGroup,
     readonly gatewayUrl: string,
     readonly members: number,
-    compact: boolean,
+    beats: Pick<FleetSetup, 'compact' | 'calls'>,
   ) {
     const { busUrl, urls: coordinators } = group;
     this.gateway = Service.start('gateway', [programOf('gateway')], {
@@ -39,16 +39,23 @@ export class LargeCluster {
     });
     for (let from = 0; from < members - SERVICES; from += FLEET_MAX) {
       const count = Math.min(FLEET_MAX, members - SERVICES - from);
-      const setup: FleetSetup = { from, count, busUrl, coordinators, checked: coordinators.slice(0, CHECKED), compact };
+      const setup: FleetSetup = {
+        from,
+        count,
+        busUrl,
+        coordinators,
+        checked: coordinators.slice(0, CHECKED),
+        ...beats,
+      };
       this.fleets.push(Service.start('fleet', [join(import.meta.dirname, 'fleet.js'), JSON.stringify(setup)], {}));
     }
   }
 
-  static async start(members: number, compact: boolean): Promise<LargeCluster> {
+  static async start(members: number, beats: Pick<FleetSetup, 'compact' | 'calls'>): Promise<LargeCluster> {
     const room = String(Math.max(10_000, members));
     const env = { MUSTER_COORDINATOR_MEMBERS_MAX: room, MUSTER_COORDINATOR_LANES_MAX: room };
     const group = await CoordinatorGroup.start({ count: 3, isApart: false, env });
-    return new LargeCluster(group, `http://127.0.0.1:${await freePort()}`, members, compact);
+    return new LargeCluster(group, `http://127.0.0.1:${await freePort()}`, members, beats);
   }
 
   /** As the gateway sees it. */

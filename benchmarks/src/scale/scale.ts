@@ -15,6 +15,7 @@ export interface ScaleOptions {
   readonly seconds: number;
   readonly kills: number;
   readonly compact: boolean;
+  readonly calls: boolean;
 }
 
 type Row = Omit<BenchResult, 'case'>;
@@ -31,7 +32,7 @@ export async function scale(options: ScaleOptions): Promise<BenchReport> {
   const conditions = {
     ...machineConditions(),
     seconds: options.seconds,
-    heartbeats: `one a second over the embedded bus, ${options.compact ? 'compact' : 'JSON'}`,
+    heartbeats: `one a second over the embedded bus, ${options.compact ? 'compact' : 'JSON'}${options.calls ? ', with five targets' : ''}`,
     lanes: `from each member to all three coordinators, checked at ${CHECKED}`,
   };
   const sizes: { count: number; rows: Row[] }[] = [];
@@ -51,8 +52,8 @@ export async function scale(options: ScaleOptions): Promise<BenchReport> {
 
 const typical = ({ value, p50 }: Row): number => value ?? p50 ?? Number.NaN;
 
-async function measure(members: number, { seconds, kills, compact }: ScaleOptions): Promise<Row[]> {
-  const cluster = await LargeCluster.start(members, compact);
+async function measure(members: number, { seconds, kills, compact, calls }: ScaleOptions): Promise<Row[]> {
+  const cluster = await LargeCluster.start(members, { compact, calls });
   try {
     const lanes = await cluster.complete(await cluster.group.leader(WAIT_MS_MAX));
     tell(`scale: ${members} members are HEALTHY`);

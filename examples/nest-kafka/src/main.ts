@@ -27,7 +27,6 @@ class OrdersController {
       nodeId: 'mailer-1',
       coordinators,
       probe: { host: '127.0.0.1' }, // where coordinators reach it: without HTTP, this is how they prove a crash
-      watchConsumers: true,
     }),
   ],
   controllers: [OrdersController],

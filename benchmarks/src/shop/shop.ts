@@ -1,0 +1,120 @@
+/** `examples/shop`, installed as a user does, on servers of its own and beside three coordinators. */
+import { execFile } from 'node:child_process';
+import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { NotifyingCluster, ROOT } from '@muster/test-cluster';
+import { KafkaCluster, OwnPostgres } from '@muster/test-servers';
+import { freePort, TestProcess } from '@muster/testing';
+
+type Env = Readonly<Record<string, string>>;
+
+const RESTART_MS = 2000;
+const STEP_MS_MAX = 300_000;
+
+/** A process that is started again after any exit, until it is stopped. */
+export class Instance {
+  readonly nodeId: string;
+  private running: TestProcess | null = null;
+
+  constructor(
+    readonly service: string,
+    readonly port: number,
+    private readonly launch: (env: Env) => TestProcess,
+  ) {
+    this.nodeId = `${service}-${port}`;
+  }
+
+  get pid(): number {
+    if (this.running === null) throw new Error(`${this.nodeId} is stopped`);
+    return this.running.pid;
+  }
+
+  start(env: Env = {}): void {
+    const started = (this.running = this.launch({ PORT: String(this.port), ...env }));
+    started.child.once('exit', () => setTimeout(() => this.running === started && this.start(env), RESTART_MS).unref());
+  }
+
+  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+    const { running } = this;
+    this.running = null;
+    await running?.stop(signal);
+  }
+}
+
+export class Shop {
+  readonly instances: Instance[] = [];
+
+  private constructor(
+    private readonly folder: string,
+    readonly cluster: NotifyingCluster,
+    readonly postgres: OwnPostgres,
+    readonly kafka: KafkaCluster,
+  ) {}
+
+  /** No instance runs yet. Everything is stopped and removed when `use` ends. */
+  static async run<T>(settings: Env, use: (shop: Shop) => Promise<T>): Promise<T> {
+    const folder = mkdtempSync(join(tmpdir(), 'muster-shop-'));
+    const started: { stop(): Promise<void> }[] = [];
+    const kept = <Part extends (typeof started)[number]>(part: Part): Part => (started.unshift(part), part);
+    const run = (command: string, args: readonly string[], env: Env = {}): Promise<unknown> =>
+      promisify(execFile)(command, args, { cwd: folder, env: { ...process.env, ...env }, timeout: STEP_MS_MAX });
+    try {
+      cpSync(join(ROOT, 'examples', 'shop'), folder, { recursive: true });
+      await run(process.execPath, [join(ROOT, 'tools', 'run.cjs'), '--pack', join(folder, 'packed')]);
+      await run('npm', [
+        'install',
+        '--no-save',
+        '--prefer-offline',
+        ...globSync(join(folder, 'packed', 'muster-agent-*.tgz')),
+      ]);
+      await run('npm', ['run', 'build']);
+      const postgres = kept(await OwnPostgres.start());
+      const kafka = kept(await KafkaCluster.prepare(process.env));
+      await Promise.all(kafka.brokers.map((broker) => broker.start()));
+      const shop = new Shop(folder, kept(await NotifyingCluster.start(settings)), postgres, kafka);
+      await run(process.execPath, ['dist/setup.js'], shop.env());
+      return await use(kept(shop));
+    } finally {
+      for (const part of started) await part.stop();
+      rmSync(folder, { recursive: true, force: true });
+    }
+  }
+
+  async add(service: string): Promise<Instance> {
+    const launch = (env: Env): TestProcess =>
+      new TestProcess(process.execPath, [`dist/${service}.js`], { cwd: this.folder, env: { ...this.env(), ...env } });
+    const instance = new Instance(service, await freePort(), launch);
+    this.instances.push(instance);
+    return instance;
+  }
+
+  of(service: string): Instance[] {
+    return this.instances.filter((one) => one.service === service);
+  }
+
+  /** Stops the instance in order, and starts it with these variables. */
+  async deploy(instance: Instance, env: Env = {}): Promise<void> {
+    await instance.stop();
+    instance.start(env);
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.instances.map((one) => one.stop('SIGKILL')));
+  }
+
+  private env(): Env {
+    const portsOf = (service: string): string =>
+      this.of(service)
+        .map(({ port }) => port)
+        .join();
+    return {
+      DATABASE_URL: this.postgres.url,
+      KAFKA_BROKERS: this.kafka.url,
+      MUSTER_CLUSTER_COORDINATORS: this.cluster.group.urls.join(),
+      CATALOG_PORTS: portsOf('catalog'),
+      ORDERS_PORTS: portsOf('orders'),
+    };
+  }
+}

@@ -1,0 +1,23 @@
+/** The public API. It calls the other services directly. */
+import { Body, Controller, Get, Param, ParseIntPipe, Post } from '@nestjs/common';
+import { call, createApp, env, port } from './common.js';
+
+@Controller()
+class WebController {
+  @Get('products/:id')
+  product(@Param('id', ParseIntPipe) id: number): Promise<object> {
+    return call(env.CATALOG_PORTS, `/products/${id}`);
+  }
+
+  @Get('orders/:id')
+  order(@Param('id', ParseIntPipe) id: number): Promise<object> {
+    return call(env.ORDERS_PORTS, `/orders/${id}`);
+  }
+
+  @Post('orders')
+  buy(@Body() order: object = {}): Promise<object> {
+    return call(env.ORDERS_PORTS, '/orders', order);
+  }
+}
+
+await (await createApp('web', { controllers: [WebController] })).listen(port, '127.0.0.1');
