@@ -84,9 +84,14 @@ export class GuardedCluster {
 
   /** What the command prints. Rejects if it fails. */
   async muster(token: string, ...args: string[]): Promise<string> {
+    const end = args.includes('--') ? args.indexOf('--') : args.length;
     const env = { MUSTER_TOKEN: token, USER: 'ada', PATH: process.env['PATH'] };
-    return (await run(process.execPath, [programOf('cli'), '--data', this.folder, ...args], { env, cwd: this.folder }))
-      .stdout;
+    return (
+      await run(process.execPath, [programOf('cli'), ...args.toSpliced(end, 0, '--data', this.folder)], {
+        env,
+        cwd: this.folder,
+      })
+    ).stdout;
   }
 
   /** The lines that one process has logged. */

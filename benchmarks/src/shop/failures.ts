@@ -84,7 +84,9 @@ export const FAILURES: readonly Failure[] = [
       const catalog = firstOf(shop, 'catalog');
       await shop.deploy(catalog, { BUG: 'leak', NODE_OPTIONS: '--max-old-space-size=80' });
       await untilWhy(shop, catalog, /of its heap limit/);
-      return () => untilWhy(shop, catalog, /ran out of heap/).then(() => shop.deploy(catalog));
+      const isTold = async (): Promise<unknown> =>
+        shop.cluster.messages.flat().find(({ reason }) => reason.includes('ran out of heap'));
+      return () => until('a message about its crash', WAIT_MS, isTold, 200).then(() => shop.deploy(catalog));
     },
   },
   {

@@ -74,8 +74,11 @@ export class Reports {
 
   takeBeat(beat: Beat, nowMs: number): void {
     let heard = this.heard.get(beat.nodeId);
-    if (heard === undefined || heard.incarnation < beat.incarnation)
+    if (heard === undefined || heard.incarnation < beat.incarnation) {
       this.heard.set(beat.nodeId, (heard = firstHeard(beat, heard, nowMs)));
+      // It has started at last.
+      if (this.series.get(keyOf(beat))?.isAtStart === true) this.series.delete(keyOf(beat));
+    }
     if (beat.incarnation < heard.incarnation || beat.seq <= heard.seq) return;
     heard.seq = beat.seq;
     heard.blockedAt = beat.blockedAt;
@@ -93,7 +96,7 @@ export class Reports {
     const lastWords = formatEnding(report);
     const heard = this.heard.get(nodeId);
     if (heard?.incarnation === incarnation) heard.lastWords = lastWords;
-    const key = `${service} ${nodeId}`;
+    const key = keyOf(report);
     this.expire(nowMs);
     const before = this.series.get(key);
     if (before?.incarnation === incarnation) return;
@@ -160,6 +163,8 @@ export class Reports {
     }
   }
 }
+
+const keyOf = ({ service, nodeId }: Pick<Beat, 'service' | 'nodeId'>): string => `${service} ${nodeId}`;
 
 const firstHeard = ({ incarnation }: Beat, earlier: Heard | undefined, nowMs: number): Heard => ({
   incarnation,

@@ -2,6 +2,7 @@ import { errorClassOf, redact, redactedError } from './index.js';
 
 test.each([
   "Cannot read properties of undefined (reading 'rate')",
+  'Configuration key "DATABASE_URL" does not exist',
   'connect ECONNREFUSED 127.0.0.1:5432',
   'getaddrinfo ENOTFOUND orders-db-0.orders-db.shop.svc.cluster.local',
   'relation "orders" does not exist',

@@ -9,6 +9,8 @@ const SECRET_NAME = String.raw`(?:pass(?:word|wd|phrase)?|pwd|secret|token|key|c
 /** After these words a quotation names a part of the program or of its schema. Any other one may be data. */
 const NAMES_CODE =
   /\b(?:reading|setting|property|module|package|relation|column|constraint|table|database|function|type|field|topic|role) $/i;
+/** The name of a missing variable is the commonest reason for a crash at start. */
+const VARIABLE = /^.(?:[A-Z]{1,12}\d?(?:_[A-Z]{1,12})+|PORT|HOST).$/;
 
 const RULES: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN .*/g, '…'],
@@ -45,7 +47,9 @@ export function redact(given: string, lengthMax = LENGTH_DEFAULT): string {
   const text = RULES.reduce((rest, [pattern, replacement]) => rest.replaceAll(pattern, replacement), line).replaceAll(
     QUOTATION,
     (quotation: string, mark: string, at: number, whole: string) =>
-      NAMES_CODE.test(whole.slice(Math.max(0, at - 12), at)) ? quotation : `${mark}…${mark}`,
+      NAMES_CODE.test(whole.slice(Math.max(0, at - 12), at)) || VARIABLE.test(quotation)
+        ? quotation
+        : `${mark}…${mark}`,
   );
   return (text.length > lengthMax ? `${text.slice(0, lengthMax - 1)}…` : text).toWellFormed();
 }

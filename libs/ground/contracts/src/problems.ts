@@ -141,7 +141,7 @@ export const trialResultSchema = z.object({
 });
 export type TrialResult = z.infer<typeof trialResultSchema>;
 
-/** `worsened`: it has become critical. `reminder`: it is still open. */
+/** `worsened`: it has become critical, or a member has crashed since. `reminder`: it is still open. */
 export const problemChangeSchema = z.enum(['opened', 'worsened', 'reminder', 'closed']);
 export type ProblemChange = z.infer<typeof problemChangeSchema>;
 

@@ -65,6 +65,15 @@ test.each([
   expect([process.child.exitCode, process.output]).toEqual([1, expect.stringContaining('ECONNREFUSED')]);
 });
 
+test('brokers that have never answered are one Kafka', async () => {
+  const brokers = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
+  const program = await run(`${TOOLS} ${STARTED}
+    const admin = new (require('kafkajs').Kafka)({ brokers: ${JSON.stringify(brokers)}, logLevel: 0 }).admin();
+    repeat(() => admin.connect());`);
+  const beat = await program.beat((one) => callsOf(one).some(({ failures }) => (failures?.streak ?? 0) > 1));
+  expect(linesOf(beat)).toEqual(['kafka ECONNREFUSED']);
+});
+
 test('routes of Express and Fastify have their pattern and error, with no code of the user', async () => {
   const program = await run(`${TOOLS} import express from 'express'; import fastify from 'fastify'; ${STARTED}
     const fail = async () => { throw new RangeError('too many'); };

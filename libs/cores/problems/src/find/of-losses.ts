@@ -21,6 +21,9 @@ export function damped({ name, own }: Service, { nowUnixMs }: Facts): Trouble | 
   };
 }
 
+/** How the title of a problem ends while its members are only SUSPECT. */
+export const SUSPECTED = 'may be down';
+
 const LOSSES: Readonly<Record<string, readonly [string, string]>> = {
   ended: ['has crashed', 'have crashed'],
   frozen: ['hangs', 'hang'],
@@ -37,7 +40,7 @@ export function lost({ name, own, isOpen }: Service, { nowUnixMs }: Facts): Trou
   if (first === undefined) return null;
   const { kind } = causeOf(first.reason);
   const isAlike = members.every(({ reason }) => causeOf(reason).kind === kind);
-  const words = down.length === 0 ? (['may be down', 'may be down'] as const) : isAlike ? LOSSES[kind] : undefined;
+  const words = down.length === 0 ? ([SUSPECTED, SUSPECTED] as const) : isAlike ? LOSSES[kind] : undefined;
   const isTogether = members.length > 1 && isAlike && words !== undefined && spoken === undefined;
   const isUnexplained = down.length > 0 && kind === 'ended' && spoken === undefined && first.checked === undefined;
   const what = isTogether ? together(members, nowUnixMs) : ofOne(first, members, briefly(first, nowUnixMs));

@@ -1,8 +1,7 @@
 /** Processes that crash at their start or again and again, and those that are about to. */
 import { asSentence, spellCount, spellNames, spellSeconds } from '@muster/explain';
-import { type Crashes, formatNearLimit } from '@muster/reports';
-import type { Facts } from './facts.js';
-import { isServing } from './standing.js';
+import { formatNearLimit } from '@muster/reports';
+import type { Facts, Watched } from './facts.js';
 import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
 const LOOP_FROM = 3;
@@ -11,17 +10,19 @@ const OVER_AFTER = { leastMs: 60_000, timesGap: 2.5 };
 /** One collection may count garbage that the next one frees. */
 const NEAR_MS = 2000;
 
-export function crashLoop({ name, all, crashes }: Service, { nowUnixMs, reports }: Facts): Trouble | null {
-  const isMended = ({ nodeId, lastAgoMs }: Crashes): boolean =>
-    all.some((one) => one.nodeId === nodeId && isServing(one) && (reports?.ageMs(nodeId) ?? Infinity) < lastAgoMs);
+export function crashLoop({ name, all, own, crashes }: Service, { nowUnixMs }: Facts): Trouble | null {
   const lasting = crashes
     .filter(({ lastAgoMs, gapMs }) => lastAgoMs < Math.max(OVER_AFTER.leastMs, OVER_AFTER.timesGap * gapMs))
-    .filter((one) => (one.isAtStart ? !isMended(one) : one.count >= LOOP_FROM));
+    .filter((one) => one.isAtStart || one.count >= LOOP_FROM);
   const last = lasting.at(-1);
   if (last === undefined) return null;
   const count = lasting.reduce((sum, one) => sum + one.count, 0);
   const forMs = Math.max(...lasting.map(({ firstAgoMs }) => firstAgoMs));
   const nodeIds = lasting.map(({ nodeId }) => nodeId);
+  // A loop stays open for minutes after its last crash, and must not hide the later loss of another member.
+  const isLostSince = ({ nodeId, status, changedAtUnixMs }: Watched): boolean =>
+    status === 'DOWN' && !nodeIds.includes(nodeId) && nowUnixMs - changedAtUnixMs < last.lastAgoMs;
+  if (own.some(isLostSince)) return null;
   const often = count === 1 ? '' : ` ${spellCount(count, 'crash', 'crashes')} in ${spellSeconds(forMs)}.`;
   return {
     kind: last.isAtStart ? 'not-ready' : 'damped',

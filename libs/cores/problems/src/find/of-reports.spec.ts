@@ -120,11 +120,20 @@ test("crashes at start are one problem through Kubernetes' back-off, also of a s
     },
   ]);
   world.report(world.add('new', 1), {});
+  world.run(2);
+  world.set('new-1', 'LEFT');
   world.run(40);
   expect(world.sent).toEqual(['opened service/new', 'closed service/new']);
 });
 
-test('a heap near its limit is a warning once it has lasted', () => {
+test('a heap near its limit is a warning once it has lasted, and the crash after it is told too', () => {
   world.report('orders-1', { nearLimits: [{ resource: 'heap', used: 90, limit: 100 }] });
   expect([titles(), titles(), titles()]).toEqual([[], [], ['warning: orders-1 is running out of heap']]);
+  world.run(10);
+  world.set('orders-1', 'SUSPECT');
+  world.run(3);
+  expect(world.sent).toEqual(['opened service/orders']);
+  world.set('orders-1', 'DOWN', CRASH);
+  world.run(60);
+  expect(world.sent).toEqual(['opened service/orders', 'worsened service/orders']);
 });

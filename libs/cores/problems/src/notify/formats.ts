@@ -38,7 +38,7 @@ export function alertsBody(
     const before = lastSent?.severity ?? problem.severity;
     if (change === 'closed') return [{ problem, severity: before, endsAtUnixMs: endedAtUnixMs }];
     const firing = { problem, severity: before, endsAtUnixMs: nowUnixMs + ALERT_LASTS_MS };
-    return change === 'worsened'
+    return change === 'worsened' && problem.severity === 'critical'
       ? [
           { ...firing, endsAtUnixMs: endedAtUnixMs },
           { ...firing, severity: problem.severity },

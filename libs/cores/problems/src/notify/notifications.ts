@@ -3,6 +3,7 @@
  * so a receiver that was away gets the current state, and never a closing without its opening.
  */
 import type { Problem, ProblemChange } from '@muster/contracts';
+import { SUSPECTED } from '../find/of-losses.js';
 import {
   type ProblemState,
   type ProblemEdit,
@@ -28,6 +29,8 @@ export interface NotifyOptions {
 }
 
 const CHANGES: readonly ProblemChange[] = ['opened', 'worsened', 'reminder', 'closed'];
+const ALIVE: readonly Problem['kind'][] = ['degraded', 'failing'];
+const CRASHED: readonly Problem['kind'][] = ['lost', 'damped', 'back'];
 
 /** Empty until one notification is due. Then it batches those that have waited half their delay. */
 export function dueNotifications(
@@ -46,6 +49,7 @@ export function dueNotifications(
     if (lastSent === null) add('opened', share(problem.openedAtUnixMs, waitMs));
     else if (problem.closedAtUnixMs !== undefined) continue;
     else if (problem.severity === 'critical' && lastSent.severity !== 'critical') add('worsened', 1);
+    else if (lastSent.wasAlive && CRASHED.includes(problem.kind) && hasLostMember(problem)) add('worsened', 1);
     else if (repeatMs > 0) add('reminder', share(lastSent.atUnixMs, repeatMs));
   }
   for (const problem of state.closed) {
@@ -60,6 +64,9 @@ export function dueNotifications(
     .map(({ change, problem, lastSent }) => ({ change, problem, lastSent }))
     .sort((a, b) => CHANGES.indexOf(a.change) - CHANGES.indexOf(b.change) || worstFirst(a.problem, b.problem));
 }
+
+/** A suspect keeps a problem open, and is no news. */
+const hasLostMember = ({ title }: Problem): boolean => !title.endsWith(SUSPECTED);
 
 const OMITTED_EVERY_MS = 60_000;
 
@@ -86,13 +93,14 @@ export const delivered = (
   receiver: string,
   atUnixMs: number,
 ): ProblemEdit[] =>
-  notifications.map(({ change, problem: { key, openedAtUnixMs, severity }, lastSent }) => ({
+  notifications.map(({ change, problem: { key, kind, openedAtUnixMs, severity }, lastSent }) => ({
     kind: change === 'closed' ? 'settled' : 'told',
     told: {
       receiver,
       key,
       openedAtUnixMs,
       severity: lastSent?.severity === 'critical' ? 'critical' : severity,
+      ...(ALIVE.includes(kind) && { wasAlive: true as const }),
       atUnixMs,
     },
   }));

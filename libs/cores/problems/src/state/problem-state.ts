@@ -11,6 +11,8 @@ export interface NotificationLogEntry {
   readonly openedAtUnixMs: number;
   /** The highest severity that was sent. */
   readonly severity: Severity;
+  /** Its members still ran, so their crash is news. Older releases neither write nor read it. */
+  readonly wasAlive?: true;
   readonly atUnixMs: number;
 }
 

@@ -41,8 +41,16 @@ export class CallTable {
     return this.schemes.get(scheme)?.get(address) ?? this.addTarget(scheme, address);
   }
 
-  brokerAnswered(address: string): void {
+  has(scheme: string, address: string): boolean {
+    return this.schemes.get(scheme)?.has(address) === true;
+  }
+
+  addBroker(address: string): void {
     if (this.brokers.size < BROKERS_MAX) this.brokers.add(address);
+  }
+
+  brokerAnswered(address: string): void {
+    this.addBroker(address);
     this.brokerAnsweredAtMs = this.options.nowMs();
   }
 

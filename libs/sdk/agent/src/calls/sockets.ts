@@ -13,13 +13,18 @@ import type { Target } from './target.js';
 
 /** A driver that closes a socket after connecting for this long has run into its own time limit. */
 const GIVEN_UP_MS = 900;
+const KAFKA_CLIENT = /(?:kafkajs.src|@platformatic.kafka.dist).network.(?:socketFactory|connection)\.js/;
 
 export const observeSockets = (table: CallTable): Undo =>
   after(Socket.prototype, 'connect', (_, socket: Socket, args) => {
     // `net.connect` passes its arguments on as one array.
     const [first, second] = args.flat();
     const { host, port, path } = typeof first === 'object' ? fieldsOf(first) : fieldsOf({ port: first, host: second });
-    if (!path && Number(port) > 0) followSocket(socket, addressOf(host, port), table);
+    if (path || !(Number(port) > 0)) return;
+    const address = addressOf(host, port);
+    // Kafka clients keep their list of brokers private, so only the stack shows that an address is one of them.
+    if (!table.has('tcp', address) && KAFKA_CLIENT.test(new Error('stack').stack ?? '')) table.addBroker(address);
+    followSocket(socket, address, table);
   });
 
 function followSocket(socket: EventEmitter, address: string, table: CallTable): void {
