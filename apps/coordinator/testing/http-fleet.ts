@@ -6,12 +6,14 @@ import { systemTimers, TIMERS } from '@muster/base';
 import type { MemberCommand } from '@muster/membership';
 import { MESSAGE_BUS } from '@muster/messaging';
 import { ClientTls } from '@muster/net';
+import { Reports } from '@muster/reports';
 import { Access, type RunningService, startService, tokenGate } from '@muster/service-host';
 import type { DynamicModule, InjectionToken } from '@nestjs/common';
 import { Cluster } from '../src/agreement/cluster.js';
 import { coordinatorSchema } from '../src/config.js';
 import { GroupCredentials } from '../src/connections/group-credentials.js';
 import { GroupWatch } from '../src/consumer-groups/group-watch.js';
+import { Detection } from '../src/detection/detection.js';
 import type { AtLeaderOptions } from '../src/leader/at-leader.js';
 import { LEADER_LIMITS } from '../src/leader/leader.module.js';
 import { RAFT_CONTROL } from '../src/leader/raft-control.js';
@@ -106,6 +108,8 @@ function serve(nodeId: string, behind: Behind, options: Required<FleetOptions>):
     [RAFT_CONTROL, group],
     [Cluster, cluster],
     [Views, views],
+    [Reports, new Reports()],
+    [Detection, { incarnation: () => null }],
     [Streams, streams],
     [GroupWatch, { kafkas: [], view: () => ({ kafkas: [], groups: [] }) }],
     [MESSAGE_BUS, new MemoryBus()],

@@ -140,7 +140,12 @@ test('5xx counts as a failure, also from a guard; 4xx does not, and probes are l
   const statuses = [await get('/health'), await get('/fine'), await get('/missing'), await get('/guarded')];
   expect(statuses).toEqual([200, 200, 404, 500]);
   const { results } = await beat('the failure', (one) => one.results?.status !== undefined);
-  expect(results).toEqual({ count: 3, failed: 1, status: 500 });
+  expect(results).toMatchObject({
+    count: 3,
+    failed: 1,
+    status: 500,
+    routes: [{ route: 'GET /guarded', failures: { error: 'Error: a bug' } }],
+  });
 });
 
 test('a hybrid application that never listens joins, and counts the messages that fail', async () => {
@@ -152,5 +157,5 @@ test('a hybrid application that never listens joins, and counts the messages tha
   client.close();
   expect(answers).toEqual([7, 7, 'error', 'error', 'error']);
   const { results } = await beat('five messages', (one) => one.results?.count === 5);
-  expect(results).toEqual({ count: 5, failed: 2 });
+  expect(results).toMatchObject({ count: 5, failed: 2, routes: [{ route: 'handler InvoiceController.run' }] });
 });
