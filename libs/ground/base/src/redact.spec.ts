@@ -16,7 +16,10 @@ test.each([
 test.each([
   ['no way to postgres://app:p@ss/w@db:5432/shop', 'no way to postgres://…@db:5432/shop'],
   ['GET /pay?card=4111&cvc=1 failed', 'GET /pay?… failed'],
-  ['https://pay.test/x?hunter2 failed', 'https://pay.test/x?… failed'],
+  ['https://pay.test/x?hunter2 failed', 'https://pay.test/… failed'],
+  ['POST https://hooks.test/services/abcDEF failed', 'POST https://hooks.test/… failed'],
+  ['Command failed: zip -e hunter2\nno space', 'Command failed: zip … no space'],
+  ['mysql -phunter2 --password hunter2; curl -u bob:hunter2', 'mysql -p… --password … curl -u …'],
   ['sent Authorization: Digest a, b', 'sent Authorization: …'],
   ['bad Bearer abcdefghij', 'bad Bearer …'],
   ['DB_PASSWORD=hunter2 apiKey: "a b" is wrong', 'DB_PASSWORD=… apiKey: … is wrong'],

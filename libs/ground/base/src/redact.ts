@@ -14,12 +14,14 @@ const VARIABLE = /^.(?:[A-Z]{1,12}\d?(?:_[A-Z]{1,12})+|PORT|HOST).$/;
 
 const RULES: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN .*/g, '…'],
-  // Credentials and query of a URL.
+  // Credentials, path and query of a URL. The path of a webhook is its secret.
   [/(:\/\/)\S*@/g, '$1…@'],
+  [/(\b(?:http|ws)s?:\/\/[^\s/?#]+\/)\S+/g, '$1…'],
   [/\?[^\s?=]*=\S*|(?<=:\/\/\S{1,300})[?#]\S+/g, '?…'],
   [/\b(authorization|cookie)["']? ?[:=].*/gi, '$1: …'],
   [/\b(Bearer|Basic) [\w+/=.~-]{8,}/g, '$1 …'],
   [new RegExp(String.raw`(${SECRET_NAME}["']? ?[:=] ?)(?:"[^"]*"?|'[^']*'?|\S+)`, 'gi'), '$1…'],
+  [new RegExp(String.raw`( --?[\w-]{0,30}${SECRET_NAME} | -[pua] | -p| --user )\S+`, 'gi'), '$1…'],
   // Knex puts the statement before " - " and the server's message after it; others end with the statement.
   [
     /\b(?:select\b(?=.*\bfrom\b| [\d*'"$]| \w+\()|insert into|update \S+ set|delete from|(?:create|alter|drop) (?:table|user|role|index))(?:.*(?= - )|.*)/gi,
@@ -34,6 +36,8 @@ const RULES: readonly (readonly [RegExp, string])[] = [
 ];
 /** An apostrophe inside a word neither opens nor closes a quotation. */
 const QUOTATION = /(?<!\w)(["'`]).*?(?:\1(?!\w)|$)/g;
+/** `exec` and execa quote the command with its arguments, to the end of the line. */
+const COMMAND_LINE = /(Command failed[\w ]{0,30}: \S+) .*/g;
 // oxlint-disable-next-line no-control-regex
 const COLOUR = /\u001B\[[\d;]*[A-Za-z]/g;
 
@@ -42,6 +46,7 @@ export function redact(given: string, lengthMax = LENGTH_DEFAULT): string {
   const searched = given.length > SEARCHED_MAX ? `${given.slice(0, given.lastIndexOf(' ', SEARCHED_MAX) + 1)}…` : given;
   const line = searched
     .replaceAll(COLOUR, '')
+    .replaceAll(COMMAND_LINE, '$1 …')
     .replaceAll(/[\s\p{Cc}\p{Cf}]+/gu, ' ')
     .trim();
   const text = RULES.reduce((rest, [pattern, replacement]) => rest.replaceAll(pattern, replacement), line).replaceAll(

@@ -15,7 +15,7 @@ export function keyToMute(given: string, answer: ClusterProblems): string {
   return key;
 }
 
-/** A bare name is that of an open problem or of one of its members; else that of a service, muted ahead of time. */
+/** A bare name is that of an open problem or of one of its members; else an address or a service. */
 function keyOf(given: string, { problems }: ClusterProblems): string {
   if (KINDS.some((kind) => given.startsWith(`${kind}/`)) && nameIn(given) !== '') return given;
   const keys = problems
@@ -24,6 +24,8 @@ function keyOf(given: string, { problems }: ClusterProblems): string {
   if (keys.length > 1)
     throw new CliError(EXIT.usage, `'${plain(given)}' could mean ${listOf(keys)}: give one of these keys`);
   if (keys[0] !== undefined) return keys[0];
+  if (/^[^/]+:\d+$/.test(given))
+    return `dependency/${given.toLowerCase().replace(/^(?:127\.0\.0\.1|\[::1\]):/, 'localhost:')}`;
   if (given !== '' && !given.includes('/')) return `service/${given}`;
   throw new CliError(
     EXIT.usage,

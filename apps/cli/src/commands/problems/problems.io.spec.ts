@@ -98,3 +98,11 @@ test('a trial fails if one receiver does, or if there is none', async () => {
     err: expect.stringContaining('MUSTER_NOTIFY_WEBHOOK_URL'),
   });
 });
+
+test('an address names a dependency, also ahead of time and as an error prints it', () => {
+  const none = { hasQuorum: true, problems: [], omittedCount: 0, closed: [], mutes: [], receivers: [] };
+  expect(['DB:5432', '127.0.0.1:6379'].map((given) => keyToMute(given, none))).toEqual([
+    'dependency/db:5432',
+    'dependency/localhost:6379',
+  ]);
+});

@@ -13,6 +13,7 @@ import rows from '../../parts/problems.module.css';
 import { Shape } from '../../parts/shape.js';
 import { Ago, Moment, spellDayAndMinute } from '../../parts/time.js';
 import { GroupTrends, ServiceTrends } from '../../parts/trends.js';
+import { Callers } from '../service/observed.js';
 import { Muting } from './muting.js';
 import styles from './page.module.css';
 import { placesOf, placesOfKey, type Place } from './places.js';
@@ -58,6 +59,7 @@ interface FoundProps {
 function Found({ problem, all, onChange, children }: FoundProps): ReactNode {
   const { key, advice, closedAtUnixMs, partOf, service, group, kafka } = problem;
   const isOpen = closedAtUnixMs === undefined;
+  const isDependency = key.startsWith('dependency/');
   const isMuted = all.mutes.some((one) => one.key === key);
   return (
     <Page {...wordsOf(problem)} below={isOpen ? <Standing problem={problem} isMuted={isMuted} /> : undefined}>
@@ -78,8 +80,8 @@ function Found({ problem, all, onChange, children }: FoundProps): ReactNode {
             />
           </Section>
         </div>
-        <Members problem={problem} />
-        {service === undefined ? null : <ServiceTrends name={service} />}
+        {isDependency ? <Callers targetKey={key} /> : <Members problem={problem} />}
+        {service === undefined || isDependency ? null : <ServiceTrends name={service} />}
         {group === undefined ? null : <GroupTrends group={group} kafka={kafka ?? null} />}
       </Columns>
     </Page>

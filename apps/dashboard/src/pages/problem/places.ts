@@ -25,7 +25,7 @@ export function placesOfKey(key: string, kafka?: string): Place[] {
   const [, kind, name = ''] = /^(\w+)\/(.+)$/s.exec(key) ?? [];
   const events = (of: Parameters<typeof queryFor>[0]): Place => [`/events${queryFor(of)}`, 'What happened before'];
   if (kind === 'service') return [[serviceLink(name), `The service ${name}`], events({ service: name })];
-  if (kind === 'dependency') return [['/topology', 'Who calls it']];
+  if (kind === 'dependency') return [['/topology', 'The topology']];
   if (kind === 'group') return [[groupLink(name, kafka), `The partitions of ${name}`]];
   if (kind === 'job' || kind === 'script') return [['/leases', 'The leases']];
   if (kind === 'zone')

@@ -1,9 +1,14 @@
 /** Rows for the calls that agents count in their processes. */
-import type { CallerFigures, CallTarget, Topology } from '@muster/contracts';
+import type { CallerFigures, CallTarget, ClusterDependencies, Topology } from '@muster/contracts';
 import { formatCalls } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { useAnswer } from '../../data/hooks.js';
 import { serviceLink, targetLink } from '../../data/links.js';
+import { Section } from '../../parts/page.js';
+import styles from './page.module.css';
+
+const EVERY_MS = 3000;
 
 const Row = ({
   name,
@@ -34,3 +39,13 @@ export const callsRows = ({ observed }: Topology, caller: string): ReactNode[] =
       .filter(({ service }) => service === caller)
       .map((of) => <Row key={target.key} name={target.name} href={targetLink(target)} of={of} />),
   );
+
+export function Callers({ targetKey }: { readonly targetKey: string }): ReactNode {
+  const { value } = useAnswer<ClusterDependencies>('/cluster/dependencies', EVERY_MS);
+  const target = value?.dependencies.find(({ key }) => key === targetKey);
+  return target === undefined ? null : (
+    <Section title="Its callers, as they are now">
+      <ul className={styles.ties}>{callerRows(target)}</ul>
+    </Section>
+  );
+}

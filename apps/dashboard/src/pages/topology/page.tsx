@@ -66,7 +66,7 @@ function Known({ topology, children }: { readonly topology: Topology; readonly c
         <div>
           {isDrawn ? <Picture graph={graph} layout={layout} /> : null}
           <CallsNote of={topology}>
-            It sees who reads a topic, but not who writes to it.{' '}
+            Muster sees who reads a topic, but not who writes to it.{' '}
             {isDrawn || graph.lines.length === 0 ? '' : 'The picture does not fit here; the list says the same.'}
           </CallsNote>
           <ReadsNote of={topology} />

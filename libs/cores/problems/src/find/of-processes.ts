@@ -10,9 +10,12 @@ const OVER_AFTER = { leastMs: 60_000, timesGap: 2.5 };
 /** One collection may count garbage that the next one frees. */
 const NEAR_MS = 2000;
 
-export function crashLoop({ name, all, own, crashes }: Service, { nowUnixMs }: Facts): Trouble | null {
+export function crashLoop({ name, all, own, crashes, servingCount }: Service, { nowUnixMs }: Facts): Trouble | null {
   const lasting = crashes
-    .filter(({ lastAgoMs, gapMs }) => lastAgoMs < Math.max(OVER_AFTER.leastMs, OVER_AFTER.timesGap * gapMs))
+    .filter(
+      ({ lastAgoMs, gapMs }) =>
+        servingCount === 0 || lastAgoMs < Math.max(OVER_AFTER.leastMs, OVER_AFTER.timesGap * gapMs),
+    )
     .filter((one) => one.isAtStart || one.count >= LOOP_FROM);
   const last = lasting.at(-1);
   if (last === undefined) return null;

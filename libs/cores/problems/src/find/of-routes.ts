@@ -8,6 +8,8 @@ import type { Service, Trouble } from './trouble.js';
 
 type Reported = RouteReport & { readonly member: Watched };
 
+export const ROUTE_ADVICE = 'Look at what this route calls, and at what was deployed last.';
+
 const isHandler = (route: string): boolean => route.startsWith('handler ');
 const failedOf = (reports: readonly Reported[]): number =>
   reports.reduce((sum, { failures }) => sum + Math.max(failures.failed, failures.streak), 0);
@@ -42,7 +44,7 @@ export function failingRoutes({ name, own, isOpen }: Service, facts: Facts): Tro
     kind: 'failing',
     title: `${name} fails ${worst[0].route}`,
     reason: `${sentenceOf(worst)}${more}`,
-    advice: 'Look at what this route calls, and at what was deployed last.',
+    advice: ROUTE_ADVICE,
     members,
     openedAtUnixMs: Math.round(facts.nowUnixMs - sinceMsOf(worst)),
   };

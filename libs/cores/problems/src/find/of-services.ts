@@ -6,7 +6,7 @@ import { about, earliest, type Facts, type Finding, latest, type Watched } from 
 import { unanswered } from './of-dependencies.js';
 import { back, damped, lost } from './of-losses.js';
 import { crashLoop, nearLimit } from './of-processes.js';
-import { failingRoutes, worstRoute } from './of-routes.js';
+import { failingRoutes, ROUTE_ADVICE, worstRoute } from './of-routes.js';
 import { isExcused, isServing } from './standing.js';
 import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
 
@@ -138,7 +138,7 @@ function failingOnes({ name, own }: Service, facts: Facts): Trouble | null {
     title: titleOf(name, members, (isAlike ? FAULTS[cause] : undefined) ?? ['is failing', 'are failing']),
     // The mark keeps the figures of the time at which it was set.
     reason: `${ofOne(first, members, asSentence(detail.replace(' in the last ', ' within ')))} ${route}`,
-    advice: remedies({ ...first, status: 'DEGRADED' }).join(' ') || 'Read its log.',
+    advice: route === '' ? remedies({ ...first, status: 'DEGRADED' }).join(' ') || 'Read its log.' : ROUTE_ADVICE,
     members,
     openedAtUnixMs: earliest(members.map(({ failing }) => failing?.sinceUnixMs ?? nowUnixMs)),
   };

@@ -66,3 +66,11 @@ test('without messages, only class and code are reported', () => {
   table.begin('http', 'a:80').failed(new TypeError('fetch failed', { cause: refused }));
   expect(table.report()[0]?.failures).toMatchObject({ code: 'ECONNREFUSED', error: 'TypeError' });
 });
+
+test('a long poll is neither overdue, nor a failure when its caller leaves', () => {
+  const table = tableWith();
+  const [left] = [1, 2].map(() => table.begin('http', 'a:80', { kind: 'long-poll' }));
+  nowMs += 60_000;
+  left?.failed({ name: 'TimeoutError' });
+  expect(table.report()).toEqual([{ to: 'http://a:80', n: 0, ms: 0 }]);
+});

@@ -7,15 +7,17 @@ import type { Pending, Target } from './target.js';
 export interface CallRule {
   /**
    * `connect`: only a failure counts. `pool`: the same, and the wait is measured. `open-ended`: it may wait for ever,
-   * as a stream does. Default: a call that expects an answer.
+   * as a stream does. `long-poll`: the same, and its caller may leave at any time.
+   * Default: a call that expects an answer.
    */
-  readonly kind?: 'connect' | 'pool' | 'open-ended';
+  readonly kind?: 'connect' | 'pool' | 'open-ended' | 'long-poll';
   /** Nothing for a mistake of the caller, such as a duplicate key: the target has answered. */
   readonly failureOf?: (error: unknown) => Failure | undefined;
 }
 
 /** A caller that cancels sooner has lost interest, and says nothing about the target. */
 const GIVEN_UP_MS = 1000;
+const GIVEN_UP = /^(?:timeout|ECONNABORTED|UND_ERR_HEADERS_TIMEOUT)$/;
 
 export class Call implements Outcome {
   private readonly startedMs: number;
@@ -28,7 +30,7 @@ export class Call implements Outcome {
     private readonly nowMs: () => number,
   ) {
     target.usedAtMs = this.startedMs = nowMs();
-    this.pending = rule.kind === 'open-ended' ? null : target.pendingAt(this.startedMs);
+    this.pending = rule.kind === 'open-ended' || rule.kind === 'long-poll' ? null : target.pendingAt(this.startedMs);
     this.count(1);
   }
 
@@ -62,6 +64,7 @@ export class Call implements Outcome {
     this.drop();
     const nowMs = this.nowMs();
     const { kind } = this.rule;
+    if (kind === 'long-poll' && GIVEN_UP.test(failure?.code ?? '')) return;
     if (kind === 'pool') this.target.addPoolWait(nowMs, nowMs - this.startedMs);
     if (failure !== undefined || (kind !== 'pool' && kind !== 'connect'))
       this.target.add(nowMs, nowMs - this.startedMs, failure);

@@ -3,6 +3,7 @@ import { errorMonitor } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { isOwn, SERVICE_CALLS, type ServiceCall } from '@muster/net';
 import { before, onChannel, safely, type Undo } from '../hooks/guards.js';
+import { isMeantToWait } from '../requests/request-kinds.js';
 import { type CallTable, TELEMETRY } from './call-table.js';
 import type { Call } from './call.js';
 
@@ -21,7 +22,11 @@ const slotOf = (request: object): { [CALL]?: Call } => request;
 export function observeHttp(table: CallTable): Undo[] {
   const begin = (isSecure: boolean, host: string, path: string): Call => {
     const address = PORT.test(host) ? host : `${host}:${isSecure ? 443 : 80}`;
-    return table.begin(OTLP_PATH.test(path) ? TELEMETRY : isSecure ? 'https' : 'http', address);
+    return table.begin(
+      OTLP_PATH.test(path) ? TELEMETRY : isSecure ? 'https' : 'http',
+      address,
+      isMeantToWait(path, {}) ? { kind: 'long-poll' } : undefined,
+    );
   };
   return [
     onChannel('http.client.request.start', ({ request }: { request: ClientRequest & { socketPath?: string } }) => {

@@ -29,7 +29,6 @@ export function wrap(owner: unknown, name: string, wrapperOf: (original: Method)
   const original = methods[name];
   if (typeof original !== 'function') return () => undefined;
   const wrapper = wrapperOf(original as Method);
-  Object.defineProperties(wrapper, { name: { value: original.name }, length: { value: original.length } });
   Reflect.set(methods, name, wrapper);
   return () => {
     if (methods[name] === wrapper) Reflect.set(methods, name, original);

@@ -4,10 +4,14 @@ import { jsonIn } from '@muster/base';
 import { before, fieldsOf } from '../hooks/guards.js';
 import type { Failure } from '../vitals/result-window.js';
 
-export const GRAPHQL_PATH = /^[^?]*\/(?:graphql|gql)\/?(?:\?|$)/i;
+const GRAPHQL_PATH = /^[^?]*\/(?:graphql|gql|query)\/?(?:\?|$)/i;
 /** An answer without data is short. */
 const BYTES_MAX = 16_384;
 const SERVER_FAULT = /INTERNAL|UNAVAILABLE|TIMEOUT|DOWNSTREAM|SUBREQUEST/;
+
+/** Apollo's own server answers at the root. */
+export const mayBeGraphql = (method: string | undefined, url: string): boolean =>
+  (url === '/' && method === 'POST') || GRAPHQL_PATH.test(url);
 
 /** Calls `take` if the answer is such a failure. Servers write a short answer in one piece. */
 export function observeGraphql(response: ServerResponse, take: (failure: Failure) => void): void {
@@ -24,7 +28,8 @@ export function observeGraphql(response: ServerResponse, take: (failure: Failure
 
 function failureIn(answer: unknown): Failure | undefined {
   const { errors, data } = fieldsOf(answer);
-  if (!Array.isArray(errors) || Object.values(fieldsOf(data)).some((value) => value !== null)) return undefined;
+  const hasData = Object.entries(fieldsOf(data)).some(([name, value]) => value !== null && name !== '__typename');
+  if (!Array.isArray(errors) || hasData) return undefined;
   const fault: unknown = errors.find(isServerFault);
   if (fault === undefined) return undefined;
   return { code: 'graphql', error: { name: 'GraphQLError', message: fieldsOf(fault).message } };
@@ -32,8 +37,8 @@ function failureIn(answer: unknown): Failure | undefined {
 
 /** Without a code, a path shows that a resolver has failed, and not the validation. NestJS adds an HTTP status. */
 function isServerFault(error: unknown): boolean {
-  const { path, extensions } = fieldsOf(error);
+  const { path, locations, extensions } = fieldsOf(error);
   const { code, status, originalError } = fieldsOf(extensions);
   if (Number(status ?? fieldsOf(originalError).statusCode) < 500) return false;
-  return typeof code === 'string' ? SERVER_FAULT.test(code) : path !== undefined;
+  return typeof code === 'string' ? SERVER_FAULT.test(code) : Array.isArray(path) && Array.isArray(locations);
 }

@@ -56,10 +56,16 @@ test.each<[string, string, number, Act, string[]]>([
     'a failed resolver',
     '/graphql',
     0,
-    graphql({ errors: [{ message: 'a', path: ['me'] }], data: { me: null } }),
+    graphql({ errors: [{ message: 'a', path: ['me'], locations: [] }], data: { __typename: 'Query', me: null } }),
     ['GET /graphql graphql 1'],
   ],
-  ['partial data', '/graphql', 0, graphql({ errors: [{ path: ['me'] }], data: { me: null, news: [] } }), []],
+  [
+    'partial data',
+    '/graphql',
+    0,
+    graphql({ errors: [{ path: ['me'], locations: [] }], data: { me: null, news: [] } }),
+    [],
+  ],
   ['an invalid query', '/graphql', 0, graphql({ errors: [{ message: 'Cannot query field' }] }), []],
   [
     'a missing login',

@@ -6,7 +6,7 @@ import { onChannel, safely, type Undo } from '../hooks/guards.js';
 import type { Operations } from '../vitals/operations.js';
 import type { Failure } from '../vitals/result-window.js';
 import { EXCHANGE, type Exchange, routeOf, slotOf } from './exchange.js';
-import { GRAPHQL_PATH, observeGraphql } from './graphql.js';
+import { mayBeGraphql, observeGraphql } from './graphql.js';
 import { isMeantToWait, isProbe } from './request-kinds.js';
 import { RouteTable } from './route-table.js';
 
@@ -82,7 +82,7 @@ export class Requests {
     };
     this.uncounted.push((slotOf(request)[EXCHANGE] = exchange));
     response.on('close', () => safely(() => this.end(exchange)));
-    if (GRAPHQL_PATH.test(url)) observeGraphql(response, (failure) => (exchange.failure = failure));
+    if (mayBeGraphql(request.method, url)) observeGraphql(response, (failure) => (exchange.failure = failure));
   }
 
   private end(exchange: Exchange): void {
