@@ -48,6 +48,9 @@ export class Namespace {
       'uninstall',
       'muster',
       '--ignore-not-found',
+      // A namespace that still has a coordinator stays for half of that pod's grace period.
+      '--cascade=foreground',
+      '--wait',
     ]);
     await output('kubectl', ['--context', this.context, 'delete', 'namespace', this.name, '--ignore-not-found']);
   }
