@@ -252,6 +252,17 @@ describe.each([
     expect(await send('billing', { service: 'billing', nodeId: 'billing-1' })).toBe(200);
   });
 
+  test("a service's token reports no crash of another service", async () => {
+    const headers = { ...bearer('billing'), 'content-type': 'application/json' };
+    for (const who of [
+      { nodeId: 'new-1', service: 'shop' },
+      { nodeId: 'coordinator-1', service: 'billing' },
+    ]) {
+      const body = JSON.stringify({ ...who, incarnation: 1, isAtStart: true, cause: 'exit' });
+      expect((await fetch(`${urls.coordinator}/cluster/exits`, { method: 'POST', headers, body })).status).toBe(403);
+    }
+  });
+
   test("a service's token acts for no member of another service through Consul's API", async () => {
     const put = async (role: string, path: string, body: object = {}): Promise<number> => {
       const headers = { 'x-consul-token': tokenOf(role), 'content-type': 'application/json' };

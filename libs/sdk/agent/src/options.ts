@@ -105,7 +105,7 @@ export interface AgentOptions {
    * `https://example.com:443`, and returns false to leave it out. Default true.
    */
   readonly countCalls?: boolean | ((target: string) => boolean) | undefined;
-  /** With false, only classes and codes of the application's errors leave the process, no messages. Default true. */
+  /** With false, errors of calls, handlers and crashes are reported by class and code, without message. Default true. */
   readonly errorMessages?: boolean | undefined;
   /** Where the agent's counters are registered. Default: it counts nothing. */
   readonly metrics?: Registry | undefined;

@@ -207,3 +207,15 @@ test('status counts the members that have left in one line, and lists a cordoned
   expect(out).toMatch(/^ {2}kept +LEFT cordoned/m);
   expect(out).not.toContain('gone-');
 });
+
+test('services lists the dependencies with their callers', async () => {
+  const callers = [{ service: 'node', count: 9, failed: 9, overdue: 0, meanMs: 2, poolWaitMs: 0 }];
+  const dependencies = [{ name: 'Redis at a:1', state: 'failing', reason: 'It refuses.', callers }];
+  const url = await visit.serve(({ path }) => [
+    200,
+    path === '/cluster/dependencies' ? { dependencies } : status(true),
+  ]);
+  expect((await muster('services', '--url', url)).out).toContain(
+    'Redis at a:1  failing  node    9 calls in 10 s, 9 failed, 2 ms each\n\nIt refuses.',
+  );
+});

@@ -23,6 +23,11 @@ const [first, second, third] = calm.members;
 
 test.each<[string, Partial<Situation>, string]>([
   ['all well', {}, 'All 3 members are well.|All take requests. Nothing has changed for 2 h.'],
+  [
+    'well members with a failing dependency',
+    { problem: { title: 'Kafka fails' } },
+    'Kafka fails.|3 of 3 members take requests.',
+  ],
   ['nobody there', { members: [] }, 'No service has joined yet.|The cluster runs and waits for the first one.'],
   [
     'coordinators alone',

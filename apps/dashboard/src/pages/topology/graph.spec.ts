@@ -37,3 +37,17 @@ test('lines tell requests from mere routes, a topic shows its worst group, and a
 test('the order of the services, which follows their states, moves no line', () => {
   expect(graphOf(TOPOLOGY, SERVICES.toReversed(), []).lines).toEqual(graphOf(TOPOLOGY, SERVICES, []).lines);
 });
+
+test('a dependency has a box with its state, and a line from each caller', () => {
+  const callers = [
+    { service: 'orders', memberCount: 1, count: 1, failed: 1, overdue: 0, meanMs: 1, poolWaitMs: 0, error: '' },
+  ];
+  const redis = { key: 'dependency/a:1', name: 'Redis at a:1', state: 'failing' as const, reason: '', callers };
+  const { boxes, lines } = graphOf(
+    { ...TOPOLOGY, observed: { dependencies: [redis], services: [], omittedCount: 0 } },
+    SERVICES,
+    [],
+  );
+  expect(boxes.get(redis.name)).toMatchObject({ name: 'a:1', shape: 'down', note: 'Redis, failing' });
+  expect(lines).toContainEqual({ from: 'orders', to: redis.name, kind: 'call' });
+});
