@@ -9,7 +9,7 @@ import kafkajs from 'kafkajs';
 const [name, how, ...coordinators] = process.argv.slice(2);
 let hangs = false;
 process.on('SIGUSR2', () => (hangs = true));
-const agent = new Agent({ service: 'billing', nodeId: name, coordinators });
+const agent = new Agent({ service: 'billing', nodeId: name, coordinators, watchConsumers: false });
 const brokers = process.env.KAFKA_BROKERS.split(',');
 const kafka = new kafkajs.Kafka({ brokers, clientId: name, connectionTimeout: 20_000, retry: { retries: 10 } });
 const [admin, producer] = [kafka.admin(), kafka.producer()];

@@ -41,7 +41,15 @@ export class Stage {
       Promise.resolve(records.forEach((it) => this.hear(it)));
     const bus = { publish } as MessageBus;
     const nodeId = `bench-${this.agents.length}`;
-    const agent = new Agent({ service: 'bench', nodeId, bus, coordinators: [], worker: false, logger: false });
+    const agent = new Agent({
+      service: 'bench',
+      nodeId,
+      bus,
+      coordinators: [],
+      worker: false,
+      logger: false,
+      watchConsumers: false,
+    });
     this.agents.push(agent);
     await agent.start();
     return agent;
