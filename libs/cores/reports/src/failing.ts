@@ -19,7 +19,7 @@ export interface Judging {
   readonly only?: 'streaks' | 'quiet' | undefined;
 }
 
-const sum = (all: readonly Figures[], of: (one: Figures) => number | undefined): number =>
+export const sumOf = <T>(all: readonly T[], of: (one: T) => number | undefined): number =>
   all.reduce((total, one) => total + (of(one) ?? 0), 0);
 const lastedMs = ({ failures }: Figures): number => (failures?.streakMs ?? 0) - (failures?.lastMs ?? 0);
 const streakOf = ({ failures }: Figures): number => failures?.streak ?? 0;
@@ -40,14 +40,14 @@ export function failingAmong<T extends Figures>(all: readonly T[], { isOpen, onl
   if (recent.some(isLasting)) return recent;
   // The few requests of a quiet service are spread over its members.
   const isEverywhere = inStreak.length >= Math.min(all.length, QUIET_STREAK.count) && inStreak.length * 2 > all.length;
-  const isLong = sum(inStreak, streakOf) >= QUIET_STREAK.count && sinceMsOf(inStreak) >= QUIET_STREAK.lastingMs;
+  const isLong = sumOf(inStreak, streakOf) >= QUIET_STREAK.count && sinceMsOf(inStreak) >= QUIET_STREAK.lastingMs;
   return !isSomeWell && recent.length > 0 && isEverywhere && isLong ? inStreak : [];
 }
 
 function failOften(all: readonly Figures[], isOpen: boolean): boolean {
-  const failed = sum(all, ({ failures }) => failures?.failed);
-  const overdue = sum(all, (one) => one.overdue);
-  const total = overdue + sum(all, ({ n }) => n);
+  const failed = sumOf(all, ({ failures }) => failures?.failed);
+  const overdue = sumOf(all, (one) => one.overdue);
+  const total = overdue + sumOf(all, ({ n }) => n);
   const { count, share } = isOpen ? MANY.until : MANY.from;
   if (failed + overdue >= count && failed + overdue >= share * total) return true;
   return overdue >= OVERDUE.count && overdue >= OVERDUE.share * total;

@@ -1,6 +1,7 @@
 /** What is wrong with the calls to a target, in words. */
 import type { Failures } from '@muster/contracts';
 import { asSentence, plain, spellCount, spellNames, spellNumber } from '@muster/explain';
+import { sumOf } from './failing.js';
 import type { Calls, Target } from './targets.js';
 
 const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
@@ -26,10 +27,9 @@ const MEANINGS = new Map([
   ['timeout', 'no answer before the caller gave up'],
 ]);
 
-export const sumOf = (calls: readonly Calls[], of: (one: Calls) => number | undefined): number =>
-  calls.reduce((total, one) => total + (of(one) ?? 0), 0);
 export const memberCountOf = (calls: readonly Calls[]): number => new Set(calls.map(({ from }) => from)).size;
-const servicesOf = (calls: readonly Calls[]): string[] => [...new Set(calls.map(({ from }) => from.service))].sort();
+export const servicesOf = (calls: readonly Calls[]): string[] =>
+  [...new Set(calls.map(({ from }) => from.service))].sort();
 const countOf = (failures: Failures | undefined): number => Math.max(failures?.failed ?? 0, failures?.streak ?? 0);
 const nounsOf = ({ scheme }: Pick<Target, 'scheme'>): readonly [string, string] =>
   NOUNS.get(scheme) ?? ['call', 'calls'];

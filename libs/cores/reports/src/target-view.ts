@@ -1,6 +1,7 @@
 /** The targets as `GET /cluster/dependencies` gives them. */
 import type { CallerFigures, CallTarget, ClusterDependencies } from '@muster/contracts';
-import { formatFailure, memberCountOf, summaryOf, sumOf, symptomOf, worstOf } from './target-text.js';
+import { sumOf } from './failing.js';
+import { formatFailure, memberCountOf, summaryOf, symptomOf, worstOf } from './target-text.js';
 import { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
 
 const LISTED_MAX = 500;

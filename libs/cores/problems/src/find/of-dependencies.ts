@@ -1,6 +1,6 @@
 /** A dependency whose callers fail, and a service that its callers do not reach. */
 import { spellNames } from '@muster/explain';
-import { sinceMsOf, summaryOf, symptomOf, type Target, targetsOf } from '@muster/reports';
+import { servicesOf, sinceMsOf, summaryOf, symptomOf, type Target, targetsOf } from '@muster/reports';
 import { type Facts, type Finding, type Findings, naming } from './facts.js';
 import type { Service, Trouble } from './trouble.js';
 
@@ -35,7 +35,7 @@ export function ofDependencies(
 function findingOf(target: Target, nowUnixMs: number): Finding {
   const { key, scheme, failing } = target;
   const { title, isPartial, isWaiting } = symptomOf(target);
-  const services = [...new Set(failing.map(({ from }) => from.service))].sort();
+  const services = servicesOf(failing);
   const [service] = services;
   const isMinor = isPartial || (scheme.startsWith('http') && services.length === 1);
   const ownAdvice =
