@@ -54,3 +54,4 @@ export { spellCheck } from './checked.js';
 export { spellLeaseEnding, spellLeaseHolder, STALE_LEASES } from './leases.js';
 export { formatCalls } from './calls.js';
 export { lastWordsIn, NO_LAST_WORDS, withLastWords } from './last-words.js';
+export { affectedSentence } from './affected.js';

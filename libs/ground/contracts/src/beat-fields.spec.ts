@@ -3,7 +3,16 @@ import { z } from 'zod';
 import { sampleBeat, sampleReportingBeat } from '../testing/samples.js';
 import { type Beat, BeatDecoder, beatSchema, decodeBeat, encodeBeat, encodeCompactBeat } from './index.js';
 
-const failures = { failed: 2, streak: 1, streakMs: 5, lastMs: 5, code: '500', error: '],{"count":', topic: 'paid' };
+const failures = {
+  failed: 2,
+  streak: 1,
+  streakMs: 5,
+  lastMs: 5,
+  code: '500',
+  error: '],{"count":',
+  at: 'a.js:1',
+  topic: 'paid',
+};
 const usual: Beat = {
   ...sampleBeat,
   vitals: {
@@ -15,8 +24,11 @@ const usual: Beat = {
     count: 9,
     failed: 2,
     status: 500,
-    routes: [{ route: 'GET /', n: 9, failures }],
-    calls: [{ to: 'postgres://db:5432', n: 9, ms: 1.5, old: true, poolMs: 2, overdue: 2, queued: 1, failures }],
+    routes: [{ route: 'GET /', n: 9, total: 3, failures }],
+    waiting: [{ route: 'GET /' }],
+    calls: [
+      { to: 'postgres://db:5432', n: 9, ms: 1.5, old: true, poolMs: 2, overdue: 2, slow: 3, queued: 1, failures },
+    ],
   },
   blockedAt: 'rateOf (tax.js:41)',
   nearLimits: [{ resource: 'heap', used: 9, limit: 10 }],

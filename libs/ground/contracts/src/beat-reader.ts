@@ -105,30 +105,34 @@ function readNearLimitsItem(json: unknown): NonNullable<Beat['nearLimits']>[numb
 
 export function readResults(json: unknown): NonNullable<Beat['results']> | null {
   if (!isFields(json)) return null;
-  const { count, failed, status, routes, calls } = json;
+  const { count, failed, status, routes, waiting, calls } = json;
   if (!isWhole(count, 0, Infinity)) return null;
   if (!isWhole(failed, 0, Infinity)) return null;
   if (status !== undefined && !isWhole(status, 100, 999)) return null;
   const routesRead = routes === undefined ? undefined : readList(routes, 8, readRoutesItem);
   if (routesRead === null) return null;
+  const waitingRead = waiting === undefined ? undefined : readList(waiting, 3, readWaitingItem);
+  if (waitingRead === null) return null;
   const callsRead = calls === undefined ? undefined : readList(calls, 32, readCallsItem);
   if (callsRead === null) return null;
   const result: NonNullable<Beat['results']> = { count, failed };
   if (status !== undefined) result.status = status;
   if (routesRead !== undefined) result.routes = routesRead;
+  if (waitingRead !== undefined) result.waiting = waitingRead;
   if (callsRead !== undefined) result.calls = callsRead;
   return result;
 }
 
 function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['calls']>[number] | null {
   if (!isFields(json)) return null;
-  const { to, n, ms, old, poolMs, overdue, queued, failures } = json;
+  const { to, n, ms, old, poolMs, overdue, slow, queued, failures } = json;
   if (!isText(to, 1, 280)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
   if (old !== undefined && !(typeof old === 'boolean')) return null;
   if (poolMs !== undefined && !isNumber(poolMs, 0, Infinity)) return null;
   if (overdue !== undefined && !isWhole(overdue, 0, Infinity)) return null;
+  if (slow !== undefined && !isWhole(slow, 0, Infinity)) return null;
   if (queued !== undefined && !isWhole(queued, 0, Infinity)) return null;
   const failuresRead = failures === undefined ? undefined : readFailures(failures);
   if (failuresRead === null) return null;
@@ -136,31 +140,43 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   if (old !== undefined) result.old = old;
   if (poolMs !== undefined) result.poolMs = poolMs;
   if (overdue !== undefined) result.overdue = overdue;
+  if (slow !== undefined) result.slow = slow;
   if (queued !== undefined) result.queued = queued;
   if (failuresRead !== undefined) result.failures = failuresRead;
   return result;
 }
 
+function readWaitingItem(json: unknown): NonNullable<NonNullable<Beat['results']>['waiting']>[number] | null {
+  if (!isFields(json)) return null;
+  const { route } = json;
+  if (!isText(route, 1, 200)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['waiting']>[number] = { route };
+  return result;
+}
+
 function readRoutesItem(json: unknown): NonNullable<NonNullable<Beat['results']>['routes']>[number] | null {
   if (!isFields(json)) return null;
-  const { route, n, failures } = json;
+  const { route, n, total, failures } = json;
   if (!isText(route, 1, 200)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
+  if (total !== undefined && !isWhole(total, 0, Infinity)) return null;
   const failuresRead = readFailures(failures);
   if (failuresRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['routes']>[number] = { route, n, failures: failuresRead };
+  if (total !== undefined) result.total = total;
   return result;
 }
 
 function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures'] | null {
   if (!isFields(json)) return null;
-  const { failed, streak, streakMs, lastMs, code, error, topic } = json;
+  const { failed, streak, streakMs, lastMs, code, error, at, topic } = json;
   if (!isWhole(failed, 0, Infinity)) return null;
   if (!isWhole(streak, 0, Infinity)) return null;
   if (!isNumber(streakMs, 0, Infinity)) return null;
   if (!isNumber(lastMs, 0, Infinity)) return null;
   if (!isText(code, 1, 64)) return null;
   if (error !== undefined && !isText(error, 0, 256)) return null;
+  if (at !== undefined && !isText(at, 0, 128)) return null;
   if (topic !== undefined && !isText(topic, 0, 256)) return null;
   const result: NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures'] = {
     failed,
@@ -170,6 +186,7 @@ function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['
     code,
   };
   if (error !== undefined) result.error = error;
+  if (at !== undefined) result.at = at;
   if (topic !== undefined) result.topic = topic;
   return result;
 }

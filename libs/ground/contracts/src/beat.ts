@@ -25,6 +25,7 @@ import {
   FAILING_ROUTES_MAX,
   nearLimitSchema,
   routeReportSchema,
+  WAITING_ROUTES_MAX,
 } from './traffic.js';
 
 export const ratio = z.number().min(0).max(1);
@@ -87,6 +88,11 @@ export const resultsSchema = z.object({
   status: httpStatus.optional(),
   /** Its routes that have failed of late. Absent: none. */
   routes: z.array(routeReportSchema).max(FAILING_ROUTES_MAX).optional(),
+  /** Routes with a request that has waited for its answer for over 3 s. Absent: none. */
+  waiting: z
+    .array(routeReportSchema.pick({ route: true }))
+    .max(WAITING_ROUTES_MAX)
+    .optional(),
   /** How its own calls go. They are no part of `count` and `failed`. Absent: it makes none, or does not count them. */
   calls: z.array(callReportSchema).max(CALL_TARGETS_MAX).optional(),
 });

@@ -23,6 +23,8 @@ export const exitReportSchema = endingSchema.extend({
   nodeId: nodeIdSchema,
   service: serviceSchema,
   incarnation: incarnationSchema,
+  /** Its tag `version`. */
+  version: z.string().max(256).optional(),
   /** It ended before its first heartbeat. */
   isAtStart: z.boolean(),
 });

@@ -30,7 +30,7 @@ export const problemKeySchema = z
   .string()
   .max(1100)
   .regex(
-    /^(service|dependency|group|job|script|zone|kafka|cluster)\/./,
+    /^(service|dependency|group|job|script|check|host|zone|kafka|cluster)\/./,
     'must be such as service/billing, group/orders or zone/eu-1',
   );
 
@@ -53,10 +53,49 @@ export function problemKeyFault(key: string): string | null {
   return nameFault('service', service);
 }
 
+export const problemCauseSchema = z.object({
+  /**
+   * `dependency`, `service`, `version`, `connection`, `group`, `check`, `host` or `zone`; more may be added.
+   * `unknown`: the evidence ends here, and names no cause.
+   */
+  kind: z.string(),
+  /** `PostgreSQL at db:5432`, `billing`, `version 2.4.1 of billing`, `the connection from web to billing`. */
+  name: z.string(),
+});
+export type ProblemCause = z.infer<typeof problemCauseSchema>;
+
+/** A service or consumer group that suffers from the cause of a problem, and so has no problem of its own for that. */
+export const affectedSchema = z.object({
+  /** The key that its own problem would have: `service/web` or `group/mailer`. */
+  key: z.string(),
+  name: z.string(),
+  /** The next step towards the cause: the key of the problem, or that of an earlier entry. */
+  through: z.string(),
+  /** The evidence for that step: `48 of 50 calls fail`. May be empty. */
+  evidence: z.string(),
+  /** `62% of its requests fail`, `2 members crashed`. Empty if only its calls fail. */
+  effect: z.string(),
+  /** Its worst route and that route's error. May quote members. */
+  detail: z.string().optional(),
+  /** The severity that its own problem would have. Absent: it would have none. */
+  severity: severitySchema.optional(),
+});
+export type Affected = z.infer<typeof affectedSchema>;
+
+export const timelineEntrySchema = z.object({
+  atUnixMs: z.int().min(0),
+  /** `deployment`, `opened`, `changed`, `affected`, `over`, `returned` or `merged`. More may be added. */
+  kind: z.string(),
+  /** Holds names, and no other text of members. */
+  text: z.string(),
+});
+export type TimelineEntry = z.infer<typeof timelineEntrySchema>;
+
 export const problemSchema = z.object({
   /**
    * `service/billing`, `dependency/db:5432`, `group/orders`, `job/billing/invoices`, `script/scripts/backup`,
-   * `zone/eu-1`, `kafka/main` or `cluster/…`. One problem is open for a key at most.
+   * `check/database`, `host/node-3`, `zone/eu-1`, `kafka/main` or `cluster/…`.
+   * One problem is open for a key at most.
    */
   key: z.string(),
   /** It may change while the problem is open, as may everything below but the opening. */
@@ -83,6 +122,18 @@ export const problemSchema = z.object({
   earlier: z.string().optional(),
   /** The key of the larger problem in which it was merged. */
   partOf: z.string().optional(),
+  /** Absent for jobs and for Muster itself. Older releases send none of the fields from here on. */
+  cause: problemCauseSchema.optional(),
+  /** The nearest first, 100 at most. Absent: none. */
+  affected: z.array(affectedSchema).optional(),
+  /** Those that are DOWN among the members that it is about. Absent: none. */
+  downCount: z.int().min(0).optional(),
+  /** The highest share of failing requests among its services, in the last 10 s. 0..1. Absent: none is known to fail. */
+  failedShare: z.number().min(0).max(1).optional(),
+  /** How often the trouble came back after it seemed over, and its longest pause. Absent: never. */
+  returns: z.object({ count: z.int().min(1), pauseMs: z.int().min(0) }).optional(),
+  /** Oldest first, 20 at most. */
+  timeline: z.array(timelineEntrySchema).optional(),
 });
 export type Problem = z.infer<typeof problemSchema>;
 
@@ -141,7 +192,7 @@ export const trialResultSchema = z.object({
 });
 export type TrialResult = z.infer<typeof trialResultSchema>;
 
-/** `worsened`: it has become critical, or a member has crashed since. `reminder`: it is still open. */
+/** `worsened`: it has become critical, or clearly larger. `reminder`: it is still open. */
 export const problemChangeSchema = z.enum(['opened', 'worsened', 'reminder', 'closed']);
 export type ProblemChange = z.infer<typeof problemChangeSchema>;
 

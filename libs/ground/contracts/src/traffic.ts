@@ -11,6 +11,7 @@ export const TRAFFIC_WINDOW_MS = 10_000;
 /** Targets in one heartbeat. PostgreSQL and Kafka come first, then failing ones, then the busiest. */
 export const CALL_TARGETS_MAX = 32;
 export const FAILING_ROUTES_MAX = 8;
+export const WAITING_ROUTES_MAX = 3;
 export const TARGET_LENGTH_MAX = 280;
 export const ROUTE_LENGTH_MAX = 200;
 
@@ -33,6 +34,8 @@ export const failuresSchema = z.object({
   code: z.string().min(1).max(64),
   /** Class and message of that failure, redacted. Only the class where messages are turned off. */
   error: z.string().max(256).optional(),
+  /** Where the application threw it: `rateOf (tax.ts:41)`. Only for routes. */
+  at: z.string().max(128).optional(),
   /** The Kafka topic of that failure. */
   topic: z.string().max(256).optional(),
 });
@@ -54,7 +57,9 @@ export const callReportSchema = z.object({
   poolMs: durationMs.optional(),
   /** Calls that are under way for much longer than any recent one has needed, and for 5 s at least. Absent: none. */
   overdue: count.optional(),
-  /** Those of them that still wait for a connection of the pool. Absent: none. */
+  /** Calls, ended in the window or under way, that took five times the usual and 0.5 s at least. Absent: none. */
+  slow: count.optional(),
+  /** While some are overdue: the calls that wait for a connection of the pool. Absent: none. */
   queued: count.optional(),
   /** Absent if the window has no failure and the latest call succeeded. */
   failures: failuresSchema.optional(),
@@ -66,6 +71,8 @@ export const routeReportSchema = z.object({
   route: z.string().min(1).max(ROUTE_LENGTH_MAX),
   /** Requests that ended in the window, failed ones included. */
   n: count,
+  /** Its failures since the process started. */
+  total: count.optional(),
   failures: failuresSchema,
 });
 export type RouteReport = z.infer<typeof routeReportSchema>;

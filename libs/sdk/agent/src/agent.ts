@@ -323,7 +323,8 @@ export class Agent {
   private exiting(): ExitingMember {
     const { nodeId, incarnation, state, coordinators } = this;
     const { service, tls } = this.options;
-    return { nodeId, service, incarnation, state, coordinators, tls, token: this.source.known().token };
+    const { version } = this.latest.tags;
+    return { nodeId, service, incarnation, version, state, coordinators, tls, token: this.source.known().token };
   }
 
   private close(): void {

@@ -5,7 +5,7 @@ import type { EngineHost } from './engine/engine-host.js';
 import { type ExitDelivery, sendExit } from './engine/send-exit.js';
 
 export interface ExitingMember
-  extends Pick<ExitReport, 'nodeId' | 'service' | 'incarnation'>, Pick<ExitDelivery, 'token' | 'tls'> {
+  extends Pick<ExitReport, 'nodeId' | 'service' | 'incarnation' | 'version'>, Pick<ExitDelivery, 'token' | 'tls'> {
   readonly state: string;
   readonly coordinators: CoordinatorList;
 }

@@ -3,7 +3,10 @@ import { timersIn } from '@muster/base';
 import { type Beat, beatSchema, describeIssues, publicUrl, readBeat, urlSchema } from '@muster/contracts';
 import { ClientTls } from '@muster/net';
 import type { AgentOptions } from './options.js';
+import { versionOf } from './version.js';
 import { HostLimits } from './vitals/host-limits.js';
+
+const TAGS_MAX = 32;
 
 export function firstBeat(nodeId: string, intervalMs: number, incarnation: number, options: AgentOptions): Beat {
   const limits = new HostLimits();
@@ -19,13 +22,19 @@ export function firstBeat(nodeId: string, intervalMs: number, incarnation: numbe
     state: 'running',
     service: options.service,
     zone: options.zone ?? 'default',
-    tags: { ...options.tags, ...(options.rpcUrl === undefined ? {} : { 'rpc-url': options.rpcUrl }) },
+    tags: tagsOf(options),
     resources: options.resources ?? { cores: limits.cores, memoryBytes: limits.memory().limitBytes },
     httpUrl: null,
     probeUrl: null,
     mainLagMs: 0,
     vitals: { cpuProcess: 0, cpuHost: 0, memory: 0, eventLoopDelayMs: 0, errorRate: 0, checks: [] },
   };
+}
+
+function tagsOf(options: AgentOptions): Beat['tags'] {
+  const tags = { ...options.tags, ...(options.rpcUrl === undefined ? {} : { 'rpc-url': options.rpcUrl }) };
+  const version = Object.keys(tags).length < TAGS_MAX ? versionOf(options) : undefined;
+  return version === undefined ? tags : { ...tags, version };
 }
 
 /** Throws for unusable TLS files, so that the error reaches the caller and not only the log. */

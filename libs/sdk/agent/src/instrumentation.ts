@@ -66,11 +66,16 @@ export class Instrumentation {
   }
 
   /** Null if there is nothing to report. */
-  traffic(): Pick<Results, 'routes' | 'calls'> | null {
+  traffic(): Pick<Results, 'routes' | 'waiting' | 'calls'> | null {
     const routes = safely(() => this.requests.take()) ?? [];
     const calls = safely(() => this.calls().slice(0, CALL_TARGETS_MAX)) ?? [];
-    if (routes.length + calls.length === 0) return null;
-    return { ...(routes.length > 0 && { routes }), ...(calls.length > 0 && { calls }) };
+    const waiting = safely(() => this.requests.waiting()) ?? [];
+    if (routes.length + waiting.length + calls.length === 0) return null;
+    return {
+      ...(routes.length > 0 && { routes }),
+      ...(waiting.length > 0 && { waiting }),
+      ...(calls.length > 0 && { calls }),
+    };
   }
 
   nearLimits(): NearLimit[] | undefined {

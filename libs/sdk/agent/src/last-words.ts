@@ -6,12 +6,13 @@ import { hostname } from 'node:os';
 import { errorClassOf, redactedError } from '@muster/base';
 import type { Ending } from '@muster/contracts';
 import { sendExitAndWait } from './engine/engine-host.js';
-import { formatFrames, framesIn } from './engine/frames.js';
+import { formatFrames, framesOf } from './engine/frames.js';
 import type { ExitDelivery } from './engine/send-exit.js';
-import { fieldsOf, safely, type Undo } from './hooks/guards.js';
+import { safely, type Undo } from './hooks/guards.js';
 import { defaultNodeId, incarnationAt } from './incarnation.js';
 import { monoMs } from './mono-clock.js';
 import { type AgentOptions, coordinatorUrl } from './options.js';
+import { versionOf } from './version.js';
 
 interface Reporter {
   readonly hasMessages: boolean;
@@ -35,11 +36,7 @@ const onExit = (code: number): void => safely(() => reporter?.report(endingOf(Nu
 function endingOf(code: number, { hasMessages }: Reporter): Ending {
   if (fatal === null || monoMs() - fatal.atMs > FATAL_WITHIN_MS) return { cause: 'exit', code };
   const { cause, error } = fatal;
-  const frames = safely(() => {
-    const { stack, message } = fieldsOf(error);
-    // A message may hold lines that look like frames.
-    return formatFrames(framesIn(String(stack).replace(String(message), '')));
-  });
+  const frames = safely(() => formatFrames(framesOf(error)));
   return { cause, code, error: hasMessages ? redactedError(error) : errorClassOf(error), ...(frames && { frames }) };
 }
 
@@ -64,6 +61,7 @@ export function reportFailedStart(options: AgentOptions): void {
       nodeId: options.nodeId ?? defaultNodeId(service, hostname()),
       service,
       incarnation: incarnationAt(Date.now(), Math.random()),
+      version: versionOf(options),
       isAtStart: true,
       ...ending,
     },

@@ -32,7 +32,7 @@ export interface AgentOptions {
   readonly service: string;
   /** Failure domain, such as a rack. Default `default`. */
   readonly zone?: string | undefined;
-  /** Free-form labels, at most 32. Default none. */
+  /** Free-form labels, at most 32. `version` defaults to that of the application's `package.json`. */
   readonly tags?: Readonly<Record<string, string>> | undefined;
   /** What the node may use. Default: the limits of its control group, else the host's. */
   readonly resources?: Resources | undefined;

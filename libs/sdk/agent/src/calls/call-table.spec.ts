@@ -74,3 +74,13 @@ test('a long poll is neither overdue, nor a failure when its caller leaves', () 
   left?.failed({ name: 'TimeoutError' });
   expect(table.report()).toEqual([{ to: 'http://a:80', n: 0, ms: 0 }]);
 });
+
+test('calls that take much longer than before count as slow, also after five minutes of that', () => {
+  const table = tableWith();
+  for (const durationMs of [5, 5, ...Array(300).fill(1000)]) {
+    const call = table.begin('http', 'billing:80');
+    nowMs += durationMs;
+    call.succeeded();
+  }
+  expect(table.report()).toMatchObject([{ n: 10, slow: 10 }]);
+});

@@ -15,6 +15,8 @@ const OVERDUE_MS = 5000;
 const TIMES_USUAL = 4;
 /** Weight of one call in the usual duration. */
 const WEIGHT = 0.1;
+/** The baseline learns from slow calls by the clock, so that an incident does not become the usual within seconds. */
+const SLOW = { leastMs: 500, timesBaseline: 5, learningMs: 3_600_000 };
 const OLD_MS = 4000;
 const GRAIN_MS = 500;
 /** After this time an unused target is no longer reported, and a call that never ended is forgotten. */
@@ -27,8 +29,10 @@ export class Target {
   topic: string | undefined;
   private readonly results: ResultWindow;
   private readonly poolWaits = new ResultWindow(false);
+  private readonly slowCalls = new ResultWindow(false);
   private pending: Pending[] = [];
   private usualMs = 0;
+  private baselineMs = 0;
 
   constructor(
     readonly scheme: string,
@@ -49,8 +53,21 @@ export class Target {
 
   add(nowMs: number, durationMs: number, failure?: Failure): void {
     this.usedAtMs = nowMs;
+    if (failure === undefined) this.learn(nowMs, durationMs);
     this.results.add(nowMs, durationMs, failure);
-    if (failure === undefined) this.usualMs += (durationMs - this.usualMs) * (this.usualMs === 0 ? 1 : WEIGHT);
+  }
+
+  private get slowFromMs(): number {
+    return Math.max(SLOW.leastMs, SLOW.timesBaseline * this.baselineMs);
+  }
+
+  private learn(nowMs: number, durationMs: number): void {
+    if (this.usualMs === 0) this.usualMs = this.baselineMs = durationMs;
+    const isSlow = durationMs >= this.slowFromMs;
+    if (isSlow) this.slowCalls.add(nowMs, 0);
+    const weight = isSlow ? Math.min(WEIGHT, (nowMs - this.results.usedAtMs) / SLOW.learningMs) : WEIGHT;
+    this.baselineMs += (durationMs - this.baselineMs) * weight;
+    this.usualMs += (durationMs - this.usualMs) * WEIGHT;
   }
 
   addPoolWait(nowMs: number, durationMs: number): void {
@@ -66,15 +83,18 @@ export class Target {
     const waits = this.poolWaits.figures(nowMs);
     const poolMs = Math.round((waits.n * waits.ms) / Math.max(1, waits.n, figures.n));
     const limitMs = Math.max(this.scheme.startsWith('http') ? HTTP_OVERDUE_MS : OVERDUE_MS, TIMES_USUAL * this.usualMs);
-    const late = this.pending.filter(({ atMs }) => nowMs - atMs >= limitMs + GRAIN_MS);
-    const overdue = late.reduce((sum, { count }) => sum + count, 0);
-    const queued = late.reduce((sum, one) => sum + one.queued, 0);
+    const olderThan = (ms: number): number =>
+      this.pending.reduce((sum, { atMs, count }) => sum + (nowMs - atMs >= ms + GRAIN_MS ? count : 0), 0);
+    const overdue = olderThan(limitMs);
+    const slow = olderThan(this.slowFromMs) + this.slowCalls.figures(nowMs).n;
+    const queued = overdue === 0 ? 0 : this.pending.reduce((sum, one) => sum + one.queued, 0);
     return {
       to: `${this.scheme}://${this.address}`,
       ...figures,
       ...(figures.n > 0 && nowMs - this.results.usedAtMs >= OLD_MS && { old: true }),
       ...(poolMs > 0 && { poolMs }),
       ...(overdue > 0 && { overdue }),
+      ...(slow > 0 && { slow }),
       ...(queued > 0 && { queued }),
     };
   }

@@ -11,11 +11,25 @@ const PART_LENGTH_MAX = 50;
 const STACK_LINES_MAX = 100;
 const STACK_LINE = /^ +at (?:async )?(?:([^()]{1,200}) \()?(.{1,500}):(\d+):\d+\)?$/;
 
-export const framesIn = (stack: string): Frame[] =>
+const framesIn = (stack: string): Frame[] =>
   stack.split('\n', STACK_LINES_MAX).flatMap((text) => {
     const [, name = '', file, line] = STACK_LINE.exec(text) ?? [];
     return file === undefined ? [] : { name, file, line: Number(line) };
   });
+
+/** Those of an error's stack. Its message is left out, because it may hold lines that look like frames. */
+export function framesOf(error: unknown): Frame[] {
+  const { stack, message } = Object(error) as Partial<Error>;
+  return framesIn(String(stack).replace(String(message), ''));
+}
+
+/** The application's innermost frame. Empty if there is none. */
+export const originOf = (error: unknown): string =>
+  formatFrames(
+    framesOf(error)
+      .filter(({ file }) => !/^node:|node_modules/.test(file))
+      .slice(0, 1),
+  );
 
 /** The innermost frame outside Node, and then those of the application. Empty if there is none. */
 export function formatFrames(frames: readonly Frame[]): string {

@@ -1,7 +1,7 @@
 /** Counts the requests of HTTP servers as their callers experience them, whichever framework or middleware answers. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { errorClassOf } from '@muster/base';
-import type { RouteReport } from '@muster/contracts';
+import { ROUTE_LENGTH_MAX, type RouteReport, WAITING_ROUTES_MAX } from '@muster/contracts';
 import { onChannel, safely, type Undo } from '../hooks/guards.js';
 import type { Operations } from '../vitals/operations.js';
 import type { Failure } from '../vitals/result-window.js';
@@ -14,6 +14,8 @@ import { RouteTable } from './route-table.js';
 export interface RequestSource {
   prependListener(event: 'request', listener: (request: IncomingMessage, response: ServerResponse) => void): unknown;
 }
+
+const WAITING_MS = 3000;
 
 export class Requests {
   private readonly routes: RouteTable;
@@ -65,6 +67,15 @@ export class Requests {
     ))
       this.remove(exchange);
     return this.operations.isCountedByHand ? [] : this.routes.report(nowMs);
+  }
+
+  /** The routes whose requests wait, and have not failed yet. */
+  waiting(): Pick<RouteReport, 'route'>[] {
+    const beforeMs = this.nowMs() - WAITING_MS;
+    const routes = this.uncounted.filter((one) => one.startedMs < beforeMs && isOwed(one)).map(routeOf);
+    return [...new Set(routes)]
+      .slice(0, WAITING_ROUTES_MAX)
+      .map((route) => ({ route: route.slice(0, ROUTE_LENGTH_MAX) }));
   }
 
   private begin(request: IncomingMessage, response: ServerResponse): void {

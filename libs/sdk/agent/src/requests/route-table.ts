@@ -1,5 +1,7 @@
 /** The results of each route, and how long its answers may take. */
 import { FAILING_ROUTES_MAX, ROUTE_LENGTH_MAX, type RouteReport } from '@muster/contracts';
+import { originOf } from '../engine/frames.js';
+import { safely } from '../hooks/guards.js';
 import { type Failure, ResultWindow } from '../vitals/result-window.js';
 
 const ROUTES_MAX = 256;
@@ -56,7 +58,7 @@ export class RouteTable {
         const { n, failures } = results.figures(nowMs);
         return failures === undefined || failures.lastMs > KEPT_MS
           ? []
-          : { route: route.slice(0, ROUTE_LENGTH_MAX), n, failures };
+          : { route: route.slice(0, ROUTE_LENGTH_MAX), n, total: results.failedTotal, failures };
       })
       .sort(({ failures: a }, { failures: b }) => b.failed - a.failed || b.streak - a.streak)
       .slice(0, FAILING_ROUTES_MAX);
@@ -69,7 +71,12 @@ export class RouteTable {
       const byAge = [...this.routes].sort(([, a], [, b]) => a.results.usedAtMs - b.results.usedAtMs);
       for (const [oldest] of byAge.slice(0, ROUTES_MAX / 4)) this.routes.delete(oldest);
     }
-    const route = { results: new ResultWindow(this.hasMessages), answers: 0, slowestMs: 0, quickInARow: 0 };
+    const route = {
+      results: new ResultWindow(this.hasMessages, (error) => safely(() => originOf(error))),
+      answers: 0,
+      slowestMs: 0,
+      quickInARow: 0,
+    };
     this.routes.set(name, route);
     return route;
   }

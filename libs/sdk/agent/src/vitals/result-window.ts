@@ -16,7 +16,7 @@ export interface WindowFigures {
   readonly failures?: Failures;
 }
 
-type Described = Pick<Failures, 'code' | 'error' | 'topic'>;
+type Described = Pick<Failures, 'code' | 'error' | 'at' | 'topic'>;
 
 interface Bucket {
   readonly second: number;
@@ -33,14 +33,18 @@ const KINDS_PER_SECOND_MAX = 4;
 export class ResultWindow {
   /** When the latest result was added. */
   usedAtMs = -Infinity;
+  failedTotal = 0;
   private readonly buckets: Bucket[] = [];
   private streak = 0;
   private streakAtMs = 0;
   private failedAtMs = 0;
   private latest: Described | null = null;
 
-  /** `hasMessages`: the option `errorMessages`. */
-  constructor(private readonly hasMessages: boolean) {}
+  /** `hasMessages`: the option `errorMessages`. `originOf` says where an error was thrown. */
+  constructor(
+    private readonly hasMessages: boolean,
+    private readonly originOf?: (error: unknown) => string | undefined,
+  ) {}
 
   /** Without `failure` it is a success. */
   add(nowMs: number, durationMs: number, failure?: Failure): void {
@@ -54,6 +58,7 @@ export class ResultWindow {
     }
     if (this.streak++ === 0) this.streakAtMs = nowMs;
     this.failedAtMs = nowMs;
+    this.failedTotal += 1;
     bucket.failed += 1;
     bucket.kinds ??= new Map();
     const key = `${failure.code} ${errorClassOf(failure.error)}`;
@@ -85,9 +90,11 @@ export class ResultWindow {
 
   /** Coordinators refuse a whole heartbeat for one text that is too long. */
   private describe({ code, error, topic }: Failure): Described {
+    const at = this.originOf?.(error);
     return {
       code: /^[\w.-]{1,64}$/.test(code) ? code : 'Error',
       ...(error !== undefined && { error: this.hasMessages ? redactedError(error) : errorClassOf(error) }),
+      ...(at && { at }),
       ...(topic !== undefined && { topic: topic.slice(0, 256) }),
     };
   }
