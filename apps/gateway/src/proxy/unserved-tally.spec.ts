@@ -16,3 +16,10 @@ test('refusals are reported for a service that has left or has a route, and not 
   expect(tally.reports(7000)).toMatchObject([{ to: 'muster://routed' }]);
   expect(tally.reports(200_000)).toEqual([]);
 });
+
+test('a burst that has left the window counts only in the streak', () => {
+  const tally = new UnservedTally();
+  for (let count = 0; count < 1000; count++) tally.refused('routed', true, count);
+  for (const nowMs of [58_000, 59_000, 59_500]) tally.refused('routed', true, nowMs);
+  expect(tally.reports(60_000)).toMatchObject([{ n: 3, failures: { failed: 3, streak: 1003 } }]);
+});

@@ -3,11 +3,14 @@ import { type CallReport, isLive, type MemberStatusView, TRAFFIC_WINDOW_MS } fro
 
 interface Streak {
   readonly firstAtMs: number;
-  readonly lastAtMs: number;
-  readonly count: number;
+  lastAtMs: number;
+  count: number;
+  /** The latest seconds with refusals, oldest first. */
+  readonly recent: { readonly second: number; count: number }[];
 }
 
 const KEPT_MS = 120_000;
+const WINDOW_SECONDS = TRAFFIC_WINDOW_MS / 1000;
 
 export class UnservedTally {
   private readonly streaks = new Map<string, Streak>();
@@ -24,21 +27,23 @@ export class UnservedTally {
   refused(service: string, isRouted: boolean, nowMs: number): void {
     const [isServed, before] = [this.isServed(service), this.streaks.get(service)];
     if (isServed === true || (isServed === undefined && !isRouted && before === undefined)) return;
-    this.streaks.set(service, {
-      firstAtMs: before?.firstAtMs ?? nowMs,
-      lastAtMs: nowMs,
-      count: (before?.count ?? 0) + 1,
-    });
+    const streak: Streak = before ?? { firstAtMs: nowMs, lastAtMs: nowMs, count: 0, recent: [] };
+    this.streaks.set(service, streak);
+    streak.lastAtMs = nowMs;
+    streak.count += 1;
+    const [second, newest] = [Math.floor(nowMs / 1000), streak.recent.at(-1)];
+    if (newest?.second === second) newest.count += 1;
+    else if (streak.recent.push({ second, count: 1 }) > WINDOW_SECONDS) streak.recent.shift();
   }
 
   reports(nowMs: number): CallReport[] {
     for (const [service, { lastAtMs }] of this.streaks)
       if (this.isServed(service) === true || nowMs - lastAtMs > KEPT_MS) this.streaks.delete(service);
-    return Array.from(this.streaks, ([service, { firstAtMs, lastAtMs, count }]) => {
+    return Array.from(this.streaks, ([service, { firstAtMs, lastAtMs, count, recent }]) => {
       const [streakMs, lastMs] = [Math.round(nowMs - firstAtMs), Math.round(nowMs - lastAtMs)];
-      // The window gets its share of the streak.
-      const n =
-        lastMs > TRAFFIC_WINDOW_MS ? 0 : Math.ceil((count * TRAFFIC_WINDOW_MS) / Math.max(TRAFFIC_WINDOW_MS, streakMs));
+      const n = recent
+        .filter(({ second }) => second > Math.floor(nowMs / 1000) - WINDOW_SECONDS)
+        .reduce((sum, one) => sum + one.count, 0);
       return {
         to: `muster://${service}`,
         n,
