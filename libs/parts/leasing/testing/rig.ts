@@ -5,6 +5,7 @@ import { TestTimers } from '@muster/testing';
 import { LeaseClient, LeaseKeeper, LeaseState, LeaseWaits } from '../src/index.js';
 
 export class Rig {
+  errorMessages = true;
   readonly timers = new TestTimers();
   readonly requests: LeaseRequest[] = [];
   readonly commands: LeasesCommand[] = [];
@@ -51,6 +52,7 @@ export class Rig {
       impairment: () => this.impairments.get(nodeId) ?? null,
       holder: () => ({ service: 'billing', nodeId, incarnation: 1 }),
       timers: this.timers,
+      errorMessages: this.errorMessages,
       newId: () => `id-${++this.count}`,
       random: () => 0.5,
       logger: { info: () => undefined, warn: note, error: note },

@@ -343,6 +343,7 @@ export class Agent {
       ...onTimers(this.timers),
       holder: () => ({ service: this.latest.service, nodeId: this.nodeId, incarnation: this.currentIncarnation }),
       impairment: () => this.impairment(),
+      errorMessages: this.options.errorMessages,
       coordinators: () => this.coordinators.urls,
       token: () => this.source.known().token,
       tls: new ClientTls(this.options.tls),

@@ -20,7 +20,7 @@ import { LoopDelay } from './vitals/loop-delay.js';
 import { Operations } from './vitals/operations.js';
 
 export class MainFactsSource {
-  readonly checks = new Checks();
+  readonly checks: Checks;
   readonly operations = new Operations();
   readonly instrumentation: Instrumentation;
   /** Members that the host of this agent cannot connect to. */
@@ -35,6 +35,7 @@ export class MainFactsSource {
     private readonly logger: Logger,
     onTick?: (dueMs: number) => void,
   ) {
+    this.checks = new Checks(options.errorMessages !== false);
     this.delay = new LoopDelay(onTick);
     this.instrumentation = new Instrumentation(options, this.operations);
   }

@@ -31,6 +31,8 @@ export interface HolderOptions {
   /** 0 ≤ x < 1. */
   readonly random: () => number;
   readonly logger: Pick<Logger, 'info' | 'warn' | 'error'>;
+  /** With false, coordinators learn only the class of a job's error. */
+  readonly errorMessages?: boolean | undefined;
 }
 
 export interface Answered {

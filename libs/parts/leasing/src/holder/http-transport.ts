@@ -14,7 +14,7 @@ import type { HolderOptions, LeaseTransport } from './channel.js';
 import { LeaseError } from './lease.js';
 import { LeaseClient } from './lease-client.js';
 
-export interface HttpLeaseOptions extends Pick<HolderOptions, 'holder' | 'impairment' | 'logger'> {
+export interface HttpLeaseOptions extends Pick<HolderOptions, 'holder' | 'impairment' | 'logger' | 'errorMessages'> {
   /** Base URLs. */
   readonly coordinators: () => readonly string[];
   readonly token: () => string | undefined;
@@ -39,13 +39,14 @@ const FINAL_STATUSES: readonly number[] = [400, 401, 403, 409, 413];
 class NoMajority extends Error {}
 
 export function leaseClientOverHttp(options: HttpLeaseOptions): LeaseClient {
-  const { holder, impairment, logger } = options;
+  const { holder, impairment, logger, errorMessages } = options;
   const transport = new HttpTransport(options);
   return new LeaseClient({
     transport,
     holder,
     impairment,
     logger,
+    errorMessages,
     timers: timersIn(options),
     newId: randomUUID,
     random: Math.random,

@@ -168,6 +168,13 @@ describe('a job whose runs keep failing', () => {
     expect([holders, rig.jobs]).toMatchObject([['a', 'b'], [{ failure: { count: 1 } }]]);
   });
 
+  test('reports only the class of its error with errorMessages: false', async () => {
+    rig.errorMessages = false;
+    await lead('a', diskFull);
+    await rig.pass(20_000);
+    expect(rig.jobs).toMatchObject([{ failure: { error: 'Error' } }]);
+  });
+
   test('may be a function of lead that keeps throwing, until it has run for a minute', async () => {
     await lead('a', () => rig.nowMs < 12_000 && diskFull());
     await rig.pass(20_000);

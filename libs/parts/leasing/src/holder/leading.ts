@@ -1,5 +1,5 @@
 /** Runs a function for as long as this instance holds a lease. The lease is released only after it and all runs have ended. */
-import { messageOf } from '@muster/base';
+import { errorClassOf, messageOf } from '@muster/base';
 import { type CandidateStatus, JOB_ERROR_LENGTH_MAX } from '@muster/contracts';
 import { givingWayText, quoted, RunHistory } from '@muster/leases';
 import type { Candidate } from './candidate.js';
@@ -67,7 +67,7 @@ export class Leading implements Leadership {
       return result;
     } catch (error) {
       this.lastRunError = error;
-      if (!isInterrupted(error, lease)) this.history.failed(textOf(error));
+      if (!isInterrupted(error, lease)) this.failed(error);
       throw error;
     } finally {
       this.underway.delete(ended.promise);
@@ -156,7 +156,7 @@ export class Leading implements Leadership {
       return true;
     } catch (error) {
       if (isInterrupted(error, lease)) return true;
-      if (!this.usesRun || error !== this.lastRunError) this.history.failed(textOf(error));
+      if (!this.usesRun || error !== this.lastRunError) this.failed(error);
       logger.error({ err: error, token }, `the function that leads ${quoted(this.name)} threw: the lease is released`);
       return false;
     } finally {
@@ -178,6 +178,11 @@ export class Leading implements Leadership {
       await this.channel.options.timers.sleep(this.marginMs, this.stopping.signal);
   }
 
+  private failed(error: unknown): void {
+    const text = this.channel.options.errorMessages === false ? errorClassOf(error) : messageOf(error);
+    this.history.failed(text.slice(0, JOB_ERROR_LENGTH_MAX).toWellFormed());
+  }
+
   private steady({ stopping }: Lease): void {
     if (this.usesRun || stopping.aborted) return;
     this.history.succeeded();
@@ -188,8 +193,6 @@ export class Leading implements Leadership {
 async function aborted(signal: AbortSignal): Promise<void> {
   if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
 }
-
-const textOf = (error: unknown): string => messageOf(error).slice(0, JOB_ERROR_LENGTH_MAX).toWellFormed();
 
 /** Throwing is the usual way in which an aborted function ends. */
 const isInterrupted = (error: unknown, { signal, stopping }: Lease): boolean =>

@@ -1,5 +1,6 @@
 /** Reads whatever a check returns or throws, the results of `@nestjs/terminus` included. */
 import { inspect } from 'node:util';
+import { errorClassOf } from '@muster/base';
 
 export interface Outcome {
   readonly ok: boolean;
@@ -13,35 +14,39 @@ const DETAIL_LENGTH_MAX = 256;
 const INDICATOR_STATES: ReadonlySet<unknown> = new Set(['up', 'degraded', 'down']);
 
 /** A check may return anything, and an invalid result would make coordinators reject the whole beat. */
-export function outcomeOf(value: unknown): Outcome {
+export function outcomeOf(value: unknown, hasMessages = true): Outcome {
   if (typeof value === 'boolean') return { ok: value };
   const { ok, detail, details } = Object(value) as Fields;
   if (typeof ok === 'boolean') return detail === undefined || detail === null ? { ok } : described(ok, detail);
   return (
-    ofIndicators(value) ??
-    ofIndicators(details) ??
-    described(false, `the check returned ${inspect(value)}: it must return true, false or { ok, detail }`)
+    ofIndicators(value, hasMessages) ??
+    ofIndicators(details, hasMessages) ??
+    described(
+      false,
+      `the check returned ${hasMessages ? inspect(value) : `a value of type ${typeof value}`}: it must return true, false or { ok, detail }`,
+    )
   );
 }
 
 /** Older indicators throw their result as `causes`; `HealthCheckService` throws an exception with a `response`. */
-export function outcomeOfError(error: unknown): Outcome {
+export function outcomeOfError(error: unknown, hasMessages = true): Outcome {
   const { causes, response, message, code } = Object(error) as Fields;
-  const found = ofIndicators(causes) ?? ofIndicators((Object(response) as Fields)['details']);
+  const found = ofIndicators(causes, hasMessages) ?? ofIndicators((Object(response) as Fields)['details'], hasMessages);
   if (found?.ok === false) return found;
+  if (!hasMessages) return described(false, code || errorClassOf(error));
   // A refused connection to a name with several addresses has a code and an empty message.
   return described(false, message || code || error);
 }
 
 /** Null unless the value has the form `{ database: { status: 'down', message } }`. */
-function ofIndicators(value: unknown): Outcome | null {
+function ofIndicators(value: unknown, hasMessages: boolean): Outcome | null {
   if (typeof value !== 'object' || value === null) return null;
   const all = Object.entries(value).map(([name, state]) => ({ name, state: Object(state) as Fields }));
   if (all.length === 0 || !all.every(({ state }) => INDICATOR_STATES.has(state['status']))) return null;
   const down = all.filter(({ state }) => state['status'] === 'down');
   if (down.length === 0) return { ok: true };
   const sentences = down.map(({ name, state }) => {
-    const reason = state['message'] || state['error'] || state['code'];
+    const reason = (hasMessages && (state['message'] || state['error'])) || state['code'];
     return reason ? `${name} is down: ${textOf(reason)}` : `${name} is down`;
   });
   return described(false, sentences.join('; '));

@@ -20,6 +20,16 @@ test('a check answers with a boolean, an outcome, or by throwing', async () => {
   ]);
 });
 
+test('without messages, a check reports the code or class of its error, and its own detail', async () => {
+  const checks = new Checks(false);
+  checks.register('thrown', () => Promise.reject(new RangeError('Ada')), 1000);
+  checks.register('coded', () => Promise.reject(Object.assign(new Error('Ada'), { code: 'EPIPE' })), 1000);
+  checks.register('indicator', () => ({ db: { status: 'down', message: 'Ada' } }), 1000);
+  checks.register('explained', () => ({ ok: false, detail: 'disk full' }), 1000);
+  const details = (await resultsOf(checks, 4)).map(({ detail }) => detail);
+  expect(details).toEqual(['RangeError', 'EPIPE', 'db is down', 'disk full']);
+});
+
 test('a check that hangs is reported as failed and is not started again while it hangs', async () => {
   const checks = new Checks();
   let started = 0;

@@ -60,6 +60,9 @@ export class Checks {
   private readonly checks = new Map<string, Check>();
   private isClosed = false;
 
+  /** `hasMessages`: the option `errorMessages`. */
+  constructor(private readonly hasMessages = true) {}
+
   /** Returns a function that takes the check away again. `beatMs` is the default time limit. */
   register(name: string, run: Check['run'], beatMs: number, options: CheckOptions = {}): () => void {
     const intervalMs = options.intervalMs ?? (options.critical ? CRITICAL_INTERVAL_MS : null);
@@ -134,9 +137,9 @@ export class Checks {
     const limit = setTimeout(timeOut, Math.min(check.timeLimitMs, TIMER_MS_MAX)).unref();
     let outcome: Outcome;
     try {
-      outcome = outcomeOf(await check.run());
+      outcome = outcomeOf(await check.run(), this.hasMessages);
     } catch (error) {
-      outcome = outcomeOfError(error);
+      outcome = outcomeOfError(error, this.hasMessages);
     }
     clearTimeout(limit);
     check.runsOpen -= 1;
