@@ -152,3 +152,27 @@ if (hasServers)
     const beat = await program.beat((one) => one.vitals.checks.length === 2 && callTo(one, 'kafka')?.failures);
     expect(callTo(beat, 'kafka')?.failures?.topic).toMatch(/^calls-/);
   });
+
+if (hasServers && process.env['CONFLUENT_KAFKA'])
+  test("Confluent's consumers are found with their group, in both styles of configuration", async () => {
+    const program = await run(`${TOOLS} import { Agent } from '@muster/agent'; import { Kafka } from 'kafkajs'; ${TOPIC}
+    const confluent = new (require(env.CONFLUENT_KAFKA).KafkaJS.Kafka)({ kafkaJS: { brokers } });
+    const early = confluent.consumer({ kafkaJS: { groupId: topic + '-early' } });
+    await new Agent(options).start();
+    for (const consumer of [early, confluent.consumer({ 'group.id': topic + '-late' })]) {
+      await consumer.connect(); await consumer.subscribe({ topic }); await consumer.run({ eachMessage: async () => {} });
+    }`);
+    const beat = await program.beat((one) => one.vitals.checks.length === 2);
+    expect(beat.vitals.checks.map(({ name }) => name.split('-').at(-1)).sort()).toEqual(['early', 'late']);
+  });
+
+test('a GraphQL error at POST / is a failure of that route', async () => {
+  const program = await run(`${TOOLS} ${STARTED}
+    const errors = [{ message: 'no database', path: ['me'], extensions: { code: 'INTERNAL_SERVER_ERROR' } }];
+    const url = await serve(require('express')().use((_, response) => response.json({ errors, data: null })));
+    repeat(() => fetch(url + '/?op=Me', { method: 'POST', body: '{"query":"{ me }"}' }).then((answer) => answer.text()));`);
+  const beat = await program.beat((one) => one.results?.routes);
+  expect(beat.results?.routes).toMatchObject([
+    { route: 'POST /', failures: { code: 'graphql', error: 'GraphQLError: no database' } },
+  ]);
+});

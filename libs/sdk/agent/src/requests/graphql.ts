@@ -1,6 +1,6 @@
 /** GraphQL answers a failure with status 200, errors and no data. The body is read in this process, and not kept. */
 import type { ServerResponse } from 'node:http';
-import { jsonIn } from '@muster/base';
+import { jsonIn, pathOf } from '@muster/base';
 import { before, fieldsOf } from '../hooks/guards.js';
 import type { Failure } from '../vitals/result-window.js';
 
@@ -11,7 +11,7 @@ const SERVER_FAULT = /INTERNAL|UNAVAILABLE|TIMEOUT|DOWNSTREAM|SUBREQUEST/;
 
 /** Apollo's own server answers at the root. */
 export const mayBeGraphql = (method: string | undefined, url: string): boolean =>
-  (url === '/' && method === 'POST') || GRAPHQL_PATH.test(url);
+  (method === 'POST' && pathOf(url) === '/') || GRAPHQL_PATH.test(url);
 
 /** Calls `take` if the answer is such a failure. Servers write a short answer in one piece. */
 export function observeGraphql(response: ServerResponse, take: (failure: Failure) => void): void {
