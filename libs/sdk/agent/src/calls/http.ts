@@ -3,9 +3,10 @@ import { errorMonitor } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { isOwn, SERVICE_CALLS, type ServiceCall } from '@muster/net';
 import { before, onChannel, safely, type Undo } from '../hooks/guards.js';
+import { memoized } from '../hooks/memoized.js';
 import { isMeantToWait } from '../requests/request-kinds.js';
 import { type CallTable, TELEMETRY } from './call-table.js';
-import type { Call } from './call.js';
+import type { Call, CallRule } from './call.js';
 
 interface UndiciMessage {
   readonly request: Readonly<{ origin: string | URL; path: string; method: string; upgrade: string | null }>;
@@ -14,25 +15,29 @@ interface UndiciMessage {
 }
 
 const OTLP_PATH = /^\/v1\/(?:traces|metrics|logs)$/;
+const LONG_POLL: CallRule = { kind: 'long-poll' };
 const PORT = /:\d+$/;
 /** A property is much cheaper for the garbage collector than an entry of a `WeakMap`. */
 const CALL = Symbol('muster.call');
 const slotOf = (request: object): { [CALL]?: Call } => request;
 
+const endpointOf = memoized((origin) => {
+  const isSecure = origin.startsWith('https');
+  const host = origin.slice(origin.indexOf('//') + 2, origin.endsWith('/') ? -1 : undefined);
+  return { scheme: isSecure ? 'https' : 'http', address: PORT.test(host) ? host : `${host}:${isSecure ? 443 : 80}` };
+});
+
 export function observeHttp(table: CallTable): Undo[] {
-  const begin = (isSecure: boolean, host: string, path: string): Call => {
-    const address = PORT.test(host) ? host : `${host}:${isSecure ? 443 : 80}`;
-    return table.begin(
-      OTLP_PATH.test(path) ? TELEMETRY : isSecure ? 'https' : 'http',
-      address,
-      isMeantToWait(path, {}) ? { kind: 'long-poll' } : undefined,
-    );
+  const begin = (origin: string, path: string): Call => {
+    const { scheme, address } = endpointOf(origin);
+    const rule = isMeantToWait(path, {}) ? LONG_POLL : undefined;
+    return table.begin(OTLP_PATH.test(path) ? TELEMETRY : scheme, address, rule);
   };
   return [
     onChannel('http.client.request.start', ({ request }: { request: ClientRequest & { socketPath?: string } }) => {
       if (isOwn(request) || request.socketPath !== undefined || CALL in request) return;
       const host = String(request.getHeader('host') ?? request.host);
-      const call = (slotOf(request)[CALL] = begin(request.protocol === 'https:', host, request.path));
+      const call = (slotOf(request)[CALL] = begin(`${request.protocol}//${host}`, request.path));
       // A listener for `error` or `response` would change what Node does with these.
       request.on(errorMonitor, onError).on('close', onClose);
       // Node reports a request that its caller ends as a reset connection.
@@ -44,8 +49,7 @@ export function observeHttp(table: CallTable): Undo[] {
     onChannel('undici:request:create', ({ request }: UndiciMessage) => {
       if (request.upgrade || request.method === 'CONNECT') return;
       const origin = typeof request.origin === 'string' ? request.origin : request.origin.origin;
-      const host = origin.slice(origin.indexOf('//') + 2, origin.endsWith('/') ? -1 : undefined);
-      slotOf(request)[CALL] = begin(origin.startsWith('https'), host, request.path);
+      slotOf(request)[CALL] = begin(origin, request.path);
     }),
     onChannel('undici:request:headers', ({ request, response: { statusCode } }: UndiciMessage) => {
       if (statusCode >= 200) slotOf(request)[CALL]?.answered(statusCode);

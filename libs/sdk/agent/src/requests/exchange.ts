@@ -2,6 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { before, fieldsOf, onChannel, type Undo } from '../hooks/guards.js';
 import { prototypeOf, whenLoaded } from '../hooks/libraries.js';
+import { memoized } from '../hooks/memoized.js';
 import type { Failure } from '../vitals/result-window.js';
 import { guessedPattern } from './request-kinds.js';
 
@@ -36,8 +37,14 @@ export function noteError(request: unknown, error: unknown): void {
   if (exchange !== undefined) exchange.error ??= error;
 }
 
-export const routeOf = ({ request, url, pattern }: Exchange): string =>
-  `${request.method} ${pattern ?? expressPattern(request) ?? guessedPattern(url)}`;
+const namesOf = memoized((pattern) => ({ get: `GET ${pattern}`, post: `POST ${pattern}` }));
+
+export function routeOf({ request, url, pattern }: Exchange): string {
+  const { method } = request;
+  if (pattern !== undefined && method === 'GET') return namesOf(pattern).get;
+  if (pattern !== undefined && method === 'POST') return namesOf(pattern).post;
+  return `${method} ${pattern ?? expressPattern(request) ?? guessedPattern(url)}`;
+}
 
 /** `baseUrl` is a part of the real path, with its values. */
 function expressPattern(request: unknown): string | undefined {

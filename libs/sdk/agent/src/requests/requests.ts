@@ -22,6 +22,7 @@ export class Requests {
   /** In any order. An array costs less for each request than a `Set`. */
   private readonly uncounted: Exchange[] = [];
   private servers: WeakSet<RequestSource> | null = null;
+  private stopCountingAll: Undo = () => undefined;
 
   constructor(
     private readonly operations: Operations,
@@ -33,12 +34,16 @@ export class Requests {
 
   /** Counts every HTTP/1 server of the process, until the application names its servers. */
   countAll(): Undo {
-    return onChannel('http.server.request.start', ({ request, response }: Pick<Exchange, 'request' | 'response'>) => {
-      if (this.servers === null) this.begin(request, response);
-    });
+    if (this.servers === null)
+      this.stopCountingAll = onChannel(
+        'http.server.request.start',
+        ({ request, response }: Pick<Exchange, 'request' | 'response'>) => this.begin(request, response),
+      );
+    return this.stopCountingAll;
   }
 
   count(server: RequestSource): void {
+    this.stopCountingAll();
     this.servers ??= new WeakSet();
     if (this.servers.has(server)) return;
     this.servers.add(server);
