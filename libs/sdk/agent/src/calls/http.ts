@@ -31,7 +31,7 @@ export function observeHttp(table: CallTable): Undo[] {
   const begin = (origin: string, path: string): Call => {
     const { scheme, address } = endpointOf(origin);
     const rule = isMeantToWait(path, {}) ? LONG_POLL : undefined;
-    return table.begin(OTLP_PATH.test(path) ? TELEMETRY : scheme, address, rule);
+    return table.begin(path.startsWith('/v1/') && OTLP_PATH.test(path) ? TELEMETRY : scheme, address, rule);
   };
   return [
     onChannel('http.client.request.start', ({ request }: { request: ClientRequest & { socketPath?: string } }) => {

@@ -47,7 +47,7 @@ export const observePostgres = (): void =>
   whenLoaded('pg/lib/index.js', (pg) => {
     const client = prototypeOf(pg, 'Client');
     follow(client, 'connect', (self: Client) => CallTable.current?.begin('postgres', addressOfClient(self), CONNECT));
-    follow(client, 'query', (self: Client, [config]) =>
+    follow(client, 'query', (self: Client, { 0: config }) =>
       // A cursor or stream lasts as long as its reader likes.
       typeof config === 'object' && 'submit' in fieldsOf(config)
         ? undefined

@@ -7,7 +7,10 @@ export type Fields = Readonly<Partial<Record<string, unknown>>>;
 
 export const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
 
-/** Undefined if `run` throws. That loses one observation, which is better than failing the application's call. */
+/**
+ * Undefined if `run` throws. That loses one observation, which is better than failing the application's call.
+ * Code that runs for each request has its own `try`, which saves the closure.
+ */
 export function safely<T>(run: () => T): T | undefined {
   try {
     return run();
@@ -18,7 +21,13 @@ export function safely<T>(run: () => T): T | undefined {
 
 /** Node would raise an error of a subscriber as an uncaught exception. */
 export function onChannel(name: string, take: (message: never) => void): Undo {
-  const subscriber = (message: unknown): void => safely(() => take(message as never));
+  const subscriber = (message: unknown): void => {
+    try {
+      take(message as never);
+    } catch {
+      // See `safely`.
+    }
+  };
   subscribe(name, subscriber);
   return () => void unsubscribe(name, subscriber);
 }
@@ -42,7 +51,11 @@ export const before = (owner: unknown, name: string, take: (self: never, args: u
     name,
     (original) =>
       function (...args) {
-        safely(() => take(this as never, args));
+        try {
+          take(this as never, args);
+        } catch {
+          // See `safely`.
+        }
         return original.apply(this, args);
       },
   );
@@ -82,7 +95,12 @@ export const follow = (
     name,
     (original) =>
       function (...args) {
-        const outcome = safely(() => begin(this as never, args));
+        let outcome: Outcome | undefined;
+        try {
+          outcome = begin(this as never, args);
+        } catch {
+          // See `safely`.
+        }
         if (outcome === undefined) return original.apply(this, args);
         const at = args.findLastIndex((one) => typeof one === 'function');
         if (at >= 0) args[at] = followedCallback(args[at] as Method, outcome);
@@ -99,7 +117,12 @@ export const follow = (
 
 const followedCallback = (callback: Method, outcome: Outcome): Method =>
   function (...args) {
-    safely(() => (args[0] ? outcome.failed(args[0]) : outcome.succeeded(args[1])));
+    try {
+      if (args[0]) outcome.failed(args[0]);
+      else outcome.succeeded(args[1]);
+    } catch {
+      // See `safely`.
+    }
     return callback.apply(this, args);
   };
 

@@ -6,18 +6,21 @@ import { memoized } from '../hooks/memoized.js';
 import type { Failure } from '../vitals/result-window.js';
 import { guessedPattern } from './request-kinds.js';
 
-export interface Exchange {
-  readonly request: IncomingMessage;
-  readonly response: ServerResponse;
-  /** As it came: routers rewrite it. */
-  readonly url: string;
-  readonly startedMs: number;
-  /** Its place among the requests that are not counted yet; -1 once it is. */
-  place: number;
+export class Exchange {
   pattern: string | undefined;
   error: unknown;
   /** A failure that the status does not show. */
   failure: Failure | undefined;
+
+  constructor(
+    readonly request: IncomingMessage,
+    readonly response: ServerResponse,
+    /** As it came: routers rewrite it. */
+    readonly url: string,
+    readonly startedMs: number,
+    /** Its place among the requests that are not counted yet; -1 once it is. */
+    public place: number,
+  ) {}
 }
 
 interface FastifyMessage {

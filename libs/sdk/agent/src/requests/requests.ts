@@ -2,10 +2,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { errorClassOf } from '@muster/base';
 import { ROUTE_LENGTH_MAX, type RouteReport, WAITING_ROUTES_MAX } from '@muster/contracts';
-import { onChannel, safely, type Undo } from '../hooks/guards.js';
+import { onChannel, type Undo } from '../hooks/guards.js';
 import type { Operations } from '../vitals/operations.js';
 import type { Failure } from '../vitals/result-window.js';
-import { EXCHANGE, type Exchange, routeOf, slotOf } from './exchange.js';
+import { EXCHANGE, Exchange, routeOf, slotOf } from './exchange.js';
 import { mayBeGraphql, observeGraphql } from './graphql.js';
 import { isMeantToWait, isProbe } from './request-kinds.js';
 import { RouteTable } from './route-table.js';
@@ -48,7 +48,13 @@ export class Requests {
     if (this.servers.has(server)) return;
     this.servers.add(server);
     // Comes first, because routers rewrite the URL.
-    server.prependListener('request', (request, response) => safely(() => this.begin(request, response)));
+    server.prependListener('request', (request, response) => {
+      try {
+        this.begin(request, response);
+      } catch {
+        // See `safely`.
+      }
+    });
   }
 
   countMessage(ok: boolean, handler?: string, error?: unknown): void {
@@ -86,18 +92,15 @@ export class Requests {
   private begin(request: IncomingMessage, response: ServerResponse): void {
     if (isProbe(request)) return;
     const { url = '' } = request;
-    const exchange: Exchange = {
-      request,
-      response,
-      url,
-      startedMs: this.nowMs(),
-      place: this.uncounted.length,
-      pattern: undefined,
-      error: undefined,
-      failure: undefined,
-    };
+    const exchange = new Exchange(request, response, url, this.nowMs(), this.uncounted.length);
     this.uncounted.push((slotOf(request)[EXCHANGE] = exchange));
-    response.on('close', () => safely(() => this.end(exchange)));
+    response.on('close', () => {
+      try {
+        this.end(exchange);
+      } catch {
+        // See `safely`.
+      }
+    });
     if (mayBeGraphql(request.method, url)) observeGraphql(response, (failure) => (exchange.failure = failure));
   }
 
