@@ -163,7 +163,7 @@ if (hasServers && process.env['CONFLUENT_KAFKA'])
       await consumer.connect(); await consumer.subscribe({ topic }); await consumer.run({ eachMessage: async () => {} });
     }`);
     const beat = await program.beat((one) => one.vitals.checks.length === 2);
-    expect(beat.vitals.checks.map(({ name }) => name.split('-').at(-1)).sort()).toEqual(['early', 'late']);
+    expect(beat.vitals.checks.map(({ name }) => name.replace(/.*-/, '')).sort()).toEqual(['early', 'late']);
   });
 
 test('a GraphQL error at POST / is a failure of that route', async () => {
