@@ -94,6 +94,7 @@ export class Notifier {
       nowUnixMs: clock.nowUnixMs(),
       waitMs: settings.waitMs,
       repeatMs,
+      isRouting: needsResend,
     });
     const { atMs = -Infinity, omittedCount: omittedBefore = 0 } = this.lastSent.get(tracker) ?? {};
     const agoMs = clock.nowMs() - atMs;

@@ -5,7 +5,7 @@
 import { LogThrottle, type Timers, withinMs } from '@muster/base';
 import type { ClusterProblems, Logger, TrialResult } from '@muster/contracts';
 import { isServing } from '@muster/explain';
-import { type Finding, find, listed, MAJORITY_KEY, muteOf, openKeys, type Sender } from '@muster/problems';
+import { type Finding, find, listed, MAJORITY_KEY, muteOf, NO_MEMORY, openKeys, type Sender } from '@muster/problems';
 import type { Registry } from 'prom-client';
 import { AliveCalls } from './alive-calls.js';
 import { Notifier } from './notifier.js';
@@ -39,6 +39,7 @@ export class ProblemWatch {
   private readonly alive: readonly AliveCalls[];
   private readonly startedUnixMs: number;
   private leadsSinceUnixMs: number;
+  private memory = NO_MEMORY;
   private timer: { cancel(): void } | null = null;
   private readonly errors = new LogThrottle();
 
@@ -69,6 +70,7 @@ export class ProblemWatch {
     this.alive = url === undefined ? [] : [new AliveCalls({ url, everyMs, clock, logger, count: counter('alive') })];
     cluster.onMandate(() => {
       this.leadsSinceUnixMs = clock.nowUnixMs();
+      this.memory = NO_MEMORY;
       this.agreed.leave();
     });
   }
@@ -121,7 +123,9 @@ export class ProblemWatch {
     if (this.leads) {
       for (const calls of this.alive) calls.tick();
       const facts = factsOf(this.options, { sinceUnixMs: this.leadsSinceUnixMs, nowUnixMs });
-      await this.agreed.take(find(facts, openKeys(this.agreed.state)), nowUnixMs);
+      const findings = find(facts, this.agreed.state.open, this.memory);
+      this.memory = findings.memory;
+      await this.agreed.take(findings, nowUnixMs);
     }
     if (this.timer === null) return;
     for (const notifier of this.notifiers) notifier.tick(this.leads ? [this.alone, this.agreed] : [this.alone]);

@@ -17,6 +17,7 @@ export { isConsumerCheck, spellSymptom, type Symptom, WELL_FROM, worstTerm, wors
 export { brakeSentences, brakeTitle, type ListedMember, together, type IncidentRow, incidentRows } from './many.js';
 export { brakeHappened, happened, happenedTogether } from './event.js';
 export {
+  ASK_SUPERVISOR,
   doubtSentence,
   isVerdictAgreed,
   type Reader,

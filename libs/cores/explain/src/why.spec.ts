@@ -194,7 +194,14 @@ const forget = 'To drop it from the list now: muster forget a-1.';
 const todo: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
   ['healthy', why(), []],
   ['drained', why({ marks: ['draining'] }), ['To send it requests again: muster uncordon a-1.']],
-  ['ended', why({ status: 'DOWN', reason: gone }), ['Start it again. The end of its log says why it stopped.', forget]],
+  [
+    'ended',
+    why({ status: 'DOWN', reason: gone }),
+    [
+      'Ask whatever runs it why it ended: kubectl describe pod, docker inspect or journalctl. Start it if nothing restarts it.',
+      forget,
+    ],
+  ],
   [
     'drained, then evicted',
     why({ status: 'DOWN', reason: 'evicted by ada', marks: ['draining'] }),
@@ -232,7 +239,11 @@ const todo: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
     why({ doubled: { older: twins, newer: twins, seenUnixMs: NOW, isLive: true, detail: '' } }),
     ['Two processes use this node id: give each its own node.id.'],
   ],
-  ['damped', why({ marks: ['damped'] }), ['Its log says what makes it fail again and again.']],
+  [
+    'damped',
+    why({ marks: ['damped'] }),
+    ['Ask whatever runs it why it ended: kubectl describe pod, docker inspect or journalctl.'],
+  ],
 ];
 test.each(todo)('%s: what to do', (_, of, lines) => expect(whatToDo(of, reader)).toEqual(lines));
 

@@ -249,7 +249,7 @@ export function remedies(why: Advised): string[] {
   const cause = causeOf(reason);
   const isStill = now?.class === 'stalled' || now?.class === 'hung' || cause.kind === 'frozen';
   if (status === 'DEGRADED' || (why.failing !== undefined && status !== 'SUSPECT')) return degradedRemedies(why, cause);
-  if (status !== 'SUSPECT' && status !== 'DOWN') return marks.includes('damped') ? [FAILS_OFTEN] : [];
+  if (status !== 'SUSPECT' && status !== 'DOWN') return marks.includes('damped') ? [ASK_SUPERVISOR] : [];
   if (brake !== '')
     return ['Many members fell silent together: look for what they share, such as a network, a host or power.'];
   if (isStill)
@@ -258,12 +258,12 @@ export function remedies(why: Advised): string[] {
     ];
   if (cause.kind === 'ended' && lastWordsIn(reason) !== '')
     return ['Fix that cause, and start it if nothing restarts it.'];
-  if (cause.kind === 'ended') return ['Start it again. The end of its log says why it stopped.'];
+  if (cause.kind === 'ended') return [`${ASK_SUPERVISOR} Start it if nothing restarts it.`];
   if (cause.kind === 'ordered') return ['Restart it when it should join again.'];
   return ['Check whether its host runs, and the network to it.'];
 }
 
-const FAILS_OFTEN = 'Its log says what makes it fail again and again.';
+export const ASK_SUPERVISOR = 'Ask whatever runs it why it ended: kubectl describe pod, docker inspect or journalctl.';
 
 function degradedRemedies({ now, failing }: Advised, cause: Cause): string[] {
   const by = now?.unreachedBy ?? [];
@@ -286,15 +286,15 @@ export const stuckRemedy = (reason: string): string => remedyFor(`${STUCK}: ${re
 const REMEDIES: ReadonlyArray<readonly [RegExp, string]> = [
   [/^a consumer is stuck.*; offset \d+ has failed/, 'Fix the handler or skip that record: a restart meets it again.'],
   [/^a consumer is stuck.*; its handler hangs/, 'Look for a call without a timeout in its handler, then restart it.'],
-  [/^a consumer is stuck/, 'Read the end of its log, then restart it.'],
+  [/^a consumer is stuck/, 'Look for an error of its Kafka client in its output, then restart it.'],
   [/^(it fails )?the check /, 'Look at what the failing check depends on.'],
-  [/^it (answered|failed) /, 'Its log says what fails. If the other members fail too, look at what they share.'],
+  [/^it (answered|failed) /, 'Look at what it calls. If the other members fail too, look at what they share.'],
   [/^it needs /, 'Look at what it waits for, and at how it differs from the other members.'],
   [/CPU of its host/, 'Look for what else keeps its host busy, or move it to another host.'],
   [/CPU/, 'Add members to this service, or look for what keeps the CPU busy.'],
   [/memory/, 'Raise its memory limit, or look for what fills it.'],
   [/event loop/, 'Look for long synchronous work in this service.'],
-  [/operations fail/, 'Its log says which operations fail.'],
+  [/operations fail/, 'Look at what its operations depend on.'],
 ];
 
 /** The state in a heading: `ledger-2 is suspected`. */

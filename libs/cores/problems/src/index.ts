@@ -10,7 +10,7 @@ export {
 export { GRACE_MS_DEFAULT, problemsOfView } from './state/of-view.js';
 export { listed, openKeys, review, withPresent } from './state/review.js';
 export { type Facts, type Finding, type Findings, type Outage, type Watched } from './find/facts.js';
-export { find } from './find/find.js';
+export { find, type Memory, NO_MEMORY } from './causes/find.js';
 export { MAJORITY_KEY, majorityLost } from './find/of-cluster.js';
 export { type ChatFormat, discordBody, googleChatBody, slackBody, teamsBody } from './notify/chats.js';
 export { alertsBody, omittedAlert, trialAlerts, webhookBody } from './notify/formats.js';

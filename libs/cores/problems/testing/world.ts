@@ -12,7 +12,7 @@ import {
   type ProblemNotification,
   dueNotifications,
 } from '../src/index.js';
-import { openKeys, review, type Watched, withPresent } from '../src/index.js';
+import { NO_MEMORY, review, type Watched, withPresent } from '../src/index.js';
 
 export const T0 = 1_700_000_000_000;
 export const CRASH = 'process is gone: connection refused';
@@ -47,6 +47,7 @@ export class World {
   readonly messages: { readonly atUnixMs: number; readonly notifications: readonly ProblemNotification[] }[] = [];
   readonly reports = new Reports();
   private readonly beats = new Map<string, Partial<Beat>>();
+  private memory = NO_MEMORY;
   private present: readonly Problem[] = [];
 
   /** Adds HEALTHY members, numbered on from those that the service has. Returns their names. */
@@ -80,20 +81,28 @@ export class World {
 
   /** Everything that is not in the problem state is lost. */
   elect(): void {
-    this.present = [];
+    [this.present, this.memory] = [[], NO_MEMORY];
     this.facts = { ...this.facts, sinceUnixMs: this.nowUnixMs };
   }
 
   run(seconds: number): void {
     for (let second = 0; second < seconds; second++) {
       const nowUnixMs = (this.nowUnixMs += 1000);
-      const usual = { seq: nowUnixMs, intervalMs: 1000, mainLagMs: 0, vitals: { memory: 0 } };
+      const usual = {
+        state: 'running',
+        seq: (nowUnixMs - T0) / 1000 + 7200,
+        intervalMs: 1000,
+        mainLagMs: 0,
+        vitals: { memory: 0 },
+      };
       for (const [nodeId, fields] of this.beats)
         this.reports.takeBeat({ ...this.members.get(nodeId), ...usual, ...fields } as Beat, nowUnixMs);
       const findings = find(
         { ...this.facts, reports: this.reports.view(nowUnixMs), members: [...this.members.values()], nowUnixMs },
-        openKeys(this.state),
+        withPresent(this.state, this.present).open,
+        this.memory,
       );
+      this.memory = findings.memory;
       const { edits, present } = review(this.state, findings, this.present, {
         nowUnixMs,
         closeAfterMs: 30_000,

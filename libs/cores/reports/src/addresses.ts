@@ -58,7 +58,11 @@ export function ownersAmong(members: readonly Member[]): (address: Address) => O
   const services = new Set(members.map(({ service }) => service));
   const byPlace = new Map<string, Member>();
   for (const member of members)
-    for (const url of [member.httpUrl, member.tags['rpc-url']]) {
+    for (const url of [
+      member.httpUrl,
+      member.tags['rpc-url'],
+      ...(member.checked?.checks.map((check) => check.url) ?? []),
+    ]) {
       const place = url ? addressIn(url)?.place : undefined;
       // An address may pass from a member that is gone to a new one.
       if (place !== undefined && member.incarnation >= (byPlace.get(place)?.incarnation ?? 0))

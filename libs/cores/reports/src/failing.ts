@@ -1,5 +1,5 @@
 /** Whether the failures of a target or a route are an outage, or the errors that every system has. */
-import type { CallReport } from '@muster/contracts';
+import type { CallReport, Failures } from '@muster/contracts';
 
 /** What one member reports. */
 export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'>;
@@ -10,8 +10,8 @@ const OVERDUE = { count: 5, share: 0.2, afterMs: 5000 };
 /** A streak must last, because a restart or one broken connection fails several calls at once. */
 const STREAK = { count: 5, lastingMs: 4000 };
 const QUIET_STREAK = { count: 3, lastingMs: 20_000 };
-/** The latest failure must be this recent. */
-const RECENT_MS = { from: 10_000, until: 120_000 };
+/** The latest failure must be this recent. That nobody tries any more is no recovery, so the second is long. */
+const RECENT_MS = { from: 10_000, until: 600_000 };
 
 export interface Judging {
   readonly isOpen: boolean;
@@ -21,6 +21,12 @@ export interface Judging {
 
 export const sumOf = <T>(all: readonly T[], of: (one: T) => number | undefined): number =>
   all.reduce((total, one) => total + (of(one) ?? 0), 0);
+/** The largest group; of equal ones, the first. */
+export const commonest = <T>(all: readonly T[], keyOf: (one: T) => string): T[] =>
+  [...Map.groupBy(all, keyOf).values()].reduce((best, one) => (one.length > best.length ? one : best), []);
+/** Those of the window, or of a streak that began before it. */
+export const failureCountOf = (failures: Failures | undefined): number =>
+  Math.max(failures?.failed ?? 0, failures?.streak ?? 0);
 const lastedMs = ({ failures }: Figures): number => (failures?.streakMs ?? 0) - (failures?.lastMs ?? 0);
 const streakOf = ({ failures }: Figures): number => failures?.streak ?? 0;
 const isTroubled = ({ overdue = 0, failures }: Figures): boolean => overdue > 0 || failures !== undefined;

@@ -5,7 +5,16 @@ import { Reports } from './index.js';
 
 const who = { nodeId: 'a', service: 'shop', incarnation: 1 };
 const beatWith = (more: object = {}) =>
-  ({ ...who, seq: 1, intervalMs: 1000, mainLagMs: 0, vitals: { memory: 0.5 }, ...more }) as Beat;
+  ({
+    ...who,
+    state: 'running',
+    tags: {},
+    seq: 1,
+    intervalMs: 1000,
+    mainLagMs: 0,
+    vitals: { memory: 0.5 },
+    ...more,
+  }) as Beat;
 const reasonOf = (reports: Reports, more: object = {}): string =>
   (
     reports.explained({

@@ -2,11 +2,16 @@
 import type { Beat, CallReport, ExitReport, NearLimit, RouteReport } from '@muster/contracts';
 import { plain, spellShare, withLastWords } from '@muster/explain';
 import type { Command, SingleCommand } from '@muster/membership';
+import { Deployments, type DeploymentsView } from './deployments.js';
 import { formatEnding, formatNearLimit } from './ending-text.js';
+import type { Tally } from './version-test.js';
 
 export interface Report {
   readonly calls: readonly CallReport[];
   readonly routes: readonly RouteReport[];
+  readonly waiting: readonly Pick<RouteReport, 'route'>[];
+  /** Its requests of about the last 10 s. */
+  readonly requests: Tally & { readonly status: number | undefined };
   readonly nearLimits: readonly NearLimit[];
   /** For how long it has been near a limit. */
   readonly nearForMs: number;
@@ -27,6 +32,9 @@ export interface Crashes {
   /** Of the last one. */
   readonly isAtStart: boolean;
   readonly lastWords: string;
+  readonly version: string | undefined;
+  /** What the node called when it last ran. */
+  readonly targets: readonly string[];
 }
 
 export interface ReportsView {
@@ -35,6 +43,7 @@ export interface ReportsView {
   earlierWords(nodeId: string): string | undefined;
   /** How long ago the first heartbeat of the present process came. */
   ageMs(nodeId: string): number;
+  deploymentsOf(service: string): DeploymentsView | undefined;
   readonly crashes: readonly Crashes[];
 }
 
@@ -44,6 +53,10 @@ interface Heard {
   readonly incarnation: number;
   readonly firstAtMs: number;
   readonly earlierWords: string | undefined;
+  readonly deployments: Deployments;
+  /** Totals, the oldest first. */
+  readonly samples: (Tally & { readonly atMs: number })[];
+  isLeaving: boolean;
   seq: number;
   freshUntilMs: number;
   results: Beat['results'];
@@ -64,6 +77,7 @@ const FRESH_MS = 10_000;
 /** Longer than the five minutes that Kubernetes waits at most before a restart. */
 const SERIES_GAP_MS = 360_000;
 const SERIES_MAX = 1000;
+const SAMPLES = { everyMs: 1900, keptMs: 9000 };
 const MEMORY_FULL = 0.95;
 const NONE: readonly never[] = [];
 
@@ -71,15 +85,22 @@ export class Reports {
   private readonly heard = new Map<string, Heard>();
   /** By service and node, the oldest first. */
   private readonly series = new Map<string, Series>();
+  private readonly deployments = new Map<string, Deployments>();
 
   takeBeat(beat: Beat, nowMs: number): void {
     let heard = this.heard.get(beat.nodeId);
     if (heard === undefined || heard.incarnation < beat.incarnation) {
-      this.heard.set(beat.nodeId, (heard = firstHeard(beat, heard, nowMs)));
-      // It has started at last.
-      if (this.series.get(keyOf(beat))?.isAtStart === true) this.series.delete(keyOf(beat));
+      const deployments = this.deployments.get(beat.service) ?? new Deployments();
+      this.deployments.set(beat.service, deployments);
+      this.heard.set(beat.nodeId, (heard = firstHeard(beat, heard, deployments, nowMs)));
+      // It has started at last. If it ran before the series, that still says why it was away.
+      const series = this.series.get(keyOf(beat));
+      if (series?.isAtStart === true && heard.earlierWords === undefined) this.series.delete(keyOf(beat));
+      else if (series?.isAtStart === true) this.series.set(keyOf(beat), { ...series, isAtStart: false, count: 1 });
     }
     if (beat.incarnation < heard.incarnation || beat.seq <= heard.seq) return;
+    heard.deployments.take(beat, beat.mainLagMs > 0 ? undefined : heard.results, heard.seq === 0, nowMs);
+    heard.isLeaving = beat.state !== 'running';
     heard.seq = beat.seq;
     heard.blockedAt = beat.blockedAt;
     heard.memory = beat.vitals.memory;
@@ -87,19 +108,21 @@ export class Reports {
     if (beat.mainLagMs > 0) return;
     if (heard.nearLimits === undefined) heard.nearSinceMs = nowMs;
     heard.nearLimits = beat.nearLimits;
+    sample(heard, beat, nowMs);
     heard.results = beat.results;
     heard.freshUntilMs = nowMs + beat.intervalMs + FRESH_MS;
   }
 
   takeExit(report: ExitReport, nowMs: number): void {
-    const { nodeId, service, incarnation, isAtStart } = report;
+    const { nodeId, service, incarnation, isAtStart, version } = report;
     const lastWords = formatEnding(report);
     const heard = this.heard.get(nodeId);
     if (heard?.incarnation === incarnation) heard.lastWords = lastWords;
     const key = keyOf(report);
     this.expire(nowMs);
-    const before = this.series.get(key);
-    if (before?.incarnation === incarnation) return;
+    const last = this.series.get(key);
+    if (last?.incarnation === incarnation) return;
+    const before = last?.isAtStart === isAtStart ? last : undefined;
     const times = {
       firstAtMs: before?.firstAtMs ?? nowMs,
       lastAtMs: nowMs,
@@ -112,6 +135,8 @@ export class Reports {
       incarnation,
       isAtStart,
       lastWords,
+      version,
+      targets: heard?.results?.calls?.map(({ to }) => to) ?? last?.targets ?? NONE,
       count: (before?.count ?? 0) + 1,
       ...times,
     });
@@ -120,6 +145,8 @@ export class Reports {
   /** Forgets the nodes that are no longer watched. */
   keepOnly(isWatched: (nodeId: string) => boolean): void {
     for (const nodeId of this.heard.keys()) if (!isWatched(nodeId)) this.heard.delete(nodeId);
+    const used = new Set(Array.from(this.heard.values(), ({ deployments }) => deployments));
+    for (const [service, one] of this.deployments) if (!used.has(one)) this.deployments.delete(service);
   }
 
   view(nowMs: number): ReportsView {
@@ -131,6 +158,7 @@ export class Reports {
       },
       earlierWords: (nodeId) => this.heard.get(nodeId)?.earlierWords,
       ageMs: (nodeId) => nowMs - (this.heard.get(nodeId)?.firstAtMs ?? -Infinity),
+      deploymentsOf: (service) => this.deployments.get(service)?.view(nowMs),
       crashes: Array.from(this.series.values(), ({ firstAtMs, lastAtMs, ...series }) => ({
         ...series,
         firstAgoMs: nowMs - firstAtMs,
@@ -166,10 +194,18 @@ export class Reports {
 
 const keyOf = ({ service, nodeId }: Pick<Beat, 'service' | 'nodeId'>): string => `${service} ${nodeId}`;
 
-const firstHeard = ({ incarnation }: Beat, earlier: Heard | undefined, nowMs: number): Heard => ({
+const firstHeard = (
+  { incarnation }: Beat,
+  earlier: Heard | undefined,
+  deployments: Deployments,
+  nowMs: number,
+): Heard => ({
   incarnation,
   firstAtMs: nowMs,
-  earlierWords: earlier && lastWordsOf(earlier, true),
+  earlierWords: earlier?.isLeaving === false ? lastWordsOf(earlier, true) : undefined,
+  deployments,
+  samples: [],
+  isLeaving: false,
   seq: 0,
   freshUntilMs: nowMs,
   results: undefined,
@@ -180,9 +216,24 @@ const firstHeard = ({ incarnation }: Beat, earlier: Heard | undefined, nowMs: nu
   lastWords: undefined,
 });
 
+function sample({ samples, firstAtMs }: Heard, { results }: Beat, nowMs: number): void {
+  if (results === undefined) return;
+  if (samples.length === 0 && firstAtMs < nowMs) samples.push({ count: 0, failed: 0, atMs: nowMs });
+  if (nowMs - (samples.at(-1)?.atMs ?? -Infinity) >= SAMPLES.everyMs)
+    samples.push({ count: results.count, failed: results.failed, atMs: nowMs });
+  while (nowMs - (samples[1]?.atMs ?? nowMs) >= SAMPLES.keptMs) samples.shift();
+}
+
+function requestsOf({ results, samples }: Heard): Report['requests'] {
+  const since = (field: keyof Tally): number => Math.max(0, (results?.[field] ?? 0) - (samples[0]?.[field] ?? 0));
+  return { count: since('count'), failed: Math.min(since('count'), since('failed')), status: results?.status };
+}
+
 const reportOf = (heard: Heard, nowMs: number): Report => ({
   calls: heard.results?.calls ?? NONE,
   routes: heard.results?.routes ?? NONE,
+  waiting: heard.results?.waiting ?? NONE,
+  requests: requestsOf(heard),
   nearLimits: heard.nearLimits ?? NONE,
   nearForMs: nowMs - heard.nearSinceMs,
   blockedAt: heard.blockedAt,

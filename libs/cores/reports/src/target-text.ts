@@ -1,7 +1,7 @@
 /** What is wrong with the calls to a target, in words. */
 import type { Failures } from '@muster/contracts';
-import { asSentence, plain, spellCount, spellNames, spellNumber } from '@muster/explain';
-import { sumOf } from './failing.js';
+import { asSentence, plain, spellCount, spellNames, spellNumber, spellSeconds } from '@muster/explain';
+import { commonest, failureCountOf, sumOf } from './failing.js';
 import type { Calls, Target } from './targets.js';
 
 const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
@@ -14,6 +14,7 @@ const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
   [/^(?:28\w{3}|NOAUTH|WRONGPASS) /, 'refuses the login'],
   [/^5\d\d /, 'answers with errors'],
 ];
+const IDLE_MS = 30_000;
 const NOUNS = new Map<string, readonly [string, string]>([
   ['postgres', ['query', 'queries']],
   ['redis', ['command', 'commands']],
@@ -30,24 +31,33 @@ const MEANINGS = new Map([
 export const memberCountOf = (calls: readonly Calls[]): number => new Set(calls.map(({ from }) => from)).size;
 export const servicesOf = (calls: readonly Calls[]): string[] =>
   [...new Set(calls.map(({ from }) => from.service))].sort();
-const countOf = (failures: Failures | undefined): number => Math.max(failures?.failed ?? 0, failures?.streak ?? 0);
-const nounsOf = ({ scheme }: Pick<Target, 'scheme'>): readonly [string, string] =>
+export const nounsOf = ({ scheme }: Pick<Target, 'scheme'>): readonly [string, string] =>
   NOUNS.get(scheme) ?? ['call', 'calls'];
 
-export const worstOf = (calls: readonly Calls[]): Failures | undefined =>
-  calls.flatMap(({ failures }) => failures ?? []).sort((a, b) => countOf(b) - countOf(a))[0];
+/** The failure that most members report, so that one member's figures cannot replace it. */
+export const worstOf = (calls: readonly Pick<Calls, 'failures'>[]): Failures | undefined =>
+  commonest(
+    calls.flatMap(({ failures }) => failures ?? []).sort((a, b) => failureCountOf(b) - failureCountOf(a)),
+    ({ code }) => code,
+  )[0];
 
 /** `TypeError: x is not a function (status 500)`. */
-export function formatFailure({ code, error }: Failures): string {
+export function formatFailure({ code, error, at }: Failures): string {
   const meaning = MEANINGS.get(code) ?? (/^\d{3}$/.test(code) ? `status ${code}` : code);
   if (error === undefined) return plain(meaning);
   const text = error.replace(/^Error: /, '');
+  if (at !== undefined) return plain(`${text}, at ${at}`);
   return plain(error.toLowerCase().includes(code.toLowerCase()) ? text : `${text} (${meaning})`);
 }
 
 /** The services whose calls all succeed now. */
 function wellServicesOf({ calls, failing }: Target): string[] {
-  const troubled = servicesOf([...failing, ...calls.filter(({ overdue, failures }) => overdue || failures?.streak)]);
+  const troubled = servicesOf([
+    ...failing,
+    ...calls.filter(
+      ({ n, overdue, slow, failures }) => overdue || slow || failures?.streak || (failures?.failed ?? 0) > n / 10,
+    ),
+  ]);
   return servicesOf(calls.filter(({ n, old }) => n > 0 && !old)).filter((service) => !troubled.includes(service));
 }
 
@@ -59,17 +69,36 @@ export interface Symptom {
   readonly isWaiting: boolean;
 }
 
+/** None where most calls only wait: the few that fail are then ordinary errors. */
+const errorOf = (failing: readonly Calls[]): Failures | undefined =>
+  worstOf(failing.filter(({ failures, slow = 0 }) => failures?.failed === 0 || failureCountOf(failures) >= slow / 10));
+
+/** The other services fail much less often, and are not merely below the threshold. */
+function isRestWell({ calls, failing }: Target): boolean {
+  const services = servicesOf(failing);
+  const shareOf = (some: readonly Calls[]): number =>
+    sumOf(some, ({ failures, overdue = 0, slow = overdue }) => slow + failureCountOf(failures)) /
+    Math.max(
+      1,
+      sumOf(some, ({ n }) => n),
+    );
+  return shareOf(calls.filter(({ from }) => !services.includes(from.service))) < Math.min(1, shareOf(failing)) / 5;
+}
+
 export function symptomOf(target: Target): Symptom {
   const { name, failing, calls } = target;
-  const worst = worstOf(failing);
+  const worst = errorOf(failing);
   const isWaiting = worst === undefined || worst.code === 'pool-timeout';
-  const well = calls.filter(({ n, old, overdue, failures }) => n > 0 && !old && !overdue && !failures);
-  const isPartial = wellServicesOf(target).length > 0 || well.length > failing.length;
+  const isSlow = worst === undefined && failing.every(({ overdue, n }) => !overdue && n > 0);
+  const well = calls.filter(({ n, old, overdue, slow, failures }) => n > 0 && !old && !overdue && !slow && !failures);
+  const isShared = servicesOf(failing).length > 1;
+  const isPartial =
+    (!isShared && wellServicesOf(target).length > 0 && isRestWell(target)) || well.length > calls.length / 2;
   const [, many] = nounsOf(target);
   const known = SYMPTOMS.find(([pattern]) => pattern.test(`${worst?.code} ${worst?.error}`))?.[1];
   const title = isPartial
-    ? `The ${many} of ${spellNames(servicesOf(failing))} to ${name} ${isWaiting ? 'hang' : 'fail'}`
-    : `${name} ${isWaiting ? 'does not answer' : (known ?? `fails its ${many}`)}`;
+    ? `The ${many} of ${spellNames(servicesOf(failing))} to ${name} ${isSlow ? 'are slow' : isWaiting ? 'hang' : 'fail'}`
+    : `${name} ${isSlow ? 'answers slowly' : isWaiting ? 'does not answer' : (known ?? `fails its ${many}`)}`;
   return { title, isPartial, isWaiting };
 }
 
@@ -84,24 +113,28 @@ export function summaryOf(target: Target): string {
   const failing = counted.length > 0 ? counted : target.failing;
   const others = servicesOf(counted.length > 0 ? target.failing.filter(isConnections) : []);
   const nouns = nounsOf(counted.length > 0 ? target : { scheme: 'tcp' });
-  const failed = sumOf(failing, ({ failures }) => countOf(failures));
+  const failed = sumOf(failing, ({ failures }) => failureCountOf(failures));
   const [overdue, queued] = [sumOf(failing, (one) => one.overdue), sumOf(failing, (one) => one.queued)];
+  const slow = sumOf(failing, (one) => one.slow);
+  const idleMs = failing.reduce((least, { failures }) => Math.min(least, failures?.lastMs ?? 0), Infinity);
   const topics = [...new Set(failing.flatMap(({ failures }) => failures?.topic ?? []))].map(plain);
   const to = topics.length === 0 ? '' : ` to the ${topics.length === 1 ? 'topic' : 'topics'} ${spellNames(topics)}`;
   const figures = [
     failed > 0 && `${spellCount(failed, ...nouns)}${to} ${failed === 1 ? 'has' : 'have'} failed`,
     overdue > 0 &&
       `${spellCount(overdue, ...nouns)}${failed > 0 ? '' : to} ${overdue === 1 ? 'has' : 'have'} waited for over 5 s`,
+    overdue === 0 && slow > 0 && `${spellCount(slow, ...nouns)} took over five times as long as usual`,
   ];
-  const worst = worstOf(failing);
+  const worst = errorOf(failing);
   const well = wellServicesOf(target);
   return [
     `${figures.filter(Boolean).join(' and ')}, in ${spellNames(servicesOf(failing), 5)} (${spellNumber(memberCountOf(failing))} of ${spellCount(memberCountOf(calls), 'calling member')}).`,
     queued > 0 &&
-      `The pool is exhausted: ${spellNumber(queued)} of them ${queued === 1 ? 'waits' : 'wait'} for a connection.`,
+      `The pool is exhausted: ${spellCount(queued, ...nouns)} ${queued === 1 ? 'waits' : 'wait'} for a connection.`,
     worst && asSentence(`the error: ${formatFailure(worst)}`),
     others.length > 0 && `The connections of ${spellNames(others)} fail too.`,
     well.length > 0 && `The ${nouns[1]} of ${spellNames(well)} succeed.`,
+    overdue === 0 && idleMs >= IDLE_MS && `The last attempt was ${spellSeconds(idleMs)} ago, so it may work by now.`,
   ]
     .filter(Boolean)
     .join(' ');

@@ -2,7 +2,7 @@
 import type { CallReport } from '@muster/contracts';
 import { isServing } from '@muster/explain';
 import { addressIn, type Member, nameOf, type Owner, ownersAmong } from './addresses.js';
-import { failingAmong } from './failing.js';
+import { commonest, failingAmong } from './failing.js';
 import type { ReportsView } from './reports.js';
 
 /** What one member reports of one address. */
@@ -19,6 +19,8 @@ export interface Target {
   scheme: string;
   /** Empty if only members that are lost have called it. */
   readonly calls: Calls[];
+  /** Failed calls to a member that is away or has just started, while others of its service serve. */
+  readonly excused: Calls[];
   failing: Calls[];
 }
 
@@ -45,16 +47,32 @@ export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
     for (const call of report?.calls ?? []) {
       const { target, owner } = resolve(call.to) ?? {};
       if (target === undefined || report?.isStale === true || from.status === 'DOWN') continue;
-      if (call.failures === undefined || !(owner?.member && isRestarting(owner.member, call)))
-        target.calls.push({ ...call, from });
+      const isExcused = call.failures !== undefined && owner?.member && isRestarting(owner.member, call);
+      (isExcused ? target.excused : target.calls).push({ from, ...call });
     }
   }
-  for (const target of targets.values()) target.failing = failingOf(target, open.has(target.key));
+  for (const target of targets.values()) {
+    nameByMajority(target);
+    target.failing = failingOf(target, open.has(target.key));
+  }
   return [...targets.values()];
+}
+
+/** One caller cannot rename what the others call. */
+function nameByMajority(target: Target): void {
+  const { service, calls } = target;
+  if (service !== null || calls.every(({ to }) => to === calls[0]?.to)) return;
+  const [first] = commonest(
+    calls.filter(({ to }) => !to.startsWith('tcp:')),
+    ({ to }) => to,
+  );
+  const address = addressIn(first?.to ?? '');
+  if (address !== null) Object.assign(target, { name: nameOf(address), scheme: address.scheme });
 }
 
 /** Each calling service is judged by itself, so that a busy one that is well does not hide another. */
 function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[] {
+  if (!calls.some(({ failures, overdue }) => failures ?? overdue)) return [];
   // Idle connections break in bunches. And a service reports a share of errors by itself, with their route.
   const only = scheme === 'tcp' || service !== null ? 'streaks' : undefined;
   const ofAll = failingAmong(calls, { isOpen, only });
@@ -75,7 +93,7 @@ function resolver(members: readonly Member[], targets: Map<string, Target>): (ur
     const service = owner?.service ?? null;
     const key = service === null ? `dependency/${address.place}` : `service/${service}`;
     const named = { name: service ?? nameOf(address), scheme: address.scheme };
-    const target = targets.get(key) ?? { key, service, ...named, calls: [], failing: [] };
+    const target = targets.get(key) ?? { key, service, ...named, calls: [], excused: [], failing: [] };
     // One caller with a known driver says what it is.
     targets.set(key, target.scheme === 'tcp' ? Object.assign(target, named) : target);
     return { target, owner };

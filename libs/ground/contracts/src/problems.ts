@@ -84,7 +84,10 @@ export type Affected = z.infer<typeof affectedSchema>;
 
 export const timelineEntrySchema = z.object({
   atUnixMs: z.int().min(0),
-  /** `deployment`, `opened`, `changed`, `affected`, `over`, `returned` or `merged`. More may be added. */
+  /**
+   * `deployment`, `opened`, `changed`, `affected`, `recovering`, `over`, `returned`, `merged` or `outlasting`.
+   * More may be added.
+   */
   kind: z.string(),
   /** Holds names, and no other text of members. */
   text: z.string(),

@@ -1,6 +1,6 @@
 /** What problems are found in, and what is found. */
 import type { Brake, ConsumerGroup, JobFailure, MemberRecord, Problem } from '@muster/contracts';
-import type { ReportsView } from '@muster/reports';
+import type { Report, ReportsView } from '@muster/reports';
 
 export interface Watched extends Omit<MemberRecord, 'v'> {
   /** When it last failed. Absent: never, or not known. */
@@ -53,26 +53,38 @@ export interface Facts {
 }
 
 /** A problem as it is now. Its opening is the time at which the facts say that the trouble began. */
-export type Finding = Omit<Problem, 'closedAtUnixMs' | 'partOf' | 'earlier'>;
+export type Finding = Omit<Problem, 'closedAtUnixMs' | 'partOf' | 'earlier' | 'returns'>;
 
 export interface Findings {
   readonly found: readonly Finding[];
   /** Keys about which the facts say nothing. Their problems stay as they are. */
   readonly unknown: ReadonlySet<string>;
-  /** For each member that is lost together with many others: the key of that problem. */
+  /** For each key whose trouble belongs to another problem: the key of that one. */
   readonly covering: ReadonlyMap<string, string>;
 }
 
+/** Nothing for a member that is gone, or whose figures are old. */
+export function freshReportOf(member: Watched, { reports }: Pick<Facts, 'reports'>): Report | undefined {
+  const report = member.status === 'DOWN' || member.status === 'LEFT' ? undefined : reports?.of(member);
+  return report?.isStale === false ? report : undefined;
+}
+
+export const serviceKey = (name: string): string => `service/${name}`;
+export const nameIn = (key: string): string => key.slice(key.indexOf('/') + 1);
+
 const NODE_IDS_MAX = 10;
 
-type Named = Pick<Finding, 'nodeIds' | 'memberCount'>;
+type Named = Pick<Finding, 'nodeIds' | 'memberCount' | 'downCount'>;
 
 export const naming = (nodeIds: readonly string[]): Named => ({
   nodeIds: nodeIds.slice(0, NODE_IDS_MAX),
   memberCount: nodeIds.length,
 });
 
-export const about = (members: readonly Watched[]): Named => naming(members.map(({ nodeId }) => nodeId));
+export function about(members: readonly Watched[]): Named {
+  const downCount = members.filter(({ status }) => status === 'DOWN').length;
+  return { ...naming(members.map(({ nodeId }) => nodeId)), ...(downCount > 0 && { downCount }) };
+}
 
 export const earliest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.min(a, b));
 export const latest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.max(a, b));

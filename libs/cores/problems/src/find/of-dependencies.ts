@@ -1,19 +1,26 @@
 /** A dependency whose callers fail, and a service that its callers do not reach. */
+import type { CallReport, ProblemCause } from '@muster/contracts';
 import { spellNames } from '@muster/explain';
-import { servicesOf, sinceMsOf, summaryOf, symptomOf, type Target, targetsOf } from '@muster/reports';
-import { type Facts, type Finding, type Findings, naming } from './facts.js';
+import { nounsOf, servicesOf, sinceMsOf, summaryOf, symptomOf, type Target, targetsOf, worstOf } from '@muster/reports';
+import { about, type Facts, type Finding, type Findings, nameIn } from './facts.js';
+import { sharedSentence } from './traits.js';
 import type { Service, Trouble } from './trouble.js';
 
 /** A service that calls its customers' servers must not crowd other problems out. */
 const FOUND_MAX = 20;
+const CALLED_MS = 120_000;
 const PREFIX = 'dependency/';
 
-/** Empty while no call fails, which spares a large cluster the work. */
+const isNotable = ({ n, failures, overdue, slow = 0 }: CallReport): boolean =>
+  Boolean(overdue || failures?.streak) || slow + (failures?.failed ?? 0) > Math.min(2, n / 10);
+
+/** Empty while there are only single errors, which spares a large cluster the work. */
 export function targetsIn({ members, reports }: Facts, open: ReadonlySet<string>): Target[] {
   if (reports === undefined) return [];
   const isNeeded =
+    reports.crashes.length > 0 ||
     [...open].some((key) => key.startsWith(PREFIX)) ||
-    members.some((one) => reports.of(one)?.calls.some(({ failures, overdue }) => failures ?? overdue));
+    members.some((one) => one.failing ?? reports.of(one)?.calls.some(isNotable));
   return isNeeded ? targetsOf({ members, reports, open }) : [];
 }
 
@@ -25,35 +32,48 @@ export function ofDependencies(
   const own = targets.filter(({ service }) => service === null);
   const rank = ({ key, severity }: Finding): number => 2 * Number(severity === 'critical') + Number(open.has(key));
   const found = own
-    .flatMap((target) => (target.failing.length === 0 ? [] : findingOf(target, nowUnixMs)))
+    .flatMap((target) => (target.failing.length === 0 ? [] : dependencyFinding(target, nowUnixMs)))
     .sort((a, b) => rank(b) - rank(a));
   // That all its callers have crashed is no sign that it works.
   const unknown = [...own.filter(({ calls }) => calls.length === 0), ...found.slice(FOUND_MAX)];
   return { found: found.slice(0, FOUND_MAX), unknown: new Set(unknown.map(({ key }) => key)) };
 }
 
-function findingOf(target: Target, nowUnixMs: number): Finding {
-  const { key, scheme, failing } = target;
+/** For a target with failing calls. */
+export function dependencyFinding(target: Target, nowUnixMs: number): Finding {
+  const { key, name, scheme, failing, calls } = target;
   const { title, isPartial, isWaiting } = symptomOf(target);
   const services = servicesOf(failing);
   const [service] = services;
-  const isMinor = isPartial || (scheme.startsWith('http') && services.length === 1);
+  const isExhausted = failing.length > 1 && failing.every(({ queued }) => queued);
+  const isMinor = !isExhausted && (isPartial || (scheme.startsWith('http') && services.length === 1));
+  const isProxy = /^50[24]$/.test(worstOf(failing)?.code ?? '');
   const ownAdvice =
     isWaiting && scheme === 'postgres'
       ? 'Look for a lock or a slow query in pg_stat_activity, and for connections that are never released.'
       : `Look at what differs for ${spellNames(services)}: its calls, its credentials and its network.`;
+  const members = [...new Set(failing.map(({ from }) => from))];
+  const peers = [...new Set(calls.map(({ from }) => from))].filter((one) => services.includes(one.service));
   return {
     key,
     kind: 'failing',
     severity: isMinor ? 'warning' : 'critical',
+    cause: isPartial && !isProxy ? connection(services, target) : { kind: isProxy ? 'unknown' : 'dependency', name },
     title,
-    reason: summaryOf(target),
-    advice: isPartial ? ownAdvice : `Check the server at ${key.slice(PREFIX.length)}, and the network to it.`,
+    reason: `${summaryOf(target)} ${sharedSentence(members, peers)}`,
+    advice: isPartial
+      ? ownAdvice
+      : `Check the server at ${nameIn(key)}, ${isProxy ? 'and what it passes requests on to' : isWaiting ? 'its load, and the network to it' : 'and the network to it'}.`,
     ...(service !== undefined && services.length === 1 && { service }),
-    ...naming([...new Set(failing.map(({ from }) => from.nodeId))]),
+    ...about(members),
     openedAtUnixMs: Math.round(nowUnixMs - sinceMsOf(failing)),
   };
 }
+
+export const connection = (callers: readonly string[], target: Target): ProblemCause => ({
+  kind: 'connection',
+  name: `the ${nounsOf(target)[1]} of ${spellNames(callers)} to ${target.name}`,
+});
 
 /** A service without members is no problem until somebody calls it. */
 export function unanswered(
@@ -61,15 +81,14 @@ export function unanswered(
   { nowUnixMs }: Facts,
 ): Trouble | null {
   // Members that are lost with their zone are a part of that problem.
-  if (called === undefined || own.length < expectedCount) return null;
-  const isEmpty = servingCount === 0;
+  if (called === undefined || servingCount > 0 || own.length < expectedCount) return null;
+  // Callers may give up on a service that was removed on purpose.
+  if (called.failing.every(({ failures }) => (failures?.lastMs ?? 0) > CALLED_MS)) return null;
   return {
     kind: 'failing',
-    title: isEmpty ? 'no member serves, and it is still called' : symptomOf(called).title,
+    title: 'no member serves, and it is still called',
     reason: summaryOf(called),
-    advice: isEmpty
-      ? `Start ${name}, or stop calling it.`
-      : `Check the address that its callers use, and the network to ${name}.`,
+    advice: `Start ${name}, or stop calling it.`,
     members: [],
     openedAtUnixMs: Math.round(nowUnixMs - sinceMsOf(called.failing)),
   };

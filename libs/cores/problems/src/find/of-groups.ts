@@ -8,6 +8,8 @@ import { type Facts, type Finding, type Findings, naming } from './facts.js';
  * is younger than this, and it has been watched for longer.
  */
 const PROOF_MS = 15_000;
+/** A standstill has lasted at least this long when it is reported. */
+const NOTICED_AFTER_MS = 3000;
 const MOVING: readonly ConsumerGroup['state'][] = ['idle', 'catching-up', 'falling-behind', 'going-back'];
 
 export function ofGroups(facts: Facts, open: ReadonlySet<string>): Pick<Findings, 'found' | 'unknown'> {
@@ -17,7 +19,7 @@ export function ofGroups(facts: Facts, open: ReadonlySet<string>): Pick<Findings
   const worst = new Map((groups ?? []).toReversed().map((group) => [`group/${group.group}`, group]));
   const found = [...worst].flatMap(([key, group]) => {
     const words = wordsOf(group, open.has(key));
-    return words === null ? [] : [{ key, ...words, ...subjectOf(group), openedAtUnixMs: nowUnixMs }];
+    return words === null ? [] : [{ key, ...words, ...subjectOf(group), openedAtUnixMs: nowUnixMs - NOTICED_AFTER_MS }];
   });
   const unknown = [...open].filter((key) => {
     if (!key.startsWith('group/')) return false;
@@ -72,9 +74,10 @@ function subjectOf({
   group,
   kafka,
   reasons = [],
-}: ConsumerGroup): Pick<Finding, 'group' | 'kafka' | 'nodeIds' | 'memberCount'> {
+}: ConsumerGroup): Pick<Finding, 'cause' | 'group' | 'kafka' | 'nodeIds' | 'memberCount'> {
   const nodeIds = [...new Set(reasons.flatMap(({ nodeId }) => nodeId ?? []))];
   return {
+    cause: { kind: 'group', name: `the consumer group ${group}` },
     group,
     ...(kafka === null ? {} : { kafka }),
     ...naming(nodeIds),

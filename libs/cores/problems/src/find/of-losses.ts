@@ -1,5 +1,14 @@
 /** Members that have crashed, hang or cannot be reached, once or again and again. */
-import { asSentence, briefly, causeOf, lastWordsIn, NO_LAST_WORDS, remedies, together } from '@muster/explain';
+import {
+  ASK_SUPERVISOR,
+  asSentence,
+  briefly,
+  causeOf,
+  lastWordsIn,
+  NO_LAST_WORDS,
+  remedies,
+  together,
+} from '@muster/explain';
 import { earliest, type Facts } from './facts.js';
 import { isBack } from './standing.js';
 import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
@@ -16,13 +25,13 @@ export function damped({ name, own }: Service, { nowUnixMs }: Facts): Trouble | 
     kind: 'damped',
     title: titleOf(name, members, ['fails again and again', 'fail again and again']),
     reason: `${last}A member that fails so often gets no requests until it has been steady for a while.`,
-    advice: 'Its log says what makes it fail.',
+    advice: ASK_SUPERVISOR,
     ...sinceChange(members),
   };
 }
 
 /** How the title of a problem ends while its members are only SUSPECT. */
-export const SUSPECTED = 'may be down';
+const SUSPECTED = 'may be down';
 
 const LOSSES: Readonly<Record<string, readonly [string, string]>> = {
   ended: ['has crashed', 'have crashed'],
@@ -78,7 +87,9 @@ export function back({ name, own, isOpen }: Service, { nowUnixMs, graceMs, repor
     ),
     advice:
       words === undefined
-        ? 'Its log from before that time says why it failed.'
+        ? isRestarted
+          ? ASK_SUPERVISOR
+          : 'Look for a pause of its host, or a break in the network to it.'
         : 'Fix that cause, or it will happen again.',
     members,
     openedAtUnixMs: earliest(members.map((one) => one.failedAtUnixMs ?? one.changedAtUnixMs)),

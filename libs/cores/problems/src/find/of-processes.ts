@@ -2,6 +2,7 @@
 import { asSentence, spellCount, spellNames, spellSeconds } from '@muster/explain';
 import { formatNearLimit } from '@muster/reports';
 import type { Facts, Watched } from './facts.js';
+import { isServing } from './standing.js';
 import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
 const LOOP_FROM = 3;
@@ -27,11 +28,16 @@ export function crashLoop({ name, all, own, crashes, servingCount }: Service, { 
     status === 'DOWN' && !nodeIds.includes(nodeId) && nowUnixMs - changedAtUnixMs < last.lastAgoMs;
   if (own.some(isLostSince)) return null;
   const often = count === 1 ? '' : ` ${spellCount(count, 'crash', 'crashes')} in ${spellSeconds(forMs)}.`;
+  const running = own.filter(isServing).map(({ tags }) => tags['version']);
+  const previous = running[0] ?? all[0]?.tags['version'];
+  const isNew = last.version !== undefined && previous !== undefined && ![previous, ...running].includes(last.version);
   return {
     kind: last.isAtStart ? 'not-ready' : 'damped',
-    title: `${spellNames(nodeIds.toSorted())} ${nodeIds.length === 1 ? 'crashes' : 'crash'} ${last.isAtStart ? 'at start' : 'again and again'}`,
+    title: `${spellNames(nodeIds.toSorted())} ${nodeIds.length === 1 ? 'crashes' : 'crash'} ${last.isAtStart ? 'at start' : 'again and again'}${isNew ? ` on the new version ${last.version}` : ''}`,
     reason: `${nodeIds.length === 1 ? '' : `${last.nodeId}: `}${asSentence(last.lastWords)}${often}`,
-    advice: `Fix that error, or roll back the last change to ${name} or its settings.`,
+    advice: isNew
+      ? `Fix that error, or roll ${name} back to ${previous}.`
+      : `Fix that error, or roll back the last change to ${name} or its settings.`,
     members: all.filter(({ nodeId }) => nodeIds.includes(nodeId)),
     openedAtUnixMs: Math.round(nowUnixMs - forMs),
   };

@@ -48,8 +48,8 @@ test('a database that all callers fail to reach is one problem, which outlasts t
 
 test('queries of one service that hang do not blame the database', () => {
   world.report(['orders-1', 'orders-2'], calling(DB, { n: 0, overdue: 15, queued: 5 }));
-  expect(titles()).toEqual(['warning: The queries of orders to PostgreSQL at db:5432 hang']);
-  expect(world.open[0]?.reason).toMatch(/pool is exhausted: 10 of them .* queries of billing succeed/);
+  expect(titles()).toEqual(['critical: The queries of orders to PostgreSQL at db:5432 hang']);
+  expect(world.open[0]?.reason).toMatch(/pool is exhausted: 10 queries .* queries of billing succeed/);
   world.report(['billing-1', 'billing-2'], calling(DB, { old: true }));
   expect(titles()).toEqual(['critical: PostgreSQL at db:5432 does not answer']);
 });
@@ -77,10 +77,11 @@ test.each<[string, Partial<Beat>]>([
 test.each([
   ['tcp://db:3306', 'critical: MySQL at db:3306 refuses connections'],
   ['https://billing.example.com:443', 'warning: HTTP server at billing.example.com:443 refuses connections'],
-  ['http://billing.shop.svc.cluster.local:80', 'warning: billing refuses connections'],
-  ['http://billing-host-1:3000', 'warning: billing refuses connections'],
+  ['http://billing.shop.svc.cluster.local:80', 'warning: The calls of orders to billing fail'],
+  ['http://billing-host-1:3000', 'warning: The calls of orders to billing fail'],
 ])('calls to %s are named', (to, title) => {
   world.report('orders-1', calling(to, { failures: streak(20, 5000) }));
+  world.run(3);
   expect(titles()).toEqual([title]);
 });
 

@@ -1,72 +1,151 @@
-/** Routes that fail, also where the members' other routes work or requests are few. */
-import type { RouteReport } from '@muster/contracts';
-import { asSentence, plain, spellCount, spellNames, spellNumber } from '@muster/explain';
-import { failingAmong, type Figures, formatFailure, sinceMsOf } from '@muster/reports';
-import type { Facts, Watched } from './facts.js';
+/** Requests that fail: on a route, also where other routes work or requests are few, or on members that name no route. */
+import type { Failures, RouteReport } from '@muster/contracts';
+import { asSentence, plain, spellCount, spellNames, spellNumber, spellSeconds, spellShare } from '@muster/explain';
+import {
+  failingAmong,
+  failureCountOf,
+  type Figures,
+  formatFailure,
+  sinceMsOf,
+  sumOf,
+  type Tally,
+  worstOf,
+} from '@muster/reports';
+import { isPassedOn } from './errors.js';
+import { earliest, type Facts, freshReportOf, type Watched } from './facts.js';
+import { recentRollout } from './of-versions.js';
 import { isServing } from './standing.js';
-import type { Service, Trouble } from './trouble.js';
+import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
 type Reported = RouteReport & { readonly member: Watched };
 
-export const ROUTE_ADVICE = 'Look at what this route calls, and at what was deployed last.';
+export const isHandler = (route: string): boolean => route.startsWith('handler ');
+const failedOf = (reports: readonly Reported[]): number => sumOf(reports, ({ failures }) => failureCountOf(failures));
 
-const isHandler = (route: string): boolean => route.startsWith('handler ');
-const failedOf = (reports: readonly Reported[]): number =>
-  reports.reduce((sum, { failures }) => sum + Math.max(failures.failed, failures.streak), 0);
+/** Those of about the last 10 s. */
+export function requestsOf(members: readonly Watched[], facts: Facts): Tally {
+  const all = members.map((member) => freshReportOf(member, facts)?.requests);
+  return { count: sumOf(all, (one) => one?.count), failed: sumOf(all, (one) => one?.failed) };
+}
 
 /** The reports of each route, the worst route first. */
-function routesOf(members: readonly Watched[], { reports }: Facts): Reported[][] {
-  const all = members.flatMap((member) => {
-    const report = reports?.of(member);
-    return report?.isStale === false ? report.routes.map((route) => ({ ...route, member })) : [];
-  });
+function routesOf(members: readonly Watched[], facts: Facts): Reported[][] {
+  const all = members.flatMap(
+    (member) => freshReportOf(member, facts)?.routes.map((route) => ({ member, ...route })) ?? [],
+  );
   return [...Map.groupBy(all, ({ route }) => route).values()].sort((a, b) => failedOf(b) - failedOf(a));
 }
 
-/** For members that are known to fail: their worst route. Empty if they name none. */
-export function worstRoute(members: readonly Watched[], facts: Facts): string {
-  const [worst] = routesOf(members, facts);
-  return worst === undefined ? '' : sentenceOf(worst);
-}
-
-export function failingRoutes({ name, own, isOpen }: Service, facts: Facts): Trouble | null {
-  const serving = own.filter(isServing);
+export function failingRequests(service: Service, facts: Facts): Trouble | null {
+  const { name, own, isOpen, isSuspected } = service;
+  const marked = own.filter(
+    ({ failing, status }) => failing?.cause === 'errors' && status !== 'JOINING' && status !== 'DOWN',
+  );
+  const serving = own.filter((member) => isServing(member) || member.failing?.cause === 'errors');
   // A record that always fails is a problem of its group.
   const isStuck = own.some(({ failing }) => failing?.cause === 'stuck');
-  const [worst, ...others] = routesOf(serving, facts)
-    .map((reports) => failingOf(reports, serving.length, isOpen))
-    .filter(([first]) => first !== undefined && !(isStuck && isHandler(first.route)));
-  if (worst?.[0] === undefined) return null;
-  const members = [...new Set([worst, ...others].flat().map(({ member }) => member))];
+  const all = routesOf(serving, facts).filter(([first]) => !(isStuck && isHandler(first?.route ?? '')));
+  const routes = all.map((reports) => failingOf(reports, serving.length, isOpen)).filter(({ length }) => length > 0);
+  const [worst = routesOf(marked, facts)[0] ?? (isSuspected ? all[0] : undefined), ...others] = routes;
+  const failure = worstOf(worst ?? []);
+  if (worst?.[0] === undefined || failure === undefined) return withoutRoutes(service, marked, facts);
+  const members = [...new Set([...[worst, ...others].flat().map(({ member }) => member), ...marked])];
   const more =
     others.length === 0 ? '' : ` Failing too: ${spellNames(others.map(([first]) => plain(first?.route ?? '')))}.`;
-  return {
+  const trouble: Trouble = {
     kind: 'failing',
-    title: `${name} fails ${worst[0].route}`,
-    reason: `${sentenceOf(worst)}${more}`,
-    advice: ROUTE_ADVICE,
+    title: `${members.length === 1 && own.length > 1 ? worst[0].member.nodeId : name} fails ${worst[0].route}`,
+    reason: `${sentenceOf(worst, failure)}${more}`,
+    ...verdictOf(service, members, failure, facts),
     members,
-    openedAtUnixMs: Math.round(facts.nowUnixMs - sinceMsOf(worst)),
+    openedAtUnixMs: earliest([
+      Math.round(facts.nowUnixMs - sinceMsOf(worst)),
+      ...marked.flatMap(({ failing }) => failing?.sinceUnixMs ?? []),
+    ]),
   };
+  return withRollout(trouble, name, facts);
+}
+
+/** The service is the cause if its own code threw, or if other members of it answer the same requests. */
+function verdictOf(
+  { name, own }: Service,
+  members: readonly Watched[],
+  failure: Failures | undefined,
+  facts: Facts,
+): Pick<Trouble, 'cause' | 'advice'> {
+  if (failure?.error !== undefined && !isPassedOn(failure))
+    return {
+      advice:
+        failure.at === undefined
+          ? `Look for that error in the code and the settings of ${name}.`
+          : `Fix that error in ${name}, where it is thrown.`,
+    };
+  const [theirs, all] = [requestsOf(members, facts), requestsOf(own, facts)];
+  const expected = ((all.count - theirs.count) * theirs.failed) / Math.max(1, theirs.count);
+  const isOutlier =
+    members.length < own.length && (theirs.failed === 0 || expected >= 5 * (1 + all.failed - theirs.failed));
+  return isOutlier
+    ? {
+        advice: `The other members answer. Replace ${spellNames(members.map(({ nodeId }) => nodeId))}, or look at what differs there.`,
+      }
+    : { cause: { kind: 'unknown', name }, advice: `Look at what ${name} waits for or calls, and at its last change.` };
+}
+
+/** States what has changed. Only the test of `of-versions.ts` blames a version. */
+function withRollout(trouble: Trouble, name: string, facts: Facts): Trouble {
+  const rollout = recentRollout(name, facts);
+  if (rollout === null || trouble.members.some(({ tags }) => tags['version'] !== rollout.version)) return trouble;
+  return {
+    ...trouble,
+    title: `${trouble.title} on the new version ${rollout.version}`,
+    reason: `${trouble.reason} Its rollout began ${spellSeconds(rollout.agoMs)} ago.`,
+    advice: `${trouble.advice} If it came with ${rollout.version}, roll back to ${rollout.previous}.`,
+  };
+}
+
+function withoutRoutes(service: Service, members: readonly Watched[], facts: Facts): Trouble | null {
+  const [first] = members;
+  if (first?.failing === undefined) return null;
+  const { count, failed } = requestsOf(members, facts);
+  const status = freshReportOf(first, facts)?.requests.status;
+  const share = spellShare(failed / count);
+  const now =
+    status === undefined
+      ? `failed ${share} of ${spellCount(count, 'operation')}`
+      : `answered ${share} of ${spellCount(count, 'request')} with ${status}`;
+  // The mark has the figures of the time at which it was set, when the other members may still have been well.
+  const then = first.failing.detail.replace(/ in the last \d+ s.*/, ' when that began');
+  const trouble: Trouble = {
+    kind: 'failing',
+    title: titleOf(service.name, members, ['fails its requests', 'fail their requests']),
+    reason:
+      failed === 0
+        ? ofOne(first, members, asSentence(then))
+        : `${members.length === 1 ? 'It' : 'They'} ${now} in the last 10 s.`,
+    ...verdictOf(service, members, undefined, facts),
+    members,
+    openedAtUnixMs: earliest(members.flatMap(({ failing }) => failing?.sinceUnixMs ?? [])),
+  };
+  return withRollout(trouble, service.name, facts);
 }
 
 /** A member without failures does not report the route. It is taken to get as many requests as those that do. */
 function failingOf(reports: readonly Reported[], memberCount: number, isOpen: boolean): Reported[] {
-  const n = Math.floor(reports.reduce((sum, one) => sum + one.n, 0) / reports.length);
+  const n = Math.floor(sumOf(reports, (one) => one.n) / reports.length);
   const others = Array.from({ length: memberCount - reports.length }, (): Figures => ({ n }));
   // Kafka clients repeat a failed record at once.
   const only = reports.some(({ route }) => isHandler(route)) ? 'quiet' : undefined;
   const failing = new Set(failingAmong([...reports, ...others], { isOpen, only }));
-  return reports.filter((one) => failing.has(one));
+  const shareOf = (one: Reported): number => failedOf([one]) / Math.max(1, one.n, one.failures.streak);
+  const highest = reports.reduce((most, one) => Math.max(most, shareOf(one)), 0);
+  // A member with an ordinary error is not one of those that fail.
+  return reports.filter((one) => failing.has(one) && shareOf(one) >= highest / 5);
 }
 
-function sentenceOf(reports: readonly Reported[]): string {
-  const [worst] = reports.toSorted((a, b) => failedOf([b]) - failedOf([a]));
-  if (worst === undefined) return '';
-  const total = reports.reduce((sum, { n, failures }) => sum + Math.max(n, failures.streak), 0);
-  const versions = [...new Set(reports.flatMap(({ member }) => member.tags['version'] ?? []))];
-  const version = versions.length === 0 ? '' : ` (version ${spellNames(versions)})`;
+function sentenceOf(reports: readonly Reported[], failure: Failures): string {
+  const route = reports[0]?.route ?? '';
+  const total = sumOf(reports, ({ n, failures }) => Math.max(n, failures.streak));
   const where = spellNames(reports.map(({ member }) => member.nodeId));
-  const share = `${spellNumber(failedOf(reports))} of its last ${spellCount(total, isHandler(worst.route) ? 'message' : 'request')}`;
-  return asSentence(`${worst.route} failed ${share} on ${where}${version}: ${formatFailure(worst.failures)}`);
+  const share = `${spellNumber(failedOf(reports))} of its last ${spellCount(total, isHandler(route) ? 'message' : 'request')}`;
+  return asSentence(`${route} failed ${share} on ${where}: ${formatFailure(failure)}`);
 }

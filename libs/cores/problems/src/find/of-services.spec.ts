@@ -23,9 +23,13 @@ test('a crash is told once within 10 s, with its reason and what to do, and clos
       title: 'web-2 has crashed',
       reason:
         'Its process has ended: its host is up and refuses connections. The reason is not known: there were no last words, as after a kill by a signal. 2 of 3 members of web serve.',
-      advice: 'Start it again. The end of its log says why it stopped. If it is gone for good: muster forget web-2',
+      advice:
+        'Ask whatever runs it why it ended: kubectl describe pod, docker inspect or journalctl. Start it if nothing restarts it. If it is gone for good: muster forget web-2',
       nodeIds: ['web-2'],
       memberCount: 1,
+      downCount: 1,
+      cause: { kind: 'service', name: 'web' },
+      timeline: [{ atUnixMs: T0, kind: 'opened', text: 'web-2 has crashed' }],
       openedAtUnixMs: T0,
     },
   ]);

@@ -2,23 +2,30 @@
 import { asSentence, briefly, remedies, spellCount, spellNumber } from '@muster/explain';
 import { roleOf } from '@muster/membership';
 import type { Target } from '@muster/reports';
-import { about, earliest, type Facts, type Finding, latest, type Watched } from './facts.js';
+import { about, earliest, type Facts, type Finding, latest, serviceKey, type Watched } from './facts.js';
 import { unanswered } from './of-dependencies.js';
 import { back, damped, lost } from './of-losses.js';
 import { crashLoop, nearLimit } from './of-processes.js';
-import { failingRoutes, ROUTE_ADVICE, worstRoute } from './of-routes.js';
+import { failingRequests, requestsOf } from './of-routes.js';
+import { badVersion } from './of-versions.js';
 import { isExcused, isServing } from './standing.js';
+import { sharedSentence } from './traits.js';
 import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
 
 /** The tag with which members name the least number of them that their service needs. */
 export const MIN_MEMBERS_TAG = 'minMembers';
+/** Fewer failures make no share. */
+const SHARE_FROM_FAILURES = 5;
 
-export function ofServices(
-  facts: Facts,
-  open: ReadonlySet<string>,
-  covering: ReadonlyMap<string, string>,
-  targets: readonly Target[],
-): Finding[] {
+export interface Judging {
+  readonly open: ReadonlySet<string>;
+  /** The members whose trouble is a part of another problem. */
+  readonly covered: ReadonlyMap<string, string>;
+  readonly targets: readonly Target[];
+  readonly isSuspected?: boolean;
+}
+
+export function ofServices(facts: Facts, { open, covered, targets, isSuspected = false }: Judging): Finding[] {
   const byName = Map.groupBy(facts.members, ({ service }) => service);
   const crashes = Map.groupBy(facts.reports?.crashes ?? [], ({ service }) => service);
   const called = new Map(
@@ -27,15 +34,27 @@ export function ofServices(
   for (const name of [...Object.keys(facts.minMembers), ...crashes.keys(), ...called.keys()])
     if (!byName.has(name)) byName.set(name, []);
   return [...byName].flatMap(([name, all]) => {
-    const key = `service/${name}`;
+    const key = serviceKey(name);
     const service = {
-      ...serviceOf(name, all, facts, covering, open.has(key)),
+      isSuspected,
       crashes: crashes.get(name) ?? [],
       called: called.get(name),
+      ...serviceOf(name, all, facts, covered, open.has(key)),
     };
-    const trouble = TROUBLES.reduce<Trouble | null>((worst, find) => worst ?? find(service, facts), null);
-    return trouble === null ? [] : [{ key, ...findingOf(service, trouble) }];
+    const trouble = troubleOf(service, facts);
+    return trouble === null ? [] : [{ key, ...findingOf(service, trouble, facts) }];
   });
+}
+
+/** A member that stays down must not hide that the others begin to fail. */
+function troubleOf(service: Service, facts: Facts): Trouble | null {
+  const worstOf = (rules: readonly Rule[]): Trouble | null =>
+    rules.reduce<Trouble | null>((worst, rule) => worst ?? rule(service, facts), null);
+  const [loss, failure] = [worstOf(LOSSES), worstOf(FAILURES)];
+  if (loss === null || failure === null) return loss ?? failure ?? worstOf(OTHERS);
+  const members = [...new Set([...loss.members, ...failure.members])];
+  if (members.length === loss.members.length) return loss;
+  return { ...loss, members, title: `${loss.title}, and ${failure.title}`, reason: `${loss.reason} ${failure.reason}` };
 }
 
 function serviceOf(
@@ -44,7 +63,7 @@ function serviceOf(
   facts: Facts,
   covering: ReadonlyMap<string, string>,
   isOpen: boolean,
-): Omit<Service, 'crashes' | 'called'> {
+): Omit<Service, 'crashes' | 'called' | 'isSuspected'> {
   const expected = all.filter((member) => !isExcused(member));
   const least = Object.hasOwn(facts.minMembers, name) ? (facts.minMembers[name] ?? 0) : taggedMinimum(all);
   return {
@@ -76,14 +95,22 @@ function taggedMinimum(members: readonly Watched[]): number {
   return /^\d{1,6}$/.test(text) ? Number(text) : 0;
 }
 
-function findingOf(service: Service, { members, ...trouble }: Trouble): Omit<Finding, 'key'> {
-  const { name, servingCount, expectedCount, needed } = service;
-  const common = { ...trouble, service: name, ...about(members) };
+function findingOf(service: Service, { members, ...found }: Trouble, facts: Facts): Omit<Finding, 'key'> {
+  const { name, servingCount, expectedCount, needed, own } = service;
+  const shared = found.cause?.kind === 'version' ? '' : sharedSentence(members, own);
+  const trouble = { ...found, reason: `${found.reason} ${shared}` };
+  const { count, failed } = requestsOf(own, facts);
+  const share = failed >= SHARE_FROM_FAILURES && { failedShare: Math.round((100 * failed) / count) / 100 };
+  const common = { cause: { kind: 'service', name }, ...trouble, service: name, ...about(members), ...share };
   if (trouble.kind === 'back') return { ...common, severity: 'warning' };
   const severity = servingCount === 0 || needed !== null ? 'critical' : 'warning';
   if (trouble.kind === 'too-few' || trouble.kind === 'degraded') return { ...common, severity };
-  if (servingCount === 0 && service.own.every(({ failing }) => failing?.cause !== 'stuck'))
+  const isAnswering = own.some(({ failing }) => failing?.cause === 'errors') && failed < count;
+  if (servingCount === 0 && !isAnswering && own.every(({ failing }) => failing?.cause !== 'stuck'))
     return { ...common, severity, kind: 'down', title: `${name} is down: ${trouble.title}` };
+  // That all members serve, or none does, would contradict a title about some of their requests.
+  if (trouble.kind === 'failing' && needed === null && (servingCount === 0 || servingCount === expectedCount))
+    return { ...common, severity };
   if (name === COORDINATOR && needed !== null)
     return { ...common, severity, reason: `${trouble.reason} ${marginOf(servingCount, needed)}` };
   const rest = `${spellNumber(servingCount)} of ${spellCount(expectedCount, 'member')} of ${name} ${servingCount === 1 ? 'serves' : 'serve'}`;
@@ -97,48 +124,41 @@ function marginOf(servingCount: number, voters: number): string {
   return `The other coordinators go on, ${mayFail > 0 ? `and ${spellNumber(mayFail)} more may fail` : 'but one more loss would end their majority'}.`;
 }
 
+type Rule = (service: Service, facts: Facts) => Trouble | null;
+
 /** The worst first. */
-const TROUBLES: readonly ((service: Service, facts: Facts) => Trouble | null)[] = [
-  crashLoop,
-  damped,
-  lost,
-  failingOnes,
-  failingRoutes,
-  back,
-  tooFew,
-  notReady,
-  unanswered,
-  nearLimit,
-  degraded,
+const LOSSES: readonly Rule[] = [crashLoop, damped, lost];
+const FAILURES: readonly Rule[] = [
+  (service, facts) => failingOnes(service, facts, false),
+  badVersion,
+  failingRequests,
+  (service, facts) => failingOnes(service, facts, true),
 ];
+const OTHERS: readonly Rule[] = [back, tooFew, notReady, unanswered, nearLimit, degraded];
 
 const FAULTS: Readonly<Record<string, readonly [string, string]>> = {
   check: ['fails a critical check', 'fail a critical check'],
   unreached: ['cannot be reached by any gateway', 'cannot be reached by any gateway'],
-  errors: ['fails its requests', 'fail their requests'],
   slow: ['answers slowly', 'answer slowly'],
 };
 
 /** A member that starts may fail its checks at first, and slowness often passes. */
-function failingOnes({ name, own }: Service, facts: Facts): Trouble | null {
-  const { nowUnixMs, graceMs } = facts;
+function failingOnes({ name, own }: Service, { nowUnixMs, graceMs }: Facts, withSlow: boolean): Trouble | null {
   const members = own
     .filter(({ failing, status }) => {
-      if (failing === undefined || failing.cause === 'stuck' || status === 'JOINING') return false;
-      return failing.cause !== 'slow' || nowUnixMs - failing.sinceUnixMs >= graceMs;
+      if (failing === undefined || ['stuck', 'errors'].includes(failing.cause) || status === 'JOINING') return false;
+      return failing.cause !== 'slow' || (withSlow && nowUnixMs - failing.sinceUnixMs >= graceMs);
     })
     .sort((a, b) => Number(b.failing?.isTotal) - Number(a.failing?.isTotal));
   const [first] = members;
   if (first?.failing === undefined) return null;
   const { cause, detail } = first.failing;
-  const route = cause === 'errors' ? worstRoute(members, facts) : '';
   const isAlike = members.every(({ failing }) => failing?.cause === cause);
   return {
     kind: 'failing',
     title: titleOf(name, members, (isAlike ? FAULTS[cause] : undefined) ?? ['is failing', 'are failing']),
-    // The mark keeps the figures of the time at which it was set.
-    reason: `${ofOne(first, members, asSentence(detail.replace(' in the last ', ' within ')))} ${route}`,
-    advice: route === '' ? remedies({ ...first, status: 'DEGRADED' }).join(' ') || 'Read its log.' : ROUTE_ADVICE,
+    reason: ofOne(first, members, asSentence(detail)),
+    advice: remedies({ ...first, status: 'DEGRADED' }).join(' ') || `Run: muster why ${first.nodeId}`,
     members,
     openedAtUnixMs: earliest(members.map(({ failing }) => failing?.sinceUnixMs ?? nowUnixMs)),
   };
@@ -185,7 +205,7 @@ function notReady({ name, own }: Service, { nowUnixMs, graceMs }: Facts): Troubl
     kind: 'not-ready',
     title: titleOf(name, members, ['does not become ready', 'do not become ready']),
     reason: ofOne(first, members, asSentence(first.failing.detail)),
-    advice: remedies(first).join(' ') || 'Read its log.',
+    advice: remedies(first).join(' ') || `Run: muster why ${first.nodeId}`,
     ...sinceChange(members),
   };
 }

@@ -75,21 +75,16 @@ test('a service that crashes everywhere is no problem of the zones that it fills
   expect(world.open.map(({ title }) => title)).toEqual(['web is down: 20 members of web have crashed']);
 });
 
-test('a problem that was told is merged into that of its zone in the same message, and returns if it outlasts it', () => {
+test('a problem that was told is merged into that of its zone without a closing, and is told again if it outlasts it', () => {
   const { world, zones } = fleet();
   const [first = '', ...others] = zones[1];
   world.set(first, 'DOWN', CRASH);
   world.run(60);
   world.set(others, 'DOWN', CRASH);
   world.run(60);
+  expect(world.open.map(({ key }) => key)).toEqual(['zone/zone-b']);
   world.set(others, 'HEALTHY');
   world.run(60);
-  expect(world.sent).toEqual([
-    'opened service/s0',
-    'opened zone/zone-b, closed service/s0',
-    'opened service/s0',
-    'closed zone/zone-b',
-  ]);
-  expect(world.messages[1]?.notifications[1]?.problem.partOf).toBe('zone/zone-b');
-  expect(world.open[0]?.openedAtUnixMs).toBeGreaterThan(T0);
+  expect(world.sent).toEqual(['opened service/s0', 'opened zone/zone-b', 'reminder service/s0', 'closed zone/zone-b']);
+  expect(world.open[0]?.openedAtUnixMs).toBe(T0);
 });

@@ -1,8 +1,9 @@
 /** Many members that are lost together are one problem: that of their zone, or of the whole cluster. */
 import type { Brake } from '@muster/contracts';
 import { asSentence, lastWordsIn, plain, spellCount, spellNames, spellNumber, spellZone } from '@muster/explain';
-import { about, type Facts, type Finding, type Findings, type Watched } from './facts.js';
+import { about, type Facts, type Finding, type Watched } from './facts.js';
 import { isBack, isExcused, isServing } from './standing.js';
+import { NO_ZONE, sharedSentence } from './traits.js';
 
 /** Fewer members that fail together are a coincidence. */
 const LOST_MIN = 3;
@@ -19,17 +20,24 @@ interface Place {
   readonly back: readonly Watched[];
 }
 
-export function ofZones(facts: Facts, open: ReadonlySet<string>): Pick<Findings, 'found' | 'covering'> {
+/** Problems of members of several services. */
+export interface Common {
+  readonly found: readonly Finding[];
+  /** For each of their members: the key of its problem. */
+  readonly covered: ReadonlyMap<string, string>;
+}
+
+export function ofZones(facts: Facts, open: ReadonlySet<string>): Common {
   const expected = facts.members.filter((member) => !isExcused(member));
   const zones = new Map([...Map.groupBy(expected, ({ zone }) => zone)].map(([zone, own]) => [zone, placeOf(own)]));
   const braked = brakedZones(facts.brakes, expected);
   const all = placeOf(expected);
   const isSilent = braked.size > 1 && facts.brakes.some(({ zone }) => zone === null);
   const found: Finding[] = [];
-  const covering = new Map<string, string>();
+  const covered = new Map<string, string>();
   const add = (finding: Finding, { lost, back }: Place): void => {
     found.push(finding);
-    for (const { nodeId } of [...lost, ...back]) covering.set(nodeId, finding.key);
+    for (const { nodeId } of [...lost, ...back]) covered.set(nodeId, finding.key);
   };
   if (isSilent || (open.has(SILENCE_KEY) && isStillLost(all))) add(findingOf(null, all, expected, isSilent), all);
   else
@@ -38,7 +46,7 @@ export function ofZones(facts: Facts, open: ReadonlySet<string>): Pick<Findings,
       if (isBraked || (open.has(keyOf(zone)) ? isStillLost(place) : isLost(place, [...zones.values()])))
         add(findingOf(zone, place, expected, isBraked), place);
     }
-  return { found, covering };
+  return { found, covered };
 }
 
 const keyOf = (zone: string | null): string => (zone === null ? SILENCE_KEY : `zone/${zone}`);
@@ -70,7 +78,10 @@ const isStillLost = ({ members, lost, back }: Place): boolean =>
 function findingOf(zone: string | null, place: Place, all: readonly Watched[], isBraked: boolean): Finding {
   const { members, lost, back } = place;
   const affected = [...lost, ...back];
-  const name = plain(spellZone(zone));
+  const isNamed = zone !== null && zone !== NO_ZONE;
+  const name = plain(
+    zone === NO_ZONE ? spellNames([...new Set(members.map(({ service }) => service))].sort(), 4) : spellZone(zone),
+  );
   const count = `${spellNumber(lost.length)} of ${spellCount(members.length, 'member')}`;
   const who = `${lost.length === members.length && lost.length > 1 ? `All ${spellCount(lost.length, 'member')}` : count} of ${name}`;
   const [is, has] = lost.length === 1 ? ['is', 'has'] : ['are', 'have'];
@@ -79,6 +90,7 @@ function findingOf(zone: string | null, place: Place, all: readonly Watched[], i
   const common = {
     key: keyOf(zone),
     kind: isComing ? 'back' : zone === null ? 'silence' : 'zone',
+    cause: { kind: isNamed ? 'zone' : 'unknown', name },
     ...about(affected),
   } as const;
   // The middle one, because a member that failed days ago says nothing about this incident.
@@ -92,7 +104,9 @@ function findingOf(zone: string | null, place: Place, all: readonly Watched[], i
       : `${who} ${isSilent ? `${has} fallen silent` : `${is} down`}`,
     reason: isComing
       ? `${count} ${is} still away.`
-      : [...effectsOf(lost, all), isBraked ? PROTECTED : ''].filter((text) => text !== '').join(' '),
+      : [sharedSentence(lost, members), ...effectsOf(lost, all), isBraked ? PROTECTED : '']
+          .filter((text) => text !== '')
+          .join(' '),
     advice: isComing ? 'Wait until they are steady.' : LOOK_FOR,
     openedAtUnixMs: times[times.length >> 1] ?? 0,
   };

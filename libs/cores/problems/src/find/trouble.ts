@@ -5,7 +5,7 @@ import { earliest, type Finding, type Watched } from './facts.js';
 
 export const COORDINATOR = 'coordinator';
 
-export type Trouble = Pick<Finding, 'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs'> & {
+export type Trouble = Pick<Finding, 'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs' | 'cause'> & {
   readonly members: readonly Watched[];
 };
 
@@ -20,6 +20,8 @@ export interface Service {
   /** How many it needs, if it has fewer than that; else null. */
   readonly needed: number | null;
   readonly isOpen: boolean;
+  /** Its callers suffer, so any failure of its own counts. */
+  readonly isSuspected: boolean;
   /** The latest one last. */
   readonly crashes: readonly Crashes[];
   /** Set while the calls to it fail. */

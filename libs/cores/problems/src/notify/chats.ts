@@ -9,8 +9,8 @@ const DISCORD_SUPPRESS_EMBEDS = 1 << 2;
 /** Teams takes 28 KB, of which its own envelope needs a part. */
 const TEAMS_BYTES_MAX = 24_000;
 const GOOGLE_CHAT_BYTES_MAX = 32_000;
-/** Four such lines and the count of the rest fit Discord's limit, even if every character is escaped. */
-const SHORT_LINE_LENGTH_MAX = 190;
+/** Five such lines and the count of the rest fit Discord's limit, even if every character is escaped. */
+const SHORT_LINE_LENGTH_MAX = 160;
 const LINK_LABEL = 'Open in Muster';
 
 const escapedHtml = (text: string): string =>

@@ -1,5 +1,8 @@
 /** Notifications in the formats of a webhook and of Alertmanager. */
-import type { Notification } from '@muster/contracts';
+import type { Notification, Severity } from '@muster/contracts';
+import { affectedSentence } from '@muster/explain';
+import { nameIn } from '../find/facts.js';
+import { extentOf } from './news.js';
 import type { ProblemNotification } from './notifications.js';
 import { isTrial, linkOf, type Sender, shown, spellOmitted, textOf } from './text.js';
 
@@ -34,30 +37,66 @@ export function alertsBody(
   const repeated = active.filter(
     ({ problem }) => !notifications.some((one) => one.problem.key === problem.key && one.change !== 'closed'),
   );
-  const alerts = [...notifications, ...repeated].flatMap(({ change, problem, lastSent }) => {
-    const before = lastSent?.severity ?? problem.severity;
-    if (change === 'closed') return [{ problem, severity: before, endsAtUnixMs: endedAtUnixMs }];
-    const firing = { problem, severity: before, endsAtUnixMs: nowUnixMs + ALERT_LASTS_MS };
-    return change === 'worsened' && problem.severity === 'critical'
-      ? [
-          { ...firing, endsAtUnixMs: endedAtUnixMs },
-          { ...firing, severity: problem.severity },
-        ]
-      : [firing];
-  });
+  const alerts = [...notifications, ...repeated].flatMap((notification) =>
+    subjectsOf(notification).flatMap(({ labels, before, now }) => {
+      const alert = { problem: shown(notification.problem, sender), labels };
+      return [
+        ...(before !== undefined && before !== now
+          ? [{ ...alert, severity: before, endsAtUnixMs: endedAtUnixMs }]
+          : []),
+        ...(now === undefined ? [] : [{ ...alert, severity: now, endsAtUnixMs: nowUnixMs + ALERT_LASTS_MS }]),
+      ];
+    }),
+  );
   // Of two alerts with the same labels, the later one counts.
   return alerts
     .sort((a, b) => a.endsAtUnixMs - b.endsAtUnixMs)
-    .map(({ problem, severity, endsAtUnixMs }) => {
-      const { key, title, reason, advice, service, group, zone, openedAtUnixMs } = shown(problem, sender);
-      return {
-        labels: { alertname: 'MusterProblem', cluster: sender.cluster, problem: key, severity, service, group, zone },
-        annotations: { summary: title, description: `${reason} What to do: ${advice}`.trim() },
-        startsAt: sender.spellTime(Math.min(openedAtUnixMs, endsAtUnixMs)),
-        endsAt: sender.spellTime(endsAtUnixMs),
-        generatorURL: linkOf(problem, sender) ?? undefined,
-      };
-    });
+    .map(({ problem, labels, severity, endsAtUnixMs }) => ({
+      labels: { alertname: 'MusterProblem', cluster: sender.cluster, severity, ...labels },
+      annotations: {
+        summary: problem.title,
+        description: [problem.reason, affectedSentence(problem), `What to do: ${problem.advice}`]
+          .filter(Boolean)
+          .join(' '),
+      },
+      startsAt: sender.spellTime(Math.min(problem.openedAtUnixMs, endsAtUnixMs)),
+      endsAt: sender.spellTime(endsAtUnixMs),
+      generatorURL: linkOf(problem, sender) ?? undefined,
+    }));
+}
+
+interface Subject {
+  readonly labels: Readonly<Record<string, string | undefined>>;
+  /** The severity of its alert so far, and from now on. */
+  readonly before: Severity | undefined;
+  readonly now: Severity | undefined;
+}
+
+/**
+ * The problem itself, and each service or group that suffers from it. Those have the labels of a problem of their
+ * own, so routes and silences apply to them. The callers of a dependency change, so its own alert names no service.
+ */
+function subjectsOf({ change, problem, lastSent, audience = [] }: ProblemNotification): Subject[] {
+  const { key, group, zone, severity } = problem;
+  const service = /^(?:dependency|cluster)\//.test(key) ? undefined : problem.service;
+  const unlessClosed = (now: Severity): Severity | undefined => (change === 'closed' ? undefined : now);
+  const before = lastSent?.severity ?? severity;
+  const own = {
+    labels: { problem: key, service, group, zone },
+    before,
+    now: unlessClosed(change === 'worsened' && severity === 'critical' ? severity : before),
+  };
+  // A lost zone is one alert, however many services it has.
+  if (zone !== undefined || key === 'cluster/silence') return [own];
+  const affected = Object.entries(extentOf(problem, audience, lastSent?.extent).affected).map(([of, now]): Subject => {
+    const told = lastSent?.extent?.affected[of];
+    return {
+      labels: { problem: of, [of.startsWith('group/') ? 'group' : 'service']: nameIn(of), cause: key },
+      before: told === 'none' ? 'warning' : told,
+      now: unlessClosed(now === 'none' ? 'warning' : now),
+    };
+  });
+  return [own, ...affected];
 }
 
 /** One alert for all problems beyond the limit. It ends when there are none. */

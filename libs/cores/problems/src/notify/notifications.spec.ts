@@ -17,7 +17,7 @@ test('a receiver that was away gets the present state: no problem that came and 
   world.set('a-1', 'HEALTHY');
   for (let round = 0; round < 60; round++)
     for (const status of ['DOWN', 'HEALTHY'] as const) {
-      world.set('b-1', status, CRASH);
+      world.set(`b-${1 + (round % 2)}`, status, CRASH);
       world.run(40);
     }
   world.set('c-1', 'DOWN', CRASH);
@@ -93,7 +93,12 @@ test('whatever happens, openings and closings of a key alternate, and in the end
         world.run(seconds);
       }
       world.isReceiverUp = true;
-      world.run(80);
+      for (
+        let waited = 0;
+        waited < 700 && (waited < 80 || world.state.open.some((one) => one.closedAtUnixMs && !one.partOf));
+        waited++
+      )
+        world.run(1);
       const [known, ever] = [new Set<string>(), new Set<string>()];
       for (const { change, problem } of world.messages.flatMap(({ notifications }) => notifications)) {
         const id = `${problem.key} ${problem.openedAtUnixMs}`;
@@ -102,6 +107,8 @@ test('whatever happens, openings and closings of a key alternate, and in the end
         if (change === 'closed') known.delete(id);
         else known.add(id);
       }
+      for (const { key, openedAtUnixMs, partOf } of world.state.open)
+        if (partOf) known.delete(`${key} ${openedAtUnixMs}`);
       expect(known).toEqual(new Set(world.open.map(({ key, openedAtUnixMs }) => `${key} ${openedAtUnixMs}`)));
     }),
     { numRuns: 50 },

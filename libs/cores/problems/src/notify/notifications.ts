@@ -2,8 +2,7 @@
  * The notifications that are due: the difference between the problems and the notification log. There is no queue,
  * so a receiver that was away gets the current state, and never a closing without its opening.
  */
-import type { Problem, ProblemChange } from '@muster/contracts';
-import { SUSPECTED } from '../find/of-losses.js';
+import type { Affected, Problem, ProblemChange } from '@muster/contracts';
 import {
   type ProblemState,
   type ProblemEdit,
@@ -12,12 +11,15 @@ import {
   type NotificationLogEntry,
 } from '../state/problem-state.js';
 import { worstFirst } from '../state/review.js';
+import { extentOf, isWorse } from './news.js';
 
 export interface ProblemNotification {
   readonly change: ProblemChange;
   readonly problem: Problem;
   /** The last notification about it to this receiver; null for `opened`. */
   readonly lastSent: NotificationLogEntry | null;
+  /** The affected that are not muted, and have no message of their own. Default: none. */
+  readonly audience?: readonly Affected[];
 }
 
 export interface NotifyOptions {
@@ -26,47 +28,60 @@ export interface NotifyOptions {
   readonly waitMs: number;
   /** 0: no reminders. */
   readonly repeatMs: number;
+  /** The receiver gets an alert for each affected service. Default: false. */
+  readonly isRouting?: boolean;
 }
 
 const CHANGES: readonly ProblemChange[] = ['opened', 'worsened', 'reminder', 'closed'];
 const ALIVE: readonly Problem['kind'][] = ['degraded', 'failing'];
-const CRASHED: readonly Problem['kind'][] = ['lost', 'damped', 'back'];
+const OUTLASTING_EVERY_MS = 60_000;
 
 /** Empty until one notification is due. Then it batches those that have waited half their delay. */
 export function dueNotifications(
   state: ProblemState,
   receiver: string,
-  { nowUnixMs, waitMs, repeatMs }: NotifyOptions,
+  { nowUnixMs, waitMs, repeatMs, isRouting = false }: NotifyOptions,
 ): ProblemNotification[] {
   const lastSentOf = (problem: Problem): NotificationLogEntry | null => lastSentTo(state, receiver, problem);
   const share = (sinceUnixMs: number, ofMs: number): number => (ofMs === 0 ? 1 : (nowUnixMs - sinceUnixMs) / ofMs);
   const all: (ProblemNotification & { readonly waitedShare: number })[] = [];
-  for (const problem of state.open) {
-    if (muteOf(state, problem.key, nowUnixMs) !== undefined) continue;
+  const isMuted = (key: string): boolean => muteOf(state, key, nowUnixMs) !== undefined;
+  // One whose own problem was sent has an alert already.
+  const sent = new Set(state.told.filter((entry) => entry.receiver === receiver).map(({ key }) => key));
+  for (const problem of state.open.filter(({ partOf }) => partOf === undefined)) {
     const lastSent = lastSentOf(problem);
+    const audience = (problem.affected ?? []).filter(({ key }) => !isMuted(key) && !sent.has(key));
+    // The mute of a cause does not keep it from a service that suffers, and has not heard of it.
+    const isUnheard = ({ key, severity }: Affected): boolean =>
+      severity !== undefined && key !== `service/${problem.service}` && lastSent?.extent?.affected[key] === undefined;
+    if (
+      isMuted(problem.key) &&
+      (problem.zone !== undefined || problem.key.startsWith('cluster/') || !audience.some(isUnheard))
+    )
+      continue;
     const add = (change: ProblemChange, waitedShare: number): void =>
-      void all.push({ change, problem, lastSent, waitedShare });
+      void all.push({ change, problem, lastSent, audience, waitedShare });
     if (lastSent === null) add('opened', share(problem.openedAtUnixMs, waitMs));
     else if (problem.closedAtUnixMs !== undefined) continue;
-    else if (problem.severity === 'critical' && lastSent.severity !== 'critical') add('worsened', 1);
-    else if (lastSent.wasAlive && CRASHED.includes(problem.kind) && hasLostMember(problem)) add('worsened', 1);
+    else if (isWorse(problem, audience, lastSent, { nowUnixMs, waitMs, isRouting })) add('worsened', 1);
+    else if (
+      problem.timeline?.some(
+        ({ kind, atUnixMs }) => kind === 'outlasting' && atUnixMs > lastSent.atUnixMs && atUnixMs <= nowUnixMs,
+      )
+    )
+      add('reminder', share(lastSent.atUnixMs, OUTLASTING_EVERY_MS));
     else if (repeatMs > 0) add('reminder', share(lastSent.atUnixMs, repeatMs));
   }
   for (const problem of state.closed) {
     const lastSent = lastSentOf(problem);
-    // One that was merged waits for the message about the larger problem.
-    const waitedShare = problem.partOf === undefined ? 1 : Math.max(0.5, share(problem.closedAtUnixMs ?? 0, waitMs));
-    if (lastSent !== null) all.push({ change: 'closed', problem, lastSent, waitedShare });
+    if (lastSent !== null) all.push({ change: 'closed', problem, lastSent, waitedShare: 1 });
   }
   if (!all.some(({ waitedShare }) => waitedShare >= 1)) return [];
   return all
     .filter(({ waitedShare }) => waitedShare >= 0.5)
-    .map(({ change, problem, lastSent }) => ({ change, problem, lastSent }))
+    .map(({ waitedShare: _, ...notification }) => notification)
     .sort((a, b) => CHANGES.indexOf(a.change) - CHANGES.indexOf(b.change) || worstFirst(a.problem, b.problem));
 }
-
-/** A suspect keeps a problem open, and is no news. */
-const hasLostMember = ({ title }: Problem): boolean => !title.endsWith(SUSPECTED);
 
 const OMITTED_EVERY_MS = 60_000;
 
@@ -93,14 +108,15 @@ export const delivered = (
   receiver: string,
   atUnixMs: number,
 ): ProblemEdit[] =>
-  notifications.map(({ change, problem: { key, kind, openedAtUnixMs, severity }, lastSent }) => ({
+  notifications.map(({ change, problem, lastSent, audience = [] }) => ({
     kind: change === 'closed' ? 'settled' : 'told',
     told: {
       receiver,
-      key,
-      openedAtUnixMs,
-      severity: lastSent?.severity === 'critical' ? 'critical' : severity,
-      ...(ALIVE.includes(kind) && { wasAlive: true as const }),
+      key: problem.key,
+      openedAtUnixMs: problem.openedAtUnixMs,
+      severity: lastSent?.severity === 'critical' ? 'critical' : problem.severity,
+      ...(ALIVE.includes(problem.kind) && !problem.downCount && { wasAlive: true as const }),
+      extent: extentOf(problem, audience, lastSent?.extent),
       atUnixMs,
     },
   }));

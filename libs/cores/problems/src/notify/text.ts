@@ -1,6 +1,7 @@
 /** What a message says, before it is given the markup of a receiver. */
 import type { Problem, Severity } from '@muster/contracts';
-import { plain, spellCount, spellSeconds } from '@muster/explain';
+import { affectedSentence, plain, spellCount, spellSeconds } from '@muster/explain';
+import { NO_ZONE } from '../find/traits.js';
 import { OPEN_MAX } from '../state/problem-state.js';
 import type { ProblemNotification } from './notifications.js';
 
@@ -31,7 +32,13 @@ export const linkOf = ({ key }: Problem, { pageUrl }: Sender): string | null =>
   pageUrl === null ? null : `${pageUrl}/ui/problem?key=${encodeURIComponent(key.toWellFormed())}`;
 
 export const shown = (problem: Problem, { hasReasons }: Sender): Problem =>
-  hasReasons ? problem : { ...problem, reason: '' };
+  hasReasons
+    ? problem
+    : {
+        ...problem,
+        reason: '',
+        ...(problem.affected && { affected: problem.affected.map(({ detail: _, ...rest }) => rest) }),
+      };
 
 /** A message with nothing to report is a test notification. */
 export const isTrial = (notifications: readonly ProblemNotification[], { omittedCount }: Sender): boolean =>
@@ -74,24 +81,40 @@ function restOf(changeCount: number, omittedCount: number): string | null {
 }
 
 /** The key ties a closing to its opening, and is what a mute takes. */
-function paragraphOf({ change, problem }: ProblemNotification, sender: Sender): Paragraph {
+function paragraphOf({ change, problem, lastSent }: ProblemNotification, sender: Sender): Paragraph {
   const { title, earlier, reason, advice, severity, openedAtUnixMs, closedAtUnixMs, partOf } = shown(problem, sender);
   const lasted = spellSeconds((closedAtUnixMs ?? sender.nowUnixMs) - openedAtUnixMs);
-  const key = plain(problem.key);
+  const key = problem.zone === NO_ZONE ? '' : ` (${plain(problem.key)})`;
   const linked = (...lines: string[]): Paragraph => ({
     lines: lines.filter((line) => line !== ''),
     link: linkOf(problem, sender),
   });
   if (change === 'closed')
     return partOf === undefined
-      ? linked(`✅ Over after ${lasted} (${key}). It was: ${title}`)
-      : { lines: [`Now a part of ${plain(partOf)} (${key}): ${title}`], link: null };
+      ? linked(`✅ Over after ${lasted}${key}. It was: ${title}`)
+      : { lines: [`✅ Over${key}, as a part of ${plain(partOf)}. It was: ${title}`], link: null };
   if (closedAtUnixMs !== undefined)
     return linked(
-      `${SIGNS[severity]}, and seems to be over already (${key}). It was: ${title}`,
+      `${SIGNS[severity]}, and seems to be over already${key}. It was: ${title}`,
       reason && `At the time: ${reason}`,
+      affectedSentence(problem),
     );
-  const note = { opened: '', worsened: ' now', reminder: `, for ${lasted} now` }[change];
+  const since = problem.affected === undefined ? '' : ` since ${sender.spellTime(openedAtUnixMs).slice(11, 19)} UTC`;
+  const note = {
+    opened: since,
+    worsened: severity === 'critical' && lastSent?.severity !== severity ? ' now' : ', updated',
+    reminder: `, for ${lasted} now`,
+  }[change];
   const before = earlier === undefined ? '' : `Before that: ${earlier}.`;
-  return linked(`${SIGNS[severity]}${note} (${key}): ${title}`, before, reason, `What to do: ${advice}`);
+  const again =
+    problem.returns === undefined
+      ? ''
+      : `It comes and goes: it has returned ${spellCount(problem.returns.count, 'time')}.`;
+  return linked(
+    `${SIGNS[severity]}${note}${key}: ${title}`,
+    `${before} ${again}`.trim(),
+    reason,
+    affectedSentence(problem),
+    `What to do: ${advice}`,
+  );
 }

@@ -1,6 +1,6 @@
 /** The problems that a reader finds in its view of the members alone, when no coordinator answers. */
 import type { ClusterProblems, ClusterStatus, ConsumerGroup } from '@muster/contracts';
-import { find } from '../find/find.js';
+import { find } from '../causes/find.js';
 import { majorityLost } from '../find/of-cluster.js';
 import { OPEN_MAX } from './problem-state.js';
 import { worstFirst } from './review.js';
@@ -19,7 +19,7 @@ export function problemsOfView({ status, groups, nowUnixMs, seenBy }: View): Clu
   const { membership, brakes, hasQuorum, ageMs } = status;
   const members = Object.values(membership);
   const facts = { members, brakes, groups, kafkas: [], bus: null, minMembers: {}, graceMs: GRACE_MS_DEFAULT };
-  const found = find({ ...facts, nowUnixMs, sinceUnixMs: 0 }, new Set()).found.map((finding) => {
+  const found = find({ ...facts, nowUnixMs, sinceUnixMs: 0 }, []).found.map((finding) => {
     // Without the problem state, only the mark of a stuck member says since when.
     const mark = finding.group === undefined ? undefined : membership[finding.nodeIds[0] ?? '']?.failing;
     return { ...finding, openedAtUnixMs: mark?.sinceUnixMs ?? finding.openedAtUnixMs };

@@ -13,11 +13,21 @@ export interface NotificationLogEntry {
   readonly severity: Severity;
   /** Its members still ran, so their crash is news. Older releases neither write nor read it. */
   readonly wasAlive?: true;
+  /** The largest extent that was sent. Older releases neither write nor read it. */
+  readonly extent?: Extent;
   readonly atUnixMs: number;
 }
 
+export interface Extent extends Pick<Problem, 'memberCount'> {
+  readonly downCount: number;
+  readonly failedShare: number;
+  readonly hasCause: boolean;
+  /** By key. `none`: it would have had no problem of its own. */
+  readonly affected: Readonly<Record<string, Severity | 'none'>>;
+}
+
 export interface ProblemState {
-  /** Each in its worst form. One with `closedAtUnixMs` is over, and reopens silently if its cause returns soon. */
+  /** Each in its worst form. One with `closedAtUnixMs` is over or merged, and reopens silently if its cause returns soon. */
   readonly open: readonly Problem[];
   /** Newest first. */
   readonly closed: readonly Problem[];

@@ -1,7 +1,15 @@
 /** Compares the findings with the problem state: what opens, changes, is over, or closes. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
 import type { Finding, Findings } from '../find/facts.js';
-import { type ProblemState, type ProblemEdit, CLOSED_MAX, isSame, OPEN_MAX } from './problem-state.js';
+import { affectedEntries, recorded, withEntries } from './history.js';
+import {
+  type ProblemState,
+  type ProblemEdit,
+  CLOSED_MAX,
+  isSame,
+  type NotificationLogEntry,
+  OPEN_MAX,
+} from './problem-state.js';
 
 export interface Review {
   readonly edits: readonly ProblemEdit[];
@@ -35,17 +43,18 @@ export function review(
   for (const written of state.open) {
     const finding = found.get(written.key);
     found.delete(written.key);
-    const { closedAtUnixMs, ...worst } = written;
-    const known = (closedAtUnixMs === undefined ? last.find((one) => isSame(one, written)) : undefined) ?? written;
+    const isOver = written.closedAtUnixMs !== undefined;
+    const partOf = findings.covering.get(written.key);
     if (finding !== undefined) {
-      const problem = continued(written, finding);
-      const isWorse = excessOf(problem, worst) > 0 || (excessOf(problem, worst) === 0 && problem.kind !== worst.kind);
-      if (isWorse || closedAtUnixMs !== undefined) edits.push({ kind: 'put', problem: isWorse ? problem : worst });
-      present.push(problem);
-    } else if (findings.unknown.has(written.key)) present.push(known);
-    else edits.push(...ending(known.title === written.title ? known : written, findings.covering, reviewing));
+      const problem = recorded(isOver ? resumed(written, nowUnixMs) : written, finding, nowUnixMs);
+      if (problem !== written) edits.push({ kind: 'put', problem });
+      present.push(continued(problem, finding));
+    } else if (partOf !== undefined) edits.push(...merging(written, partOf, nowUnixMs));
+    else if (findings.unknown.has(written.key)) present.push(last.find((one) => isSame(one, written)) ?? written);
+    else edits.push(...ending(written, state, reviewing));
   }
-  const fresh = [...found.values()].map((finding) => opened(finding, state, nowUnixMs)).sort(worstFirst);
+  edits.push(...state.told.flatMap((entry) => withFullFigures(entry, present, nowUnixMs)));
+  const fresh = [...found.values()].map((finding) => opened(finding, state, reviewing)).sort(worstFirst);
   const taken = fresh.slice(0, Math.max(0, OPEN_MAX - state.open.length));
   edits.push(...taken.map((problem) => ({ kind: 'put', problem }) as const));
   return { edits, present: [...present, ...taken], omitted: fresh.slice(taken.length) };
@@ -60,35 +69,104 @@ function upkeep({ mutes, told, open, closed }: ProblemState, { nowUnixMs, receiv
   ];
 }
 
-const continued = ({ kind, title, openedAtUnixMs }: Problem, finding: Finding): Problem => ({
+/** The figures cover 10 s, so they go on rising after the first message though nothing gets worse. */
+const RISING_MS = { from: 15_000, until: 20_000 };
+
+function withFullFigures(entry: NotificationLogEntry, present: readonly Problem[], nowUnixMs: number): ProblemEdit[] {
+  const { extent, atUnixMs } = entry;
+  if (extent === undefined || nowUnixMs - atUnixMs < RISING_MS.from || nowUnixMs - atUnixMs > RISING_MS.until)
+    return [];
+  const { failedShare = 0, memberCount = 0, downCount } = present.find((one) => isSame(one, entry)) ?? {};
+  const full = {
+    failedShare: Math.max(failedShare, extent.failedShare),
+    memberCount: Math.max(downCount ? 0 : memberCount, extent.memberCount),
+  };
+  if (full.failedShare === extent.failedShare && full.memberCount === extent.memberCount) return [];
+  return [{ kind: 'told', told: { ...entry, extent: { ...extent, ...full } } }];
+}
+
+const continued = ({ kind, title, openedAtUnixMs, timeline, returns }: Problem, finding: Finding): Problem => ({
   ...finding,
   openedAtUnixMs,
+  ...(timeline && { timeline }),
+  ...(returns && { returns }),
   ...(finding.kind === 'back' && kind !== 'back' ? { earlier: title } : {}),
 });
 
-/** Above 0 if the first is worse. The state keeps the first worst form of a problem, which is the one that was sent. */
-const excessOf = (one: Problem, other: Problem): number =>
-  Number(one.kind !== 'back') - Number(other.kind !== 'back') ||
-  Number(one.severity === 'critical') - Number(other.severity === 'critical') ||
-  one.memberCount - other.memberCount;
+const returnsAfter = ({ returns, closedAtUnixMs = 0 }: Problem, nowUnixMs: number): Problem['returns'] => ({
+  count: (returns?.count ?? 0) + 1,
+  pauseMs: Math.max(returns?.pauseMs ?? 0, Math.round(nowUnixMs - closedAtUnixMs)),
+});
 
-function ending(
-  problem: Problem,
-  covering: Findings['covering'],
-  { nowUnixMs, closeAfterMs }: Reviewing,
-): ProblemEdit[] {
-  const { closedAtUnixMs, nodeIds, group } = problem;
-  if (closedAtUnixMs !== undefined)
-    return Math.abs(nowUnixMs - closedAtUnixMs) >= closeAfterMs ? [{ kind: 'close', problem }] : [];
-  const over = { ...problem, closedAtUnixMs: Math.max(nowUnixMs, problem.openedAtUnixMs) };
-  const partOf = group === undefined ? nodeIds.map((nodeId) => covering.get(nodeId)).find(Boolean) : undefined;
-  return [partOf === undefined ? { kind: 'put', problem: over } : { kind: 'close', problem: { ...over, partOf } }];
+function resumed(written: Problem, atUnixMs: number): Problem {
+  const { closedAtUnixMs: _, partOf, ...problem } = written;
+  return partOf === undefined
+    ? withEntries({ ...problem, returns: returnsAfter(written, atUnixMs) }, [
+        { atUnixMs, kind: 'returned', text: 'The trouble has returned' },
+      ])
+    : withEntries(problem, [{ atUnixMs, kind: 'outlasting', text: `It lasts beyond ${partOf}` }]);
+}
+
+/** It stays in the state, so that nobody is told of a closing while its trouble lasts. */
+function merging(problem: Problem, partOf: string, atUnixMs: number): ProblemEdit[] {
+  if (problem.partOf === partOf) return [];
+  const merged = { ...problem, partOf, closedAtUnixMs: Math.max(atUnixMs, problem.openedAtUnixMs) };
+  return [
+    {
+      kind: 'put',
+      problem: withEntries(merged, [{ atUnixMs, kind: 'merged', text: `It became a part of ${partOf}` }]),
+    },
+  ];
+}
+
+function ending(problem: Problem, { open }: ProblemState, { nowUnixMs, closeAfterMs }: Reviewing): ProblemEdit[] {
+  const { closedAtUnixMs, partOf } = problem;
+  if (closedAtUnixMs === undefined) {
+    const atUnixMs = Math.max(nowUnixMs, problem.openedAtUnixMs);
+    return [
+      {
+        kind: 'put',
+        problem: withEntries({ ...problem, closedAtUnixMs: atUnixMs }, [
+          { atUnixMs, kind: 'over', text: 'It is over' },
+        ]),
+      },
+    ];
+  }
+  // A part closes together with the whole.
+  const whole = open.find((one) => one.key === partOf && one.partOf === undefined) ?? problem;
+  const isDue =
+    whole.closedAtUnixMs !== undefined && Math.abs(nowUnixMs - whole.closedAtUnixMs) >= calmMsOf(whole, closeAfterMs);
+  return isDue ? [{ kind: 'close', problem }] : [];
+}
+
+/** Trouble that comes and goes waits up to so many times `closeAfterMs`. */
+const CALM_TIMES_MAX = 20;
+
+/** How long a problem must be over. Brief failures tend to return, and so does what has returned before. */
+function calmMsOf(
+  { returns, openedAtUnixMs, closedAtUnixMs = 0, downCount, kind }: Problem,
+  closeAfterMs: number,
+): number {
+  const isBrief =
+    (kind === 'failing' || kind === 'down') &&
+    downCount === undefined &&
+    closedAtUnixMs - openedAtUnixMs < closeAfterMs / 2;
+  return Math.min(
+    CALM_TIMES_MAX * closeAfterMs,
+    Math.max((isBrief ? 2 : 1) * closeAfterMs, 2 * (returns?.pauseMs ?? 0)),
+  );
 }
 
 /** It opens after the last problem of that key has closed, so that the two can be told apart. */
-function opened(finding: Finding, { closed }: ProblemState, nowUnixMs: number): Problem {
-  const before = closed.find(({ key }) => key === finding.key)?.closedAtUnixMs ?? 0;
-  return { ...finding, openedAtUnixMs: Math.max(Math.min(finding.openedAtUnixMs, nowUnixMs), before + 1) };
+function opened(finding: Finding, { closed }: ProblemState, { nowUnixMs, closeAfterMs }: Reviewing): Problem {
+  const last = closed.find(({ key }) => key === finding.key);
+  const before = last?.closedAtUnixMs ?? 0;
+  const openedAtUnixMs = Math.max(Math.min(finding.openedAtUnixMs, nowUnixMs), before + 1);
+  const isReturn = last?.title === finding.title && nowUnixMs - before < (CALM_TIMES_MAX * closeAfterMs) / 2;
+  return withEntries({ ...finding, openedAtUnixMs, ...(isReturn && { returns: returnsAfter(last, nowUnixMs) }) }, [
+    { atUnixMs: openedAtUnixMs, kind: 'opened', text: finding.title },
+    ...affectedEntries(finding.affected ?? [], Math.max(nowUnixMs, openedAtUnixMs)),
+  ]);
 }
 
 export const worstFirst = (a: Problem, b: Problem): number =>

@@ -1,0 +1,113 @@
+/**
+ * Which failing requests a member's own failing calls account for. Each member speaks only for itself, so one that lies
+ * about its calls cannot explain away the failures of another.
+ */
+import type { Failures, RouteReport } from '@muster/contracts';
+import { type Calls, failureCountOf, sumOf } from '@muster/reports';
+import { hasWaited, isBug, isPassedOn } from '../find/errors.js';
+import { type Facts, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
+import { countOf, type Edge, failedOf, slowOf } from './edges.js';
+import type { Link } from './graph.js';
+
+export interface MemberEdge {
+  readonly edge: Edge;
+  readonly calls: Calls;
+}
+
+export interface Explained {
+  readonly links: readonly Link[];
+  /** By node id: the names of its routes that are accounted for. */
+  readonly routes: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+/** Stands for all requests of a member that names no route. */
+export const ANY_ROUTE = '';
+/** Shares of calls: below the first they are ordinary errors, and from the second on they explain an error of any text. */
+const SHARE = { notable: 0.1, most: 0.5 };
+const TOGETHER_MS = 10_000;
+
+export const edgesByMember = (edges: readonly Edge[]): Map<Watched, MemberEdge[]> =>
+  Map.groupBy(
+    edges.flatMap((edge) => edge.calls.map((calls) => ({ edge, calls }))),
+    ({ calls }) => calls.from,
+  );
+
+/** `troubled`: the keys that have a finding. */
+export function explainByCalls(edges: readonly Edge[], facts: Facts, troubled: ReadonlySet<string>): Explained {
+  const routes = new Map<string, Set<string>>();
+  const byEdge = new Map<Edge, RouteReport[]>();
+  for (const [member, own] of edgesByMember(edges))
+    for (const route of symptomsOf(member, facts))
+      for (const { edge } of accountingFor(route, own, troubled)) {
+        routes.set(member.nodeId, (routes.get(member.nodeId) ?? new Set<string>()).add(route.route));
+        if (byEdge.get(edge)?.push(route) === undefined) byEdge.set(edge, [route]);
+      }
+  const links = edges.flatMap((edge): Link | [] => {
+    const own = byEdge.get(edge);
+    const effect = own !== undefined ? 'fails' : edge.isWaiting ? 'waits' : 'none';
+    if (effect === 'none' && !edge.isFailing) return [];
+    return { from: serviceKey(edge.service), to: edge.target.key, effect, edge, routes: own ?? [] };
+  });
+  return { links, routes };
+}
+
+function symptomsOf(member: Watched, facts: Facts): readonly RouteReport[] {
+  const report = freshReportOf(member, facts);
+  if (report === undefined || report.routes.length > 0) return report?.routes ?? [];
+  const { count, failed, status } = report.requests;
+  const isSlow = member.failing?.cause === 'slow';
+  const failures = {
+    failed: isSlow ? count : failed,
+    streak: 0,
+    streakMs: 0,
+    lastMs: 0,
+    code: isSlow ? 'hung' : String(status),
+  };
+  return failures.failed === 0 ? [] : [{ route: ANY_ROUTE, n: count, failures }];
+}
+
+/** The text holds the error with which the calls fail. */
+export const quotes = (text: string | undefined, failures: Failures | undefined): boolean =>
+  text !== undefined &&
+  failures?.error !== undefined &&
+  failures.error.includes(': ') &&
+  text.includes(failures.error.slice(failures.error.indexOf(': ') + 2));
+
+/** The calls must fail at least half as often as the route, or all of them must: a circuit breaker lets few through. */
+function accountingFor(route: RouteReport, own: readonly MemberEdge[], troubled: ReadonlySet<string>): MemberEdge[] {
+  const { failures } = route;
+  const [isWait, isCall] = [hasWaited(failures), isPassedOn(failures)];
+  const failed = failures.failed || failureCountOf(failures);
+  const badOf = ({ calls }: MemberEdge): number =>
+    failedOf(calls) + (isWait || failures.error === undefined ? slowOf(calls) : 0);
+  const fitting = own.filter((one) => {
+    const { edge, calls } = one;
+    if (badOf(one) === 0) return false;
+    const share = troubled.has(edge.target.key) ? 1 : badOf(one) / countOf(calls);
+    if (quotes(failures.error, calls.failures)) return share >= SHARE.notable;
+    // A call that fails at once keeps nobody waiting.
+    if (isWait && slowOf(calls) === 0 && calls.ms < 100 && !(calls.failures && hasWaited(calls.failures))) return false;
+    if (isCall) return share >= SHARE.notable || (edge.target.service !== null && badOf(one) >= failed);
+    return share >= SHARE.most && beganTogether(route, calls) && (!isBug(failures) || isUncheckedAnswer(route, calls));
+  });
+  const quoted = fitting.filter(({ calls }) => quotes(failures.error, calls.failures));
+  const best = quoted.length > 0 ? quoted : fitting;
+  const bad = sumOf(best, badOf);
+  if (bad < failed / 2) return best.filter(({ edge, calls }) => edge.isFailing && isTotal(calls));
+  return best.filter((one) => badOf(one) >= Math.min(failed / 4, bad / best.length));
+}
+
+const isTotal = ({ n, failures }: Pick<Calls, 'n' | 'failures'>): boolean => (failures?.streak ?? 0) >= Math.max(3, n);
+
+/** Only a streak has a known beginning. A rare route shows its trouble late. */
+function beganTogether(route: RouteReport, calls: Calls): boolean {
+  const { streak, streakMs, failed } = route.failures;
+  if (calls.failures === undefined || streak < Math.max(3, failed) || calls.failures.streak < calls.failures.failed)
+    return true;
+  return Math.abs(streakMs - calls.failures.streakMs) <= TOGETHER_MS + (5 * streakMs) / streak;
+}
+
+/** `fetch` does not throw for an error status, so a program that reads the body anyway fails once for each such answer. */
+const isUncheckedAnswer = ({ failures }: RouteReport, calls: Calls): boolean =>
+  /^5\d\d$/.test(calls.failures?.code ?? '') &&
+  Math.abs(failures.failed - (calls.failures?.failed ?? 0)) <= failures.failed / 20;

@@ -1,0 +1,122 @@
+/** Last words and failing checks that name a dependency. */
+import { lastWordsIn, spellCount } from '@muster/explain';
+import { addressIn, type Crashes } from '@muster/reports';
+import { isConnectionLost } from '../find/errors.js';
+import { type Facts, type Finding, nameIn, serviceKey, type Watched } from '../find/facts.js';
+import { isServing } from '../find/standing.js';
+import { type MemberEdge, quotes } from './by-calls.js';
+import { countOf, failedOf, slowOf } from './edges.js';
+import type { Link } from './graph.js';
+
+/** A node whose trouble names the problem with this key. */
+export interface Naming extends Pick<Watched, 'nodeId' | 'service'> {
+  readonly key: string;
+}
+
+export type NamingCrash = Crashes & Naming & { readonly url: string };
+
+/** How drivers and people call what lies behind an address. */
+const PRODUCTS: readonly (readonly [url: RegExp, text: RegExp])[] = [
+  [/^postgres:|:5432$/, /\bpg\b|postgres|typeorm|prisma|\bdb\b|database|terminating connection/i],
+  [/:(?:3306|1433)$/, /sql|maria|tedious|typeorm|prisma|\bdb\b|database/i],
+  [/:27017$/, /mongo|\bdb\b|database/i],
+  [/^redis:|:6379$/, /redis|cache/i],
+  [/^kafka:/, /kafka|broker/i],
+  [/:5672$/, /amqp|rabbit|broker/i],
+];
+const ADDRESS = /(?:[a-z\d][\w.-]{0,252}|::1):\d{2,5}\b/gi;
+const SOURCE_LINE = /\.[cm]?[jt]sx?:|^\d+:/;
+
+const portOf = (place: string): string => place.slice(place.lastIndexOf(':'));
+
+export const placesIn = (text: string): string[] =>
+  (text.match(ADDRESS) ?? [])
+    .filter((one) => !SOURCE_LINE.test(one))
+    .flatMap((one) => addressIn(`tcp://${one.replace('::1', 'localhost')}`)?.place ?? []);
+
+/** The one of `urls` that the text means. An error has the resolved address, so the port may have to do. */
+function urlIn(text: string, urls: readonly string[]): string | undefined {
+  const places = placesIn(text);
+  const exact = urls.find((url) => places.includes(addressIn(url)?.place ?? ''));
+  const fitting = new Set(
+    urls.filter((url) =>
+      places.length > 0
+        ? places.some((place) => /^[\d.]+:/.test(place) && portOf(place) === portOf(url))
+        : PRODUCTS.some(([isOf, isNamed]) => isOf.test(url) && isNamed.test(text)),
+    ),
+  );
+  return exact ?? (fitting.size === 1 ? [...fitting][0] : undefined);
+}
+
+/** The key of each address that is called or checked. */
+export type Keys = ReadonlyMap<string, string>;
+
+/** A crash counts until its member serves again, or fails in another way. */
+export function namingCrashes({ reports, members }: Facts, keys: Keys): NamingCrash[] {
+  const crashes = reports?.crashes.filter(({ lastWords }) => isConnectionLost(lastWords)) ?? [];
+  if (crashes.length === 0) return [];
+  const byId = new Map(members.map((member) => [member.nodeId, member]));
+  return crashes.flatMap((crash) => {
+    const { lastWords, targets, nodeId, isAtStart, service } = crash;
+    const member = byId.get(nodeId);
+    const words = member?.status === 'DOWN' ? lastWordsIn(member.reason) : (reports?.earlierWords(nodeId) ?? '');
+    // The exit report may come after the verdict, or before it.
+    const isOfThisProcess = crash.lastAgoMs <= (reports?.ageMs(nodeId) ?? 0);
+    if (!isAtStart && !isOfThisProcess && !isConnectionLost(words)) return [];
+    const [place] = placesIn(lastWords);
+    const url = urlIn(lastWords, targets) ?? urlIn(lastWords, [...keys.keys()]) ?? (place && `tcp://${place}`);
+    if (!url) return [];
+    const key = keys.get(url) ?? `dependency/${addressIn(url)?.place}`;
+    return key === serviceKey(service) ? [] : { ...crash, url, key };
+  });
+}
+
+/** Of `it fails the check database: refused`. */
+export const checkOf = ({ failing, status }: Watched): string | undefined =>
+  failing?.cause === 'check' && status !== 'DOWN'
+    ? /^it fails the check (.+?)(?:: |$)/.exec(failing.detail)?.[1]
+    : undefined;
+
+export interface Suspects {
+  readonly edges: ReadonlyMap<Watched, readonly MemberEdge[]>;
+  readonly keys: Keys;
+  readonly found: ReadonlyMap<string, Finding>;
+}
+
+/** A check names what the member fails to call, or else something that has failed as a whole. */
+export function namingChecks(members: readonly Watched[], { edges, keys, found }: Suspects): Naming[] {
+  const failing = members.filter((member) => checkOf(member) !== undefined);
+  if (failing.length === 0) return [];
+  const served = new Set(members.filter(isServing).map(({ service }) => serviceKey(service)));
+  const isDown = (key: string): boolean => found.has(key) && !served.has(key);
+  const urls = [...keys.keys()];
+  const byText = new Map<string, string | undefined>();
+  return failing.flatMap((member) => {
+    const { nodeId, service } = member;
+    const text = member.failing?.detail ?? '';
+    const own = (edges.get(member) ?? []).filter(
+      ({ calls }) => calls.failures?.streak || failedOf(calls) + slowOf(calls) >= countOf(calls) / 4,
+    );
+    const url =
+      own.find(({ calls }) => quotes(text, calls.failures))?.calls.to ??
+      urlIn(
+        text,
+        own.map(({ calls }) => calls.to),
+      );
+    if (!byText.has(text)) byText.set(text, keys.get(urlIn(text, urls) ?? ''));
+    const key = keys.get(url ?? '') ?? [byText.get(text) ?? '', serviceKey(checkOf(member) ?? '')].find(isDown);
+    return key === undefined || nameIn(key) === service ? [] : { nodeId, service, key };
+  });
+}
+
+/** One link for each service. `verbs`: what one member did, and what several did. */
+export const linksOf = (namings: readonly Naming[], evidence: string, [one, many]: readonly [string, string]): Link[] =>
+  [...Map.groupBy(namings, ({ service, key }) => `${service} ${key}`).values()].flatMap((own) =>
+    own.slice(0, 1).map(({ service, key }) => ({
+      from: serviceKey(service),
+      to: key,
+      effect: 'fails',
+      evidence,
+      damage: `${spellCount(own.length, 'member')} ${own.length === 1 ? one : many}`,
+    })),
+  );

@@ -1,0 +1,123 @@
+/** An incident as a finding: who is affected and how, how severe that is, and what was deployed before. */
+import type { Affected, TimelineEntry } from '@muster/contracts';
+import { plain, spellNames, spellShare } from '@muster/explain';
+import { commonest, formatFailure, sumOf, worstOf } from '@muster/reports';
+import { type Facts, type Finding, freshReportOf, nameIn, serviceKey, type Watched } from '../find/facts.js';
+import { requestsOf } from '../find/of-routes.js';
+import { RECENT_DEPLOYMENT_MS, recentRollout } from '../find/of-versions.js';
+import { formatEdge } from './edges.js';
+import type { Observed } from './evidence.js';
+import type { Graph, Link } from './graph.js';
+import type { Incident } from './incidents.js';
+
+export const AFFECTED_MAX = 100;
+const DEPLOYMENTS_MAX = 5;
+const TITLE_LENGTH_MAX = 300;
+const REASON_LENGTH_MAX = 700;
+
+export function describer({ facts, symptoms }: Observed, graph: Graph): (incident: Incident) => Finding {
+  const members = Map.groupBy(facts.members, ({ service }) => serviceKey(service));
+  return ({ finding, reached }) => {
+    const symptomOf = ({ from, effect }: Link): Finding | undefined =>
+      effect === 'fails' ? symptoms.get(from) : undefined;
+    const known = new Set<string>();
+    const affected = reached.slice(0, AFFECTED_MAX).map((link): Affected => {
+      const { from, to, edge = graph.from(from).find((one) => one.to === to && one.edge)?.edge } = link;
+      const severity = symptomOf(link)?.severity;
+      known.add(from);
+      return {
+        key: from,
+        name: from.startsWith('group/') ? `group ${plain(nameIn(from))}` : nameIn(from),
+        through: known.has(to) ? to : finding.key,
+        evidence: plain(edge ? formatEdge(edge) : (link.evidence ?? '')),
+        ...effectOf(link, members.get(from) ?? [], facts),
+        ...(severity && { severity }),
+      };
+    });
+    const all = [finding, ...reached.flatMap((link) => symptomOf(link) ?? [])];
+    // A connection has the key of its caller.
+    if (finding.cause?.kind === 'connection') all.push(symptoms.get(finding.key) ?? finding);
+    const failedShare = Math.max(...all.map((one) => one.failedShare ?? 0));
+    const timeline = [finding, ...affected].flatMap(({ key }) => deploymentsOf(key, facts)).slice(0, DEPLOYMENTS_MAX);
+    return {
+      ...finding,
+      reason: `${finding.reason} ${remarkOn(finding, graph)}`,
+      severity: all.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
+      ...(affected.length > 0 && { affected }),
+      ...(failedShare > 0 && { failedShare }),
+      ...(timeline.length > 0 && { timeline }),
+    };
+  };
+}
+
+function effectOf(
+  { damage, routes = [], edge }: Link,
+  members: readonly Watched[],
+  facts: Facts,
+): Pick<Affected, 'effect' | 'detail'> {
+  if (damage !== undefined) return { effect: damage };
+  const worst = commonest(routes, ({ route }) => route);
+  const failure = worstOf(worst);
+  if (failure === undefined) {
+    const waiting = edge?.isWaiting
+      ? [...new Set(members.flatMap((one) => freshReportOf(one, facts)?.waiting.map(({ route }) => route) ?? []))]
+      : [];
+    return {
+      effect:
+        waiting.length === 0 ? '' : plain(`${spellNames(waiting.sort())} ${waiting.length === 1 ? 'waits' : 'wait'}`),
+    };
+  }
+  const { count, failed } = requestsOf(members, facts);
+  // A member may call several members of the target, and its route is then listed for each.
+  const share =
+    Math.min(
+      failed,
+      sumOf([...new Set(routes)], ({ failures }) => failures.failed),
+    ) / count;
+  return {
+    effect: `${share >= 0.01 ? spellShare(share) : 'some'} of its requests fail`,
+    ...(worst[0]?.route && { detail: cut(`${worst[0].route}: ${formatFailure(failure)}`, TITLE_LENGTH_MAX) }),
+  };
+}
+
+/** Says so if the cause is not known, and lists the failing calls that are seen. */
+function remarkOn({ key, cause, kind }: Finding, graph: Graph): string {
+  const others = graph
+    .from(key)
+    .flatMap(({ edge }) =>
+      edge?.isFailing && !cause?.name.endsWith(` to ${edge.target.name}`) ? edge.target.name : [],
+    );
+  const seen = others.length === 0 ? '' : `The calls of ${nameIn(key)} to ${spellNames(others)} fail too.`;
+  return cause?.kind === 'unknown' && kind !== 'back' ? `The cause is not known. ${seen}` : seen;
+}
+
+function deploymentsOf(key: string, facts: Facts): TimelineEntry[] {
+  if (!key.startsWith('service/')) return [];
+  const name = nameIn(key);
+  const entry = (agoMs: number, text: string): TimelineEntry => ({
+    atUnixMs: Math.round(facts.nowUnixMs - agoMs),
+    kind: 'deployment',
+    text: cut(text, TITLE_LENGTH_MAX),
+  });
+  const rollout = recentRollout(name, facts);
+  const { restartAgoMs = Infinity } = facts.reports?.deploymentsOf(name) ?? {};
+  return [
+    ...(rollout === null
+      ? []
+      : [entry(rollout.agoMs, `Version ${rollout.version} of ${name} began to replace ${rollout.previous}`)]),
+    ...(restartAgoMs < RECENT_DEPLOYMENT_MS ? [entry(restartAgoMs, `Members of ${name} were restarted`)] : []),
+  ];
+}
+
+export const fitted = ({ cause, ...finding }: Finding): Finding => ({
+  ...finding,
+  ...(cause && { cause: { ...cause, name: cut(cause.name, TITLE_LENGTH_MAX) } }),
+  title: cut(finding.title, TITLE_LENGTH_MAX),
+  reason: cut(finding.reason, REASON_LENGTH_MAX),
+  advice: cut(finding.advice, REASON_LENGTH_MAX),
+});
+
+function cut(given: string, lengthMax: number): string {
+  const text = plain(given);
+  return (text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`).toWellFormed();
+}

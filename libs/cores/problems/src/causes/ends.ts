@@ -1,0 +1,117 @@
+/** The finding for the end of a trail that has none of its own: its trouble is too small or too new, or only callers see it. */
+import { asSentence, capital, spellCount, spellNames } from '@muster/explain';
+import { addressIn, nameOf, sinceMsOf, summaryOf, sumOf, symptomOf, type Target, worstOf } from '@muster/reports';
+import { about, type Facts, type Finding, freshReportOf, nameIn, naming, serviceKey } from '../find/facts.js';
+import { connection, dependencyFinding } from '../find/of-dependencies.js';
+import { ofServices } from '../find/of-services.js';
+import { sharedSentence } from '../find/traits.js';
+import type { NamingCrash } from './by-names.js';
+import { type Edge, failedOf, slowOf } from './edges.js';
+import { CRASH_RECENT_MS, type Evidence, type Observed, works } from './evidence.js';
+
+export function endOf(key: string, observed: Observed, evidence: Evidence): Finding | null {
+  const { rest } = evidence;
+  const crashes = evidence.crashes.filter((crash) => crash.key === key);
+  const target = observed.targets.find((one) => one.key === key);
+  const edges = alike(evidence.edges.filter((edge) => edge.target === target));
+  const failing = edges.flatMap(({ calls }) => calls);
+  if (crashes.length > 0 && !key.startsWith('service/') && (works(target) || failing.length === 0))
+    return works(target) && observed.open.has(key) ? null : ofCrashes(crashes, rest);
+  if (target === undefined || failing.length === 0) return null;
+  if (target.service === null) return dependencyFinding({ ...target, failing }, rest.nowUnixMs);
+  return ofOwnFailures(target, edges, evidence) ?? ofCallers({ ...target, failing }, edges, rest);
+}
+
+/** Leaves out the callers that have only ordinary errors. */
+function alike(edges: readonly Edge[]): Edge[] {
+  const shareOf = ({ failed, slow, count }: Edge): number => (failed + slow) / (count + 5);
+  const highest = edges.reduce((most, edge) => Math.max(most, shareOf(edge)), 0);
+  return edges.filter((edge) => shareOf(edge) >= highest / 4);
+}
+
+function ofCrashes(crashes: readonly NamingCrash[], { nowUnixMs }: Facts): Finding | null {
+  const last = crashes.at(-1);
+  const address = addressIn(last?.url ?? '');
+  if (last === undefined || address === null || (last.lastAgoMs > CRASH_RECENT_MS && !last.isAtStart)) return null;
+  const name = nameOf(address);
+  return {
+    key: last.key,
+    kind: 'failing',
+    severity: 'critical',
+    cause: { kind: 'dependency', name },
+    title: `${name} ${last.lastWords.includes('ECONNREFUSED') ? 'refuses connections' : last.isAtStart ? 'cannot be reached' : 'has dropped its connections'}`,
+    reason: `${spellCount(crashes.length, 'member')} crashed on it. ${last.nodeId}: ${asSentence(last.lastWords)}`,
+    advice: `Check the server at ${address.place}, and the network to it. Later, handle that error, so that a lost connection ends no process.`,
+    ...naming(crashes.map(({ nodeId }) => nodeId)),
+    openedAtUnixMs: Math.round(nowUnixMs - last.lastAgoMs),
+  };
+}
+
+/** The service confirms what its callers say: it has a suspect, or at least half as many failures as they have. */
+function ofOwnFailures({ key, service }: Target, edges: readonly Edge[], { rest, shared }: Evidence): Finding | null {
+  const members = rest.members.filter((one) => one.service === service);
+  const failed = sumOf(members, (one) => sumOf(freshReportOf(one, rest)?.routes ?? [], failedOf));
+  const isSuspected =
+    failed >=
+    sumOf(edges, ({ calls }) => sumOf(calls, (one) => (one.failures?.failed || failedOf(one)) + slowOf(one))) / 2;
+  const found = ofServices(
+    { ...rest, members },
+    { open: new Set([key]), covered: shared.covered, targets: [], isSuspected },
+  );
+  return found.find((one) => one.key === key && one.kind !== 'degraded') ?? null;
+}
+
+/** Several callers that agree name the service. A single one names the connection, under its own key. */
+function ofCallers(target: Target, edges: readonly Edge[], facts: Facts): Finding {
+  const { key, name, failing } = target;
+  const callers = edges.map(({ service }) => service).sort();
+  const [caller = name] = callers;
+  const reports = facts.members.flatMap((one) => (one.service === name ? (freshReportOf(one, facts) ?? []) : []));
+  // It may pass on the trouble of something that nobody sees it call.
+  const isOpaque =
+    reports.every(({ calls, requests }) => calls.length + requests.count === 0) &&
+    worstOf(failing)?.code !== 'ECONNREFUSED';
+  const common = {
+    kind: 'failing',
+    severity: 'warning',
+    reason: summaryOf(target),
+    openedAtUnixMs: Math.round(facts.nowUnixMs - sinceMsOf(failing)),
+  } as const;
+  const isAnswer = /^5\d\d$/.test(worstOf(failing)?.code ?? '');
+  if (callers.length > 1)
+    return {
+      ...common,
+      key,
+      cause: { kind: isOpaque || isAnswer ? 'unknown' : 'service', name },
+      title: symptomOf({ ...target, calls: failing }).title,
+      advice: `Check ${name}: its load, the address that its callers use, and the network to it.`,
+      service: name,
+      ...naming([]),
+    };
+  const members = [...new Set(failing.map(({ from }) => from))];
+  const cause = connection(callers, target);
+  return {
+    ...common,
+    key: serviceKey(caller),
+    cause: isOpaque || isAnswer ? { ...cause, kind: 'unknown' } : cause,
+    title: `${capital(cause.name)} ${symptomOf(target).isWaiting ? 'are slow' : 'fail'}`,
+    reason: `${common.reason} ${name} reports no such failures. ${sharedSentence(
+      members,
+      facts.members.filter(({ service, status }) => service === caller && status !== 'LEFT'),
+    )}`,
+    advice: `Check the address and the time limit that ${caller} uses for ${name}, and the network between them.`,
+    service: caller,
+    ...about(members),
+  };
+}
+
+/** `keys`: the services on the cycle. */
+export const ofCycle = (finding: Finding, keys: readonly string[]): Finding => {
+  const name = spellNames(keys.map(nameIn).sort(), 5);
+  return {
+    ...finding,
+    cause: { kind: 'unknown', name },
+    title: `${name} fail, and call each other`,
+    advice: 'Each of them fails to call the next. Look at which of them failed first, or was changed last.',
+  };
+};

@@ -1,0 +1,147 @@
+/** From the facts to one finding for each cause. */
+import type { Problem } from '@muster/contracts';
+import { type Facts, type Finding, type Findings } from '../find/facts.js';
+import { ofKafka } from '../find/of-cluster.js';
+import { ofDependencies, targetsIn } from '../find/of-dependencies.js';
+import { ofGroups } from '../find/of-groups.js';
+import { ofJobs } from '../find/of-jobs.js';
+import { ofServices } from '../find/of-services.js';
+import { ofZones } from '../find/of-zones.js';
+import { servicesOfGroups } from './by-topics.js';
+import { describer, fitted } from './describe.js';
+import { type Evidence, evidenceOf, type Observed } from './evidence.js';
+import { incidentsOf } from './incidents.js';
+import { withOneKafka } from './kafka.js';
+import { mayBeLeftOver, RECOVERY_MS, withRecovering } from './recovery.js';
+
+/** What one evaluation hands to the next. A new leader begins without it. */
+export interface Memory {
+  /** By key: since when a symptom has had no explanation. */
+  readonly unexplainedSince: ReadonlyMap<string, number>;
+  readonly servicesOfGroups: ReadonlyMap<string, string>;
+}
+
+export const NO_MEMORY: Memory = { unexplainedSince: new Map(), servicesOfGroups: new Map() };
+
+/** Heartbeats of caller and target come at different times, so the cause may show a little after its symptom. */
+const SETTLING_MS = 3000;
+
+const NO_FINDINGS: Findings = { found: [], unknown: new Set(), covering: new Map() };
+
+const byKey = (found: readonly Finding[]): Map<string, Finding> => new Map(found.map((one) => [one.key, one]));
+
+/** `problems`: those of the state. Less is needed to keep a problem open than to open it. */
+export function find(
+  facts: Facts,
+  problems: readonly Problem[],
+  memory = NO_MEMORY,
+): Findings & { readonly memory: Memory } {
+  const before = problems.filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined);
+  const observed = observe(facts, before, memory);
+  const { open, symptoms, zones, targets } = observed;
+  const unexplainedSince = new Map<string, number>();
+  const isWaiting = (finding: Finding): boolean => {
+    const waitMs = waitMsOf(finding, observed);
+    const sinceUnixMs = memory.unexplainedSince.get(finding.key) ?? facts.nowUnixMs;
+    if (waitMs > 0) unexplainedSince.set(finding.key, sinceUnixMs);
+    return Math.abs(facts.nowUnixMs - sinceUnixMs) < waitMs;
+  };
+  const isCalm =
+    open.size + symptoms.size + zones.found.length === 0 && targets.every(({ failing }) => failing.length === 0);
+  const causes = isCalm ? NO_FINDINGS : ofCauses(observed, before, isWaiting);
+  const jobs = ofJobs(facts, open);
+  const { found, merged } = withOneKafka([...ofKafka(facts, open), ...causes.found, ...jobs.found], facts, before);
+  const covering = Array.from(causes.covering, ([key, whole]) => [key, merged.get(whole) ?? whole] as const);
+  return {
+    found: found.map(fitted),
+    unknown: new Set([...causes.unknown, ...jobs.unknown]),
+    covering: new Map([...covering, ...merged]),
+    memory: { unexplainedSince, servicesOfGroups: observed.servicesOfGroups },
+  };
+}
+
+/** How long a finding waits for an explanation before it is a problem of its own. */
+function waitMsOf(finding: Finding, { facts, open, affected }: Observed): number {
+  const { key, cause } = finding;
+  if (open.has(key) || facts.reports === undefined) return 0;
+  if (affected.has(key) && mayBeLeftOver(finding, facts)) return RECOVERY_MS;
+  return key.startsWith('service/') && (cause?.kind === 'unknown' || cause?.kind === 'connection') ? SETTLING_MS : 0;
+}
+
+function ofCauses(observed: Observed, before: readonly Problem[], isWaiting: (finding: Finding) => boolean): Findings {
+  const evidence = evidenceOf(observed);
+  const own = ownFindings(observed, evidence);
+  const incidents = incidentsOf(own.found, observed, evidence);
+  const ripe = incidents.filter(({ finding }) => !isWaiting(finding));
+  const found = byKey(ripe.map(describer(observed, evidence.graph)));
+  const covering = new Map<string, string>();
+  for (const { finding, reached } of ripe.toReversed())
+    for (const { from, effect } of reached) if (effect === 'fails') covering.set(from, finding.key);
+  for (const [key, whole] of own.covering) covering.set(key, whole);
+  // What has a symptom and belongs to no problem stays with the one that it had.
+  const left = new Set([...observed.symptoms.keys()].filter((key) => !found.has(key) && !covering.has(key)));
+  const unknown = new Set([...own.unknown, ...observed.groups.unknown]);
+  for (const problem of before) {
+    const { key, affected = [] } = problem;
+    for (const one of affected) if (left.has(one.key)) covering.set(one.key, key);
+    if (!found.has(key) && (unknown.has(key) || covering.has(key) || left.has(key))) continue;
+    const finding = withRecovering(problem, found.get(key), left);
+    if (finding !== undefined) found.set(key, finding);
+  }
+  return { found: [...found.values()], unknown: new Set([...unknown, ...left]), covering };
+}
+
+function observe(facts: Facts, before: readonly Problem[], memory: Memory): Observed {
+  const open = new Set(before.map(({ key }) => key));
+  const all = before.flatMap((problem) => problem.affected ?? []);
+  const lasting = new Set([...open, ...all.flatMap(({ key, severity }) => (severity === undefined ? [] : key))]);
+  const targets = targetsIn(facts, open);
+  const groups = ofGroups(facts, open);
+  const symptoms = byKey([
+    ...ofDependencies(targets, facts, open).found,
+    ...ofServices(facts, { open: lasting, covered: new Map(), targets }),
+    ...groups.found,
+  ]);
+  const zones = ofZones(facts, new Set(before.filter(({ kind }) => kind !== 'failing').map(({ key }) => key)));
+  const affected = new Set(all.map(({ key }) => key));
+  return {
+    groups,
+    facts,
+    open,
+    affected,
+    targets,
+    zones,
+    symptoms,
+    servicesOfGroups: servicesOfGroups(facts, memory.servicesOfGroups),
+  };
+}
+
+/** The findings that remain without the symptoms that something else accounts for. */
+function ownFindings(
+  { open, targets, zones, symptoms, groups }: Observed,
+  { rest, shared, graph }: Evidence,
+): Findings {
+  const { covered } = shared;
+  const common = byKey([...zones.found, ...shared.found]);
+  const uncovered = targets.map((target) =>
+    target.failing.length === 0
+      ? target
+      : { ...target, failing: target.failing.filter(({ from }) => !common.has(covered.get(from.nodeId) ?? '')) },
+  );
+  const dependencies = ofDependencies(uncovered, rest, open);
+  const names = new Set([...symptoms.values()].map(({ service }) => service));
+  const members = rest.members.filter(({ service }) => names.has(service));
+  const services = ofServices({ ...rest, members }, { open, covered, targets }).filter(({ key }) => symptoms.has(key));
+  const covering = new Map(
+    targets.flatMap(({ key, service, failing: [first] }) => {
+      const whole = service === null ? covered.get(first?.from.nodeId ?? '') : undefined;
+      return whole !== undefined && common.has(whole) ? [[key, whole] as const] : [];
+    }),
+  );
+  const stuck = groups.found.filter(({ key }) => graph.from(key).every(({ effect }) => effect !== 'fails'));
+  return {
+    found: [...dependencies.found, ...common.values(), ...stuck, ...services],
+    unknown: dependencies.unknown,
+    covering,
+  };
+}

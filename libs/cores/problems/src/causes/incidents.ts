@@ -1,0 +1,91 @@
+/** Follows the links to where they end. Each end is an incident, with everybody whom it reaches. */
+import { worstOf } from '@muster/reports';
+import { type Finding, nameIn } from '../find/facts.js';
+import { endOf, ofCycle } from './ends.js';
+import type { Evidence, Observed } from './evidence.js';
+import type { Graph, Link } from './graph.js';
+
+export interface Incident {
+  readonly finding: Finding;
+  readonly reached: readonly Link[];
+}
+
+/** `own`: the findings that nothing else accounts for. */
+export function incidentsOf(own: readonly Finding[], observed: Observed, evidence: Evidence): Incident[] {
+  const { graph } = evidence;
+  const incidents = new Map<string, Incident>();
+  const told = new Set<string>();
+  const add = (finding: Finding, first: readonly Link[]): void => {
+    const reached = graph.reach(finding.key, first);
+    incidents.set(finding.key, { finding, reached });
+    for (const { from, effect } of reached) if (effect === 'fails') told.add(from);
+  };
+  const isUntold = (key: string): boolean => observed.symptoms.has(key) && !told.has(key) && !incidents.has(key);
+  for (const finding of own)
+    add(
+      finding,
+      graph.to(finding.key).filter((link) => harms(finding, link, graph)),
+    );
+
+  const ends = graph.links.filter((link) => graph.after(link) === undefined);
+  const weightOf = (links: readonly Link[]): number =>
+    links.reduce((sum, { edge }) => sum + (edge ? edge.failed + edge.slow : Infinity), 0);
+  for (const [key, links] of [...Map.groupBy(ends, ({ to }) => to)].sort(
+    ([, a], [, b]) => weightOf(b) - weightOf(a) || 0,
+  )) {
+    const taken = incidents.get(key)?.finding;
+    if (taken !== undefined && taken.kind !== 'degraded') continue;
+    const isFailing = links.some(({ edge }) => edge?.isFailing && edge.target.service !== null);
+    if (!isFailing && !isNeeded(key, links, graph, isUntold)) continue;
+    const finding = endOf(key, observed, evidence);
+    if (finding === null || (finding.key !== key && incidents.has(finding.key))) continue;
+    const isHarmless = finding.key !== key && links.every(({ effect }) => effect === 'none');
+    add(finding, finding.key === key ? links : isHarmless ? [] : graph.to(finding.key));
+  }
+
+  // An open problem keeps its key.
+  for (const key of [...observed.open, ...observed.symptoms.keys()]) {
+    const cycle = isUntold(key) ? cycleFrom(key, graph) : [];
+    const finding = [...cycle.filter((one) => observed.open.has(one)), ...cycle, key].flatMap((one) =>
+      incidents.has(one) ? [] : (observed.symptoms.get(one) ?? []),
+    )[0];
+    if (finding !== undefined && cycle.length > 0)
+      add(ofCycle(finding, cycle), [...graph.to(finding.key), ...cycle.flatMap((one) => graph.to(one))]);
+  }
+  // Its calls fail, and their trail ends in nothing that could be named.
+  for (const [key, finding] of observed.symptoms)
+    if (
+      isUntold(key) &&
+      graph.from(key).some(({ effect, edge }) => effect === 'fails' && (edge || !observed.affected.has(key)))
+    )
+      add({ ...finding, cause: { kind: 'unknown', name: nameIn(key) } }, graph.to(key));
+  return [...incidents.values()];
+}
+
+/** Single errors are everywhere, and end nowhere in particular. */
+const END_FAILURES_MIN = 3;
+
+function isNeeded(key: string, links: readonly Link[], graph: Graph, isUntold: (key: string) => boolean): boolean {
+  const count = links.reduce((sum, { edge }) => sum + (edge ? edge.failed + edge.slow : END_FAILURES_MIN), 0);
+  return (
+    count >= END_FAILURES_MIN &&
+    graph.reach(key, links).some(({ from, effect }) => effect === 'fails' && isUntold(from))
+  );
+}
+
+/** A member that is down answers nothing, so it does not account for error statuses that have another explanation. */
+function harms({ kind }: Finding, link: Link, graph: Graph): boolean {
+  if (kind === 'degraded') return false;
+  if (link.edge === undefined || kind === 'failing' || kind === 'down' || graph.after(link) === undefined) return true;
+  return !/^5\d\d$/.test(worstOf(link.edge.calls)?.code ?? '500');
+}
+
+/** Empty if the trail from there has an end. */
+function cycleFrom(key: string, graph: Graph): string[] {
+  const path = [key];
+  for (let [link] = graph.from(key); link !== undefined; link = graph.after(link)) {
+    if (path.includes(link.to)) return path.slice(path.indexOf(link.to));
+    path.push(link.to);
+  }
+  return [];
+}

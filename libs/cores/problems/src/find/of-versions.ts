@@ -1,0 +1,38 @@
+/** A version that fails more often than the one before it. */
+import { asSentence, spellCount, spellNumber, spellSeconds } from '@muster/explain';
+import { ALL_ROUTES, formatFailure, type Rollout, worstOf } from '@muster/reports';
+import { type Facts, freshReportOf } from './facts.js';
+import type { Service, Trouble } from './trouble.js';
+
+/** A deployment that is older has nothing to do with a new problem. */
+export const RECENT_DEPLOYMENT_MS = 1_800_000;
+
+export function recentRollout(service: string, { reports }: Facts): Rollout | null {
+  const rollout = reports?.deploymentsOf(service)?.rollout ?? null;
+  return rollout !== null && rollout.agoMs < RECENT_DEPLOYMENT_MS ? rollout : null;
+}
+
+export function badVersion({ name, own }: Service, facts: Facts): Trouble | null {
+  const rollout = facts.reports?.deploymentsOf(name)?.rollout;
+  if (!rollout?.blame) return null;
+  const { version, previous, agoMs, blame } = rollout;
+  const members = own.filter(({ tags, status }) => tags['version'] === version && status !== 'DOWN');
+  if (members.length === 0) return null;
+  const isAll = blame.route === ALL_ROUTES;
+  const worst = worstOf(
+    members
+      .flatMap((one) => freshReportOf(one, facts)?.routes ?? [])
+      .filter(({ route }) => isAll || route === blame.route),
+  );
+  const figures = `${spellNumber(blame.own.failed)} of ${spellCount(blame.own.count, 'request')} failed${isAll ? '' : ' there'} on its ${spellCount(members.length, 'member')}`;
+  const before = `${blame.previous.failed === 0 ? 'none' : spellNumber(blame.previous.failed)} of ${spellNumber(blame.previous.count)} on ${previous}`;
+  return {
+    kind: 'failing',
+    cause: { kind: 'version', name: `version ${version} of ${name}` },
+    title: `Version ${version} of ${name} fails ${isAll ? 'more requests' : blame.route}`,
+    reason: `${worst ? asSentence(formatFailure(worst)) : ''} Since its rollout ${spellSeconds(agoMs)} ago, ${figures}; ${before}.`,
+    advice: `Roll ${name} back to ${previous}.`,
+    members,
+    openedAtUnixMs: Math.round(facts.nowUnixMs - agoMs),
+  };
+}

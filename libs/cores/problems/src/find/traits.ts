@@ -1,0 +1,40 @@
+/** What failing members share, and the others lack. */
+import { spellCount, spellZone } from '@muster/explain';
+import { addressIn } from '@muster/reports';
+import type { Watched } from './facts.js';
+
+export interface Trait {
+  readonly kind: 'version' | 'host' | 'zone';
+  readonly of: (member: Watched) => string | undefined;
+  /** `host node-3`. */
+  readonly spell: (value: string) => string;
+}
+
+/** The zone of members that name none. */
+export const NO_ZONE = 'default';
+
+function hostOf({ tags, httpUrl, probeUrl }: Watched): string | undefined {
+  const host = tags['host'] || addressIn(httpUrl ?? probeUrl ?? '')?.place.replace(/:\d+$/, '');
+  return host === 'localhost' ? undefined : host;
+}
+
+export const HOST: Trait = { kind: 'host', of: hostOf, spell: (host) => `host ${host}` };
+export const ZONE: Trait = { kind: 'zone', of: ({ zone }) => (zone === NO_ZONE ? undefined : zone), spell: spellZone };
+const VERSION: Trait = { kind: 'version', of: ({ tags }) => tags['version'], spell: (version) => `version ${version}` };
+
+/** Empty if nothing sets them apart. A single member always has a place of its own, so only its version counts. */
+export function sharedSentence(failing: readonly Watched[], all: readonly Watched[]): string {
+  const nodeIds = new Set(failing.map(({ nodeId }) => nodeId));
+  const others = all.filter(({ nodeId }) => !nodeIds.has(nodeId));
+  const [first] = failing;
+  // The record of a member that has left describes an earlier process.
+  if (first === undefined || first.status === 'LEFT' || others.length === 0) return '';
+  for (const { of, spell } of nodeIds.size === 1 ? [VERSION] : [VERSION, HOST, ZONE]) {
+    const value = of(first);
+    if (value === undefined || failing.some((one) => of(one) !== value) || others.some((one) => of(one) === value))
+      continue;
+    const rest = others.length === 1 ? 'the other member' : `the ${spellCount(others.length, 'other member')}`;
+    return `${nodeIds.size === 1 ? 'It has' : 'They share'} ${spell(value)}, unlike ${rest}.`;
+  }
+  return '';
+}

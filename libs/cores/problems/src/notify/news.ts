@@ -1,0 +1,57 @@
+/** Whether a problem has become clearly worse since a receiver last heard of it. */
+import type { Affected, Problem } from '@muster/contracts';
+import { rankOf } from '../state/history.js';
+import type { Extent, NotificationLogEntry } from '../state/problem-state.js';
+
+/** An incident unfolds for a while, and its figures with it. Only crashes and a higher severity are told sooner. */
+const UNFOLDING_MS = 60_000;
+const DOWN_TIMES = 1.5;
+const MEMBER_TIMES = 2;
+const SHARE = { times: 2, more: 0.25 };
+
+export interface Hearing {
+  readonly nowUnixMs: number;
+  readonly waitMs: number;
+  /** The receiver routes by service, so each affected one must reach it at once. */
+  readonly isRouting: boolean;
+}
+
+/** `audience`: the affected that this receiver is to hear of. */
+export function isWorse(
+  problem: Problem,
+  audience: readonly Affected[],
+  last: NotificationLogEntry,
+  { nowUnixMs, waitMs, isRouting }: Hearing,
+): boolean {
+  const { kind, severity, downCount = 0, memberCount, failedShare = 0, cause } = problem;
+  if (severity === 'critical' && last.severity !== 'critical') return true;
+  if (last.wasAlive && (downCount > 0 || kind === 'damped' || (kind === 'back' && memberCount > 0))) return true;
+  const { extent } = last;
+  if (extent === undefined || kind === 'back') return false;
+  if (isRouting && audience.some((one) => rankOf(one.severity) > rankOf(extent.affected[one.key]))) return true;
+  const agoMs = Math.abs(nowUnixMs - last.atUnixMs);
+  if (agoMs >= waitMs && downCount > extent.memberCount && downCount >= DOWN_TIMES * extent.downCount) return true;
+  if (agoMs < UNFOLDING_MS) return false;
+  return (
+    (memberCount >= MEMBER_TIMES * extent.memberCount && memberCount > extent.memberCount + 1) ||
+    failedShare >= Math.max(SHARE.times * extent.failedShare, extent.failedShare + SHARE.more) ||
+    audience.some((one) => one.severity !== undefined && extent.affected[one.key] === undefined) ||
+    (cause !== undefined && cause.kind !== 'unknown' && !extent.hasCause)
+  );
+}
+
+export function extentOf(problem: Problem, audience: readonly Affected[], before: Extent | undefined): Extent {
+  const most = (field: 'memberCount' | 'downCount' | 'failedShare'): number =>
+    Math.max(problem[field] ?? 0, before?.[field] ?? 0);
+  const affected = { ...before?.affected };
+  for (const { key, severity } of audience)
+    if (rankOf(severity) >= rankOf(affected[key])) affected[key] = severity ?? 'none';
+  const hasCause = before?.hasCause === true || problem.cause?.kind !== 'unknown';
+  return {
+    memberCount: most('memberCount'),
+    downCount: most('downCount'),
+    failedShare: most('failedShare'),
+    hasCause,
+    affected,
+  };
+}

@@ -1,0 +1,86 @@
+/** What a problem keeps of its course: its worst form, everybody whom it has affected, and its timeline. */
+import type { Affected, Problem, TimelineEntry } from '@muster/contracts';
+import { spellNames } from '@muster/explain';
+import { AFFECTED_MAX } from '../causes/describe.js';
+import type { Finding } from '../find/facts.js';
+
+const TIMELINE_MAX = 20;
+/** Two leaders date the same deployment a little differently. */
+const SAME_DEPLOYMENT_MS = 120_000;
+/** A share of failures is stored again when it has grown by this much. */
+const SHARE_STEP = 0.1;
+
+/** A full timeline loses its middle. */
+export function withEntries(problem: Problem, entries: readonly TimelineEntry[]): Problem {
+  const timeline = [...(problem.timeline ?? []), ...entries].sort((a, b) => a.atUnixMs - b.atUnixMs);
+  timeline.splice(TIMELINE_MAX / 2, Math.max(0, timeline.length - TIMELINE_MAX));
+  return { ...problem, timeline };
+}
+
+export const affectedEntries = (affected: readonly Affected[], atUnixMs: number): TimelineEntry[] =>
+  affected.length === 0
+    ? []
+    : [
+        {
+          atUnixMs,
+          kind: 'affected',
+          text: `${spellNames(
+            affected.map(({ name }) => name),
+            6,
+          )} ${affected.length === 1 ? 'is' : 'are'} affected`,
+        },
+      ];
+
+/** The problem to store; `written` itself if the finding has nothing worth an entry of the log. */
+export function recorded(written: Problem, finding: Finding, nowUnixMs: number): Problem {
+  const { openedAtUnixMs, timeline = [], returns } = written;
+  const excess = excessOf(finding, written);
+  const isWorse = excess > 0 || (excess === 0 && finding.kind !== written.kind);
+  const affected = new Map(written.affected?.map((one) => [one.key, one]));
+  const added = (finding.affected ?? []).filter(({ key }) => !affected.has(key)).slice(0, AFFECTED_MAX - affected.size);
+  const worse = (finding.affected ?? []).filter(({ key, severity, evidence }) => {
+    const before = affected.get(key);
+    return before !== undefined && evidence !== '' && rankOf(severity) - rankOf(before.severity) >= (isWorse ? 0 : 1);
+  });
+  const isKnown = ({ text, atUnixMs }: TimelineEntry): boolean =>
+    timeline.some((one) => one.text === text && Math.abs(one.atUnixMs - atUnixMs) < SAME_DEPLOYMENT_MS);
+  const hasRoom = timeline.length < TIMELINE_MAX;
+  const isRecovering =
+    finding.kind === 'back' && written.kind !== 'back' && !timeline.some(({ kind }) => kind === 'recovering');
+  const entries = [
+    ...(finding.timeline ?? []).filter((one) => hasRoom && !isKnown(one)),
+    ...(isWorse && finding.title !== written.title
+      ? [{ atUnixMs: nowUnixMs, kind: 'changed', text: finding.title }]
+      : []),
+    ...(isRecovering && hasRoom ? [{ atUnixMs: nowUnixMs, kind: 'recovering', text: finding.title }] : []),
+    ...affectedEntries(added, nowUnixMs),
+  ];
+  if (!isWorse && entries.length + worse.length === 0) return written;
+  // Each keeps its first path, so that the entries stay a tree.
+  for (const one of [...added, ...worse]) {
+    const before = affected.get(one.key) ?? one;
+    affected.set(
+      one.key,
+      before.through === one.through ? one : { ...one, through: before.through, evidence: before.evidence },
+    );
+  }
+  const kept = {
+    openedAtUnixMs,
+    timeline,
+    ...(returns && { returns }),
+    ...(affected.size > 0 && { affected: [...affected.values()] }),
+  };
+  return withEntries({ ...(isWorse ? finding : written), ...kept }, entries);
+}
+
+export const rankOf = (severity: string | undefined): number => ['warning', 'critical'].indexOf(severity ?? '');
+const precisionOf = ({ cause }: Finding): number => (cause?.kind === 'version' ? 2 : cause?.kind === 'unknown' ? 0 : 1);
+
+/** Above 0 if the first is worse, or says more. The state keeps the first worst form of a problem. */
+const excessOf = (one: Finding, other: Finding): number =>
+  Number(one.kind !== 'back') - Number(other.kind !== 'back') ||
+  rankOf(one.severity) - rankOf(other.severity) ||
+  precisionOf(one) - precisionOf(other) ||
+  Math.max(0, Math.trunc(((one.failedShare ?? 0) - (other.failedShare ?? 0)) / SHARE_STEP)) ||
+  one.memberCount - other.memberCount ||
+  Math.trunc(((one.failedShare ?? 0) - (other.failedShare ?? 0)) / SHARE_STEP);

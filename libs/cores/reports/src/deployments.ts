@@ -1,0 +1,155 @@
+/** The deployments of one service, as its heartbeats show them, and how its newest version does. */
+import type { Beat, Results } from '@muster/contracts';
+import { addTo, ALL_ROUTES, type Blame, type Counts, noCounts, VersionTest } from './version-test.js';
+
+export interface Rollout {
+  readonly version: string;
+  readonly previous: string;
+  readonly agoMs: number;
+  readonly blame: Blame | null;
+}
+
+export interface DeploymentsView {
+  /** The latest one. */
+  readonly rollout: Rollout | null;
+  /** When the latest series of orderly restarts without a new version began; Infinity if there was none. */
+  readonly restartAgoMs: number;
+}
+
+interface Seen {
+  readonly version: string;
+  readonly startedMs: number;
+  heardMs: number;
+}
+
+const INTERVAL_MS = 2000;
+/** Intervals from before a rollout. Each stands in for the old version once, after that is gone. */
+const HISTORY_MAX = 90;
+/** A cold process may fail at first. */
+const WARM_MS = 30_000;
+const TESTED_MS = 3_600_000;
+/** A version that returns after this time is rolled out anew. */
+const GONE_MS = 20_000;
+const SERIES_GAP_MS = 120_000;
+const VERSIONS_MAX = 8;
+/** From this share of failing calls on, a member's failures may not be its own. */
+const FAILING_CALLS_SHARE = 0.1;
+
+/** By the count of heartbeats, so that no two clocks are compared. */
+const ageMsOf = ({ seq, intervalMs }: Beat): number => (seq - 1) * intervalMs;
+
+export class Deployments {
+  /** The newest first. */
+  private versions: Seen[] = [];
+  private rollout: {
+    readonly of: Seen;
+    readonly previous: string;
+    readonly test: VersionTest;
+    readonly history: Counts[];
+  } | null = null;
+  private restarts = { firstMs: -Infinity, lastMs: -Infinity };
+  private leftAtMs = -Infinity;
+  private readonly history: Counts[] = [];
+  private interval = intervalFrom(-Infinity);
+
+  /** `before`: the results in the previous heartbeat of that process. */
+  take(beat: Beat, before: Results | undefined, isFirst: boolean, nowMs: number): void {
+    if (beat.state !== 'running') this.leftAtMs = nowMs;
+    const { version } = beat.tags;
+    const seen = this.versions.find((one) => one.version === version);
+    const isStart = isFirst && ageMsOf(beat) < GONE_MS;
+    const isReturn =
+      isStart && seen !== undefined && this.versions.some(({ heardMs }) => heardMs - seen.heardMs > GONE_MS);
+    if (isFirst && version !== undefined && (seen === undefined || isReturn))
+      this.addVersion({ version, startedMs: nowMs - ageMsOf(beat), heardMs: nowMs });
+    else if (isStart) this.noteStart(version, nowMs);
+    if (seen === undefined) return;
+    seen.heardMs = nowMs;
+    if (nowMs - this.interval.fromMs >= INTERVAL_MS) this.closeInterval(nowMs);
+    if (before !== undefined) this.count(beat, before, nowMs);
+  }
+
+  view(nowMs: number): DeploymentsView {
+    const { rollout } = this;
+    return {
+      rollout: rollout && {
+        version: rollout.of.version,
+        previous: rollout.previous,
+        agoMs: nowMs - rollout.of.startedMs,
+        blame: rollout.test.blame,
+      },
+      restartAgoMs: nowMs - this.restarts.firstMs,
+    };
+  }
+
+  private addVersion(seen: Seen): void {
+    this.versions = [seen, ...this.versions.filter(({ version }) => version !== seen.version)]
+      .sort((a, b) => b.startedMs - a.startedMs)
+      .slice(0, VERSIONS_MAX);
+    const [newest = seen, ...older] = this.versions;
+    const [previous] = older.sort((a, b) => b.heardMs - a.heardMs);
+    if (previous === undefined || newest === this.rollout?.of) return;
+    this.interval = intervalFrom(seen.heardMs);
+    this.rollout = { of: newest, previous: previous.version, test: new VersionTest(), history: this.history.splice(0) };
+  }
+
+  private noteStart(version: string | undefined, nowMs: number): void {
+    const isRollout =
+      version === this.rollout?.of.version &&
+      this.versions.some((one) => one.version !== version && nowMs - one.heardMs < SERIES_GAP_MS);
+    if (isRollout || nowMs - this.leftAtMs > SERIES_GAP_MS) return;
+    const { firstMs, lastMs } = this.restarts;
+    this.restarts = { firstMs: nowMs - lastMs < SERIES_GAP_MS ? firstMs : nowMs, lastMs: nowMs };
+  }
+
+  private count(beat: Beat, before: Results, nowMs: number): void {
+    const { results, nodeId, tags } = beat;
+    if (results === undefined || results.count <= before.count || ageMsOf(beat) < WARM_MS) return;
+    if (results.calls?.some(({ n, failures }) => (failures?.failed ?? 0) > FAILING_CALLS_SHARE * n)) return;
+    const { interval, rollout } = this;
+    const counts = countsBetween(before, results);
+    addTo(interval.all, counts);
+    if (rollout === null || (nowMs - rollout.of.startedMs > TESTED_MS && rollout.test.blame === null)) return;
+    if (tags['version'] === rollout.previous) addTo(interval.old, counts);
+    if (tags['version'] === rollout.of.version)
+      interval.members.set(nodeId, addTo(interval.members.get(nodeId) ?? noCounts(), counts));
+  }
+
+  private closeInterval(nowMs: number): void {
+    const { all, old, members } = this.interval;
+    const { rollout } = this;
+    this.interval = intervalFrom(nowMs);
+    if (all.n > 0 && this.history.push(all) > HISTORY_MAX) this.history.shift();
+    if (rollout === null || members.size === 0) return;
+    const isOldGone = !this.versions.some(
+      ({ version, heardMs }) => version === rollout.previous && nowMs - heardMs < GONE_MS,
+    );
+    rollout.test.take(members, old.n > 0 ? old : isOldGone ? rollout.history.pop() : undefined);
+  }
+}
+
+interface Interval {
+  readonly fromMs: number;
+  readonly all: Counts;
+  readonly old: Counts;
+  /** Those of the new version. */
+  readonly members: Map<string, Counts>;
+}
+
+const intervalFrom = (fromMs: number): Interval => ({ fromMs, all: noCounts(), old: noCounts(), members: new Map() });
+
+/** Shared by the heartbeats without failures, and never changed. */
+const NO_FAILURES = new Map<string, number>();
+
+function countsBetween(before: Results, now: Results): Counts {
+  const n = now.count - before.count;
+  const all = Math.min(n, now.failed - before.failed);
+  if (all <= 0) return { n, failed: NO_FAILURES };
+  const failed = new Map([[ALL_ROUTES, all]]);
+  for (const { route, total, failures } of now.routes ?? []) {
+    if (total === undefined) continue;
+    const more = total - (before.routes?.find((one) => one.route === route)?.total ?? total - failures.failed);
+    if (more > 0) failed.set(route, Math.min(all, more));
+  }
+  return { n, failed };
+}
