@@ -20,3 +20,5 @@ export {
   type Settlement,
   type Submission,
 } from './observer-runner.js';
+export { faultOf, isSameFault } from './fault.js';
+export { ResultHistory } from './result-history.js';

@@ -1,0 +1,134 @@
+/** The leader's part, from the real cores: marks, reports, problems and notifications. Only the verdict on a crash is given. */
+import { faultOf, isSameFault, ResultHistory } from '@muster/evidence';
+import {
+  delivered,
+  dueNotifications,
+  edited,
+  EMPTY_PROBLEM_STATE,
+  find,
+  type Findings,
+  NO_MEMORY,
+  type ProblemNotification,
+  review,
+  withPresent,
+} from '@muster/problems';
+import type { Beat, Problem } from '@muster/contracts';
+import { Reports } from '@muster/reports';
+import type { Fleet, Service } from './fleet.js';
+import { type Process, START_UNIX_MS } from './process.js';
+
+const LOST_HEARTBEATS = 0.1;
+
+export class Leader {
+  readonly messages: { readonly second: number; readonly notifications: readonly ProblemNotification[] }[] = [];
+  private state = EMPTY_PROBLEM_STATE;
+  private present: readonly Problem[] = [];
+  private memory = NO_MEMORY;
+  private readonly reports = new Reports();
+  private readonly histories = new Map<Process, ResultHistory>();
+  private readonly services: readonly Service[];
+
+  constructor(private readonly fleet: Fleet) {
+    this.services = fleet.services.filter(({ agent }) => agent !== 'none');
+  }
+
+  private get nowUnixMs(): number {
+    return START_UNIX_MS + this.fleet.second * 1000;
+  }
+
+  run(seconds: number): void {
+    const { fleet } = this;
+    for (let left = seconds; left > 0; left--) {
+      fleet.step();
+      for (const service of this.services) for (const process of service.processes) this.hear(service, process);
+      const { nowUnixMs } = this;
+      const { edits, present } = review(this.state, this.evaluate(), this.present, {
+        nowUnixMs,
+        closeAfterMs: 30_000,
+        receivers: ['r'],
+      });
+      [this.state, this.present] = [edited(this.state, edits), present];
+      const notifications = dueNotifications(withPresent(this.state, present), 'r', {
+        nowUnixMs,
+        waitMs: 5000,
+        repeatMs: 0,
+      });
+      if (notifications.length > 0) this.messages.push({ second: fleet.second, notifications });
+      this.state = edited(this.state, delivered(notifications, 'r', nowUnixMs));
+    }
+  }
+
+  /** The next leader has the agreed state, and its own reports. */
+  handOver(): void {
+    [this.present, this.memory] = [[], NO_MEMORY];
+  }
+
+  evaluate(): Findings {
+    const { nowUnixMs } = this;
+    const members = this.services.flatMap(({ processes }) => processes.map(({ record }) => record));
+    const facts = {
+      nowUnixMs,
+      sinceUnixMs: 0,
+      members,
+      reports: this.reports.view(nowUnixMs),
+      brakes: [],
+      groups: [],
+      kafkas: [],
+      bus: null,
+      minMembers: {},
+      graceMs: 60_000,
+    };
+    const findings = find(facts, withPresent(this.state, this.present).open, this.memory);
+    this.memory = findings.memory;
+    return findings;
+  }
+
+  private hear(service: Service, process: Process): void {
+    const { record, isDead } = process;
+    if (isDead !== (record.status === 'DOWN'))
+      process.record = {
+        ...record,
+        status: isDead ? 'DOWN' : 'HEALTHY',
+        reason: isDead ? 'process is gone: connection refused' : '',
+        failing: undefined,
+        changedAtUnixMs: this.nowUnixMs,
+      };
+    if (isDead || this.fleet.random.chance(LOST_HEARTBEATS)) return;
+    const beat = process.beat(this.fleet.second, service.agent === 'old');
+    this.reports.takeBeat(beat, this.nowUnixMs);
+    this.mark(service, process, beat);
+  }
+
+  private mark({ processes }: Service, process: Process, { results = { count: 0, failed: 0 } }: Beat): void {
+    const { nowUnixMs, histories } = this;
+    const history = histories.get(process) ?? new ResultHistory(results, nowUnixMs);
+    histories.set(process, history);
+    const peers = () =>
+      processes
+        .flatMap((other) => (other === process ? [] : (histories.get(other)?.within(30_000) ?? [])))
+        .reduce(
+          (sum, one) => ({ members: sum.members + 1, count: sum.count + one.count, failed: sum.failed + one.failed }),
+          { members: 0, count: 0, failed: 0 },
+        );
+    history.take(results, peers, nowUnixMs);
+    const before = process.record.failing ?? null;
+    const fault = faultOf({
+      checks: [],
+      unreached: '',
+      episode: history.episode,
+      own: null,
+      peers,
+      reports: [],
+      gateways: 1,
+      before,
+    });
+    if (isSameFault(fault, before)) return;
+    const failing = fault === null ? undefined : { ...fault, sinceUnixMs: before?.sinceUnixMs ?? nowUnixMs };
+    process.record = {
+      ...process.record,
+      failing,
+      status: fault === null ? 'HEALTHY' : 'DEGRADED',
+      changedAtUnixMs: nowUnixMs,
+    };
+  }
+}
