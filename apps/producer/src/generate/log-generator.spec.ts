@@ -57,3 +57,9 @@ test('a request id ties records of several services together, and requests inter
 test('records come from enough sources to fill twelve partitions', () => {
   expect(new Set(records.map((record) => record.source)).size).toBeGreaterThanOrEqual(18);
 });
+
+test('no record passes for that of a real service or member', () => {
+  expect(records.filter(({ service, source }) => !service.startsWith('demo-') || !source.startsWith('demo-'))).toEqual(
+    [],
+  );
+});

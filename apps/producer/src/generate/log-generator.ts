@@ -12,6 +12,9 @@ export type Random = () => number;
 
 export type GeneratedLog = Pick<LogRecord, 'timeUnixMs' | 'level' | 'service' | 'source' | 'message' | 'attributes'>;
 
+/** Keeps made-up records apart from those of a real `auth` or `gateway-1`. */
+const PREFIX = 'demo-';
+
 /** Requests that are under way at once; more interleave the records of more requests. */
 const REQUESTS_OPEN = 6;
 const BACKGROUND_SHARE = 0.12;
@@ -50,7 +53,7 @@ export class LogGenerator {
 
   next(nowUnixMs: number): GeneratedLog {
     const draft = this.random() < BACKGROUND_SHARE ? this.background() : this.nextOfRequest();
-    return { timeUnixMs: nowUnixMs, ...draft };
+    return { timeUnixMs: nowUnixMs, ...draft, service: PREFIX + draft.service, source: PREFIX + draft.source };
   }
 
   private nextOfRequest(): Draft {
