@@ -56,3 +56,6 @@ export { spellLeaseEnding, spellLeaseHolder, STALE_LEASES } from './leases.js';
 export { formatCalls } from './calls.js';
 export { lastWordsIn, NO_LAST_WORDS, withLastWords } from './last-words.js';
 export { affectedSentence } from './affected.js';
+export { affectedIn, concerns, findProblem, type ShownService, withProblems } from './problem-lookup.js';
+export { problemMarkdown, spellReturns } from './problem-markdown.js';
+export { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';

@@ -1,0 +1,66 @@
+/** A problem as Markdown, for a post-mortem. */
+import type { Problem } from '@muster/contracts';
+import { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';
+import { plain, spellCount, spellSeconds } from './spelling.js';
+
+/** Words that GitHub and others would turn into a link or a mention, escaped or not. */
+const LINKED = /:\/\/|www\.|@|#\d/i;
+
+/** Members write parts of the text: none of it may become markup. */
+const escaped = (text: string): string =>
+  plain(text)
+    .replace(/\S+/g, (word) =>
+      LINKED.test(word) ? `\`${word.replaceAll('`', "'")}\`` : word.replace(/[\\`*_[\]<>|~&#$]/g, '\\$&'),
+    )
+    .replace(/^[-+=]/, '\\$&')
+    .replace(/^(\d+)([.)])/, '$1\\$2');
+
+function branchLines(branch: Branch): string[] {
+  const { evidence, effect, detail, children } = branch;
+  const facts = escaped([evidence, effect, detail].filter(Boolean).join('; '));
+  return [
+    `- **${escaped(affectedName(branch))}**${facts && `: ${facts}`}`,
+    ...children.flatMap(branchLines).map((line) => `  ${line}`),
+  ];
+}
+
+const section = (title: string, lines: readonly string[]): string[] =>
+  lines.join('') === '' ? [] : ['', `## ${title}`, '', ...lines];
+
+/** `2 times, after pauses of up to 42 s`. */
+export const spellReturns = ({ count, pauseMs }: NonNullable<Problem['returns']>): string =>
+  `${count === 1 ? 'once, after a pause of' : `${count} times, after pauses of up to`} ${spellSeconds(pauseMs)}`;
+
+/** `isoOf` formats a time as ISO 8601 in UTC. */
+export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => string): string {
+  const { openedAtUnixMs, closedAtUnixMs, partOf, returns, nodeIds, memberCount, timeline = [] } = problem;
+  const moment = (unixMs: number): string => `${isoOf(unixMs).slice(0, 19).replace('T', ' ')} UTC`;
+  const root = rootOf(problem);
+  const end =
+    closedAtUnixMs === undefined
+      ? 'not yet'
+      : `${moment(closedAtUnixMs)}, after ${spellSeconds(closedAtUnixMs - openedAtUnixMs)}`;
+  const more = memberCount > nodeIds.length ? ` and ${spellCount(memberCount - nodeIds.length, 'other')}` : '';
+  const facts = [
+    [root?.label, root?.name],
+    ['Before that', problem.earlier],
+    ['Severity', problem.severity],
+    ['Began', moment(openedAtUnixMs)],
+    partOf === undefined ? ['Ended', end] : ['Merged', `into ${partOf} at ${end}`],
+    ['Came back', returns && spellReturns(returns)],
+    ['Members', nodeIds.length === 0 ? '' : nodeIds.join(', ') + more],
+    ['Key', problem.key],
+  ];
+  return [
+    `# ${escaped(problem.title)}`,
+    '',
+    ...facts.flatMap(([name, fact]) => (fact ? `- **${name}:** ${escaped(fact)}` : [])),
+    ...section('Evidence', [escaped(problem.reason)]),
+    ...section('Affected', affectedTree(problem).flatMap(branchLines)),
+    ...section(
+      'Timeline',
+      timeline.map(({ atUnixMs, text }) => `- ${moment(atUnixMs)}: ${escaped(text)}`),
+    ),
+    ...section('Advice', [escaped(problem.advice)]),
+  ].join('\n');
+}
