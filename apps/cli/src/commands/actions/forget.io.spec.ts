@@ -85,7 +85,7 @@ test.each([
   });
 });
 
-test.each(['forget', 'drain', 'why'])('%s with the name of a service names its members', async (command) => {
+test.each(['forget', 'drain'])('%s with the name of a service names its members', async (command) => {
   const { url } = await cluster({ 'pod-2': ['DOWN', 1], 'pod-1': ['HEALTHY', 1], 'web-1': ['HEALTHY', 1] });
   expect(await muster(command, 'pod', '--url', url)).toMatchObject({
     code: EXIT.usage,

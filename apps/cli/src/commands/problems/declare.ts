@@ -1,13 +1,20 @@
 /** Declares `muster problems`, `mute`, `unmute` and `notify test`. Each is loaded only when it runs. */
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext } from '../../context.js';
-import type { ExitCode } from '../../exit-codes.js';
+import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterFlags, clusterOptionsOf, withClusterOptions } from '../../options/common-options.js';
 import { duration } from '../../options/duration-option.js';
+import { timeOf } from '../../options/time-option.js';
 import { text } from '../../options/value-parsers.js';
 
 const KEY =
   'a key as `problems` shows it, such as group/orders, or the name of a service or of a member with a problem';
+
+interface ProblemsFlags extends ClusterFlags {
+  readonly closed?: boolean;
+  readonly markdown?: boolean;
+  readonly opened?: string;
+}
 
 /** In whole milliseconds. Coordinators take 0 for the end of a mute. */
 function muteTime(given: string): number {
@@ -21,10 +28,20 @@ export function declareProblems(program: Command, context: CliContext, done: (co
     program
       .command('problems')
       .description('what needs a person, why, and what to do; exit code 4 if a problem is open and not muted')
-      .option('--closed', 'also list those that have closed lately'),
-  ).action(async (flags: ClusterFlags & { readonly closed?: boolean }) => {
-    const { runProblems } = await import('./problems.js');
-    done(await runProblems(context, { ...clusterOptionsOf(flags), closed: flags.closed === true }));
+      .argument('[key]', `show one problem, open or closed, with its timeline: ${KEY}`)
+      .option('--closed', 'also list those that have closed lately; with a key, show its latest closed one')
+      .option('--opened <time>', 'with a key: the problem that opened in this second', (given) =>
+        timeOf(given, context.nowUnixMs()),
+      )
+      .addOption(new Option('--markdown', 'with a key: print it as Markdown, for a post-mortem').conflicts('json')),
+  ).action(async (key: string | undefined, flags: ProblemsFlags) => {
+    const options = { ...clusterOptionsOf(flags), closed: flags.closed === true, markdown: flags.markdown === true };
+    const openedAtUnixMs = flags.opened === undefined ? undefined : Date.parse(flags.opened);
+    if (key !== undefined)
+      return done(await (await import('./one-problem.js')).runProblem(context, { ...options, key, openedAtUnixMs }));
+    if (options.markdown || openedAtUnixMs !== undefined)
+      throw new CliError(EXIT.usage, '--markdown and --opened need a key: `muster problems --closed` lists them');
+    done(await (await import('./problems.js')).runProblems(context, options));
   });
   withClusterOptions(
     program

@@ -3,7 +3,7 @@ import { type ClusterProblems, problemKeyFault } from '@muster/contracts';
 import { plain, spellNames } from '@muster/explain';
 import { CliError, EXIT } from '../../exit-codes.js';
 
-const KINDS = ['service', 'dependency', 'group', 'job', 'script', 'zone', 'kafka', 'cluster'];
+const KINDS = ['service', 'dependency', 'group', 'job', 'script', 'check', 'host', 'zone', 'kafka', 'cluster'];
 const nameIn = (key: string): string => key.slice(key.indexOf('/') + 1);
 const listOf = (keys: readonly string[]): string => plain(spellNames(keys, 10));
 
@@ -15,12 +15,24 @@ export function keyToMute(given: string, answer: ClusterProblems): string {
   return key;
 }
 
-/** A bare name is that of an open problem or of one of its members; else an address or a service. */
-function keyOf(given: string, { problems }: ClusterProblems): string {
+/** Open problems have priority over closed ones. */
+export function keyToShow(given: string, answer: ClusterProblems): string {
+  const isOpen = keysNamed(given, answer).length > 0;
+  return keyOf(given, isOpen ? answer : { ...answer, problems: answer.closed });
+}
+
+function keysNamed(given: string, { problems }: ClusterProblems): string[] {
+  const own = problems.filter(
+    ({ key, nodeIds }) => nameIn(key) === given || (nodeIds.includes(given) && !key.startsWith('dependency/')),
+  );
+  const affected = problems.flatMap((problem) => problem.affected ?? []).filter(({ key }) => nameIn(key) === given);
+  return [...new Set((own.length > 0 ? own : affected).map(({ key }) => key))];
+}
+
+/** A bare name is that of an open problem, of one of its members or of those affected; else an address or a service. */
+function keyOf(given: string, answer: ClusterProblems): string {
   if (KINDS.some((kind) => given.startsWith(`${kind}/`)) && nameIn(given) !== '') return given;
-  const keys = problems
-    .filter(({ key, nodeIds }) => nameIn(key) === given || (nodeIds.includes(given) && !key.startsWith('dependency/')))
-    .map(({ key }) => key);
+  const keys = keysNamed(given, answer);
   if (keys.length > 1)
     throw new CliError(EXIT.usage, `'${plain(given)}' could mean ${listOf(keys)}: give one of these keys`);
   if (keys[0] !== undefined) return keys[0];

@@ -1,6 +1,6 @@
 /** `muster mute` and `muster unmute`. */
 import type { MuteResult } from '@muster/contracts';
-import { plain, spellNames } from '@muster/explain';
+import { affectedIn, plain, spellNames } from '@muster/explain';
 import { postAction } from '../../cluster-client/post-action.js';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
@@ -42,7 +42,10 @@ export async function runMute(context: CliContext, options: MuteOptions): Promis
     const back = sameCluster(terminal.command, `unmute ${quoted(plain(key))}`, options);
     terminal.print(`${plain(key)} is muted until ${spellMoment(mute.untilUnixMs)}. \`${back}\` ends that sooner.`);
     const open = spellNames(known.problems.map((problem) => plain(problem.key)));
-    if (isOpen !== true) terminal.print(`No problem with that key is open now.${open === '' ? '' : ` Open: ${open}.`}`);
+    const causes = known.problems.filter((one) => affectedIn(one, key) !== undefined).map((one) => plain(one.key));
+    if (causes.length > 0) terminal.print(`It is affected by ${spellNames(causes)}. To silence a cause, mute its key.`);
+    else if (isOpen !== true)
+      terminal.print(`No problem with that key is open now.${open === '' ? '' : ` Open: ${open}.`}`);
   }
   return EXIT.ok;
 }

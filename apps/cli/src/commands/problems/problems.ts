@@ -1,14 +1,13 @@
 /** `muster problems`: what needs a person, why, and what to do. */
 import type { ClusterProblems, Mute, Problem } from '@muster/contracts';
-import { plain, spellCount, spellSeconds } from '@muster/explain';
+import { plain, spellCount } from '@muster/explain';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { spellMoment, wrap } from '../../terminal/layout.js';
-
-const INDENT = '  ';
+import { problemLines, spellEnd, spellMute } from '../../terminal/problem-view.js';
 
 export async function runProblems(
   context: CliContext,
@@ -23,7 +22,7 @@ export async function runProblems(
     const blocks = [
       ...(problems.length === 0
         ? [['No problem is open.']]
-        : problems.map((one) => linesOf(context, one, muteOf(one)))),
+        : problems.map((one) => problemLines(terminal, one, mutes, context.nowUnixMs()))),
       options.closed ? closedLines(context, answer.closed) : [],
       notesOf(answer).flatMap((note) => wrap(plain(note), terminal.columns ?? Infinity)),
     ].filter((lines) => lines.length > 0);
@@ -32,39 +31,13 @@ export async function runProblems(
   return problems.some((one) => muteOf(one) === undefined) ? EXIT.unhealthy : EXIT.ok;
 }
 
-function linesOf(context: CliContext, problem: Problem, mute: Mute | undefined): string[] {
-  const { terminal } = context;
-  const { red, yellow, dim } = terminal.colours;
-  const { severity, title, earlier, reason, advice, key, openedAtUnixMs } = problem;
-  const indented = (text: string): string[] =>
-    wrap(plain(text), (terminal.columns ?? Infinity) - INDENT.length).map((line) => INDENT + line);
-  const facts = [
-    key,
-    `for ${spellSeconds(context.nowUnixMs() - openedAtUnixMs)}`,
-    ...(mute === undefined ? [] : [spellMute(mute)]),
-  ];
-  return [
-    ...wrap(`${severity}: ${plain(title)}`, terminal.columns ?? Infinity).map((line, at) =>
-      at === 0 ? line.replace(severity, (severity === 'critical' ? red : yellow)(severity)) : line,
-    ),
-    ...(earlier === undefined ? [] : indented(`Before that: ${earlier}.`)),
-    ...indented(reason),
-    ...indented(`What to do: ${advice}`),
-    ...indented(facts.join(', ')).map((line) => dim(line)),
-  ];
-}
-
-const spellMute = ({ untilUnixMs, reason }: Mute): string => `${reason} (until ${spellMoment(untilUnixMs)})`;
-
 function closedLines({ terminal }: CliContext, closed: readonly Problem[]): string[] {
   if (closed.length === 0) return ['None has closed lately.'];
-  return closed.map(({ title, openedAtUnixMs, closedAtUnixMs = 0, partOf }) => {
-    const end =
-      partOf === undefined
-        ? `over after ${spellSeconds(closedAtUnixMs - openedAtUnixMs)}`
-        : `became a part of ${partOf}`;
-    return `${terminal.colours.dim(spellMoment(openedAtUnixMs))}  ${plain(`${title} (${end})`)}`;
-  });
+  const { dim } = terminal.colours;
+  return closed.map(
+    (one) =>
+      `${dim(spellMoment(one.openedAtUnixMs))}  ${plain(`${one.title} (${spellEnd(one)})`)}  ${dim(plain(one.key))}`,
+  );
 }
 
 function notesOf({ problems, omittedCount, mutes, receivers }: ClusterProblems): string[] {

@@ -1,7 +1,9 @@
 /** `muster services`: whether each service is serving, impaired or down, and why. */
-import type { ClusterServices, ServiceStatus } from '@muster/contracts';
+import type { ClusterServices } from '@muster/contracts';
+import { type ShownService, withProblems } from '@muster/explain';
 import { isStopped, servicesOf } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
+import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
@@ -10,6 +12,8 @@ import { layOutTable } from '../../terminal/layout.js';
 import type { Terminal } from '../../terminal/terminal.js';
 import { paintServiceState } from '../../terminal/timeline.js';
 import { printDependencies, readDependencies } from './dependencies.js';
+
+const PROBLEMS_MS_MAX = 3000;
 
 /** Computed from the status, so it also works with clusters that lack `GET /cluster/services`. */
 export async function runServices(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
@@ -20,19 +24,25 @@ export async function runServices(context: CliContext, options: ClusterOptions):
   const answer: ClusterServices = { hasQuorum: status.hasQuorum, services };
   if (options.json) context.terminal.print(JSON.stringify({ ...answer, dependencies }, null, 2));
   else {
-    print(context.terminal, answer);
+    // Older clusters have no list of problems.
+    const open = await readProblems([url], token, PROBLEMS_MS_MAX).catch(() => null);
+    print(context.terminal, status.hasQuorum, withProblems(services, open?.problems ?? []));
     printDependencies(context.terminal, dependencies);
   }
   return status.hasQuorum && services.every(({ faultyCount }) => faultyCount === 0) ? EXIT.ok : EXIT.unhealthy;
 }
 
-function print(terminal: Terminal, { hasQuorum, services }: ClusterServices): void {
+function print(terminal: Terminal, hasQuorum: boolean, services: readonly ShownService[]): void {
   const { colours } = terminal;
-  const rowOf = (service: ServiceStatus): string[] => [
+  const rowOf = (service: ShownService): string[] => [
     service.name,
-    isStopped(service) ? colours.dim(service.state) : paintServiceState(colours, service.state),
+    service.trouble !== undefined
+      ? colours.yellow(service.trouble)
+      : isStopped(service)
+        ? colours.dim(service.state)
+        : paintServiceState(colours, service.state),
     `${service.servingCount} of ${service.expectedCount}`,
-    service.faultyCount === 0 ? colours.dim(service.reason) : service.reason,
+    service.faultyCount === 0 && service.trouble === undefined ? colours.dim(service.reason) : service.reason,
   ];
   const [titles = '', ...lines] = layOutTable(
     [{ title: 'SERVICE' }, { title: 'STATE' }, { title: 'SERVING', align: 'right' }, { title: 'REASON' }],

@@ -1,4 +1,4 @@
-/** `muster why`: shows the evidence behind a member's status. */
+/** `muster why`: shows the evidence behind a member's status, or the problems of a service. */
 import type { ClusterLeases, LeaseView, Why } from '@muster/contracts';
 import { askFirst } from '../../cluster-client/cluster-client.js';
 import { getJson, type JsonAnswer, type Token } from '../../cluster-client/http-json.js';
@@ -20,6 +20,7 @@ export async function runWhy(
   const token = tokenFor(context, options);
   const path = `/cluster/members/${encodeURIComponent(options.node)}/why`;
   let answeredBy = { url: '', proof: token as Token };
+  let isMember = true;
   // Try coordinators first: they hold the evidence, and a gateway might not forward the request.
   const answer = await askFirst(
     urlsFor(context, options).toReversed(),
@@ -28,10 +29,17 @@ export async function runWhy(
       return fromLeader(`${url}${path}`, proof);
     },
     {
-      unknownMember: () => unknownMember(context, options.node, options),
+      unknownMember: () => {
+        isMember = false;
+        return unknownMember(context, options.node, options);
+      },
       token,
     },
-  );
+  ).catch(async (error: unknown) => {
+    if (isMember || !(await (await import('./why-service.js')).explainService(context, options.node, options)))
+      throw error;
+  });
+  if (!isMember) return EXIT.ok;
   if (!looksLikeWhy(answer))
     throw new CliError(
       EXIT.failed,

@@ -1,0 +1,48 @@
+/** `muster problems KEY`: one problem, open or closed, with its timeline. */
+import { findProblem, plain, problemMarkdown } from '@muster/explain';
+import { readProblems } from '../../cluster-client/problems-client.js';
+import type { CliContext } from '../../context.js';
+import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
+import { tokenFor } from '../../options/credentials.js';
+import { spellMoment } from '../../terminal/layout.js';
+import { problemLines, spellEnd, timelineLines } from '../../terminal/problem-view.js';
+import { keyToShow } from './mute-key.js';
+
+interface ProblemOptions extends ClusterOptions {
+  readonly key: string;
+  readonly closed: boolean;
+  readonly markdown: boolean;
+  readonly openedAtUnixMs: number | undefined;
+}
+
+export async function runProblem(context: CliContext, options: ProblemOptions): Promise<ExitCode> {
+  const { terminal } = context;
+  const { openedAtUnixMs } = options;
+  const answer = await readProblems(urlsFor(context, options), tokenFor(context, options));
+  const among = options.closed ? { ...answer, problems: [] } : answer;
+  const key = keyToShow(options.key.trim(), among);
+  const problem = findProblem(among, key, openedAtUnixMs);
+  if (problem === undefined) {
+    const when = openedAtUnixMs === undefined ? '' : ` that opened at ${spellMoment(openedAtUnixMs)}`;
+    const list = sameCluster(terminal.command, 'problems --closed', options);
+    throw new CliError(
+      EXIT.usage,
+      `no ${options.closed ? 'closed ' : ''}problem of ${plain(key)}${when} is known; \`${list}\` lists those there are`,
+    );
+  }
+  const isOpen = problem.closedAtUnixMs === undefined;
+  const others = answer.closed.filter((one) => one.key === key && one !== problem);
+  if (options.json) terminal.print(JSON.stringify(problem, null, 2));
+  else if (options.markdown)
+    terminal.print(...problemMarkdown(problem, (unixMs) => new Date(unixMs).toISOString()).split('\n'));
+  else
+    terminal.print(
+      ...(problem.key === key ? [] : [`${plain(key)} ${isOpen ? 'is' : 'was'} affected by this problem:`, '']),
+      ...problemLines(terminal, problem, answer.mutes, context.nowUnixMs()),
+      ...timelineLines(terminal, problem),
+      ...(others.length === 0 ? [] : ['', `Other problems of ${plain(key)}`]),
+      ...others.map((one) => `  --opened '${spellMoment(one.openedAtUnixMs)}'  ${plain(spellEnd(one))}`),
+    );
+  return isOpen && !answer.mutes.some((mute) => mute.key === problem.key) ? EXIT.unhealthy : EXIT.ok;
+}

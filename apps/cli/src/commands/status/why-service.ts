@@ -1,0 +1,57 @@
+/** `muster why SERVICE`: its state, and the problems that are about it or affect it. */
+import { concerns, plain, withProblems } from '@muster/explain';
+import { servicesOf } from '@muster/membership';
+import { readStatus } from '../../cluster-client/cluster-client.js';
+import { readProblems } from '../../cluster-client/problems-client.js';
+import type { CliContext } from '../../context.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
+import { tokenFor } from '../../options/credentials.js';
+import { someOf, wrap } from '../../terminal/layout.js';
+import { problemLines } from '../../terminal/problem-view.js';
+
+/** False, with nothing printed, if no service of that name is known. */
+export async function explainService(context: CliContext, name: string, options: ClusterOptions): Promise<boolean> {
+  const { terminal } = context;
+  const [urls, token] = [urlsFor(context, options), tokenFor(context, options)];
+  const status = (await readStatus(urls, token).catch(() => null))?.status;
+  if (status === undefined) return false;
+  const members = Object.values(status.membership).filter(({ service }) => service === name);
+  const ids = members.map(({ nodeId }) => nodeId).toSorted();
+  const answer = await readProblems(urls, token).catch(() => null);
+  const problems = (answer?.problems ?? []).filter(
+    (one) => concerns(one, name) || one.nodeIds.some((id) => ids.includes(id)),
+  );
+  if (members.length + problems.length === 0) return false;
+  const services = servicesOf(members);
+  if (options.json) {
+    terminal.print(
+      JSON.stringify(
+        { hasQuorum: status.hasQuorum, service: services[0] ?? null, problems: answer && problems },
+        null,
+        2,
+      ),
+    );
+    return true;
+  }
+  const [service] = withProblems(services, problems);
+  const wrapped = (text: string): string[] => wrap(plain(text), terminal.columns ?? Infinity);
+  const example = service?.faultyNodeIds[0] ?? ids[0];
+  terminal.print(
+    ...wrapped(
+      service === undefined
+        ? `${name} has no members.`
+        : `${name} is ${service.trouble ?? service.state}: ${service.reason}`,
+    ),
+    ...(status.hasQuorum ? [] : ['No quorum: this may be out of date.']),
+    ...problems.flatMap((one) => ['', ...problemLines(terminal, one, answer?.mutes ?? [], context.nowUnixMs())]),
+    ...(problems.length > 0 ? [] : [answer === null ? 'The problems could not be read.' : 'No open problem names it.']),
+    ...(example === undefined
+      ? []
+      : [
+          '',
+          `Its members: ${someOf(ids)}`,
+          `\`${sameCluster(terminal.command, `why ${example}`, options)}\` explains one.`,
+        ]),
+  );
+  return true;
+}
