@@ -28,7 +28,7 @@ else
     test('who opens the gateway is led to the page, which says what is wrong, and why', async () => {
       const { page, complaints } = await open(browser, gateway.url);
       expect(new URL(page.url()).pathname).toBe('/ui/');
-      await page.getByRole('heading', { name: '2 members are down. Every service still answers.' }).waitFor();
+      await page.getByText(/^2 members are down\. .* other problems? (is|are) open/).waitFor();
       const changedAtUnixMs = Date.now();
       standIn.change('orders-4', { status: 'DOWN', healthScore: 0, reason: CRASHED, changedAtUnixMs });
       const row = page
@@ -36,7 +36,7 @@ else
         .filter({ hasText: 'Its process has ended' })
         .filter({ hasText: 'orders-4' });
       await row.first().waitFor();
-      await page.getByRole('heading', { name: '3 members are down.' }).waitFor();
+      await page.getByText('3 members are down.').waitFor();
       expect(await page.title()).toBe('(4) Overview · Muster');
       expect(complaints).toEqual([]);
     });
@@ -56,7 +56,10 @@ else
       await new Promise<void>((resolve) => proxy.listen(port, '127.0.0.1', resolve));
       try {
         const { page, complaints } = await open(browser, `http://127.0.0.1:${port}/muster/`);
-        await page.getByRole('heading', { name: /members are down/ }).waitFor();
+        await page
+          .locator('main header')
+          .getByText(/members are down/)
+          .waitFor();
         const links = await page.locator('a[href^="/"]').evaluateAll((all) => all.map((a) => a.getAttribute('href')));
         expect(links.filter((link) => !link?.startsWith('/muster/'))).toEqual([]);
         await page.goto(`http://127.0.0.1:${port}/muster/ui/members/orders-1`);
@@ -81,7 +84,7 @@ else
         own.change('billing-1', { status: 'DEGRADED', reason: detail, failing });
         await page.getByText('Impaired: billing-1 fails the check database: connection refused').waitFor();
         own.change('billing-2', { status: 'DEGRADED', reason: detail, failing });
-        await page.getByRole('heading', { name: 'billing is down.' }).waitFor();
+        await page.getByRole('heading', { name: /billing/, level: 1 }).waitFor();
         await page.reload();
         await page.getByText('Down: both members fail the check database: connection refused').waitFor();
         expect(await (await fetch(`${front.url}/cluster/services`)).json()).toMatchObject({
@@ -213,7 +216,10 @@ else
         return asked <= lacking ? route.fulfill({ status: 404 }) : route.continue();
       });
       await page.goto(`${gateway.url}/ui/`);
-      await page.getByRole('heading', { name: /members are down/ }).waitFor();
+      await page
+        .locator('main header')
+        .getByText(/members are down/)
+        .waitFor();
       expect(asked).toBe(2);
       lacking = 4;
       await page.reload();

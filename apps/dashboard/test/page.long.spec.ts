@@ -170,7 +170,7 @@ test('eight tabs share one stream by an address that is not loopback, share a si
   standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
   for (const tab of tabs) {
     await tab.bringToFront();
-    await heading(tab, /^1 member is down/);
+    await tab.locator('main header').getByText('1 member is down.').waitFor();
   }
   const [other] = tabs as [Page];
   await other
@@ -220,7 +220,7 @@ test('a gateway that stands still is told with the age of what is shown, and all
   expect(await seriousFindings(page)).toEqual([]);
   standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
   gateway.process.kill('SIGCONT');
-  await heading(page, '1 member is down. Every service still answers.');
+  await page.locator('main header').getByText('1 member is down.').waitFor();
   await page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
 });
 
@@ -236,7 +236,7 @@ test('after a stream broke in the middle of a message nothing is missed, with on
     standIn.change(nodeId, { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
   await heading(page, 'This page has lost its gateway.');
   wire.mend();
-  await heading(page, '2 members are down. Every service still answers.');
+  await page.locator('main header').getByText('2 members are down.').waitFor();
   await page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
   expect(wire.count('snapshot')).toBeLessThanOrEqual(1);
 });
@@ -289,7 +289,7 @@ test('every filter is in the address, and survives a reload and the way back', a
 test.each(SIGHTS)('each state has a shape that tells it from all others, with %s', async (sight) => {
   const { gateway } = await cluster(120, 'failures');
   const { page } = await open(browser, gateway.url, { deviceScaleFactor: 3 });
-  await heading(page, /^2 members are down/);
+  await page.locator('main header').getByText('2 members are down.').waitFor();
   await seeAs(page, sight);
   const shapes = new Map<string, readonly boolean[]>();
   for (const state of ['down', 'suspected', 'degraded', 'joining', 'held back', 'healthy'])

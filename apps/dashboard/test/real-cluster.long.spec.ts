@@ -64,7 +64,7 @@ test('a kill, a freeze, a lost zone and a lost quorum are each shown with their 
   for (const member of zone) member.pause();
   await heading(page, /zone-b.* at once\. Every service still answers/);
   for (const member of zone) member.resume();
-  await heading(page, '1 member is down. Every service still answers.');
+  await page.locator('main header').getByText('1 member is down.').waitFor({ timeout: 60_000 });
 
   for (const seat of group.seats) if (seat !== leader) seat.kill();
   await row(page, /coordinator-\d.*It does not answer/);

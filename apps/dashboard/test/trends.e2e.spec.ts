@@ -59,6 +59,7 @@ else
     });
 
     test('a suspected member leads with its silence, has the score that the gateway recorded, and links its events to logs', async () => {
+      standIn.logs.add({ service: 'ledger', source: 'ledger-2' });
       const { page } = await open(browser, `${gateway.url}/ui/members/ledger-2`);
       await page.getByRole('slider', { name: 'Health score' }).waitFor();
       await page.getByRole('heading', { name: 'How we know' }).waitFor();

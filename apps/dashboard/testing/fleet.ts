@@ -1,10 +1,11 @@
 /** Fake members for the situations that the page has to show. Pure. */
 import type { Brake, ClusterStatus, MemberStatusView } from '@muster/contracts';
 
-export const SCENES = ['failures', 'well', 'brake', 'noquorum', 'lost', 'empty', 'odd'] as const;
+export const SCENES = ['failures', 'well', 'brake', 'noquorum', 'lost', 'empty', 'odd', 'cause'] as const;
 export type Scene = (typeof SCENES)[number];
 
 export interface Fleet {
+  readonly scene?: Scene;
   readonly members: Map<string, MemberStatusView>;
   readonly brakes: Brake[];
   readonly hasQuorum: boolean;
@@ -14,6 +15,7 @@ export interface Fleet {
 const ZONES = ['zone-a', 'zone-b', 'zone-c'];
 const FEW = ['gateway', 'orders', 'billing', 'consumer'];
 const MANY = ['gateway', 'catalog', 'orders', 'billing', 'search', 'ledger', 'mailer', 'consumer'];
+const SHOP = ['gateway', 'orders', 'billing', 'web-storefront', 'search', 'ledger', 'consumer'];
 /** The tag `calls` of some services. */
 const CALLS: Readonly<Record<string, string>> = { orders: 'billing,catalog', billing: 'ledger', search: 'catalog' };
 const HOUR_MS = 3_600_000;
@@ -26,7 +28,7 @@ const addressOf = (zone: string, at: number, port: number): string =>
 
 /** `count` members in three zones. */
 export function fleetOf(count: number, scene: Scene, nowUnixMs: number): Fleet {
-  const services = count <= 16 ? FEW : MANY;
+  const services = scene === 'cause' ? SHOP : count <= 16 ? FEW : MANY;
   const members = new Map<string, MemberStatusView>();
   for (let at = 0; at < (scene === 'empty' ? 0 : count); at += 1) {
     const service = services[at % services.length] ?? '';
@@ -35,6 +37,7 @@ export function fleetOf(count: number, scene: Scene, nowUnixMs: number): Fleet {
     members.set(nodeId, memberOf(nodeId, service, zone, at, nowUnixMs));
   }
   const fleet = {
+    scene,
     members,
     brakes: [],
     hasQuorum: scene !== 'noquorum',
@@ -104,6 +107,11 @@ export function termsOf(score: number): MemberStatusView['healthTerms'] {
 }
 
 const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet | undefined>> = {
+  cause: (fleet, now) => {
+    for (const nodeId of ['orders-1', 'orders-2'])
+      set(fleet, nodeId, { status: 'DOWN', healthScore: 0, reason: CRASHED, ageS: 92 }, now);
+    return undefined;
+  },
   well: () => undefined,
   empty: () => undefined,
   noquorum: () => undefined,

@@ -49,7 +49,7 @@ const WATCHES = `
   }).observe({ type: 'longtask' });
   const afterFrame = (then) => requestAnimationFrame(() => setTimeout(then));
   new MutationObserver((records) => {
-    if (noted.verdictMs === undefined && /down/.test(document.querySelector('h1')?.textContent))
+    if (noted.verdictMs === undefined && /(is|are) down/.test(document.querySelector('main header')?.textContent))
       afterFrame(() => (noted.verdictMs ??= performance.now()));
     const nodeIds = records.flatMap(({ type, target }) =>
       type === 'attributes' && target.localName === 'i' ? (target.closest('[data-node]')?.dataset.node ?? []) : []);

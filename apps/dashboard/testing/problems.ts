@@ -1,9 +1,11 @@
 /** The problems of a made-up fleet. */
 import type { ClusterProblems } from '@muster/contracts';
 import { problemsOfView } from '@muster/problems';
+import { CAUSES } from './causes.ts';
 import { type Fleet, statusOf } from './fleet.ts';
 
 export const problemsOf = (fleet: Fleet): ClusterProblems => ({
   ...problemsOfView({ status: statusOf(fleet, 1), groups: [], nowUnixMs: Date.now(), seenBy: 'coordinator-2' }),
+  ...(fleet.scene === 'cause' ? CAUSES : {}),
   receivers: [{ name: 'slack', fault: '' }],
 });

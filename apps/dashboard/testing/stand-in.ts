@@ -5,6 +5,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { MemberStatusView, WatchMessage } from '@muster/contracts';
+import { CALLS } from './causes.ts';
 import { groupsAnswer } from './consumer-groups.ts';
 import { type Fleet, statusOf, termsOf } from './fleet.ts';
 import { historyAnswer } from './history.ts';
@@ -119,7 +120,8 @@ export class StandIn {
     const member = this.fleet.members.get(decodeURIComponent(nodeId));
     if (request.method === 'POST' && member !== undefined) return this.obey(member, word, request, response);
     response.writeHead(404, { 'content-type': 'application/json' });
-    response.end(JSON.stringify({ statusCode: 404, code: 'NOT_FOUND', message: 'a stand-in knows only members' }));
+    const code = word === 'why' ? 'MEMBER_UNKNOWN' : 'NOT_FOUND';
+    response.end(JSON.stringify({ statusCode: 404, code, message: 'a stand-in knows only members' }));
   }
 
   private read(path: string, query: URLSearchParams): object | null {
@@ -129,6 +131,7 @@ export class StandIn {
     if (path === '/cluster/history') return historyOf(members, Date.now());
     if (path.startsWith('/history/')) return historyAnswer(members, path, query);
     if (path === '/cluster/problems') return problemsOf(this.fleet);
+    if (path === '/cluster/dependencies' && this.fleet.scene === 'cause') return CALLS;
     if (path === '/cluster/groups') return groupsAnswer(query.get('group'));
     if (path === '/cluster/leases') return leasesAnswer(this.fleet.hasQuorum, Date.now());
     if (path === '/logs') return this.logs.page(query);

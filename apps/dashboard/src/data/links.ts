@@ -2,7 +2,9 @@
 
 export const memberLink = (nodeId: string): string => `/members/${encodeURIComponent(nodeId)}`;
 export const serviceLink = (name: string): string => `/services/${encodeURIComponent(name)}`;
-export const problemLink = (key: string): string => `/problem${queryOf({ key })}`;
+/** Without the time of its opening, the link leads to the latest problem of that key. */
+export const problemLink = (key: string, openedAtUnixMs?: number): string =>
+  `/problem${queryOf({ key, opened: openedAtUnixMs?.toString() })}`;
 
 /** Group names may hold any character, so they travel in the query. */
 export const groupLink = (group: string, kafka: string | null = null): string =>

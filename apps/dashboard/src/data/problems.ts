@@ -4,6 +4,8 @@ import { type Answer, useAnswer } from './hooks.js';
 
 const EVERY_MS = 2000;
 
+/** Each call polls, so a page calls it once and passes the answer down. */
 export const useProblems = (): Answer<ClusterProblems> => useAnswer<ClusterProblems>('/cluster/problems', EVERY_MS);
 
-export const shapeOf = ({ severity }: Problem): 'down' | 'degraded' => (severity === 'critical' ? 'down' : 'degraded');
+export const shapeOf = ({ severity }: Pick<Problem, 'severity'>): 'down' | 'degraded' =>
+  severity === 'critical' ? 'down' : 'degraded';

@@ -1,12 +1,12 @@
-/** Open problems, worst first. */
-import type { ClusterProblems } from '@muster/contracts';
-import { spellCount } from '@muster/explain';
+/** Lists of problems: open ones, worst first, and closed ones. */
+import type { ClusterProblems, Problem } from '@muster/contracts';
+import { affectedSentence, concerns, spellCount, spellSeconds } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { useMembers } from '../data/hooks.js';
 import { problemLink } from '../data/links.js';
 import { isAbout } from '../data/about.js';
-import { shapeOf, useProblems } from '../data/problems.js';
+import { shapeOf } from '../data/problems.js';
 import { Button } from './button.js';
 import { Section } from './page.js';
 import styles from './problems.module.css';
@@ -14,14 +14,20 @@ import { Shape } from './shape.js';
 import { Ago, spellDayAndMinute } from './time.js';
 
 const ROWS_MAX = 6;
+const CLOSED_ROWS_MAX = 3;
 
 /** Those that concern one service. */
-export function Problems({ service }: { readonly service: string }): ReactNode {
-  const answer = useProblems().value;
+export function Problems({
+  service,
+  answer,
+}: {
+  readonly service: string;
+  readonly answer: ClusterProblems | undefined;
+}): ReactNode {
   const own = useMembers().filter((member) => member.service === service);
   if (answer === undefined) return null;
   const problems = answer.problems.filter(
-    (one) => one.service === service || own.some((member) => isAbout(one, member)),
+    (one) => concerns(one, service) || own.some((member) => isAbout(one, member)),
   );
   return <ProblemList of={{ ...answer, problems, omittedCount: 0 }} />;
 }
@@ -50,6 +56,9 @@ export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }
                     <span className={styles.quiet}> Muted until {spellDayAndMinute(mute.untilUnixMs)}.</span>
                   )}
                 </span>
+                {problem.affected === undefined ? null : (
+                  <span className={styles.reason}>{affectedSentence(problem)}</span>
+                )}
               </Link>
             </li>
           );
@@ -70,6 +79,40 @@ export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }
           The receiver “{name}” gets no notifications: {fault}.
         </p>
       ))}
+    </Section>
+  );
+}
+
+export function ClosedProblems({ title, of }: { readonly title: string; readonly of: readonly Problem[] }): ReactNode {
+  const [isWhole, setIsWhole] = useState(false);
+  if (of.length === 0) return null;
+  return (
+    <Section title={title}>
+      <ul className={styles.rows}>
+        {(isWhole ? of : of.slice(0, CLOSED_ROWS_MAX)).map(
+          ({ key, title: was, openedAtUnixMs, closedAtUnixMs = 0, partOf }) => (
+            <li key={`${key} ${openedAtUnixMs}`}>
+              <Link href={problemLink(key, openedAtUnixMs)}>
+                <Shape state="left" />
+                <span>{was}</span>
+                <span className={`${styles.reason} ${styles.quiet}`}>
+                  {spellDayAndMinute(openedAtUnixMs)},{' '}
+                  {partOf === undefined
+                    ? `over after ${spellSeconds(closedAtUnixMs - openedAtUnixMs)}`
+                    : 'merged into a larger one'}
+                </span>
+              </Link>
+            </li>
+          ),
+        )}
+      </ul>
+      {of.length <= CLOSED_ROWS_MAX ? null : (
+        <p className={styles.note}>
+          <Button kind="plain" aria-expanded={isWhole} onClick={() => setIsWhole(!isWhole)}>
+            {isWhole ? 'Show fewer' : `Show all ${of.length}`}
+          </Button>
+        </p>
+      )}
     </Section>
   );
 }

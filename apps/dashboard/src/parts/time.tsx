@@ -12,6 +12,7 @@ const FULL = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 
 /** `03:21:44`, in the user's time zone. */
 export const spellClock = (unixMs: number): string => CLOCK.format(unixMs);
 export const spellMinute = (unixMs: number): string => MINUTES.format(unixMs);
+export const spellDay = (unixMs: number): string => DAY.format(unixMs);
 export const spellDayAndMinute = (unixMs: number): string => `${DAY.format(unixMs)}, ${spellMinute(unixMs)}`;
 export const spellDate = (unixMs: number): string => DATE.format(unixMs);
 export const spellFull = (unixMs: number): string => FULL.format(unixMs);

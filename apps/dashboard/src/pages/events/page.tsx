@@ -4,11 +4,12 @@ import { type ReactNode, useMemo, useState } from 'react';
 import { Link, useSearchParams } from 'wouter';
 import { withParam } from '../../data/filter.js';
 import { useEachSecond, useLiveChanges } from '../../data/hooks.js';
-import { logsLink, memberLink } from '../../data/links.js';
+import { memberLink } from '../../data/links.js';
 import { usePast } from '../../data/past.js';
 import { Button } from '../../parts/button.js';
 import { Choice, ServiceAndZone } from '../../parts/choice.js';
 import { FaultLine } from '../../parts/fault.js';
+import { LogsLink } from '../../parts/logs-link.js';
 import { Page } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { Moment, spellAge, spellClock } from '../../parts/time.js';
@@ -116,13 +117,19 @@ function Row({
 }): ReactNode {
   const { atUnixMs, state, name, nodeId, nodeIds, text } = row;
   const logsOf = (id: string | null): ReactNode => (
-    <Link
+    <LogsLink
       className={styles.logs}
-      href={logsLink({ nodeId: id ?? undefined, service: services.get(id ?? ''), aroundUnixMs: atUnixMs })}
+      to={{ nodeId: id ?? undefined, service: services.get(id ?? ''), aroundUnixMs: atUnixMs }}
+      // One request for each service, not for each member: the page of the logs leads on from one to the other.
+      needs={{
+        service: services.get(id ?? ''),
+        nodeId: id === null || services.has(id) ? undefined : id,
+        aroundUnixMs: atUnixMs,
+      }}
       aria-label={`Logs ${id === null ? '' : `of ${id} `}around ${spellClock(atUnixMs)}`}
     >
       Logs
-    </Link>
+    </LogsLink>
   );
   return (
     <li>

@@ -5,9 +5,10 @@ import { type ReactNode, useMemo, useState } from 'react';
 import { Link, Redirect, useSearchParams } from 'wouter';
 import { nowUnixMs } from '../../data/clock.js';
 import { useAnswer, useMember } from '../../data/hooks.js';
-import { logsLink, memberLink } from '../../data/links.js';
+import { memberLink } from '../../data/links.js';
 import { Button } from '../../parts/button.js';
 import { FaultLine } from '../../parts/fault.js';
+import { LogsLink } from '../../parts/logs-link.js';
 import { Page, Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { GroupTrends } from '../../parts/trends.js';
@@ -77,10 +78,10 @@ function Stuck({ nodeId, reason, topic, partition, offset, error, stillMs }: Sta
         )}
       </dl>
       <p>{reason}</p>
-      <Link href={logsLink({ nodeId: nodeId ?? undefined, service, aroundUnixMs })}>
+      <LogsLink to={{ nodeId: nodeId ?? undefined, service, aroundUnixMs }}>
         {nodeId === null ? 'All logs' : 'Its logs'}
         {stillMs === undefined ? '' : ' around the time it stopped'}
-      </Link>
+      </LogsLink>
     </section>
   );
 }

@@ -2,9 +2,9 @@
 import { type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
 import { happeningsOf } from '../overview/happenings.js';
-import { logsLink } from '../../data/links.js';
 import { usePast } from '../../data/past.js';
 import type { Member } from '../../live/brief-message.js';
+import { LogsLink } from '../../parts/logs-link.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { Moment, spellClock } from '../../parts/time.js';
@@ -35,12 +35,13 @@ export function History({ member }: { readonly member: Member }): ReactNode {
             <Moment unixMs={atUnixMs} />
             <Shape state={state} label={state} />
             <span>{text}</span>
-            <Link
-              href={logsLink({ nodeId, aroundUnixMs: atUnixMs })}
+            <LogsLink
+              to={{ nodeId, aroundUnixMs: atUnixMs }}
+              needs={{ nodeId }}
               aria-label={`Logs around ${spellClock(atUnixMs)}`}
             >
               Logs
-            </Link>
+            </LogsLink>
           </li>
         ))}
       </ol>

@@ -2,9 +2,10 @@
 import type { GroupTrend } from '@muster/contracts';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
-import { groupLink, logsLink, serviceLink } from '../../data/links.js';
+import { groupLink, serviceLink } from '../../data/links.js';
 import type { Member } from '../../live/brief-message.js';
 import { Facts } from '../../parts/facts.js';
+import { LogsLink } from '../../parts/logs-link.js';
 import { Section } from '../../parts/page.js';
 import { Ago } from '../../parts/time.js';
 import styles from './page.module.css';
@@ -38,7 +39,7 @@ export const Where = ({
   const own = Object.entries(tags);
   return (
     <>
-      <Section title="Where it is" more={<Link href={logsLink({ nodeId })}>Its log records</Link>}>
+      <Section title="Where it is" more={<LogsLink to={{ nodeId }}>Its log records</LogsLink>}>
         <Facts
           of={[
             [

@@ -59,7 +59,7 @@ export function happeningsOf(
         index,
         atUnixMs,
         state: step === 'released' ? 'healthy' : 'suspected',
-        name: spellZone(brake.zone),
+        name: spellZone(brake.zone === 'default' ? null : brake.zone),
         text: brakeHappened(step, brake, reason),
         nodeId: null,
         nodeIds: brake.nodeIds,
@@ -138,6 +138,10 @@ function rowOf(changes: readonly [Change, ...Change[]], isCut: boolean): Happeni
   if (nodeIds.length === 1) return { ...common, name: member.nodeId, nodeId: member.nodeId, text: textOf(first) };
   const text = happenedTogether(factsOf(first));
   const isShared = (part: 'service' | 'zone'): boolean => changes.every((one) => one.member[part] === member[part]);
-  const where = isShared('service') ? ` of ${member.service}` : isShared('zone') ? ` of ${spellZone(member.zone)}` : '';
+  const where = isShared('service')
+    ? ` of ${member.service}`
+    : isShared('zone') && member.zone !== 'default'
+      ? ` of ${spellZone(member.zone)}`
+      : '';
   return { ...common, name: `${spellNumber(nodeIds.length)}${isCut ? '+' : ''} members${where}`, nodeId: null, text };
 }

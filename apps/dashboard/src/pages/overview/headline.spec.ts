@@ -1,4 +1,4 @@
-import type { Brake } from '@muster/contracts';
+import type { Brake, Problem } from '@muster/contracts';
 import { someMembers } from '../../../testing/some-members.js';
 import { headlineOf, type Situation } from './headline.js';
 
@@ -20,13 +20,26 @@ const brake: Brake = {
   nodeIds: ['a-1', 'a-2', 'a-3'],
 };
 const [first, second, third] = calm.members;
+const kafka = { title: 'Kafka fails', severity: 'warning' } as Problem;
+const db = { title: 'db fails', severity: 'critical', affected: [{ name: 'a' }] } as Problem;
 
 test.each<[string, Partial<Situation>, string]>([
   ['all well', {}, 'All 3 members are well.|All take requests. Nothing has changed for 2 h.'],
+  ['well members with a failing dependency', { problems: [kafka] }, 'Kafka fails.|3 of 3 members take requests.'],
   [
-    'well members with a failing dependency',
-    { problem: { title: 'Kafka fails' } },
-    'Kafka fails.|3 of 3 members take requests.',
+    'members that are down by a cause',
+    { members: someMembers(2, { status: 'DOWN' }), problems: [{ ...kafka, severity: 'critical' }, db] },
+    'db fails. a is affected.|Nobody answers for a. 2 members are down. 0 of 2 members take requests. 1 other problem is open.',
+  ],
+  [
+    'an outage that is newer than a warning',
+    { members: someMembers(2, { status: 'DOWN' }), problems: [kafka] },
+    'Nobody answers for a.|2 members are down. 0 of 2 members take requests.',
+  ],
+  [
+    'a cause that is over',
+    { problems: [{ ...db, kind: 'back', title: 'db is back' }] },
+    'db is back. a is recovering.|3 of 3 members take requests.',
   ],
   ['nobody there', { members: [] }, 'No service has joined yet.|The cluster runs and waits for the first one.'],
   [

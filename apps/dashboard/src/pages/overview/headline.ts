@@ -1,6 +1,7 @@
 /** The first line of the page: whether requests are answered, and if not all is well, what is the matter. Pure. */
 import type { Brake, Problem, ServiceStatus } from '@muster/contracts';
 import {
+  affectedName,
   asSentence,
   brakeTitle,
   isServing,
@@ -17,8 +18,8 @@ import type { Link } from '../../live/link.js';
 export interface Situation {
   readonly members: readonly Member[];
   readonly brakes: readonly Brake[];
-  /** The worst open problem. Members may all be well while their dependency or one of their routes fails. */
-  readonly problem?: Pick<Problem, 'title'> | undefined;
+  /** Open problems. Members may all be well while their dependency or one of their routes fails. */
+  readonly problems?: readonly Problem[] | undefined;
   readonly hasQuorum: boolean;
   readonly source?: 'gossip' | undefined;
   /** Members that take part in gossip. Older gateways do not say. */
@@ -62,6 +63,8 @@ export function headlineOf(situation: Situation): Headline {
   const failed = hasQuorum ? failedServices(present) : [];
   const silent = unanswered(present, brakes).filter((name) => !failed.some((service) => service.name === name));
   const tail = silent.length === 0 ? 'Every service still answers.' : '';
+  const problem = hasQuorum ? leadingProblem(situation, silent.length + failed.length > 0) : undefined;
+  if (problem !== undefined) return ofProblem(problem, present, situation);
   if (silent.length > 0)
     return {
       headline: `Nobody answers for ${spellNames(silent)}.`,
@@ -84,16 +87,49 @@ export function headlineOf(situation: Situation): Headline {
   const [brake] = brakes;
   if (brake !== undefined)
     return {
-      headline: brakeTitle(brake),
+      headline: brakeTitle(
+        brake.zone === 'default' && present.every(({ zone }) => zone === 'default') ? { ...brake, zone: null } : brake,
+      ),
       rest: tail,
       lead: 'One common fault is more likely than one in each of them, so none is declared down for now. Look for what they share: a host, a network, power, a Kafka broker.',
     };
   const incident = incidentOf(present);
   if (incident !== '') return { headline: incident, rest: tail, lead: share };
-  if (situation.problem !== undefined) return { headline: `${situation.problem.title}.`, rest: '', lead: share };
+  const recovering = situation.problems?.find(({ affected }) => affected !== undefined);
+  if (recovering !== undefined) return ofProblem(recovering, present, situation);
   if (hasNoService(present))
     return { headline: 'No service has joined yet.', rest: '', lead: 'The cluster runs and waits for the first one.' };
   return wellOf(present, share, nowUnixMs);
+}
+
+/** The worst problem, unless the live view, which is some seconds ahead, shows something worse. */
+function leadingProblem({ problems = [], brakes }: Situation, hasOutage: boolean): Problem | undefined {
+  const isCritical = ({ severity }: Problem): boolean => severity === 'critical';
+  const [worst] = problems
+    .filter(({ kind }) => kind !== 'back')
+    .toSorted(
+      (a, b) => Number(isCritical(b)) - Number(isCritical(a)) || (b.affected?.length ?? 0) - (a.affected?.length ?? 0),
+    );
+  if (worst === undefined) return undefined;
+  if (!isCritical(worst)) return hasOutage || brakes.length > 0 ? undefined : worst;
+  // The words for a brake name the same cause, and add why nobody is declared down.
+  return brakes.length > 0 && !hasOutage && ['zone', 'silence'].includes(worst.kind) ? undefined : worst;
+}
+
+function ofProblem(problem: Problem, present: readonly Member[], { problems = [], brakes }: Situation): Headline {
+  const { title, kind, severity, cause, affected = [] } = problem;
+  const [incident, silent] = [incidentOf(present), unanswered(present, brakes)];
+  const are = affected.length === 1 ? 'is' : 'are';
+  const who = `${spellNames(affected.map(affectedName), 4)} ${are} ${kind === 'back' ? 'recovering' : 'affected'}.`;
+  const calm = severity === 'warning' && incident !== '' ? 'Every service still answers.' : '';
+  const lead = [
+    cause?.kind === 'unknown' && 'The cause is unknown.',
+    silent.length > 0 && `Nobody answers for ${spellNames(silent)}.`,
+    incident,
+    shareOf(present),
+    problems.length > 1 && `${spellCount(problems.length - 1, 'other problem is', 'other problems are')} open.`,
+  ];
+  return { headline: `${title}.`, rest: affected.length > 0 ? who : calm, lead: lead.filter(Boolean).join(' ') };
 }
 
 function byGossip(present: readonly Member[], { gossipNodes, ageMs }: Situation): Headline {

@@ -1,12 +1,11 @@
 /** The top of the overview: problems, then the members that are unwell and no part of one, such as suspects. */
-import type { Brake, CoordinatorsView, Problem } from '@muster/contracts';
+import type { Brake, ClusterProblems, CoordinatorsView, Problem } from '@muster/contracts';
 import { brakeSentences, type ListedMember, spellCount, incidentRows, type IncidentRow } from '@muster/explain';
 import { memo, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { queryFor } from '../../data/filter.js';
 import { useBrakes, useMembers, useNow } from '../../data/hooks.js';
 import { isAbout } from '../../data/about.js';
-import { useProblems } from '../../data/problems.js';
 import { Section } from '../../parts/page.js';
 import { ProblemList } from '../../parts/problems.js';
 import { Shape } from '../../parts/shape.js';
@@ -20,8 +19,10 @@ interface IncidentsProps {
   readonly coordinators: CoordinatorsView | undefined;
 }
 
-export const Incidents = memo(function Incidents({ coordinators }: IncidentsProps): ReactNode {
-  const answer = useProblems().value;
+export const Incidents = memo(function Incidents({
+  coordinators,
+  answer,
+}: IncidentsProps & { readonly answer: ClusterProblems | undefined }): ReactNode {
   return (
     <>
       <ProblemList of={answer} />

@@ -3,6 +3,7 @@
  */
 import { briefly, isServing, spellNumber, stateOf } from '@muster/explain';
 import {
+  type CSSProperties,
   type KeyboardEvent,
   memo,
   type MouseEvent,
@@ -143,7 +144,10 @@ const Tiles = memo(
 const Head = ({ grid }: { readonly grid: Grid }): ReactNode => (
   <thead>
     <tr>
-      <th scope="col">
+      <th
+        scope="col"
+        style={{ '--name': `${Math.max(0, ...grid.rows.map(({ name }) => name.length))}ch` } as CSSProperties}
+      >
         <Hidden>Service, and how many of its members </Hidden>
         <span className={styles.share}>take requests</span>
       </th>
@@ -151,7 +155,8 @@ const Head = ({ grid }: { readonly grid: Grid }): ReactNode => (
         <th key={zone.name} scope="col">
           <span className={styles.zone}>
             <span>
-              <b>{zone.name}</b> <span className={styles.share}>{spellShare(zone)}</span>
+              <b>{zone.name === 'default' && grid.zones.length === 1 ? 'Members' : zone.name}</b>{' '}
+              <span className={styles.share}>{spellShare(zone)}</span>
             </span>
             {grid.size === 'named' ? <span className={styles.share}>health</span> : null}
           </span>

@@ -1,5 +1,5 @@
 /** The overview page: overall health, the most urgent problems, their age, and the zones and services affected. */
-import type { CoordinatorsView } from '@muster/contracts';
+import type { CoordinatorsView, Problem } from '@muster/contracts';
 import { type ReactNode, useMemo, useState } from 'react';
 import { useSearchParams } from 'wouter';
 import { isFiltering, readFilter } from '../../data/filter.js';
@@ -8,6 +8,7 @@ import { useProblems } from '../../data/problems.js';
 import { store } from '../../data/store.js';
 import { Counts } from '../../parts/counts.js';
 import { Columns, Page, Section } from '../../parts/page.js';
+import { ClosedProblems } from '../../parts/problems.js';
 import { foldedOf } from '../service/standing.js';
 import { Coordinators } from './coordinators.js';
 import { FirstSteps } from './first-steps.js';
@@ -46,7 +47,7 @@ const Waiting = (): ReactNode => {
 };
 
 const Empty = (): ReactNode => (
-  <Page {...useHeadline(undefined)}>
+  <Page {...useHeadline(undefined, useProblems().value?.problems)}>
     <FirstSteps />
   </Page>
 );
@@ -57,22 +58,25 @@ function Known(): ReactNode {
   const members = useMembers();
   const isNew = hasNoService(members);
   const hasQuorum = useHasQuorum();
+  const answer = useProblems().value;
+  const problems = answer?.problems;
   // Without a quorum no coordinator can be declared DOWN, so nothing may be called well.
-  const folded = useMemo(() => (hasQuorum ? foldedOf(members) : []), [members, hasQuorum]);
+  const folded = useMemo(() => (hasQuorum ? foldedOf(members, problems) : []), [members, problems, hasQuorum]);
   const [isUnfolded, setIsUnfolded] = useState(false);
   const coordinators = useAnswer<CoordinatorsView>('/cluster/coordinators', COORDINATORS_EVERY_MS).value;
   return (
-    <Page {...useHeadline(coordinators)} below={<Counts filter={filter} />} picture={<LastHour />}>
+    <Page {...useHeadline(coordinators, problems)} below={<Counts filter={filter} />} picture={<LastHour />}>
       <Columns
         aside={
           <>
             <WhatHappened />
+            <ClosedProblems title="Closed problems" of={answer?.closed ?? []} />
             <Coordinators of={coordinators} />
           </>
         }
       >
-        <Incidents coordinators={coordinators} />
-        <Services folded={folded} isUnfolded={isUnfolded} onUnfold={setIsUnfolded} />
+        <Incidents answer={answer} coordinators={coordinators} />
+        <Services problems={problems} folded={folded} isUnfolded={isUnfolded} onUnfold={setIsUnfolded} />
         <Section title="Members by service and zone" isQuiet id="map">
           <MemberMap
             filter={isFiltering(filter) ? filter : null}
@@ -85,7 +89,10 @@ function Known(): ReactNode {
   );
 }
 
-function useHeadline(group: CoordinatorsView | undefined): {
+function useHeadline(
+  group: CoordinatorsView | undefined,
+  problems: readonly Problem[] | undefined,
+): {
   title: string;
   headline: string;
   rest: string;
@@ -99,7 +106,7 @@ function useHeadline(group: CoordinatorsView | undefined): {
     useNow(),
   ];
   const words = headlineOf({
-    problem: useProblems().value?.problems.find(({ kind }) => kind !== 'back'),
+    problems,
     members,
     brakes,
     hasQuorum,

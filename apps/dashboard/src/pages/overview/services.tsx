@@ -1,5 +1,6 @@
 /** One row for each service, worst first. Muster's own share one line while they are well. */
-import { capital, spellNames } from '@muster/explain';
+import type { Problem } from '@muster/contracts';
+import { capital, spellNames, withProblems } from '@muster/explain';
 import { servicesOf } from '@muster/membership';
 import { memo, type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
@@ -11,23 +12,24 @@ import { standingOf } from '../service/standing.js';
 import styles from './services.module.css';
 
 interface ServicesProps {
+  readonly problems: readonly Problem[] | undefined;
   /** Muster's own services that are well. */
   readonly folded: readonly string[];
   readonly isUnfolded: boolean;
   readonly onUnfold: (isUnfolded: boolean) => void;
 }
 
-export const Services = memo(function Services({ folded, isUnfolded, onUnfold }: ServicesProps): ReactNode {
+export const Services = memo(function Services({ problems, folded, isUnfolded, onUnfold }: ServicesProps): ReactNode {
   const members = useMembers();
   const title = useHasQuorum() ? 'Services' : 'Services, as last known';
-  const services = useMemo(() => servicesOf(members), [members]);
+  const services = useMemo(() => withProblems(servicesOf(members), problems ?? []), [members, problems]);
   const rowsOf = (isFolded: boolean): ReactNode =>
     services
       .filter(({ name }) => folded.includes(name) === isFolded)
       .map((service) => {
-        const { name, state, reason, servingCount, expectedCount } = service;
+        const { name, reason, servingCount, expectedCount } = service;
         const [shape, word] = standingOf(service);
-        const isWell = state === 'serving' && servingCount === expectedCount;
+        const isWell = shape === 'healthy' && servingCount === expectedCount;
         return (
           <li key={name}>
             <Link href={serviceLink(name)} className={isWell ? styles.well : undefined}>

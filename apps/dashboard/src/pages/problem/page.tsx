@@ -1,6 +1,15 @@
 /** The page of one problem, where the link in a message leads: the reason, what to do, and where to look next. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
-import { asSentence, briefly, spellCount, stateOf, stateWord } from '@muster/explain';
+import {
+  affectedIn,
+  asSentence,
+  briefly,
+  findProblem,
+  spellCount,
+  spellReturns,
+  stateOf,
+  stateWord,
+} from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
 import { useEachSecond, useMember } from '../../data/hooks.js';
@@ -8,7 +17,9 @@ import { memberLink, problemLink } from '../../data/links.js';
 import { shapeOf, useProblems } from '../../data/problems.js';
 import { Facts } from '../../parts/facts.js';
 import { FaultLine } from '../../parts/fault.js';
+import { useHasLogs } from '../../parts/logs-link.js';
 import { Columns, Page, Section } from '../../parts/page.js';
+import { ClosedProblems } from '../../parts/problems.js';
 import rows from '../../parts/problems.module.css';
 import { Shape } from '../../parts/shape.js';
 import { Ago, Moment, spellDayAndMinute } from '../../parts/time.js';
@@ -16,13 +27,16 @@ import { GroupTrends, ServiceTrends } from '../../parts/trends.js';
 import { Callers } from '../service/observed.js';
 import { Muting } from './muting.js';
 import styles from './page.module.css';
-import { placesOf, placesOfKey, type Place } from './places.js';
+import { Path } from './path.js';
+import { logsOf, placesOf, placesOfKey, type Place } from './places.js';
+import { CopyMarkdown, Timeline } from './post-mortem.js';
 import { wordsOf } from './words.js';
 
 export function ProblemPage(): ReactNode {
-  const key = useSearchParams()[0].get('key') ?? '';
+  const [params] = useSearchParams();
+  const [key, opened] = [params.get('key') ?? '', params.get('opened')];
   const { value, fault, again } = useProblems();
-  const problem = [...(value?.problems ?? []), ...(value?.closed ?? [])].find((one) => one.key === key);
+  const problem = value && findProblem(value, key, opened === null ? undefined : Number(opened));
   const faultLine = <FaultLine fault={fault} what="The problems could not be read" />;
   if (value === undefined)
     return (
@@ -38,28 +52,46 @@ export function ProblemPage(): ReactNode {
         lead="If there was one, it has closed and is no longer kept."
       >
         <Section title="Where to look">
-          <Places of={placesOfKey(key)} />
+          <Places
+            of={[
+              ...(findProblem(value, key) === undefined
+                ? []
+                : [[problemLink(key), `The latest problem of ${key}`] as const]),
+              ...placesOfKey(key),
+            ]}
+          />
         </Section>
       </Page>
     );
   return (
-    <Found problem={problem} all={value} onChange={again}>
+    <Found
+      key={`${problem.key} ${problem.openedAtUnixMs}`}
+      problem={problem}
+      all={value}
+      askedKey={key}
+      onChange={again}
+    >
       {faultLine}
+      <Related problem={problem} all={value} askedKey={key} />
     </Found>
   );
 }
 
 interface FoundProps {
+  /** The key in the address: that of the problem, or of one of those affected. */
+  readonly askedKey: string;
   readonly problem: Problem;
   readonly all: ClusterProblems;
   readonly onChange: () => void;
   readonly children: ReactNode;
 }
 
-function Found({ problem, all, onChange, children }: FoundProps): ReactNode {
+function Found({ problem, all, askedKey, onChange, children }: FoundProps): ReactNode {
   const { key, advice, closedAtUnixMs, partOf, service, group, kafka } = problem;
   const isOpen = closedAtUnixMs === undefined;
   const isDependency = key.startsWith('dependency/');
+  const [first = null, second = null] = logsOf(problem);
+  const [hasFirst, hasSecond] = [useHasLogs(first), useHasLogs(second)];
   const isMuted = all.mutes.some((one) => one.key === key);
   return (
     <Page {...wordsOf(problem)} below={isOpen ? <Standing problem={problem} isMuted={isMuted} /> : undefined}>
@@ -74,12 +106,16 @@ function Found({ problem, all, onChange, children }: FoundProps): ReactNode {
           <Section title="Where to look">
             <Places
               of={[
-                ...(partOf === undefined ? [] : [[problemLink(partOf), 'The larger problem'] as const]),
-                ...placesOf(problem),
+                ...(partOf === undefined
+                  ? []
+                  : [[problemLink(partOf, largerOf(problem, all)?.openedAtUnixMs), 'The larger problem'] as const]),
+                ...placesOf(problem, hasFirst ? first : hasSecond ? second : null),
               ]}
             />
           </Section>
         </div>
+        <Path problem={problem} askedKey={askedKey} />
+        <Timeline problem={problem} />
         {isDependency ? <Callers targetKey={key} /> : <Members problem={problem} />}
         {service === undefined || isDependency ? null : <ServiceTrends name={service} />}
         {group === undefined ? null : <GroupTrends group={group} kafka={kafka ?? null} />}
@@ -87,6 +123,34 @@ function Found({ problem, all, onChange, children }: FoundProps): ReactNode {
     </Page>
   );
 }
+
+/** Says why the address led here, and what else is open for its key: "over" must not read as an all-clear. */
+function Related({ problem, all, askedKey }: Omit<FoundProps, 'children' | 'onChange'>): ReactNode {
+  const isOpen = problem.closedAtUnixMs === undefined;
+  const others = all.problems.filter((one) => one !== problem && (one.key === askedKey || affectedIn(one, askedKey)));
+  if (problem.key === askedKey && others.length === 0) return null;
+  return (
+    <div className={styles.places}>
+      {problem.key === askedKey ? null : (
+        <p>
+          <b>{affectedIn(problem, askedKey)?.name}</b> {isOpen ? 'is' : 'was'} affected by this problem.
+        </p>
+      )}
+      {others.map(({ key, title }) => (
+        <p key={key}>
+          <b>{isOpen ? 'Also affected by' : 'Open now'}:</b> <Link href={problemLink(key)}>{title}</Link>
+        </p>
+      ))}
+    </div>
+  );
+}
+
+/** Its key may have had later problems: this is the first that ended after the merge. */
+const largerOf = (
+  { partOf, closedAtUnixMs: mergedAtUnixMs = 0 }: Problem,
+  { closed }: ClusterProblems,
+): Problem | undefined =>
+  closed.findLast(({ key, closedAtUnixMs = 0 }) => key === partOf && closedAtUnixMs >= mergedAtUnixMs);
 
 const Standing = ({ problem, isMuted }: { readonly problem: Problem; readonly isMuted: boolean }): ReactNode => (
   <p className={styles.standing}>
@@ -99,8 +163,8 @@ const Standing = ({ problem, isMuted }: { readonly problem: Problem; readonly is
   </p>
 );
 
-function Aside({ problem, all, onChange }: Omit<FoundProps, 'children'>): ReactNode {
-  const { key, openedAtUnixMs, closedAtUnixMs } = problem;
+function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'askedKey'>): ReactNode {
+  const { key, openedAtUnixMs, closedAtUnixMs, partOf, returns } = problem;
   const receivers = all.receivers?.filter(({ name }) => name !== 'alive');
   return (
     <>
@@ -108,10 +172,15 @@ function Aside({ problem, all, onChange }: Omit<FoundProps, 'children'>): ReactN
         <Facts
           of={[
             ['Began', <Moment key="began" unixMs={openedAtUnixMs} />],
-            ['Ended', closedAtUnixMs === undefined ? 'not yet' : <Moment key="ended" unixMs={closedAtUnixMs} />],
+            [
+              partOf === undefined ? 'Ended' : 'Merged',
+              closedAtUnixMs === undefined ? 'not yet' : <Moment key="ended" unixMs={closedAtUnixMs} />,
+            ],
+            ...(returns === undefined ? [] : [['Came back', spellReturns(returns)] as const]),
             ['Key', key],
           ]}
         />
+        <CopyMarkdown problem={problem} />
       </Section>
       {receivers === undefined ? null : (
         <Section title="Notifications">
@@ -130,6 +199,7 @@ function Aside({ problem, all, onChange }: Omit<FoundProps, 'children'>): ReactN
           <Muting problemKey={key} mute={all.mutes.find((one) => one.key === key)} onChange={onChange} />
         </Section>
       )}
+      <ClosedProblems title="At other times" of={all.closed.filter((one) => one.key === key && one !== problem)} />
     </>
   );
 }

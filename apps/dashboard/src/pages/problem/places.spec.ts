@@ -1,9 +1,11 @@
 import type { Problem } from '@muster/contracts';
-import { placesOf, placesOfKey } from './places.js';
+import { logsOf, placesOf, placesOfKey } from './places.js';
 
 const AROUND = 'around=1970-01-01T00%3A00%3A01.000Z';
-const links = (given: Partial<Problem>): string[] =>
-  placesOf({ nodeIds: ['shop-2'], openedAtUnixMs: 1000, ...given } as Problem).map(([href]) => href);
+function links(given: Partial<Problem>): string[] {
+  const problem = { nodeIds: ['shop-2'], openedAtUnixMs: 1000, ...given } as Problem;
+  return placesOf(problem, logsOf(problem)[0] ?? null).map(([href]) => href);
+}
 
 test("a service's problem leads first to the log of its member when it began", () => {
   expect(links({ key: 'service/shop', service: 'shop' })).toEqual([
@@ -24,8 +26,8 @@ test("a group's problem leads to its partitions, whatever its name holds", () =>
   ]);
 });
 
-test("a zone's problem leads to its members, and to the log of everybody", () => {
-  expect(links({ key: 'zone/b' })).toEqual(['/members?zone=b', '/events?zone=b', `/logs?${AROUND}`]);
+test("a zone's problem leads to its members", () => {
+  expect(links({ key: 'zone/b' })).toEqual(['/members?zone=b', '/events?zone=b']);
 });
 
 test.each([

@@ -1,24 +1,27 @@
 /** The pages that show more of a problem. Pure. */
 import type { Problem } from '@muster/contracts';
 import { queryFor } from '../../data/filter.js';
-import { groupLink, logsLink, serviceLink } from '../../data/links.js';
+import { groupLink, logsLink, type LogsPlace, serviceLink } from '../../data/links.js';
 
 export type Place = readonly [href: string, text: string];
 
-export function placesOf({ key, kafka, nodeIds, service, openedAtUnixMs: aroundUnixMs }: Problem): Place[] {
+/** The records that may explain a problem, the most specific first. */
+export function logsOf({ key, nodeIds: [nodeId], service, openedAtUnixMs: aroundUnixMs }: Problem): LogsPlace[] {
   // A script is no member, and its output goes to no log of the cluster.
-  if (key.startsWith('script/')) return placesOfKey(key);
-  if (key.startsWith('dependency/')) return placesOfKey(key);
-  const [nodeId] = nodeIds;
-  const isOfMembers = /^(service|group|job)\//.test(key);
-  const logs: Place =
-    isOfMembers && nodeId !== undefined
-      ? [logsLink({ nodeId, aroundUnixMs }), `The log of ${nodeId} when it began`]
-      : [logsLink({ ...(service === undefined ? {} : { service }), aroundUnixMs }), 'The log when it began'];
+  if (!/^(service|group|job|check)\//.test(key)) return [];
+  return [
+    ...(nodeId === undefined ? [] : [{ nodeId, aroundUnixMs }]),
+    ...(service === undefined ? [] : [{ service, aroundUnixMs }]),
+  ];
+}
+
+/** `logs`: the first of `logsOf` that has records. */
+export function placesOf({ key, kafka }: Problem, logs: LogsPlace | null): Place[] {
+  const places = placesOfKey(key, kafka);
+  if (logs === null) return places;
+  const log: Place = [logsLink(logs), `The log of ${logs.nodeId ?? logs.service} when it began`];
   // The cause of the trouble of a service or a job is most often in the log of its member.
-  return /^(service|job)\//.test(key) && nodeId !== undefined
-    ? [logs, ...placesOfKey(key)]
-    : [...placesOfKey(key, kafka), logs];
+  return key.startsWith('group/') ? [...places, log] : [log, ...places];
 }
 
 export function placesOfKey(key: string, kafka?: string): Place[] {
@@ -28,6 +31,11 @@ export function placesOfKey(key: string, kafka?: string): Place[] {
   if (kind === 'dependency') return [['/topology', 'The topology']];
   if (kind === 'group') return [[groupLink(name, kafka), `The partitions of ${name}`]];
   if (kind === 'job' || kind === 'script') return [['/leases', 'The leases']];
+  if (kind === 'check' || kind === 'host' || key === 'zone/default')
+    return [
+      [`/members${queryFor({ states: ['down', 'suspected', 'degraded'] })}`, 'The members that are unwell'],
+      events({}),
+    ];
   if (kind === 'zone')
     return [[`/members${queryFor({ zone: name })}`, `The members of ${name}`], events({ zone: name })];
   if (kind === 'kafka' || key === 'cluster/bus') return [['/groups', 'The consumer groups']];

@@ -9,15 +9,18 @@ import {
   stateWord,
   STATES,
   unknownSentence,
+  withProblems,
 } from '@muster/explain';
 import { servicesOf } from '@muster/membership';
 import { type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
 import { queryFor } from '../../data/filter.js';
 import { useAnswer, useHasQuorum, useIsKnown, useMembers, useNow } from '../../data/hooks.js';
-import { logsLink, memberLink } from '../../data/links.js';
+import { memberLink } from '../../data/links.js';
+import { useProblems } from '../../data/problems.js';
 import type { Member } from '../../live/brief-message.js';
 import { FaultLine } from '../../parts/fault.js';
+import { LogsLink } from '../../parts/logs-link.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { Problems } from '../../parts/problems.js';
 import { Shape } from '../../parts/shape.js';
@@ -40,7 +43,8 @@ interface Named {
 export function ServicePage({ name }: Named): ReactNode {
   const [all, isKnown, hasQuorum] = [useMembers(), useIsKnown(), useHasQuorum()];
   const members = useMemo(() => all.filter(({ service }) => service === name), [all, name]);
-  const [service] = useMemo(() => servicesOf(members), [members]);
+  const answer = useProblems().value;
+  const [service] = useMemo(() => withProblems(servicesOf(members), answer?.problems ?? []), [members, answer]);
   if (!isKnown) return <Page title={name} headline={name} />;
   const reason = service?.reason ?? 'No member of the cluster has this service name.';
   // A reason may begin with a node id, which keeps its case.
@@ -53,7 +57,7 @@ export function ServicePage({ name }: Named): ReactNode {
       lead={hasQuorum ? lead : `${lead} This is the last known state: the cluster cannot confirm it now.`}
       below={
         <p className={styles.links}>
-          <Link href={logsLink({ service: name })}>Logs</Link>
+          <LogsLink to={{ service: name }}>Logs</LogsLink>
           <Link href={`/events${queryFor({ service: name })}`}>Events</Link>
           <Link href="/topology">Topology</Link>
         </p>
@@ -67,7 +71,7 @@ export function ServicePage({ name }: Named): ReactNode {
           </>
         }
       >
-        <Problems service={name} />
+        <Problems answer={answer} service={name} />
         {service === undefined ? null : (
           <>
             <Members name={name} members={members} />
@@ -101,7 +105,7 @@ function Members({ name, members }: Named & { readonly members: readonly Member[
                 <span className={rows.why}>
                   {state === 'healthy' ? 'Healthy' : `${asSentence(word)} ${briefly(member, nowUnixMs)}`}
                 </span>
-                <span className={rows.count}>{member.zone}</span>
+                <span className={rows.count}>{member.zone === 'default' ? '' : member.zone}</span>
               </Link>
             </li>
           );

@@ -1,26 +1,29 @@
 /** How a service is shown: its shape and word, and whether it is one of Muster's own. Pure. */
-import type { ServiceStatus } from '@muster/contracts';
-import { type State, stateOf } from '@muster/explain';
+import type { Problem } from '@muster/contracts';
+import { concerns, type ShownService, type State, stateOf } from '@muster/explain';
 import { isStopped } from '@muster/membership';
 import type { Member } from '../../live/brief-message.js';
 
 export const isOwn = (service: string): boolean => ['coordinator', 'gateway', 'producer', 'consumer'].includes(service);
 
 /** Undefined stands for a service that is named somewhere, and has no member. */
-export function standingOf(service: ServiceStatus | undefined): readonly [shape: State, word: string] {
+export function standingOf(service: ShownService | undefined): readonly [shape: State, word: string] {
   if (service === undefined) return ['left', 'no members'];
   if (isStopped(service)) return ['left', 'stopped'];
+  if (service.trouble !== undefined)
+    return [service.trouble === 'recovering' ? 'joining' : 'degraded', service.trouble];
   if (service.state === 'serving') return ['healthy', 'serving'];
   return service.state === 'down' ? ['down', 'down'] : ['degraded', 'impaired'];
 }
 
 /** Muster's own services that need no attention. None while the cluster has no other service to show. */
-export function foldedOf(members: readonly Member[]): string[] {
+export function foldedOf(members: readonly Member[], problems: readonly Problem[] = []): string[] {
   const own = members.filter(({ service }) => isOwn(service));
   if (own.length === members.length) return [];
   const isWell = (member: Member): boolean => ['healthy', 'joining', 'leaving', 'left'].includes(stateOf(member));
   const isHere = (member: Member): boolean => stateOf(member) === 'healthy';
   return [...Map.groupBy(own, ({ service }) => service)]
     .flatMap(([name, all]) => (all.every(isWell) && all.some(isHere) ? name : []))
+    .filter((name) => !problems.some((problem) => concerns(problem, name)))
     .toSorted();
 }

@@ -49,5 +49,18 @@ test('a dependency has a box with its state, and a line from each caller', () =>
     [],
   );
   expect(boxes.get(redis.name)).toMatchObject({ name: 'a:1', shape: 'down', note: 'Redis, failing' });
-  expect(lines).toContainEqual({ from: 'orders', to: redis.name, kind: 'call' });
+  expect(lines).toContainEqual({ from: 'orders', to: redis.name, kind: 'failing' });
+});
+
+test.each([
+  [1, 0, 'call'],
+  [48, 0, 'failing'],
+  [0, 20, 'failing'],
+])('with %i of 50 calls failed and %i overdue, the line is of the kind %s', (failed, overdue, kind) => {
+  const callers = [
+    { service: 'orders', memberCount: 1, count: 50, failed, overdue, meanMs: 1, poolWaitMs: 0, error: '' },
+  ];
+  const services = [{ key: 'service/billing', name: 'billing', state: 'working' as const, reason: '', callers }];
+  const { lines } = graphOf({ ...TOPOLOGY, observed: { services, dependencies: [], omittedCount: 0 } }, SERVICES, []);
+  expect(lines).toContainEqual({ from: 'orders', to: 'billing', kind });
 });

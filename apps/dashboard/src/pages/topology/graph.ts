@@ -1,6 +1,6 @@
 /** The boxes and lines of the topology, with their words. Pure. */
-import type { CallTarget, ServiceRead, ServiceStatus, Topology } from '@muster/contracts';
-import type { State } from '@muster/explain';
+import type { CallerFigures, CallTarget, Problem, ServiceRead, Topology } from '@muster/contracts';
+import { affectedIn, type ShownService, type State } from '@muster/explain';
 import { groupLink, serviceLink, targetLink } from '../../data/links.js';
 import { STANDINGS } from '../consumers/texts.js';
 import { isOwn, standingOf } from '../service/standing.js';
@@ -16,7 +16,7 @@ export interface Box {
 
 export interface Line extends Edge {
   /** `possible`: a route without requests, or a call that is only declared. */
-  readonly kind: 'call' | 'possible' | 'read';
+  readonly kind: 'call' | 'failing' | 'possible' | 'read';
 }
 
 export interface Graph {
@@ -26,9 +26,28 @@ export interface Graph {
 }
 
 const ENTRY = 'the gateway';
+/** From this share of failed or overdue calls on, a line is failing even if no problem names it. */
+const FAILING_SHARE = 0.1;
+
+function kindOf(
+  target: CallTarget,
+  { service, count, failed, overdue }: CallerFigures,
+  problems: readonly Problem[],
+): Line['kind'] {
+  const isOnPath = problems.some(
+    (one) => one.kind !== 'back' && affectedIn(one, `service/${service}`)?.through === target.key,
+  );
+  const badShare = (failed + overdue) / Math.max(1, count + overdue);
+  return isOnPath || badShare >= FAILING_SHARE || (target.state === 'failing' && count === 0) ? 'failing' : 'call';
+}
 
 /** A `hidden` service appears only where a service that is shown calls it. */
-export function graphOf(topology: Topology, services: readonly ServiceStatus[], hidden: readonly string[]): Graph {
+export function graphOf(
+  topology: Topology,
+  services: readonly ShownService[],
+  hidden: readonly string[],
+  problems: readonly Problem[] = [],
+): Graph {
   const boxes = new Map<string, Box>();
   const lines = new Map<string, Line>();
   const isShown = (name: string): boolean => !hidden.includes(name);
@@ -57,13 +76,18 @@ export function graphOf(topology: Topology, services: readonly ServiceStatus[], 
   for (const { service } of topology.routes)
     if (!isOwn(service) || boxes.has(service)) addCall(null, service, 'possible');
   for (const { from, to, requestCount } of topology.calls) addCall(from, to, requestCount > 0 ? 'call' : 'possible');
-  for (const { name, callers } of topology.observed?.services ?? [])
-    for (const { service } of callers) addCall(service, name, 'call');
+  for (const target of topology.observed?.services ?? [])
+    for (const caller of target.callers) addCall(caller.service, target.name, kindOf(target, caller, problems));
   for (const dependency of topology.observed?.dependencies ?? [])
-    for (const { service: from } of dependency.callers.filter(({ service }) => isShown(service))) {
+    for (const caller of dependency.callers.filter(({ service }) => isShown(service))) {
+      const from = caller.service;
       addService(from);
       boxes.set(dependency.name, dependencyBox(dependency));
-      lines.set(`${from}>${dependency.name}`, { from, to: dependency.name, kind: 'call' });
+      lines.set(`${from}>${dependency.name}`, {
+        from,
+        to: dependency.name,
+        kind: kindOf(dependency, caller, problems),
+      });
     }
   // Groups come worst first, so a topic shows the worst of its groups.
   for (const read of topology.reads) {

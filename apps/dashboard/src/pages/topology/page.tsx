@@ -1,9 +1,10 @@
 /** Services, calls and topics: as a picture where it stays legible, and always as a list. */
 import type { Topology } from '@muster/contracts';
-import { spellCount } from '@muster/explain';
+import { spellCount, withProblems } from '@muster/explain';
 import { servicesOf } from '@muster/membership';
 import { type ReactNode, useMemo, useState } from 'react';
 import { useAnswer, useHasQuorum, useIsKnown, useMembers } from '../../data/hooks.js';
+import { useProblems } from '../../data/problems.js';
 import { Button } from '../../parts/button.js';
 import { FaultLine } from '../../parts/fault.js';
 import { Page, Section } from '../../parts/page.js';
@@ -35,14 +36,15 @@ export function TopologyPage(): ReactNode {
 
 function Known({ topology, children }: { readonly topology: Topology; readonly children: ReactNode }): ReactNode {
   const members = useMembers();
+  const problems = useProblems().value?.problems;
   const doubt = useHasQuorum() ? '' : ' The states are the last known: the cluster cannot confirm them now.';
   const [isUnfolded, setIsUnfolded] = useState(false);
   const { folded, graph, layout } = useMemo(() => {
-    const own = foldedOf(members);
-    const shown = graphOf(topology, servicesOf(members), isUnfolded ? [] : own);
+    const own = foldedOf(members, problems);
+    const shown = graphOf(topology, withProblems(servicesOf(members), problems ?? []), isUnfolded ? [] : own, problems);
     const lines = shown.lines.length > LINES_MAX ? [] : shown.lines;
     return { folded: own, graph: shown, layout: layoutOf(lines, (id) => shown.boxes.get(id)?.kind === 'topic') };
-  }, [members, topology, isUnfolded]);
+  }, [members, problems, topology, isUnfolded]);
   // The picture shrinks by a fifth at most.
   const hasRoom = useMedia(`(min-width: ${Math.round(layout.width * 0.8) + 64}px)`);
   const isDrawn = hasRoom && layout.lines.length > 0 && layout.width <= WIDTH_MAX;

@@ -9,6 +9,7 @@ import styles from './page.module.css';
 
 const LEGEND: readonly (readonly [Line['kind'], string])[] = [
   ['call', 'recent calls'],
+  ['failing', 'calls that fail or are slow'],
   ['possible', 'a route without requests, or a declared call'],
   ['read', 'records from a topic, which shows the state of its worst group'],
 ];
@@ -20,24 +21,31 @@ export function Picture({ graph, layout }: { readonly graph: Graph; readonly lay
   return (
     <figure className={styles.picture}>
       <svg width={width} height={height} viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Calls and topics">
-        <marker
-          id="arrow"
-          viewBox="0 0 8 8"
-          refX="8"
-          refY="4"
-          markerWidth="6"
-          markerHeight="6"
-          orient="auto-start-reverse"
-        >
-          <path d="M0 0 8 4 0 8z" />
-        </marker>
+        {['arrow', 'failing-arrow'].map((id) => (
+          <marker
+            key={id}
+            id={id}
+            markerUnits="userSpaceOnUse"
+            viewBox="0 0 8 8"
+            refX="8"
+            refY="4"
+            markerWidth="9"
+            markerHeight="9"
+            orient="auto-start-reverse"
+          >
+            <path d="M0 0 8 4 0 8z" />
+          </marker>
+        ))}
         {lines.map(({ edge: { from, to, kind }, path, isBack }) => (
           <path
             key={`${from}>${to}`}
             d={path}
             className={styles[kind]}
             opacity={pointed === null || pointed === from || pointed === to ? 1 : 0.15}
-            {...{ [isBack || kind === 'read' ? 'markerStart' : 'markerEnd']: 'url(#arrow)' }}
+            {...{
+              [isBack || kind === 'read' ? 'markerStart' : 'markerEnd']:
+                kind === 'failing' ? 'url(#failing-arrow)' : 'url(#arrow)',
+            }}
           />
         ))}
         {[...places].map(([id, place]) => (

@@ -1,0 +1,82 @@
+/** The path from the cause to those affected: nested lists, drawn as boxes and arrows. */
+import type { Problem } from '@muster/contracts';
+import { affectedName, affectedTree, type Branch, rootOf } from '@muster/explain';
+import { type ReactNode, useState } from 'react';
+import { Link } from 'wouter';
+import { groupLink, serviceLink } from '../../data/links.js';
+import { shapeOf } from '../../data/problems.js';
+import { Button } from '../../parts/button.js';
+import { Section } from '../../parts/page.js';
+import { Shape } from '../../parts/shape.js';
+import styles from './path.module.css';
+
+/** Longer paths run downwards on every screen. */
+const ACROSS_DEPTH_MAX = 2;
+const SIBLINGS_MAX = 4;
+
+const depthOf = (branches: readonly Branch[]): number =>
+  Math.max(0, ...branches.map(({ children }) => 1 + depthOf(children)));
+const allOf = (branch: Branch): Branch[] => [branch, ...branch.children.flatMap(allOf)];
+
+/** `askedKey`: the key in the address. If it is among those affected, it is marked and never folded away. */
+export function Path({ problem, askedKey }: { readonly problem: Problem; readonly askedKey: string }): ReactNode {
+  const [root, tree] = [rootOf(problem), affectedTree(problem)];
+  if (root === null || (root.isKnown && tree.length === 0)) return null;
+  const isOpen = problem.closedAtUnixMs === undefined;
+  const look = root.isKnown ? (isOpen && problem.kind !== 'back' ? styles[problem.severity] : '') : styles.unknown;
+  const title = tree.length === 0 ? 'Cause' : `Cause and ${problem.affected?.length} affected`;
+  return (
+    <Section title={isOpen ? title : `${title}, at the time`}>
+      <div className={styles.path}>
+        <div className={depthOf(tree) <= ACROSS_DEPTH_MAX ? styles.across : undefined}>
+          <p className={`${styles.box} ${look}`}>
+            <small>{root.label}</small> {root.isKnown ? <b>{root.name}</b> : root.name}
+          </p>
+          <Branches of={tree} askedKey={askedKey} />
+        </div>
+      </div>
+    </Section>
+  );
+}
+
+function Branches({ of, askedKey }: { readonly of: readonly Branch[]; readonly askedKey: string }): ReactNode {
+  const [isWhole, setIsWhole] = useState(false);
+  if (of.length === 0) return null;
+  const rank = (branch: Branch): number => Number(allOf(branch).some(({ severity }) => severity === 'critical'));
+  const sorted = of.toSorted((a, b) => rank(b) - rank(a));
+  const folded =
+    of.length <= SIBLINGS_MAX + 1
+      ? []
+      : sorted.slice(SIBLINGS_MAX).filter((one) => allOf(one).every(({ key }) => key !== askedKey));
+  return (
+    <ul>
+      {sorted
+        .filter((one) => isWhole || !folded.includes(one))
+        .map((branch) => {
+          const { key, evidence, effect, detail, severity, children } = branch;
+          const link = key.startsWith('group/') ? groupLink : serviceLink;
+          return (
+            <li key={key}>
+              <span className={styles.arrow}>{evidence}</span>
+              <Link href={link(key.slice(key.indexOf('/') + 1))} className={styles.box} aria-current={key === askedKey}>
+                <b>
+                  {severity === undefined ? null : <Shape state={shapeOf({ severity })} label={severity} />}{' '}
+                  {affectedName(branch)}
+                </b>{' '}
+                {effect} <small>{detail}</small>
+              </Link>
+              <Branches of={children} askedKey={askedKey} />
+            </li>
+          );
+        })}
+      {folded.length === 0 ? null : (
+        <li>
+          <span className={styles.arrow} />
+          <Button aria-expanded={isWhole} onClick={() => setIsWhole(!isWhole)}>
+            {isWhole ? 'Show fewer' : `Show ${folded.flatMap(allOf).length} more`}
+          </Button>
+        </li>
+      )}
+    </ul>
+  );
+}

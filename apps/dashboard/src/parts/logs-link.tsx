@@ -1,0 +1,59 @@
+/** Links to log records, offered only where there are some: agents send none. */
+import { isServing } from '@muster/explain';
+import { type ComponentProps, type ReactNode, useEffect, useState } from 'react';
+import { Link } from 'wouter';
+import { nowUnixMs } from '../data/clock.js';
+import { useEachSecond } from '../data/hooks.js';
+import { logsLink, type LogsPlace } from '../data/links.js';
+import { ask } from '../data/requests.js';
+import { store } from '../data/store.js';
+
+const HOUR_MS = 3_600_000;
+const KEPT_MS = 30_000;
+const answers = new Map<string, Promise<boolean>>();
+
+function hasRecords(path: string): Promise<boolean> {
+  const known = answers.get(path);
+  if (known !== undefined) return known;
+  // For a reader who may not look, the page of the logs says so.
+  const asked = ask<{ items: unknown[] }>(path).then((answer) =>
+    answer.kind === 'ok' ? answer.value.items.length > 0 : [401, 403].includes(answer.statusCode),
+  );
+  answers.set(path, asked);
+  setTimeout(() => answers.delete(path), KEPT_MS);
+  return asked;
+}
+
+/** Bounded in time, so that a name without records costs no search of everything. Whole hours let links share a request. */
+function pathOf({ nodeId, service, aroundUnixMs }: LogsPlace): string {
+  const hour = Math.floor((aroundUnixMs ?? nowUnixMs()) / HOUR_MS);
+  const at = (hours: number): string => new Date((hour + hours) * HOUR_MS).toISOString();
+  const who: Record<string, string> =
+    nodeId === undefined ? (service === undefined ? {} : { service }) : { source: nodeId };
+  return `/api/logs?${new URLSearchParams({ ...who, from: at(aroundUnixMs === undefined ? -24 : -1), to: at(2), limit: '1' })}`;
+}
+
+/** False until records are found, and for null. */
+export function useHasLogs(place: LogsPlace | null): boolean {
+  const hasConsumer = useEachSecond(() => store.members.some((one) => one.service === 'consumer' && isServing(one)));
+  const path = place !== null && hasConsumer ? pathOf(place) : '';
+  const [found, setFound] = useState<string | null>(null);
+  useEffect(() => {
+    let isCurrent = true;
+    if (path !== '') void hasRecords(path).then((has) => isCurrent && has && setFound(path));
+    return () => {
+      isCurrent = false;
+    };
+  }, [path]);
+  return found === path;
+}
+
+interface LogsLinkProps extends Pick<ComponentProps<'a'>, 'aria-label' | 'children'> {
+  readonly to: LogsPlace;
+  /** The records that must exist, if not those of `to`. */
+  readonly needs?: LogsPlace;
+  readonly className?: string | undefined;
+}
+
+export const LogsLink = ({ to, needs = to, className = '', ...rest }: LogsLinkProps): ReactNode =>
+  useHasLogs(needs) ? <Link href={logsLink(to)} className={className} {...rest} /> : null;
