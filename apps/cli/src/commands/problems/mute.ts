@@ -43,7 +43,7 @@ export async function runMute(context: CliContext, options: MuteOptions): Promis
     terminal.print(`${plain(key)} is muted until ${spellMoment(mute.untilUnixMs)}. \`${back}\` ends that sooner.`);
     const open = spellNames(known.problems.map((problem) => plain(problem.key)));
     const causes = known.problems.filter((one) => affectedIn(one, key) !== undefined).map((one) => plain(one.key));
-    if (causes.length > 0) terminal.print(`It is affected by ${spellNames(causes)}. To silence a cause, mute its key.`);
+    if (causes.length > 0) terminal.print(`It is affected by ${spellNames(causes)}. A cause has a mute of its own.`);
     else if (isOpen !== true)
       terminal.print(`No problem with that key is open now.${open === '' ? '' : ` Open: ${open}.`}`);
   }
