@@ -126,7 +126,7 @@ function lostZones(members: readonly ListedMember[], all: readonly ListedMember[
   if (zones.size < 2) return [];
   return [...zones].flatMap(([zone, own]) => {
     const lost = members.filter((member) => member.zone === zone && isLost(member));
-    if (own.length < ZONE_MEMBERS_MIN || lost.length < own.length) return [];
+    if (zone === 'default' || own.length < ZONE_MEMBERS_MIN || lost.length < own.length) return [];
     const isDown = lost.every(({ status }) => status === 'DOWN');
     return [
       {
@@ -153,7 +153,7 @@ function brakeRow(brake: Brake, members: readonly ListedMember[]): IncidentRow {
     key: `brake ${brake.zone ?? ''}`,
     of: 'zone',
     state: 'suspected',
-    name: brake.zone ?? 'many zones',
+    name: brake.zone === 'default' ? 'many members' : (brake.zone ?? 'many zones'),
     sentence: `${brakeTitle(brake)} ${BRAKE_MEANING}`,
     sinceUnixMs: brake.sinceUnixMs,
     members,

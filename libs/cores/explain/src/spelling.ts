@@ -42,6 +42,8 @@ export function spellNames(names: readonly string[], shownMax = 3): string {
 /** Prefixes `zone` unless the name begins with it: `zone-b`, `zone eu-1`. Null is the whole cluster. */
 export function spellZone(zone: string | null): string {
   if (zone === null) return 'the cluster';
+  // Members that name no zone get this one.
+  if (zone === 'default') return 'the services without a zone';
   return /^zone/i.test(zone) ? zone : `zone ${zone}`;
 }
 

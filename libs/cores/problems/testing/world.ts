@@ -47,6 +47,7 @@ export class World {
   readonly messages: { readonly atUnixMs: number; readonly notifications: readonly ProblemNotification[] }[] = [];
   readonly reports = new Reports();
   private readonly beats = new Map<string, Partial<Beat>>();
+  private seq = 7200;
   private memory = NO_MEMORY;
   private present: readonly Problem[] = [];
 
@@ -90,7 +91,7 @@ export class World {
       const nowUnixMs = (this.nowUnixMs += 1000);
       const usual = {
         state: 'running',
-        seq: (nowUnixMs - T0) / 1000 + 7200,
+        seq: ++this.seq,
         intervalMs: 1000,
         mainLagMs: 0,
         vitals: { memory: 0 },

@@ -4,12 +4,17 @@ import type { CallReport, Failures } from '@muster/contracts';
 /** What one member reports. */
 export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'>;
 
+/** No rule opens a problem for fewer, or keeps one open. */
+export const FAILURES_MIN = 3;
 /** Less is needed to keep a problem open than to open it. */
-const MANY = { from: { count: 10, share: 0.2 }, until: { count: 3, share: 0.1 } };
+const MANY = { from: { count: 10, share: 0.2 }, until: { count: FAILURES_MIN, share: 0.1 } };
+const STOPPED = { leastMs: 3000, missing: 8 };
+/** `TRAFFIC_WINDOW_MS` of the contracts. */
+const WINDOW_MS = 10_000;
 const OVERDUE = { count: 5, share: 0.2, afterMs: 5000 };
 /** A streak must last, because a restart or one broken connection fails several calls at once. */
 const STREAK = { count: 5, lastingMs: 4000 };
-const QUIET_STREAK = { count: 3, lastingMs: 20_000 };
+const QUIET_STREAK = { count: FAILURES_MIN, lastingMs: 20_000 };
 /** The latest failure must be this recent. That nobody tries any more is no recovery, so the second is long. */
 const RECENT_MS = { from: 10_000, until: 600_000 };
 
@@ -54,10 +59,19 @@ function failOften(all: readonly Figures[], isOpen: boolean): boolean {
   const failed = sumOf(all, ({ failures }) => failures?.failed);
   const overdue = sumOf(all, (one) => one.overdue);
   const total = overdue + sumOf(all, ({ n }) => n);
+  if (overdue === 0 && hasStopped(all, failed)) return false;
   const { count, share } = isOpen ? MANY.until : MANY.from;
   if (failed + overdue >= count && failed + overdue >= share * total) return true;
   return overdue >= OVERDUE.count && overdue >= OVERDUE.share * total;
 }
+
+/** The window still holds the failures, but at their rate several more would have followed the last one. */
+const hasStopped = (all: readonly Figures[], failed: number): boolean =>
+  all.every(
+    ({ failures }) =>
+      !failures ||
+      (failures.streak === 0 && failures.lastMs >= Math.max(STOPPED.leastMs, (STOPPED.missing * WINDOW_MS) / failed)),
+  );
 
 /** How long ago the trouble began, at the latest. */
 export const sinceMsOf = (failing: readonly Figures[]): number =>

@@ -1,10 +1,10 @@
 export { addressIn, nameOf } from './addresses.js';
 export { type Rollout } from './deployments.js';
 export { formatNearLimit } from './ending-text.js';
-export { commonest, failingAmong, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
+export { commonest, failingAmong, FAILURES_MIN, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
 export { reportedOf } from './reported.js';
 export { type Crashes, type Report, Reports, type ReportsView } from './reports.js';
-export { formatFailure, nounsOf, servicesOf, summaryOf, symptomOf, worstOf } from './target-text.js';
+export { formatFailure, isConnections, nounsOf, servicesOf, summaryOf, symptomOf, worstOf } from './target-text.js';
 export { dependenciesOf } from './target-view.js';
 export { type Calls, type Target, targetsOf } from './targets.js';
 export { ALL_ROUTES, type Tally } from './version-test.js';

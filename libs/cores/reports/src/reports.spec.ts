@@ -66,3 +66,38 @@ test('crashes of ever new names are bounded, and expire', () => {
   for (let at = 0; at < 3000; at++) reports.takeExit({ ...who, nodeId: `n${at}`, isAtStart: true, cause: 'exit' }, at);
   expect([3000, 400_000].map((nowMs) => reports.view(nowMs).crashes.length)).toEqual([1000, 0]);
 });
+
+test('a process that left in order near its heap limit did not run out of heap', () => {
+  const reports = new Reports();
+  reports.takeBeat(beatWith({ state: 'left', nearLimits: [{ resource: 'heap', used: 95, limit: 100 }] }), 0);
+  reports.takeBeat(beatWith({ incarnation: 2 }), 1);
+  expect(reports.view(1).earlierWords('a')).toBeUndefined();
+});
+
+test('crashes at start are counted apart from the crashes before them', () => {
+  const reports = new Reports();
+  for (const incarnation of [1, 2, 3])
+    reports.takeExit({ ...who, incarnation, cause: 'exit', isAtStart: incarnation === 3 }, 0);
+  expect(reports.view(0).crashes).toMatchObject([{ count: 1, isAtStart: true }]);
+});
+
+test('a coordinator that starts during a rollout sees which version is the new one, whatever the clocks say', () => {
+  const reports = new Reports();
+  reports.takeBeat(beatWith({ tags: { version: 'new' }, seq: 61, sentUnixMs: 0 }), 0);
+  reports.takeBeat(beatWith({ nodeId: 'b', tags: { version: 'old' }, seq: 9000, sentUnixMs: 9e12 }), 0);
+  expect(reports.view(0).deploymentsOf('shop')?.rollout).toEqual({
+    version: 'new',
+    previous: 'old',
+    agoMs: 60_000,
+    blame: null,
+  });
+});
+
+test('orderly restarts are a deployment, and a start after a crash is none', () => {
+  const reports = new Reports();
+  for (const incarnation of [1, 2]) reports.takeBeat(beatWith({ incarnation }), 0);
+  expect(reports.view(0).deploymentsOf('shop')?.restartAgoMs).toBe(Infinity);
+  reports.takeBeat(beatWith({ incarnation: 2, seq: 2, state: 'left' }), 0);
+  reports.takeBeat(beatWith({ incarnation: 3 }), 1000);
+  expect(reports.view(5000).deploymentsOf('shop')).toEqual({ rollout: null, restartAgoMs: 4000 });
+});

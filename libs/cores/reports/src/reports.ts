@@ -225,8 +225,9 @@ function sample({ samples, firstAtMs }: Heard, { results }: Beat, nowMs: number)
 }
 
 function requestsOf({ results, samples }: Heard): Report['requests'] {
-  const since = (field: keyof Tally): number => Math.max(0, (results?.[field] ?? 0) - (samples[0]?.[field] ?? 0));
-  return { count: since('count'), failed: Math.min(since('count'), since('failed')), status: results?.status };
+  const count = Math.max(0, (results?.count ?? 0) - (samples[0]?.count ?? 0));
+  const failed = Math.max(0, (results?.failed ?? 0) - (samples[0]?.failed ?? 0));
+  return { count, failed: Math.min(count, failed), status: results?.status };
 }
 
 const reportOf = (heard: Heard, nowMs: number): Report => ({

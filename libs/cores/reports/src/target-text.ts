@@ -35,11 +35,14 @@ export const nounsOf = ({ scheme }: Pick<Target, 'scheme'>): readonly [string, s
   NOUNS.get(scheme) ?? ['call', 'calls'];
 
 /** The failure that most members report, so that one member's figures cannot replace it. */
-export const worstOf = (calls: readonly Pick<Calls, 'failures'>[]): Failures | undefined =>
-  commonest(
-    calls.flatMap(({ failures }) => failures ?? []).sort((a, b) => failureCountOf(b) - failureCountOf(a)),
+export function worstOf(calls: readonly Pick<Calls, 'failures'>[]): Failures | undefined {
+  if (calls.length <= 1) return calls[0]?.failures;
+  const all = calls.map(({ failures }) => failures).filter((one) => one !== undefined);
+  return commonest(
+    all.sort((a, b) => failureCountOf(b) - failureCountOf(a)),
     ({ code }) => code,
   )[0];
+}
 
 /** `TypeError: x is not a function (status 500)`. */
 export function formatFailure({ code, error, at }: Failures): string {
@@ -103,8 +106,9 @@ export function symptomOf(target: Target): Symptom {
 }
 
 /** A caller with an unknown driver, or one that only consumes from Kafka. */
-const isConnections = ({ to, overdue, failures }: Calls): boolean =>
-  to.startsWith('tcp:') || (to.startsWith('kafka:') && overdue === undefined && failures?.topic === undefined);
+export const isConnections = ({ to, overdue, slow, failures }: Calls): boolean =>
+  to.startsWith('tcp:') ||
+  (to.startsWith('kafka:') && (overdue ?? slow) === undefined && failures?.topic === undefined);
 
 /** Who suffers, how much, and with which error. */
 export function summaryOf(target: Target): string {

@@ -48,7 +48,7 @@ export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
       const { target, owner } = resolve(call.to) ?? {};
       if (target === undefined || report?.isStale === true || from.status === 'DOWN') continue;
       const isExcused = call.failures !== undefined && owner?.member && isRestarting(owner.member, call);
-      (isExcused ? target.excused : target.calls).push({ from, ...call });
+      (isExcused ? target.excused : target.calls).push(callsOf(from, call));
     }
   }
   for (const target of targets.values()) {
@@ -56,6 +56,11 @@ export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
     target.failing = failingOf(target, open.has(target.key));
   }
   return [...targets.values()];
+}
+
+/** All of one shape, which makes the passes over thousands of them much faster than a spread would. */
+function callsOf(from: Member, { to, n, ms, old, poolMs, overdue, slow, queued, failures }: CallReport): Calls {
+  return { from, to, n, ms, old, poolMs, overdue, slow, queued, failures };
 }
 
 /** One caller cannot rename what the others call. */
@@ -72,12 +77,15 @@ function nameByMajority(target: Target): void {
 
 /** Each calling service is judged by itself, so that a busy one that is well does not hide another. */
 function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[] {
-  if (!calls.some(({ failures, overdue }) => failures ?? overdue)) return [];
   // Idle connections break in bunches. And a service reports a share of errors by itself, with their route.
   const only = scheme === 'tcp' || service !== null ? 'streaks' : undefined;
+  if (!calls.some(({ failures, overdue }) => (only ? failures?.streak : (failures ?? overdue)))) return [];
   const ofAll = failingAmong(calls, { isOpen, only });
   const byService = Map.groupBy(calls, ({ from }) => from.service);
-  return [...new Set([...ofAll, ...[...byService.values()].flatMap((own) => failingAmong(own, { isOpen, only }))])];
+  const failing = [...ofAll, ...[...byService.values()].flatMap((own) => failingAmong(own, { isOpen, only }))];
+  // Once the calls of some hang, those whose calls have only begun to wait belong to them.
+  const waiting = failing.some(({ overdue }) => overdue) ? calls.filter(({ slow = 0, n }) => slow > n / 2) : [];
+  return [...new Set([...failing, ...waiting])];
 }
 
 type Resolved = { readonly target: Target; readonly owner: Owner | null } | null;
@@ -99,7 +107,8 @@ function resolver(members: readonly Member[], targets: Map<string, Target>): (ur
     return { target, owner };
   };
   return (url) => {
-    if (!known.has(url)) known.set(url, resolve(url));
-    return known.get(url) ?? null;
+    let resolved = known.get(url);
+    if (resolved === undefined) known.set(url, (resolved = resolve(url)));
+    return resolved;
   };
 }

@@ -4,6 +4,5 @@ export { feedDamagedPackets } from './gossip/damaged-packets.js';
 export { coordinateErrors, falseAlarms, losses, propagation, quietBytesPerSecond } from './gossip/scenarios.js';
 export { crashKnownMs, pairedRuns, settingsOf } from './gossip/with-coordinator.js';
 export { SeededRandom } from './seeded-random.js';
-export { FAULT_KINDS } from './incidents/faults.js';
 export { simulateRollout } from './incidents/rollouts.js';
 export { type IncidentOutcome, largeIncident, simulateIncident } from './incidents/simulate-incident.js';

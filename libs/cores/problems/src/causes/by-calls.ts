@@ -3,11 +3,11 @@
  * about its calls cannot explain away the failures of another.
  */
 import type { Failures, RouteReport } from '@muster/contracts';
-import { type Calls, failureCountOf, sumOf } from '@muster/reports';
+import { type Calls, failureCountOf, FAILURES_MIN, sumOf } from '@muster/reports';
 import { hasWaited, isBug, isPassedOn } from '../find/errors.js';
 import { type Facts, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
 import { countOf, type Edge, failedOf, slowOf } from './edges.js';
-import type { Link } from './graph.js';
+import { type Link, MINOR_SHARE } from './graph.js';
 
 export interface MemberEdge {
   readonly edge: Edge;
@@ -36,14 +36,25 @@ export const edgesByMember = (edges: readonly Edge[]): Map<Watched, MemberEdge[]
 export function explainByCalls(edges: readonly Edge[], facts: Facts, troubled: ReadonlySet<string>): Explained {
   const routes = new Map<string, Set<string>>();
   const byEdge = new Map<Edge, RouteReport[]>();
-  for (const [member, own] of edgesByMember(edges))
-    for (const route of symptomsOf(member, facts))
-      for (const { edge } of accountingFor(route, own, troubled)) {
+  for (const [member, own] of edgesByMember(edges)) {
+    const symptoms = symptomsOf(member, facts);
+    for (const route of symptoms)
+      for (const { edge } of accountingFor(route, symptoms, own, troubled)) {
         routes.set(member.nodeId, (routes.get(member.nodeId) ?? new Set<string>()).add(route.route));
         if (byEdge.get(edge)?.push(route) === undefined) byEdge.set(edge, [route]);
       }
+  }
+  const largest = new Map<string, number>();
+  for (const { service, failed, slow } of byEdge.keys())
+    largest.set(service, Math.max(largest.get(service) ?? 0, failed + slow));
   const links = edges.flatMap((edge): Link | [] => {
-    const own = byEdge.get(edge);
+    const isMinor =
+      !edge.isFailing &&
+      !troubled.has(edge.target.key) &&
+      edge.failed + edge.slow < MINOR_SHARE * (largest.get(edge.service) ?? 0);
+    const isOrdinary =
+      !troubled.has(serviceKey(edge.service)) && sumOf([...new Set(byEdge.get(edge))], failedOf) < FAILURES_MIN;
+    const own = isMinor || isOrdinary ? undefined : byEdge.get(edge);
     const effect = own !== undefined ? 'fails' : edge.isWaiting ? 'waits' : 'none';
     if (effect === 'none' && !edge.isFailing) return [];
     return { from: serviceKey(edge.service), to: edge.target.key, effect, edge, routes: own ?? [] };
@@ -74,7 +85,12 @@ export const quotes = (text: string | undefined, failures: Failures | undefined)
   text.includes(failures.error.slice(failures.error.indexOf(': ') + 2));
 
 /** The calls must fail at least half as often as the route, or all of them must: a circuit breaker lets few through. */
-function accountingFor(route: RouteReport, own: readonly MemberEdge[], troubled: ReadonlySet<string>): MemberEdge[] {
+function accountingFor(
+  route: RouteReport,
+  all: readonly RouteReport[],
+  own: readonly MemberEdge[],
+  troubled: ReadonlySet<string>,
+): MemberEdge[] {
   const { failures } = route;
   const [isWait, isCall] = [hasWaited(failures), isPassedOn(failures)];
   const failed = failures.failed || failureCountOf(failures);
@@ -83,16 +99,26 @@ function accountingFor(route: RouteReport, own: readonly MemberEdge[], troubled:
   const fitting = own.filter((one) => {
     const { edge, calls } = one;
     if (badOf(one) === 0) return false;
-    const share = troubled.has(edge.target.key) ? 1 : badOf(one) / countOf(calls);
+    const isConfirmed = troubled.has(edge.target.key) || edge.isFailing || (calls.failures?.streak ?? 0) >= 3;
+    const share = isConfirmed ? 1 : badOf(one) / countOf(calls);
     if (quotes(failures.error, calls.failures)) return share >= SHARE.notable;
     // A call that fails at once keeps nobody waiting.
     if (isWait && slowOf(calls) === 0 && calls.ms < 100 && !(calls.failures && hasWaited(calls.failures))) return false;
     if (isCall) return share >= SHARE.notable || (edge.target.service !== null && badOf(one) >= failed);
-    return share >= SHARE.most && beganTogether(route, calls) && (!isBug(failures) || isUncheckedAnswer(route, calls));
+    const isEnough =
+      share >= SHARE.most || (badOf(one) >= 0.8 * failed && (share >= SHARE.notable || edge.target.service !== null));
+    return isEnough && beganTogether(route, calls) && (!isBug(failures) || isUncheckedAnswer(route, calls));
   });
   const quoted = fitting.filter(({ calls }) => quotes(failures.error, calls.failures));
   const best = quoted.length > 0 ? quoted : fitting;
   const bad = sumOf(best, badOf);
+  // An error in the application's own words needs a failed call for nearly every request that ends with it.
+  const isOwnWords = !isCall && quoted.length === 0 && failures.error !== undefined;
+  if (
+    isOwnWords &&
+    bad < 0.8 * sumOf(all, (one) => (one.failures.error === failures.error ? one.failures.failed : 0)) - 2
+  )
+    return [];
   if (bad < failed / 2) return best.filter(({ edge, calls }) => edge.isFailing && isTotal(calls));
   return best.filter((one) => badOf(one) >= Math.min(failed / 4, bad / best.length));
 }

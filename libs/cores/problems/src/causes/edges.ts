@@ -1,6 +1,6 @@
 /** The calls from one service to one target, where some of them fail or wait. */
 import { spellCount, spellNumber } from '@muster/explain';
-import { type Calls, failureCountOf, nounsOf, sumOf, type Target } from '@muster/reports';
+import { type Calls, failureCountOf, isConnections, nounsOf, sumOf, type Target, worstOf } from '@muster/reports';
 import { hasWaited } from '../find/errors.js';
 
 export interface Edge {
@@ -15,10 +15,13 @@ export interface Edge {
   readonly isFailing: boolean;
   /** Enough of them are slow or time out to delay the service's own answers. */
   readonly isWaiting: boolean;
+  /** They do not even connect, so failing requests of the target do not account for them. */
+  readonly isUnconnected: boolean;
 }
 
 /** A streak that has not grown for this long explains nothing. */
 const RECENT_MS = 120_000;
+const UNCONNECTED = /^E(?:CONNREFUSED|NOTFOUND|AI_AGAIN|(?:HOST|NET)UNREACH)$|CERT/;
 const WAITING = { count: 3, share: 0.1 };
 
 export const failedOf = ({ failures }: Pick<Calls, 'failures'>): number =>
@@ -30,25 +33,37 @@ const isTroubled = (calls: Calls): boolean => failedOf(calls) + slowOf(calls) > 
 export function edgesOf(targets: readonly Target[]): Edge[] {
   const edges: Edge[] = [];
   for (const target of targets) {
-    const all = [...target.calls, ...target.excused];
+    const all = target.calls.concat(target.excused);
     const troubled = Map.groupBy(all.filter(isTroubled), ({ from }) => from.service);
     if (troubled.size === 0) continue;
-    const byService = Map.groupBy(all, ({ from }) => from.service);
+    const counts = new Map<string, number>();
+    for (const one of all) counts.set(one.from.service, (counts.get(one.from.service) ?? 0) + countOf(one));
     const failing = new Set(target.failing.map(({ from }) => from.service));
     for (const [service, calls] of troubled) {
-      const count = sumOf(byService.get(service) ?? [], countOf);
+      const count = counts.get(service) ?? 0;
       const [failed, slow] = [sumOf(calls, failedOf), sumOf(calls, slowOf)];
       const waited = slow + sumOf(calls, (one) => (one.failures && hasWaited(one.failures) ? failedOf(one) : 0));
       const isWaiting = waited >= Math.max(WAITING.count, WAITING.share * count);
+      const isUnconnected = failed > slow && UNCONNECTED.test(worstOf(calls)?.code ?? '');
       if (service !== target.service)
-        edges.push({ service, target, calls, count, failed, slow, isFailing: failing.has(service), isWaiting });
+        edges.push({
+          service,
+          target,
+          calls,
+          count,
+          failed,
+          slow,
+          isFailing: failing.has(service),
+          isWaiting,
+          isUnconnected,
+        });
     }
   }
   return edges;
 }
 
 /** `48 of 50 queries fail`. */
-export function formatEdge({ target, count, failed, slow }: Edge): string {
+export function formatEdge({ target, calls, count, failed, slow }: Edge): string {
   const verb = failed >= slow ? (failed === 1 ? 'fails' : 'fail') : slow === 1 ? 'is slow' : 'are slow';
-  return `${spellNumber(Math.max(failed, slow))} of ${spellCount(count, ...nounsOf(target))} ${verb}`;
+  return `${spellNumber(Math.max(failed, slow))} of ${spellCount(count, ...nounsOf(calls.every(isConnections) ? { scheme: 'tcp' } : target))} ${verb}`;
 }

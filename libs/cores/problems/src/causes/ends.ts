@@ -8,18 +8,26 @@ import { sharedSentence } from '../find/traits.js';
 import type { NamingCrash } from './by-names.js';
 import { type Edge, failedOf, slowOf } from './edges.js';
 import { CRASH_RECENT_MS, type Evidence, type Observed, works } from './evidence.js';
+import type { Link } from './graph.js';
 
-export function endOf(key: string, observed: Observed, evidence: Evidence): Finding | null {
+const SUSPECTED_FROM = 5;
+
+export function endOf(key: string, links: readonly Link[], observed: Observed, evidence: Evidence): Finding | null {
   const { rest } = evidence;
   const crashes = evidence.crashes.filter((crash) => crash.key === key);
   const target = observed.targets.find((one) => one.key === key);
-  const edges = alike(evidence.edges.filter((edge) => edge.target === target));
+  const isUnconnected = links.every(({ edge }) => edge?.isUnconnected);
+  const edges = alike(
+    evidence.edges.filter((edge) => edge.target === target && (edge.isUnconnected || !isUnconnected)),
+  );
   const failing = edges.flatMap(({ calls }) => calls);
   if (crashes.length > 0 && !key.startsWith('service/') && (works(target) || failing.length === 0))
     return works(target) && observed.open.has(key) ? null : ofCrashes(crashes, rest);
   if (target === undefined || failing.length === 0) return null;
   if (target.service === null) return dependencyFinding({ ...target, failing }, rest.nowUnixMs);
-  return ofOwnFailures(target, edges, evidence) ?? ofCallers({ ...target, failing }, edges, rest);
+  const own = ofOwnFailures(target, edges, evidence);
+  if (own !== null && (own.kind !== 'failing' || !edges.every((edge) => edge.isUnconnected))) return own;
+  return ofCallers({ ...target, failing }, edges, rest);
 }
 
 /** Leaves out the callers that have only ordinary errors. */
@@ -52,8 +60,9 @@ function ofOwnFailures({ key, service }: Target, edges: readonly Edge[], { rest,
   const members = rest.members.filter((one) => one.service === service);
   const failed = sumOf(members, (one) => sumOf(freshReportOf(one, rest)?.routes ?? [], failedOf));
   const isSuspected =
+    failed >= SUSPECTED_FROM &&
     failed >=
-    sumOf(edges, ({ calls }) => sumOf(calls, (one) => (one.failures?.failed || failedOf(one)) + slowOf(one))) / 2;
+      sumOf(edges, ({ calls }) => sumOf(calls, (one) => (one.failures?.failed || failedOf(one)) + slowOf(one))) / 2;
   const found = ofServices(
     { ...rest, members },
     { open: new Set([key]), covered: shared.covered, targets: [], isSuspected },
@@ -68,9 +77,7 @@ function ofCallers(target: Target, edges: readonly Edge[], facts: Facts): Findin
   const [caller = name] = callers;
   const reports = facts.members.flatMap((one) => (one.service === name ? (freshReportOf(one, facts) ?? []) : []));
   // It may pass on the trouble of something that nobody sees it call.
-  const isOpaque =
-    reports.every(({ calls, requests }) => calls.length + requests.count === 0) &&
-    worstOf(failing)?.code !== 'ECONNREFUSED';
+  const isOpaque = reports.every(({ calls }) => calls.length === 0) && !edges.every((edge) => edge.isUnconnected);
   const common = {
     kind: 'failing',
     severity: 'warning',

@@ -2,7 +2,7 @@
 import { type Report, sumOf, type Target } from '@muster/reports';
 import { type Facts, type Finding, type Findings, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
 import type { Common } from '../find/of-zones.js';
-import { isServing } from '../find/standing.js';
+import { isBack, isServing } from '../find/standing.js';
 import { ANY_ROUTE, edgesByMember, explainByCalls, type Explained } from './by-calls.js';
 import { type Keys, linksOf, namingChecks, type NamingCrash, namingCrashes } from './by-names.js';
 import { explainByReplies, readerLinks, stuckLinks } from './by-topics.js';
@@ -50,7 +50,13 @@ export function evidenceOf(observed: Observed): Evidence {
     found: symptoms,
   });
   const away = new Set(
-    facts.members.filter((one) => crashes.length > 0 && !isServing(one)).map(({ nodeId }) => nodeId),
+    facts.members
+      .filter(
+        (one) =>
+          crashes.length > 0 &&
+          (isBack(one) || !isServing(one) || one.status === 'SUSPECT' || one.marks.includes('damped')),
+      )
+      .map(({ nodeId }) => nodeId),
   );
   const crashed = crashes.filter(({ nodeId, isAtStart }) => isAtStart || away.has(nodeId));
   const named = new Map([...crashed, ...checks].map(({ nodeId, key }) => [nodeId, key]));

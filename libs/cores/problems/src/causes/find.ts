@@ -10,21 +10,20 @@ import { ofZones } from '../find/of-zones.js';
 import { servicesOfGroups } from './by-topics.js';
 import { describer, fitted } from './describe.js';
 import { type Evidence, evidenceOf, type Observed } from './evidence.js';
-import { incidentsOf } from './incidents.js';
+import { type Incident, incidentsOf } from './incidents.js';
 import { withOneKafka } from './kafka.js';
-import { mayBeLeftOver, RECOVERY_MS, withRecovering } from './recovery.js';
+import { leftOverMsOf, RECOVERY_MS, SETTLING_MS, withRecovering } from './recovery.js';
 
 /** What one evaluation hands to the next. A new leader begins without it. */
 export interface Memory {
   /** By key: since when a symptom has had no explanation. */
   readonly unexplainedSince: ReadonlyMap<string, number>;
+  /** By key: when a problem last affected it. */
+  readonly affectedAt: ReadonlyMap<string, number>;
   readonly servicesOfGroups: ReadonlyMap<string, string>;
 }
 
-export const NO_MEMORY: Memory = { unexplainedSince: new Map(), servicesOfGroups: new Map() };
-
-/** Heartbeats of caller and target come at different times, so the cause may show a little after its symptom. */
-const SETTLING_MS = 3000;
+export const NO_MEMORY: Memory = { unexplainedSince: new Map(), affectedAt: new Map(), servicesOfGroups: new Map() };
 
 const NO_FINDINGS: Findings = { found: [], unknown: new Set(), covering: new Map() };
 
@@ -37,11 +36,16 @@ export function find(
   memory = NO_MEMORY,
 ): Findings & { readonly memory: Memory } {
   const before = problems.filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined);
-  const observed = observe(facts, before, memory);
+  const affectedAt = new Map(
+    [...memory.affectedAt].filter(([, atUnixMs]) => Math.abs(facts.nowUnixMs - atUnixMs) < RECOVERY_MS),
+  );
+  for (const { affected = [] } of before) for (const { key } of affected) affectedAt.set(key, facts.nowUnixMs);
+  const observed = observe(facts, before, { ...memory, affectedAt });
   const { open, symptoms, zones, targets } = observed;
   const unexplainedSince = new Map<string, number>();
-  const isWaiting = (finding: Finding): boolean => {
-    const waitMs = waitMsOf(finding, observed);
+  const isWaiting = (incident: Incident): boolean => {
+    const { finding } = incident;
+    const waitMs = waitMsOf(incident, observed);
     const sinceUnixMs = memory.unexplainedSince.get(finding.key) ?? facts.nowUnixMs;
     if (waitMs > 0) unexplainedSince.set(finding.key, sinceUnixMs);
     return Math.abs(facts.nowUnixMs - sinceUnixMs) < waitMs;
@@ -56,23 +60,32 @@ export function find(
     found: found.map(fitted),
     unknown: new Set([...causes.unknown, ...jobs.unknown]),
     covering: new Map([...covering, ...merged]),
-    memory: { unexplainedSince, servicesOfGroups: observed.servicesOfGroups },
+    memory: { unexplainedSince, affectedAt, servicesOfGroups: observed.servicesOfGroups },
   };
 }
 
 /** How long a finding waits for an explanation before it is a problem of its own. */
-function waitMsOf(finding: Finding, { facts, open, affected }: Observed): number {
+function waitMsOf({ finding, reached }: Incident, { facts, open, affected, symptoms }: Observed): number {
   const { key, cause } = finding;
   if (open.has(key) || facts.reports === undefined) return 0;
-  if (affected.has(key) && mayBeLeftOver(finding, facts)) return RECOVERY_MS;
+  // The last failures of an incident leave the figures of caller and target at different times.
+  const isOfKnown = reached.every(
+    ({ from, edge }) => edge?.isFailing === false && (affected.has(from) || open.has(from) || !symptoms.has(from)),
+  );
+  if (!symptoms.has(key) && reached.length > 0 && isOfKnown) return RECOVERY_MS;
+  if (affected.has(key)) return leftOverMsOf(finding, facts);
   return key.startsWith('service/') && (cause?.kind === 'unknown' || cause?.kind === 'connection') ? SETTLING_MS : 0;
 }
 
-function ofCauses(observed: Observed, before: readonly Problem[], isWaiting: (finding: Finding) => boolean): Findings {
+function ofCauses(
+  observed: Observed,
+  before: readonly Problem[],
+  isWaiting: (incident: Incident) => boolean,
+): Findings {
   const evidence = evidenceOf(observed);
   const own = ownFindings(observed, evidence);
   const incidents = incidentsOf(own.found, observed, evidence);
-  const ripe = incidents.filter(({ finding }) => !isWaiting(finding));
+  const ripe = incidents.filter((incident) => !isWaiting(incident));
   const found = byKey(ripe.map(describer(observed, evidence.graph)));
   const covering = new Map<string, string>();
   for (const { finding, reached } of ripe.toReversed())
@@ -93,17 +106,15 @@ function ofCauses(observed: Observed, before: readonly Problem[], isWaiting: (fi
 
 function observe(facts: Facts, before: readonly Problem[], memory: Memory): Observed {
   const open = new Set(before.map(({ key }) => key));
-  const all = before.flatMap((problem) => problem.affected ?? []);
-  const lasting = new Set([...open, ...all.flatMap(({ key, severity }) => (severity === undefined ? [] : key))]);
+  const affected = new Set(memory.affectedAt.keys());
   const targets = targetsIn(facts, open);
   const groups = ofGroups(facts, open);
   const symptoms = byKey([
     ...ofDependencies(targets, facts, open).found,
-    ...ofServices(facts, { open: lasting, covered: new Map(), targets }),
+    ...ofServices(facts, { open, affected, covered: new Map(), targets }),
     ...groups.found,
   ]);
   const zones = ofZones(facts, new Set(before.filter(({ kind }) => kind !== 'failing').map(({ key }) => key)));
-  const affected = new Set(all.map(({ key }) => key));
   return {
     groups,
     facts,

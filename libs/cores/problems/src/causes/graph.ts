@@ -17,11 +17,19 @@ export interface Link {
   readonly routes?: readonly RouteReport[];
 }
 
+/** Ordinary errors travel along calls too. Beside a larger trouble, less than this share of it does not count. */
+export const MINOR_SHARE = 0.2;
 const EFFECTS: readonly Link['effect'][] = ['fails', 'waits', 'none'];
 
 /** Whether the trouble that `inner` does to a service accounts for that of `outer`, which leads to that service. */
-const carries = (inner: Link, outer: Link): boolean =>
-  inner.effect === 'fails' || outer.edge === undefined || (inner.effect === 'waits' && outer.edge.isWaiting);
+function carries(inner: Link, { edge }: Link): boolean {
+  if (inner.effect === 'none') return false;
+  if (edge === undefined || inner.edge === undefined) return true;
+  if (edge.isUnconnected) return false;
+  const isEnough =
+    inner.edge.isFailing || inner.edge.failed + inner.edge.slow >= MINOR_SHARE * (edge.failed + edge.slow);
+  return isEnough && (inner.effect === 'fails' || edge.isWaiting);
+}
 
 export class Graph {
   private readonly byFrom: ReadonlyMap<string, readonly Link[]>;
@@ -50,12 +58,12 @@ export class Graph {
   /** One link for each key that suffers from `root`, by the shortest of its worst paths. `first` lead to the root. */
   reach(root: string, first: readonly Link[]): Link[] {
     const reached = new Map<string, Link>();
-    const queue = [...first];
+    const queue = new Set(first);
     for (const worst of EFFECTS.keys())
       for (const link of queue) {
-        if (link.from === root || reached.has(link.from) || EFFECTS.indexOf(link.effect) > worst) continue;
-        reached.set(link.from, link);
-        for (const outer of this.to(link.from)) if (!reached.has(outer.from) && carries(link, outer)) queue.push(outer);
+        if (link.from === root || EFFECTS.indexOf(link.effect) > worst) continue;
+        if (!reached.has(link.from)) reached.set(link.from, link);
+        for (const outer of this.to(link.from)) if (carries(link, outer)) queue.add(outer);
       }
     return [...reached.values()];
   }

@@ -1,5 +1,5 @@
 /** Follows the links to where they end. Each end is an incident, with everybody whom it reaches. */
-import { worstOf } from '@muster/reports';
+import { FAILURES_MIN, worstOf } from '@muster/reports';
 import { type Finding, nameIn } from '../find/facts.js';
 import { endOf, ofCycle } from './ends.js';
 import type { Evidence, Observed } from './evidence.js';
@@ -27,20 +27,24 @@ export function incidentsOf(own: readonly Finding[], observed: Observed, evidenc
       graph.to(finding.key).filter((link) => harms(finding, link, graph)),
     );
 
-  const ends = graph.links.filter((link) => graph.after(link) === undefined);
+  const ends = graph.links.filter((link) => {
+    const taken = incidents.get(link.to)?.finding;
+    return graph.after(link) === undefined && !(taken && harms(taken, link, graph));
+  });
   const weightOf = (links: readonly Link[]): number =>
     links.reduce((sum, { edge }) => sum + (edge ? edge.failed + edge.slow : Infinity), 0);
   for (const [key, links] of [...Map.groupBy(ends, ({ to }) => to)].sort(
     ([, a], [, b]) => weightOf(b) - weightOf(a) || 0,
   )) {
-    const taken = incidents.get(key)?.finding;
-    if (taken !== undefined && taken.kind !== 'degraded') continue;
     const isFailing = links.some(({ edge }) => edge?.isFailing && edge.target.service !== null);
     if (!isFailing && !isNeeded(key, links, graph, isUntold)) continue;
-    const finding = endOf(key, observed, evidence);
-    if (finding === null || (finding.key !== key && incidents.has(finding.key))) continue;
+    const finding = endOf(key, links, observed, evidence);
+    if (finding === null || (incidents.get(finding.key)?.finding.kind ?? 'degraded') !== 'degraded') continue;
     const isHarmless = finding.key !== key && links.every(({ effect }) => effect === 'none');
-    add(finding, finding.key === key ? links : isHarmless ? [] : graph.to(finding.key));
+    add(
+      finding,
+      finding.key === key ? links : isHarmless ? [] : graph.to(finding.key).filter(({ edge }) => !edge?.isUnconnected),
+    );
   }
 
   // An open problem keeps its key.
@@ -59,23 +63,47 @@ export function incidentsOf(own: readonly Finding[], observed: Observed, evidenc
       graph.from(key).some(({ effect, edge }) => effect === 'fails' && (edge || !observed.affected.has(key)))
     )
       add({ ...finding, cause: { kind: 'unknown', name: nameIn(key) } }, graph.to(key));
-  return [...incidents.values()];
+  return withDoubts([...incidents.values()]);
+}
+
+/** An internal HTTP server without an agent may only pass on the trouble of another incident. */
+function withDoubts(incidents: readonly Incident[]): Incident[] {
+  const isHop = ({ finding, reached: [first] }: Incident): boolean => {
+    const { target, calls = [] } = first?.edge ?? {};
+    return (
+      target?.key === finding.key &&
+      target.service === null &&
+      target.scheme === 'http' &&
+      !/^E[A-Z_]+$/.test(worstOf(calls)?.code ?? '')
+    );
+  };
+  const isAlone = !incidents.some((one) => !isHop(one) && ['failing', 'down'].includes(one.finding.kind));
+  return incidents.map((one) =>
+    isAlone || !isHop(one)
+      ? one
+      : { ...one, finding: { ...one.finding, cause: { kind: 'unknown', name: one.finding.cause?.name ?? '' } } },
+  );
 }
 
 /** Single errors are everywhere, and end nowhere in particular. */
-const END_FAILURES_MIN = 3;
-
 function isNeeded(key: string, links: readonly Link[], graph: Graph, isUntold: (key: string) => boolean): boolean {
-  const count = links.reduce((sum, { edge }) => sum + (edge ? edge.failed + edge.slow : END_FAILURES_MIN), 0);
+  const count = links.reduce((sum, { edge }) => sum + (edge ? edge.failed + edge.slow : FAILURES_MIN), 0);
   return (
-    count >= END_FAILURES_MIN &&
-    graph.reach(key, links).some(({ from, effect }) => effect === 'fails' && isUntold(from))
+    count >= FAILURES_MIN && graph.reach(key, links).some(({ from, effect }) => effect === 'fails' && isUntold(from))
   );
 }
 
 /** A member that is down answers nothing, so it does not account for error statuses that have another explanation. */
-function harms({ kind }: Finding, link: Link, graph: Graph): boolean {
+function harms({ kind, failedShare, downCount }: Finding, link: Link, graph: Graph): boolean {
   if (kind === 'degraded') return false;
+  // A service that fails requests does take connections.
+  if (
+    link.edge?.isUnconnected &&
+    failedShare !== undefined &&
+    downCount === undefined &&
+    link.edge.target.excused.length === 0
+  )
+    return false;
   if (link.edge === undefined || kind === 'failing' || kind === 'down' || graph.after(link) === undefined) return true;
   return !/^5\d\d$/.test(worstOf(link.edge.calls)?.code ?? '500');
 }

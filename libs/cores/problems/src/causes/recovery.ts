@@ -1,20 +1,32 @@
 /** Symptoms end later than their cause. They stay with its problem for a while, and then get their own. */
 import type { Affected, Problem } from '@muster/contracts';
-import { capital, lastWordsIn, spellNames } from '@muster/explain';
-import { isConnectionLost } from '../find/errors.js';
-import type { Facts, Finding } from '../find/facts.js';
+import { capital, spellNames } from '@muster/explain';
+import { FAILURES_MIN } from '@muster/reports';
+import { isBug, isConnectionLost } from '../find/errors.js';
+import { type Facts, type Finding, freshReportOf } from '../find/facts.js';
 import { checkOf } from './by-names.js';
 import { AFFECTED_MAX } from './describe.js';
 
 /** Twice the window of the figures. */
 export const RECOVERY_MS = 20_000;
 
-/** Whether a finding may be left over from a cause. A crash for another reason, or an error of its own code, is not. */
-export function mayBeLeftOver({ cause, kind, nodeIds: [nodeId], reason }: Finding, { members }: Facts): boolean {
-  if (cause?.kind === 'unknown' || kind === 'stuck') return true;
-  const member = members.find((one) => one.nodeId === nodeId);
-  if (member?.status === 'DOWN') return isConnectionLost(lastWordsIn(member.reason));
-  return isConnectionLost(reason) || (member !== undefined && checkOf(member) !== undefined);
+/** Heartbeats of caller and target come at different times, so the cause may show a little after its symptom. */
+export const SETTLING_MS = 3000;
+const FRESH_MS = 1500;
+
+/**
+ * How long a finding of an affected service may be left over from the cause. A crash for another reason is not, nor is
+ * a bug, nor an error of its own that goes on.
+ */
+export function leftOverMsOf({ cause, kind, nodeIds: [nodeId], reason }: Finding, facts: Facts): number {
+  if (cause?.kind === 'unknown' || kind === 'stuck' || isConnectionLost(reason))
+    return cause?.kind === 'connection' ? SETTLING_MS : RECOVERY_MS;
+  const member = facts.members.find((one) => one.nodeId === nodeId);
+  if (member === undefined || member.status === 'DOWN' || cause?.kind === 'version') return 0;
+  if (checkOf(member) !== undefined) return RECOVERY_MS;
+  const fresh = freshReportOf(member, facts)?.routes.filter(({ failures }) => failures.lastMs < FRESH_MS) ?? [];
+  if (kind !== 'failing' || fresh.some(({ failures }) => isBug(failures) && failures.failed >= FAILURES_MIN)) return 0;
+  return fresh.length > 0 ? SETTLING_MS : RECOVERY_MS;
 }
 
 /** The problem `before` with those that still recover from it. `now`: its finding, unless its cause is over. */

@@ -6,7 +6,7 @@ type Failure = Pick<Failures, 'code' | 'error'>;
 const WAITED = /^(?:hung|abandoned|504|57014) |time(?:d )?out|ETIMEDOUT|ECONNABORTED|DEADLINE_EXCEEDED/i;
 const CONNECTION_LOST =
   /\bE(?:CONN[A-Z]+|PIPE|NOTFOUND|AI_AGAIN|TIMEDOUT|(?:HOST|NET)UNREACH)\b|fetch failed|socket hang up|terminating connection|connection (?:is |was )?(?:terminated|closed|lost|refused|error|timeout)|database system is|MaxRetriesPerRequest/i;
-const PASSED_ON = /^50[234] |status(?: code)? 5\d\d|UNAVAILABLE|TypeError: terminated/;
+const PASSED_ON = /^50[234] |status(?: code)? 5\d\d|UNAVAILABLE|TypeError: terminated|[Bb]reaker|[Cc]ircuit/;
 const BUG = /^(?:Type|Reference|Range|Syntax)Error: /;
 
 const textOf = ({ code, error = '' }: Failure): string => `${code} ${error}`;

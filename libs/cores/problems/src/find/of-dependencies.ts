@@ -45,7 +45,7 @@ export function dependencyFinding(target: Target, nowUnixMs: number): Finding {
   const { title, isPartial, isWaiting } = symptomOf(target);
   const services = servicesOf(failing);
   const [service] = services;
-  const isExhausted = failing.length > 1 && failing.every(({ queued }) => queued);
+  const isExhausted = failing.length > 1 && failing.some(({ queued }) => queued);
   const isMinor = !isExhausted && (isPartial || (scheme.startsWith('http') && services.length === 1));
   const isProxy = /^50[24]$/.test(worstOf(failing)?.code ?? '');
   const ownAdvice =

@@ -66,11 +66,14 @@ export function lost({ name, own, isOpen }: Service, { nowUnixMs }: Facts): Trou
   };
 }
 
-export function back({ name, own, isOpen }: Service, { nowUnixMs, graceMs, reports }: Facts): Trouble | null {
+export function back(
+  { name, own, isOpen, isAffected }: Service,
+  { nowUnixMs, graceMs, reports }: Facts,
+): Trouble | null {
   const members = own.filter((member) => {
     const { changedAtUnixMs, failedAtUnixMs = -Infinity, failing } = member;
     if (!isBack(member) || (failing !== undefined && nowUnixMs - failing.sinceUnixMs >= graceMs)) return false;
-    return isOpen || changedAtUnixMs - failedAtUnixMs < QUICK_RETURN_MS;
+    return isOpen || isAffected || changedAtUnixMs - failedAtUnixMs < QUICK_RETURN_MS;
   });
   const [first] = members;
   if (first === undefined) return null;

@@ -3,6 +3,7 @@ import type { Failures, RouteReport } from '@muster/contracts';
 import { asSentence, plain, spellCount, spellNames, spellNumber, spellSeconds, spellShare } from '@muster/explain';
 import {
   failingAmong,
+  FAILURES_MIN,
   failureCountOf,
   type Figures,
   formatFailure,
@@ -19,6 +20,9 @@ import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
 type Reported = RouteReport & { readonly member: Watched };
 
+/** The calls of which an agent sees how long they wait. */
+const TIMED = /^(?:https?|postgres|redis):/;
+
 export const isHandler = (route: string): boolean => route.startsWith('handler ');
 const failedOf = (reports: readonly Reported[]): number => sumOf(reports, ({ failures }) => failureCountOf(failures));
 
@@ -31,7 +35,8 @@ export function requestsOf(members: readonly Watched[], facts: Facts): Tally {
 /** The reports of each route, the worst route first. */
 function routesOf(members: readonly Watched[], facts: Facts): Reported[][] {
   const all = members.flatMap(
-    (member) => freshReportOf(member, facts)?.routes.map((route) => ({ member, ...route })) ?? [],
+    (member) =>
+      freshReportOf(member, facts)?.routes.map(({ route, n, failures }) => ({ member, route, n, failures })) ?? [],
   );
   return [...Map.groupBy(all, ({ route }) => route).values()].sort((a, b) => failedOf(b) - failedOf(a));
 }
@@ -66,7 +71,7 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
   return withRollout(trouble, name, facts);
 }
 
-/** The service is the cause if its own code threw, or if other members of it answer the same requests. */
+/** The service is the cause if its own code threw or hangs, or if other members of it answer the same requests. */
 function verdictOf(
   { name, own }: Service,
   members: readonly Watched[],
@@ -80,10 +85,20 @@ function verdictOf(
           ? `Look for that error in the code and the settings of ${name}.`
           : `Fix that error in ${name}, where it is thrown.`,
     };
+  const isAllSeen = members.every((one) =>
+    freshReportOf(one, facts)?.calls.every(({ to, slow }) => TIMED.test(to) && !slow),
+  );
+  if (isAllSeen && (failure?.code === 'hung' || failure?.code === 'abandoned'))
+    return {
+      advice: `None of its calls is slow. Look for a lock, a queue or a promise that never settles in ${name}.`,
+    };
   const [theirs, all] = [requestsOf(members, facts), requestsOf(own, facts)];
   const expected = ((all.count - theirs.count) * theirs.failed) / Math.max(1, theirs.count);
+  const isClear = theirs.failed >= theirs.count / 4 && expected >= 10 * (1 + all.failed - theirs.failed);
+  // Callers pause a member that fails, so it may have no figures now.
   const isOutlier =
-    members.length < own.length && (theirs.failed === 0 || expected >= 5 * (1 + all.failed - theirs.failed));
+    members.length < own.length &&
+    (isClear || (all.failed === theirs.failed && members.every(({ failing }) => failing?.isTotal)));
   return isOutlier
     ? {
         advice: `The other members answer. Replace ${spellNames(members.map(({ nodeId }) => nodeId))}, or look at what differs there.`,
@@ -131,6 +146,7 @@ function withoutRoutes(service: Service, members: readonly Watched[], facts: Fac
 
 /** A member without failures does not report the route. It is taken to get as many requests as those that do. */
 function failingOf(reports: readonly Reported[], memberCount: number, isOpen: boolean): Reported[] {
+  if (failedOf(reports) < FAILURES_MIN) return [];
   const n = Math.floor(sumOf(reports, (one) => one.n) / reports.length);
   const others = Array.from({ length: memberCount - reports.length }, (): Figures => ({ n }));
   // Kafka clients repeat a failed record at once.

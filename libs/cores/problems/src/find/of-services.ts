@@ -22,10 +22,15 @@ export interface Judging {
   /** The members whose trouble is a part of another problem. */
   readonly covered: ReadonlyMap<string, string>;
   readonly targets: readonly Target[];
+  /** The keys that suffer from an open problem. */
+  readonly affected?: ReadonlySet<string>;
   readonly isSuspected?: boolean;
 }
 
-export function ofServices(facts: Facts, { open, covered, targets, isSuspected = false }: Judging): Finding[] {
+export function ofServices(
+  facts: Facts,
+  { open, covered, targets, affected, isSuspected = false }: Judging,
+): Finding[] {
   const byName = Map.groupBy(facts.members, ({ service }) => service);
   const crashes = Map.groupBy(facts.reports?.crashes ?? [], ({ service }) => service);
   const called = new Map(
@@ -37,6 +42,7 @@ export function ofServices(facts: Facts, { open, covered, targets, isSuspected =
     const key = serviceKey(name);
     const service = {
       isSuspected,
+      isAffected: affected?.has(key) === true,
       crashes: crashes.get(name) ?? [],
       called: called.get(name),
       ...serviceOf(name, all, facts, covered, open.has(key)),
@@ -63,7 +69,7 @@ function serviceOf(
   facts: Facts,
   covering: ReadonlyMap<string, string>,
   isOpen: boolean,
-): Omit<Service, 'crashes' | 'called' | 'isSuspected'> {
+): Omit<Service, 'crashes' | 'called' | 'isSuspected' | 'isAffected'> {
   const expected = all.filter((member) => !isExcused(member));
   const least = Object.hasOwn(facts.minMembers, name) ? (facts.minMembers[name] ?? 0) : taggedMinimum(all);
   return {

@@ -20,6 +20,7 @@ export interface Service {
   /** How many it needs, if it has fewer than that; else null. */
   readonly needed: number | null;
   readonly isOpen: boolean;
+  readonly isAffected: boolean;
   /** Its callers suffer, so any failure of its own counts. */
   readonly isSuspected: boolean;
   /** The latest one last. */

@@ -72,6 +72,7 @@ export class Target {
 
   addPoolWait(nowMs: number, durationMs: number): void {
     this.poolWaits.add(nowMs, durationMs);
+    if (durationMs >= this.slowFromMs) this.slowCalls.add(nowMs, 0);
   }
 
   isInUse(nowMs: number): boolean {
