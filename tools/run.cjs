@@ -7,6 +7,7 @@
  *   node tools/run.cjs --check …         tools/check.mjs
  *   node tools/run.cjs --test [--long] … tools/test.mjs
  *   node tools/run.cjs --bench …         benchmarks/dist/main.js
+ *   node tools/run.cjs --incident …      benchmarks/dist/shop/script.js, for integration-tests/incident.sh
  *   node tools/run.cjs --simulate …      libs/test-support/simulation/dist/main.js
  *   node tools/run.cjs --drill-kubernetes … integration-tests/dist/kubernetes-drill/main.js
  *   node tools/run.cjs --config-docs …   tools/config-docs.mjs
@@ -334,6 +335,11 @@ switch (wanted) {
       preparePageIfPossible(function () {
         run(path.join('benchmarks', 'dist', 'main.js'), rest);
       });
+    });
+    break;
+  case '--incident':
+    prepare(['benchmarks'], function () {
+      run(path.join('benchmarks', 'dist', 'shop', 'script.js'), rest);
     });
     break;
   case '--drill-kubernetes':

@@ -13,6 +13,7 @@ const SCRIPTS = [
   'test-ha-cluster.sh',
   'stuck-consumer.sh',
   'hand-over.sh',
+  'incident.sh',
 ];
 const folder = fileURLToPath(new URL('..', import.meta.url));
 

@@ -1,6 +1,7 @@
 /** The benchmarks on `examples/shop`. */
 import type { Command } from 'commander';
 import type { BenchReport } from '../report.js';
+import type { IncidentOptions } from './incidents.js';
 
 export function addShopBenchmarks(
   program: Command,
@@ -8,13 +9,15 @@ export function addShopBenchmarks(
   print: (report: BenchReport, json: boolean | undefined) => void,
 ): void {
   program
-    .command('shop')
-    .description(
-      'four NestJS services without checks: false alarms, and the time from each of nine failures to its message',
-    )
-    .option('--quiet-seconds <n>', 'ordinary load before the failures', count, 1800)
+    .command('incidents')
+    .description('nine failures of an application: whether the first message names the cause, with Prometheus beside')
+    .option('--only <names...>', 'these failures, or rolling-restart')
+    .option('--no-peer', 'without Prometheus and Alertmanager')
+    .option('--quiet-seconds <n>', 'ordinary load after the rolling restart', count, 20)
+    .option('--fleets <n>', 'simulated fleets; 0 for none', (text) => (text === '0' ? 0 : count(text)), 1000)
+    .option('--simulated', 'only the simulated fleets')
     .option('--json', 'machine-readable')
-    .action(async (options: { quietSeconds: number; json?: boolean }) =>
+    .action(async (options: IncidentOptions & { json?: boolean }) =>
       print(await (await import('./incidents.js')).incidents(options), options.json),
     );
   program

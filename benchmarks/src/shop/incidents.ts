@@ -1,81 +1,100 @@
-/** Whether the shop stays silent through ordinary load and a rolling restart, and how soon each failure is a message. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClusterProblems } from '@muster/contracts';
-import { until } from '@muster/test-cluster';
+/** Whether the first message about each failure of the shop names its cause, how soon, and how many follow. */
 import { machineConditions } from '../conditions.js';
+import { simulatedIncidents } from '../incident-simulation.js';
 import { tell } from '../progress.js';
 import type { BenchReport, BenchResult } from '../report.js';
-import { Customers } from './customers.js';
-import { type Failure, FAILURES } from './failures.js';
+import { type Failure, FAILURES, failuresNamed } from './failures.js';
+import { faultsOf, Player } from './player.js';
+import { type PeerNotification, requirePeer, withPeer } from './prometheus.js';
 import { Shop } from './shop.js';
+import { type Message, Watch } from './watch.js';
 
-/** These only shorten the pause between two failures. */
+/** These shorten the pause between two failures. */
 const SETTINGS = { MUSTER_PROBLEMS_CLOSE_AFTER_MS: '3000', MUSTER_STABILISATION_PERIOD_MS: '8000' };
-const MESSAGE_MS_MAX = 90_000;
-const CALM_MS_MAX = 240_000;
+/** Two scrapes, an evaluation, and Alertmanager's `group_wait`. */
+const PEER_MS_MAX = 75_000;
+const PEER = 'Prometheus';
+const RESTART = 'rolling-restart';
 
-export const incidents = ({ quietSeconds }: { readonly quietSeconds: number }): Promise<BenchReport> =>
-  Shop.run(SETTINGS, async (shop) => {
-    for (const service of ['catalog', 'orders', 'mailer', 'web'].flatMap((one) => [one, one])) await shop.add(service);
-    for (const instance of shop.instances) instance.start();
-    await shop.cluster.untilAll(shop.instances, 'HEALTHY');
-    shop.cluster.inbox.answer = (response, { text }) => {
-      tell((JSON.parse(text) as { data: { text: string } }).data.text);
-      response.end('ok');
+export interface IncidentOptions {
+  readonly quietSeconds: number;
+  readonly peer: boolean;
+  readonly fleets: number;
+  readonly only?: readonly string[];
+  readonly simulated?: boolean;
+}
+
+type Sent = () => PeerNotification[];
+
+export async function incidents(options: IncidentOptions): Promise<BenchReport> {
+  const results = options.simulated ? [] : await played(options);
+  if (options.fleets > 0 && options.only === undefined) results.push(...simulatedIncidents(options));
+  return { bench: 'incidents', conditions: machineConditions(), results };
+}
+
+const onMessage = ({ text, atUnixMs }: Message): void => tell(`${new Date(atUnixMs).toISOString()} ${text}\n`);
+
+function played({ only, peer, quietSeconds }: IncidentOptions): Promise<BenchResult[]> {
+  const failures = only === undefined ? FAILURES : failuresNamed(only.filter((id) => id !== RESTART));
+  if (peer) requirePeer();
+  return Shop.run(SETTINGS, async (shop) => {
+    if (peer) shop.variables = { METRICS: 'on' };
+    const watch = await Watch.start({ url: shop.cluster.group.urls[0] ?? '', inbox: shop.cluster.inbox, onMessage });
+    const results: BenchResult[] = [];
+    const measure = async (name: string, rowsOf: (sent?: Sent) => Promise<BenchResult[]>): Promise<void> => {
+      tell(`incidents: ${name}`);
+      const rows = await (peer ? withPeer(shop, rowsOf) : rowsOf());
+      for (const row of rows) tell(`  ${row.peer ?? 'Muster'}, ${row.metric}: ${row.value ?? 'none'}`);
+      results.push(...rows);
     };
-    const customers = new Customers(shop);
-    try {
-      const results = [await silence(shop, customers, quietSeconds)];
-      for (const failure of FAILURES) results.push(await play(failure, shop, customers));
-      return { bench: 'shop', conditions: machineConditions(), results };
-    } finally {
-      customers.stop();
-    }
+    await Player.run(shop, watch, async (player) => {
+      for (const failure of failures) await measure(failure.name, (sent) => play(player, watch, failure, sent));
+      if (only?.includes(RESTART) ?? true)
+        await measure('a rolling restart', (sent) => silence(player, quietSeconds, sent));
+    });
+    return results;
+  });
+}
+
+const rowsFor =
+  (name: string, peer?: string) =>
+  (metric: string, value: number | undefined, unit = 'count'): BenchResult => ({
+    case: name,
+    metric,
+    unit,
+    n: 1,
+    ...(value !== undefined && { value }),
+    ...(peer && { peer }),
   });
 
-async function silence(shop: Shop, customers: Customers, seconds: number): Promise<BenchResult> {
+async function silence(player: Player, seconds: number, sent?: Sent): Promise<BenchResult[]> {
   const name = `a rolling restart, then ${seconds} s of ordinary errors`;
-  tell(`shop: ${name}`);
-  for (const instance of shop.instances) {
-    await shop.deploy(instance);
-    await shop.cluster.untilAll([instance], 'HEALTHY');
-  }
-  await sleep(seconds * 1000);
-  return { case: name, metric: 'messages', unit: 'count', n: customers.sent, value: shop.cluster.messages.length };
+  const ours = rowsFor(name)('false alarms', await player.rollingRestart(seconds * 1000));
+  return sent ? [ours, rowsFor(name, PEER)('false alarms', sent().length)] : [ours];
 }
 
-async function play({ name, begin, message }: Failure, shop: Shop, customers: Customers): Promise<BenchResult> {
-  await untilCalm(shop);
-  tell(`shop: ${name}`);
-  const from = shop.cluster.messages.length;
-  const repair = await begin(shop, customers);
-  const beganUnixMs = Date.now();
-  const find = async (): Promise<number | undefined> =>
-    shop.cluster.messages
-      .slice(from)
-      .flat()
-      .find(({ title, reason }) => message.test(`${title}. ${reason}`))?.atUnixMs;
-  const atUnixMs = await until(`a message like ${message}`, MESSAGE_MS_MAX, find, 200).finally(repair);
-  return {
-    case: name,
-    metric: 'failure to the message that names it',
-    unit: 's',
-    n: 1,
-    value: (atUnixMs - beganUnixMs) / 1000,
-  };
-}
-
-/** Every problem is closed, and every purchase of the last moments gets its mail. */
-async function untilCalm({ cluster, instances, postgres }: Shop): Promise<void> {
-  const isCalm = async (): Promise<true | undefined> => {
-    const { problems } = (await (await fetch(`${cluster.group.urls[0]}/cluster/problems`)).json()) as ClusterProblems;
-    const lastChanges = new Map(cluster.messages.flat().map(({ key, change }) => [key, change]));
-    const mails = await postgres.ask('SELECT FROM shop.mails WHERE id > (SELECT max(id) - 5 FROM shop.orders)');
-    return (
-      (problems.length === 0 && mails.length >= 4 && [...lastChanges.values()].every((one) => one === 'closed')) ||
-      undefined
-    );
-  };
-  await until('the shop to be calm', CALM_MS_MAX, isCalm, 500);
-  await cluster.untilAll(instances, 'HEALTHY');
+async function play(player: Player, watch: Watch, failure: Failure, sent?: Sent): Promise<BenchResult[]> {
+  const alerts = (): string[] => [...new Set(sent?.().flatMap((one) => one.alerts))];
+  const isPointedAt = (): boolean => alerts().some((one) => failure.alert?.test(one));
+  const outcome = await player.play(failure, sent && (() => watch.within(PEER_MS_MAX, isPointedAt)));
+  for (const fault of faultsOf(outcome)) tell(`  missed: ${fault}`);
+  for (const title of outcome.unsent) tell(`  listed, never sent: ${title}`);
+  for (const alert of alerts()) tell(`  alert: ${alert}`);
+  const [ours, theirs] = [rowsFor(failure.name), rowsFor(failure.name, PEER)];
+  const rows = [
+    ours('first message', outcome.firstAfterMs === null ? undefined : outcome.firstAfterMs / 1000, 's'),
+    ours('names the cause', Number(outcome.misses.length === 0), '1 = yes'),
+    ours('problems', outcome.problems.length),
+    ours('problems listed, never sent', outcome.unsent.length),
+    ours('messages', outcome.messageCount),
+    ours('calm after the repair', Number(outcome.hasRecovered), '1 = yes'),
+  ];
+  if (sent === undefined) return rows;
+  const [first] = sent();
+  return [
+    ...rows,
+    theirs('first message', first && (first.atUnixMs - outcome.beganUnixMs) / 1000, 's'),
+    theirs('any alert points at the cause', Number(isPointedAt()), '1 = yes'),
+    theirs('alerts', alerts().length),
+  ];
 }

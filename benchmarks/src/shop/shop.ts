@@ -1,9 +1,10 @@
-/** `examples/shop`, installed as a user does, on servers of its own and beside three coordinators. */
+/** `examples/shop`, installed as a user does, on servers of its own and beside a cluster. */
 import { execFile } from 'node:child_process';
 import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { messageOf } from '@muster/base';
 import { NotifyingCluster, ROOT } from '@muster/test-cluster';
 import { KafkaCluster, OwnPostgres } from '@muster/test-servers';
 import { freePort, TestProcess } from '@muster/testing';
@@ -43,37 +44,62 @@ export class Instance {
   }
 }
 
-export class Shop {
+/** The Muster that the shop joins. */
+interface Joined {
+  readonly group: { readonly urls: readonly string[] };
+  stop(): Promise<void>;
+}
+
+const missing =
+  (server: string) =>
+  (error: unknown): never => {
+    throw new Error(`The shop needs a ${server} of its own. ${messageOf(error)}`, { cause: error });
+  };
+
+export class Shop<Cluster extends Joined = Joined> {
+  /** For every instance that starts from now on. */
+  variables: Env = {};
   readonly instances: Instance[] = [];
 
   private constructor(
     private readonly folder: string,
-    readonly cluster: NotifyingCluster,
+    readonly cluster: Cluster,
     readonly postgres: OwnPostgres,
     readonly kafka: KafkaCluster,
   ) {}
 
+  /** Beside three coordinators of its own, with these settings. */
+  static run<T>(settings: Env, use: (shop: Shop<NotifyingCluster>) => Promise<T>): Promise<T> {
+    return Shop.beside(() => NotifyingCluster.start(settings), use);
+  }
+
   /** No instance runs yet. Everything is stopped and removed when `use` ends. */
-  static async run<T>(settings: Env, use: (shop: Shop) => Promise<T>): Promise<T> {
+  static async beside<Cluster extends Joined, T>(
+    cluster: () => Promise<Cluster>,
+    use: (shop: Shop<Cluster>) => Promise<T>,
+  ): Promise<T> {
     const folder = mkdtempSync(join(tmpdir(), 'muster-shop-'));
     const started: { stop(): Promise<void> }[] = [];
     const kept = <Part extends (typeof started)[number]>(part: Part): Part => (started.unshift(part), part);
     const run = (command: string, args: readonly string[], env: Env = {}): Promise<unknown> =>
       promisify(execFile)(command, args, { cwd: folder, env: { ...process.env, ...env }, timeout: STEP_MS_MAX });
     try {
+      const postgres = kept(await OwnPostgres.start().catch(missing('PostgreSQL')));
+      const kafka = kept(
+        await KafkaCluster.prepare(process.env, [{ address: '127.0.0.1', before: [] }]).catch(missing('Kafka')),
+      );
       cpSync(join(ROOT, 'examples', 'shop'), folder, { recursive: true });
       await run(process.execPath, [join(ROOT, 'tools', 'run.cjs'), '--pack', join(folder, 'packed')]);
       await run('npm', [
         'install',
         '--no-save',
         '--prefer-offline',
+        '--no-audit',
         ...globSync(join(folder, 'packed', 'muster-agent-*.tgz')),
       ]);
       await run('npm', ['run', 'build']);
-      const postgres = kept(await OwnPostgres.start());
-      const kafka = kept(await KafkaCluster.prepare(process.env));
       await Promise.all(kafka.brokers.map((broker) => broker.start()));
-      const shop = new Shop(folder, kept(await NotifyingCluster.start(settings)), postgres, kafka);
+      const shop = new Shop(folder, kept(await cluster()), postgres, kafka);
       await run(process.execPath, ['dist/setup.js'], shop.env());
       return await use(kept(shop));
     } finally {
@@ -100,8 +126,9 @@ export class Shop {
     instance.start(env);
   }
 
+  /** The members leave in order, because the cluster may outlive them. */
   async stop(): Promise<void> {
-    await Promise.all(this.instances.map((one) => one.stop('SIGKILL')));
+    await Promise.all(this.instances.map((one) => one.stop()));
   }
 
   private env(): Env {
@@ -110,6 +137,7 @@ export class Shop {
         .map(({ port }) => port)
         .join();
     return {
+      ...this.variables,
       DATABASE_URL: this.postgres.url,
       KAFKA_BROKERS: this.kafka.url,
       MUSTER_CLUSTER_COORDINATORS: this.cluster.group.urls.join(),

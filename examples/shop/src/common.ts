@@ -7,6 +7,7 @@ import pg from 'pg';
 export const { env } = process;
 export const port = Number(env.PORT);
 export const brokers = (env.KAFKA_BROKERS ?? '127.0.0.1:9092').split(',');
+const version = env.BUG === undefined ? '1.0.0' : '1.1.0';
 /** Like many real pools, it has no handler for errors and no time limits. */
 export const database = new pg.Pool({ connectionString: env.DATABASE_URL });
 
@@ -17,13 +18,15 @@ export async function createApp(service: string, parts: ModuleMetadata): Promise
     service,
     nodeId: `${service}-${port}`,
     httpUrl: `http://127.0.0.1:${port}`,
-    tags: { version: env.BUG === undefined ? '1.0.0' : '1.1.0' },
+    tags: { version },
     coordinators: coordinators.split(','),
     ...(JSON.parse(env.AGENT_OPTIONS ?? '{}') as Partial<AgentOptions>),
   });
   @Module({ ...parts, imports: [agent, ...(parts.imports ?? [])] })
   class AppModule {}
-  return (await NestFactory.create(AppModule, { logger: ['error', 'warn'] })).enableShutdownHooks();
+  const app = await NestFactory.create(AppModule, { logger: ['error', 'warn'] });
+  if (env.METRICS !== undefined) app.use((await import('./metrics.js')).metrics(version));
+  return app.enableShutdownHooks();
 }
 
 /** Calls one instance at random, and the next one if that cannot be reached. */

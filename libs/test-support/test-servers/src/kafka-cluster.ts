@@ -89,6 +89,7 @@ export class KafkaCluster {
         listeners: `PLAINTEXT://${url},CONTROLLER://${quorum}`,
         'controller.listener.names': 'CONTROLLER',
         'log.dirs': join(program.folder, `data-${id}`),
+        'offsets.topic.replication.factor': Math.min(3, hosts.length),
         // The default does not fit into the small heap.
         'log.cleaner.dedupe.buffer.size': 16_777_216,
       });

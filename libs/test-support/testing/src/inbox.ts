@@ -1,4 +1,5 @@
 /** An HTTP server that keeps every request, and answers as the test says: the receiver of notifications. */
+import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -18,7 +19,7 @@ export class Inbox {
 
   private constructor(private readonly server: Server) {}
 
-  static async open(): Promise<Inbox> {
+  static async open(port = 0): Promise<Inbox> {
     const inbox = new Inbox(createServer());
     inbox.server.on('request', (request, response) => {
       const { method = '', url: path = '', headers } = request;
@@ -30,7 +31,7 @@ export class Inbox {
       // A sender may be killed in the middle of a request.
       text(request).then(keep, () => undefined);
     });
-    await new Promise<void>((resolve) => inbox.server.listen(0, '127.0.0.1', resolve));
+    await once(inbox.server.listen(port, '127.0.0.1'), 'listening');
     return inbox;
   }
 
