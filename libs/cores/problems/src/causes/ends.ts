@@ -9,6 +9,7 @@ import type { NamingCrash } from './by-names.js';
 import { type Edge, failedOf, slowOf } from './edges.js';
 import { CRASH_RECENT_MS, type Evidence, type Observed, works } from './evidence.js';
 import type { Link } from './graph.js';
+import { SETTLING_MS } from './recovery.js';
 
 const SUSPECTED_FROM = 5;
 
@@ -27,7 +28,14 @@ export function endOf(key: string, links: readonly Link[], observed: Observed, e
   if (target.service === null) return dependencyFinding({ ...target, failing }, rest.nowUnixMs);
   const own = ofOwnFailures(target, edges, evidence);
   if (own !== null && (own.kind !== 'failing' || !edges.every((edge) => edge.isUnconnected))) return own;
-  return ofCallers({ ...target, failing }, edges, rest);
+  // A member that has restarted answers again.
+  const isOver = failing.every(
+    (one) =>
+      one.failures?.streak === 0 &&
+      (target.excused.includes(one) || one.failures.lastMs > SETTLING_MS) &&
+      slowOf(one) === 0,
+  );
+  return isOver ? null : ofCallers({ ...target, failing }, edges, rest);
 }
 
 /** Leaves out the callers that have only ordinary errors. */

@@ -19,8 +19,8 @@ const FRESH_MS = 1500;
  * a bug, nor an error of its own that goes on.
  */
 export function leftOverMsOf({ cause, kind, nodeIds: [nodeId], reason }: Finding, facts: Facts): number {
-  if (cause?.kind === 'unknown' || kind === 'stuck' || isConnectionLost(reason))
-    return cause?.kind === 'connection' ? SETTLING_MS : RECOVERY_MS;
+  if (cause?.kind === 'unknown' || cause?.kind === 'connection' || kind === 'stuck' || isConnectionLost(reason))
+    return RECOVERY_MS;
   const member = facts.members.find((one) => one.nodeId === nodeId);
   if (member === undefined || member.status === 'DOWN' || cause?.kind === 'version') return 0;
   if (checkOf(member) !== undefined) return RECOVERY_MS;

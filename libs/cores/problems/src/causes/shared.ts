@@ -46,7 +46,7 @@ export function ofShared(sharing: Sharing): Common {
   );
   const left = (): Watched[] => bad.filter(({ nodeId }) => !covered.has(nodeId));
   for (const trait of left().length === 0 ? [] : [HOST, ZONE]) {
-    const counts = { all: countsBy(all, ({ service }) => service), bad: countsBy(left(), ({ service }) => service) };
+    const counts = { all: countsOf(all), bad: countsOf(left()), lost: countsOf(left().filter(isLost)) };
     let places: Map<string | undefined, Watched[]> | undefined;
     for (const [value, members] of Map.groupBy(left(), trait.of)) {
       const isOpen = sharing.open.has(`${trait.kind}/${value}`);
@@ -70,13 +70,18 @@ interface Place {
   readonly all: readonly Watched[];
 }
 
-const countsBy = (members: readonly Watched[], keyOf: (one: Watched) => string): Map<string, number> =>
-  new Map(Array.from(Map.groupBy(members, keyOf), ([key, { length }]) => [key, length]));
+const countsOf = (members: readonly Watched[]): Map<string, number> =>
+  new Map(
+    Array.from(
+      Map.groupBy(members, ({ service }) => service),
+      ([key, { length }]) => [key, length],
+    ),
+  );
 
 /** Most of its members fail, and the same services are well elsewhere. `counts` are by service. */
 function isToBlame(
   { members, all }: Place,
-  counts: Readonly<Record<'all' | 'bad', ReadonlyMap<string, number>>>,
+  counts: Readonly<Record<'all' | 'bad' | 'lost', ReadonlyMap<string, number>>>,
 ): boolean {
   const isGone = members.length === all.length && members.every(isLost);
   if ((members.length < MEMBERS_MIN && !isGone) || members.length <= all.length / 2 || !isTogether(members))
@@ -86,7 +91,10 @@ function isToBlame(
   const sum = (of: ReadonlyMap<string, number>): number =>
     services.reduce((total, one) => total + (of.get(one) ?? 0), 0);
   const elsewhere = sum(counts.all) - all.filter(({ service }) => services.includes(service)).length;
-  return elsewhere >= (isGone ? 1 : 2) && sum(counts.bad) - members.length <= ELSEWHERE_SHARE_MAX * elsewhere;
+  return (
+    elsewhere >= (isGone ? 1 : 2) &&
+    sum(isGone ? counts.lost : counts.bad) - members.length <= ELSEWHERE_SHARE_MAX * elsewhere
+  );
 }
 
 function isTogether(members: readonly Watched[]): boolean {

@@ -114,8 +114,8 @@ function findingOf(service: Service, { members, ...found }: Trouble, facts: Fact
   const isAnswering = own.some(({ failing }) => failing?.cause === 'errors') && failed < count;
   if (servingCount === 0 && !isAnswering && own.every(({ failing }) => failing?.cause !== 'stuck'))
     return { ...common, severity, kind: 'down', title: `${name} is down: ${trouble.title}` };
-  // That all members serve, or none does, would contradict a title about some of their requests.
-  if (trouble.kind === 'failing' && needed === null && (servingCount === 0 || servingCount === expectedCount))
+  // That all members serve, or none does, would contradict a title about some requests or a crash.
+  if (needed === null && (servingCount === expectedCount || (trouble.kind === 'failing' && servingCount === 0)))
     return { ...common, severity };
   if (name === COORDINATOR && needed !== null)
     return { ...common, severity, reason: `${trouble.reason} ${marginOf(servingCount, needed)}` };

@@ -2,11 +2,11 @@ import { simulateRollout } from './rollouts.js';
 import { simulateIncident } from './simulate-incident.js';
 
 // Each of these has shown a wrong rule: ordinary errors beside a cut connection, a cycle, the end of an incident.
-test.each([49, 124, 181, 360])('the fault of seed %i is named, and no other cause is', (seed) => {
+test.each([49, 124, 181, 360, 429])('the fault of seed %i is named, and no other cause is', (seed) => {
   expect(simulateIncident(seed, 1)).toMatchObject({ isNamed: true, isWrong: false, isEachTold: true });
 });
 
-test.each([64, 154])('both faults of seed %i are told', (seed) => {
+test.each([64, 154, 479])('both faults of seed %i are told', (seed) => {
   expect(simulateIncident(seed, 2)).toMatchObject({ isEachTold: true });
 });
 
