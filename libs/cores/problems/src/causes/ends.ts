@@ -25,16 +25,16 @@ export function endOf(key: string, links: readonly Link[], observed: Observed, e
   if (crashes.length > 0 && !key.startsWith('service/') && (works(target) || failing.length === 0))
     return works(target) && observed.open.has(key) ? null : ofCrashes(crashes, rest);
   if (target === undefined || failing.length === 0) return null;
-  if (target.service === null) return dependencyFinding({ ...target, failing }, rest.nowUnixMs);
-  const own = ofOwnFailures(target, edges, evidence);
-  if (own !== null && (own.kind !== 'failing' || !edges.every((edge) => edge.isUnconnected))) return own;
-  // A member that has restarted answers again.
+  // The figures still hold failures that have ended, such as those of a restart.
   const isOver = failing.every(
     (one) =>
       one.failures?.streak === 0 &&
       (target.excused.includes(one) || one.failures.lastMs > SETTLING_MS) &&
       slowOf(one) === 0,
   );
+  if (target.service === null) return isOver ? null : dependencyFinding({ ...target, failing }, rest.nowUnixMs);
+  const own = ofOwnFailures(target, edges, evidence);
+  if (own !== null && (own.kind !== 'failing' || !edges.every((edge) => edge.isUnconnected))) return own;
   return isOver ? null : ofCallers({ ...target, failing }, edges, rest);
 }
 
