@@ -34,6 +34,8 @@ export interface Evidence {
 
 /** A mark lasts longer than its failures. With fewer than these, it is left over from those that were explained. */
 const MARK_FAILURES_MIN = 3;
+/** The reason of a member whose health score has not yet recovered from failed requests. */
+const BY_FAILURES = /it (?:failed|answered) \d|operations fail/;
 /** Crashes alone blame a dependency for this long. Then its callers must confirm it. */
 export const CRASH_RECENT_MS = 60_000;
 
@@ -141,8 +143,10 @@ function without(
     return { ...report, routes, requests: { ...report.requests, failed } };
   };
   const unmarked = (member: Watched): Watched => {
-    const { nodeId, service, failing, status } = member;
-    const isOfRequests = failing?.cause === 'errors' || (failing?.cause === 'slow' && isExplained(nodeId, ANY_ROUTE));
+    const { nodeId, service, failing, status, reason } = member;
+    const isScoreLow = status === 'DEGRADED' && failing === undefined && BY_FAILURES.test(reason);
+    const isOfRequests =
+      isScoreLow || failing?.cause === 'errors' || (failing?.cause === 'slow' && isExplained(nodeId, ANY_ROUTE));
     if (!isOfRequests || !suffering.has(serviceKey(service))) return member;
     const { count = 0, failed = 0 } = restOf(nodeId, freshReportOf(member, facts))?.requests ?? {};
     if (failed >= Math.max(MARK_FAILURES_MIN, count / 10)) return member;

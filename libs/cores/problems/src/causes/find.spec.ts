@@ -114,6 +114,15 @@ describe('one cause', () => {
     expect(world.sent).toEqual(['opened dependency/db:5432', 'closed dependency/db:5432']);
   });
 
+  test('health scores that are still low after a long outage are a part of it', () => {
+    databaseStops();
+    world.set(of('web'), 'DEGRADED', 'it failed 100% of 20 operations in the last 3 s');
+    world.run(90);
+    allWell();
+    world.run(40);
+    expect(world.sent).toEqual(['opened dependency/db:5432']);
+  });
+
   test('one lost connection does not blame a database that works', () => {
     crash(['orders-1'], 'Error: Connection terminated unexpectedly, at pg/client.js:1');
     world.run(10);

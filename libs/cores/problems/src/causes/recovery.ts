@@ -23,7 +23,7 @@ export function leftOverMsOf({ cause, kind, nodeIds: [nodeId], reason }: Finding
     return RECOVERY_MS;
   const member = facts.members.find((one) => one.nodeId === nodeId);
   if (member === undefined || member.status === 'DOWN' || cause?.kind === 'version') return 0;
-  if (checkOf(member) !== undefined) return RECOVERY_MS;
+  if (checkOf(member) !== undefined || (kind === 'degraded' && member.status === 'DEGRADED')) return RECOVERY_MS;
   const fresh = freshReportOf(member, facts)?.routes.filter(({ failures }) => failures.lastMs < FRESH_MS) ?? [];
   if (kind !== 'failing' || fresh.some(({ failures }) => isBug(failures) && failures.failed >= FAILURES_MIN)) return 0;
   return fresh.length > 0 ? SETTLING_MS : RECOVERY_MS;
