@@ -15,7 +15,8 @@ import { PRESENT, Watch } from './watch.js';
 
 const RECOVERY_MS_MAX = 180_000;
 /** Long enough for a damped member to be trusted again, and for its problem to close. Milliseconds. */
-const SETTLING_MS_MAX = 360_000;
+/** A problem that has come and gone closes up to ten minutes after its end. */
+const SETTLING_MS_MAX = 960_000;
 /** Each partition in a post costs requests at all three brokers. At this pace two cores have room left for restarts. */
 const PACE = { pauseMs: 1000, sourcesPerPost: 2 };
 const WAITS_EVERY_MS = 500;

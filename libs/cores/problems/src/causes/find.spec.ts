@@ -140,6 +140,15 @@ describe('one cause', () => {
     expect([world.sent, paths()]).toEqual([['opened service/orders'], ['web < service/orders']]);
   });
 
+  test('a suspect whose callers suffer is the cause, unless it answers again soon', () => {
+    report(of('web'), [call('http://orders:80', { code: 'timeout' })], [route('GET /', { code: '504' })]);
+    world.set('orders-1', 'SUSPECT');
+    world.run(6);
+    expect(titles()).toEqual([]);
+    world.run(6);
+    expect(titles()).toEqual(['orders-1 may be down']);
+  });
+
   test('waiting passes along calls that have not failed yet', () => {
     const calls = [{ ...call(DB), overdue: 15, slow: 20 }];
     world.report(of('orders'), { results: { count: 0, failed: 0, calls, waiting: [{ route: 'POST /orders' }] } });

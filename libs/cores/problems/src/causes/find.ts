@@ -25,6 +25,7 @@ export interface Memory {
 
 export const NO_MEMORY: Memory = { unexplainedSince: new Map(), affectedAt: new Map(), servicesOfGroups: new Map() };
 
+const SUSPECT_MS = 8000;
 const NO_FINDINGS: Findings = { found: [], unknown: new Set(), covering: new Map() };
 
 const byKey = (found: readonly Finding[]): Map<string, Finding> => new Map(found.map((one) => [one.key, one]));
@@ -73,6 +74,8 @@ function waitMsOf({ finding, reached }: Incident, { facts, open, affected, sympt
     ({ from, edge }) => edge?.isFailing === false && (affected.has(from) || open.has(from) || !symptoms.has(from)),
   );
   if (!symptoms.has(key) && reached.length > 0 && isOfKnown) return RECOVERY_MS;
+  // A suspect has no verdict yet, and a busy machine makes many of them.
+  if (finding.kind === 'lost' && finding.downCount === undefined) return affected.has(key) ? RECOVERY_MS : SUSPECT_MS;
   if (affected.has(key)) return leftOverMsOf(finding, facts);
   return key.startsWith('service/') && (cause?.kind === 'unknown' || cause?.kind === 'connection') ? SETTLING_MS : 0;
 }
