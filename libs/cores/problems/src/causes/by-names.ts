@@ -3,7 +3,7 @@ import { lastWordsIn, spellCount } from '@muster/explain';
 import { addressIn, type Crashes } from '@muster/reports';
 import { isConnectionLost } from '../find/errors.js';
 import { type Facts, type Finding, nameIn, serviceKey, type Watched } from '../find/facts.js';
-import { isServing } from '../find/standing.js';
+import { isExcused, isServing } from '../find/standing.js';
 import { type MemberEdge, quotes } from './by-calls.js';
 import { countOf, failedOf, slowOf } from './edges.js';
 import type { Link } from './graph.js';
@@ -13,7 +13,8 @@ export interface Naming extends Pick<Watched, 'nodeId' | 'service'> {
   readonly key: string;
 }
 
-export type NamingCrash = Crashes & Naming & { readonly url: string };
+type Crash = Omit<Crashes, 'count' | 'gapMs' | 'version'>;
+export type NamingCrash = Crash & Naming & { readonly url: string };
 
 /** How drivers and people call what lies behind an address. */
 const PRODUCTS: readonly (readonly [url: RegExp, text: RegExp])[] = [
@@ -51,9 +52,33 @@ function urlIn(text: string, urls: readonly string[]): string | undefined {
 /** The key of each address that is called or checked. */
 export type Keys = ReadonlyMap<string, string>;
 
+/** An exit report is forgotten after some minutes. The verdict keeps its words while the member is DOWN. */
+function crashesOf({ reports, members, nowUnixMs }: Facts): Crash[] {
+  if (reports === undefined) return [];
+  const reported = new Set(reports.crashes.map(({ nodeId }) => nodeId));
+  const older = members
+    .filter((one) => one.status === 'DOWN' && !isExcused(one) && !reported.has(one.nodeId))
+    .map((member) => {
+      const { nodeId, service, reason, changedAtUnixMs } = member;
+      const agoMs = nowUnixMs - changedAtUnixMs;
+      const targets = reports.of(member)?.calls.map(({ to }) => to) ?? [];
+      return {
+        nodeId,
+        service,
+        firstAgoMs: agoMs,
+        lastAgoMs: agoMs,
+        isAtStart: false,
+        lastWords: lastWordsIn(reason),
+        targets,
+      };
+    });
+  return [...older, ...reports.crashes];
+}
+
 /** A crash counts until its member serves again, or fails in another way. */
-export function namingCrashes({ reports, members }: Facts, keys: Keys): NamingCrash[] {
-  const crashes = reports?.crashes.filter(({ lastWords }) => isConnectionLost(lastWords)) ?? [];
+export function namingCrashes(facts: Facts, keys: Keys): NamingCrash[] {
+  const { reports, members } = facts;
+  const crashes = crashesOf(facts).filter(({ lastWords }) => isConnectionLost(lastWords));
   if (crashes.length === 0) return [];
   const byId = new Map(members.map((member) => [member.nodeId, member]));
   return crashes.flatMap((crash) => {

@@ -91,7 +91,11 @@ export function evidenceOf(observed: Observed): Evidence {
 /** Empty while no crash and no check could name an address. */
 function keysOf({ facts, targets }: Observed): Keys {
   const keys = new Map<string, string>();
-  if (!facts.reports?.crashes.length && !facts.members.some(({ failing }) => failing?.cause === 'check')) return keys;
+  if (
+    !facts.reports?.crashes.length &&
+    !facts.members.some(({ failing, status }) => status === 'DOWN' || failing?.cause === 'check')
+  )
+    return keys;
   for (const { service, checked } of facts.members)
     for (const { url } of checked?.checks ?? []) if (url !== null) keys.set(url, serviceKey(service));
   for (const { key, calls } of targets) for (const { to } of calls) keys.set(to, key);

@@ -123,6 +123,16 @@ describe('one cause', () => {
     expect(world.sent).toEqual(['opened dependency/db:5432']);
   });
 
+  test('members that crashed on the database stay with it while it is away, and are told if they stay down after it', () => {
+    databaseStops();
+    crash(of('billing'), REFUSED.error);
+    world.run(420);
+    expect(world.sent).toEqual(['opened dependency/db:5432']);
+    allWell();
+    world.run(25);
+    expect(titles()).toEqual(['billing is down: 2 members of billing have crashed']);
+  });
+
   test('one lost connection does not blame a database that works', () => {
     crash(['orders-1'], 'Error: Connection terminated unexpectedly, at pg/client.js:1');
     world.run(10);
@@ -325,6 +335,13 @@ describe('messages', () => {
     world.set(of('orders'), 'DOWN', CRASH);
     world.run(70);
     expect(world.sent).toEqual(['opened service/orders']);
+  });
+
+  test('mutes of services also hold for a check that fails in all of them', () => {
+    for (const key of ['service/orders', 'service/billing']) mute(key);
+    failCheck(of('orders', 'billing'), 'disk');
+    world.run(10);
+    expect([world.open.length, world.sent]).toEqual([1, []]);
   });
 
   test('two more crashes are news', () => {

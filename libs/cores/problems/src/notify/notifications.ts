@@ -51,14 +51,7 @@ export function dueNotifications(
   for (const problem of state.open.filter(({ partOf }) => partOf === undefined)) {
     const lastSent = lastSentOf(problem);
     const audience = (problem.affected ?? []).filter(({ key }) => !isMuted(key) && !sent.has(key));
-    // The mute of a cause does not keep it from a service that suffers, and has not heard of it.
-    const isUnheard = ({ key, severity }: Affected): boolean =>
-      severity !== undefined && key !== `service/${problem.service}` && lastSent?.extent?.affected[key] === undefined;
-    if (
-      isMuted(problem.key) &&
-      (problem.zone !== undefined || problem.key.startsWith('cluster/') || !audience.some(isUnheard))
-    )
-      continue;
+    if (isSilenced(problem, audience, lastSent, isMuted)) continue;
     const add = (change: ProblemChange, waitedShare: number): void =>
       void all.push({ change, problem, lastSent, audience, waitedShare });
     if (lastSent === null) add('opened', share(problem.openedAtUnixMs, waitMs));
@@ -79,8 +72,24 @@ export function dueNotifications(
   if (!all.some(({ waitedShare }) => waitedShare >= 1)) return [];
   return all
     .filter(({ waitedShare }) => waitedShare >= 0.5)
-    .map(({ waitedShare: _, ...notification }) => notification)
+    .map(({ waitedShare: _share, ...notification }) => notification)
     .sort((a, b) => CHANGES.indexOf(a.change) - CHANGES.indexOf(b.change) || worstFirst(a.problem, b.problem));
+}
+
+function isSilenced(
+  { key, service, cause, affected = [] }: Problem,
+  audience: readonly Affected[],
+  lastSent: NotificationLogEntry | null,
+  isMuted: (key: string) => boolean,
+): boolean {
+  if (/^(?:zone|cluster)\//.test(key)) return isMuted(key);
+  // These consist of nothing but the trouble of their services.
+  const isOfServices = /^(?:host|check)\//.test(key) || (key.startsWith('dependency/') && cause?.kind === 'connection');
+  if (isOfServices && affected.length > 0 && affected.every((one) => isMuted(one.key))) return true;
+  // The mute of a cause does not keep it from another service that suffers, and has not heard of it.
+  const isUnheard = (one: Affected): boolean =>
+    one.severity !== undefined && one.name !== service && lastSent?.extent?.affected[one.key] === undefined;
+  return isMuted(key) && !audience.some(isUnheard);
 }
 
 const OMITTED_EVERY_MS = 60_000;

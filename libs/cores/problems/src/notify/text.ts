@@ -37,7 +37,7 @@ export const shown = (problem: Problem, { hasReasons }: Sender): Problem =>
     : {
         ...problem,
         reason: '',
-        ...(problem.affected && { affected: problem.affected.map(({ detail: _, ...rest }) => rest) }),
+        ...(problem.affected && { affected: problem.affected.map(({ detail: _detail, ...rest }) => rest) }),
       };
 
 /** A message with nothing to report is a test notification. */

@@ -81,6 +81,6 @@ const excessOf = (one: Finding, other: Finding): number =>
   Number(one.kind !== 'back') - Number(other.kind !== 'back') ||
   rankOf(one.severity) - rankOf(other.severity) ||
   precisionOf(one) - precisionOf(other) ||
-  Math.max(0, Math.trunc(((one.failedShare ?? 0) - (other.failedShare ?? 0)) / SHARE_STEP)) ||
-  one.memberCount - other.memberCount ||
-  Math.trunc(((one.failedShare ?? 0) - (other.failedShare ?? 0)) / SHARE_STEP);
+  (one.downCount ?? 0) - (other.downCount ?? 0) ||
+  Math.trunc(((one.failedShare ?? 0) - (other.failedShare ?? 0)) / SHARE_STEP) ||
+  one.memberCount - other.memberCount;
