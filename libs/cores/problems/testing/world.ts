@@ -86,9 +86,9 @@ export class World {
     this.facts = { ...this.facts, sinceUnixMs: this.nowUnixMs };
   }
 
-  run(seconds: number): void {
-    for (let second = 0; second < seconds; second++) {
-      const nowUnixMs = (this.nowUnixMs += 1000);
+  run(seconds: number, stepSeconds = 1): void {
+    for (let second = 0; second < seconds; second += stepSeconds) {
+      const nowUnixMs = (this.nowUnixMs += 1000 * stepSeconds);
       const usual = {
         state: 'running',
         seq: ++this.seq,

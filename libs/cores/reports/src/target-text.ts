@@ -53,7 +53,7 @@ export function formatFailure({ code, error, at }: Failures): string {
   return plain(error.toLowerCase().includes(code.toLowerCase()) ? text : `${text} (${meaning})`);
 }
 
-/** The services whose calls all succeed now. */
+/** The services whose calls all succeed now. The report of a Kafka client may only mean that it is connected. */
 function wellServicesOf({ calls, failing }: Target): string[] {
   const troubled = servicesOf([
     ...failing,
@@ -61,7 +61,9 @@ function wellServicesOf({ calls, failing }: Target): string[] {
       ({ n, overdue, slow, failures }) => overdue || slow || failures?.streak || (failures?.failed ?? 0) > n / 10,
     ),
   ]);
-  return servicesOf(calls.filter(({ n, old }) => n > 0 && !old)).filter((service) => !troubled.includes(service));
+  return servicesOf(calls.filter((one) => one.n > 0 && !one.old && !one.to.startsWith('kafka:'))).filter(
+    (service) => !troubled.includes(service),
+  );
 }
 
 export interface Symptom {

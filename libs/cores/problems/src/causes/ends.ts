@@ -26,12 +26,13 @@ export function endOf(key: string, links: readonly Link[], observed: Observed, e
     return works(target) && observed.open.has(key) ? null : ofCrashes(crashes, rest);
   if (target === undefined || failing.length === 0) return null;
   // The figures still hold failures that have ended, such as those of a restart.
-  const isOver = failing.every(
-    (one) =>
-      one.failures?.streak === 0 &&
-      (target.excused.includes(one) || one.failures.lastMs > SETTLING_MS) &&
-      slowOf(one) === 0,
-  );
+  const isOver =
+    !edges.some(({ isWaiting }) => isWaiting) &&
+    failing.every(
+      (one) =>
+        one.failures === undefined ||
+        (one.failures.streak === 0 && (target.excused.includes(one) || one.failures.lastMs > SETTLING_MS)),
+    );
   if (target.service === null) return isOver ? null : dependencyFinding({ ...target, failing }, rest.nowUnixMs);
   const own = ofOwnFailures(target, edges, evidence);
   if (own !== null && (own.kind !== 'failing' || !edges.every((edge) => edge.isUnconnected))) return own;

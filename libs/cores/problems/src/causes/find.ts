@@ -1,6 +1,6 @@
 /** From the facts to one finding for each cause. */
 import type { Problem } from '@muster/contracts';
-import { type Facts, type Finding, type Findings } from '../find/facts.js';
+import { type Facts, type Finding, type Findings, isSuspicion } from '../find/facts.js';
 import { ofKafka } from '../find/of-cluster.js';
 import { ofDependencies, targetsIn } from '../find/of-dependencies.js';
 import { ofGroups } from '../find/of-groups.js';
@@ -75,7 +75,7 @@ function waitMsOf({ finding, reached }: Incident, { facts, open, affected, sympt
   );
   if (!symptoms.has(key) && reached.length > 0 && isOfKnown) return RECOVERY_MS;
   // A suspect has no verdict yet, and a busy machine makes many of them.
-  if (finding.kind === 'lost' && finding.downCount === undefined) return affected.has(key) ? RECOVERY_MS : SUSPECT_MS;
+  if (isSuspicion(finding)) return affected.has(key) ? RECOVERY_MS : SUSPECT_MS;
   if (affected.has(key)) return leftOverMsOf(finding, facts);
   return key.startsWith('service/') && (cause?.kind === 'unknown' || cause?.kind === 'connection') ? SETTLING_MS : 0;
 }

@@ -88,3 +88,6 @@ export function about(members: readonly Watched[]): Named {
 
 export const earliest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.min(a, b));
 export const latest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.max(a, b));
+
+/** Its members are only SUSPECT. */
+export const isSuspicion = ({ kind, downCount }: Finding): boolean => kind === 'lost' && downCount === undefined;

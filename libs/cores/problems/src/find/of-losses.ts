@@ -15,17 +15,21 @@ import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } 
 
 /** A member that returns later than this after its failure opens no problem: the failure was reported already, or is too old. */
 const QUICK_RETURN_MS = 10_000;
+const FIX_IT = 'Fix that cause, or it will happen again.';
 
-export function damped({ name, own }: Service, { nowUnixMs }: Facts): Trouble | null {
+export function damped({ name, own }: Service, { nowUnixMs, reports }: Facts): Trouble | null {
   const members = own.filter(({ marks }) => marks.includes('damped'));
   const [first] = members;
   if (first === undefined) return null;
-  const last = first.status === 'DOWN' ? `${ofOne(first, members, briefly(first, nowUnixMs))} ` : '';
+  const isDown = first.status === 'DOWN';
+  const words = isDown ? lastWordsIn(first.reason) : (reports?.earlierWords(first.nodeId) ?? '');
+  const what = isDown ? briefly(first, nowUnixMs) : asSentence(words);
+  const last = what && `${ofOne(first, members, what)} `;
   return {
     kind: 'damped',
     title: titleOf(name, members, ['fails again and again', 'fail again and again']),
     reason: `${last}A member that fails so often gets no requests until it has been steady for a while.`,
-    advice: ASK_SUPERVISOR,
+    advice: words === '' ? ASK_SUPERVISOR : FIX_IT,
     ...sinceChange(members),
   };
 }
@@ -93,7 +97,7 @@ export function back(
         ? isRestarted
           ? ASK_SUPERVISOR
           : 'Look for a pause of its host, or a break in the network to it.'
-        : 'Fix that cause, or it will happen again.',
+        : FIX_IT,
     members,
     openedAtUnixMs: earliest(members.map((one) => one.failedAtUnixMs ?? one.changedAtUnixMs)),
   };

@@ -43,10 +43,11 @@ export function crashLoop({ name, all, own, crashes, servingCount }: Service, { 
   };
 }
 
-export function nearLimit({ name, own }: Service, { nowUnixMs, reports }: Facts): Trouble | null {
+export function nearLimit({ name, own, isOpen }: Service, { nowUnixMs, reports }: Facts): Trouble | null {
   const near = own.flatMap((member) => {
     const { nearLimits: [limit] = [], nearForMs = 0, isStale = true } = reports?.of(member) ?? {};
-    return limit === undefined || isStale || nearForMs < NEAR_MS ? [] : { member, limit, nearForMs };
+    // Near its limit, a process may do little but collect garbage.
+    return limit === undefined || (isStale && !isOpen) || nearForMs < NEAR_MS ? [] : { member, limit, nearForMs };
   });
   const [first] = near;
   if (first === undefined) return null;

@@ -18,7 +18,7 @@ test('a zone of 100 members that dies within seconds is one message, and its slo
     world.set(lost.slice(from, from + 25), 'DOWN', CRASH);
     world.run(1);
   }
-  world.run(600);
+  world.run(600, 2);
   expect(world.sent).toEqual(['opened zone/zone-b']);
   expect(world.messages[0]!.atUnixMs - T0).toBeLessThan(10_000);
   expect(world.open).toMatchObject([{ title: 'All 100 members of zone-b are down', memberCount: 100, zone: 'zone-b' }]);

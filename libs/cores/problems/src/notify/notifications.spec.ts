@@ -51,7 +51,7 @@ test('open problems share one reminder every four hours, each with an identity o
   world.set('a-1', 'DOWN', CRASH);
   world.run(600);
   world.set('b-1', 'DOWN', CRASH);
-  world.run(8 * 3600);
+  world.run(8 * 3600, 60);
   expect(world.sent.slice(2)).toEqual(Array(2).fill('reminder service/b, reminder service/a'));
   expect(new Set(world.messages.map(({ notifications }) => identityOf(notifications))).size).toBe(4);
 });

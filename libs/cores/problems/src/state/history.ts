@@ -2,7 +2,7 @@
 import type { Affected, Problem, TimelineEntry } from '@muster/contracts';
 import { spellNames } from '@muster/explain';
 import { AFFECTED_MAX } from '../causes/describe.js';
-import type { Finding } from '../find/facts.js';
+import { type Finding, isSuspicion } from '../find/facts.js';
 
 const TIMELINE_MAX = 20;
 /** Two leaders date the same deployment a little differently. */
@@ -79,6 +79,7 @@ const precisionOf = ({ cause }: Finding): number => (cause?.kind === 'version' ?
 /** Above 0 if the first is worse, or says more. The state keeps the first worst form of a problem. */
 const excessOf = (one: Finding, other: Finding): number =>
   Number(one.kind !== 'back') - Number(other.kind !== 'back') ||
+  Number(isSuspicion(other)) - Number(isSuspicion(one)) ||
   rankOf(one.severity) - rankOf(other.severity) ||
   precisionOf(one) - precisionOf(other) ||
   (one.downCount ?? 0) - (other.downCount ?? 0) ||
