@@ -1,6 +1,6 @@
 export { tokenSource } from './access-section.js';
 export { clusterSecrets, type ClusterSecretsOptions } from './cluster-secrets.js';
-export { coordinatorAddresses, coordinatorSource, type Lookup } from './coordinator-addresses.js';
+export { coordinatorAddresses, coordinatorSource, type Lookup } from '@muster/net';
 export { ConfigError } from './config-error.js';
 export { type ConfigSource, loadConfig } from './load-config.js';
 export { describeConfig, type SettingDescription } from './describe-config.js';

@@ -18,6 +18,8 @@ export type ExchangeOptions = ({ readonly timeoutMs: number } | { readonly signa
   readonly keepAlive?: boolean | Connections;
   /** From `proxyOf`, for a request that leaves the cluster. Default: a direct connection, whatever the environment says. */
   readonly proxy?: EgressProxy | null;
+  /** With false, the process may end while it waits for the answer. Default true. */
+  readonly holdsProcess?: boolean;
   /** Called when a new connection is ready. A request that fails before has had no effect. */
   readonly onConnected?: () => void;
 };
@@ -61,6 +63,10 @@ export function exchange(address: string | URL, options: ExchangeOptions): Promi
         ? setTimeout(() => fail(new Error(`no answer within ${options.timeoutMs} ms`)), options.timeoutMs)
         : undefined;
     signal?.addEventListener('abort', onAbort);
+    if (options.holdsProcess === false) {
+      deadline?.unref();
+      request.once('socket', (socket) => socket.unref());
+    }
     if (onConnected !== undefined)
       request.once('socket', (socket) =>
         socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', onConnected),

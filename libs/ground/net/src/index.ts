@@ -1,8 +1,10 @@
 export { ClientTls, type ClientTlsOptions, type TlsConnectOptions } from './client-tls.js';
 export { connectionFault } from './connection-fault.js';
+export { coordinatorAddresses, coordinatorSource, type Lookup } from './coordinator-addresses.js';
 export { egressFetch } from './egress-fetch.js';
 export { exchange, type ExchangeOptions, type HttpAnswer } from './exchange.js';
 export { LineSplitter } from './line-splitter.js';
+export { bindHostFor, hostTowards, isHost, isLoopback, plainHost } from './own-address.js';
 export { isOwn, markOwn, publishedCall, SERVICE_CALLS, type ServiceCall } from './own-calls.js';
 export { readPem, secureContextOf } from './pem.js';
 export { type EgressProxy, ProxyError, proxyOf } from './proxy-of.js';

@@ -1,14 +1,11 @@
 /** What `muster run` is to do, from its options, the environment and the local cluster. */
-import { createSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
-import { isIP } from 'node:net';
-import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { AgentOptions } from '@muster/agent';
 import { urlHost } from '@muster/base';
 import { ConfigError, coordinatorSource, loadConfig, savedText, sections, variableOf } from '@muster/config';
 import { isCheckUrl } from '@muster/contracts';
+import { bindHostFor, hostTowards, isHost, plainHost } from '@muster/net';
 import type { CheckTarget } from '@muster/prober';
 import { z } from 'zod';
 import type { CliContext } from '../../context.js';
@@ -42,10 +39,8 @@ export interface RunPlan {
 }
 
 const CHECK_MS = { least: 100, most: 3_600_000 };
-const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/;
 
 const usage = (message: string): CliError => new CliError(EXIT.usage, message);
-const plainHost = (host: string): string => host.replace(/^\[|\]$/g, '');
 
 export async function planOf(context: CliContext, flags: RunFlags): Promise<RunPlan> {
   const { env } = context;
@@ -57,8 +52,7 @@ export async function planOf(context: CliContext, flags: RunFlags): Promise<RunP
     flags.host ?? variableOf(env, 'MUSTER_NODE_ADVERTISE_HOST') ?? (await hostTowards(coordinators)),
   );
   const at = `${urlHost(host)}:${port}`;
-  if (!/^[\w.:-]+$/.test(host) || (host.includes(':') && isIP(host) !== 6))
-    throw usage(`--host ${host} is no host name or IP address: leave out scheme and port`);
+  if (!isHost(host)) throw usage(`--host ${host} is no host name or IP address: leave out scheme and port`);
   const address = port === undefined ? null : `${scheme}://${at}`;
   const urls = (flags.check ?? (address === null ? [] : [`tcp://${at}`])).map((given) => checkUrlOf(given, address));
   return {
@@ -68,9 +62,8 @@ export async function planOf(context: CliContext, flags: RunFlags): Promise<RunP
       zone: flags.zone ?? zoneOf(context),
       tags: flags.tag,
       ...(address !== null && (scheme === 'tcp' ? { rpcUrl: address } : { httpUrl: address })),
-      // A name, or an address behind NAT, need not be one of this machine.
       probe: {
-        host: LOOPBACK.test(host) ? host : isIP(host) === 4 ? '0.0.0.0' : '::',
+        host: bindHostFor(host),
         advertiseHost: host,
         port: probePortOf(context, flags),
       },
@@ -124,19 +117,4 @@ function checkUrlOf(given: string, address: string | null): string {
   throw usage(
     `--check ${given} cannot be checked: write /path, http://host:port/path, tcp://host:port or grpc://host:port/service`,
   );
-}
-
-/** The address from which this machine reaches the coordinators. Connecting a UDP socket sends nothing. */
-async function hostTowards([first = '']: readonly string[]): Promise<string> {
-  const host = plainHost(new URL(first.replace(/^dns\+/, '')).hostname);
-  if (LOOPBACK.test(host)) return host === '::1' ? host : '127.0.0.1';
-  const to = await lookup(host, { order: 'ipv4first' }).catch(() => null);
-  if (to === null) return hostname();
-  return new Promise((found) => {
-    const socket = createSocket(to.family === 6 ? 'udp6' : 'udp4');
-    socket.connect(9, to.address, (error?: Error) => {
-      found(error === undefined ? socket.address().address : hostname());
-      socket.close();
-    });
-  });
 }
