@@ -185,7 +185,10 @@ function bundleFolder(root, projects) {
   var made = Object.keys(digests).map(function (project) {
     return digests[project];
   });
-  var files = ['package-lock.json'].concat(sourcesOf(root, path.join('tools', 'bundle'), /\.[cm]js$/));
+  var files = ['package-lock.json'].concat(
+    sourcesOf(root, path.join('tools', 'bundle'), /\.[cm]js$/),
+    sourcesOf(root, path.join('tools', 'release'), /-bundle\.mjs$/)
+  );
   return path.join('dist', 'services', digestOf(root, files, made.concat(pageDigest(root))).slice(0, 16));
 }
 

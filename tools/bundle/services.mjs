@@ -11,6 +11,8 @@ import { createRequire } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
+import { packagesIn } from '../release/licences.mjs';
+import { bundlePreload } from '../release/preload-bundle.mjs';
 import { adaptations } from './adapt.mjs';
 import { chunking } from './chunks.mjs';
 
@@ -75,6 +77,7 @@ export async function bundleServices(root, folder) {
   });
   await bundle.close();
   copyParts(root, part);
+  await bundlePreload(root, join(part, 'register.cjs'));
   writePrograms(
     part,
     output.filter(({ isEntry, name }) => isEntry && name in PROGRAMS),
@@ -100,11 +103,6 @@ function copyParts(root, folder) {
   for (const part of SWAGGER_PARTS) cpSync(join(assets, part), join(folder, 'swagger-ui', part));
   const page = join(root, 'apps', 'dashboard', 'dist', 'web');
   if (existsSync(page)) cpSync(page, join(folder, 'web'), { recursive: true });
-}
-
-export function packagesIn(files) {
-  const folders = files.map((file) => /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+)[\\/]/.exec(file)?.[1]);
-  return [...new Set(folders.filter((folder) => folder !== undefined))];
 }
 
 /** Keeps the newest bundles, because a running cluster loads chunks lazily. */

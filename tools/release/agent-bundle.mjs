@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
 import { inAscii } from '../bundle/adapt.mjs';
-import { packagesIn } from '../bundle/services.mjs';
-import { licencesOf } from './licences.mjs';
+import { licencesOf, packagesIn } from './licences.mjs';
 import { libraryFolder } from '../workspace.mjs';
 
 const LAZY_CONTRACTS = './lazy-contracts.cjs';
@@ -13,6 +12,7 @@ const BEAT_READER = 'beat-reader';
 
 /** Parts of the package that are not the index of a library, as LIBRARY/MODULE. */
 const MODULES = {
+  register: 'agent/register',
   'gossip-node': 'gossip-node/for-agents',
   sessions: 'sessions/without-nest',
   'nest-sessions': 'sessions/nest/sessions.module',

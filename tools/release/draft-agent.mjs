@@ -5,6 +5,7 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { bundleAgent, moduleOf } from './agent-bundle.mjs';
+import { bundlePreload } from './preload-bundle.mjs';
 import { libraryFolder } from '../workspace.mjs';
 
 /** The libraries that each entry of the package exports. */
@@ -32,6 +33,13 @@ export async function draftAgent(root, folder, version) {
     write(`${entry}.d.ts`, types);
     write(`${entry}.d.mts`, types);
   }
+  await bundlePreload(root, join(folder, 'register.cjs'));
+  // An `import` would have Node scan the whole file for its exports.
+  write('register.mjs', [
+    "import { createRequire } from 'node:module';",
+    "createRequire(import.meta.url)('./register.cjs');",
+  ]);
+  for (const file of ['register.d.ts', 'register.d.mts']) write(file, ['export {};']);
   for (const name of LIBRARIES) copyTypes(root, join(folder, 'types'), `${moduleOf(name)}`);
   write('package.json', [JSON.stringify(manifestOf(root, version), null, 2)]);
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
@@ -72,6 +80,7 @@ function manifestOf(root, version) {
     types: './index.d.ts',
     exports: {
       '.': entry('index'),
+      './register': entry('register'),
       './client': entry('client'),
       './contracts': entry('contracts'),
       './gossip': entry('gossip'),

@@ -27,3 +27,8 @@ export function packagesNamedIn(text) {
     return name === undefined ? [] : [{ name, version, license }];
   });
 }
+
+export function packagesIn(files) {
+  const folders = files.map((file) => /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+)[\\/]/.exec(file)?.[1]);
+  return [...new Set(folders.filter((folder) => folder !== undefined))];
+}

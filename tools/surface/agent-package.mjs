@@ -26,7 +26,7 @@ export async function readAgentPackage(folder) {
 
 /** The ES module of an entry point lists all its names. Their types are compared with the library that has them. */
 function entryOf(draft, target) {
-  const [, names] = /export const \{(.*)\}/.exec(readFileSync(join(draft, target.import.default), 'utf8'));
-  const values = names.split(',').map((name) => name.trim());
+  const [, names] = /export const \{(.*)\}/.exec(readFileSync(join(draft, target.import.default), 'utf8')) ?? [];
+  const values = names?.split(',').map((name) => name.trim()) ?? [];
   return shape('entry point', {}, { values: values.sort(byText), exports: Object.keys(target) });
 }

@@ -61,6 +61,7 @@ import { Listeners } from './listeners.js';
 import { loggerOf } from './logger.js';
 import { MainFactsSource } from './main-facts.js';
 import { type AgentOptions, type DrainListener, intervalMsOf, kafkaOf, probeHostsOf, SWITCHED_OFF } from './options.js';
+import { announceAgent, seedsIn } from './preloaded.js';
 import type { RequestSource } from './requests/requests.js';
 import { requireDestination, requireOptions, warningsAbout } from './require-options.js';
 import { SharedCounters } from './shared-counters.js';
@@ -133,6 +134,7 @@ export class Agent {
     this.listeners = new Listeners(options, this.logger, () => this.currentIncarnation);
     this.engine = new EngineHost({
       useWorker: options.worker ?? !RUNS_FROM_SOURCE,
+      holdsProcess: seedsIn(options) === undefined,
       timers: this.timers,
       shared: this.shared,
       logger: this.logger,
@@ -145,6 +147,7 @@ export class Agent {
     });
     this.lastBeats = new LastBeats(this.engine, (beat) => this.sendByBus(beat), this.timers);
     this.leases = this.leaseClient();
+    announceAgent(options);
     // Comes last, so that a constructor that throws holds no node id.
     this.id = heldOrGiven(options.nodeId ?? undefined, options.service);
     this.nodeId = this.id.nodeId;
@@ -201,7 +204,7 @@ export class Agent {
     if (this.state === 'starting') this.stop();
     if (this.state === 'running') {
       this.state = 'leaving';
-      await this.say('leaving');
+      await this.lastBeats.send(this.lastBeat('leaving'));
     }
     await this.leases.finished();
   }
@@ -210,6 +213,12 @@ export class Agent {
   leave(): Promise<void> {
     this.leaveUnderway ??= this.leaveOnce();
     return this.leaveUnderway;
+  }
+
+  /** Leaves from a handler of `exit`: it blocks until a coordinator has answered, for 0.5 s at most. Needs `worker`. */
+  leaveSync(): void {
+    if (this.state === 'running' || this.state === 'leaving') this.lastBeats.sendAndWait(this.lastBeat('left'));
+    this.stop();
   }
 
   /** Stops without notifying the cluster, like a crash. The signals of its leases are aborted first. */
@@ -321,10 +330,9 @@ export class Agent {
   }
 
   private exiting(): ExitingMember {
-    const { nodeId, incarnation, state, coordinators } = this;
-    const { service, tls } = this.options;
+    const { nodeId, incarnation, state, coordinators, options } = this;
     const { version } = this.latest.tags;
-    return { nodeId, service, incarnation, version, state, coordinators, tls, token: this.source.known().token };
+    return { nodeId, incarnation, version, state, coordinators, options, token: this.source.known().token };
   }
 
   private close(): void {
@@ -471,7 +479,7 @@ export class Agent {
     await this.leases.stoppedLeading(LEADING_LIMIT_MS);
     if (this.state !== 'leaving') return;
     this.state = 'left';
-    const wasHeard = await this.say('left');
+    const wasHeard = await this.lastBeats.send(this.lastBeat('left'));
     if (wasHeard) this.logger.info({ incarnation: this.currentIncarnation }, 'left the cluster');
     else
       this.logger.warn(
@@ -484,8 +492,8 @@ export class Agent {
   }
 
   /** The main thread makes this beat, because it must not wait for a slow or dead engine. */
-  private say(state: 'leaving' | 'left'): Promise<boolean> {
+  private lastBeat(state: 'leaving' | 'left'): Beat {
     const beat = completed(this.latest, this.source.take(0));
-    return this.lastBeats.send({ ...beat, incarnation: this.currentIncarnation, seq: this.shared.add('seq'), state });
+    return { ...beat, incarnation: this.currentIncarnation, seq: this.shared.add('seq'), state };
   }
 }

@@ -3,21 +3,25 @@ import type { Ending, ExitReport } from '@muster/contracts';
 import type { CoordinatorList } from './coordinator-list.js';
 import type { EngineHost } from './engine/engine-host.js';
 import { type ExitDelivery, sendExit } from './engine/send-exit.js';
+import type { AgentOptions } from './options.js';
+import { seedsIn } from './preloaded.js';
 
 export interface ExitingMember
-  extends Pick<ExitReport, 'nodeId' | 'service' | 'incarnation' | 'version'>, Pick<ExitDelivery, 'token' | 'tls'> {
+  extends Pick<ExitReport, 'nodeId' | 'incarnation' | 'version'>, Pick<ExitDelivery, 'token'> {
+  readonly options: AgentOptions;
   readonly state: string;
   readonly coordinators: CoordinatorList;
 }
 
 /** Null for an orderly end: the member was leaving, or the program finished without ever joining. */
 function deliveryOf(
-  { state, coordinators, token, tls, ...identity }: ExitingMember,
+  { state, coordinators, token, options, ...identity }: ExitingMember,
   ending: Ending,
 ): ExitDelivery | null {
   const isAtStart = state === 'idle' || state === 'starting';
   if (isAtStart ? ending.code === 0 : state !== 'running') return null;
-  return { report: { ...identity, isAtStart, ...ending }, coordinators: coordinators.urls, token, tls };
+  const report = { ...identity, service: options.service, isAtStart, ...ending };
+  return { report, coordinators: coordinators.urls, seeds: seedsIn(options), token, tls: options.tls };
 }
 
 /** For this process, which is exiting: it returns when the report is sent. */

@@ -35,6 +35,8 @@ export {
 export { type TextLogger } from './logger.js';
 export { type MemberAgentOptions, memberOptions } from './member-options.js';
 export { type AgentOptions, type KafkaBeatOptions, type DrainListener } from './options.js';
+export { preloads } from './preload/from-outside.js';
+export { type PreloadStatus } from './preload/status.js';
 export { probe } from '@muster/prober';
 export { type ProbeFinding } from '@muster/prober';
 export { Reach } from '@muster/prober';

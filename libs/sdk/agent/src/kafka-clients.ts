@@ -17,10 +17,24 @@ const WAITING_MAX = 32;
 /** Consumers that were made while no agent watched. */
 const waiting: [WeakRef<WatchableConsumer>, string | undefined][] = [];
 let watcher: Watcher | null = null;
+let onFound: ((consumer: WatchableConsumer) => void) | null = null;
 
 function found(consumer: WatchableConsumer, group?: string): void {
+  onFound?.(consumer);
   if (watcher !== null) watcher(consumer, group);
   else if (waiting.push([new WeakRef(consumer), group]) > WAITING_MAX) waiting.shift();
+}
+
+/** Calls `take` with each new consumer. An agent that `take` makes still watches that consumer. */
+export function onConsumer(take: (consumer: WatchableConsumer) => void): Undo {
+  onFound = take;
+  const undo = onChannel('plt:kafka:instances', ({ type, instance }: { type: string; instance: WatchableConsumer }) => {
+    if (type === 'consumer') (watcher === null ? found : take)(instance);
+  });
+  return () => {
+    onFound = null;
+    undo();
+  };
 }
 
 export function watchEveryConsumer(watch: Watcher): Undo {

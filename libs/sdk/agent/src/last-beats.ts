@@ -12,7 +12,7 @@ export class LastBeats {
 
   /** `sendByBus` resolves with null on success. */
   constructor(
-    private readonly engine: Pick<EngineHost, 'post'>,
+    private readonly engine: Pick<EngineHost, 'post' | 'sayAndWait'>,
     private readonly sendByBus: (beat: Beat) => Promise<string | null>,
     private readonly timers: Timers,
   ) {}
@@ -20,7 +20,7 @@ export class LastBeats {
   /** True if either way accepted it. */
   async send(unstamped: Beat): Promise<boolean> {
     const { timers } = this;
-    const beat = { ...unstamped, sentMonoMs: timers.nowMs(), sentUnixMs: timers.nowUnixMs(), mainLagMs: 0 };
+    const beat = this.stamped(unstamped);
     const { promise, resolve } = deferred<boolean>();
     this.waiting.set(beat.seq, resolve);
     this.engine.post({ kind: 'say', beat });
@@ -32,7 +32,16 @@ export class LastBeats {
     return busFault === null || wasHeard === true;
   }
 
+  /** By direct lanes alone, because the bus needs the event loop. */
+  sendAndWait(unstamped: Beat): void {
+    this.engine.sayAndWait(this.stamped(unstamped));
+  }
+
   answered(seq: number, wasHeard: boolean): void {
     this.waiting.get(seq)?.(wasHeard);
+  }
+
+  private stamped(beat: Beat): Beat {
+    return { ...beat, sentMonoMs: this.timers.nowMs(), sentUnixMs: this.timers.nowUnixMs(), mainLagMs: 0 };
   }
 }

@@ -7,11 +7,11 @@ import { errorClassOf, redactedError } from '@muster/base';
 import type { Ending } from '@muster/contracts';
 import { sendExitAndWait } from './engine/engine-host.js';
 import { formatFrames, framesOf } from './engine/frames.js';
-import type { ExitDelivery } from './engine/send-exit.js';
 import { safely, type Undo } from './hooks/guards.js';
 import { defaultNodeId, incarnationAt } from './incarnation.js';
 import { monoMs } from './mono-clock.js';
 import { type AgentOptions, coordinatorUrl } from './options.js';
+import { announceAgent, seedsIn } from './preloaded.js';
 import { versionOf } from './version.js';
 
 interface Reporter {
@@ -53,10 +53,20 @@ export function reportLastWords(next: Reporter): Undo {
 
 /** For the time until NestJS makes the agent, in which another provider may fail. */
 export function reportFailedStart(options: AgentOptions): void {
+  announceAgent(options);
   if (reporter !== null || options.enabled === false || options.vitalsOf !== undefined) return;
+  if (typeof options.coordinators === 'function') return;
+  reportLastWords({
+    hasMessages: options.errorMessages !== false,
+    report: (ending) => sendFailedStart(options, ending),
+  });
+}
+
+/** For a process that exits before it has an agent. Does nothing for the exit code 0. */
+export function sendFailedStart(options: AgentOptions, ending: Ending): void {
+  if (ending.code === 0) return;
   const { service, coordinators, token, tls } = options;
-  if (typeof coordinators === 'function') return;
-  const deliveryOf = (ending: Ending): ExitDelivery => ({
+  const delivery = {
     report: {
       nodeId: options.nodeId ?? defaultNodeId(service, hostname()),
       service,
@@ -65,14 +75,10 @@ export function reportFailedStart(options: AgentOptions): void {
       isAtStart: true,
       ...ending,
     },
-    coordinators: coordinators.map(coordinatorUrl),
+    coordinators: typeof coordinators === 'function' ? [] : coordinators.map(coordinatorUrl),
+    seeds: seedsIn(options),
     token: (typeof token === 'function' ? token() : token)?.trim(),
     tls,
-  });
-  reportLastWords({
-    hasMessages: options.errorMessages !== false,
-    report(ending) {
-      if (ending.code !== 0) sendExitAndWait(deliveryOf(ending), null);
-    },
-  });
+  };
+  sendExitAndWait(delivery, null);
 }

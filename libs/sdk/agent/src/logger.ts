@@ -54,7 +54,7 @@ function stderrLogger(nodeId: () => string, writeLine: (line: string) => void): 
 }
 
 /** The message on one line, followed by the causes and addresses that it does not already contain. */
-function inWords(facts: object, message: string): string {
+export function inWords(facts: object, message: string): string {
   const untold = Object.entries(facts).flatMap(([name, value]: [string, unknown]) => {
     const text = messageOf(value);
     return !TOLD_FACTS.has(name) || text === '' || message.includes(text) ? [] : [text];

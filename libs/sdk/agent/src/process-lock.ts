@@ -51,11 +51,13 @@ function digestOf(name: string): string {
   return createHash('sha256').update(name).digest('hex');
 }
 
+export const abstractPath = (name: string): string => `\0${`muster/${name}`.padEnd(SOCKET_NAME_BYTES, '/')}`;
+
 function listenOn(name: string): ProcessLock | null {
   const server = createServer((socket) => socket.destroy());
   server.on('error', () => {});
   // Without `exclusive`, cluster workers would share the socket. No lookup is needed, so `listen` is synchronous.
-  server.listen({ path: `\0${`muster/${name}`.padEnd(SOCKET_NAME_BYTES, '/')}`, exclusive: true });
+  server.listen({ path: abstractPath(name), exclusive: true });
   if (!server.listening) return null;
   server.unref();
   return { release: () => void server.close() };

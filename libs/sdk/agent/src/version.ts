@@ -1,7 +1,7 @@
 /** The version of the application, from which coordinators see deployments. */
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { fieldsOf, safely } from './hooks/guards.js';
+import { type Fields, fieldsOf, safely } from './hooks/guards.js';
 import type { AgentOptions } from './options.js';
 
 const VERSION = /^[\w.+-]{1,64}$/;
@@ -13,17 +13,21 @@ export function versionOf(
 ): string | undefined {
   if (tags?.['version'] !== undefined || vitalsOf !== undefined || mainFile === undefined) return tags?.['version'];
   // It may be a folder, or lack its extension.
-  let path = safely(() => realpathSync(mainFile)) ?? mainFile;
+  const path = safely(() => realpathSync(mainFile)) ?? mainFile;
   // The version of a test runner says nothing about the application.
   if (path.split(sep).includes('node_modules')) return undefined;
-  for (; ; path = dirname(path)) {
-    const version = versionIn(join(path, 'package.json'));
-    if (version !== undefined || path === dirname(path)) return version;
-  }
+  for (const { fields } of manifestsAbove(path)) if (isVersion(fields.version)) return fields.version;
+  return undefined;
 }
 
-function versionIn(file: string): string | undefined {
-  // `trim` also removes a byte order mark.
-  const { version } = fieldsOf(safely(() => JSON.parse(readFileSync(file, 'utf8').trim())));
-  return typeof version === 'string' && VERSION.test(version) ? version : undefined;
+export const isVersion = (value: unknown): value is string => typeof value === 'string' && VERSION.test(value);
+
+/** The `package.json` of each folder from `path` upwards. One that is missing or broken has no fields. */
+export function* manifestsAbove(path: string): Generator<{ readonly folder: string; readonly fields: Fields }> {
+  for (let folder = path; ; folder = dirname(folder)) {
+    const file = join(folder, 'package.json');
+    // `trim` also removes a byte order mark.
+    yield { folder, fields: fieldsOf(safely(() => JSON.parse(readFileSync(file, 'utf8').trim()))) };
+    if (folder === dirname(folder)) return;
+  }
 }

@@ -6,7 +6,7 @@
  */
 import { Worker } from 'node:worker_threads';
 import { systemTimers, type Timers } from '@muster/base';
-import { LANE_LINE_BYTES_MAX, LANE_PATH, LANE_PROTOCOL, type Logger } from '@muster/contracts';
+import { type Beat, LANE_LINE_BYTES_MAX, LANE_PATH, LANE_PROTOCOL, type Logger } from '@muster/contracts';
 import type { SharedCounters } from '../shared-counters.js';
 import { Engine } from './engine.js';
 import type { EngineSetup, FromEngine, ToEngine } from './messages.js';
@@ -16,6 +16,8 @@ import { IS_PROGRAM_TEXT, WORKER_PROGRAM } from './worker-program.js';
 
 export interface EngineHostOptions {
   readonly useWorker: boolean;
+  /** With false, the process ends when nothing else is left to do. Default true. */
+  readonly holdsProcess?: boolean;
   /** Other timers than the system's cannot reach a worker, so the engine then runs in the main thread. */
   readonly timers: Timers;
   readonly shared: SharedCounters;
@@ -31,6 +33,8 @@ const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 32, maxYoungGenerationSizeMb: 
 const WIRE = { path: LANE_PATH, protocol: LANE_PROTOCOL, lineBytesMax: LANE_LINE_BYTES_MAX };
 /** The longest delay of an exit, with the start of a thread on a busy machine. */
 const EXIT_MS_MAX = 2000;
+/** The longest delay of an exit by its final beat. */
+const LEAVE_MS_MAX = 500;
 
 /** The worker must not inherit process flags, such as a debugger's. */
 const newWorker = (workerData: EngineSetup | ExitJob): Worker =>
@@ -44,7 +48,7 @@ const newWorker = (workerData: EngineSetup | ExitJob): Worker =>
 
 /** The event loop of an exiting process runs no more, so a worker sends the report while this thread waits. */
 export function sendExitAndWait(delivery: ExitDelivery, worker: Worker | null): void {
-  if (delivery.coordinators.length === 0) return;
+  if (delivery.coordinators.length === 0 && delivery.seeds === undefined) return;
   const job: ExitJob = { kind: 'exit', ...delivery, done: new Int32Array(new SharedArrayBuffer(4)) };
   if (worker === null)
     newWorker(job)
@@ -75,6 +79,13 @@ export class EngineHost {
 
   sendExit(delivery: ExitDelivery): void {
     sendExitAndWait(delivery, this.worker);
+  }
+
+  sayAndWait(beat: Beat): void {
+    if (this.worker === null || this.options.shared.get('lanesOpen') === 0) return;
+    const done = new Int32Array(new SharedArrayBuffer(4));
+    this.post({ kind: 'say', beat, done });
+    Atomics.wait(done, 0, 0, LEAVE_MS_MAX);
   }
 
   /** Stops immediately, without notifying the cluster. */
@@ -110,6 +121,7 @@ export class EngineHost {
     });
     worker.on('error', (error) => (fault = error));
     worker.on('exit', () => this.died(fault));
+    if (options.holdsProcess === false) worker.unref();
     this.worker = worker;
   }
 
@@ -125,6 +137,9 @@ export class EngineHost {
         logger.warn({ err: fault }, 'the heartbeat thread died: starting it again');
         return this.startWorker();
       case 'in-thread':
+        // The sockets of an engine in this thread would keep the process alive.
+        if (this.options.holdsProcess === false)
+          return logger.error({ err: fault, lane: 'none' }, 'the heartbeat thread keeps dying');
         logger.error(
           { err: fault },
           'the heartbeat thread keeps dying: sending heartbeats from the main thread, where a frozen main loop looks like a dead node',

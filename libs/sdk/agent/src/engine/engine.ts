@@ -28,6 +28,7 @@ import {
   type LogLevel,
   type MainFacts,
   type ToEngine,
+  wake,
 } from './messages.js';
 import { ShortList } from './short-list.js';
 import { StallSampler } from './stall-sampler.js';
@@ -169,7 +170,7 @@ export class Engine {
       case 'coordinators':
         return this.lanes.keepTo(message.urls);
       case 'say':
-        return void this.say(message.beat);
+        return void this.say(message.beat).then(() => message.done && wake(message.done));
     }
   }
 

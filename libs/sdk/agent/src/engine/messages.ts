@@ -57,8 +57,14 @@ export type ToEngine =
   /** A critical check changed its result: an extra beat says so at once. */
   | { readonly kind: 'urgent'; readonly facts: MainFacts }
   | { readonly kind: 'coordinators'; readonly urls: readonly string[] }
-  /** A `leaving` or `left` beat made by the main thread. After `left` the engine stops beating. */
-  | { readonly kind: 'say'; readonly beat: Beat };
+  /** A `leaving` or `left` beat made by the main thread. After `left` the engine stops beating. See `wake`. */
+  | { readonly kind: 'say'; readonly beat: Beat; readonly done?: Int32Array };
+
+/** Ends the wait of a main thread that blocks on `done`. */
+export function wake(done: Int32Array): void {
+  Atomics.store(done, 0, 1);
+  Atomics.notify(done, 0);
+}
 
 export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   ...beat,

@@ -2,11 +2,14 @@
 import { withinMs } from '@muster/base';
 import type { ExitReport } from '@muster/contracts';
 import { bearer, ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
+import { discover, type Seeds } from '../discovery.js';
 
 export interface ExitDelivery {
   readonly report: ExitReport;
   /** Base URLs, each with a slash at its end. */
   readonly coordinators: readonly string[];
+  /** Asked if no coordinator is known yet. */
+  readonly seeds?: Seeds | undefined;
   readonly token: string | undefined;
   readonly tls: ClientTlsOptions | undefined;
 }
@@ -22,8 +25,10 @@ const ANSWER_MS_MAX = 500;
 const OTHERS_MS_MAX = 100;
 
 /** Never rejects. An older coordinator answers 404, and then learns of the crash without its reason. */
-export async function sendExit({ report, coordinators, token, tls }: ExitDelivery): Promise<void> {
-  const answers = coordinators.map(async (url) =>
+export async function sendExit({ report, coordinators, seeds, token, tls }: ExitDelivery): Promise<void> {
+  const isKnown = coordinators.length > 0 || seeds === undefined;
+  const urls = isKnown ? coordinators : (await discover(seeds, { token, tls, timeoutMs: ANSWER_MS_MAX })).urls;
+  const answers = urls.map(async (url) =>
     exchange(new URL('cluster/exits', url), {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...bearer(token) },

@@ -1,13 +1,12 @@
 /** The agent's thread: it runs the engine, and sends the last words of the process. Nothing but the wiring. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Engine } from './engine.js';
-import type { EngineSetup, ToEngine } from './messages.js';
+import { type EngineSetup, type ToEngine, wake } from './messages.js';
 import { type ExitJob, sendExit } from './send-exit.js';
 
 async function deliver(job: ExitJob): Promise<void> {
   await sendExit(job);
-  Atomics.store(job.done, 0, 1);
-  Atomics.notify(job.done, 0);
+  wake(job.done);
 }
 
 const given = workerData as EngineSetup | ExitJob;

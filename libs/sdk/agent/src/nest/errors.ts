@@ -2,11 +2,9 @@
  * Sees the errors that NestJS catches. An interceptor would cost time on every request, and a filter would displace the
  * application's own. The index of NestJS lacks these classes, so this file is loaded in a way that may fail.
  */
-import type { ArgumentsHost } from '@nestjs/common';
 import { ExceptionHandler } from '@nestjs/core/errors/exception-handler.js';
 import { ExceptionsHandler } from '@nestjs/core/exceptions/exceptions-handler.js';
-import { before } from '../hooks/guards.js';
-import { noteError } from '../requests/exchange.js';
+import { observeHandlers } from './exception-handlers.js';
 
 let isObserved = false;
 
@@ -14,8 +12,5 @@ let isObserved = false;
 export function observeNestErrors(onFatal: (error: unknown) => void): void {
   if (isObserved) return;
   isObserved = true;
-  before(ExceptionHandler.prototype, 'handle', (_, [error]) => onFatal(error));
-  before(ExceptionsHandler.prototype, 'next', (_, [error, host]) =>
-    noteError((host as ArgumentsHost).getArgByIndex(0), error),
-  );
+  observeHandlers({ ExceptionHandler, ExceptionsHandler }, onFatal);
 }

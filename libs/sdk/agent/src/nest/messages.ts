@@ -8,7 +8,7 @@ import { type Fields, safely } from '../hooks/guards.js';
 import { GRPC_FAULTS } from '../vitals/grpc-faults.js';
 
 type Handler = (this: object, ...args: unknown[]) => unknown;
-type Count = (ok: boolean, handler: string, error?: unknown) => void;
+export type Count = (ok: boolean, handler: string, error?: unknown) => void;
 interface Outcome {
   succeeded(): void;
   failed(error: unknown): void;
@@ -46,14 +46,23 @@ export function countMessages(modules: ModulesContainer, Observable: StreamClass
 
 /** Call it before Nest binds the handlers. */
 export function wrapHandlers(modules: ModulesContainer, Observable: StreamClass): void {
-  for (const prototype of prototypesOf(modules))
-    for (const [name, handler] of handlersOf(prototype))
-      if (!wrappers.has(handler))
-        Object.defineProperty(prototype, name, {
-          value: counted(handler, `${prototype.constructor.name}.${name}`, Observable),
-          writable: true,
-          configurable: true,
-        });
+  for (const prototype of prototypesOf(modules)) wrapHandlersOf(prototype, Observable);
+}
+
+/** For one class of controllers, as soon as it is defined. */
+export function countMessagesOf(prototype: object, Observable: StreamClass, count: Count): void {
+  wrapHandlersOf(prototype, Observable);
+  counts.set(prototype, count);
+}
+
+function wrapHandlersOf(prototype: object, Observable: StreamClass): void {
+  for (const [name, handler] of handlersOf(prototype))
+    if (!wrappers.has(handler))
+      Object.defineProperty(prototype, name, {
+        value: counted(handler, `${prototype.constructor.name}.${name}`, Observable),
+        writable: true,
+        configurable: true,
+      });
 }
 
 function handlersOf(prototype: object): [string, Handler][] {

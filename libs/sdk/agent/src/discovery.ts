@@ -1,0 +1,70 @@
+/** Finds all coordinators from the address of any gateway or coordinator. */
+import { jsonIn, messageOf } from '@muster/base';
+import { bearer, ClientTls, type ClientTlsOptions, coordinatorAddresses, exchange, isLoopback } from '@muster/net';
+import { fieldsOf } from './hooks/guards.js';
+
+export interface Seeds {
+  /** Base URLs, which may begin with `dns+`. */
+  readonly urls: readonly string[];
+  /** They are all coordinators, so nobody is asked. */
+  readonly isComplete: boolean;
+}
+
+export interface DiscoveryOptions {
+  readonly token: string | undefined;
+  readonly tls: ClientTlsOptions | undefined;
+  readonly timeoutMs: number;
+  readonly holdsProcess?: boolean;
+}
+
+export interface Discovered {
+  /** Base URLs, each with a slash at its end. With a fault they are the seeds, which may take agents all the same. */
+  readonly urls: readonly string[];
+  readonly fault: string | null;
+}
+
+const withSlash = (url: string): string => url.replace(/\/*$/, '/');
+
+/** Never rejects. */
+export async function discover(seeds: Seeds, options: DiscoveryOptions): Promise<Discovered> {
+  const urls = (await coordinatorAddresses(seeds.urls)).map(withSlash);
+  if (urls.length === 0) return { urls, fault: `${seeds.urls.join(', ')}: the name has no address` };
+  if (seeds.isComplete) return { urls, fault: null };
+  try {
+    const named = await Promise.any(urls.map((url) => ask(url, options)));
+    // Without coordinators, the gateways take the heartbeats.
+    return { urls: named.length > 0 ? named : urls, fault: null };
+  } catch (error) {
+    return { urls, fault: `${new URL(urls[0] ?? '').origin}: ${messageOf((error as AggregateError).errors[0])}` };
+  }
+}
+
+async function ask(seed: string, { token, tls, ...limits }: DiscoveryOptions): Promise<readonly string[]> {
+  const request = { ...limits, headers: bearer(token), tls: new ClientTls(tls).connect(), bytesMax: 65_536 };
+  const { status, text } = await exchange(new URL('cluster/coordinators', seed), request);
+  const named = coordinatorsIn(seed, status, jsonIn(text));
+  if (named.length !== 1 || named[0] === seed) return named;
+  // A single coordinator behind a published port knows only the address inside its container.
+  const isCoordinator = (await exchange(new URL('cluster/incarnations/any', seed), request)).status === 200;
+  return isCoordinator ? [seed] : named;
+}
+
+/** Reads the answer of `seed` to `GET /cluster/coordinators`. Throws what the user has to change. */
+export function coordinatorsIn(seed: string, status: number, body: unknown): string[] {
+  if (status === 401) throw new Error('it wants a token that it knows (401): set MUSTER_TOKEN');
+  if (status === 403)
+    throw new Error('it does not name its coordinators to us (403): list them in MUSTER_CLUSTER_COORDINATORS');
+  if (status >= 500) throw new Error(`it answers ${status}`);
+  const { coordinators, servedBy } = fieldsOf(body);
+  if (!Array.isArray(coordinators)) throw new Error(`this is no gateway or coordinator (${status}): check MUSTER_URL`);
+  // The token goes only to addresses that a coordinator has named.
+  if (coordinators.length > 0 && servedBy === null) throw new Error('it reaches no coordinator');
+  const { hostname } = new URL(seed);
+  return coordinators.flatMap((one) => {
+    const httpUrl = String(fieldsOf(one).httpUrl);
+    if (!URL.canParse(httpUrl)) return [];
+    const url = new URL(httpUrl);
+    if (isLoopback(url.hostname) && !isLoopback(hostname)) url.hostname = hostname;
+    return [withSlash(url.href)];
+  });
+}

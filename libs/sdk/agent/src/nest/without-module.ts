@@ -1,0 +1,47 @@
+/**
+ * Observes a NestJS application that does not import `AgentModule`. NestJS 12 consists of ES modules, which Node's
+ * CommonJS loader never sees. But its decorators call `reflect-metadata`, and that shows each class as it is defined.
+ */
+import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import { after, safely } from '../hooks/guards.js';
+import { whenLoaded } from '../hooks/libraries.js';
+import { observeHandlers } from './exception-handlers.js';
+import { type Count, countMessagesOf, type StreamClass } from './messages.js';
+
+export interface NestObserver {
+  /** A file of the application, from which its NestJS is resolved. */
+  readonly from: string;
+  readonly onLoaded: () => void;
+  readonly onFatal: (error: unknown) => void;
+  readonly count: Count;
+}
+
+const HANDLER_FILES = ['@nestjs/core/errors/exception-handler.js', '@nestjs/core/exceptions/exceptions-handler.js'];
+
+export function observeNest({ from, onLoaded, onFatal, count }: NestObserver): void {
+  let Observable: StreamClass | undefined;
+  const observed = new Set<string>();
+  const observe = (file: string, classes: unknown): void => {
+    if (!observed.has(file)) observeHandlers(classes, onFatal);
+    observed.add(file);
+  };
+  const importHandlers = (): void => {
+    for (const file of HANDLER_FILES.filter((one) => !observed.has(one)))
+      import(pathToFileURL(createRequire(from).resolve(file)).href)
+        .then((classes) => observe(file, classes))
+        .catch(() => undefined);
+  };
+  for (const file of HANDLER_FILES) whenLoaded(file, (classes) => observe(file, classes));
+  whenLoaded('rxjs/dist/cjs/index.js', (rxjs: { Observable: StreamClass }) => (Observable ??= rxjs.Observable));
+  whenLoaded('reflect-metadata/Reflect.js', () =>
+    after(Reflect, 'defineMetadata', (_, __, [key, , target]) => {
+      const { name, prototype } = target as { name: string; prototype: object };
+      if (key === '__controller__' && Observable !== undefined) countMessagesOf(prototype, Observable, count);
+      if (key !== 'providers' || name !== 'InternalCoreModule') return;
+      onLoaded();
+      // By then the application has loaded these files itself.
+      queueMicrotask(() => safely(importHandlers));
+    }),
+  );
+}

@@ -1,0 +1,39 @@
+/** Turns the settings of the preload into options of an agent: reads the files that they name, and finds coordinators. */
+import { readFileSync } from 'node:fs';
+import { messageOf } from '@muster/base';
+import { discover } from '../discovery.js';
+import { type PreloadedOptions, SEEDS } from '../preloaded.js';
+import type { Settings } from './settings.js';
+
+/** A connection attempt keeps a process alive, so this is also the longest delay of its end. */
+const DISCOVERY_MS_MAX = 1000;
+
+/** Throws for a file that cannot be read. `onLookup` gets the fault of each search for coordinators, or null. */
+export function agentOptionsOf(settings: Settings, onLookup?: (fault: string | null) => void): PreloadedOptions {
+  const { service, nodeId, tags, tls, seeds, errorMessages, tokenFile, zoneFile } = settings;
+  const token = (): string | undefined => textOf('MUSTER_ACCESS_TOKEN_FILE', tokenFile) ?? settings.token;
+  token();
+  let wasFound = false;
+  const coordinators = async (): Promise<readonly string[]> => {
+    const { urls, fault } = await discover(seeds, {
+      token: token(),
+      tls,
+      timeoutMs: DISCOVERY_MS_MAX,
+      holdsProcess: false,
+    });
+    wasFound ||= fault === null;
+    onLookup?.(wasFound ? null : fault);
+    // After an empty answer the agent keeps its list, so the loss of a seed costs no lane.
+    return fault !== null && wasFound ? [] : urls;
+  };
+  const zone = settings.zone ?? textOf('MUSTER_NODE_ZONE_FILE', zoneFile);
+  return { service, nodeId, tags, tls, errorMessages, token, zone, coordinators, worker: true, [SEEDS]: seeds };
+}
+
+function textOf(variable: string, file: string | undefined): string | undefined {
+  try {
+    return file === undefined ? undefined : readFileSync(file, 'utf8').trim() || undefined;
+  } catch (error) {
+    throw new Error(`${variable} cannot be read: ${messageOf(error)}`, { cause: error });
+  }
+}

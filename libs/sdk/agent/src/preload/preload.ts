@@ -1,0 +1,224 @@
+/**
+ * Waits until a process shows that it is a service, by a port or a consumer, and then makes it a member.
+ * The environment is read as late as possible, because dotenv and pm2 fill it after the preload has run.
+ */
+import cluster from 'node:cluster';
+import { writeSync } from 'node:fs';
+import Module from 'node:module';
+import { join } from 'node:path';
+import { messageOf, urlHost } from '@muster/base';
+import type { Ending } from '@muster/contracts';
+import { hostTowards } from '@muster/net';
+import { before, fieldsOf, onChannel, safely, type Undo } from '../hooks/guards.js';
+import { prototypeOf, whenLoaded } from '../hooks/libraries.js';
+import { observePlatformatic, onConsumer } from '../kafka-clients.js';
+import { noteFatal, reportLastWords, sendFailedStart } from '../last-words.js';
+import { observeNest } from '../nest/without-module.js';
+import { OWN_AGENTS } from '../preloaded.js';
+import { agentOptionsOf } from './agent-options.js';
+import { chosenOf, type Endpoint, hostOf } from './endpoints.js';
+import { Member } from './member.js';
+import type { Program } from './program.js';
+import { observeServers } from './servers.js';
+import { PARENT_VARIABLE, parentMark, serviceOf, type Settings, settingsOf, valueOf } from './settings.js';
+import { askPreload, type PreloadStatus, serveStatus } from './status.js';
+import { summaryOf } from './summary.js';
+
+/** How long a program with a consumer or another kind of port is given to listen for HTTP. */
+const HTTP_MS_MAX = 1000;
+/** A parent that waits for its child synchronously cannot answer. */
+const PARENT_MS_MAX = 200;
+const CHILD = 'the process that started it stands for it: give it another MUSTER_SERVICE to make it a member';
+const PRIMARY = 'it is the primary of node:cluster, whose workers are the members';
+const OWN_AGENT = 'the application has an agent of its own, whose options apply';
+
+const variable = (name: string): string | undefined => valueOf(process.env, name);
+
+export class Preload {
+  private state: PreloadStatus['state'] = 'waiting';
+  private text = 'it has not opened a TCP port or run a Kafka consumer yet';
+  private readonly printed = new Set<PreloadStatus['state']>();
+  private readonly undo: Undo[] = [];
+  /** For the hook that an agent takes over. */
+  private handOver: Undo = () => undefined;
+  private endpoints: Endpoint[] = [];
+  private endpoint: Endpoint | undefined;
+  private knownSettings: Settings | undefined;
+  private member: Member | undefined;
+  private ownHost: string | undefined;
+  private readonly seen = { service: false, nest: false, consumer: false };
+
+  constructor(private readonly program: Program) {}
+
+  start(): void {
+    const { program } = this;
+    serveStatus(() => ({ state: this.state, text: this.text, service: serviceOf(process.env, program) }));
+    if (this.isForbidden()) return;
+    if (process.env[PARENT_VARIABLE] === parentMark(process.env)) return this.giveWay(CHILD);
+    // Comes before the listener that sends last words.
+    process.on('exit', (code) => safely(() => this.member?.exiting(Number(code))));
+    this.handOver = observePlatformatic();
+    this.undo.push(
+      this.handOver,
+      reportLastWords({
+        get hasMessages() {
+          return variable('MUSTER_ERROR_MESSAGES') !== 'false';
+        },
+        report: (ending) => this.endedAtStart(ending),
+      }),
+      observeServers(
+        () => (this.seen.service = true),
+        (endpoint) => this.attempt(() => this.listening(endpoint)),
+      ),
+      onConsumer((consumer) => this.attempt(() => this.consumerMade(consumer))),
+      onChannel(OWN_AGENTS, () => this.giveWay(OWN_AGENT)),
+      before(cluster, 'fork', () => this.giveWay(PRIMARY)),
+    );
+    this.observeLibraries();
+    if (variable('MUSTER_JOIN') === 'start' && program.kind === 'application') this.joinIn(HTTP_MS_MAX);
+  }
+
+  private get settings(): Settings {
+    return (this.knownSettings ??= settingsOf(process.env, this.program));
+  }
+
+  private observeLibraries(): void {
+    const { kind, file, folder } = this.program;
+    const onFramework = (): void => {
+      this.seen.service = true;
+      // A runner may load the framework, and then start the application as its child.
+      if (kind === 'application') this.markChildren();
+    };
+    for (const one of ['express/lib/express.js', 'fastify/fastify.js', 'koa/lib/application.js'])
+      whenLoaded(one, onFramework);
+    // Older releases do not announce their agents.
+    whenLoaded('muster-agent/index.cjs', (exports) =>
+      before(prototypeOf(exports, 'Agent'), 'start', ({ nodeId }: { nodeId: string }) => {
+        if (nodeId !== 'disabled') this.giveWay(OWN_AGENT);
+      }),
+    );
+    observeNest({
+      from: kind === 'application' ? file : join(folder, 'package.json'),
+      onFatal: noteFatal,
+      onLoaded: () => {
+        this.seen.nest = true;
+        onFramework();
+      },
+      count: (...result) => {
+        if (this.state === 'waiting') this.attempt(() => this.join());
+        this.member?.agent.countMessage(...result);
+      },
+    });
+  }
+
+  private listening(endpoint: Endpoint): void {
+    this.endpoints = [...this.endpoints.filter(({ isOpen }) => isOpen), endpoint];
+    const { listenPort } = this.settings;
+    this.endpoint = chosenOf(this.endpoints, { required: listenPort, likely: Number(variable('PORT')) });
+    const { endpoint: chosen } = this;
+    // Programs open and close a port to see whether it is free.
+    if (chosen !== undefined) this.joinIn(chosen.scheme === 'tcp' ? HTTP_MS_MAX : 0, () => chosen.isOpen);
+    else if (this.state === 'waiting')
+      this.text = `it listens on port ${endpoint.port}, which MUSTER_LISTEN_PORT does not name`;
+  }
+
+  /** The agent has to exist before the consumer runs, to see its handlers. */
+  private consumerMade(consumer: object): void {
+    this.seen.consumer = true;
+    this.makeMember();
+    for (const method of ['run', 'consume']) before(consumer, method, () => this.joinIn(HTTP_MS_MAX));
+  }
+
+  private joinIn(delayMs: number, isDue = (): boolean => true): void {
+    if (this.state === 'waiting') setTimeout(() => isDue() && this.attempt(() => this.join()), delayMs).unref();
+  }
+
+  private async join(): Promise<void> {
+    if (this.state !== 'waiting') return;
+    const { host, seeds, service } = this.settings;
+    this.note('joining', 'it is connecting to the cluster');
+    this.markChildren();
+    this.ownHost = host ?? (await hostTowards(seeds.urls));
+    // A child that was started before its parent listened has no mark.
+    const parent = await askPreload(process.ppid, PARENT_MS_MAX);
+    if (typeof parent === 'object' && parent.service === service && !['waiting', 'passive'].includes(parent.state))
+      this.giveWay(CHILD);
+    await this.makeMember()?.start(this.ownHost);
+  }
+
+  private makeMember(): Member | undefined {
+    if (this.state === 'passive') return undefined;
+    this.handOver();
+    return (this.member ??= new Member({
+      settings: this.settings,
+      url: () => this.url(),
+      onJoined: (nodeId) => this.print('joined', this.summary(nodeId)),
+      onFault: (reason) => this.print('failing', `${this.settings.service} cannot join, and keeps trying: ${reason}`),
+    }));
+  }
+
+  private url(): string | undefined {
+    const { endpoint, ownHost } = this;
+    if (endpoint === undefined || ownHost === undefined) return undefined;
+    return `${endpoint.scheme}://${urlHost(this.settings.host ?? hostOf(endpoint, ownHost))}:${endpoint.port}`;
+  }
+
+  private summary(nodeId: string): string {
+    return summaryOf({
+      nodeId,
+      service: this.settings.service,
+      version: this.settings.tags['version'],
+      url: this.url(),
+      ownHost: this.ownHost ?? '',
+      files: Object.keys(fieldsOf(fieldsOf(Module)['_cache'])),
+      hasNest: this.seen.nest,
+      hasConsumer: this.seen.consumer,
+      sharesPort: cluster.isWorker && this.endpoint !== undefined,
+    });
+  }
+
+  /** A script that fails is no service that fails. */
+  private endedAtStart(ending: Ending): void {
+    if ((this.seen.service || this.program.isEntry) && !this.isForbidden())
+      sendFailedStart(agentOptionsOf(this.settings), ending);
+  }
+
+  private markChildren(): void {
+    if (this.state !== 'passive') process.env[PARENT_VARIABLE] = parentMark(process.env);
+  }
+
+  private isForbidden(): boolean {
+    if (variable('MUSTER_JOIN') === 'never') this.giveWay('MUSTER_JOIN is never');
+    return this.state === 'passive';
+  }
+
+  private giveWay(reason: string): void {
+    if (reason === OWN_AGENT) this.markChildren();
+    if (reason === PRIMARY) delete process.env[PARENT_VARIABLE];
+    this.note('passive', reason);
+    this.member?.leave();
+    this.member = undefined;
+    for (const undo of this.undo.splice(0)) undo();
+  }
+
+  /** No fault of ours or of the settings reaches the application. */
+  private attempt(step: () => unknown): void {
+    if (this.isForbidden()) return;
+    new Promise((resolve) => resolve(step())).catch((error: unknown) =>
+      this.print('failing', `not joining: ${messageOf(error)}`),
+    );
+  }
+
+  private note(state: PreloadStatus['state'], text: string): void {
+    this.state = state;
+    this.text = text.replaceAll(/\s+/g, ' ');
+  }
+
+  /** Prints the first fault and the first join. A stream would raise a closed pipe as an uncaught error. */
+  private print(state: 'joined' | 'failing', text: string): void {
+    if (this.state === 'passive') return;
+    this.note(state, text);
+    if (!this.printed.has(state) && !this.printed.has('joined')) safely(() => writeSync(2, `muster: ${this.text}\n`));
+    this.printed.add(state);
+  }
+}

@@ -1,0 +1,35 @@
+/** Finds the main file and the `package.json` of a Node process. */
+import { createRequire } from 'node:module';
+import { join, relative, resolve, sep } from 'node:path';
+import { jsonIn } from '@muster/base';
+import { fieldsOf, safely } from '../hooks/guards.js';
+import { isVersion, manifestsAbove } from '../version.js';
+import { isEntry, kindOf, nameOf, type Program } from './program.js';
+import type { Environment } from './settings.js';
+
+export interface Invocation {
+  /** The first argument of `node` that is no option. */
+  readonly script: string | undefined;
+  readonly cwd: string;
+  readonly env: Environment;
+}
+
+const slashed = (path: string): string => path.replaceAll(sep, '/');
+
+export function readProgram({ script, cwd, env }: Invocation): Program {
+  // pm2 starts a wrapper. In its cluster mode, the wrapper has yet to unpack the environment.
+  const ofPm2 = /ProcessContainer\w*\.js$/.test(script ?? '')
+    ? (fieldsOf(jsonIn(env['pm2_env'] ?? '')).pm_exec_path ?? env['pm_exec_path'])
+    : undefined;
+  const given = resolve(cwd, typeof ofPm2 === 'string' ? ofPm2 : (script ?? '[eval]'));
+  // It may be a link or a folder, or lack its extension.
+  const file = safely(() => createRequire(join(cwd, 'package.json')).resolve(given)) ?? given;
+  const kind = script === undefined ? 'runner' : kindOf(slashed(file));
+  for (const { folder, fields } of manifestsAbove(kind === 'application' ? file : cwd)) {
+    if (fields.name === undefined && fields.scripts === undefined) continue;
+    const path = slashed(relative(folder, file));
+    const version = isVersion(fields.version) ? fields.version : undefined;
+    return { kind, file, folder, name: nameOf(path, fields), version, isEntry: isEntry(path, fields) };
+  }
+  return { kind, file, folder: cwd, name: undefined, version: undefined, isEntry: false };
+}

@@ -1,0 +1,120 @@
+/** The settings of the preload, from the environment and the program's `package.json`. Pure. */
+import { type ClientTlsOptions, isHost, plainHost } from '@muster/net';
+import type { Seeds } from '../discovery.js';
+import { safely } from '../hooks/guards.js';
+import type { Program } from './program.js';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Tells children that a parent stands for them. Services would refuse a name that begins with MUSTER_. */
+export const PARENT_VARIABLE = '_MUSTER_PARENT';
+/** Its value. It does not match in a child that was given another `MUSTER_SERVICE`. */
+export const parentMark = (env: Environment): string => `service=${valueOf(env, 'MUSTER_SERVICE') ?? ''}`;
+
+export interface Settings {
+  readonly service: string;
+  readonly seeds: Seeds;
+  readonly tags: Readonly<Record<string, string>>;
+  readonly nodeId: string | undefined;
+  readonly zone: string | undefined;
+  readonly zoneFile: string | undefined;
+  readonly host: string | undefined;
+  readonly listenPort: number | undefined;
+  readonly probePort: number | undefined;
+  readonly token: string | undefined;
+  readonly tokenFile: string | undefined;
+  readonly tls: ClientTlsOptions;
+  readonly errorMessages: boolean;
+}
+
+/** Without the quotes that `docker run --env-file` leaves. Kubernetes leaves `$(NAME)` for a name that it lacks. */
+export function valueOf(env: Environment, name: string): string | undefined {
+  const value = (env[name] ?? '').trim().replace(/^(["'])(.*)\1$/s, '$2');
+  return /^(\$\(\w+\))?$/.test(value) ? undefined : value;
+}
+
+/** A name that was chosen for npm or OpenTelemetry is made to fit: `@shop/Order_API` gives `order-api`. */
+export function serviceOf(env: Environment, { name }: Pick<Program, 'name'>): string | undefined {
+  const fitted = (valueOf(env, 'OTEL_SERVICE_NAME') ?? attributeOf(env, 'service.name') ?? name)
+    ?.replace(/^@[^/]*\//, '')
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, '-')
+    .replaceAll(/^-|-$/g, '')
+    .replace(/^\d/, 'service-$&')
+    .slice(0, 63);
+  return valueOf(env, 'MUSTER_SERVICE') ?? (fitted || undefined);
+}
+
+/** Throws what the user has to change. */
+export function settingsOf(env: Environment, program: Pick<Program, 'name' | 'version'>): Settings {
+  const value = (name: string): string | undefined => valueOf(env, `MUSTER_${name}`);
+  const service = serviceOf(env, program);
+  if (service === undefined) throw new Error('no package.json names this service: set MUSTER_SERVICE');
+  if (!/^[a-z][a-z0-9-]{0,62}$/.test(service))
+    throw new Error(`MUSTER_SERVICE is '${service}': use 1-63 lower-case letters, digits or -, starting with a letter`);
+  const host = plainHost(value('NODE_ADVERTISE_HOST') ?? '') || undefined;
+  if (host !== undefined && !isHost(host))
+    throw new Error('MUSTER_NODE_ADVERTISE_HOST is no host name or IP address: leave out scheme and port');
+  const version = value('SERVICE_VERSION') ?? attributeOf(env, 'service.version') ?? program.version;
+  requireChoice(env, 'MUSTER_JOIN', ['ready', 'start', 'never']);
+  requireChoice(env, 'MUSTER_ERROR_MESSAGES', ['true', 'false']);
+  return {
+    service,
+    seeds: seedsOf(env),
+    tags: { ...(version !== undefined && { version }), ...tagsIn(value('NODE_TAGS')) },
+    nodeId: value('NODE_ID'),
+    zone: value('NODE_ZONE'),
+    zoneFile: value('NODE_ZONE_FILE'),
+    host,
+    listenPort: portOf(env, 'MUSTER_LISTEN_PORT'),
+    probePort: portOf(env, 'MUSTER_NODE_PROBE_PORT'),
+    token: value('TOKEN'),
+    tokenFile: value('ACCESS_TOKEN_FILE'),
+    tls: {
+      caFile: value('TLS_CA_FILE'),
+      certFile: value('TLS_CERT_FILE'),
+      keyFile: value('TLS_KEY_FILE'),
+      serverName: value('TLS_SERVER_NAME'),
+    },
+    errorMessages: value('ERROR_MESSAGES') !== 'false',
+  };
+}
+
+function seedsOf(env: Environment): Seeds {
+  const isComplete = valueOf(env, 'MUSTER_CLUSTER_COORDINATORS') !== undefined;
+  const name = isComplete ? 'MUSTER_CLUSTER_COORDINATORS' : 'MUSTER_URL';
+  const urls = (valueOf(env, name) ?? '').split(/[\s,"']+/).filter((url) => url !== '');
+  if (urls.length === 0) throw new Error('MUSTER_URL is not set: give it the address of a gateway or coordinator');
+  const wrong = urls.find((url) => !/^(dns\+)?https?:\/\//.test(url) || !URL.canParse(url.replace(/^dns\+/, '')));
+  if (wrong === undefined) return { urls, isComplete };
+  throw new Error(`${name} holds '${wrong.replace(/^.*@/, '')}', which is no address: write it as http://host:port`);
+}
+
+const pairsIn = (text = ''): string[][] =>
+  text
+    .split(',')
+    .filter((pair) => pair.trim() !== '')
+    .map((pair) => pair.split(/=(.*)/s, 2).map((part) => part.trim()));
+
+function attributeOf(env: Environment, name: string): string | undefined {
+  const value = pairsIn(valueOf(env, 'OTEL_RESOURCE_ATTRIBUTES')).findLast(([key]) => key === name)?.[1];
+  return value ? safely(() => decodeURIComponent(value)) : undefined;
+}
+
+function tagsIn(text: string | undefined): Record<string, string> {
+  const pairs = pairsIn(text);
+  if (pairs.every((pair) => pair.length === 2)) return Object.fromEntries(pairs) as Record<string, string>;
+  throw new Error(`MUSTER_NODE_TAGS is '${text}': write it as key=value,key=value`);
+}
+
+function portOf(env: Environment, name: string): number | undefined {
+  const text = valueOf(env, name) ?? '0';
+  if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text) || undefined;
+  throw new Error(`${name} is '${text}': give it a whole number from 1 to 65535`);
+}
+
+function requireChoice(env: Environment, name: string, choices: readonly string[]): void {
+  const text = valueOf(env, name);
+  if (text !== undefined && !choices.includes(text))
+    throw new Error(`${name} is '${text}': give it one of ${choices.join(', ')}`);
+}

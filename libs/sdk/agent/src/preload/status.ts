@@ -1,0 +1,50 @@
+/**
+ * How a preload tells `muster doctor` and its children what it has decided: on an abstract socket, which only this host
+ * reaches and which leaves nothing behind. It reads nothing from the socket. Linux only.
+ */
+import { connect, createServer } from 'node:net';
+import { jsonIn } from '@muster/base';
+import { fieldsOf, safely } from '../hooks/guards.js';
+import { abstractPath, knowsAbstractNames } from '../process-lock.js';
+
+export interface PreloadStatus {
+  /** `passive`: another agent or process stands for this one, or it was told not to join. */
+  readonly state: 'waiting' | 'joining' | 'joined' | 'failing' | 'passive';
+  readonly service: string | undefined;
+  /** What it has found, or why it is no member. */
+  readonly text: string;
+}
+
+export const CAN_ASK_PRELOADS = process.platform === 'linux' && knowsAbstractNames(process.versions.node);
+const ANSWER_LENGTH_MAX = 8192;
+
+const pathOf = (pid: number): string => abstractPath(`preload/${pid}`);
+
+export function serveStatus(status: () => PreloadStatus): void {
+  if (!CAN_ASK_PRELOADS) return;
+  createServer((socket) => {
+    socket.unref().on('error', () => undefined);
+    socket.end(safely(() => JSON.stringify(status())) ?? '', () => socket.destroy());
+  })
+    .on('error', () => undefined)
+    .listen({ path: pathOf(process.pid), exclusive: true })
+    .unref();
+}
+
+/** `absent`: that process has no preload. `silent`: it has one, and its event loop does not answer. */
+export function askPreload(pid: number, timeoutMs: number): Promise<PreloadStatus | 'absent' | 'silent'> {
+  if (!CAN_ASK_PRELOADS) return Promise.resolve('absent');
+  return new Promise((resolve) => {
+    let answer = '';
+    const socket = connect(pathOf(pid)).setEncoding('utf8');
+    const deadline = setTimeout(() => socket.destroy(), timeoutMs);
+    socket.on('data', (piece: string) => (answer += piece).length > ANSWER_LENGTH_MAX && socket.destroy());
+    socket.on('error', () => resolve('absent'));
+    socket.on('close', () => {
+      clearTimeout(deadline);
+      const { state, text, service } = fieldsOf(jsonIn(answer));
+      const isStatus = [state, text, service ?? ''].every((field) => typeof field === 'string');
+      resolve(isStatus ? ({ state, text, service } as PreloadStatus) : 'silent');
+    });
+  });
+}

@@ -1,0 +1,45 @@
+/** The line that says what the preload has found, and what it cannot see. Pure. */
+import { isLoopback } from '@muster/net';
+
+export interface Found {
+  readonly nodeId: string;
+  readonly service: string;
+  readonly version: string | undefined;
+  readonly url: string | undefined;
+  /** This machine's address towards the cluster. */
+  readonly ownHost: string;
+  /** The CommonJS files that Node has loaded. */
+  readonly files: readonly string[];
+  readonly hasNest: boolean;
+  readonly hasConsumer: boolean;
+  readonly sharesPort: boolean;
+}
+
+const OBSERVED = ['express', 'fastify', 'pg', 'ioredis', '@grpc/grpc-js', 'kafkajs'];
+/** Of these, only connections that fail or break are seen. */
+const UNOBSERVED = ['mysql', 'mysql2', 'mongodb', 'tedious', 'amqplib', 'nats', '@prisma/client', 'node-rdkafka'];
+
+export function summaryOf(found: Found): string {
+  const { nodeId, service, version, url, files } = found;
+  const packages = new Set(
+    files.map((file) => /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll('\\', '/'))?.[1]),
+  );
+  const libraries = [...(found.hasNest ? ['NestJS'] : []), ...OBSERVED.filter((name) => packages.has(name))];
+  const isHttp = url?.startsWith('http') === true;
+  const seen = [isHttp && 'requests', 'calls', found.hasConsumer && 'consumers', 'crashes'].filter(Boolean);
+  const unseen = [
+    url !== undefined && !isHttp && 'requests that are not HTTP/1',
+    libraries.length === 0 && 'libraries inside a bundle',
+    ...UNOBSERVED.filter((name) => packages.has(name)).map((name) => `operations of ${name}`),
+  ].filter(Boolean);
+  const isHidden = url !== undefined && isLoopback(new URL(url).hostname) && !isLoopback(found.ownHost);
+  return [
+    `${nodeId} joined ${service}${version === undefined ? '' : ` ${version}`} ${url === undefined ? 'without a port' : `at ${url}`}`,
+    `sees ${seen.join(', ')}${libraries.length === 0 ? '' : ` (${libraries.join(', ')})`}`,
+    unseen.length > 0 && `cannot see ${unseen.join(', ')}`,
+    isHidden && 'other hosts cannot reach that address: listen on 0.0.0.0',
+    found.sharesPort && 'workers share that port, so requests cannot be kept from one of them',
+  ]
+    .filter(Boolean)
+    .join('; ');
+}

@@ -1,0 +1,18 @@
+/** How the agent of the preload differs from one that the application makes, and how it learns of such a one. */
+import { channel } from 'node:diagnostics_channel';
+import type { Seeds } from './discovery.js';
+import { type AgentOptions, SWITCHED_OFF } from './options.js';
+
+/** Only the preload gives this option. Its agent never keeps the process alive. */
+export const SEEDS: unique symbol = Symbol('muster.seeds');
+export type PreloadedOptions = AgentOptions & { readonly [SEEDS]: Seeds };
+export const seedsIn = (options: AgentOptions): Seeds | undefined => (options as Partial<PreloadedOptions>)[SEEDS];
+
+/** A channel, because the preload is another copy of this code, and may be of another version. */
+export const OWN_AGENTS = 'muster:agent:created';
+
+/** Makes a preload give way, so that the process is one member. */
+export function announceAgent(options: AgentOptions): void {
+  const isOff = options === SWITCHED_OFF || options.enabled === false;
+  if (!isOff && seedsIn(options) === undefined) channel(OWN_AGENTS).publish({ service: options.service });
+}
