@@ -65,6 +65,9 @@ export const argumentsOf = ({ pid }: ProcessInfo): string[] =>
     ? orElse([], () => readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0'))
     : ps('-o', 'args=', '-p', String(pid)).trim().split(' ');
 
+/** Its working directory; null for a process of another user. */
+export const folderOf = ({ pid }: ProcessInfo): string | null => orElse(null, () => readlinkSync(`/proc/${pid}/cwd`));
+
 /** The name of the file that it runs. A script gives its own name to the process, but not to this. */
 export const executableOf = (one: ProcessInfo): string =>
   basename(orElse(one.name, () => readlinkSync(`/proc/${one.pid}/exe`)));

@@ -128,6 +128,11 @@ export class WrappedProgram {
     return `${shown.join(', ')}${members.length > NAMES_MAX ? ` and ${members.length - NAMES_MAX} more` : ''}`;
   }
 
+  pids(): number[] {
+    this.scan();
+    return this.tree.members.map(({ pid }) => pid);
+  }
+
   /** Passes on a stop signal that this process has just got: after `delay`, unless the program got it too. */
   async passStop(signal: StopSignal, delay?: Promise<unknown>): Promise<void> {
     const wentToGroup = (await this.helpers.groupSignals?.wentToGroup(signal)) ?? false;

@@ -44,9 +44,10 @@ export function declareObserving(program: Command, context: CliContext, done: (c
   withClusterOptions(
     program
       .command('doctor')
-      .description('diagnose the cluster and suggest remedies; exit code 4 if there is a problem'),
-  ).action(async (flags: ClusterFlags) =>
-    done(await (await import('./doctor.js')).runDoctor(context, clusterOptionsOf(flags))),
+      .description('diagnose the cluster and suggest remedies; exit code 4 if there is a problem')
+      .argument('[service]', 'explain why this service did not appear'),
+  ).action(async (service: string | undefined, flags: ClusterFlags) =>
+    done(await (await import('./doctor.js')).runDoctor(context, clusterOptionsOf(flags), service)),
   );
   withClusterOptions(
     program

@@ -11,7 +11,7 @@ import { EXIT, type ExitCode } from '../../exit-codes.js';
 import { findHome, readState } from '../../local-cluster/state-file.js';
 import { type ClusterOptions, forSameCluster, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
-import { diagnose, diagnoseLocal, type SelfReport } from '../../terminal/diagnosis.js';
+import { diagnose, diagnoseLocal, type Finding, type SelfReport } from '../../terminal/diagnosis.js';
 import { ofGroups } from '../../terminal/group-findings.js';
 import { padRight } from '../../terminal/layout.js';
 import { ofReceivers } from '../../terminal/receiver-findings.js';
@@ -23,9 +23,13 @@ const ASKED_MAX = 100;
 const OWN_SERVICES = ['coordinator', 'gateway', 'producer', 'consumer'];
 const TOPIC_WIDTH = 'coordinators'.length;
 
-export async function runDoctor(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
+export async function runDoctor(context: CliContext, options: ClusterOptions, service?: string): Promise<ExitCode> {
   const urls = urlsFor(context, options);
   const token = tokenFor(context, options);
+  if (service !== undefined) {
+    const { diagnoseService } = await import('./doctor-service.js');
+    return show(context, options, await diagnoseService(service, urls.toReversed(), token));
+  }
   const { status } = await readStatus(urls.toReversed(), token);
   const living = Object.values(status.membership).filter((one) => one.status !== 'DOWN' && one.status !== 'LEFT');
   const ownFirst = [...living.filter(isOwn), ...living.filter((member) => !isOwn(member))];
@@ -37,13 +41,15 @@ export async function runDoctor(context: CliContext, options: ClusterOptions): P
   ]);
   const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
   const processes = local !== null && local.urls[0] === urls[0] ? local.processes : [];
-  const findings = [
+  return show(context, options, [
     ...diagnoseLocal(processes),
     ...diagnose(status, raft, reports, context.nowUnixMs()),
     ...ofGroups(groups, living),
     ...ofReceivers(problems),
-  ];
-  const { terminal } = context;
+  ]);
+}
+
+function show({ terminal }: CliContext, options: ClusterOptions, findings: readonly Finding[]): ExitCode {
   const { green, red, dim } = terminal.colours;
   if (options.json) terminal.print(JSON.stringify(findings, null, 2));
   else

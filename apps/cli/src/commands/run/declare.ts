@@ -8,9 +8,11 @@ import { duration } from '../../options/duration-option.js';
 import { stopTimeoutOption } from '../../options/stop-timeout-option.js';
 import { count } from '../../options/value-parsers.js';
 import type { RunFlags } from './plan.js';
+import type { PreloadFlags } from './preload-plan.js';
 
 const EXAMPLES = `
 Examples:
+  muster run -- npm run start:dev                             a Node program: the agent is loaded into it
   muster run --service web --port 8000 --check /health --tag expose=true -- python3 app.py
   muster run --service postgres --port 5432 --scheme tcp      without a command: watches a port beside it
 
@@ -29,9 +31,10 @@ export function declareRun(program: Command, context: CliContext, done: (code: E
   const run = program
     .command('run')
     .description('run any program as a member, or watch its port')
-    .usage('--service <name> [options] [-- command...]')
+    .usage('[options] [-- command...]')
     .argument('[command...]', 'the program and its arguments, after --')
-    .requiredOption('--service <name>', 'what it serves: lower-case letters, digits and -')
+    .option('--service <name>', 'watch it from outside, as this service: lower-case letters, digits and -')
+    .option('--preload', 'load the agent into its Node processes (default without --service)')
     .option('--port <port>', 'where it takes requests (default: it takes none)', count(1, 65_535))
     .addOption(
       new Option('--scheme <scheme>', 'what that port speaks; tcp for anything but HTTP')
@@ -64,8 +67,12 @@ export function declareRun(program: Command, context: CliContext, done: (code: E
     .addHelpText('after', EXAMPLES)
     .action(async (command: string[], _: unknown, called: Command) => {
       requireAfterDashes(called, command);
-      const { runProgram } = await import('./run.js');
+      const flags = called.optsWithGlobals<PreloadFlags>();
+      const code =
+        flags.service === undefined || flags.preload === true
+          ? await (await import('./run-preloaded.js')).runPreloaded(context, flags, command)
+          : await (await import('./run.js')).runProgram(context, flags as RunFlags, command);
       // The code is the program's, and need not be one of ours.
-      done((await runProgram(context, called.optsWithGlobals<RunFlags>(), command)) as ExitCode);
+      done(code as ExitCode);
     });
 }

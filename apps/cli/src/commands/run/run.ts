@@ -1,6 +1,6 @@
 /** `muster run`: runs any program as a member, or watches a port beside it. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Agent, countOomKills } from '@muster/agent';
+import { Agent, countOomKills, preloads } from '@muster/agent';
 import { messageOf } from '@muster/base';
 import type { Ending } from '@muster/contracts';
 import type { CliContext } from '../../context.js';
@@ -24,9 +24,11 @@ export async function runProgram(context: CliContext, flags: RunFlags, command: 
   const plan = await planOf(context, flags);
   requireValid(plan);
   const say = (line: string): void => context.terminal.complain(`muster run: ${line}`);
+  // A preload in the program's own NODE_OPTIONS would make a second member.
+  const env = preloads.passiveIn(context.env);
   return command.length === 0
     ? watch(plan, say, context.stopRequested)
-    : wrap(plan, { command, cwd: context.cwd, env: context.env, stopTimeoutMs: flags.stopTimeout, say });
+    : wrap(plan, { command, cwd: context.cwd, env, stopTimeoutMs: flags.stopTimeout, say });
 }
 
 /** The agent checks its options. A fault should show before the program starts, not when it is ready. */

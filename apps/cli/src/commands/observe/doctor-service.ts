@@ -1,0 +1,45 @@
+/** `muster doctor SERVICE`: asks the cluster, and the Node processes of this machine, why a service did not appear. */
+import { preloads } from '@muster/agent';
+import { messageOf } from '@muster/base';
+import { readStatus } from '../../cluster-client/cluster-client.js';
+import type { Token } from '../../cluster-client/http-json.js';
+import { readProblems } from '../../cluster-client/problems-client.js';
+import {
+  argumentsOf,
+  executableOf,
+  folderOf,
+  type ProcessInfo,
+  readProcesses,
+} from '../../process-tree/process-table.js';
+import type { Finding } from '../../terminal/diagnosis.js';
+import { type NodeProcess, ofService } from '../../terminal/service-findings.js';
+
+const ANSWER_MS_MAX = 2000;
+/** Options of Node whose value may be the next argument. */
+const WITH_VALUE = /^(-r|-C|--require|--import|--loader|--conditions|--env-file|--watch-path)$/;
+
+export async function diagnoseService(service: string, urls: readonly string[], token: Token): Promise<Finding[]> {
+  const [members, problems, processes] = await Promise.all([
+    readStatus(urls, token).then(({ status }) => Object.values(status.membership), messageOf),
+    readProblems(urls, token, ANSWER_MS_MAX).catch(() => null),
+    preloads.canAsk ? nodeProcesses() : null,
+  ]);
+  return ofService({ service, members, problems: problems?.problems ?? [], processes });
+}
+
+async function nodeProcesses(): Promise<NodeProcess[]> {
+  const others = readProcesses().filter(({ pid }) => pid !== process.pid && pid !== process.ppid);
+  const nodes = others.filter((one) => /^(node|MainThread)/.test(executableOf(one)));
+  return Promise.all(
+    nodes.map(async (one) => ({ pid: one.pid, named: nameOf(one), preload: await preloads.ask(one.pid, ANSWER_MS_MAX) })),
+  );
+}
+
+/** The environment of other processes holds their secrets, so it is not read. */
+function nameOf(one: ProcessInfo): string | undefined {
+  const cwd = folderOf(one);
+  const words = argumentsOf(one);
+  const script = words.find((word, at) => at > 0 && !word.startsWith('-') && !WITH_VALUE.test(words[at - 1] ?? ''));
+  // npm replaces its arguments by a title.
+  return cwd === null || !script ? undefined : preloads.serviceOf({ script, cwd, env: {} });
+}
