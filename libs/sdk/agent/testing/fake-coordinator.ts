@@ -16,7 +16,7 @@ import {
 } from '@muster/contracts';
 import { freePort } from '@muster/testing';
 
-type Answers = 'well' | 'with-another-protocol' | 'with-a-page' | 'nothing' | 'no-welcome' | 'no-heard';
+type Answers = 'well' | 'with-another-protocol' | 'with-a-page' | 'nothing' | 'no-welcome' | 'no-heard' | '401';
 
 export class FakeCoordinator {
   readonly beats: Beat[] = [];
@@ -30,6 +30,8 @@ export class FakeCoordinator {
   knownIncarnation: number | null = null;
   outcome: BeatResult['outcome'] = 'accepted';
   answers: Answers = 'well';
+  /** The coordinators that it names. Default: itself. */
+  group: readonly FakeCoordinator[] | null = null;
   opens = 0;
 
   private constructor(
@@ -40,6 +42,8 @@ export class FakeCoordinator {
   /** Named after its port unless a name is given. */
   static async start(port = 0, nodeId: string | null = null): Promise<FakeCoordinator> {
     const server = createServer((request, response) => {
+      if (request.url === '/cluster/coordinators')
+        return void response.end(JSON.stringify({ servedBy: 'fake', coordinators: (fake.group ?? [fake]).map(({ url }) => ({ httpUrl: url })) }));
       if (request.url !== '/cluster/exits') return void response.end('{"hello":1}');
       void json(request).then((body) => fake.exits.push(exitReportSchema.parse(body)) && response.writeHead(204).end());
     });
@@ -84,6 +88,7 @@ export class FakeCoordinator {
     this.lanes.add(socket);
     socket.on('close', () => this.lanes.delete(socket));
     if (this.answers === 'nothing') return;
+    if (this.answers === '401') return void socket.end('HTTP/1.1 401 Unauthorized\r\ncontent-length: 0\r\n\r\n');
     if (this.answers === 'with-a-page' || path !== LANE_PATH)
       return void socket.end('HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n');
     const protocol = this.answers === 'with-another-protocol' ? 'websocket' : LANE_PROTOCOL;

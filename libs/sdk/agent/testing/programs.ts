@@ -7,7 +7,7 @@ import { eventually, TestProcess } from '@muster/testing';
 import { FakeCoordinator } from './fake-coordinator.js';
 
 /** Ignored by git, and in reach of the workspace's packages. */
-const SCRATCH = fileURLToPath(new URL('../../../../dist/test-programs', import.meta.url));
+export const SCRATCH = fileURLToPath(new URL('../../../../dist/test-programs', import.meta.url));
 
 export class Program {
   constructor(

@@ -179,6 +179,7 @@ export class Preload {
 
   /** A script that fails is no service that fails. */
   private endedAtStart(ending: Ending): void {
+    if (this.state === 'failing') return;
     if ((this.seen.service || this.program.isEntry) && !this.isForbidden())
       sendFailedStart(agentOptionsOf(this.settings), ending);
   }
