@@ -35,6 +35,7 @@ test.each([
   ['busybox', ['sh'], 'trap stop TERM; nginx & until wait; do :; done', 'supervisor'],
   ['node', ['npm start', ''], '', 'package-manager'],
   ['node', ['node', '/usr/lib/node_modules/pnpm/bin/pnpm.cjs', 'start'], '', 'package-manager'],
+  ['node', ['node', '/srv/node_modules/.bin/nest', 'start', '--watch'], '', 'package-manager'],
   ['node', ['node', '/srv/npm-mirror/server.js', 'npm'], '', 'program'],
 ])('%s, started as %j with %j, is a %s', (executable, args, script, kind) => {
   expect(kindOf(executable, args, () => script)).toBe(kind);

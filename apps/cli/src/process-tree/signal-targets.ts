@@ -9,7 +9,7 @@ import type { ProcessInfo } from './process-table.js';
 /**
  * - `shell`: runs commands, and passes no signal on.
  * - `supervisor`: a script that sets a trap and waits, and so stops its children itself.
- * - `package-manager`: passes SIGTERM and SIGINT on to its child, which is usually a shell.
+ * - `package-manager`: passes SIGTERM and SIGINT on to its child, which is usually a shell. So does `nest start`.
  * - `program`: anything else.
  */
 export type ProcessKind = 'shell' | 'supervisor' | 'package-manager' | 'program';
@@ -28,6 +28,7 @@ export interface StopRules {
 
 const SHELL = /^(sh|ash|dash|bash|ksh\d*|mksh|zsh|busybox)(-[\d.]+)?$/;
 const PACKAGE_MANAGER = /(^|\/)(npm|npx|pnpm|yarn)(-cli|-[\d.]+)?(\.[cm]?js)?( |$)/;
+const NEST_START = /^\S+ .*\/nest(\.js)? start$/;
 const COMMENT = /(^|\s)#.*/g;
 const commandNamed = (name: string): RegExp =>
   new RegExp(String.raw`(^|[;&|({!]|\b(if|then|else|while|until|do)\s)[ \t]*${name}(?![\w.=-])`, 'm');
@@ -35,6 +36,7 @@ const [TRAP, WAIT] = [commandNamed('trap'), commandNamed('wait')];
 
 /** `script` is read only for a shell. */
 export function kindOf(executable: string, args: readonly string[], script: () => string): ProcessKind {
+  if (!SHELL.test(executable) && NEST_START.test(args.slice(0, 3).join(' '))) return 'package-manager';
   if (!SHELL.test(executable))
     return args.slice(0, 2).some((word) => PACKAGE_MANAGER.test(word)) ? 'package-manager' : 'program';
   const commands = script().replace(COMMENT, '');
