@@ -15,6 +15,7 @@ import type { OtherProgramsOptions } from './other-programs/other-programs.js';
 import { type BenchReport, toTable } from './report.js';
 import type { RestOptions } from './rest.js';
 import type { ScaleOptions } from './scale/scale.js';
+import { addEmbeddedBenchmarks } from './embedded/commands.js';
 import { addShopBenchmarks } from './shop/commands.js';
 
 const count = (text: string): number => {
@@ -77,25 +78,6 @@ program
   .option('--json', 'machine-readable')
   .action(async (options: RestOptions & { json?: boolean }) =>
     print(await (await import('./rest.js')).rest(options), options.json),
-  );
-
-program
-  .command('agent-idle')
-  .description('CPU and memory of an idle agent; the bare process and an empty worker thread beside')
-  .option('--seconds <n>', 'how long to measure', count, 60)
-  .option('--json', 'machine-readable')
-  .action(async (options: { seconds: number; json?: boolean }) =>
-    print(await (await import('./embedded/agent-idle.js')).agentIdle(options), options.json),
-  );
-
-program
-  .command('client-killed')
-  .description('requests through the client while an instance is killed with -9; plain fetch beside')
-  .option('--rate <n>', 'requests a second', count, 1000)
-  .option('--seconds <n>', 'of each case', count, 10)
-  .option('--json', 'machine-readable')
-  .action(async (options: { rate: number; seconds: number; json?: boolean }) =>
-    print(await (await import('./embedded/client-killed.js')).clientKilled(options), options.json),
   );
 
 program
@@ -272,6 +254,7 @@ program
   });
 
 addConsumerBenchmarks(program, count, print);
+addEmbeddedBenchmarks(program, count, print);
 addShopBenchmarks(program, count, print);
 
 program

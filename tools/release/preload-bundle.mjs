@@ -20,16 +20,31 @@ export async function bundlePreload(root, file) {
   try {
     await bundleAgent(root, folder, ['register', 'contracts']);
     writeFileSync(join(folder, 'entry.cjs'), ENTRY);
-    // Only options that the preload never sets would load these two.
-    const external = ['kafkajs', 'prom-client'];
-    const bundle = await rolldown({ input: 'entry.cjs', cwd: folder, platform: 'node', external });
+    const contracts = await inOneFile(folder, 'contracts.cjs', true);
+    writeFileSync(join(folder, 'contracts.cjs'), asText(contracts.code));
     // Not minified: Node prints the line from which an uncaught error was thrown.
-    const { output } = await bundle.generate({ format: 'cjs', strict: true, comments: false, codeSplitting: false });
-    await bundle.close();
-    const [{ code, modules }] = output;
-    const licences = licencesOf(packagesIn(Object.keys(modules))).replaceAll(/^/gm, '// ');
+    const { code, modules } = await inOneFile(folder, 'entry.cjs', false);
+    const licences = licencesOf(packagesIn(Object.keys({ ...modules, ...contracts.modules }))).replaceAll(/^/gm, '// ');
     writeFileSync(file, inAscii(`// The preload of muster-agent. Apache-2.0.\n${code}\n${licences}\n`));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** The schemas only explain an invalid setting. V8 skips a string much faster than the code of zod. */
+const asText = (code) =>
+  `require('node:vm').compileFunction(${JSON.stringify(code)}, ['module', 'exports', 'require'])(module, exports, require);`;
+
+async function inOneFile(cwd, input, minify) {
+  // Only options that the preload never sets would load these two.
+  const bundle = await rolldown({ input, cwd, platform: 'node', external: ['kafkajs', 'prom-client'] });
+  const { output } = await bundle.generate({
+    format: 'cjs',
+    strict: true,
+    comments: false,
+    codeSplitting: false,
+    minify,
+  });
+  await bundle.close();
+  return output[0];
 }

@@ -63,7 +63,7 @@ export async function agentIdle({ seconds }: { readonly seconds: number }): Prom
 }
 
 /** Inside the checkout, where its dependencies are found. */
-async function draftPackage(): Promise<string> {
+export async function draftPackage(): Promise<string> {
   const { draftAgent } = (await import(pathToFileURL(join(ROOT, 'tools', 'release', 'draft-agent.mjs')).href)) as {
     draftAgent: (root: string, folder: string, version: string) => Promise<string>;
   };
