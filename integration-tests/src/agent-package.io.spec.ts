@@ -89,3 +89,8 @@ test('sessions work from their own entry without NestJS, and bring their Redis c
     await Promise.all([store.close(), redis.close()]);`);
   expect(printed).toBe('0\nStoreError\n');
 });
+
+test.each(['--require', '--import'])('%s muster-agent/register loads the preload', async (option) => {
+  const code = "console.log(Symbol.for('muster.preload') in process)";
+  expect(await user.run('node', option, 'muster-agent/register', '--eval', code)).toBe('true\n');
+});

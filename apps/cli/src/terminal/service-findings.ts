@@ -14,14 +14,16 @@ export interface NodeProcess {
 export interface ServiceFacts {
   readonly service: string;
   /** All members, or why the cluster could not be asked. */
-  readonly members: readonly Pick<MemberStatusView, 'nodeId' | 'service' | 'status' | 'reason'>[] | string;
+  readonly members:
+    | readonly Pick<MemberStatusView, 'nodeId' | 'service' | 'status' | 'reason' | 'changedAtUnixMs'>[]
+    | string;
   readonly problems: readonly Pick<Problem, 'service' | 'title' | 'reason' | 'advice'>[];
   /** Null where processes cannot be asked. */
   readonly processes: readonly NodeProcess[] | null;
 }
 
 const NAMES_MAX = 10;
-const PRELOAD = 'start it with `muster run -- COMMAND`, or with NODE_OPTIONS="--import muster-agent/register"';
+const PRELOAD = 'start it with MUSTER_URL and NODE_OPTIONS="--import muster-agent/register"';
 
 const finding = (topic: string, state: Finding['state'], text: string, remedy: string | null = null): Finding => ({
   topic,
@@ -59,7 +61,7 @@ function ofMembers({ service, members }: ServiceFacts): Finding {
   const own = members.filter((one) => one.service === service);
   const living = own.filter(({ status }) => status !== 'DOWN' && status !== 'LEFT');
   if (living.length > 0) return finding('members', 'ok', listed(living.map((one) => `${one.nodeId} is ${one.status}`)));
-  const [gone] = own;
+  const [gone] = own.toSorted((a, b) => b.changedAtUnixMs - a.changedAtUnixMs);
   if (gone !== undefined)
     return finding(
       'members',

@@ -8,11 +8,14 @@ import { FakeCoordinator } from '../testing/fake-coordinator.js';
 import { NODE, type Preloaded, preloadFixture, ROOT, SERVER } from '../testing/preloaded.js';
 
 const start = preloadFixture();
-const onLinux = preloads.canAsk ? test : test.skip;
+const onLinux = preloads.canAsk ? describe : describe.skip;
 const MUSTER = join(ROOT, 'apps', 'cli', 'dist', 'main.js');
-const nodeIds = ({ coordinator }: Preloaded): string[] => [...new Set(coordinator.hellos.map(({ nodeId }) => nodeId))].toSorted();
+const nodeIds = ({ coordinator }: Preloaded): string[] =>
+  [...new Set(coordinator.hellos.map(({ nodeId }) => nodeId))].toSorted();
 const routesIn = async (program: Preloaded, text: string): Promise<string> =>
-  JSON.stringify((await program.beat(({ results }) => JSON.stringify(results?.routes)?.includes(text))).results?.routes);
+  JSON.stringify(
+    (await program.beat(({ results }) => JSON.stringify(results?.routes)?.includes(text))).results?.routes,
+  );
 
 const NEST = `import { Controller, Get, Module } from '@nestjs/common';
   import { NestFactory } from '@nestjs/core';
@@ -27,18 +30,37 @@ const NEST = `import { Controller, Get, Module } from '@nestjs/common';
 
 describe('a program joins', () => {
   test.each([
-    ['express', '--require', 'main.cjs', `require('express')().set('env', 'test').get('/items/:sku', () => { throw new RangeError('sold out'); }).listen(0, '127.0.0.1');`],
-    ['fastify', '--import', 'main.mjs', `import fastify from 'fastify'; await fastify().get('/items/:sku', () => { throw new RangeError('sold out'); }).listen();`],
+    [
+      'express',
+      '--require',
+      'main.cjs',
+      `require('express')().set('env', 'test').get('/items/:sku', () => { throw new RangeError('sold out'); }).listen(0, '127.0.0.1');`,
+    ],
+    [
+      'fastify',
+      '--import',
+      'main.mjs',
+      `import fastify from 'fastify'; await fastify().get('/items/:sku', () => { throw new RangeError('sold out'); }).listen();`,
+    ],
     ['NestJS', '--import', 'main.mjs', `${NEST} decorate(Get('items/:sku')); await serve({ controllers: [Items] });`],
-  ] as const)('%s by %s: one line, its failing route, and a leave at SIGTERM', async (library, option, file, source) => {
-    const program = await start({ [file]: source }, { option });
-    expect((await fetch(`${await program.joined()}/items/tea`)).status).toBe(500);
-    expect(await routesIn(program, 'sold out')).toContain('GET /items/:sku');
-    program.process.signal('SIGTERM');
-    expect(await program.ended()).toBe('SIGTERM');
-    expect(program.coordinator.beats.at(-1)).toMatchObject({ state: 'left', service: 'till', tags: { version: '1.2.3' } });
-    expect(program.process.output).toMatch(new RegExp(`^muster: till-\\S+ joined till 1.2.3 at http.*${library}.*\n$`));
-  });
+  ] as const)(
+    '%s by %s: one line, its failing route, and a leave at SIGTERM',
+    async (library, option, file, source) => {
+      const program = await start({ [file]: source }, { option });
+      expect((await fetch(`${await program.joined()}/items/tea`)).status).toBe(500);
+      expect(await routesIn(program, 'sold out')).toContain('GET /items/:sku');
+      program.process.signal('SIGTERM');
+      expect(await program.ended()).toBe('SIGTERM');
+      expect(program.coordinator.beats.at(-1)).toMatchObject({
+        state: 'left',
+        service: 'till',
+        tags: { version: '1.2.3' },
+      });
+      expect(program.process.output).toMatch(
+        new RegExp(`^muster: till-\\S+ joined till 1.2.3 at http.*${library}.*\n$`),
+      );
+    },
+  );
 
   test('a NestJS microservice, with the errors of its handlers', async () => {
     const port = await freePort();
@@ -67,18 +89,25 @@ describe('a program joins', () => {
     const [port, other] = [await freePort(), await FakeCoordinator.start()];
     const program = await start({ 'main.cjs': SERVER }, { env: { MUSTER_URL: `http://127.0.0.1:${port}` } });
     await program.prints('cannot join');
-    const gateway = Object.assign(await FakeCoordinator.start(port), { answers: 'with-a-page', group: [program.coordinator, other] });
+    const gateway = Object.assign(await FakeCoordinator.start(port), {
+      answers: 'with-a-page',
+      group: [program.coordinator, other],
+    });
     try {
       await program.joined();
-      await eventually('a lane to the other', () => other.opens, () => other.hellos.length > 0);
+      await eventually(
+        'a lane to the other',
+        () => other.opens,
+        () => other.hellos.length > 0,
+      );
     } finally {
       await Promise.all([gateway.close(), other.close()]);
     }
   });
 });
 
-describe('one service is one member', () => {
-  onLinux('npm, a child and a worker thread do not join, even if they listen', async () => {
+onLinux('one service is one member', () => {
+  test('npm, a child and a worker thread do not join, even if they listen', async () => {
     const program = await start(
       {
         'main.cjs': `console.log(require('node:child_process').fork('side.cjs').pid); new (require('node:worker_threads').Worker)('./side.cjs'); ${SERVER}`,
@@ -93,7 +122,9 @@ describe('one service is one member', () => {
 
   test('the workers of node:cluster join under names of their own, and the primary does not', async () => {
     const program = await start(
-      { 'main.cjs': `require('express'); const cluster = require('node:cluster'); if (cluster.isPrimary) { cluster.fork(); cluster.fork(); } else { ${SERVER} }` },
+      {
+        'main.cjs': `require('express'); const cluster = require('node:cluster'); if (cluster.isPrimary) { cluster.fork(); cluster.fork(); } else { ${SERVER} }`,
+      },
       { env: { MUSTER_NODE_ID: 'pod' } },
     );
     await program.beat(({ nodeId, seq }) => nodeId === 'pod-worker-2' && seq >= 2);
@@ -115,8 +146,16 @@ describe('a member ends as it would without the preload', () => {
     ['no handler', '', 'SIGINT'],
     ['a handler that closes the server', "process.once('SIGINT', () => server.close())", 0],
     ['a handler that exits', "process.on('SIGINT', () => process.exit(130))", 130],
-    ['a handler that comes before ours', "server.on('request', () => process.prependOnceListener('SIGINT', () => setTimeout(process.exit, 50, 7)))", 7],
-    ['a handler that acts only if it is alone', "process.on('SIGINT', function last() { if (process.listenerCount('SIGINT') === 1) process.off('SIGINT', last).kill(process.pid, 'SIGINT'); })", 'SIGINT'],
+    [
+      'a handler that comes before ours',
+      "server.on('request', () => process.prependOnceListener('SIGINT', () => setTimeout(process.exit, 50, 7)))",
+      7,
+    ],
+    [
+      'a handler that acts only if it is alone',
+      "process.on('SIGINT', function last() { if (process.listenerCount('SIGINT') === 1) process.off('SIGINT', last).kill(process.pid, 'SIGINT'); })",
+      'SIGINT',
+    ],
   ])('with %s, and leaves', async (_, handler, outcome) => {
     const program = await start({ 'main.cjs': `${SERVER} ${handler}` });
     await (await fetch(await program.joined())).text();
@@ -126,7 +165,9 @@ describe('a member ends as it would without the preload', () => {
   });
 
   test('a crash has last words, and no leave', async () => {
-    const program = await start({ 'main.cjs': `${SERVER} process.on('SIGHUP', () => { throw new TypeError('broken'); });` });
+    const program = await start({
+      'main.cjs': `${SERVER} process.on('SIGHUP', () => { throw new TypeError('broken'); });`,
+    });
     await program.joined();
     program.process.signal('SIGHUP');
     expect(await program.ended()).toBe(1);
@@ -134,12 +175,22 @@ describe('a member ends as it would without the preload', () => {
     expect(program.coordinator.beats.at(-1)?.state).toBe('running');
   });
 
-  test.each([['main.cjs', 1], ['nest.mjs', 1], ['build.cjs', 0]])('a failed start of %s makes %i reports', async (file, count) => {
+  test.each([
+    ['main.cjs', 1],
+    ['nest.mjs', 1],
+    ['build.cjs', 0],
+  ])('a failed start of %s makes %i reports', async (file, count) => {
     const fail = "throw new Error('no database');";
-    const files = { 'main.cjs': fail, 'build.cjs': fail, 'nest.mjs': `${NEST} await serve({ providers: [{ provide: 'db', useFactory() { ${fail} } }] });` };
+    const files = {
+      'main.cjs': fail,
+      'build.cjs': fail,
+      'nest.mjs': `${NEST} await serve({ providers: [{ provide: 'db', useFactory() { ${fail} } }] });`,
+    };
     const program = await start(files, { command: [NODE, file] });
     expect(await program.ended()).toBe(1);
-    expect(program.coordinator.exits).toMatchObject(Array.from({ length: count }, () => ({ isAtStart: true, error: 'Error: no database' })));
+    expect(program.coordinator.exits).toMatchObject(
+      Array.from({ length: count }, () => ({ isAtStart: true, error: 'Error: no database' })),
+    );
   });
 });
 
@@ -157,7 +208,9 @@ describe('with bad input a program serves, ends by itself with its code, and one
     ['MUSTER_NODE_ID', 'a b', /not joining.*nodeId/],
   ])('%s=%s', async (name, pattern, reason) => {
     const port = await freePort();
-    const value = pattern.replace('CLOSED', String(await freePort())).replace('MUTE', String((mute.address() as AddressInfo).port));
+    const value = pattern
+      .replace('CLOSED', String(await freePort()))
+      .replace('MUTE', String((mute.address() as AddressInfo).port));
     const source = `${SERVER.replace('(0,', `(${port},`)} server.on('request', () => { process.exitCode = 3 + process.listenerCount('SIGTERM'); server.close(); });`;
     const program = await start({ 'main.cjs': source }, { env: { [name]: value }, answers: '401' });
     await program.prints('muster: ');
@@ -167,15 +220,22 @@ describe('with bad input a program serves, ends by itself with its code, and one
   });
 });
 
-describe('the command line', () => {
+onLinux('the command line', () => {
   test('muster run preloads the program behind npm, passes options on, and ends with its code', async () => {
     const command = [process.execPath, MUSTER, 'run', '--tag', 'expose=true', '--', 'npm', '-s', 'start'];
-    const program = await start({ 'main.cjs': `${SERVER} process.on('SIGTERM', () => process.exit(7));` }, { command, env: { NODE_OPTIONS: '' } });
+    const program = await start(
+      { 'main.cjs': `${SERVER} process.on('SIGTERM', () => process.exit(7));` },
+      { command, env: { NODE_OPTIONS: '' } },
+    );
     await program.joined();
     program.process.signal('SIGTERM');
     expect(await program.ended()).toBe(7);
     expect(nodeIds(program)).toHaveLength(1);
-    expect(program.coordinator.beats.at(-1)).toMatchObject({ state: 'left', service: 'till', tags: { expose: 'true' } });
+    expect(program.coordinator.beats.at(-1)).toMatchObject({
+      state: 'left',
+      service: 'till',
+      tags: { expose: 'true' },
+    });
   });
 
   test('with --service the wrapper stays the only member, even of a preloaded program', async () => {
@@ -185,9 +245,13 @@ describe('the command line', () => {
     expect(nodeIds(program)).toEqual(['web']);
   });
 
-  onLinux('muster doctor says of each process why it is no member', async () => {
+  test('muster doctor says of each process why it is no member', async () => {
     const idle = { 'main.cjs': "console.log('runs'); setInterval(() => {}, 1000);" };
-    const [bare, waiting, refused] = [await start(idle, { env: { NODE_OPTIONS: '' } }), await start(idle), await start({ 'main.cjs': SERVER }, { answers: '401' })];
+    const [bare, waiting, refused] = [
+      await start(idle, { env: { NODE_OPTIONS: '' } }),
+      await start(idle),
+      await start({ 'main.cjs': SERVER }, { answers: '401' }),
+    ];
     await Promise.all([bare.prints('runs'), waiting.prints('runs'), refused.prints('401')]);
     const doctor = new TestProcess(process.execPath, [MUSTER, 'doctor', 'till', '--url', bare.coordinator.url]);
     await doctor.succeeds(20_000);

@@ -43,7 +43,12 @@ export class FakeCoordinator {
   static async start(port = 0, nodeId: string | null = null): Promise<FakeCoordinator> {
     const server = createServer((request, response) => {
       if (request.url === '/cluster/coordinators')
-        return void response.end(JSON.stringify({ servedBy: 'fake', coordinators: (fake.group ?? [fake]).map(({ url }) => ({ httpUrl: url })) }));
+        return void response.end(
+          JSON.stringify({
+            servedBy: 'fake',
+            coordinators: (fake.group ?? [fake]).map(({ url }) => ({ httpUrl: url })),
+          }),
+        );
       if (request.url !== '/cluster/exits') return void response.end('{"hello":1}');
       void json(request).then((body) => fake.exits.push(exitReportSchema.parse(body)) && response.writeHead(204).end());
     });

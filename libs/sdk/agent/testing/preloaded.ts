@@ -10,7 +10,8 @@ import { Program, SCRATCH } from './programs.js';
 export const ROOT = join(SCRATCH, '..', '..');
 /** `MUSTER_TEST_NODE` names another release of Node for the programs. */
 export const NODE = process.env['MUSTER_TEST_NODE'] ?? process.execPath;
-export const SERVER = "const server = require('node:http').createServer((_, to) => to.end('hello')).listen(0, '127.0.0.1');";
+export const SERVER =
+  "const server = require('node:http').createServer((_, to) => to.end('hello')).listen(0, '127.0.0.1');";
 
 export interface Launch {
   /** Default: `node` with the first file. */
@@ -22,7 +23,11 @@ export interface Launch {
 
 export class Preloaded extends Program {
   async prints(text: string): Promise<void> {
-    await eventually(text, () => this.process.report(), () => this.process.output.includes(text));
+    await eventually(
+      text,
+      () => this.process.report(),
+      () => this.process.output.includes(text),
+    );
   }
 
   /** Resolves with its address. */
@@ -33,7 +38,11 @@ export class Preloaded extends Program {
 
   /** Resolves with its exit code or signal. */
   async ended(): Promise<number | string | null> {
-    await eventually('its end', () => this.process.report(), () => this.process.hasEnded);
+    await eventually(
+      'its end',
+      () => this.process.report(),
+      () => this.process.hasEnded,
+    );
     return this.process.child.signalCode ?? this.process.child.exitCode;
   }
 }
@@ -43,7 +52,8 @@ export function preloadFixture(): (files: Readonly<Record<string, string>>, laun
   let preload = '';
   beforeAll(() => {
     preload = join(mkdtempSync(join(tmpdir(), 'muster-preload-')), 'register.cjs');
-    const code = "import('./tools/release/preload-bundle.mjs').then((it) => it.bundlePreload(...process.argv.slice(1)))";
+    const code =
+      "import('./tools/release/preload-bundle.mjs').then((it) => it.bundlePreload(...process.argv.slice(1)))";
     execFileSync(process.execPath, ['-e', code, ROOT, preload], { cwd: ROOT });
   });
   afterAll(() => rmSync(dirname(preload), { recursive: true }));
@@ -56,7 +66,8 @@ export function preloadFixture(): (files: Readonly<Record<string, string>>, laun
     const folder = mkdtempSync(join(SCRATCH, 'preloaded-'));
     const [main = ''] = Object.keys(files);
     const manifest = JSON.stringify({ name: '@shop/till', version: '1.2.3', scripts: { start: `exec node ${main}` } });
-    for (const [name, text] of Object.entries({ 'package.json': manifest, ...files })) writeFileSync(join(folder, name), text);
+    for (const [name, text] of Object.entries({ 'package.json': manifest, ...files }))
+      writeFileSync(join(folder, name), text);
     const [file = '', ...args] = command ?? [NODE, main];
     const child = new TestProcess(file, args, {
       cwd: folder,
@@ -68,7 +79,11 @@ export function preloadFixture(): (files: Readonly<Record<string, string>>, laun
         ...env,
       },
     });
-    ends.push(() => child.stop('SIGTERM', 2000), () => coordinator.close(), () => rmSync(folder, { recursive: true }));
+    ends.push(
+      () => child.stop('SIGTERM', 2000),
+      () => coordinator.close(),
+      () => rmSync(folder, { recursive: true }),
+    );
     return new Preloaded(coordinator, child, folder);
   };
 }

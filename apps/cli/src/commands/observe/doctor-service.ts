@@ -31,7 +31,11 @@ async function nodeProcesses(): Promise<NodeProcess[]> {
   const others = readProcesses().filter(({ pid }) => pid !== process.pid && pid !== process.ppid);
   const nodes = others.filter((one) => /^(node|MainThread)/.test(executableOf(one)));
   return Promise.all(
-    nodes.map(async (one) => ({ pid: one.pid, named: nameOf(one), preload: await preloads.ask(one.pid, ANSWER_MS_MAX) })),
+    nodes.map(async (one) => ({
+      pid: one.pid,
+      named: nameOf(one),
+      preload: await preloads.ask(one.pid, ANSWER_MS_MAX),
+    })),
   );
 }
 

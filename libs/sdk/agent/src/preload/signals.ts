@@ -27,7 +27,8 @@ function observe(signal: NodeJS.Signals, { onStopping, onFatal }: SignalObserver
   let isOver = false;
   /** A `once` listener before ours is gone when ours runs. */
   let wasJustHandled = false;
-  const isHandled = (): boolean => process.listeners(signal).some((one) => one !== listener);
+  // tsx hides its own from `listeners`.
+  const isHandled = (): boolean => process.rawListeners(signal).some((one) => one !== listener);
   const onRemoved = (name: unknown, removed: unknown): void => {
     if (name !== signal || removed === listener) return;
     wasJustHandled = true;
