@@ -60,6 +60,8 @@ interface Heard {
   seq: number;
   freshUntilMs: number;
   results: Beat['results'];
+  /** Those of the last heartbeat that had any. */
+  lastCalls: readonly CallReport[] | undefined;
   nearLimits: Beat['nearLimits'];
   nearSinceMs: number;
   blockedAt: string | undefined;
@@ -110,6 +112,7 @@ export class Reports {
     heard.nearLimits = beat.nearLimits;
     sample(heard, beat, nowMs);
     heard.results = beat.results;
+    heard.lastCalls = beat.results?.calls ?? heard.lastCalls;
     heard.freshUntilMs = nowMs + beat.intervalMs + FRESH_MS;
   }
 
@@ -136,7 +139,7 @@ export class Reports {
       isAtStart,
       lastWords,
       version,
-      targets: heard?.results?.calls?.map(({ to }) => to) ?? last?.targets ?? NONE,
+      targets: heard?.lastCalls?.map(({ to }) => to) ?? last?.targets ?? NONE,
       count: (before?.count ?? 0) + 1,
       ...times,
     });
@@ -209,6 +212,7 @@ const firstHeard = (
   seq: 0,
   freshUntilMs: nowMs,
   results: undefined,
+  lastCalls: earlier?.lastCalls,
   nearLimits: undefined,
   nearSinceMs: nowMs,
   blockedAt: undefined,

@@ -80,6 +80,7 @@ export function namingCrashes(facts: Facts, keys: Keys): NamingCrash[] {
   const { reports, members } = facts;
   const crashes = crashesOf(facts).filter(({ lastWords }) => isConnectionLost(lastWords));
   if (crashes.length === 0) return [];
+  const known = [...new Set([...keys.keys(), ...crashes.flatMap(({ targets }) => targets)])];
   const byId = new Map(members.map((member) => [member.nodeId, member]));
   return crashes.flatMap((crash) => {
     const { lastWords, targets, nodeId, isAtStart, service } = crash;
@@ -89,7 +90,7 @@ export function namingCrashes(facts: Facts, keys: Keys): NamingCrash[] {
     const isOfThisProcess = crash.lastAgoMs <= (reports?.ageMs(nodeId) ?? 0);
     if (!isAtStart && !isOfThisProcess && !isConnectionLost(words)) return [];
     const [place] = placesIn(lastWords);
-    const url = urlIn(lastWords, targets) ?? urlIn(lastWords, [...keys.keys()]) ?? (place && `tcp://${place}`);
+    const url = urlIn(lastWords, targets) ?? urlIn(lastWords, known) ?? (place && `tcp://${place}`);
     if (!url) return [];
     const key = keys.get(url) ?? `dependency/${addressIn(url)?.place}`;
     return key === serviceKey(service) ? [] : { ...crash, url, key };

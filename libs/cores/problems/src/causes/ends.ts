@@ -22,8 +22,8 @@ export function endOf(key: string, links: readonly Link[], observed: Observed, e
     evidence.edges.filter((edge) => edge.target === target && (edge.isUnconnected || !isUnconnected)),
   );
   const failing = edges.flatMap(({ calls }) => calls);
-  if (crashes.length > 0 && !key.startsWith('service/') && (works(target) || failing.length === 0))
-    return works(target) && observed.open.has(key) ? null : ofCrashes(crashes, rest);
+  if (crashes.length > 0 && !key.startsWith('service/') && (works(target, crashes) || failing.length === 0))
+    return works(target, crashes) && observed.open.has(key) ? null : ofCrashes(crashes, rest);
   if (target === undefined || failing.length === 0) return null;
   // The figures still hold failures that have ended, such as those of a restart.
   const isOver =

@@ -102,8 +102,12 @@ function keysOf({ facts, targets }: Observed): Keys {
   return keys;
 }
 
-/** Since then, a caller has had answers, and no caller is left without. */
-export const works = (target: Target | undefined): boolean =>
+/** For this long, a report may show answers from before a crash as recent. */
+const ANSWERS_AGE_MS = 7000;
+
+/** A caller has had answers since these crashes began, and none fails. */
+export const works = (target: Target | undefined, crashes: readonly NamingCrash[]): boolean =>
+  crashes.some(({ isAtStart, lastAgoMs, firstAgoMs }) => (isAtStart ? firstAgoMs : lastAgoMs) >= ANSWERS_AGE_MS) &&
   target?.failing.length === 0 &&
   target.calls.some(({ n, old, failures }) => n > (failures?.failed ?? 0) && !old && !failures?.streak);
 
@@ -117,9 +121,15 @@ function confirmed(crashes: readonly NamingCrash[], { facts, open, symptoms, tar
     if (symptoms.has(key)) return own;
     const recent = own.filter(({ lastAgoMs }) => lastAgoMs < CRASH_RECENT_MS);
     if (!open.has(key) && (recent.length < 2 || key.startsWith('service/'))) return [];
-    if (!works(targets.find((target) => target.key === key))) return own;
+    if (
+      !works(
+        targets.find((target) => target.key === key),
+        own,
+      )
+    )
+      return own;
     return own.filter(
-      ({ nodeId, isAtStart, firstAgoMs }) => !isAtStart && (!down.has(nodeId) || firstAgoMs < CRASH_RECENT_MS / 4),
+      ({ nodeId, isAtStart, lastAgoMs }) => !isAtStart && (!down.has(nodeId) || lastAgoMs < CRASH_RECENT_MS / 4),
     );
   });
 }

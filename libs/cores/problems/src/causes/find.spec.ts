@@ -133,6 +133,18 @@ describe('one cause', () => {
     expect(titles()).toEqual(['billing is down: 2 members of billing have crashed']);
   });
 
+  test('crashes are one problem though a survivor has recent answers, and some report no calls', () => {
+    const mailers = world.add('mailer', 2);
+    for (const nodeIds of [['orders-1', ...of('billing')], mailers]) {
+      crash(nodeIds, 'error: terminating connection due to administrator command');
+      world.run(3);
+    }
+    expect([world.sent, titles()]).toEqual([
+      ['opened dependency/db:5432'],
+      ['PostgreSQL at db:5432 has dropped its connections'],
+    ]);
+  });
+
   test('one lost connection does not blame a database that works', () => {
     crash(['orders-1'], 'Error: Connection terminated unexpectedly, at pg/client.js:1');
     world.run(10);
