@@ -58,7 +58,7 @@ function ofCrashes(crashes: readonly NamingCrash[], { nowUnixMs }: Facts): Findi
     cause: { kind: 'dependency', name },
     title: `${name} ${last.lastWords.includes('ECONNREFUSED') ? 'refuses connections' : last.isAtStart ? 'cannot be reached' : 'has dropped its connections'}`,
     reason: `${spellCount(crashes.length, 'member')} crashed on it. ${last.nodeId}: ${asSentence(last.lastWords)}`,
-    advice: `Check the server at ${address.place}, and the network to it. Later, handle that error, so that a lost connection ends no process.`,
+    advice: `Check whether the server at ${address.place} runs, and start these members if nothing restarts them. Later, handle that error, so that a lost connection ends no process.`,
     ...naming(crashes.map(({ nodeId }) => nodeId)),
     openedAtUnixMs: Math.round(nowUnixMs - last.lastAgoMs),
   };

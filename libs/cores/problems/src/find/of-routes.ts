@@ -114,7 +114,7 @@ function withRollout(trouble: Trouble, name: string, facts: Facts): Trouble {
     ...trouble,
     title: `${trouble.title} on the new version ${rollout.version}`,
     reason: `${trouble.reason} Its rollout began ${spellSeconds(rollout.agoMs)} ago.`,
-    advice: `${trouble.advice} If it came with ${rollout.version}, roll back to ${rollout.previous}.`,
+    advice: `If this came with ${rollout.version}, roll back to ${rollout.previous}. ${trouble.advice}`,
   };
 }
 
