@@ -144,7 +144,9 @@ test('a record that always fails: the message leads to its topic, partition, off
 
 test('a lost zone: one message leads to the zone and its members', async () => {
   const { text, page, complaints, click } = await visitAfter(() => troubled.zone.pause(), 'opened zone/zone-b');
-  expect(text).toMatch(/Critical \(zone\/zone-b\): All 4 members of .*zone-b.*\n.*They belong to mail and search\./);
+  expect(text).toMatch(
+    /Critical since .* \(zone\/zone-b\): All 4 members of .*zone-b.*\n.*They belong to mail and search\./,
+  );
   await heading(page, /All 4 members of .*zone-b/);
   expect(await seriousFindings(page)).toEqual([]);
   await click(page.getByRole('link', { name: 'The members of zone-b' }));
@@ -182,6 +184,6 @@ test('the return of the zone is told once, its link still works, and nothing was
   ]);
   const { page } = await open(browser, messages()[2]?.problems[0]?.link ?? 'about:blank');
   await heading(page, 'This problem is over.');
-  await page.getByText(/All 4 members of zone-b/).waitFor();
+  await page.getByText(/At the time: .All 4 members of zone-b/).waitFor();
   expect(await seriousFindings(page)).toEqual([]);
 }, 180_000);
