@@ -268,6 +268,13 @@ describe('two causes', () => {
     expect(world.open).toHaveLength(count);
   });
 
+  test('checks of one name that fail in different ways stay apart', () => {
+    failCheck(of('orders'), 'db: refused');
+    failCheck(of('billing'), 'db: wrong password');
+    world.run(1);
+    expect(world.open).toHaveLength(2);
+  });
+
   test('a bug and a crash in services that suffer from the database are told too', () => {
     databaseStops();
     world.run(10);

@@ -133,17 +133,18 @@ function placeFinding({ trait, value, members, all }: Place, { facts, failingCal
   };
 }
 
-/** Checks of one name that give different addresses are about different things. So are those that coordinators run. */
+/** Checks of one name that give different addresses or errors are about different things. So are those that coordinators run. */
 function checkFinding(check: string, members: readonly Watched[], { open, facts }: Sharing): Finding | null {
   const key = `check/${check}`;
   const started = members.filter(({ status, checked }) => status !== 'JOINING' && checked === undefined);
   const [first] = started;
   const places = new Set(members.flatMap(({ failing }) => placesIn(failing?.detail ?? '').slice(0, 1)));
-  if (
-    first === undefined ||
-    servicesOf(started).length < 2 ||
-    (!open.has(key) && (places.size > 1 || !isTogether(started)))
-  )
+  const errors = Map.groupBy(
+    started,
+    ({ failing: { detail = '' } = {} }) => placesIn(detail)[0] ?? detail.replace(/\d+/g, ''),
+  );
+  const isAlike = places.size <= 1 && [...errors.values()].some((some) => servicesOf(some).length > 1);
+  if (first === undefined || servicesOf(started).length < 2 || (!open.has(key) && (!isAlike || !isTogether(started))))
     return null;
   return {
     key,
