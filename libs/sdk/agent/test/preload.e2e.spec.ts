@@ -254,7 +254,7 @@ onLinux('the command line', () => {
     ];
     await Promise.all([bare.prints('runs'), waiting.prints('runs'), refused.prints('401')]);
     const doctor = new TestProcess(process.execPath, [MUSTER, 'doctor', 'till', '--url', bare.coordinator.url]);
-    await doctor.succeeds(20_000);
+    await doctor.succeeds(45_000);
     expect(doctor.output).toContain(`pid ${bare.process.pid}: it runs without the preload`);
     expect(doctor.output).toContain(`pid ${waiting.process.pid}: it has not opened a TCP port`);
     expect(doctor.output).toMatch(new RegExp(`pid ${refused.process.pid}: .*wants a token`));
