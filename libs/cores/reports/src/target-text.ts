@@ -129,7 +129,9 @@ export function summaryOf(target: Target): string {
     failed > 0 && `${spellCount(failed, ...nouns)}${to} ${failed === 1 ? 'has' : 'have'} failed`,
     overdue > 0 &&
       `${spellCount(overdue, ...nouns)}${failed > 0 ? '' : to} ${overdue === 1 ? 'has' : 'have'} waited for over 5 s`,
-    overdue === 0 && slow > 0 && `${spellCount(slow, ...nouns)} took over five times as long as usual`,
+    overdue === 0 &&
+      slow > 0 &&
+      `${spellCount(slow, ...nouns)}${failed > 0 ? '' : to} ${slow === 1 ? 'has' : 'have'} waited over five times as long as usual`,
   ];
   const worst = errorOf(failing);
   const well = wellServicesOf(target);

@@ -85,7 +85,9 @@ function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[]
   const failing = [...ofAll, ...[...byService.values()].flatMap((own) => failingAmong(own, { isOpen, only }))];
   // Once the calls of some hang, those whose calls have only begun to wait belong to them.
   const waiting = failing.some(({ overdue }) => overdue) ? calls.filter(({ slow = 0, n }) => slow > n / 2) : [];
-  return [...new Set([...failing, ...waiting])];
+  // So do those whose driver queues its calls while its connections fail.
+  const queueing = failing.length > 0 ? calls.filter(({ slow, failures }) => slow && failures?.failed === 0) : [];
+  return [...new Set([...failing, ...waiting, ...queueing])];
 }
 
 type Resolved = { readonly target: Target; readonly owner: Owner | null } | null;

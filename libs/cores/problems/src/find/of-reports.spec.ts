@@ -138,3 +138,10 @@ test('a heap near its limit is a warning once it has lasted, and the crash after
   world.run(60);
   expect(world.sent).toEqual(['opened service/orders', 'worsened service/orders']);
 });
+
+test('sends that are not overdue yet are named when a consumer notices the outage first', () => {
+  world.report('orders-1', calling('kafka://k:9092', { slow: 4, failures: streak(0, 0, { topic: 'paid' }) }));
+  world.report('billing-1', calling('kafka://k:9092', { failures: streak(7, 5000) }));
+  expect(titles()).toEqual(['critical: Kafka at k:9092 refuses connections']);
+  expect(world.open[0]?.reason).toMatch(/^4 sends to the topic paid have waited .*, in orders/);
+});

@@ -68,7 +68,7 @@ export class CallTable {
   /** A driver that retries or queues has no error yet, so that of its sockets says why its calls wait. */
   private ofDriver(target: Target, nowMs: number): CallReport {
     const report = target.report(nowMs);
-    if (report.overdue === undefined || report.failures !== undefined) return report;
+    if ((report.overdue ?? report.slow) === undefined || report.failures !== undefined) return report;
     const failures = this.schemes.get('tcp')?.get(target.address)?.report(nowMs).failures;
     if (failures === undefined || failures.streak === 0) return report;
     const topic = target.topic === undefined ? {} : { topic: target.topic };
