@@ -1,7 +1,7 @@
 /** Trouble that passes through Kafka: to a group whose handlers fail, to the readers of a topic, and to those who await a reply. */
 import type { ConsumerGroup } from '@muster/contracts';
 import { hasWaited } from '../find/errors.js';
-import { type Facts, type Finding, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
+import { type Facts, type Finding, freshReportOf, groupKey, serviceKey, type Watched } from '../find/facts.js';
 import { isHandler } from '../find/of-routes.js';
 import { type Explained, quotes } from './by-calls.js';
 import { slowOf } from './edges.js';
@@ -9,7 +9,6 @@ import type { Link } from './graph.js';
 
 /** NestJS answers a request on `orders.get` on `orders.get.reply`. */
 const REPLY = '.reply';
-const keyOf = ({ group }: ConsumerGroup): string => `group/${group}`;
 
 /** Every consumer that stands still must be accounted for: a record that always fails is a fault of its own. */
 export function stuckLinks(groups: readonly ConsumerGroup[], links: readonly Link[]): Link[] {
@@ -25,7 +24,7 @@ export function stuckLinks(groups: readonly ConsumerGroup[], links: readonly Lin
     const [first] = causes;
     return first === undefined || causes.includes(undefined)
       ? []
-      : { ...first, from: keyOf(group), effect: 'fails', routes: [], damage: 'it is stuck' };
+      : { ...first, from: groupKey(group), effect: 'fails', routes: [], damage: 'it is stuck' };
   });
 }
 
@@ -35,7 +34,7 @@ export const readerLinks = (groups: readonly ConsumerGroup[], links: readonly Li
     if (topic === undefined) return [];
     const readers = groups.filter(({ topics }) => topics?.includes(topic));
     return readers.map((group): Link => ({
-      from: keyOf(group),
+      from: groupKey(group),
       to,
       effect: 'none',
       evidence: `reads the topic ${topic}`,
@@ -66,7 +65,7 @@ export function explainByReplies(
   const links: Link[] = [];
   const routes = new Map<string, Set<string>>();
   for (const silent of groups) {
-    const to = found.get(keyOfService(silent))?.kind === 'down' ? keyOfService(silent) : keyOf(silent);
+    const to = found.get(keyOfService(silent))?.kind === 'down' ? keyOfService(silent) : groupKey(silent);
     for (const asking of found.has(to) ? groups : []) {
       const topic = silent.topics?.find((one) => asking.topics?.includes(one + REPLY));
       const members: Watched[] =

@@ -1,5 +1,5 @@
 /** Follows the links to where they end. Each end is an incident, with everybody whom it reaches. */
-import { FAILURES_MIN, worstOf } from '@muster/reports';
+import { FAILURES_MIN, sumOf, worstOf } from '@muster/reports';
 import { type Finding, nameIn } from '../find/facts.js';
 import { endOf, ofCycle } from './ends.js';
 import type { Evidence, Observed } from './evidence.js';
@@ -31,8 +31,6 @@ export function incidentsOf(own: readonly Finding[], observed: Observed, evidenc
     const taken = incidents.get(link.to)?.finding;
     return graph.after(link) === undefined && !(taken && harms(taken, link, graph));
   });
-  const weightOf = (links: readonly Link[]): number =>
-    links.reduce((sum, { edge }) => sum + (edge ? edge.failed + edge.slow : Infinity), 0);
   for (const [key, links] of [...Map.groupBy(ends, ({ to }) => to)].sort(
     ([, a], [, b]) => weightOf(b) - weightOf(a) || 0,
   )) {
@@ -85,9 +83,13 @@ function withDoubts(incidents: readonly Incident[]): Incident[] {
   );
 }
 
+/** Calls that fail or wait. A crash or a check outweighs any number of them. */
+const weightOf = (links: readonly Link[]): number =>
+  sumOf(links, ({ edge }) => (edge ? edge.failed + edge.slow : Infinity));
+
 /** Single errors are everywhere, and end nowhere in particular. */
 function isNeeded(key: string, links: readonly Link[], graph: Graph, isUntold: (key: string) => boolean): boolean {
-  const count = links.reduce((sum, { edge }) => sum + (edge ? edge.failed + edge.slow : FAILURES_MIN), 0);
+  const count = weightOf(links);
   return (
     count >= FAILURES_MIN && graph.reach(key, links).some(({ from, effect }) => effect === 'fails' && isUntold(from))
   );

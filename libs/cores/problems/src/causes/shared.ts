@@ -1,6 +1,7 @@
 /** Members of several services that fail together: on one host, in one zone, or at one check. */
 import { asSentence, briefly, lastWordsIn, spellCount, spellNames, spellNumber } from '@muster/explain';
-import { about, earliest, type Facts, type Finding, latest, type Watched } from '../find/facts.js';
+import { sumOf } from '@muster/reports';
+import { about, earliest, type Facts, type Finding, latest, servicesOf, type Watched } from '../find/facts.js';
 import type { Common } from '../find/of-zones.js';
 import { isBack, isExcused } from '../find/standing.js';
 import { HOST, type Trait, ZONE } from '../find/traits.js';
@@ -20,8 +21,6 @@ const TOGETHER_MS = 30_000;
 const MEMBERS_MIN = 3;
 const ELSEWHERE_SHARE_MAX = 0.2;
 
-const servicesOf = (members: readonly Watched[]): string[] =>
-  [...new Set(members.map(({ service }) => service))].sort();
 const sinceOf = ({ failing, status, changedAtUnixMs }: Watched): number[] =>
   status === 'HEALTHY' && failing === undefined ? [] : [failing?.sinceUnixMs ?? changedAtUnixMs];
 const isLost = ({ status, reason }: Watched): boolean =>
@@ -88,8 +87,7 @@ function isToBlame(
     return false;
   if (members.every((one) => one.status === 'SUSPECT' || isBack(one))) return false;
   const services = servicesOf(members);
-  const sum = (of: ReadonlyMap<string, number>): number =>
-    services.reduce((total, one) => total + (of.get(one) ?? 0), 0);
+  const sum = (of: ReadonlyMap<string, number>): number => sumOf(services, (one) => of.get(one));
   const elsewhere = sum(counts.all) - all.filter(({ service }) => services.includes(service)).length;
   return (
     elsewhere >= (isGone ? 1 : 2) &&

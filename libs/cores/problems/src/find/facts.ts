@@ -70,6 +70,7 @@ export function freshReportOf(member: Watched, { reports }: Pick<Facts, 'reports
 }
 
 export const serviceKey = (name: string): string => `service/${name}`;
+export const groupKey = ({ group }: ConsumerGroup): string => `group/${group}`;
 export const nameIn = (key: string): string => key.slice(key.indexOf('/') + 1);
 
 const NODE_IDS_MAX = 10;
@@ -85,6 +86,9 @@ export function about(members: readonly Watched[]): Named {
   const downCount = members.filter(({ status }) => status === 'DOWN').length;
   return { ...naming(members.map(({ nodeId }) => nodeId)), ...(downCount > 0 && { downCount }) };
 }
+
+export const servicesOf = (members: readonly Watched[]): string[] =>
+  [...new Set(members.map(({ service }) => service))].sort();
 
 export const earliest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.min(a, b));
 export const latest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.max(a, b));

@@ -1,7 +1,7 @@
 /** A consumer group that is stuck, or loses records. Its problem closes only when the group is seen to move. */
 import type { ConsumerGroup } from '@muster/contracts';
 import { asSentence, plain, reasonsOf, spellCount, stuckRemedy } from '@muster/explain';
-import { type Facts, type Finding, type Findings, naming } from './facts.js';
+import { type Facts, type Finding, type Findings, groupKey, naming } from './facts.js';
 
 /**
  * A group that stands still is `flowing` until it has been watched for long enough. It has moved if its oldest record
@@ -16,7 +16,7 @@ export function ofGroups(facts: Facts, open: ReadonlySet<string>): Pick<Findings
   const { groups, kafkas, nowUnixMs, sinceUnixMs } = facts;
   const isSettled = groups !== null && nowUnixMs - sinceUnixMs > PROOF_MS;
   // Groups come worst first. The key has no Kafka, because members do not say which one they read.
-  const worst = new Map((groups ?? []).toReversed().map((group) => [`group/${group.group}`, group]));
+  const worst = new Map((groups ?? []).toReversed().map((group) => [groupKey(group), group]));
   const found = [...worst].flatMap(([key, group]) => {
     const words = wordsOf(group, open.has(key));
     return words === null ? [] : [{ key, ...words, ...subjectOf(group), openedAtUnixMs: nowUnixMs - NOTICED_AFTER_MS }];

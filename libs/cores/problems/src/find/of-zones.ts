@@ -1,7 +1,7 @@
 /** Many members that are lost together are one problem: that of their zone, or of the whole cluster. */
 import type { Brake } from '@muster/contracts';
 import { asSentence, lastWordsIn, plain, spellCount, spellNames, spellNumber, spellZone } from '@muster/explain';
-import { about, type Facts, type Finding, type Watched } from './facts.js';
+import { about, type Facts, type Finding, servicesOf, type Watched } from './facts.js';
 import { isBack, isExcused, isServing } from './standing.js';
 import { NO_ZONE, sharedSentence } from './traits.js';
 
@@ -79,9 +79,7 @@ function findingOf(zone: string | null, place: Place, all: readonly Watched[], i
   const { members, lost, back } = place;
   const affected = [...lost, ...back];
   const isNamed = zone !== null && zone !== NO_ZONE;
-  const name = plain(
-    zone === NO_ZONE ? spellNames([...new Set(members.map(({ service }) => service))].sort(), 4) : spellZone(zone),
-  );
+  const name = plain(zone === NO_ZONE ? spellNames(servicesOf(members), 4) : spellZone(zone));
   const count = `${spellNumber(lost.length)} of ${spellCount(members.length, 'member')}`;
   const who = `${lost.length === members.length && lost.length > 1 ? `All ${spellCount(lost.length, 'member')}` : count} of ${name}`;
   const [is, has] = lost.length === 1 ? ['is', 'has'] : ['are', 'have'];
@@ -114,7 +112,7 @@ function findingOf(zone: string | null, place: Place, all: readonly Watched[], i
 
 function effectsOf(lost: readonly Watched[], all: readonly Watched[]): string[] {
   const serving = new Set(all.filter(isServing).map(({ service }) => service));
-  const hit = [...new Set(lost.map(({ service }) => service))].sort();
+  const hit = servicesOf(lost);
   const without = hit.filter((service) => !serving.has(service));
   const coordinators = lost.filter(({ service }) => service === 'coordinator').map(({ nodeId }) => nodeId);
   const spoken = lost.find(({ reason }) => lastWordsIn(reason) !== '');
