@@ -35,6 +35,7 @@ RUN node node_modules/ts7/bin/tsc -b apps/coordinator apps/producer apps/consume
  && for app in cli coordinator producer consumer gateway; do mkdir -p /built/apps/$app/dist \
     && echo "import '../../cli/services/$(echo $app | sed s/^cli$/muster/).js';" > /built/apps/$app/dist/main.js; done \
  && mv dist/services/image /built/apps/cli/services \
+ && install -D -m 644 /built/apps/cli/services/register.cjs /opt/muster/register.cjs \
  && find libs -path '*/dist/*' -type f ! -path '*/node_modules/*' ! -name '*.d.ts' ! -name '.tsbuildinfo' -exec cp --parents -t /built {} +
 
 FROM ${NODE_IMAGE}
@@ -49,6 +50,8 @@ ENV NODE_ENV=production NODE_OPTIONS="--enable-source-maps --disable-warning=Tim
 RUN mkdir -p /var/lib/muster /run/muster/cluster /run/muster/gossip /run/muster/database /run/muster/redis /run/muster/accounts && chown -R node:0 /var/lib/muster /run/muster && chmod -R g=u /var/lib/muster /run/muster && ln -s /app/apps/cli/bin/muster.mjs /usr/local/bin/muster
 COPY --from=runtime-packages /app ./
 COPY --from=build /built ./
+# The agent's preload, for init containers and other images to copy.
+COPY --from=build /opt/muster /opt/muster
 COPY apps/cli/bin ./apps/cli/bin
 COPY docker/health-check.sh docker/secrets.mjs docker/start.sh ./docker/
 # The user `node`, by number: Kubernetes cannot check `runAsNonRoot` for a name.
