@@ -10,6 +10,7 @@ import { Coordinator } from './coordinator.js';
 import { CoordinatorLifecycle } from './coordinator-lifecycle.js';
 import { CoreModule, type OutsideParts } from './core.module.js';
 import { linkGossip } from './detection/gossip-link.js';
+import { EjectionModule } from './ejection/ejection.module.js';
 import { LeasesModule } from './leases/leases.module.js';
 import { ActionsModule } from './actions/actions.module.js';
 import { ProblemsModule } from './problems/problems.module.js';
@@ -26,6 +27,7 @@ import { StatusModule } from './status/status.module.js';
     RemedyModule,
     ProblemsModule,
     LeasesModule,
+    EjectionModule,
   ],
   providers: [
     CoordinatorLifecycle,

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { systemTimers, TIMERS, type Timers } from '@muster/base';
 import { coordinatorAddresses } from '@muster/config';
 import type { MessageBus } from '@muster/contracts';
+import { Lanes } from '@muster/lane-server';
 import { MESSAGE_BUS, MessagingModule, serviceBus } from '@muster/messaging';
 import { ClientTls } from '@muster/net';
 import { Reach } from '@muster/prober';
@@ -64,6 +65,7 @@ const PARTS = [
   part(Cluster, 'cluster'),
   part(Detection, 'detection'),
   part(Reports, 'reports'),
+  part(Lanes, 'lanes'),
   part(Views, 'views'),
   part(Streams, 'streams'),
   part(BeatIntake, 'intake'),

@@ -22,3 +22,4 @@ export {
 } from './observer-runner.js';
 export { faultOf, isSameFault } from './fault.js';
 export { ResultHistory } from './result-history.js';
+export { OutlierEjection } from './outlier-ejection.js';

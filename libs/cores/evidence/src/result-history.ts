@@ -36,6 +36,8 @@ export class ResultHistory {
   private readonly samples: Sample[];
   private latest: Sample;
   private failedAtMs = -Infinity;
+  /** An ejected member gets no requests, so that time does not end its episode. */
+  private ejectedAtMs = -Infinity;
   /** When the present episode began, or the last one ended. Earlier results say nothing about the next change. */
   private turnedAtMs = -Infinity;
   /** Of the present episode; null outside one. They stay as they are while the member gets no work. */
@@ -48,8 +50,9 @@ export class ResultHistory {
   }
 
   /** `peers` is called only if the decision depends on the other members of the service. */
-  take({ count, failed, status }: Results, peers: () => Tally, nowMs: number): void {
+  take({ count, failed, status, isEjected }: Results, peers: () => Tally, nowMs: number): void {
     if (failed > this.latest.failed) this.failedAtMs = nowMs;
+    if (isEjected === true) this.ejectedAtMs = nowMs;
     // Totals never fall, unless the sender is faulty.
     this.latest = {
       count: Math.max(count, this.latest.count),
@@ -64,7 +67,7 @@ export class ResultHistory {
       const windowMs = RESULT_WINDOWS_MS.find((ms) => isFailing(this.sinceTurn(ms), peers));
       if (windowMs === undefined) return;
       this.turnedAtMs = this.beforeFirstFailure(Math.min(windowMs, nowMs - this.turnedAtMs));
-    } else if (this.isRecovered() || nowMs - this.failedAtMs >= EPISODE_QUIET_MS) {
+    } else if (this.isRecovered() || nowMs - Math.max(this.failedAtMs, this.ejectedAtMs) >= EPISODE_QUIET_MS) {
       [this.current, this.turnedAtMs] = [null, nowMs];
       return;
     }
@@ -116,9 +119,11 @@ export class ResultHistory {
 function isFailing(own: Tally, peers: () => Tally): boolean {
   const share = shareOf(own);
   if (own.failed >= EPISODE_ALONE.failedMin && share >= EPISODE_ALONE.shareMin) return true;
-  const { failedMin, shareMin, timesPeers } = EPISODE_BESIDE_PEERS;
+  const { failedMin, shareMin } = EPISODE_BESIDE_PEERS;
   if (own.failed < failedMin || share < shareMin) return false;
-  const { count, failed } = peers();
-  // One assumed failure: peers with little work prove nothing.
-  return share >= (timesPeers * (failed + 1)) / (count + 1);
+  return standsOut(share, peers());
 }
+
+/** One failure of the peers is assumed, so that peers with little work prove nothing. */
+export const standsOut = (share: number, { count, failed }: Tally): boolean =>
+  share >= (EPISODE_BESIDE_PEERS.timesPeers * (failed + 1)) / (count + 1);

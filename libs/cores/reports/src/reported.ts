@@ -28,12 +28,13 @@ function crashesOf({ nodeId, service, reason, status }: Member, reports: Reports
   return [`before its restart ${spellSeconds(reports.ageMs(nodeId))} ago, ${earlier}`];
 }
 
-function troublesOf({ blockedAt, nearLimits, routes, calls, isStale }: Report): string[] {
+function troublesOf({ blockedAt, nearLimits, routes, calls, isEjected, isStale }: Report): string[] {
   if (blockedAt !== undefined) return [`it stands at ${blockedAt}`];
   if (isStale) return [];
   const worst = <T extends Figures>(all: readonly T[]): T[] =>
     all.flatMap((one) => failingAmong([one], { isOpen: true })).slice(0, NAMED_MAX);
   return [
+    ...(isEjected ? ['it is ejected from its Kubernetes Service, and will be tried again after a pause'] : []),
     ...nearLimits.map((limit) => `it uses ${formatNearLimit(limit)}`),
     ...worst(routes).map(({ route, failures }) => `it fails ${route}: ${formatFailure(failures)}`),
     ...worst(calls).map(({ to, failures }) => {

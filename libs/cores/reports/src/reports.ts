@@ -16,6 +16,8 @@ export interface Report {
   /** For how long it has been near a limit. */
   readonly nearForMs: number;
   readonly blockedAt: string | undefined;
+  /** It fails its readiness probe as an outlier. */
+  readonly isEjected: boolean;
   /** Its process has ended, is silent or is blocked, so the figures are old. */
   readonly isStale: boolean;
 }
@@ -145,6 +147,12 @@ export class Reports {
     });
   }
 
+  /** The totals of its latest heartbeat, unless they are old. */
+  resultsOf({ nodeId, incarnation }: Process, nowMs: number): Beat['results'] {
+    const heard = this.heard.get(nodeId);
+    return heard?.incarnation === incarnation && nowMs <= heard.freshUntilMs ? heard.results : undefined;
+  }
+
   /** Forgets the nodes that are no longer watched. */
   keepOnly(isWatched: (nodeId: string) => boolean): void {
     for (const nodeId of this.heard.keys()) if (!isWatched(nodeId)) this.heard.delete(nodeId);
@@ -242,6 +250,7 @@ const reportOf = (heard: Heard, nowMs: number): Report => ({
   nearLimits: heard.nearLimits ?? NONE,
   nearForMs: nowMs - heard.nearSinceMs,
   blockedAt: heard.blockedAt,
+  isEjected: heard.results?.isEjected === true,
   isStale: nowMs > heard.freshUntilMs || heard.lastWords !== undefined,
 });
 

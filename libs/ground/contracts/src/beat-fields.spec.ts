@@ -26,6 +26,7 @@ const usual: Beat = {
     status: 500,
     routes: [{ route: 'GET /', n: 9, total: 3, failures }],
     waiting: [{ route: 'GET /' }],
+    isEjected: true,
     calls: [
       { to: 'postgres://db:5432', n: 9, ms: 1.5, old: true, poolMs: 2, overdue: 2, slow: 3, queued: 1, failures },
     ],

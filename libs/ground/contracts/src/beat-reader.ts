@@ -105,7 +105,7 @@ function readNearLimitsItem(json: unknown): NonNullable<Beat['nearLimits']>[numb
 
 export function readResults(json: unknown): NonNullable<Beat['results']> | null {
   if (!isFields(json)) return null;
-  const { count, failed, status, routes, waiting, calls } = json;
+  const { count, failed, status, routes, waiting, calls, isEjected } = json;
   if (!isWhole(count, 0, Infinity)) return null;
   if (!isWhole(failed, 0, Infinity)) return null;
   if (status !== undefined && !isWhole(status, 100, 999)) return null;
@@ -115,11 +115,13 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (waitingRead === null) return null;
   const callsRead = calls === undefined ? undefined : readList(calls, 32, readCallsItem);
   if (callsRead === null) return null;
+  if (isEjected !== undefined && !(typeof isEjected === 'boolean')) return null;
   const result: NonNullable<Beat['results']> = { count, failed };
   if (status !== undefined) result.status = status;
   if (routesRead !== undefined) result.routes = routesRead;
   if (waitingRead !== undefined) result.waiting = waitingRead;
   if (callsRead !== undefined) result.calls = callsRead;
+  if (isEjected !== undefined) result.isEjected = isEjected;
   return result;
 }
 

@@ -95,6 +95,8 @@ export const resultsSchema = z.object({
     .optional(),
   /** How its own calls go. They are no part of `count` and `failed`. Absent: it makes none, or does not count them. */
   calls: z.array(callReportSchema).max(CALL_TARGETS_MAX).optional(),
+  /** Whether it fails its readiness probe because it is an outlier. Absent: its agent answers no such probe. */
+  isEjected: z.boolean().optional(),
 });
 export type Results = z.infer<typeof resultsSchema>;
 

@@ -36,6 +36,7 @@ export {
   agentMessageSchema,
   COORDINATOR_MESSAGE_FORMAT,
   type CoordinatorMessage,
+  type OutlierMessage,
   coordinatorMessageSchema,
   decodeAgentMessage,
   decodeCoordinatorMessage,

@@ -82,8 +82,14 @@ export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
     reason: z.string().max(512),
     index: z.int().min(0).optional(),
   }),
+  /**
+   * From the leader, and only to an agent that answers a readiness probe. For `forMs` it keeps no connection alive, and
+   * with `isEjected` it fails that probe. The leader repeats the message, so a pod becomes ready when Muster is away.
+   */
+  z.object({ v, kind: z.literal('outlier'), isEjected: z.boolean(), forMs: z.int().min(0).max(10_000) }),
 ]);
 export type CoordinatorMessage = z.infer<typeof coordinatorMessageSchema>;
+export type OutlierMessage = Extract<CoordinatorMessage, { kind: 'outlier' }>;
 
 /** Nearly all messages of agents are beats, which have a fast path. */
 function readBeatMessage(json: unknown): AgentMessage | null {

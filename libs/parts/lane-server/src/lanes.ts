@@ -137,6 +137,12 @@ export class Lanes implements LaneListener {
     }
   }
 
+  /** Does nothing if that process has no lane here. */
+  send(nodeId: string, incarnation: number, message: CoordinatorMessage): void {
+    const lane = this.byNode.get(nodeId)?.get(incarnation);
+    if (lane !== undefined) this.say(lane, message);
+  }
+
   /** Asks all agents, those that connect later too, for compact beats on the bus. */
   askForCompactBeats(): void {
     if (this.wantsCompactBeats) return;

@@ -377,13 +377,9 @@ export class Agent {
   }
 
   private reportAtOnce({ name, ok, detail = 'no reason given' }: CheckResult): void {
-    if (ok) this.logger.info({ check: name }, `the critical check '${name}' passes again`);
     // A program that shuts down closes its port and its connections, which is no reason for a warning.
-    else
-      this.logger[this.state === 'leaving' ? 'info' : 'warn'](
-        { check: name },
-        `the critical check '${name}' fails: ${detail}`,
-      );
+    const level = ok || this.state === 'leaving' ? 'info' : 'warn';
+    this.logger[level]({ check: name }, `the critical check '${name}' ${ok ? 'passes again' : `fails: ${detail}`}`);
     this.beatAtOnce({ vitals: { ...this.facts.vitals, checks: this.source.checks.results() } });
     this.leases.healthChanged();
   }
@@ -431,6 +427,8 @@ export class Agent {
       case 'drain':
         this.listeners.emitDrain(message.isDraining, message.reason);
         return this.leases.healthChanged();
+      case 'outlier':
+        return this.source.instrumentation.readiness?.follow(message);
       case 'said':
         return this.lastBeats.answered(message.seq, message.wasHeard);
       case 'log':

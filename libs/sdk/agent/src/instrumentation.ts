@@ -16,6 +16,7 @@ import { findKafkaClients, observePlatformatic, watchEveryConsumer } from './kaf
 import { reportLastWords } from './last-words.js';
 import type { AgentOptions } from './options.js';
 import { observeFrameworks } from './requests/exchange.js';
+import { Readiness } from './requests/readiness.js';
 import { Requests } from './requests/requests.js';
 import { NearLimits } from './vitals/near-limits.js';
 import type { Operations } from './vitals/operations.js';
@@ -35,6 +36,8 @@ let isProcessTaken = false;
 export class Instrumentation {
   readonly requests: Requests;
   calls: () => CallReport[] = () => [];
+  /** Undefined unless this agent stands for a process that answers readiness probes. */
+  readiness: Readiness | undefined;
   private readonly hasMessages: boolean;
   private readonly undo: Undo[] = [];
   private limits: NearLimits | null = null;
@@ -58,6 +61,8 @@ export class Instrumentation {
     add(() => reportLastWords({ hasMessages, report: onExit }));
     if (countCalls !== false) add(() => this.countCalls());
     if (countRequests !== false) add(() => [this.requests.countAll(), ...observeFrameworks()]);
+    if (options.readiness === true) safely(() => Readiness.install());
+    this.readiness = Readiness.installed;
     // A remedy may end the process, so it applies only to consumers that the application has named.
     const given = { ...(typeof watchConsumers === 'object' && watchConsumers), remedy: undefined };
     if (watchConsumers !== false)
@@ -66,15 +71,17 @@ export class Instrumentation {
   }
 
   /** Null if there is nothing to report. */
-  traffic(): Pick<Results, 'routes' | 'waiting' | 'calls'> | null {
+  traffic(): Pick<Results, 'routes' | 'waiting' | 'calls' | 'isEjected'> | null {
     const routes = safely(() => this.requests.take()) ?? [];
     const calls = safely(() => this.calls().slice(0, CALL_TARGETS_MAX)) ?? [];
     const waiting = safely(() => this.requests.waiting()) ?? [];
-    if (routes.length + waiting.length + calls.length === 0) return null;
+    const isEjected = this.readiness?.isEjected;
+    if (routes.length + waiting.length + calls.length === 0 && isEjected === undefined) return null;
     return {
       ...(routes.length > 0 && { routes }),
       ...(waiting.length > 0 && { waiting }),
       ...(calls.length > 0 && { calls }),
+      ...(isEjected !== undefined && { isEjected }),
     };
   }
 

@@ -107,6 +107,8 @@ export interface AgentOptions {
   readonly countCalls?: boolean | ((target: string) => boolean) | undefined;
   /** With false, errors of calls, handlers and crashes are reported by class and code, without message. Default true. */
   readonly errorMessages?: boolean | undefined;
+  /** Answer the readiness probe `GET /muster/ready`, and fail it while this member is an outlier. Default false. */
+  readonly readiness?: boolean | undefined;
   /** Where the agent's counters are registered. Default: it counts nothing. */
   readonly metrics?: Registry | undefined;
   /** Called with the number of this boot before the first beat, and again should the cluster make it grow. */

@@ -27,6 +27,7 @@ const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
     (value) => typeof value === 'boolean' || isFunction(value),
     'give it true, false, or a function that chooses targets',
   ],
+  readiness: [(value) => typeof value === 'boolean', 'give it true or false'],
   errorMessages: [(value) => typeof value === 'boolean', 'give it true or false'],
   service: [isText, "say what this node serves, such as 'billing'"],
   coordinators: [

@@ -261,3 +261,22 @@ onLinux('the command line', () => {
     expect(doctor.child.exitCode).toBe(4);
   });
 });
+
+describe('with MUSTER_READINESS', () => {
+  test('the probe fails when the leader says so, and heartbeats report that without counting it', async () => {
+    const program = await start({ 'main.cjs': SERVER }, { env: { MUSTER_READINESS: 'true' } });
+    const probe = `${await program.joined()}/muster/ready`;
+    expect(await (await fetch(probe)).text()).toBe('ready\n');
+    program.coordinator.say({ v: 1, kind: 'outlier', isEjected: true, forMs: 10_000 });
+    expect((await program.beat(({ results }) => results?.isEjected)).results?.count).toBe(0);
+    expect((await fetch(probe)).status).toBe(503);
+  });
+
+  test('a program that cannot join is ready', async () => {
+    const port = await freePort();
+    const env = { MUSTER_READINESS: 'true', MUSTER_URL: 'no address' };
+    const program = await start({ 'main.cjs': SERVER.replace('listen(0', `listen(${port}`) }, { env });
+    await program.prints('not joining');
+    expect(await (await fetch(`http://127.0.0.1:${port}/muster/ready`)).text()).toBe('ready\n');
+  });
+});

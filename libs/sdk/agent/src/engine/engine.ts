@@ -129,6 +129,8 @@ export class Engine {
         this.log('warn', { coordinator, reason }, `${coordinator} refuses the direct lane of this node: ${reason}`),
       onProbe: (message, answer) => this.probe(message, answer),
       onDrain: (isDraining, reason) => this.drain(isDraining, reason),
+      // A stalled main loop would get it after it has expired.
+      onOutlier: (message) => this.isStalled || post(message),
     });
     const note = new LaneNote({
       log: (level, facts, message) => this.log(level, facts, message),

@@ -1,5 +1,5 @@
 /** Messages between the main thread and the engine. Plain data, because they cross threads. */
-import type { Beat, Vitals } from '@muster/contracts';
+import type { Beat, OutlierMessage, Vitals } from '@muster/contracts';
 import type { ClientTlsOptions } from '@muster/net';
 
 /** What only the main thread knows. */
@@ -48,6 +48,7 @@ export type FromEngine =
   /** Sent before the first beat, and whenever the incarnation grows. */
   | { readonly kind: 'incarnation'; readonly incarnation: number }
   | { readonly kind: 'drain'; readonly isDraining: boolean; readonly reason: string }
+  | OutlierMessage
   /** The result of a `say`; after the final heartbeat the lanes are closed. */
   | { readonly kind: 'said'; readonly seq: number; readonly wasHeard: boolean }
   | { readonly kind: 'log'; readonly level: LogLevel; readonly facts: object; readonly message: string };

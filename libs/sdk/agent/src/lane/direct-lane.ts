@@ -25,7 +25,7 @@ export interface LaneListener {
   /** The coordinator accepted the lane or, if `isAgain`, reports its known incarnation again. */
   welcomed(lane: DirectLane, welcome: Welcome, isAgain: boolean): void;
   heard(lane: DirectLane, seq: number, result: BeatResult): void;
-  told(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' }>): void;
+  told(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' | 'outlier' }>): void;
   unread(): void;
   /** The address, token or certificate is wrong. Called once until the next welcome. */
   refused(lane: DirectLane, reason: string): void;
@@ -164,6 +164,7 @@ export class DirectLane {
         return;
       case 'probe':
       case 'drain':
+      case 'outlier':
         return listener.told(this, message);
     }
   }

@@ -39,6 +39,7 @@ function lanesTo(urls: readonly string[], nodeId = 'node-1') {
     onHeard: ({ seq }, { outcome }) => void (outcome === 'rejected' ? refused : heard).push(seq),
     onAnswered: ({ seq }) => void answered.push(seq),
     onProbe: () => {},
+    onOutlier: () => undefined,
     onDrain: (isDraining, reason) => void orders.push(`${isDraining} ${reason}`),
   });
   opened.push(lanes);

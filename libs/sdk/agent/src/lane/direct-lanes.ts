@@ -5,7 +5,7 @@
  * Queues are bounded: a lane holds a few unanswered heartbeats, and while no lane has room only the newest one waits.
  */
 import type { Timers } from '@muster/base';
-import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
+import type { AgentMessage, Beat, BeatResult, CoordinatorMessage, OutlierMessage } from '@muster/contracts';
 import type { TlsConnectOptions } from '@muster/net';
 import type { SharedCounters } from '../shared-counters.js';
 import { DirectLane, type LaneListener, type Welcome } from './direct-lane.js';
@@ -38,6 +38,7 @@ export interface DirectLanesOptions {
   ) => void;
   /** Called with the newest drain order, possibly more than once. */
   readonly onDrain: (isDraining: boolean, reason: string) => void;
+  readonly onOutlier: (message: OutlierMessage) => void;
 }
 
 /** A waiting beat is dropped after this time or two intervals, whichever is longer. Milliseconds. */
@@ -176,8 +177,9 @@ export class DirectLanes implements LaneListener {
     this.sendWaiting();
   }
 
-  told(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' }>): void {
+  told(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' | 'outlier' }>): void {
     if (message.kind === 'probe') return this.options.onProbe(message, (answer) => lane.say(answer));
+    if (message.kind === 'outlier') return this.options.onOutlier(message);
     const index = message.index ?? 0;
     // This coordinator lags behind, or has no state yet.
     if (index < this.orderedAtIndex) return;

@@ -73,6 +73,12 @@ const message = fc.oneof(
   }),
   fc.record({
     v,
+    kind: fc.constant('outlier'),
+    isEjected: likely(fc.boolean()),
+    forMs: likely(fc.constantFrom(0, 4000, 10_000, 10_001)),
+  }),
+  fc.record({
+    v,
     kind: fc.constant('drain'),
     isDraining: likely(fc.boolean()),
     reason: likely(fc.constantFrom('', 'maintenance', 'x'.repeat(512), 'x'.repeat(513))),

@@ -14,6 +14,7 @@ const URL_LENGTH_MAX = 512;
 const REASON_LENGTH_MAX = 512;
 const TIME_LIMIT_MS_MIN = 10;
 const TIME_LIMIT_MS_MAX = 10_000;
+const OUTLIER_MS_MAX = 10_000;
 
 export function readCoordinatorMessage(line: string): CoordinatorMessage | null {
   const from = fieldsOf(line);
@@ -22,6 +23,7 @@ export function readCoordinatorMessage(line: string): CoordinatorMessage | null 
   if (kind === 'welcome') return welcome(from);
   if (kind === 'heard') return heard(from);
   if (kind === 'probe') return probe(from);
+  if (kind === 'outlier') return outlier(from);
   return kind === 'drain' ? drain(from) : null;
 }
 
@@ -76,6 +78,11 @@ function drain({ isDraining, reason, index }: Fields): CoordinatorMessage | null
   if (typeof isDraining !== 'boolean' || typeof reason !== 'string' || reason.length > REASON_LENGTH_MAX) return null;
   if (index === undefined) return { v: 1, kind: 'drain', isDraining, reason };
   return isCount(index, 0) ? { v: 1, kind: 'drain', isDraining, reason, index } : null;
+}
+
+function outlier({ isEjected, forMs }: Fields): CoordinatorMessage | null {
+  if (typeof isEjected !== 'boolean' || !isCount(forMs, 0) || forMs > OUTLIER_MS_MAX) return null;
+  return { v: 1, kind: 'outlier', isEjected, forMs };
 }
 
 function fieldsOf(line: string): Fields | null {

@@ -15,6 +15,7 @@ import { observePlatformatic, onConsumer } from '../kafka-clients.js';
 import { noteFatal, reportLastWords, sendFailedStart } from '../last-words.js';
 import { observeNest } from '../nest/without-module.js';
 import { OWN_AGENTS } from '../preloaded.js';
+import { Readiness } from '../requests/readiness.js';
 import { agentOptionsOf } from './agent-options.js';
 import { chosenOf, type Endpoint, hostOf } from './endpoints.js';
 import { Member } from './member.js';
@@ -53,6 +54,8 @@ export class Preload {
   start(): void {
     const { program } = this;
     serveStatus(() => ({ state: this.state, text: this.text, service: serviceOf(process.env, program) }));
+    // Comes first, because a pod that cannot join must become ready all the same.
+    if ((variable('MUSTER_READINESS') ?? 'false') !== 'false') Readiness.install();
     if (this.isForbidden()) return;
     if (process.env[PARENT_VARIABLE] === parentMark(process.env)) return this.giveWay(CHILD);
     // Comes before the listener that sends last words.

@@ -58,6 +58,7 @@ export function settingsOf(env: Environment, program: Pick<Program, 'name' | 've
   const version = value('SERVICE_VERSION') ?? attributeOf(env, 'service.version') ?? program.version;
   requireChoice(env, 'MUSTER_JOIN', ['ready', 'start', 'never']);
   requireChoice(env, 'MUSTER_ERROR_MESSAGES', ['true', 'false']);
+  requireChoice(env, 'MUSTER_READINESS', ['true', 'false']);
   return {
     service,
     seeds: seedsOf(env),

@@ -7,6 +7,7 @@ import type { Operations } from '../vitals/operations.js';
 import type { Failure } from '../vitals/result-window.js';
 import { EXCHANGE, Exchange, routeOf, slotOf } from './exchange.js';
 import { mayBeGraphql, observeGraphql } from './graphql.js';
+import { isReadinessProbe } from './readiness.js';
 import { isMeantToWait, isProbe } from './request-kinds.js';
 import { RouteTable } from './route-table.js';
 
@@ -90,7 +91,7 @@ export class Requests {
   }
 
   private begin(request: IncomingMessage, response: ServerResponse): void {
-    if (isProbe(request)) return;
+    if (isProbe(request) || isReadinessProbe(request)) return;
     const { url = '' } = request;
     const exchange = new Exchange(request, response, url, this.nowMs(), this.uncounted.length);
     this.uncounted.push((slotOf(request)[EXCHANGE] = exchange));
