@@ -3,11 +3,14 @@
 # whose first message names the cause. A failure takes about a minute. The cluster's receivers are notified as usual.
 #
 #   integration-tests/incident.sh [--listen PORT] [FAILURE...]
+#   integration-tests/incident.sh --kubernetes MUSTER_IMAGE SHOP_IMAGE [FAILURE...]
 #
 #   FAILURE              postgres-frozen kafka-stops table-locked crash-at-start route-fails heap-leak
 #                        service-killed postgres-stops poison-record (all of them)
 #   --listen PORT        receive the messages of `MUSTER_NOTIFY_WEBHOOK_URL=http://127.0.0.1:PORT npm start`;
 #                        without it, /cluster/problems is read at the time when a message would be due
+#   --kubernetes         install the chart and the shop in a new namespace of the cluster that kubectl is set to;
+#                        needs kubectl, helm, and both images as NAME:TAG
 #   BASE_URL             the gateway (http://127.0.0.1:8080)
 #   MUSTER_CWD           the folder where `npm start` or `muster up` was called (this repository)
 #   MUSTER_AGENT_TOKEN   the token of the shop's agents, if the cluster asks for one
@@ -18,11 +21,15 @@
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
-listen='' failures=()
+listen='' images=() failures=()
 while [ $# -gt 0 ]; do
   case $1 in
     --help | -h) print_help "$0"; exit 0 ;;
     --listen) listen=${2:-}; is_count "$listen" || usage_error '--listen needs a port'; shift 2 ;;
+    --kubernetes)
+      [[ ${2:-} = *:* && ${3:-} = *:* ]] || usage_error '--kubernetes needs the images of Muster and of the shop, each as NAME:TAG'
+      images=(--image "$2" --shop-image "$3"); shift 3
+      ;;
     -*) usage_error "There is no option $1" ;;
     *)
       grep -qF "id: '$1'" "$root/benchmarks/src/shop/failures.ts" || usage_error "There is no failure $1"
@@ -30,6 +37,12 @@ while [ $# -gt 0 ]; do
       ;;
   esac
 done
+
+if [ ${#images[@]} -gt 0 ]; then
+  [ -z "$listen" ] || usage_error 'Pods cannot reach the port of --listen'
+  note 'Installing the chart and the shop in a new namespace.'
+  exec "$NODE" "$root/tools/run.cjs" --incident "${images[@]}" "${failures[@]}"
+fi
 
 require_cluster
 case $MODE in
@@ -49,4 +62,4 @@ esac
 [ -n "$coordinators" ] || { echo 'This script needs a cluster with coordinators.' >&2; exit "$EXIT_NO_CLUSTER"; }
 
 note 'Installing and starting the shop, its PostgreSQL and its Kafka.'
-exec "$NODE" "$root/tools/run.cjs" --incident "$BASE_URL" "$coordinators" "$probe_host" "$listen" "${failures[@]}"
+exec "$NODE" "$root/tools/run.cjs" --incident --url "$BASE_URL" --coordinators "$coordinators" --host "$probe_host" --listen "$listen" "${failures[@]}"

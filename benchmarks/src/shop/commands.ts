@@ -22,8 +22,8 @@ export function addShopBenchmarks(
     );
   program
     .command('shop-cost')
-    .description('CPU and memory of a NestJS service, with and without the counting of calls and requests')
-    .option('--rounds <n>', 'each with new processes', count, 7)
+    .description('CPU and memory of a NestJS service: without an agent, with the module, the preload and OpenTelemetry')
+    .option('--rounds <n>', 'each with new processes', count, 5)
     .option('--json', 'machine-readable')
     .action(async (options: { rounds: number; json?: boolean }) =>
       print(await (await import('./cost.js')).cost(options), options.json),

@@ -1,5 +1,5 @@
 /** Eight requests a second to the shop. One in ten is a mistake of the customer, and one purchase in fifty meets a bug. */
-import type { Shop } from './shop.js';
+import type { ShopDeployment } from './deployment.js';
 
 const EVERY_MS = 125;
 const PATIENCE_MS = 20_000;
@@ -8,19 +8,19 @@ export class Customers {
   sent = 0;
   private readonly timer = setInterval(() => void this.next(), EVERY_MS);
 
-  constructor(private readonly shop: Shop) {}
+  constructor(private readonly shop: ShopDeployment) {}
 
   /** Tries the other instance of `web` if one cannot be reached. Never rejects. */
   async ask(path: string, body?: object): Promise<void> {
-    const webs = this.shop.of('web');
+    const webs = this.shop.webUrls();
     const signal = AbortSignal.timeout(PATIENCE_MS);
     const post = body && {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(body),
     };
-    for (const { port } of this.sent % 2 === 0 ? webs : webs.toReversed()) {
-      const answer = fetch(`http://127.0.0.1:${port}${path}`, { ...post, signal }).then((one) => one.text());
+    for (const url of this.sent % 2 === 0 ? webs : webs.toReversed()) {
+      const answer = fetch(url + path, { ...post, signal }).then((one) => one.text());
       if ((await answer.catch(() => null)) !== null) return;
     }
   }

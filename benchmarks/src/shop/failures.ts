@@ -1,15 +1,14 @@
 /** The failures that are played on the shop, and what a message must say of each. */
-import { processTree } from '../processes.js';
 import type { Customers } from './customers.js';
+import type { Repair, ShopDeployment } from './deployment.js';
 import type { Watch } from './watch.js';
-import type { Instance, Shop } from './shop.js';
 
 export interface Failure {
   /** Its name on the command line. */
   readonly id: string;
   readonly name: string;
   /** Resolves when the failure has begun, with its repair. */
-  readonly begin: (shop: Shop, customers: Customers, watch: Watch) => Promise<() => unknown>;
+  readonly begin: (shop: ShopDeployment, customers: Customers, watch: Watch) => Promise<Repair>;
   /** The title of the first problem in the first message. */
   readonly title: RegExp;
   /** What else the text of that message must say. */
@@ -23,62 +22,41 @@ export interface Failure {
 const LEAK_MS_MAX = 120_000;
 const LOCK = 'BEGIN; LOCK shop.orders; SELECT pg_sleep(600)';
 
-function firstOf(shop: Shop, service: string): Instance {
-  const [first] = shop.of(service);
-  if (first === undefined) throw new Error(`the shop has no ${service}`);
-  return first;
-}
-
-const buggyOrders =
-  (bug: string): Failure['begin'] =>
-  async (shop) => {
-    await shop.deploy(firstOf(shop, 'orders'), { BUG: bug });
-    return () => shop.deploy(firstOf(shop, 'orders'));
-  };
-
 export const FAILURES: readonly Failure[] = [
   {
     name: 'PostgreSQL is frozen',
     id: 'postgres-frozen',
-    title: /^PostgreSQL at localhost:\d+ does not answer/,
+    title: /^PostgreSQL at (localhost|db):\d+ does not answer/,
     details: [],
     alert: /^PostgresqlDown|^InstanceDown postgres/,
-    async begin({ postgres }) {
-      process.kill(postgres.pid, 'SIGSTOP');
-      const pids = processTree(postgres.pid);
-      for (const pid of pids) process.kill(pid, 'SIGSTOP');
-      return () => pids.toReversed().forEach((pid) => process.kill(pid, 'SIGCONT'));
-    },
+    begin: (shop) => shop.freezePostgres(),
   },
   {
     name: 'Kafka stops',
     id: 'kafka-stops',
-    title: /^Kafka at localhost:\d+ /,
+    title: /^Kafka at (localhost|kafka):\d+ /,
     details: [/\d+ sends? to the topic purchases .*in orders/],
     alert: /^ProbeFailed kafka/,
-    async begin({ kafka }) {
-      await Promise.all(kafka.brokers.map((broker) => broker.end('SIGKILL')));
-      return () => Promise.all(kafka.brokers.map((broker) => broker.start()));
-    },
+    begin: (shop) => shop.killKafka(),
   },
   {
     name: 'a table is locked',
     id: 'table-locked',
-    title: /^The queries of orders to PostgreSQL at localhost:\d+ hang/,
+    title: /^The queries of orders to PostgreSQL at (localhost|db):\d+ hang/,
     details: [/pool/, /(GET|POST) \/orders/],
     alert: /^PostgresqlLongTransaction/,
-    async begin({ postgres }) {
-      void postgres.ask(LOCK).catch(() => undefined);
-      return () => postgres.ask(`SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE query = '${LOCK}'`);
+    async begin(shop) {
+      void shop.query(LOCK).catch(() => undefined);
+      return () => shop.query(`SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE query = '${LOCK}'`);
     },
   },
   {
     name: 'a new version crashes at start',
     id: 'crash-at-start',
-    title: /^orders-\d+ crashes at start/,
+    title: /^orders-\S+ crashes at start/,
     details: [/version 1\.1\.0/, /PAYMENT_URL is not set/],
     alert: /^InstanceDown orders/,
-    begin: buggyOrders('start'),
+    begin: (shop) => shop.release('orders', 'start'),
   },
   {
     name: 'a new version fails one route',
@@ -86,22 +64,23 @@ export const FAILURES: readonly Failure[] = [
     title: /orders.* fails POST \/orders/,
     details: [/[Vv]ersion 1\.1\.0/, /TypeError: Cannot read properties of undefined \(reading 'rate'\)/],
     alert: /^HighErrorRate orders POST \/orders 1\.1\.0/,
-    begin: buggyOrders('route'),
+    begin: (shop) => shop.release('orders', 'route'),
   },
   {
     name: 'a leak nears the heap limit',
     id: 'heap-leak',
-    title: /^catalog-\d+ is running out of heap/,
+    title: /^catalog-\S+ is running out of heap/,
     details: [/heap limit/],
     alert: /^HeapNearLimit catalog/,
     later: /ran out of heap/,
     async begin(shop, _, watch) {
-      const catalog = firstOf(shop, 'catalog');
-      await shop.deploy(catalog, { BUG: 'leak', NODE_OPTIONS: '--max-old-space-size=80' });
-      const isNear = async (): Promise<boolean> =>
-        (await watch.read(`members/${catalog.nodeId}/why`)).includes('of its heap limit');
-      await watch.within(LEAK_MS_MAX, isNear);
-      return () => shop.deploy(catalog);
+      const repair = await shop.release('catalog', 'leak');
+      await watch.within(LEAK_MS_MAX, async () => {
+        const catalogs = (await shop.nodeIds()).filter((nodeId) => nodeId.startsWith('catalog-'));
+        const whys = await Promise.all(catalogs.map((nodeId) => watch.read(`members/${nodeId}/why`)));
+        return whys.some((why) => why.includes('of its heap limit'));
+      });
+      return repair;
     },
   },
   {
@@ -110,21 +89,15 @@ export const FAILURES: readonly Failure[] = [
     title: /^orders is down/,
     details: [/Affected[^]*\bweb\b/],
     alert: /^InstanceDown orders/,
-    async begin(shop) {
-      await Promise.all(shop.of('orders').map((one) => one.stop('SIGKILL')));
-      return () => shop.of('orders').forEach((one) => one.start());
-    },
+    begin: (shop) => shop.kill('orders'),
   },
   {
     name: 'PostgreSQL stops',
     id: 'postgres-stops',
-    title: /^PostgreSQL at localhost:\d+ (refuses connections|has dropped its connections)/,
+    title: /^PostgreSQL at (localhost|db):\d+ (refuses connections|has dropped its connections)/,
     details: [/(orders|catalog|mailer).*crashed/],
     alert: /^PostgresqlDown/,
-    async begin({ postgres }) {
-      process.kill(postgres.pid, 'SIGINT');
-      return () => postgres.restart();
-    },
+    begin: (shop) => shop.stopPostgres(),
   },
   // Comes last, because its repair stays.
   {
@@ -132,10 +105,9 @@ export const FAILURES: readonly Failure[] = [
     id: 'poison-record',
     title: /mailer/,
     details: [/partition \d+/, /offset \d+ has failed.*toLowerCase/],
-
     async begin(shop, customers) {
       await customers.ask('/orders', { productId: 1 });
-      return () => Promise.all(shop.of('mailer').map((one) => shop.deploy(one, { DEFAULT_EMAIL: 'shop@example.com' })));
+      return () => shop.configure('mailer', { DEFAULT_EMAIL: 'shop@example.com' });
     },
   },
 ];

@@ -50,7 +50,7 @@ function played({ only, peer, quietSeconds }: IncidentOptions): Promise<BenchRes
     await Player.run(shop, watch, async (player) => {
       for (const failure of failures) await measure(failure.name, (sent) => play(player, watch, failure, sent));
       if (only?.includes(RESTART) ?? true)
-        await measure('a rolling restart', (sent) => silence(player, quietSeconds, sent));
+        await measure('a rolling restart', (sent) => silence(player, shop, quietSeconds, sent));
     });
     return results;
   });
@@ -67,9 +67,9 @@ const rowsFor =
     ...(peer && { peer }),
   });
 
-async function silence(player: Player, seconds: number, sent?: Sent): Promise<BenchResult[]> {
+async function silence(player: Player, shop: Shop, seconds: number, sent?: Sent): Promise<BenchResult[]> {
   const name = `a rolling restart, then ${seconds} s of ordinary errors`;
-  const ours = rowsFor(name)('false alarms', await player.rollingRestart(seconds * 1000));
+  const ours = rowsFor(name)('false alarms', await player.rollingRestart(shop, seconds * 1000));
   return sent ? [ours, rowsFor(name, PEER)('false alarms', sent().length)] : [ours];
 }
 

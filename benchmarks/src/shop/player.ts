@@ -1,5 +1,6 @@
 /** Plays failures on the shop and judges the messages, for the benchmark and for `integration-tests/incident.sh`. */
 import { Customers } from './customers.js';
+import type { ShopDeployment } from './deployment.js';
 import type { Failure } from './failures.js';
 import type { Shop } from './shop.js';
 import { identityOf, type Watch } from './watch.js';
@@ -26,17 +27,16 @@ export interface Outcome {
 
 export class Player {
   private constructor(
-    private readonly shop: Shop,
+    private readonly shop: ShopDeployment,
     private readonly watch: Watch,
     readonly customers: Customers,
   ) {}
 
-  /** Starts two instances of each service, and the customers. */
-  static async run<T>(shop: Shop, watch: Watch, use: (player: Player) => Promise<T>): Promise<T> {
-    for (const service of ['catalog', 'orders', 'mailer', 'web'].flatMap((one) => [one, one])) await shop.add(service);
-    for (const instance of shop.instances) instance.start();
-    if (!(await watch.within(CALM_MS_MAX, () => watch.areHealthy(shop.instances))))
-      throw new Error(`The shop's members are not HEALTHY at ${shop.cluster.group.urls.join(', ')}.`);
+  /** Starts the shop and its customers. */
+  static async run<T>(shop: ShopDeployment, watch: Watch, use: (player: Player) => Promise<T>): Promise<T> {
+    await shop.start();
+    if (!(await watch.within(CALM_MS_MAX, async () => watch.areHealthy(await shop.nodeIds()))))
+      throw new Error("The shop's members do not become HEALTHY.");
     const player = new Player(shop, watch, new Customers(shop));
     try {
       if (!(await player.becomesCalm())) throw new Error('The shop has a problem before any failure is played.');
@@ -47,14 +47,14 @@ export class Player {
   }
 
   /** Resolves with the number of messages. */
-  async rollingRestart(quietMs: number): Promise<number> {
-    const { shop, watch } = this;
+  async rollingRestart(shop: Shop, quietMs: number): Promise<number> {
+    const { watch } = this;
     watch.reset();
     for (const instance of shop.instances) {
       await shop.deploy(instance);
       const isBack = async (): Promise<boolean> => {
         await fetch(`http://127.0.0.1:${instance.port}`, { method: 'HEAD', signal: AbortSignal.timeout(CALM_MS) });
-        return watch.areHealthy([instance]);
+        return watch.areHealthy([instance.nodeId]);
       };
       if (!(await watch.within(CALM_MS_MAX, isBack))) throw new Error(`${instance.nodeId} did not come back.`);
     }
@@ -104,12 +104,12 @@ export class Player {
   /** For `CALM_MS` no problem is open, all members are HEALTHY, and the latest purchases get their mails. */
   private becomesCalm(): Promise<boolean> {
     const { shop, watch } = this;
-    const mails = (): Promise<unknown[]> =>
-      shop.postgres.ask('SELECT FROM shop.mails WHERE id > (SELECT max(id) - 10 FROM shop.orders)');
+    const mails = (): Promise<number> =>
+      shop.query('SELECT id FROM shop.mails WHERE id > (SELECT max(id) - 10 FROM shop.orders)');
     let troubledAtMs = performance.now();
     return watch.within(CALM_MS_MAX, async () => {
-      if (!watch.isCalm || !(await watch.areHealthy(shop.instances))) troubledAtMs = performance.now();
-      return performance.now() - troubledAtMs >= CALM_MS && (await mails()).length >= 9;
+      if (!watch.isCalm || !(await watch.areHealthy(await shop.nodeIds()))) troubledAtMs = performance.now();
+      return performance.now() - troubledAtMs >= CALM_MS && (await mails()) >= 9;
     });
   }
 }

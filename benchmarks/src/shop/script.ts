@@ -1,13 +1,18 @@
 /** The program behind `integration-tests/incident.sh`, which finds the cluster and documents the exit codes. */
-import { styleText } from 'node:util';
+import { parseArgs, styleText } from 'node:util';
 import { messageOf } from '@muster/base';
 import { Inbox } from '@muster/testing';
 import { FAILURES, failuresNamed } from './failures.js';
+import { KubernetesShop } from './kubernetes-shop.js';
 import { faultsOf, Player } from './player.js';
 import { Shop } from './shop.js';
 import { type Message, Watch } from './watch.js';
 
-const [url = '', coordinators = '', probeHost = '', listenPort = '', ...ids] = process.argv.slice(2);
+const TEXT = { type: 'string', default: '' } as const;
+const { values: flags, positionals: ids } = parseArgs({
+  options: { url: TEXT, coordinators: TEXT, host: TEXT, listen: TEXT, image: TEXT, 'shop-image': TEXT },
+  allowPositionals: true,
+});
 const stopping = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stopping.abort());
 
@@ -32,18 +37,27 @@ async function playAll(player: Player): Promise<boolean> {
   return broken.length === 0;
 }
 
-try {
-  const { MUSTER_TOKEN: token, MUSTER_AGENT_TOKEN: agentToken } = process.env;
-  const inbox = listenPort === '' ? null : await Inbox.open(Number(listenPort));
-  const cluster = { group: { urls: coordinators.split(',') }, stop: async () => inbox?.close() };
-  const isKept = await Shop.beside(
+async function onThisMachine(signal: AbortSignal): Promise<boolean> {
+  const { MUSTER_TOKEN: token, MUSTER_AGENT_TOKEN: agentToken = '' } = process.env;
+  const inbox = flags.listen === '' ? null : await Inbox.open(Number(flags.listen));
+  const cluster = { group: { urls: flags.coordinators.split(',') }, stop: async () => inbox?.close() };
+  return Shop.beside(
     async () => cluster,
     async (shop) => {
-      const probe = { host: probeHost, advertiseHost: probeHost };
-      shop.variables = { AGENT_OPTIONS: JSON.stringify({ probe, token: agentToken }) };
-      return Player.run(shop, await Watch.start({ url, token, inbox, onMessage, signal: stopping.signal }), playAll);
+      shop.host = flags.host;
+      shop.variables = { MUSTER_TOKEN: agentToken };
+      return Player.run(shop, await Watch.start({ url: flags.url, token, inbox, onMessage, signal }), playAll);
     },
   );
+}
+
+const onKubernetes = (signal: AbortSignal): Promise<boolean> =>
+  KubernetesShop.run({ muster: flags.image, shop: flags['shop-image'] }, signal, async (shop) =>
+    Player.run(shop, await Watch.start({ url: shop.gatewayUrl, inbox: null, onMessage, signal }), playAll),
+  );
+
+try {
+  const isKept = await (flags.image === '' ? onThisMachine : onKubernetes)(stopping.signal);
   process.exit(isKept ? 0 : 1);
 } catch (error) {
   if (stopping.signal.aborted) process.exit(130);

@@ -8,9 +8,10 @@ import { messageOf } from '@muster/base';
 import { NotifyingCluster, ROOT } from '@muster/test-cluster';
 import { KafkaCluster, OwnPostgres } from '@muster/test-servers';
 import { freePort, TestProcess } from '@muster/testing';
+import { processTree } from '../processes.js';
+import { type Env, releaseWith, type Repair, SERVICES, type ShopDeployment } from './deployment.js';
 
-type Env = Readonly<Record<string, string>>;
-
+export const PRELOAD = '--import muster-agent/register';
 const RESTART_MS = 2000;
 const STEP_MS_MAX = 300_000;
 
@@ -33,7 +34,8 @@ export class Instance {
   }
 
   start(env: Env = {}): void {
-    const started = (this.running = this.launch({ PORT: String(this.port), ...env }));
+    const own = { PORT: String(this.port), MUSTER_SERVICE: this.service, MUSTER_NODE_ID: this.nodeId };
+    const started = (this.running = this.launch({ ...own, NODE_OPTIONS: PRELOAD, ...env }));
     started.child.once('exit', () => setTimeout(() => this.running === started && this.start(env), RESTART_MS).unref());
   }
 
@@ -50,19 +52,26 @@ interface Joined {
   stop(): Promise<void>;
 }
 
+export const runnerIn =
+  (folder: string) =>
+  (command: string, args: readonly string[], env: Env = {}): Promise<unknown> =>
+    promisify(execFile)(command, args, { cwd: folder, env: { ...process.env, ...env }, timeout: STEP_MS_MAX });
+
 const missing =
   (server: string) =>
   (error: unknown): never => {
     throw new Error(`The shop needs a ${server} of its own. ${messageOf(error)}`, { cause: error });
   };
 
-export class Shop<Cluster extends Joined = Joined> {
+export class Shop<Cluster extends Joined = Joined> implements ShopDeployment {
+  /** Where the instances listen. Coordinators must be able to reach it. */
+  host = '127.0.0.1';
   /** For every instance that starts from now on. */
   variables: Env = {};
   readonly instances: Instance[] = [];
 
   private constructor(
-    private readonly folder: string,
+    readonly folder: string,
     readonly cluster: Cluster,
     readonly postgres: OwnPostgres,
     readonly kafka: KafkaCluster,
@@ -81,8 +90,7 @@ export class Shop<Cluster extends Joined = Joined> {
     const folder = mkdtempSync(join(tmpdir(), 'muster-shop-'));
     const started: { stop(): Promise<void> }[] = [];
     const kept = <Part extends (typeof started)[number]>(part: Part): Part => (started.unshift(part), part);
-    const run = (command: string, args: readonly string[], env: Env = {}): Promise<unknown> =>
-      promisify(execFile)(command, args, { cwd: folder, env: { ...process.env, ...env }, timeout: STEP_MS_MAX });
+    const run = runnerIn(folder);
     try {
       const postgres = kept(await OwnPostgres.start().catch(missing('PostgreSQL')));
       const kafka = kept(
@@ -92,7 +100,6 @@ export class Shop<Cluster extends Joined = Joined> {
       await run(process.execPath, [join(ROOT, 'tools', 'run.cjs'), '--pack', join(folder, 'packed')]);
       await run('npm', [
         'install',
-        '--no-save',
         '--prefer-offline',
         '--no-audit',
         ...globSync(join(folder, 'packed', 'muster-agent-*.tgz')),
@@ -126,23 +133,76 @@ export class Shop<Cluster extends Joined = Joined> {
     instance.start(env);
   }
 
+  async start(): Promise<void> {
+    for (const service of SERVICES.flatMap((one) => [one, one])) await this.add(service);
+    for (const instance of this.instances) instance.start();
+  }
+
+  async nodeIds(): Promise<string[]> {
+    return this.instances.map(({ nodeId }) => nodeId);
+  }
+
+  webUrls(): string[] {
+    return this.urlsOf('web');
+  }
+
+  async query(sql: string): Promise<number> {
+    return (await this.postgres.ask(sql)).length;
+  }
+
+  async freezePostgres(): Promise<Repair> {
+    process.kill(this.postgres.pid, 'SIGSTOP');
+    const pids = processTree(this.postgres.pid);
+    for (const pid of pids) process.kill(pid, 'SIGSTOP');
+    return async () => pids.toReversed().forEach((pid) => process.kill(pid, 'SIGCONT'));
+  }
+
+  async stopPostgres(): Promise<Repair> {
+    process.kill(this.postgres.pid, 'SIGINT');
+    return () => this.postgres.restart();
+  }
+
+  async killKafka(): Promise<Repair> {
+    await Promise.all(this.kafka.brokers.map((broker) => broker.end('SIGKILL')));
+    return () => Promise.all(this.kafka.brokers.map((broker) => broker.start()));
+  }
+
+  async kill(service: string): Promise<Repair> {
+    await Promise.all(this.of(service).map((one) => one.stop('SIGKILL')));
+    return async () => this.of(service).forEach((one) => one.start());
+  }
+
+  /** To one instance, whose heap is small enough for a leak to fill it soon. */
+  async release(service: string, bug: string): Promise<Repair> {
+    const [first] = this.of(service);
+    if (first === undefined) throw new Error(`the shop has no ${service}`);
+    await this.deploy(first, { ...releaseWith(bug), NODE_OPTIONS: `${PRELOAD} --max-old-space-size=80` });
+    return () => this.deploy(first);
+  }
+
+  configure(service: string, env: Env): Promise<unknown> {
+    return Promise.all(this.of(service).map((one) => this.deploy(one, env)));
+  }
+
   /** The members leave in order, because the cluster may outlive them. */
   async stop(): Promise<void> {
     await Promise.all(this.instances.map((one) => one.stop()));
   }
 
+  private urlsOf(service: string): string[] {
+    return this.of(service).map(({ port }) => `http://${this.host}:${port}`);
+  }
+
   private env(): Env {
-    const portsOf = (service: string): string =>
-      this.of(service)
-        .map(({ port }) => port)
-        .join();
     return {
       ...this.variables,
       DATABASE_URL: this.postgres.url,
       KAFKA_BROKERS: this.kafka.url,
       MUSTER_CLUSTER_COORDINATORS: this.cluster.group.urls.join(),
-      CATALOG_PORTS: portsOf('catalog'),
-      ORDERS_PORTS: portsOf('orders'),
+      LISTEN_HOST: this.host,
+      MUSTER_NODE_ADVERTISE_HOST: this.host,
+      CATALOG_URLS: this.urlsOf('catalog').join(),
+      ORDERS_URLS: this.urlsOf('orders').join(),
     };
   }
 }

@@ -80,9 +80,9 @@ export class Watch {
     return answer.text();
   }
 
-  async areHealthy(members: readonly { readonly nodeId: string }[]): Promise<boolean> {
+  async areHealthy(nodeIds: readonly string[]): Promise<boolean> {
     const { membership } = JSON.parse(await this.read('status')) as ClusterStatus;
-    return members.every(({ nodeId }) => membership[nodeId]?.status === 'HEALTHY');
+    return nodeIds.every((nodeId) => membership[nodeId]?.status === 'HEALTHY');
   }
 
   /** Follows the problems until the condition holds. False if it does not in time. */

@@ -3,14 +3,18 @@ import { fork } from 'node:child_process';
 
 const PORTS = { web: [9300, 9301], catalog: [9310, 9311], orders: [9320, 9321], mailer: [9330, 9331] };
 const stopping = new AbortController();
+const urlsOf = (ports: readonly number[]): string => ports.map((port) => `http://127.0.0.1:${port}`).join();
 
 function run(service: string, port: number): void {
   if (stopping.signal.aborted) return;
   const env = {
     ...process.env,
     PORT: String(port),
-    CATALOG_PORTS: PORTS.catalog.join(),
-    ORDERS_PORTS: PORTS.orders.join(),
+    CATALOG_URLS: urlsOf(PORTS.catalog),
+    ORDERS_URLS: urlsOf(PORTS.orders),
+    // The four services share one package.json, which would give all of them the same name.
+    MUSTER_SERVICE: service,
+    MUSTER_NODE_ID: `${service}-${port}`,
   };
   const options = { env, signal: stopping.signal, execArgv: ['--max-old-space-size=100'] };
   const child = fork(new URL(`${service}.js`, import.meta.url), options);

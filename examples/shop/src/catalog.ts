@@ -1,6 +1,6 @@
 /** Products and their prices. With `BUG=leak` it keeps memory for each request. */
 import { Controller, Get, NotFoundException, Param, ParseIntPipe } from '@nestjs/common';
-import { createApp, database, env, port } from './common.js';
+import { createApp, database, env, host, port } from './common.js';
 
 @Controller('products')
 class ProductsController {
@@ -15,4 +15,4 @@ class ProductsController {
   }
 }
 
-await (await createApp('catalog', { controllers: [ProductsController] })).listen(port, '127.0.0.1');
+await (await createApp({ controllers: [ProductsController] })).listen(port, host);

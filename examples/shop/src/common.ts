@@ -1,28 +1,18 @@
-/** What the four services share. `AgentModule.forRoot` is all that they know of Muster. */
+/** What the four services share. */
 import { HttpException, type INestApplication, Module, type ModuleMetadata } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { AgentModule, type AgentOptions } from 'muster-agent';
 import pg from 'pg';
 
 export const { env } = process;
+export const host = env.LISTEN_HOST ?? '127.0.0.1';
 export const port = Number(env.PORT);
 export const brokers = (env.KAFKA_BROKERS ?? '127.0.0.1:9092').split(',');
 const version = env.BUG === undefined ? '1.0.0' : '1.1.0';
 /** Like many real pools, it has no handler for errors and no time limits. */
 export const database = new pg.Pool({ connectionString: env.DATABASE_URL });
 
-export async function createApp(service: string, parts: ModuleMetadata): Promise<INestApplication> {
-  const coordinators =
-    env.MUSTER_CLUSTER_COORDINATORS ?? 'http://127.0.0.1:8081,http://127.0.0.1:8181,http://127.0.0.1:8281';
-  const agent = AgentModule.forRoot({
-    service,
-    nodeId: `${service}-${port}`,
-    httpUrl: `http://127.0.0.1:${port}`,
-    tags: { version },
-    coordinators: coordinators.split(','),
-    ...(JSON.parse(env.AGENT_OPTIONS ?? '{}') as Partial<AgentOptions>),
-  });
-  @Module({ ...parts, imports: [agent, ...(parts.imports ?? [])] })
+export async function createApp(parts: ModuleMetadata): Promise<INestApplication> {
+  @Module(parts)
   class AppModule {}
   const app = await NestFactory.create(AppModule, { logger: ['error', 'warn'] });
   if (env.METRICS !== undefined) app.use((await import('./metrics.js')).metrics(version));
@@ -30,11 +20,11 @@ export async function createApp(service: string, parts: ModuleMetadata): Promise
 }
 
 /** Calls one instance at random, and the next one if that cannot be reached. */
-export async function call<T>(ports: string | undefined, path: string, body?: object): Promise<T> {
-  const all = (ports ?? '').split(',');
+export async function call<T>(urls: string | undefined, path: string, body?: object): Promise<T> {
+  const all = (urls ?? '').split(',');
   const first = Math.floor(Math.random() * all.length);
   const ask = (at: number): Promise<Response> =>
-    fetch(`http://127.0.0.1:${all[at % all.length]}${path}`, {
+    fetch(`${all[at % all.length]}${path}`, {
       ...(body && { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
     });
   const answer = await ask(first).catch(() => ask(first + 1));

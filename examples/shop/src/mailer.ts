@@ -1,7 +1,7 @@
 /** Confirms each purchase. One without an address makes its handler throw, and Kafka delivers it again until `DEFAULT_EMAIL` is set. */
 import { Controller } from '@nestjs/common';
 import { EventPattern, Payload, Transport } from '@nestjs/microservices';
-import { brokers, createApp, database, env, port } from './common.js';
+import { brokers, createApp, database, env, host, port } from './common.js';
 
 @Controller()
 class MailController {
@@ -11,10 +11,10 @@ class MailController {
   }
 }
 
-const app = await createApp('mailer', { controllers: [MailController] });
+const app = await createApp({ controllers: [MailController] });
 app.connectMicroservice({
   transport: Transport.KAFKA,
   options: { client: { brokers }, consumer: { groupId: 'mailer' } },
 });
 await app.startAllMicroservices();
-await app.listen(port, '127.0.0.1');
+await app.listen(port, host);

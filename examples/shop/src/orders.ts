@@ -1,7 +1,7 @@
 /** Takes orders. With `BUG=start` it lacks a setting, and with `BUG=route` it cannot take one. */
 import { Body, Controller, Get, Inject, NotFoundException, Param, ParseIntPipe, Post } from '@nestjs/common';
 import { ClientKafka, ClientsModule, Transport } from '@nestjs/microservices';
-import { brokers, call, createApp, database, env, port } from './common.js';
+import { brokers, call, createApp, database, env, host, port } from './common.js';
 
 const TAXES: Record<string, { rate: number }> = env.BUG === 'route' ? {} : { de: { rate: 0.19 } };
 
@@ -19,7 +19,7 @@ class OrdersController {
 
   @Post()
   async buy(@Body() { productId, email, country = 'de' }: Purchase): Promise<object> {
-    const { cents } = await call<{ cents: number }>(env.CATALOG_PORTS, `/products/${Number(productId)}`);
+    const { cents } = await call<{ cents: number }>(env.CATALOG_URLS, `/products/${Number(productId)}`);
     const total = Math.round(cents * (1 + TAXES[country].rate));
     const { rows } = await database.query('INSERT INTO shop.orders (product, cents) VALUES ($1, $2) RETURNING id', [
       productId,
@@ -34,11 +34,11 @@ class OrdersController {
   async one(@Param('id', ParseIntPipe) id: number): Promise<object> {
     const { rows } = await database.query('SELECT product, cents FROM shop.orders WHERE id = $1', [id]);
     if (rows.length === 0) throw new NotFoundException();
-    return { ...rows[0], product: await call(env.CATALOG_PORTS, `/products/${rows[0].product}`) };
+    return { ...rows[0], product: await call(env.CATALOG_URLS, `/products/${rows[0].product}`) };
   }
 }
 
 const kafka = ClientsModule.register([
   { name: 'KAFKA', transport: Transport.KAFKA, options: { client: { brokers }, producerOnlyMode: true } },
 ]);
-await (await createApp('orders', { imports: [kafka], controllers: [OrdersController] })).listen(port, '127.0.0.1');
+await (await createApp({ imports: [kafka], controllers: [OrdersController] })).listen(port, host);

@@ -1,23 +1,23 @@
 /** The public API. It calls the other services directly. */
 import { Body, Controller, Get, Param, ParseIntPipe, Post } from '@nestjs/common';
-import { call, createApp, env, port } from './common.js';
+import { call, createApp, env, host, port } from './common.js';
 
 @Controller()
 class WebController {
   @Get('products/:id')
   product(@Param('id', ParseIntPipe) id: number): Promise<object> {
-    return call(env.CATALOG_PORTS, `/products/${id}`);
+    return call(env.CATALOG_URLS, `/products/${id}`);
   }
 
   @Get('orders/:id')
   order(@Param('id', ParseIntPipe) id: number): Promise<object> {
-    return call(env.ORDERS_PORTS, `/orders/${id}`);
+    return call(env.ORDERS_URLS, `/orders/${id}`);
   }
 
   @Post('orders')
   buy(@Body() order: object = {}): Promise<object> {
-    return call(env.ORDERS_PORTS, '/orders', order);
+    return call(env.ORDERS_URLS, '/orders', order);
   }
 }
 
-await (await createApp('web', { controllers: [WebController] })).listen(port, '127.0.0.1');
+await (await createApp({ controllers: [WebController] })).listen(port, host);

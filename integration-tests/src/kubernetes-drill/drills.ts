@@ -1,9 +1,10 @@
 /** What each drill does to a running installation. Requests, verdicts and messages are judged around it. */
 import assert from 'node:assert/strict';
+import { isReady, nameOf, output } from '@muster/test-cluster';
 import { repositoryFile } from '../repository.js';
 import { COORDINATORS, type Installation } from './installation.js';
 import { coordinatorsBeforeGateways, type Harm } from './judge.js';
-import { isReady, nameOf, output } from './namespace.js';
+import { oomKill, outlier } from './plain-service.js';
 
 export type Drill = (installation: Installation, image: string) => Promise<Harm | void>;
 
@@ -18,7 +19,7 @@ export async function installOld(installation: Installation, image: string): Pro
 }
 
 export async function installNew(installation: Installation, image: string): Promise<void> {
-  await installation.deploy(image);
+  await installation.deploy(image, { podFacts: { namespaces: [installation.namespace.name] } });
   await installation.deployHello(image);
 }
 
@@ -149,4 +150,6 @@ export const DRILLS: Readonly<Record<string, Drill>> = {
   'lost-volume': lostVolume,
   'all-coordinators': allCoordinators,
   crash,
+  outlier,
+  'oom-kill': oomKill,
 };

@@ -7,15 +7,14 @@ import type { Secret } from 'kubernetes-types/core/v1.js';
 import { parseAllDocuments } from 'yaml';
 import { repositoryFile } from '../repository.js';
 import type { Change } from './judge.js';
-import { isReady, nameOf, type Namespace, WAIT_SECONDS_MAX } from './namespace.js';
+import { isReady, nameOf, type Namespace } from '@muster/test-cluster';
 import type { Seen } from './witness.js';
 
 export const COORDINATORS = ['muster-coordinator-0', 'muster-coordinator-1', 'muster-coordinator-2'] as const;
-const MEMBERS = ['muster-coordinator', 'muster-gateway', 'muster-producer', 'muster-consumer', 'hello'];
+const MEMBERS = ['muster-coordinator', 'muster-gateway', 'muster-producer', 'muster-consumer', 'hello', 'plain'];
 const COORDINATOR_PORT = 8081;
 const WITNESS_PORT = 9000;
 /** So that 30 pods fit on two cores. */
-const SMALL = { resources: { requests: { cpu: '100m' } } };
 const HELLO_CPU = '20m';
 
 export class Installation {
@@ -24,19 +23,9 @@ export class Installation {
     private readonly valuesFiles: readonly string[],
   ) {}
 
-  /** Installs or upgrades the chart, and returns when Helm sees all pods ready. */
-  async deploy(image: string, values: object = {}): Promise<void> {
-    const colon = image.lastIndexOf(':');
-    const ours = {
-      image: { repository: image.slice(0, colon), tag: image.slice(colon + 1) },
-      notifications: { webhookUrl: `http://witness:${WITNESS_PORT}/` },
-      coordinator: SMALL,
-      gateway: SMALL,
-      ...values,
-    };
-    const files = [...this.valuesFiles, '-'].flatMap((file) => ['--values', file]);
-    const command = ['upgrade', '--install', 'muster', repositoryFile('kubernetes/chart'), ...files];
-    await this.namespace.helm([...command, '--wait', `--timeout=${WAIT_SECONDS_MAX}s`], JSON.stringify(ours));
+  deploy(image: string, values: object = {}): Promise<void> {
+    const notifications = { webhookUrl: `http://witness:${WITNESS_PORT}/` };
+    return this.namespace.installChart(image, { notifications, ...values }, this.valuesFiles);
   }
 
   /** Three pods of `kubernetes/hello`. `source` replaces its program. */

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { DRILLS, installNew, installOld, OLD_RELEASE } from './drills.js';
 import { Installation } from './installation.js';
 import { faultsOf } from './judge.js';
-import { Namespace, output } from './namespace.js';
+import { Namespace, output } from '@muster/test-cluster';
 import type { Seen } from './witness.js';
 
 const HELP = `npm run drill:kubernetes -- --image NAME:TAG [--old-image NAME:TAG] [DRILL…]

@@ -10,6 +10,7 @@ export interface Told {
   readonly change: string;
   readonly key: string;
   readonly title: string;
+  readonly reason?: string;
 }
 
 export interface Seen {

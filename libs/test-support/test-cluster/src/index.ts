@@ -8,3 +8,4 @@ export { CoordinatorGroup, SECRET, Seat } from './coordinator-group.js';
 export { type HistoryPiece, membersOf, OrderHistory } from './order-history.js';
 export { type Crowd, membersOfZone, NotifyingCluster } from './notifying-cluster.js';
 export { OwnHost } from './own-host.js';
+export { agentPatchIn, isReady, nameOf, Namespace, output, WAIT_SECONDS_MAX } from './namespace.js';

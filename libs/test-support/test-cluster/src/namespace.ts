@@ -1,13 +1,17 @@
 /** A namespace of the drill's own, and `kubectl` and `helm` for it. */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1.js';
+import { ROOT } from './service.js';
 
 export const WAIT_SECONDS_MAX = 600;
 const COMMAND_MS_MAX = (WAIT_SECONDS_MAX + 30) * 1000;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 const POLL_MS = 1500;
+/** So that 30 pods fit on two cores. */
+const SMALL = { resources: { requests: { cpu: '100m' } } };
 
 export function output(program: string, args: readonly string[], input = '', signal?: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -24,12 +28,19 @@ export const isReady = (pod: Pod): boolean =>
 
 export const nameOf = (pod: Pod | undefined): string => pod?.metadata?.name ?? '';
 
+/** The patch that the notes of the chart print for a Deployment. */
+export function agentPatchIn(notes: string, deployment: string): string {
+  const patch = /^spec:\n(?: .*\n)+/m.exec(notes)?.[0];
+  if (patch === undefined) throw new Error(`the notes of the chart have no patch: ${notes}`);
+  return patch.replaceAll('my-service', deployment);
+}
+
 export class Namespace {
   readonly name = `muster-drill-${randomBytes(3).toString('hex')}`;
 
   /** The context is fixed at the start, so that a switch in another terminal does not move the drill. */
   constructor(
-    private readonly context: string,
+    readonly context: string,
     private readonly interrupted: AbortSignal,
   ) {}
 
@@ -61,6 +72,24 @@ export class Namespace {
 
   helm(args: readonly string[], input?: string): Promise<string> {
     return output('helm', ['--kube-context', this.context, '--namespace', this.name, ...args], input, this.interrupted);
+  }
+
+  /** Installs or upgrades the chart as `muster`, and returns when Helm sees all pods ready. */
+  async installChart(image: string, values: object, valuesFiles: readonly string[] = []): Promise<void> {
+    const colon = image.lastIndexOf(':');
+    const named = { repository: image.slice(0, colon), tag: image.slice(colon + 1) };
+    const files = [...valuesFiles, '-'].flatMap((file) => ['--values', file]);
+    const command = ['upgrade', '--install', 'muster', join(ROOT, 'kubernetes', 'chart'), ...files];
+    await this.helm(
+      [...command, '--wait', `--timeout=${WAIT_SECONDS_MAX}s`],
+      JSON.stringify({ image: named, coordinator: SMALL, gateway: SMALL, ...values }),
+    );
+  }
+
+  /** Makes the pods of a Deployment members, by the lines that the chart prints. */
+  async addAgent(deployment: string): Promise<void> {
+    const patch = agentPatchIn(await this.helm(['get', 'notes', 'muster']), deployment);
+    await this.kubectl(['patch', 'deployment', deployment, '--patch', patch]);
   }
 
   async apply(items: readonly object[]): Promise<void> {

@@ -1,0 +1,123 @@
+/** Drills on a program that knows nothing of Muster, in four pods behind a plain Service. */
+import assert from 'node:assert/strict';
+import { isReady, nameOf } from '@muster/test-cluster';
+import type { Installation } from './installation.js';
+import type { Harm } from './judge.js';
+
+const PORT = 9000;
+const OUT_MS_MAX = 10_000;
+
+const PROGRAM = `let status = 200;
+require('node:http').createServer(({ url }, response) => {
+  if (url.startsWith('/status/')) return response.end(String((status = Number(url.slice(8)))));
+  if (url === '/fill') setTimeout(() => Buffer.alloc(2 ** 30, 1), 100);
+  response.writeHead(status).end('{}');
+}).listen(${PORT});
+process.on('SIGTERM', () => process.exit());`;
+
+/**
+ * Run in the witness: 32 callers, each with one kept-alive connection and two requests a second. After 3 s it makes the
+ * given pods answer 500, and prints what the next 18 s brought.
+ */
+const CALLERS = `import { Agent, get } from 'node:http';
+import { setTimeout as pause } from 'node:timers/promises';
+const seen = { requests: 0, failed: 0, unanswered: 0, lastFailedMs: 0 };
+const beginMs = performance.now() + 3000;
+for (let at = 0; at < 32; at++) {
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  const call = () => get('http://plain:${PORT}/', { agent }, (response) => {
+    seen.requests += 1;
+    if (response.resume().statusCode === 200) return;
+    seen.failed += 1;
+    seen.lastFailedMs = Math.round(performance.now() - beginMs);
+  }).on('error', () => (seen.unanswered += 1));
+  setTimeout(() => setInterval(call, 500), at * 15);
+}
+await pause(3000);
+await Promise.all(process.argv.slice(1).map((url) => fetch(url + '/status/500')));
+await pause(18_000);
+console.log(JSON.stringify(seen));
+process.exit();`;
+
+type Called = Record<'requests' | 'failed' | 'unanswered' | 'lastFailedMs', number>;
+
+export const outlier = (installation: Installation, image: string): Promise<Harm> =>
+  withPods(installation, image, async (pods) => {
+    const { namespace } = installation;
+    const { membership } = await installation.status();
+    const failing = async (some: readonly string[]): Promise<Called> => {
+      const urls = some.map((pod) => membership[pod]?.httpUrl ?? '');
+      const script = ['node', '--input-type=module', '-e', CALLERS, ...urls];
+      return JSON.parse(await namespace.kubectl(['exec', 'witness', '--', ...script])) as Called;
+    };
+    const allReady = async (): Promise<void> => assert.equal((await namespace.pods('plain')).filter(isReady).length, 4);
+    const one = await failing(pods.slice(0, 1));
+    console.log(`        ${one.failed} of ${one.requests} requests got 500, the last after ${one.lastFailedMs} ms`);
+    assert(one.failed > 0 && one.unanswered === 0 && one.lastFailedMs <= OUT_MS_MAX, JSON.stringify(one));
+    await namespace.until('the outlier is back on trial', allReady);
+    assert.equal((await failing(pods)).unanswered, 0);
+    await allReady();
+    return [];
+  });
+
+export const oomKill = (installation: Installation, image: string): Promise<Harm> =>
+  withPods(installation, image, async ([victim = '']) => {
+    const { namespace } = installation;
+    await namespace.read(victim, PORT, '/fill');
+    const first = await namespace.until('the kill is told', async () => {
+      const told = (await installation.seen()).told.find(({ title }) => title.includes(victim));
+      assert(told !== undefined);
+      return `${told.title}: ${told.reason}`;
+    });
+    console.log(`        ${first}`);
+    assert.match(first, /OOMKilled/);
+    await installation.settled();
+    return [victim];
+  });
+
+/** `harm` gets the names of the pods, and returns those whose process it ended. */
+async function withPods(
+  installation: Installation,
+  image: string,
+  harm: (pods: readonly string[]) => Promise<string[]>,
+): Promise<Harm> {
+  const { namespace } = installation;
+  await namespace.apply(resourcesOf(image));
+  await namespace.addAgent('plain');
+  await namespace.kubectl(['scale', 'deployment/plain', '--replicas=4']);
+  await namespace.rolledOut('deployment/plain');
+  await installation.settled();
+  const crashed = await harm((await namespace.pods('plain')).map(nameOf));
+  await namespace.kubectl(['delete', 'deployment/plain', 'service/plain', '--cascade=foreground']);
+  return { crashed, problems: ['service/plain'] };
+}
+
+function resourcesOf(image: string): object[] {
+  const labels = { 'app.kubernetes.io/name': 'plain' };
+  const container = {
+    name: 'plain',
+    image,
+    command: ['node', '-e', PROGRAM],
+    env: [{ name: 'MUSTER_READINESS', value: 'true' }],
+    readinessProbe: {
+      httpGet: { path: '/muster/ready', port: PORT },
+      periodSeconds: 1,
+      timeoutSeconds: 3,
+      failureThreshold: 2,
+    },
+    resources: { requests: { cpu: '20m' }, limits: { memory: '192Mi' } },
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+  };
+  const securityContext = { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } };
+  const template = { metadata: { labels }, spec: { securityContext, containers: [container] } };
+  const metadata = { name: 'plain' };
+  return [
+    {
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata,
+      spec: { replicas: 0, selector: { matchLabels: labels }, template },
+    },
+    { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: labels, ports: [{ port: PORT }] } },
+  ];
+}
