@@ -1,6 +1,6 @@
 /** What the failures need of a running shop, whether it is processes on this machine or pods. */
 export type Env = Readonly<Record<string, string>>;
-export type Repair = () => Promise<unknown>;
+export type Repair = () => unknown;
 
 export const SERVICES = ['catalog', 'orders', 'mailer', 'web'];
 

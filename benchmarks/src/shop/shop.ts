@@ -154,7 +154,7 @@ export class Shop<Cluster extends Joined = Joined> implements ShopDeployment {
     process.kill(this.postgres.pid, 'SIGSTOP');
     const pids = processTree(this.postgres.pid);
     for (const pid of pids) process.kill(pid, 'SIGSTOP');
-    return async () => pids.toReversed().forEach((pid) => process.kill(pid, 'SIGCONT'));
+    return () => pids.toReversed().forEach((pid) => process.kill(pid, 'SIGCONT'));
   }
 
   async stopPostgres(): Promise<Repair> {
@@ -169,7 +169,7 @@ export class Shop<Cluster extends Joined = Joined> implements ShopDeployment {
 
   async kill(service: string): Promise<Repair> {
     await Promise.all(this.of(service).map((one) => one.stop('SIGKILL')));
-    return async () => this.of(service).forEach((one) => one.start());
+    return () => this.of(service).forEach((one) => one.start());
   }
 
   /** To one instance, whose heap is small enough for a leak to fill it soon. */
