@@ -114,7 +114,7 @@ function Found({ problem, all, askedKey, onChange, children }: FoundProps): Reac
             />
           </Section>
         </div>
-        <Path problem={problem} askedKey={askedKey} />
+        <Path problem={problem} open={all.problems} askedKey={askedKey} />
         <Timeline problem={problem} />
         {isDependency ? <Callers targetKey={key} /> : <Members problem={problem} />}
         {service === undefined || isDependency ? null : <ServiceTrends name={service} />}

@@ -1,13 +1,16 @@
 /** The path from the cause to those affected: nested lists, drawn as boxes and arrows. */
 import type { Problem } from '@muster/contracts';
-import { affectedName, affectedTree, type Branch, rootOf } from '@muster/explain';
-import { type ReactNode, useState } from 'react';
+import { affectedName, affectedTree, type Branch, rootOf, type ShownService, withProblems } from '@muster/explain';
+import { servicesOf } from '@muster/membership';
+import { type ReactNode, useMemo, useState } from 'react';
 import { Link } from 'wouter';
+import { useMembers } from '../../data/hooks.js';
 import { groupLink, serviceLink } from '../../data/links.js';
 import { shapeOf } from '../../data/problems.js';
 import { Button } from '../../parts/button.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
+import { standingOf } from '../service/standing.js';
 import styles from './path.module.css';
 
 /** Longer paths run downwards on every screen. */
@@ -18,8 +21,16 @@ const depthOf = (branches: readonly Branch[]): number =>
   Math.max(0, ...branches.map(({ children }) => 1 + depthOf(children)));
 const allOf = (branch: Branch): Branch[] => [branch, ...branch.children.flatMap(allOf)];
 
-/** `askedKey`: the key in the address. If it is among those affected, it is marked and never folded away. */
-export function Path({ problem, askedKey }: { readonly problem: Problem; readonly askedKey: string }): ReactNode {
+interface PathProps {
+  readonly problem: Problem;
+  readonly open: readonly Problem[];
+  /** The key in the address. If it is among those affected, it is marked and never folded away. */
+  readonly askedKey: string;
+}
+
+export function Path({ problem, open, askedKey }: PathProps): ReactNode {
+  const members = useMembers();
+  const services = useMemo(() => withProblems(servicesOf(members), open), [members, open]);
   const [root, tree] = [rootOf(problem), affectedTree(problem)];
   if (root === null || (root.isKnown && tree.length === 0)) return null;
   const isOpen = problem.closedAtUnixMs === undefined;
@@ -32,14 +43,27 @@ export function Path({ problem, askedKey }: { readonly problem: Problem; readonl
           <p className={`${styles.box} ${look}`}>
             <small>{root.label}</small> {root.isKnown ? <b>{root.name}</b> : root.name}
           </p>
-          <Branches of={tree} askedKey={askedKey} />
+          <Branches of={tree} services={isOpen ? services : []} askedKey={askedKey} />
         </div>
       </div>
     </Section>
   );
 }
 
-function Branches({ of, askedKey }: { readonly of: readonly Branch[]; readonly askedKey: string }): ReactNode {
+/** A service has the shape that the overview gives it. Groups, and those of a closed problem, show their severity. */
+function iconOf({ key, severity }: Branch, services: readonly ShownService[]): ReactNode {
+  const service = services.find(({ name }) => key === `service/${name}`);
+  if (service === undefined) return severity && <Shape state={shapeOf({ severity })} label={severity} />;
+  const [shape, word] = standingOf(service);
+  return <Shape state={shape} label={word} />;
+}
+
+interface BranchesProps extends Pick<PathProps, 'askedKey'> {
+  readonly of: readonly Branch[];
+  readonly services: readonly ShownService[];
+}
+
+function Branches({ of, services, askedKey }: BranchesProps): ReactNode {
   const [isWhole, setIsWhole] = useState(false);
   if (of.length === 0) return null;
   const rank = (branch: Branch): number => Number(allOf(branch).some(({ severity }) => severity === 'critical'));
@@ -53,19 +77,18 @@ function Branches({ of, askedKey }: { readonly of: readonly Branch[]; readonly a
       {sorted
         .filter((one) => isWhole || !folded.includes(one))
         .map((branch) => {
-          const { key, evidence, effect, detail, severity, children } = branch;
+          const { key, evidence, effect, detail, children } = branch;
           const link = key.startsWith('group/') ? groupLink : serviceLink;
           return (
             <li key={key}>
               <span className={styles.arrow}>{evidence}</span>
               <Link href={link(key.slice(key.indexOf('/') + 1))} className={styles.box} aria-current={key === askedKey}>
                 <b>
-                  {severity === undefined ? null : <Shape state={shapeOf({ severity })} label={severity} />}{' '}
-                  {affectedName(branch)}
+                  {iconOf(branch, services)} {affectedName(branch)}
                 </b>{' '}
                 {effect} <small>{detail}</small>
               </Link>
-              <Branches of={children} askedKey={askedKey} />
+              <Branches of={children} services={services} askedKey={askedKey} />
             </li>
           );
         })}
