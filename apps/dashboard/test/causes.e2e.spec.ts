@@ -1,72 +1,60 @@
 /** A cause and those affected, as people see them: a real gateway, a real browser, made-up problems. */
-import { freePort } from '@muster/testing';
-import type { Browser } from 'playwright-core';
-import { findChromium, launch, open, seriousFindings } from '../testing/browser.ts';
-import { fleetOf } from '../testing/fleet.ts';
-import { runGateway, type RunningGateway } from '../testing/gateway.ts';
-import { StandIn } from '../testing/stand-in.ts';
+import { open, seriousFindings } from '../testing/browser.ts';
+import { browser, describeInBrowser, gateway } from '../testing/in-browser.ts';
 
 const TITLE = 'PostgreSQL at db:5432 refuses connections';
 
-if (findChromium() === null && process.env['CI'] === undefined) test.todo('causes in a browser: no Chromium was found');
-else
-  describe('causes in a browser', () => {
-    let standIn: StandIn;
-    let gateway: RunningGateway;
-    let browser: Browser;
-    beforeAll(async () => {
-      standIn = await StandIn.start(fleetOf(21, 'cause', Date.now()));
-      [gateway, browser] = await Promise.all([runGateway([standIn.url], await freePort()), launch()]);
-    });
-    afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
-    afterAll(async () => {
-      await browser?.close();
-      await gateway?.close();
-      await standIn?.close();
-    });
-
-    test('the overview leads with the cause, cuts no name, and calls no affected service serving', async () => {
-      const { page } = await open(browser, gateway.url);
-      await page.getByRole('heading', { name: `${TITLE}. orders, billing and web-storefront are affected.` }).waitFor();
-      const name = page.getByRole('rowheader').getByText('web-storefront');
-      expect(await name.evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
-      await page.getByRole('link', { name: /^web-storefront Affected/ }).click();
-      await page.getByRole('heading', { name: 'web-storefront is affected.' }).waitFor();
-    });
-
-    test.each([
-      ['light', 1440],
-      ['dark', 360],
-    ] as const)(
-      'the key of an affected service leads to the path from its cause: %s, %i px',
-      async (colorScheme, width) => {
-        const { page, complaints } = await open(browser, `${gateway.url}/ui/problem?key=service/web-storefront`, {
-          colorScheme,
-          viewport: { width, height: 900 },
-        });
-        await page.getByRole('heading', { name: TITLE }).waitFor();
-        expect(await page.locator('li li').innerText()).toMatch(/31 of 31 calls fail\s+web-storefront[^]*<b>503/);
-        expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
-        expect([await seriousFindings(page), complaints]).toEqual([[], []]);
-      },
-    );
-
-    test('a closed problem whose key is open again is read, and copied without the Clipboard API', async () => {
-      const { page } = await open(browser, gateway.url, { permissions: ['clipboard-read'] });
-      await page.getByRole('link', { name: 'over after 4 min' }).first().click();
-      await page.getByText(`Open now: ${TITLE}`).waitFor();
-      await page.getByRole('button', { name: 'Show 26 more' }).click();
-      await page.getByRole('link', { name: 'shop-29' }).waitFor();
-      await page.evaluate('globalThis.kept = navigator.clipboard; delete Navigator.prototype.clipboard');
-      await page.getByRole('button', { name: 'Copy as Markdown' }).click();
-      await page.getByText('Copied.').waitFor();
-      expect(await page.evaluate('kept.readText()')).toMatch(/^# PostgreSQL[^]*after 4 min[^]*shop-39/);
-    });
-
-    test('an unknown cause says so, and only a log with records is offered', async () => {
-      const { page } = await open(browser, `${gateway.url}/ui/problem?key=service/ledger`);
-      await page.getByText('Cause unknown').waitFor();
-      await page.getByRole('link', { name: 'The log of ledger when' }).waitFor();
-      expect(await page.getByRole('link', { name: 'The log of' }).count()).toBe(1);
-    });
+describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
+  test('the overview leads with the cause, cuts no name, and calls no affected service serving', async () => {
+    const { page } = await open(browser, gateway.url);
+    await page.getByRole('heading', { name: `${TITLE}. orders, billing and web-storefront are affected.` }).waitFor();
+    const name = page.getByRole('rowheader').getByText('web-storefront');
+    expect(await name.evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
+    await page.getByRole('link', { name: /^web-storefront Affected/ }).click();
+    await page.getByRole('heading', { name: 'web-storefront is affected.' }).waitFor();
   });
+
+  test('a service has the same shape in the overview and on the path', async () => {
+    const { page } = await open(browser, gateway.url);
+    const shapeIn = (name: RegExp) => page.getByRole('link', { name }).locator('i').getAttribute('class');
+    const shape = await shapeIn(/^web-storefront Affected/);
+    await page.goto(`${gateway.url}/ui/problem?key=dependency/db:5432`);
+    expect(await shapeIn(/^affected web-storefront/)).toBe(shape);
+  });
+
+  test.each([
+    ['light', 1440],
+    ['dark', 360],
+  ] as const)(
+    'the key of an affected service leads to the path from its cause: %s, %i px',
+    async (colorScheme, width) => {
+      const { page, complaints } = await open(browser, `${gateway.url}/ui/problem?key=service/web-storefront`, {
+        colorScheme,
+        viewport: { width, height: 900 },
+      });
+      await page.getByRole('heading', { name: TITLE }).waitFor();
+      expect(await page.locator('li li').innerText()).toMatch(/31 of 31 calls fail\s+web-storefront[^]*<b>503/);
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
+      expect([await seriousFindings(page), complaints]).toEqual([[], []]);
+    },
+  );
+
+  test('a closed problem whose key is open again is read, and copied without the Clipboard API', async () => {
+    const { page } = await open(browser, gateway.url, { permissions: ['clipboard-read'] });
+    await page.getByRole('link', { name: 'over after 4 min' }).first().click();
+    await page.getByText(`Open now: ${TITLE}`).waitFor();
+    await page.getByRole('button', { name: 'Show 26 more' }).click();
+    await page.getByRole('link', { name: 'shop-29' }).waitFor();
+    await page.evaluate('globalThis.kept = navigator.clipboard; delete Navigator.prototype.clipboard');
+    await page.getByRole('button', { name: 'Copy as Markdown' }).click();
+    await page.getByText('Copied.').waitFor();
+    expect(await page.evaluate('kept.readText()')).toMatch(/^# PostgreSQL[^]*after 4 min[^]*shop-39/);
+  });
+
+  test('an unknown cause says so, and only a log with records is offered', async () => {
+    const { page } = await open(browser, `${gateway.url}/ui/problem?key=service/ledger`);
+    await page.getByText('Cause unknown').waitFor();
+    await page.getByRole('link', { name: 'The log of ledger when' }).waitFor();
+    expect(await page.getByRole('link', { name: 'The log of' }).count()).toBe(1);
+  });
+});

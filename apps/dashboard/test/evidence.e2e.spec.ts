@@ -1,110 +1,91 @@
 /** The pages that explain, as people see them: a real gateway, a real browser, made-up members. */
-import { freePort, until } from '@muster/testing';
-import type { Browser, Page } from 'playwright-core';
-import { findChromium, launch, open, seriousFindings } from '../testing/browser.ts';
-import { fleetOf } from '../testing/fleet.ts';
-import { runGateway, type RunningGateway } from '../testing/gateway.ts';
-import { StandIn } from '../testing/stand-in.ts';
+import { until } from '@muster/testing';
+import type { Page } from 'playwright-core';
+import { open, seriousFindings } from '../testing/browser.ts';
+import { browser, describeInBrowser, gateway, standIn } from '../testing/in-browser.ts';
 
 const heading = (page: Page, name: string): Promise<void> => page.getByRole('heading', { name }).waitFor();
 
-if (findChromium() === null && process.env['CI'] === undefined)
-  test.todo('the pages that explain in a browser: no Chromium was found');
-else
-  describe('the pages that explain in a browser', () => {
-    let standIn: StandIn;
-    let gateway: RunningGateway;
-    let browser: Browser;
-    beforeAll(async () => {
-      standIn = await StandIn.start(fleetOf(120, 'failures', Date.now()));
-      [gateway, browser] = await Promise.all([runGateway([standIn.url], await freePort()), launch()]);
-    });
-    afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
-    afterAll(async () => {
-      await browser?.close();
-      await gateway?.close();
-      await standIn?.close();
-    });
-
-    test.each(['light', 'dark'] as const)('have no serious finding of axe, %s', async (colorScheme) => {
-      const { page } = await open(browser, `${gateway.url}/ui/members/ledger-2`, { colorScheme });
-      await heading(page, 'ledger-2 is suspected. Its process exists and does not respond.');
-      await heading(page, 'How we know');
-      await heading(page, 'Health score 41 of 100');
-      await page.getByText('Details').click();
-      await page.getByRole('button', { name: 'Evict' }).click();
+describeInBrowser('the pages that explain', { count: 120, scene: 'failures' }, () => {
+  test.each(['light', 'dark'] as const)('have no serious finding of axe, %s', async (colorScheme) => {
+    const { page } = await open(browser, `${gateway.url}/ui/members/ledger-2`, { colorScheme });
+    await heading(page, 'ledger-2 is suspected. Its process exists and does not respond.');
+    await heading(page, 'How we know');
+    await heading(page, 'Health score 41 of 100');
+    await page.getByText('Details').click();
+    await page.getByRole('button', { name: 'Evict' }).click();
+    expect(await seriousFindings(page)).toEqual([]);
+    for (const [name, answer] of [
+      ['Consumer groups', '1 consumer group is stuck.'],
+      ['Events', 'The last change was'],
+      ['Coordinators', 'oordinator'],
+      ['Gateways', 'The gateways are healthy.'],
+    ] as const) {
+      await page.getByRole('navigation').getByRole('link', { name, exact: true }).click();
+      await heading(page, answer);
       expect(await seriousFindings(page)).toEqual([]);
-      for (const [name, answer] of [
-        ['Consumer groups', '1 consumer group is stuck.'],
-        ['Events', 'The last change was'],
-        ['Coordinators', 'oordinator'],
-        ['Gateways', 'The gateways are healthy.'],
-      ] as const) {
-        await page.getByRole('navigation').getByRole('link', { name, exact: true }).click();
-        await heading(page, answer);
-        expect(await seriousFindings(page)).toEqual([]);
-      }
-    });
-
-    test('a member is drained with a reason and taken back in place, by keyboard alone', async () => {
-      const { page, complaints } = await open(browser, `${gateway.url}/ui/members/catalog-2`);
-      await page.getByRole('button', { name: 'Drain' }).focus();
-      await page.keyboard.press('Enter');
-      await page.keyboard.type('new kernel');
-      await page.keyboard.press('Enter');
-      await heading(page, 'catalog-2 is held back.');
-      await page.getByRole('button', { name: 'Undo' }).press('Enter');
-      await heading(page, 'catalog-2 is healthy.');
-      await until('both orders came', () => standIn.orders.length === 2);
-      expect(standIn.orders).toMatchObject([
-        { path: '/cluster/members/catalog-2/drain', body: { reason: 'new kernel' } },
-        { path: '/cluster/members/catalog-2/uncordon' },
-      ]);
-      expect(complaints).toEqual([]);
-    });
-
-    test('C4: "Run health check" checks anew, and "Refresh" shows the newest result', async () => {
-      const { page } = await open(browser, `${gateway.url}/ui/health`);
-      await page.getByRole('row', { name: /gateway-1.*This node/ }).waitFor();
-      for (const [name, query] of [
-        ['Refresh', '?fresh=false'],
-        ['Run health check', '?fresh=true'],
-      ] as const) {
-        const [answer] = await Promise.all([
-          page.waitForResponse(/health-check/),
-          page.getByRole('button', { name }).click(),
-        ]);
-        expect([new URL(answer.url()).search, answer.status()]).toEqual([query, 200]);
-      }
-    });
-
-    test('who evicts types the name of the member', async () => {
-      const { page } = await open(browser, `${gateway.url}/ui/members/orders-5`);
-      await page.getByRole('button', { name: 'Evict' }).click();
-      const form = page.getByRole('form', { name: 'Evict orders-5' });
-      await form.getByLabel('Type orders-5').fill('orders-4');
-      expect(await form.getByRole('button', { name: 'Evict' }).isDisabled()).toBe(true);
-      await form.getByLabel('Type orders-5').fill('orders-5');
-      await form.getByRole('button', { name: 'Evict' }).click();
-      await heading(page, 'orders-5 is down. Evicted by');
-    });
-
-    test('new events wait behind a button, and a filter stays in the address', async () => {
-      const { page } = await open(browser, `${gateway.url}/ui/events?service=billing`);
-      const rows = page.getByRole('main').getByRole('listitem');
-      await rows.first().waitFor();
-      const count = await rows.count();
-      standIn.change('search-3', { status: 'DOWN', reason: 'no heartbeat for 15.0 s', changedAtUnixMs: Date.now() });
-      standIn.change('billing-7', { status: 'DOWN', reason: 'no heartbeat for 15.0 s', changedAtUnixMs: Date.now() });
-      const button = page.getByRole('button', { name: '1 new event' });
-      await button.waitFor();
-      expect(await rows.count()).toBe(count);
-      await button.click();
-      await rows.first().getByText('billing-7').waitFor();
-      await page.getByRole('combobox', { name: 'All states' }).selectOption('down');
-      expect(new URL(page.url()).search).toBe('?service=billing&status=down');
-      await page.reload();
-      await rows.first().getByText('billing-7').waitFor();
-      expect(await page.getByRole('combobox', { name: 'All states' }).inputValue()).toBe('down');
-    });
+    }
   });
+
+  test('a member is drained with a reason and taken back in place, by keyboard alone', async () => {
+    const { page, complaints } = await open(browser, `${gateway.url}/ui/members/catalog-2`);
+    await page.getByRole('button', { name: 'Drain' }).focus();
+    await page.keyboard.press('Enter');
+    await page.keyboard.type('new kernel');
+    await page.keyboard.press('Enter');
+    await heading(page, 'catalog-2 is held back.');
+    await page.getByRole('button', { name: 'Undo' }).press('Enter');
+    await heading(page, 'catalog-2 is healthy.');
+    await until('both orders came', () => standIn.orders.length === 2);
+    expect(standIn.orders).toMatchObject([
+      { path: '/cluster/members/catalog-2/drain', body: { reason: 'new kernel' } },
+      { path: '/cluster/members/catalog-2/uncordon' },
+    ]);
+    expect(complaints).toEqual([]);
+  });
+
+  test('C4: "Run health check" checks anew, and "Refresh" shows the newest result', async () => {
+    const { page } = await open(browser, `${gateway.url}/ui/health`);
+    await page.getByRole('row', { name: /gateway-1.*This node/ }).waitFor();
+    for (const [name, query] of [
+      ['Refresh', '?fresh=false'],
+      ['Run health check', '?fresh=true'],
+    ] as const) {
+      const [answer] = await Promise.all([
+        page.waitForResponse(/health-check/),
+        page.getByRole('button', { name }).click(),
+      ]);
+      expect([new URL(answer.url()).search, answer.status()]).toEqual([query, 200]);
+    }
+  });
+
+  test('who evicts types the name of the member', async () => {
+    const { page } = await open(browser, `${gateway.url}/ui/members/orders-5`);
+    await page.getByRole('button', { name: 'Evict' }).click();
+    const form = page.getByRole('form', { name: 'Evict orders-5' });
+    await form.getByLabel('Type orders-5').fill('orders-4');
+    expect(await form.getByRole('button', { name: 'Evict' }).isDisabled()).toBe(true);
+    await form.getByLabel('Type orders-5').fill('orders-5');
+    await form.getByRole('button', { name: 'Evict' }).click();
+    await heading(page, 'orders-5 is down. Evicted by');
+  });
+
+  test('new events wait behind a button, and a filter stays in the address', async () => {
+    const { page } = await open(browser, `${gateway.url}/ui/events?service=billing`);
+    const rows = page.getByRole('main').getByRole('listitem');
+    await rows.first().waitFor();
+    const count = await rows.count();
+    standIn.change('search-3', { status: 'DOWN', reason: 'no heartbeat for 15.0 s', changedAtUnixMs: Date.now() });
+    standIn.change('billing-7', { status: 'DOWN', reason: 'no heartbeat for 15.0 s', changedAtUnixMs: Date.now() });
+    const button = page.getByRole('button', { name: '1 new event' });
+    await button.waitFor();
+    expect(await rows.count()).toBe(count);
+    await button.click();
+    await rows.first().getByText('billing-7').waitFor();
+    await page.getByRole('combobox', { name: 'All states' }).selectOption('down');
+    expect(new URL(page.url()).search).toBe('?service=billing&status=down');
+    await page.reload();
+    await rows.first().getByText('billing-7').waitFor();
+    expect(await page.getByRole('combobox', { name: 'All states' }).inputValue()).toBe('down');
+  });
+});
