@@ -5,7 +5,7 @@
  * requests could not show its recovery, so each caller pauses it and tries it again by itself.
  */
 import type { CheckResult, Faulted } from '@muster/contracts';
-import { isConsumerCheck } from '@muster/explain';
+import { isConsumerCheck, spellFailedCheck } from '@muster/explain';
 import type { Fault } from '@muster/membership';
 import { spellErrors, spellSlowness } from './fault-text.js';
 import { FAULT_DETAIL_LENGTH_MAX, OWN_RESULTS, REPORTING_SHARE, TOTAL_SHARE } from './policy.js';
@@ -33,7 +33,7 @@ export interface ServingEvidence {
 export function faultOf(evidence: ServingEvidence): Fault | null {
   const failed = evidence.checks.filter(({ ok }) => !ok);
   const critical = failed.find((check) => check.critical === true);
-  if (critical !== undefined) return total('check', withDetail(`it fails the check ${critical.name}`, critical), true);
+  if (critical !== undefined) return total('check', withDetail(spellFailedCheck(critical.name), critical), true);
   if (evidence.unreached !== '') return total('unreached', evidence.unreached, true);
   const stuck = failed.find(({ name }) => isConsumerCheck(name));
   if (stuck !== undefined) return total('stuck', withDetail('a consumer is stuck', stuck), false);

@@ -38,6 +38,22 @@ export function causeOf(agreed: string): Cause {
   return ORDERED.test(reason) ? { kind: 'ordered', text: reason } : { kind: 'other', text: reason };
 }
 
+const FAILED_CHECK = 'it fails the check ';
+
+/** How the detail of the mark `failing` begins. The agreed state has the name of the check nowhere else. */
+export const spellFailedCheck = (name: string): string => FAILED_CHECK + name;
+
+export const failedCheckIn = (detail: string): string | undefined =>
+  detail.startsWith(FAILED_CHECK) ? detail.slice(FAILED_CHECK.length).split(': ', 1)[0] : undefined;
+
+/** Whether a member is DEGRADED for its failed requests. The text of a check, which may read alike, does not count. */
+export function isOfFailedRequests(agreed: string): boolean {
+  const cause = causeOf(agreed);
+  return /^(?:it (?:failed|answered) \d|\S+ of its operations fail)/.test(
+    cause.kind === 'score' ? cause.symptom : agreed,
+  );
+}
+
 /** Matches the reason of an operator action. */
 export const ORDERED = /^(evicted|drained|cordoned|uncordoned|forgotten) by /;
 

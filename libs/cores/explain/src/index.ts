@@ -12,7 +12,7 @@ export {
   spellZone,
 } from './spelling.js';
 export { briefly, isServing, type State, stateOf, STATES, stateWord } from './brief.js';
-export { causeOf, EVIDENCE_WORDS, ORDERED } from './cause.js';
+export { causeOf, EVIDENCE_WORDS, failedCheckIn, isOfFailedRequests, ORDERED, spellFailedCheck } from './cause.js';
 export { isConsumerCheck, spellSymptom, type Symptom, WELL_FROM, worstTerm, worstSymptom } from './symptom.js';
 export { brakeSentences, brakeTitle, type ListedMember, together, type IncidentRow, incidentRows } from './many.js';
 export { brakeHappened, happened, happenedTogether } from './event.js';

@@ -51,8 +51,10 @@ export function addressIn(url: string): Address | null {
   return { scheme, place: host.replace(LOOPBACK, 'localhost') + port };
 }
 
-export const nameOf = ({ scheme, place }: Address): string =>
-  `${PRODUCTS.get(scheme) ?? PRODUCTS.get(place.slice(place.lastIndexOf(':') + 1)) ?? 'Server'} at ${place}`;
+export const productOf = ({ scheme, place }: Address): string =>
+  PRODUCTS.get(scheme) ?? PRODUCTS.get(place.slice(place.lastIndexOf(':') + 1)) ?? 'Server';
+
+export const nameOf = (address: Address): string => `${productOf(address)} at ${address.place}`;
 
 export function ownersAmong(members: readonly Member[]): (address: Address) => Owner | null {
   const services = new Set(members.map(({ service }) => service));

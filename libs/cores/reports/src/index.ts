@@ -1,4 +1,4 @@
-export { addressIn, nameOf } from './addresses.js';
+export { type Address, addressIn, nameOf, productOf } from './addresses.js';
 export { type Rollout } from './deployments.js';
 export { formatNearLimit } from './ending-text.js';
 export { commonest, failingAmong, FAILURES_MIN, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';

@@ -135,12 +135,12 @@ export function summaryOf(target: Target): string {
   ];
   const worst = errorOf(failing);
   const well = wellServicesOf(target);
+  const too = others.length === 0 ? '' : `, and the connections of ${spellNames(others)} fail too`;
   return [
-    `${figures.filter(Boolean).join(' and ')}, in ${spellNames(servicesOf(failing), 5)} (${spellNumber(memberCountOf(failing))} of ${spellCount(memberCountOf(calls), 'calling member')}).`,
+    `${figures.filter(Boolean).join(' and ')}, in ${spellNames(servicesOf(failing), 5)}${too} (${spellNumber(memberCountOf(target.failing))} of ${spellCount(memberCountOf(calls), 'calling member')}).`,
     queued > 0 &&
       `The pool is exhausted: ${spellCount(queued, ...nouns)} ${queued === 1 ? 'waits' : 'wait'} for a connection.`,
     worst && asSentence(`the error: ${formatFailure(worst)}`),
-    others.length > 0 && `The connections of ${spellNames(others)} fail too.`,
     well.length > 0 && `The ${nouns[1]} of ${spellNames(well)} succeed.`,
     overdue === 0 && idleMs >= IDLE_MS && `The last attempt was ${spellSeconds(idleMs)} ago, so it may work by now.`,
   ]

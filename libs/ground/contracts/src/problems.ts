@@ -61,6 +61,8 @@ export const problemCauseSchema = z.object({
   kind: z.string(),
   /** `PostgreSQL at db:5432`, `billing`, `version 2.4.1 of billing`, `the connection from web to billing`. */
   name: z.string(),
+  /** Of a dependency: `PostgreSQL`, `Kafka` and the like, or `Server` if that is not known. */
+  product: z.string().optional(),
 });
 export type ProblemCause = z.infer<typeof problemCauseSchema>;
 

@@ -33,10 +33,15 @@ export const edgesByMember = (edges: readonly Edge[]): Map<Watched, MemberEdge[]
   );
 
 /** `troubled`: the keys that have a finding. */
-export function explainByCalls(edges: readonly Edge[], facts: Facts, troubled: ReadonlySet<string>): Explained {
+export function explainByCalls(
+  edges: readonly Edge[],
+  byMember: ReadonlyMap<Watched, readonly MemberEdge[]>,
+  facts: Facts,
+  troubled: ReadonlySet<string>,
+): Explained {
   const routes = new Map<string, Set<string>>();
   const byEdge = new Map<Edge, RouteReport[]>();
-  for (const [member, own] of edgesByMember(edges)) {
+  for (const [member, own] of byMember) {
     const symptoms = symptomsOf(member, facts);
     for (const route of symptoms)
       for (const { edge } of accountingFor(route, symptoms, own, troubled)) {

@@ -1,5 +1,5 @@
 /** Last words and failing checks that name a dependency. */
-import { lastWordsIn, spellCount } from '@muster/explain';
+import { failedCheckIn, lastWordsIn, spellCount } from '@muster/explain';
 import { addressIn, type Crashes } from '@muster/reports';
 import { isConnectionLost } from '../find/errors.js';
 import { type Facts, type Finding, nameIn, serviceKey, type Watched } from '../find/facts.js';
@@ -97,11 +97,8 @@ export function namingCrashes(facts: Facts, keys: Keys): NamingCrash[] {
   });
 }
 
-/** Of `it fails the check database: refused`. */
 export const checkOf = ({ failing, status }: Watched): string | undefined =>
-  failing?.cause === 'check' && status !== 'DOWN'
-    ? /^it fails the check (.+?)(?:: |$)/.exec(failing.detail)?.[1]
-    : undefined;
+  failing?.cause === 'check' && status !== 'DOWN' ? failedCheckIn(failing.detail) : undefined;
 
 export interface Suspects {
   readonly edges: ReadonlyMap<Watched, readonly MemberEdge[]>;

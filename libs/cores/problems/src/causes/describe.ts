@@ -5,7 +5,7 @@ import { commonest, formatFailure, sumOf, worstOf } from '@muster/reports';
 import { type Facts, type Finding, freshReportOf, nameIn, serviceKey, type Watched } from '../find/facts.js';
 import { requestsOf } from '../find/of-routes.js';
 import { RECENT_DEPLOYMENT_MS, recentRollout } from '../find/of-versions.js';
-import { formatEdge } from './edges.js';
+import { type Edge, formatEdge } from './edges.js';
 import type { Observed } from './evidence.js';
 import type { Graph, Link } from './graph.js';
 import type { Incident } from './incidents.js';
@@ -30,7 +30,7 @@ export function describer({ facts, symptoms }: Observed, graph: Graph): (inciden
         name: from.startsWith('group/') ? `group ${plain(nameIn(from))}` : nameIn(from),
         through: known.has(to) ? to : finding.key,
         evidence: plain(edge ? formatEdge(edge) : (link.evidence ?? '')),
-        ...effectOf(link, members.get(from) ?? [], facts),
+        ...effectOf(link, members.get(from) ?? [], facts, graph),
         ...(severity && { severity }),
       };
     });
@@ -51,22 +51,15 @@ export function describer({ facts, symptoms }: Observed, graph: Graph): (inciden
 }
 
 function effectOf(
-  { damage, routes = [], edge }: Link,
+  { from, damage, routes = [], edge }: Link,
   members: readonly Watched[],
   facts: Facts,
+  graph: Graph,
 ): Pick<Affected, 'effect' | 'detail'> {
   if (damage !== undefined) return { effect: damage };
   const worst = commonest(routes, ({ route }) => route);
   const failure = worstOf(worst);
-  if (failure === undefined) {
-    const waiting = edge?.isWaiting
-      ? [...new Set(members.flatMap((one) => freshReportOf(one, facts)?.waiting.map(({ route }) => route) ?? []))]
-      : [];
-    return {
-      effect:
-        waiting.length === 0 ? '' : plain(`${spellNames(waiting.sort())} ${waiting.length === 1 ? 'waits' : 'wait'}`),
-    };
-  }
+  if (failure === undefined) return { effect: edge?.isWaiting ? waitingOn(edge, graph.from(from), facts) : '' };
   const { count, failed } = requestsOf(members, facts);
   // A member may call several members of the target, and its route is then listed for each.
   const share =
@@ -78,6 +71,15 @@ function effectOf(
     effect: `${share >= 0.01 ? spellShare(share) : 'some'} of its requests fail`,
     ...(worst[0]?.route && { detail: cut(`${worst[0].route}: ${formatFailure(failure)}`, TITLE_LENGTH_MAX) }),
   };
+}
+
+/** Agents do not know which request made a call, so routes are named only if the service waits on nothing else. */
+function waitingOn(edge: Edge, links: readonly Link[], facts: Facts): string {
+  const waiting = edge.calls.flatMap(({ from }) => freshReportOf(from, facts)?.waiting ?? []);
+  if (waiting.length === 0) return '';
+  if (links.some((other) => other.edge !== edge && other.edge?.isWaiting)) return 'some of its requests wait';
+  const routes = [...new Set(waiting.map(({ route }) => route))].sort();
+  return plain(`${spellNames(routes)} ${routes.length === 1 ? 'waits' : 'wait'}`);
 }
 
 /** Says so if the cause is not known, and lists the failing calls that are seen. */
@@ -109,13 +111,16 @@ function deploymentsOf(key: string, facts: Facts): TimelineEntry[] {
   ];
 }
 
-export const fitted = ({ cause, ...finding }: Finding): Finding => ({
-  ...finding,
-  ...(cause && { cause: { ...cause, name: cut(cause.name, TITLE_LENGTH_MAX) } }),
-  title: cut(finding.title, TITLE_LENGTH_MAX),
-  reason: cut(finding.reason, REASON_LENGTH_MAX),
-  advice: cut(finding.advice, REASON_LENGTH_MAX),
-});
+export function fitted(given: Finding): Finding {
+  const { cause, error: _, ...finding } = given;
+  return {
+    ...finding,
+    ...(cause && { cause: { ...cause, name: cut(cause.name, TITLE_LENGTH_MAX) } }),
+    title: cut(finding.title, TITLE_LENGTH_MAX),
+    reason: cut(finding.reason, REASON_LENGTH_MAX),
+    advice: cut(finding.advice, REASON_LENGTH_MAX),
+  };
+}
 
 function cut(given: string, lengthMax: number): string {
   const text = plain(given);

@@ -1,8 +1,9 @@
 /** The finding for the end of a trail that has none of its own: its trouble is too small or too new, or only callers see it. */
 import { asSentence, capital, spellCount, spellNames } from '@muster/explain';
 import { addressIn, nameOf, sinceMsOf, summaryOf, sumOf, symptomOf, type Target, worstOf } from '@muster/reports';
+import { errorTextOf } from '../find/errors.js';
 import { about, type Facts, type Finding, freshReportOf, nameIn, naming, serviceKey } from '../find/facts.js';
-import { connection, dependencyFinding } from '../find/of-dependencies.js';
+import { connection, dependency, dependencyFinding } from '../find/of-dependencies.js';
 import { ofServices } from '../find/of-services.js';
 import { sharedSentence } from '../find/traits.js';
 import type { NamingCrash } from './by-names.js';
@@ -55,7 +56,7 @@ function ofCrashes(crashes: readonly NamingCrash[], { nowUnixMs }: Facts): Findi
     key: last.key,
     kind: 'failing',
     severity: 'critical',
-    cause: { kind: 'dependency', name },
+    cause: dependency(address),
     title: `${name} ${last.lastWords.includes('ECONNREFUSED') ? 'refuses connections' : last.isAtStart ? 'cannot be reached' : 'has dropped its connections'}`,
     reason: `${spellCount(crashes.length, 'member')} crashed on it. ${last.nodeId}: ${asSentence(last.lastWords)}`,
     advice: `Check whether the server at ${address.place} runs, and start these members if nothing restarts them. Later, handle that error, so that a lost connection ends no process.`,
@@ -91,6 +92,7 @@ function ofCallers(target: Target, edges: readonly Edge[], facts: Facts): Findin
     kind: 'failing',
     severity: 'warning',
     reason: summaryOf(target),
+    error: errorTextOf(worstOf(failing)),
     openedAtUnixMs: Math.round(facts.nowUnixMs - sinceMsOf(failing)),
   } as const;
   const isAnswer = /^5\d\d$/.test(worstOf(failing)?.code ?? '');
@@ -105,13 +107,14 @@ function ofCallers(target: Target, edges: readonly Edge[], facts: Facts): Findin
       ...naming([]),
     };
   const members = [...new Set(failing.map(({ from }) => from))];
+  const isCounting = reports.some(({ requests }) => requests.count > 0);
   const cause = connection(callers, target);
   return {
     ...common,
     key: serviceKey(caller),
     cause: isOpaque || isAnswer ? { ...cause, kind: 'unknown' } : cause,
     title: `${capital(cause.name)} ${symptomOf(target).isWaiting ? 'are slow' : 'fail'}`,
-    reason: `${common.reason} ${name} reports no such failures. ${sharedSentence(
+    reason: `${common.reason} ${name} reports ${isCounting ? 'no such failures' : 'no requests, so its side is not known'}. ${sharedSentence(
       members,
       facts.members.filter(({ service, status }) => service === caller && status !== 'LEFT'),
     )}`,

@@ -1,4 +1,5 @@
 /** Splits the trouble of services into what something else accounts for, as links, and what remains their own. */
+import { isOfFailedRequests } from '@muster/explain';
 import { type Report, sumOf, type Target } from '@muster/reports';
 import { type Facts, type Finding, type Findings, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
 import type { Common } from '../find/of-zones.js';
@@ -34,23 +35,18 @@ export interface Evidence {
 
 /** A mark lasts longer than its failures. With fewer than these, it is left over from those that were explained. */
 const MARK_FAILURES_MIN = 3;
-/** The reason of a member whose health score has not yet recovered from failed requests. */
-const BY_FAILURES = /it (?:failed|answered) \d|operations fail/;
 /** Crashes alone blame a dependency for this long. Then its callers must confirm it. */
 export const CRASH_RECENT_MS = 60_000;
 
 export function evidenceOf(observed: Observed): Evidence {
   const { facts, open, targets, zones, symptoms } = observed;
   const edges = edgesOf(targets);
-  const byCalls = explainByCalls(edges, facts, new Set([...symptoms.keys(), ...open]));
+  const byMember = edgesByMember(edges);
+  const byCalls = explainByCalls(edges, byMember, facts, new Set([...symptoms.keys(), ...open]));
   const byReplies = explainByReplies(facts, observed.servicesOfGroups, symptoms);
   const keys = keysOf(observed);
   const crashes = confirmed(namingCrashes(facts, keys), observed);
-  const checks = namingChecks(facts.members, {
-    edges: keys.size === 0 ? new Map() : edgesByMember(edges),
-    keys,
-    found: symptoms,
-  });
+  const checks = namingChecks(facts.members, { edges: byMember, keys, found: symptoms });
   const away = new Set(
     facts.members
       .filter(
@@ -158,7 +154,7 @@ function without(
   };
   const unmarked = (member: Watched): Watched => {
     const { nodeId, service, failing, status, reason } = member;
-    const isScoreLow = status === 'DEGRADED' && failing === undefined && BY_FAILURES.test(reason);
+    const isScoreLow = status === 'DEGRADED' && failing === undefined && isOfFailedRequests(reason);
     const isOfRequests =
       isScoreLow || failing?.cause === 'errors' || (failing?.cause === 'slow' && isExplained(nodeId, ANY_ROUTE));
     if (!isOfRequests || !suffering.has(serviceKey(service))) return member;

@@ -210,6 +210,37 @@ describe('one cause', () => {
     expect(titles()).toEqual(['All 3 members of host h1 are down']);
   });
 
+  test('the suspects of a host are not said to be down', () => {
+    world.set('web-1', 'DOWN', CRASH);
+    world.set(['orders-1', 'billing-1'], 'SUSPECT');
+    world.run(10);
+    expect(titles()).toEqual(['All 3 members of host h1 are down or suspected']);
+    world.set('web-1', 'HEALTHY');
+    world.run(1);
+    expect(titles()).toEqual(['2 of 3 members of host h1 may be down']);
+  });
+
+  test.each([
+    [0, 'orders reports no requests, so its side is not known.'],
+    [9, 'orders reports no such failures.'],
+  ])('a target that counts %i requests a second: %s', (rate, sentence) => {
+    report(of('web'), [call('http://orders:80', { code: 'ECONNREFUSED' })]);
+    for (let second = 0; second < 10; second++) {
+      world.report(of('orders'), { results: { count: rate * second, failed: 0 } });
+      world.run(1);
+    }
+    expect(world.open[0]?.reason).toContain(sentence);
+  });
+
+  test('routes are not put down to one service while their member waits on two', () => {
+    const hanging = (to: string): CallReport => ({ ...call(to), overdue: 15, slow: 20 });
+    report(of('orders', 'billing'), [hanging(DB)]);
+    const calls = ['http://orders:80', 'http://billing:80'].map(hanging);
+    world.report(of('web'), { results: { count: 0, failed: 0, calls, waiting: [{ route: 'GET /bills' }] } });
+    world.run(10);
+    expect(world.open[0]?.affected?.at(-1)).toMatchObject({ name: 'web', effect: 'some of its requests wait' });
+  });
+
   test('no message names the zone of members that have none', () => {
     world.add('gateway', 1);
     world.set(of('orders', 'billing'), 'DOWN', CRASH);
@@ -286,6 +317,16 @@ describe('two causes', () => {
       'billing fails POST /pay',
       'web-1 has crashed',
     ]);
+  });
+
+  test('a crash on a bug is told at once, though another member quotes a lost connection', () => {
+    databaseStops();
+    world.run(10);
+    crash(['web-1'], BUG.error);
+    failCheck(['web-2'], 'search: socket hang up');
+    world.run(1);
+    expect(titles()).toContainEqual(expect.stringContaining('web-1 has crashed'));
+    expect(world.open.filter((one) => 'error' in one)).toEqual([]);
   });
 
   test('a symptom that outlives its cause is told before the cause closes', () => {
@@ -384,6 +425,16 @@ describe('messages', () => {
       ['opened service/web', 'closed service/web'],
       3,
     ]);
+  });
+
+  test('the heap warning of a new version offers the rollback', () => {
+    const fresh = world.add('billing', 1, { tags: { version: '2' } });
+    for (let seq = 1; seq <= 5; seq++) {
+      world.report(fresh, { seq, nearLimits: [{ resource: 'heap', used: 90, limit: 100 }] });
+      world.run(1);
+    }
+    expect(titles()).toEqual(['billing-3 is running out of heap on the new version 2']);
+    expect(world.open[0]?.advice).toMatch(/^If this came with 2, roll back to 1\. Restart/);
   });
 
   test('a version that fails 2 % of its requests is blamed, until it is rolled back', () => {

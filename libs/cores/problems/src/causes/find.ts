@@ -1,6 +1,6 @@
 /** From the facts to one finding for each cause. */
 import type { Problem } from '@muster/contracts';
-import { type Facts, type Finding, type Findings, isSuspicion } from '../find/facts.js';
+import { type Facts, type Finding, type Findings } from '../find/facts.js';
 import { ofKafka } from '../find/of-cluster.js';
 import { ofDependencies, targetsIn } from '../find/of-dependencies.js';
 import { ofGroups } from '../find/of-groups.js';
@@ -12,7 +12,7 @@ import { describer, fitted } from './describe.js';
 import { type Evidence, evidenceOf, type Observed } from './evidence.js';
 import { type Incident, incidentsOf } from './incidents.js';
 import { withOneKafka } from './kafka.js';
-import { leftOverMsOf, RECOVERY_MS, SETTLING_MS, withRecovering } from './recovery.js';
+import { leftOverMsOf, RECOVERY_MS, settlingMsOf, withRecovering } from './recovery.js';
 
 /** What one evaluation hands to the next. A new leader begins without it. */
 export interface Memory {
@@ -25,7 +25,6 @@ export interface Memory {
 
 export const NO_MEMORY: Memory = { unexplainedSince: new Map(), affectedAt: new Map(), servicesOfGroups: new Map() };
 
-const SUSPECT_MS = 8000;
 const NO_FINDINGS: Findings = { found: [], unknown: new Set(), covering: new Map() };
 
 const byKey = (found: readonly Finding[]): Map<string, Finding> => new Map(found.map((one) => [one.key, one]));
@@ -67,17 +66,14 @@ export function find(
 
 /** How long a finding waits for an explanation before it is a problem of its own. */
 function waitMsOf({ finding, reached }: Incident, { facts, open, affected, symptoms }: Observed): number {
-  const { key, cause } = finding;
+  const { key } = finding;
   if (open.has(key) || facts.reports === undefined) return 0;
   // The last failures of an incident leave the figures of caller and target at different times.
   const isOfKnown = reached.every(
     ({ from, edge }) => edge?.isFailing === false && (affected.has(from) || open.has(from) || !symptoms.has(from)),
   );
   if (!symptoms.has(key) && reached.length > 0 && isOfKnown) return RECOVERY_MS;
-  // A suspect has no verdict yet, and a busy machine makes many of them.
-  if (isSuspicion(finding)) return affected.has(key) ? RECOVERY_MS : SUSPECT_MS;
-  if (affected.has(key)) return leftOverMsOf(finding, facts);
-  return key.startsWith('service/') && (cause?.kind === 'unknown' || cause?.kind === 'connection') ? SETTLING_MS : 0;
+  return affected.has(key) ? leftOverMsOf(finding, facts) : settlingMsOf(finding);
 }
 
 function ofCauses(

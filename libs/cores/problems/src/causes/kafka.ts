@@ -5,7 +5,7 @@ import type { Facts, Finding } from '../find/facts.js';
 const BUS_KEY = 'cluster/bus';
 const TOGETHER_MS = 30_000;
 
-const isKafka = ({ cause }: Finding): boolean => cause?.kind === 'dependency' && cause.name.startsWith('Kafka at ');
+const isKafka = ({ cause }: Finding): boolean => cause?.kind === 'dependency' && cause.product === 'Kafka';
 
 /** Clients name a cluster after the broker that they reached first, so those that fail together count as one. */
 export function withOneKafka(

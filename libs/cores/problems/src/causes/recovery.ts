@@ -3,7 +3,7 @@ import type { Affected, Problem } from '@muster/contracts';
 import { capital, spellNames } from '@muster/explain';
 import { FAILURES_MIN } from '@muster/reports';
 import { isBug, isConnectionLost } from '../find/errors.js';
-import { type Facts, type Finding, freshReportOf } from '../find/facts.js';
+import { type Facts, type Finding, freshReportOf, isSuspicion } from '../find/facts.js';
 import { checkOf } from './by-names.js';
 import { AFFECTED_MAX } from './describe.js';
 
@@ -12,16 +12,26 @@ export const RECOVERY_MS = 20_000;
 
 /** Heartbeats of caller and target come at different times, so the cause may show a little after its symptom. */
 export const SETTLING_MS = 3000;
+/** A suspect has no verdict yet, and a busy machine makes many of them. */
+const SUSPECT_MS = 8000;
 const FRESH_MS = 1500;
+
+const isVague = ({ cause }: Finding): boolean => cause?.kind === 'unknown' || cause?.kind === 'connection';
+
+/** How long better evidence may take for a finding that no problem has affected. */
+export function settlingMsOf(finding: Finding): number {
+  if (isSuspicion(finding)) return SUSPECT_MS;
+  return finding.key.startsWith('service/') && isVague(finding) ? SETTLING_MS : 0;
+}
 
 /**
  * How long a finding of an affected service may be left over from the cause. A crash for another reason is not, nor is
  * a bug, nor an error of its own that goes on.
  */
-export function leftOverMsOf({ cause, kind, nodeIds: [nodeId], reason }: Finding, facts: Facts): number {
-  if (cause?.kind === 'unknown' || cause?.kind === 'connection' || kind === 'stuck' || isConnectionLost(reason))
-    return RECOVERY_MS;
-  const member = facts.members.find((one) => one.nodeId === nodeId);
+export function leftOverMsOf(finding: Finding, facts: Facts): number {
+  const { cause, kind, nodeIds, error = '' } = finding;
+  if (isSuspicion(finding) || isVague(finding) || kind === 'stuck' || isConnectionLost(error)) return RECOVERY_MS;
+  const member = facts.members.find((one) => one.nodeId === nodeIds[0]);
   if (member === undefined || member.status === 'DOWN' || cause?.kind === 'version') return 0;
   if (checkOf(member) !== undefined || (kind === 'degraded' && member.status === 'DEGRADED')) return RECOVERY_MS;
   const fresh = freshReportOf(member, facts)?.routes.filter(({ failures }) => failures.lastMs < FRESH_MS) ?? [];

@@ -100,6 +100,14 @@ function isTogether(members: readonly Watched[]): boolean {
   return times.length === 0 || latest(times) - earliest(times) <= TOGETHER_MS;
 }
 
+/** A suspect has no verdict yet. */
+function conditionOf(away: readonly Watched[]): string {
+  const are = away.length === 1 ? 'is' : 'are';
+  if (!away.every(isLost)) return `${are} failing`;
+  const downCount = away.filter(({ status }) => status === 'DOWN').length;
+  return downCount === 0 ? 'may be down' : downCount < away.length ? 'are down or suspected' : `${are} down`;
+}
+
 function placeFinding({ trait, value, members, all }: Place, { facts, failingCalls }: Sharing): Finding | null {
   const away = members.filter((one) => !isBack(one));
   const [first = members[0]] = away;
@@ -110,16 +118,12 @@ function placeFinding({ trait, value, members, all }: Place, { facts, failingCal
     away.length === all.length
       ? `All ${spellCount(all.length, 'member')}`
       : `${spellNumber(away.length)} of ${spellCount(all.length, 'member')}`;
-  const isDown = away.every(isLost);
   return {
     key: `${trait.kind}/${value}`,
-    kind: away.length === 0 ? 'back' : isDown ? 'lost' : 'failing',
+    kind: away.length === 0 ? 'back' : away.every(isLost) ? 'lost' : 'failing',
     severity: 'warning',
     cause: { kind: trait.kind, name },
-    title:
-      away.length === 0
-        ? `The members of ${name} are coming back`
-        : `${who} of ${name} ${away.length === 1 ? 'is' : 'are'} ${isDown ? 'down' : 'failing'}`,
+    title: away.length === 0 ? `The members of ${name} are coming back` : `${who} of ${name} ${conditionOf(away)}`,
     reason: `They belong to ${spellNames(servicesOf(members), 5)}. ${first.nodeId}: ${called === undefined ? briefly(first, facts.nowUnixMs) : `Its calls to ${called} fail.`}`,
     advice:
       away.length === 0

@@ -9,12 +9,12 @@ const CONNECTION_LOST =
 const PASSED_ON = /^50[234] |status(?: code)? 5\d\d|UNAVAILABLE|TypeError: terminated|[Bb]reaker|[Cc]ircuit/;
 const BUG = /^(?:Type|Reference|Range|Syntax)Error: /;
 
-const textOf = ({ code, error = '' }: Failure): string => `${code} ${error}`;
+export const errorTextOf = ({ code, error = '' }: Failure = { code: '' }): string => `${code} ${error}`;
 
 export const isConnectionLost = (text: string): boolean => CONNECTION_LOST.test(text);
-export const hasWaited = (failure: Failure): boolean => WAITED.test(textOf(failure));
+export const hasWaited = (failure: Failure): boolean => WAITED.test(errorTextOf(failure));
 /** It reads like the failure of a call. */
 export const isPassedOn = (failure: Failure): boolean =>
-  hasWaited(failure) || isConnectionLost(textOf(failure)) || PASSED_ON.test(textOf(failure));
+  hasWaited(failure) || isConnectionLost(errorTextOf(failure)) || PASSED_ON.test(errorTextOf(failure));
 /** An error that JavaScript raises for a mistake in the program. */
 export const isBug = (failure: Failure): boolean => BUG.test(failure.error ?? '') && !isPassedOn(failure);

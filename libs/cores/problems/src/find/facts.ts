@@ -53,7 +53,10 @@ export interface Facts {
 }
 
 /** A problem as it is now. Its opening is the time at which the facts say that the trouble began. */
-export type Finding = Omit<Problem, 'closedAtUnixMs' | 'partOf' | 'earlier' | 'returns'>;
+export interface Finding extends Omit<Problem, 'closedAtUnixMs' | 'partOf' | 'earlier' | 'returns'> {
+  /** The error or the last words behind the trouble of a service. Rules read it, and `find` does not return it. */
+  readonly error?: string | undefined;
+}
 
 export interface Findings {
   readonly found: readonly Finding[];

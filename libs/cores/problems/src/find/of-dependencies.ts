@@ -1,7 +1,20 @@
 /** A dependency whose callers fail, and a service that its callers do not reach. */
 import type { CallReport, ProblemCause } from '@muster/contracts';
 import { spellNames } from '@muster/explain';
-import { nounsOf, servicesOf, sinceMsOf, summaryOf, symptomOf, type Target, targetsOf, worstOf } from '@muster/reports';
+import {
+  type Address,
+  nameOf,
+  nounsOf,
+  productOf,
+  servicesOf,
+  sinceMsOf,
+  summaryOf,
+  symptomOf,
+  type Target,
+  targetsOf,
+  worstOf,
+} from '@muster/reports';
+import { errorTextOf } from './errors.js';
 import { about, type Facts, type Finding, type Findings, nameIn } from './facts.js';
 import { sharedSentence } from './traits.js';
 import type { Service, Trouble } from './trouble.js';
@@ -58,7 +71,11 @@ export function dependencyFinding(target: Target, nowUnixMs: number): Finding {
     key,
     kind: 'failing',
     severity: isMinor ? 'warning' : 'critical',
-    cause: isPartial && !isProxy ? connection(services, target) : { kind: isProxy ? 'unknown' : 'dependency', name },
+    cause: isProxy
+      ? { kind: 'unknown', name }
+      : isPartial
+        ? connection(services, target)
+        : dependency({ scheme, place: nameIn(key) }),
     title,
     reason: `${summaryOf(target)} ${sharedSentence(members, peers)}`,
     advice: isPartial
@@ -69,6 +86,12 @@ export function dependencyFinding(target: Target, nowUnixMs: number): Finding {
     openedAtUnixMs: Math.round(nowUnixMs - sinceMsOf(failing)),
   };
 }
+
+export const dependency = (address: Address): ProblemCause => ({
+  kind: 'dependency',
+  name: nameOf(address),
+  product: productOf(address),
+});
 
 export const connection = (callers: readonly string[], target: Target): ProblemCause => ({
   kind: 'connection',
@@ -88,6 +111,7 @@ export function unanswered(
     kind: 'failing',
     title: 'no member serves, and it is still called',
     reason: summaryOf(called),
+    error: errorTextOf(worstOf(called.failing)),
     advice: `Start ${name}, or stop calling it.`,
     members: [],
     openedAtUnixMs: Math.round(nowUnixMs - sinceMsOf(called.failing)),

@@ -29,6 +29,7 @@ export function damped({ name, own }: Service, { nowUnixMs, reports }: Facts): T
     kind: 'damped',
     title: titleOf(name, members, ['fails again and again', 'fail again and again']),
     reason: `${last}A member that fails so often gets no requests until it has been steady for a while.`,
+    error: words,
     advice: words === '' ? ASK_SUPERVISOR : FIX_IT,
     ...sinceChange(members),
   };
@@ -65,6 +66,7 @@ export function lost({ name, own, isOpen }: Service, { nowUnixMs }: Facts): Trou
     kind: 'lost',
     title: titleOf(name, members, words ?? ['is down', 'are down']),
     reason: isUnexplained ? `${what} ${NO_LAST_WORDS}` : what,
+    error: lastWordsIn(first.reason),
     advice: ofOne(first, members, [...remedies(first), forget].join(' ').trim()),
     ...sinceChange(members),
   };
@@ -92,6 +94,7 @@ export function back(
       members,
       `It ${what}. ${asSentence(words ?? '')} It gets few requests until it has been steady for a while.`,
     ),
+    error: words,
     advice:
       words === undefined
         ? isRestarted

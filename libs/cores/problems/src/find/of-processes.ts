@@ -2,6 +2,7 @@
 import { asSentence, spellCount, spellNames, spellSeconds } from '@muster/explain';
 import { formatNearLimit } from '@muster/reports';
 import type { Facts, Watched } from './facts.js';
+import { withRollout } from './of-versions.js';
 import { isServing } from './standing.js';
 import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
@@ -35,6 +36,7 @@ export function crashLoop({ name, all, own, crashes, servingCount }: Service, { 
     kind: last.isAtStart ? 'not-ready' : 'damped',
     title: `${spellNames(nodeIds.toSorted())} ${nodeIds.length === 1 ? 'crashes' : 'crash'} ${last.isAtStart ? 'at start' : 'again and again'}${isNew ? ` on the new version ${last.version}` : ''}`,
     reason: `${nodeIds.length === 1 ? '' : `${last.nodeId}: `}${asSentence(last.lastWords)}${often}`,
+    error: last.lastWords,
     advice: isNew
       ? `Fix that error, or roll ${name} back to ${previous}.`
       : `Fix that error, or roll back the last change to ${name} or its settings.`,
@@ -43,7 +45,8 @@ export function crashLoop({ name, all, own, crashes, servingCount }: Service, { 
   };
 }
 
-export function nearLimit({ name, own, isOpen }: Service, { nowUnixMs, reports }: Facts): Trouble | null {
+export function nearLimit({ name, own, isOpen }: Service, facts: Facts): Trouble | null {
+  const { nowUnixMs, reports } = facts;
   const near = own.flatMap((member) => {
     const { nearLimits: [limit] = [], nearForMs = 0, isStale = true } = reports?.of(member) ?? {};
     // Near its limit, a process may do little but collect garbage.
@@ -54,7 +57,7 @@ export function nearLimit({ name, own, isOpen }: Service, { nowUnixMs, reports }
   const members = near.filter(({ limit }) => limit.resource === first.limit.resource).map(({ member }) => member);
   const isHeap = first.limit.resource === 'heap';
   const what = `running out of ${isHeap ? 'heap' : 'file descriptors'}`;
-  return {
+  const trouble: Trouble = {
     kind: 'degraded',
     title: titleOf(name, members, [`is ${what}`, `are ${what}`]),
     reason: ofOne(
@@ -68,4 +71,5 @@ export function nearLimit({ name, own, isOpen }: Service, { nowUnixMs, reports }
     members,
     openedAtUnixMs: Math.round(nowUnixMs - first.nearForMs),
   };
+  return withRollout(trouble, name, facts);
 }

@@ -59,7 +59,7 @@ test("a consumer's failed connections are not counted as sends", () => {
   world.report('billing-1', calling('kafka://k:9092', { failures: streak(7, 5000) }));
   world.run(1);
   expect(world.open[0]?.reason).toMatch(
-    /^20 sends to the topic paid have failed, in orders .* connections of billing fail too/,
+    /^20 sends to the topic paid have failed, in orders, and the connections of billing fail too \((\d) of \1 calling/,
   );
 });
 

@@ -1,6 +1,6 @@
 /** Requests that fail: on a route, also where other routes work or requests are few, or on members that name no route. */
 import type { Failures, RouteReport } from '@muster/contracts';
-import { asSentence, plain, spellCount, spellNames, spellNumber, spellSeconds, spellShare } from '@muster/explain';
+import { asSentence, plain, spellCount, spellNames, spellNumber, spellShare } from '@muster/explain';
 import {
   failingAmong,
   FAILURES_MIN,
@@ -12,9 +12,9 @@ import {
   type Tally,
   worstOf,
 } from '@muster/reports';
-import { isPassedOn } from './errors.js';
+import { errorTextOf, isPassedOn } from './errors.js';
 import { earliest, type Facts, freshReportOf, type Watched } from './facts.js';
-import { recentRollout } from './of-versions.js';
+import { withRollout } from './of-versions.js';
 import { isServing } from './standing.js';
 import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
@@ -61,6 +61,7 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
     kind: 'failing',
     title: `${members.length === 1 && own.length > 1 ? worst[0].member.nodeId : name} fails ${worst[0].route}`,
     reason: `${sentenceOf(worst, failure)}${more}`,
+    error: errorTextOf(failure),
     ...verdictOf(service, members, failure, facts),
     members,
     openedAtUnixMs: earliest([
@@ -104,18 +105,6 @@ function verdictOf(
         advice: `The other members answer. Replace ${spellNames(members.map(({ nodeId }) => nodeId))}, or look at what differs there.`,
       }
     : { cause: { kind: 'unknown', name }, advice: `Look at what ${name} waits for or calls, and at its last change.` };
-}
-
-/** States what has changed. Only the test of `of-versions.ts` blames a version. */
-function withRollout(trouble: Trouble, name: string, facts: Facts): Trouble {
-  const rollout = recentRollout(name, facts);
-  if (rollout === null || trouble.members.some(({ tags }) => tags['version'] !== rollout.version)) return trouble;
-  return {
-    ...trouble,
-    title: `${trouble.title} on the new version ${rollout.version}`,
-    reason: `${trouble.reason} Its rollout began ${spellSeconds(rollout.agoMs)} ago.`,
-    advice: `If this came with ${rollout.version}, roll back to ${rollout.previous}. ${trouble.advice}`,
-  };
 }
 
 function withoutRoutes(service: Service, members: readonly Watched[], facts: Facts): Trouble | null {

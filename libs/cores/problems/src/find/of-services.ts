@@ -1,5 +1,5 @@
 /** At most one problem for each service: the worst thing that is the matter with its members. */
-import { asSentence, briefly, remedies, spellCount, spellNumber } from '@muster/explain';
+import { asSentence, briefly, lastWordsIn, remedies, spellCount, spellNumber } from '@muster/explain';
 import { roleOf } from '@muster/membership';
 import type { Target } from '@muster/reports';
 import { about, earliest, type Facts, type Finding, latest, serviceKey, type Watched } from './facts.js';
@@ -164,6 +164,7 @@ function failingOnes({ name, own }: Service, { nowUnixMs, graceMs }: Facts, with
     kind: 'failing',
     title: titleOf(name, members, (isAlike ? FAULTS[cause] : undefined) ?? ['is failing', 'are failing']),
     reason: ofOne(first, members, asSentence(detail)),
+    error: detail,
     advice: remedies({ ...first, status: 'DEGRADED' }).join(' ') || `Run: muster why ${first.nodeId}`,
     members,
     openedAtUnixMs: earliest(members.map(({ failing }) => failing?.sinceUnixMs ?? nowUnixMs)),
@@ -189,6 +190,7 @@ function tooFew({ name, all, needed, servingCount, isOpen }: Service, facts: Fac
         : last.status === 'LEFT'
           ? `${last.nodeId} was the last to leave, in an orderly way.`
           : `${last.nodeId}: ${briefly(last, facts.nowUnixMs)}`,
+    error: lastWordsIn(last?.reason ?? ''),
     advice: isCoordinator
       ? 'Start the missing coordinator, or take it out of the group: muster raft peers remove NAME'
       : `Start more members. If ${name} is meant to be smaller, lower its minimum.`,
@@ -211,6 +213,7 @@ function notReady({ name, own }: Service, { nowUnixMs, graceMs }: Facts): Troubl
     kind: 'not-ready',
     title: titleOf(name, members, ['does not become ready', 'do not become ready']),
     reason: ofOne(first, members, asSentence(first.failing.detail)),
+    error: first.failing.detail,
     advice: remedies(first).join(' ') || `Run: muster why ${first.nodeId}`,
     ...sinceChange(members),
   };

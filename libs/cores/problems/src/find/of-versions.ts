@@ -1,6 +1,7 @@
 /** A version that fails more often than the one before it. */
 import { asSentence, spellCount, spellNumber, spellSeconds } from '@muster/explain';
 import { ALL_ROUTES, formatFailure, type Rollout, worstOf } from '@muster/reports';
+import { errorTextOf } from './errors.js';
 import { type Facts, freshReportOf } from './facts.js';
 import type { Service, Trouble } from './trouble.js';
 
@@ -10,6 +11,18 @@ export const RECENT_DEPLOYMENT_MS = 1_800_000;
 export function recentRollout(service: string, { reports }: Facts): Rollout | null {
   const rollout = reports?.deploymentsOf(service)?.rollout ?? null;
   return rollout !== null && rollout.agoMs < RECENT_DEPLOYMENT_MS ? rollout : null;
+}
+
+/** States what has changed. Only `badVersion` blames a version. */
+export function withRollout(trouble: Trouble, name: string, facts: Facts): Trouble {
+  const rollout = recentRollout(name, facts);
+  if (rollout === null || trouble.members.some(({ tags }) => tags['version'] !== rollout.version)) return trouble;
+  return {
+    ...trouble,
+    title: `${trouble.title} on the new version ${rollout.version}`,
+    reason: `${trouble.reason} Its rollout began ${spellSeconds(rollout.agoMs)} ago.`,
+    advice: `If this came with ${rollout.version}, roll back to ${rollout.previous}. ${trouble.advice}`,
+  };
 }
 
 export function badVersion({ name, own }: Service, facts: Facts): Trouble | null {
@@ -31,6 +44,7 @@ export function badVersion({ name, own }: Service, facts: Facts): Trouble | null
     cause: { kind: 'version', name: `version ${version} of ${name}` },
     title: `Version ${version} of ${name} fails ${isAll ? 'more requests' : blame.route}`,
     reason: `${worst ? asSentence(formatFailure(worst)) : ''} Since its rollout ${spellSeconds(agoMs)} ago, ${figures}; ${before}.`,
+    error: errorTextOf(worst),
     advice: `Roll ${name} back to ${previous}.`,
     members,
     openedAtUnixMs: Math.round(facts.nowUnixMs - agoMs),

@@ -5,7 +5,7 @@ import { earliest, type Finding, type Watched } from './facts.js';
 
 export const COORDINATOR = 'coordinator';
 
-export type Trouble = Pick<Finding, 'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs' | 'cause'> & {
+export type Trouble = Pick<Finding, 'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs' | 'cause' | 'error'> & {
   readonly members: readonly Watched[];
 };
 
