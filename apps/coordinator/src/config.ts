@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { groups } from './consumer-groups/settings.js';
 import { leases } from './leases/settings.js';
 import { notify, problems } from './problems/settings.js';
+import { podFacts } from './reports/settings.js';
 
 const joining = z.strictObject({
   beats: z.int().min(1).max(100).default(3).meta({
@@ -88,6 +89,7 @@ const sectionsOfCoordinator = z.strictObject({
   groups,
   problems,
   notify,
+  podFacts,
   leases,
   tls: sections.tls,
   log: sections.log,

@@ -6,11 +6,12 @@ import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs
 import { Detection } from '../detection/detection.js';
 import { observeCalls } from './call-metrics.js';
 import { ExitsController } from './exits.controller.js';
+import { PodWatch } from './pod-watch.js';
 import { ReportViews } from './report-views.js';
 
 const FORGET_EVERY_MS = 10_000;
 
-@Module({ controllers: [ExitsController], providers: [ReportViews], exports: [ReportViews] })
+@Module({ controllers: [ExitsController], providers: [PodWatch, ReportViews], exports: [ReportViews] })
 export class ReportsModule implements OnModuleInit, OnModuleDestroy {
   private timer: Timer | undefined;
 

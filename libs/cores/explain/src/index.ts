@@ -54,7 +54,7 @@ export { kafkaProblems, reasonsOf } from './consumer-groups.js';
 export { spellCheck } from './checked.js';
 export { spellLeaseEnding, spellLeaseHolder, STALE_LEASES } from './leases.js';
 export { formatCalls } from './calls.js';
-export { lastWordsIn, NO_LAST_WORDS, withLastWords } from './last-words.js';
+export { lastWordsIn, NO_LAST_WORDS, withLastWords, withoutLastWords } from './last-words.js';
 export { affectedSentence } from './affected.js';
 export { affectedIn, concerns, findProblem, type ShownService, withProblems } from './problem-lookup.js';
 export { problemMarkdown, spellReturns } from './problem-markdown.js';

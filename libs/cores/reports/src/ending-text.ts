@@ -1,6 +1,7 @@
 /** How a process has ended, as a phrase. */
 import type { Ending, NearLimit } from '@muster/contracts';
 import { plain, spellNumber, spellShare } from '@muster/explain';
+import type { PodFacts } from './pod.js';
 
 export function formatEnding(ending: Ending): string {
   const { stderr } = ending;
@@ -17,6 +18,33 @@ function causeOf({ cause, code, signal, error = 'error', frames }: Ending): stri
   if (code === 0) return 'it exited with code 0, without leaving the cluster';
   return code === undefined ? 'it exited with an unknown code' : `it exited with code ${code}`;
 }
+
+/** A container that a signal ends has the exit code 128 plus its number. */
+const SIGNALS: Readonly<Record<number, string>> = { 134: 'SIGABRT', 137: 'SIGKILL', 139: 'SIGSEGV', 143: 'SIGTERM' };
+
+/** `words`: what is known without the pod. An OOM kill or an eviction says more than those, and an exit code less. */
+export function wordsWithPod(words: string | undefined, pod: PodFacts | undefined): string | undefined {
+  if (pod === undefined) return words;
+  const { isOomKilled, eviction, exitCode } = pod;
+  if (isOomKilled) return causeOf({ cause: 'oom' });
+  return (
+    eviction ??
+    words ??
+    (exitCode === undefined ? undefined : causeOf({ cause: 'exit', code: exitCode, signal: SIGNALS[exitCode] }))
+  );
+}
+
+/** `OOMKilled, exit code 137, node node-3, image billing:2.4.1`. */
+export const formatPod = ({ isOomKilled, eviction, exitCode, node, image }: PodFacts): string =>
+  [
+    isOomKilled && 'OOMKilled',
+    eviction && 'evicted',
+    exitCode !== undefined && `exit code ${exitCode}`,
+    node && `node ${node}`,
+    image && `image ${image}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
 
 /** `92% of its heap limit of 200 MiB`. */
 export function formatNearLimit({ resource, used, limit }: NearLimit): string {

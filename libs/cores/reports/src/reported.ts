@@ -1,7 +1,15 @@
 /** What one member has reported, as sentences for `why`. */
-import { asSentence, lastWordsIn, plain, spellCount, spellSeconds } from '@muster/explain';
+import {
+  asSentence,
+  lastWordsIn,
+  plain,
+  spellCount,
+  spellSeconds,
+  withLastWords,
+  withoutLastWords,
+} from '@muster/explain';
 import { addressIn, type Member, nameOf } from './addresses.js';
-import { formatNearLimit } from './ending-text.js';
+import { formatNearLimit, formatPod, wordsWithPod } from './ending-text.js';
 import { failingAmong, type Figures } from './failing.js';
 import type { Report, ReportsView } from './reports.js';
 import { formatFailure } from './target-text.js';
@@ -11,9 +19,26 @@ const NAMED_MAX = 2;
 export function reportedOf(member: Member, reports: ReportsView): string[] {
   const report = reports.of(member);
   const isGone = member.status === 'LEFT' || member.status === 'DOWN';
-  return [...crashesOf(member, reports), ...(isGone || report === undefined ? [] : troublesOf(report))].map((text) =>
-    asSentence(plain(text)),
-  );
+  const [crashes, pod] = [crashesOf(member, reports), podSentenceOf(member, reports)];
+  const texts = isGone
+    ? [pod, ...crashes]
+    : [...crashes, crashes.length > 0 ? pod : '', ...(report ? troublesOf(report) : [])];
+  return texts.filter((text) => text !== '').map((text) => asSentence(plain(text)));
+}
+
+/** Kubernetes answers after the verdict, so its last words are added to the reason when that is read. */
+export function withPodWords<T extends Member>(member: T, reports: ReportsView | undefined): T {
+  const pod = member.status === 'DOWN' ? reports?.podOf(member) : undefined;
+  const words = pod && wordsWithPod(lastWordsIn(member.reason) || undefined, pod);
+  return words === undefined ? member : { ...member, reason: withLastWords(withoutLastWords(member.reason), words) };
+}
+
+/** Empty if nothing is known. It is no part of the last words, where an image could be taken for an address. */
+export function podSentenceOf(member: Member, reports: ReportsView | undefined): string {
+  const pod = reports?.podOf(member);
+  const text = pod && formatPod(pod);
+  if (!text) return '';
+  return `${member.status === 'LEFT' ? `${asSentence(pod.eviction ?? '')} ` : ''}Kubernetes reports: ${text}.`;
 }
 
 function crashesOf({ nodeId, service, reason, status }: Member, reports: ReportsView): string[] {

@@ -2,8 +2,11 @@
 import type { Beat, CallReport, ExitReport, NearLimit, RouteReport } from '@muster/contracts';
 import { plain, spellShare, withLastWords } from '@muster/explain';
 import type { Command, SingleCommand } from '@muster/membership';
+import type { Member } from './addresses.js';
 import { Deployments, type DeploymentsView } from './deployments.js';
-import { formatEnding, formatNearLimit } from './ending-text.js';
+import { formatEnding, formatNearLimit, wordsWithPod } from './ending-text.js';
+import type { PodFacts } from './pod.js';
+import type { PodEnd, PodProcess } from './pod-lookups.js';
 import type { Tally } from './version-test.js';
 
 export interface Report {
@@ -43,6 +46,8 @@ export interface ReportsView {
   of(member: Process): Report | undefined;
   /** Why the process before the present one has ended, if that is known. */
   earlierWords(nodeId: string): string | undefined;
+  /** What Kubernetes knows of the end of a member that is gone, or else of the process before its present one. */
+  podOf(member: Standing): (PodFacts & { readonly agoMs: number }) | undefined;
   /** How long ago the first heartbeat of the present process came. */
   ageMs(nodeId: string): number;
   deploymentsOf(service: string): DeploymentsView | undefined;
@@ -50,11 +55,15 @@ export interface ReportsView {
 }
 
 type Process = Pick<Beat, 'nodeId' | 'incarnation'>;
+type Standing = Process & Pick<Member, 'status'>;
 
 interface Heard {
   readonly incarnation: number;
   readonly firstAtMs: number;
   readonly earlierWords: string | undefined;
+  readonly pod: PodProcess | undefined;
+  /** Of the process before, unless that has left. */
+  readonly earlierPod: PodProcess | undefined;
   readonly deployments: Deployments;
   /** Totals, the oldest first. */
   readonly samples: (Tally & { readonly atMs: number })[];
@@ -108,6 +117,10 @@ export class Reports {
     heard.seq = beat.seq;
     heard.blockedAt = beat.blockedAt;
     heard.memory = beat.vitals.memory;
+    if (heard.pod !== undefined) {
+      heard.pod.lastBeatUnixMs = beat.sentUnixMs;
+      heard.pod.lastBeatAtMs = nowMs;
+    }
     // A blocked process repeats old figures, or sends none.
     if (beat.mainLagMs > 0) return;
     if (heard.nearLimits === undefined) heard.nearSinceMs = nowMs;
@@ -160,6 +173,18 @@ export class Reports {
     for (const [service, one] of this.deployments) if (!used.has(one)) this.deployments.delete(service);
   }
 
+  /** The processes in pods that have ended, for `PodLookups`. */
+  podEnds(memberOf: (nodeId: string) => Standing | undefined): PodEnd[] {
+    const ends: PodEnd[] = [];
+    for (const { pod, earlierPod, incarnation } of this.heard.values()) {
+      if (earlierPod !== undefined) ends.push({ of: earlierPod, hasLeft: false, successor: incarnation });
+      const member = pod && memberOf(pod.nodeId);
+      if (pod !== undefined && member?.incarnation === incarnation && isGone(member))
+        ends.push({ of: pod, hasLeft: member.status === 'LEFT' });
+    }
+    return ends;
+  }
+
   view(nowMs: number): ReportsView {
     this.expire(nowMs);
     return {
@@ -167,7 +192,14 @@ export class Reports {
         const heard = this.heard.get(nodeId);
         return heard?.incarnation === incarnation ? reportOf(heard, nowMs) : undefined;
       },
-      earlierWords: (nodeId) => this.heard.get(nodeId)?.earlierWords,
+      earlierWords: (nodeId) => {
+        const heard = this.heard.get(nodeId);
+        return wordsWithPod(heard?.earlierWords, heard?.earlierPod?.facts);
+      },
+      podOf: (member) => {
+        const pod = endedPodOf(member, this.heard.get(member.nodeId));
+        return pod?.facts && { ...pod.facts, agoMs: nowMs - pod.lastBeatAtMs };
+      },
       ageMs: (nodeId) => nowMs - (this.heard.get(nodeId)?.firstAtMs ?? -Infinity),
       deploymentsOf: (service) => this.deployments.get(service)?.view(nowMs),
       crashes: Array.from(this.series.values(), ({ firstAtMs, lastAtMs, ...series }) => ({
@@ -205,8 +237,17 @@ export class Reports {
 
 const keyOf = ({ service, nodeId }: Pick<Beat, 'service' | 'nodeId'>): string => `${service} ${nodeId}`;
 
+const isGone = ({ status }: Standing): boolean => status === 'DOWN' || status === 'LEFT';
+
+function endedPodOf(member: Standing, heard: Heard | undefined): PodProcess | undefined {
+  if (!isGone(member)) return heard?.earlierPod;
+  const pod = [heard?.pod, heard?.earlierPod].find((one) => one?.incarnation === member.incarnation);
+  // An orderly leave needs no explanation, unless an eviction has caused it.
+  return member.status === 'DOWN' || pod?.facts?.eviction !== undefined ? pod : undefined;
+}
+
 const firstHeard = (
-  { incarnation }: Beat,
+  { nodeId, service, incarnation, tags, sentUnixMs }: Beat,
   earlier: Heard | undefined,
   deployments: Deployments,
   nowMs: number,
@@ -214,6 +255,11 @@ const firstHeard = (
   incarnation,
   firstAtMs: nowMs,
   earlierWords: earlier?.isLeaving === false ? lastWordsOf(earlier, true) : undefined,
+  pod:
+    tags['namespace'] === undefined
+      ? undefined
+      : { nodeId, service, incarnation, tags, lastBeatUnixMs: sentUnixMs, lastBeatAtMs: nowMs },
+  earlierPod: earlier?.isLeaving === false ? earlier.pod : undefined,
   deployments,
   samples: [],
   isLeaving: false,

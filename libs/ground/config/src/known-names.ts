@@ -29,6 +29,7 @@ export const KNOWN_SECTIONS: readonly string[] = [
   'groups',
   'problems',
   'notify',
+  'podFacts',
   'leases',
   'producer',
   'syslog',

@@ -358,6 +358,7 @@ describe('variables that are not ours to judge', () => {
     ['MUSTER_CONFIG', ''],
     ['MUSTER_CWD', '/home/me'],
     ['MUSTER_TEST_KEEP', '1'],
+    ['MUSTER_POD_FACTS_NAMESPACES', 'shop'],
     ['MUSTER_SERVICE_HOST', '10.0.0.1'],
     ['MUSTER_SERVICE_PORT_HTTP', '8080'],
     ['MUSTER_PORT', 'tcp://10.0.0.1:8080'],

@@ -12,7 +12,7 @@ import { type Environment, plainEnvironment } from './environment.js';
 import { fileSettings, isMap, sectionOf } from './file-settings.js';
 import { choiceOf, fromText, millisecondsOf } from './from-text.js';
 import { isToolVariable, KNOWN_SECTIONS } from './known-names.js';
-import { choicesOf, type Leaf, leavesOf, sectionsOf } from './leaf.js';
+import { choicesOf, envName, type Leaf, leavesOf, sectionsOf } from './leaf.js';
 import { filled } from './placeholders.js';
 import { RELATIONS } from './relations.js';
 import { savedText } from './saved-text.js';
@@ -183,9 +183,7 @@ function brokenRelations(
 function unknownVariables(schema: z.ZodType, leaves: readonly Leaf[], env: ConfigSource['env']): string[] {
   const known = leaves.flatMap(({ env: own, meta }) => (meta.env === undefined ? [own] : [own, meta.env]));
   const own = sectionsOf(schema).map(([section]) => section);
-  const foreign = KNOWN_SECTIONS.filter((section) => !own.includes(section)).map(
-    (section) => `MUSTER_${section.toUpperCase()}_`,
-  );
+  const foreign = KNOWN_SECTIONS.filter((section) => !own.includes(section)).map((section) => envName(section, ''));
   return Object.entries(env)
     .filter(
       ([name, value]) =>

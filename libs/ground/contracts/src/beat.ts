@@ -127,7 +127,7 @@ export const beatSchema = z.object({
   seq: z.int().min(1),
   /** Sender's monotonic clock when the beat was made. Milliseconds since its boot, >= 0. */
   sentMonoMs: z.number().min(0),
-  /** Sender's wall clock when the beat was made, for display only. Milliseconds since 1970. */
+  /** Sender's wall clock when the beat was made. No verdict depends on it. Milliseconds since 1970. */
   sentUnixMs: z.int().min(0),
   /** Interval at which the sender means to beat. Milliseconds, 10..60000. */
   intervalMs: z.int().min(10).max(60_000),

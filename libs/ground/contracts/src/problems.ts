@@ -87,7 +87,7 @@ export type Affected = z.infer<typeof affectedSchema>;
 export const timelineEntrySchema = z.object({
   atUnixMs: z.int().min(0),
   /**
-   * `deployment`, `opened`, `changed`, `affected`, `recovering`, `over`, `returned`, `merged` or `outlasting`.
+   * `deployment`, `pod`, `opened`, `changed`, `affected`, `recovering`, `over`, `returned`, `merged` or `outlasting`.
    * More may be added.
    */
   kind: z.string(),

@@ -45,7 +45,7 @@ export function describer({ facts, symptoms }: Observed, graph: Graph): (inciden
       severity: all.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
       ...(affected.length > 0 && { affected }),
       ...(failedShare > 0 && { failedShare }),
-      ...(timeline.length > 0 && { timeline }),
+      ...(timeline.length > 0 && { timeline: [...timeline, ...(finding.timeline ?? [])] }),
     };
   };
 }

@@ -1,6 +1,6 @@
 /** Members of several services that fail together: on one host, in one zone, or at one check. */
 import { asSentence, briefly, lastWordsIn, spellCount, spellNames, spellNumber } from '@muster/explain';
-import { sumOf } from '@muster/reports';
+import { sumOf, withPodWords } from '@muster/reports';
 import { about, earliest, type Facts, type Finding, latest, servicesOf, type Watched } from '../find/facts.js';
 import type { Common } from '../find/of-zones.js';
 import { isBack, isExcused } from '../find/standing.js';
@@ -124,7 +124,7 @@ function placeFinding({ trait, value, members, all }: Place, { facts, failingCal
     severity: 'warning',
     cause: { kind: trait.kind, name },
     title: away.length === 0 ? `The members of ${name} are coming back` : `${who} of ${name} ${conditionOf(away)}`,
-    reason: `They belong to ${spellNames(servicesOf(members), 5)}. ${first.nodeId}: ${called === undefined ? briefly(first, facts.nowUnixMs) : `Its calls to ${called} fail.`}`,
+    reason: `They belong to ${spellNames(servicesOf(members), 5)}. ${first.nodeId}: ${called === undefined ? briefly(withPodWords(first, facts.reports), facts.nowUnixMs) : `Its calls to ${called} fail.`}`,
     advice:
       away.length === 0
         ? 'Wait until they are steady.'

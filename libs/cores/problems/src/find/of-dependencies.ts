@@ -5,6 +5,7 @@ import {
   type Address,
   nameOf,
   nounsOf,
+  podSentenceOf,
   productOf,
   servicesOf,
   sinceMsOf,
@@ -100,17 +101,19 @@ export const connection = (callers: readonly string[], target: Target): ProblemC
 
 /** A service without members is no problem until somebody calls it. */
 export function unanswered(
-  { name, called, servingCount, own, expectedCount }: Service,
-  { nowUnixMs }: Facts,
+  { name, all, called, servingCount, own, expectedCount }: Service,
+  { nowUnixMs, reports }: Facts,
 ): Trouble | null {
   // Members that are lost with their zone are a part of that problem.
   if (called === undefined || servingCount > 0 || own.length < expectedCount) return null;
   // Callers may give up on a service that was removed on purpose.
   if (called.failing.every(({ failures }) => (failures?.lastMs ?? 0) > CALLED_MS)) return null;
+  const [last] = all.toSorted((a, b) => b.changedAtUnixMs - a.changedAtUnixMs);
+  const evicted = last?.status === 'LEFT' ? podSentenceOf(last, reports) : '';
   return {
     kind: 'failing',
     title: 'no member serves, and it is still called',
-    reason: summaryOf(called),
+    reason: `${summaryOf(called)} ${evicted && `${last?.nodeId}: ${evicted}`}`,
     error: errorTextOf(worstOf(called.failing)),
     advice: `Start ${name}, or stop calling it.`,
     members: [],

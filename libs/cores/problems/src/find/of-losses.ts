@@ -9,26 +9,29 @@ import {
   remedies,
   together,
 } from '@muster/explain';
+import { withPodWords } from '@muster/reports';
 import { earliest, type Facts } from './facts.js';
 import { isBack } from './standing.js';
-import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
+import { COORDINATOR, ofOne, reasonWithPod, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
 
 /** A member that returns later than this after its failure opens no problem: the failure was reported already, or is too old. */
 const QUICK_RETURN_MS = 10_000;
 const FIX_IT = 'Fix that cause, or it will happen again.';
 
-export function damped({ name, own }: Service, { nowUnixMs, reports }: Facts): Trouble | null {
-  const members = own.filter(({ marks }) => marks.includes('damped'));
+export function damped({ name, own }: Service, facts: Facts): Trouble | null {
+  const { nowUnixMs, reports } = facts;
+  const members = own.filter(({ marks }) => marks.includes('damped')).map((one) => withPodWords(one, reports));
   const [first] = members;
   if (first === undefined) return null;
   const isDown = first.status === 'DOWN';
   const words = isDown ? lastWordsIn(first.reason) : (reports?.earlierWords(first.nodeId) ?? '');
   const what = isDown ? briefly(first, nowUnixMs) : asSentence(words);
-  const last = what && `${ofOne(first, members, what)} `;
+  const last = reasonWithPod(what && ofOne(first, members, what), first, facts);
   return {
     kind: 'damped',
     title: titleOf(name, members, ['fails again and again', 'fail again and again']),
-    reason: `${last}A member that fails so often gets no requests until it has been steady for a while.`,
+    ...last,
+    reason: `${last.reason} A member that fails so often gets no requests until it has been steady for a while.`,
     error: words,
     advice: words === '' ? ASK_SUPERVISOR : FIX_IT,
     ...sinceChange(members),
@@ -46,8 +49,9 @@ const LOSSES: Readonly<Record<string, readonly [string, string]>> = {
 };
 
 /** A suspect opens no problem, and keeps one open. */
-export function lost({ name, own, isOpen }: Service, { nowUnixMs }: Facts): Trouble | null {
-  const down = own.filter(({ status }) => status === 'DOWN');
+export function lost({ name, own, isOpen }: Service, facts: Facts): Trouble | null {
+  const { nowUnixMs, reports } = facts;
+  const down = own.filter(({ status }) => status === 'DOWN').map((one) => withPodWords(one, reports));
   const members = down.length > 0 || !isOpen ? down : own.filter(({ status }) => status === 'SUSPECT');
   const spoken = members.find(({ reason }) => lastWordsIn(reason) !== '');
   const first = spoken ?? members[0];
@@ -65,17 +69,19 @@ export function lost({ name, own, isOpen }: Service, { nowUnixMs }: Facts): Trou
   return {
     kind: 'lost',
     title: titleOf(name, members, words ?? ['is down', 'are down']),
-    reason: isUnexplained ? `${what} ${NO_LAST_WORDS}` : what,
+    ...reasonWithPod(
+      isUnexplained ? `${what} ${NO_LAST_WORDS}` : what,
+      down.length === 0 || isTogether ? undefined : first,
+      facts,
+    ),
     error: lastWordsIn(first.reason),
     advice: ofOne(first, members, [...remedies(first), forget].join(' ').trim()),
     ...sinceChange(members),
   };
 }
 
-export function back(
-  { name, own, isOpen, isAffected }: Service,
-  { nowUnixMs, graceMs, reports }: Facts,
-): Trouble | null {
+export function back({ name, own, isOpen, isAffected }: Service, facts: Facts): Trouble | null {
+  const { nowUnixMs, graceMs, reports } = facts;
   const members = own.filter((member) => {
     const { changedAtUnixMs, failedAtUnixMs = -Infinity, failing } = member;
     if (!isBack(member) || (failing !== undefined && nowUnixMs - failing.sinceUnixMs >= graceMs)) return false;
@@ -86,14 +92,12 @@ export function back(
   const isRestarted = !first.reason.startsWith('beats again');
   const what = isRestarted ? 'has failed and was started again' : 'was taken for dead';
   const words = isRestarted ? reports?.earlierWords(first.nodeId) : undefined;
+  const last = reasonWithPod(`It ${what}. ${asSentence(words ?? '')}`, isRestarted ? first : undefined, facts);
   return {
     kind: 'back',
     title: titleOf(name, members, ['has failed, and is back', 'have failed, and are back']),
-    reason: ofOne(
-      first,
-      members,
-      `It ${what}. ${asSentence(words ?? '')} It gets few requests until it has been steady for a while.`,
-    ),
+    ...last,
+    reason: ofOne(first, members, `${last.reason} It gets few requests until it has been steady for a while.`),
     error: words,
     advice:
       words === undefined

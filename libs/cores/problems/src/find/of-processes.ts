@@ -4,7 +4,7 @@ import { formatNearLimit } from '@muster/reports';
 import type { Facts, Watched } from './facts.js';
 import { withRollout } from './of-versions.js';
 import { isServing } from './standing.js';
-import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
+import { ofOne, reasonWithPod, type Service, titleOf, type Trouble } from './trouble.js';
 
 const LOOP_FROM = 3;
 /** Supervisors double their pause, so a loop is over when the next crash is later than that. */
@@ -12,7 +12,8 @@ const OVER_AFTER = { leastMs: 60_000, timesGap: 2.5 };
 /** One collection may count garbage that the next one frees. */
 const NEAR_MS = 2000;
 
-export function crashLoop({ name, all, own, crashes, servingCount }: Service, { nowUnixMs }: Facts): Trouble | null {
+export function crashLoop({ name, all, own, crashes, servingCount }: Service, facts: Facts): Trouble | null {
+  const { nowUnixMs } = facts;
   const lasting = crashes
     .filter(
       ({ lastAgoMs, gapMs }) =>
@@ -35,7 +36,11 @@ export function crashLoop({ name, all, own, crashes, servingCount }: Service, { 
   return {
     kind: last.isAtStart ? 'not-ready' : 'damped',
     title: `${spellNames(nodeIds.toSorted())} ${nodeIds.length === 1 ? 'crashes' : 'crash'} ${last.isAtStart ? 'at start' : 'again and again'}${isNew ? ` on the new version ${last.version}` : ''}`,
-    reason: `${nodeIds.length === 1 ? '' : `${last.nodeId}: `}${asSentence(last.lastWords)}${often}`,
+    ...reasonWithPod(
+      `${nodeIds.length === 1 ? '' : `${last.nodeId}: `}${asSentence(last.lastWords)}${often}`,
+      last.isAtStart ? undefined : all.find(({ nodeId }) => nodeId === last.nodeId),
+      facts,
+    ),
     error: last.lastWords,
     advice: isNew
       ? `Fix that error, or roll ${name} back to ${previous}.`

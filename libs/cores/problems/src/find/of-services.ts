@@ -1,7 +1,7 @@
 /** At most one problem for each service: the worst thing that is the matter with its members. */
 import { asSentence, briefly, lastWordsIn, remedies, spellCount, spellNumber } from '@muster/explain';
 import { roleOf } from '@muster/membership';
-import type { Target } from '@muster/reports';
+import { podSentenceOf, type Target } from '@muster/reports';
 import { about, earliest, type Facts, type Finding, latest, serviceKey, type Watched } from './facts.js';
 import { unanswered } from './of-dependencies.js';
 import { back, damped, lost } from './of-losses.js';
@@ -188,7 +188,7 @@ function tooFew({ name, all, needed, servingCount, isOpen }: Service, facts: Fac
       last === undefined
         ? 'No other member of it is known.'
         : last.status === 'LEFT'
-          ? `${last.nodeId} was the last to leave, in an orderly way.`
+          ? `${last.nodeId} was the last to leave, in an orderly way. ${podSentenceOf(last, facts.reports)}`
           : `${last.nodeId}: ${briefly(last, facts.nowUnixMs)}`,
     error: lastWordsIn(last?.reason ?? ''),
     advice: isCoordinator

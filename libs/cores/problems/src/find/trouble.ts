@@ -1,11 +1,14 @@
 /** A service as its rules see it, and what a rule finds. */
 import { spellNumber } from '@muster/explain';
-import type { Crashes, Target } from '@muster/reports';
-import { earliest, type Finding, type Watched } from './facts.js';
+import { type Crashes, formatPod, podSentenceOf, type Target } from '@muster/reports';
+import { earliest, type Facts, type Finding, type Watched } from './facts.js';
 
 export const COORDINATOR = 'coordinator';
 
-export type Trouble = Pick<Finding, 'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs' | 'cause' | 'error'> & {
+export type Trouble = Pick<
+  Finding,
+  'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs' | 'cause' | 'error' | 'timeline'
+> & {
   readonly members: readonly Watched[];
 };
 
@@ -42,3 +45,19 @@ export const sinceChange = (members: readonly Watched[]): Pick<Trouble, 'members
   members,
   openedAtUnixMs: earliest(members.map(({ changedAtUnixMs }) => changedAtUnixMs)),
 });
+
+/** A reason that ends with what Kubernetes knows of that member's end, and the same for the timeline. */
+export function reasonWithPod(
+  reason: string,
+  member: Watched | undefined,
+  { reports, nowUnixMs }: Facts,
+): Pick<Trouble, 'reason' | 'timeline'> {
+  const pod = member && reports?.podOf(member);
+  if (member === undefined || pod === undefined) return { reason };
+  const text = `${member.nodeId} ended: ${formatPod(pod)}`;
+  const hasEnded = (pod.exitCode ?? pod.eviction) !== undefined;
+  return {
+    reason: `${reason} ${podSentenceOf(member, reports)}`,
+    ...(hasEnded && { timeline: [{ atUnixMs: Math.round(nowUnixMs - pod.agoMs), kind: 'pod', text }] }),
+  };
+}

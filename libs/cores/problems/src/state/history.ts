@@ -64,7 +64,10 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
       before.through === one.through ? one : { ...one, through: before.through, evidence: before.evidence },
     );
   }
+  // Kubernetes tells why a member has ended only after its problem has opened.
+  const isExplained = entries.some(({ kind }) => kind === 'pod') && finding.nodeIds.join() === written.nodeIds.join();
   const kept = {
+    ...(isExplained && { reason: finding.reason, advice: finding.advice }),
     openedAtUnixMs,
     timeline,
     ...(returns && { returns }),
