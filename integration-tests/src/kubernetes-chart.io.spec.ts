@@ -90,6 +90,23 @@ test('every resource of Kubernetes itself fits its schema', () => {
   expect(schemaErrors(builtIn)).toEqual([]);
 });
 
+test.each([false, true])('only coordinators may get pods, and only where named (zoneFromNode: %s)', (zoneFromNode) => {
+  const all = render({ zoneFromNode, podFacts: { namespaces: ['shop', '123'] } });
+  const ofKind = (wanted: string): Resource[] => all.filter(({ kind }) => kind === wanted);
+  const inBoth = (more: object): object[] => ['shop', '123'].map((namespace) => ({ metadata: { namespace }, ...more }));
+  const account = { name: find(all, 'ServiceAccount', 'muster-coordinator').metadata.name };
+  expect(schemaErrors(all)).toEqual([]);
+  expect(ofKind('Role')).toMatchObject(inBoth({ rules: [{ resources: ['pods'], verbs: ['get'] }] }));
+  expect(ofKind('RoleBinding')).toMatchObject(inBoth({ subjects: [account] }));
+  expect(ofKind('ClusterRoleBinding')).toMatchObject(zoneFromNode ? [{ subjects: [{}, account] }] : []);
+  const withToken = [...Object.values(templates(all)), ...Object.values(templates(trial))]
+    .flatMap((one) => one?.spec ?? [])
+    .filter(({ containers }) => containers[0]?.volumeMounts?.some(({ name }) => name === 'api'));
+  expect(withToken).toMatchObject([{ serviceAccountName: account.name }]);
+  expect(withToken[0]?.volumes?.filter(({ name }) => name === 'api')).toHaveLength(1);
+  expect(withToken[0]?.containers[0]?.env).toContainEqual({ name: 'MUSTER_POD_FACTS_NAMESPACES', value: 'shop,123' });
+});
+
 test('a trial brings its own Kafka and Redis, and an installation that names them does not', () => {
   const names = (all: Resource[]): string[] =>
     Object.keys(templates(all))

@@ -130,6 +130,11 @@ probePort: 7070
 # node. That takes a ClusterRole that may get nodes.
 zoneFromNode: false
 
+podFacts:
+  # Coordinators ask Kubernetes why a member in one of these namespaces has ended: OOMKilled, exit code, eviction.
+  # Each must exist, and gets a Role that may get pods. That right also shows the literal values of their variables.
+  namespaces: []
+
 upgrade:
   # How long a new gateway, producer or consumer waits for coordinators that still run another image. 0: not at all.
   waitForCoordinatorsSeconds: 480

@@ -29,7 +29,7 @@
 - name: NODE_NAME
   valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
 - name: MUSTER_NODE_TAGS
-  value: host=$(NODE_NAME){{ if $root.Values.upgrade.waitForCoordinatorsSeconds }},image={{ include "muster.imageMark" $root }}{{ end }}
+  value: host=$(NODE_NAME){{ if include "muster.podNamespaces" $root | splitList "," | has $root.Release.Namespace }},namespace={{ $root.Release.Namespace }}{{ end }}{{ if $root.Values.upgrade.waitForCoordinatorsSeconds }},image={{ include "muster.imageMark" $root }}{{ end }}
 {{- with $root.Values.probePort }}
 - { name: MUSTER_NODE_PROBE_PORT, value: {{ quote . }} }
 {{- end }}
@@ -65,6 +65,11 @@
 {{- $root := first . }}
 {{- $notifications := $root.Values.notifications }}
 - { name: MUSTER_CLUSTER_SECRET_FILE, value: /etc/muster/cluster-secret }
+{{- with include "muster.podNamespaces" $root }}
+- { name: MUSTER_POD_FACTS_NAMESPACES, value: {{ quote . }} }
+- { name: MUSTER_POD_FACTS_API_HOST, value: $(KUBERNETES_SERVICE_HOST) }
+- { name: MUSTER_POD_FACTS_API_PORT, value: $(KUBERNETES_SERVICE_PORT) }
+{{- end }}
 # For `kubectl exec … muster`. The coordinator itself uses the secret of the cluster.
 - name: MUSTER_TOKEN
   valueFrom: { secretKeyRef: { name: {{ include "muster.secretName" $root }}, key: operator-token, optional: true } }

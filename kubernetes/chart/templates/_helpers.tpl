@@ -131,3 +131,8 @@ imagePullSecrets:
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The namespaces whose pods coordinators may get, separated by commas. `helm upgrade --reuse-values` brings no new defaults. */}}
+{{- define "muster.podNamespaces" -}}
+{{- (.Values.podFacts | default dict).namespaces | default list | join "," }}
+{{- end }}

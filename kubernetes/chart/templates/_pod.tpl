@@ -19,7 +19,9 @@ spec:
   {{- if and (eq $component "coordinator") $own.waitForMajoritySeconds }}
   terminationGracePeriodSeconds: {{ add 30 $own.waitForMajoritySeconds }}
   {{- end }}
-  {{- if $root.Values.zoneFromNode }}
+  {{- if and (eq $component "coordinator") (include "muster.podNamespaces" $root) }}
+  serviceAccountName: {{ $root.Release.Name }}-coordinator
+  {{- else if $root.Values.zoneFromNode }}
   serviceAccountName: {{ $root.Release.Name }}-zone
   {{- end }}
   {{- with pick $own "nodeSelector" "tolerations" "affinity" }}
@@ -138,6 +140,9 @@ spec:
     {{- if $values.zoneFromNode }}
     - { name: zone, mountPath: /run/zone, readOnly: true }
     {{- end }}
+    {{- if and (eq $component "coordinator") (include "muster.podNamespaces" $root) }}
+    - { name: api, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
+    {{- end }}
     {{- with $values.extraVolumeMounts }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -230,6 +235,8 @@ spec:
 {{- end }}
 {{- if $values.zoneFromNode }}
 - { name: zone, emptyDir: {} }
+{{- end }}
+{{- if or $values.zoneFromNode (and (eq $component "coordinator") (include "muster.podNamespaces" $root)) }}
 - name: api
   projected:
     sources:

@@ -24,4 +24,7 @@ metadata:
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role }} }
 subjects:
   - { kind: ServiceAccount, name: {{ .Release.Name }}-zone, namespace: {{ quote .Release.Namespace }} }
+  {{- if include "muster.podNamespaces" . }}
+  - { kind: ServiceAccount, name: {{ .Release.Name }}-coordinator, namespace: {{ quote .Release.Namespace }} }
+  {{- end }}
 {{- end }}
