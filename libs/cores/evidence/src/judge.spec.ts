@@ -37,6 +37,14 @@ const cases: readonly Case[] = [
     probes: [...twiceSilent, 'b silent'],
     expected: 'silent',
   },
+  {
+    name: 'a suspect that never answered a probe is silent to us twice and to another, as behind NAT',
+    sight: overdue,
+    ...suspected,
+    isProbeable: false,
+    probes: [...twiceSilent, 'b silent'],
+    expected: 'silent',
+  },
   // crashed
   {
     name: 'its lane was closed and two are refused',

@@ -173,7 +173,7 @@ function silent(evidence: Evidence, { failureTimeoutMs }: JudgeRules, nowMs: num
 
 /** `counts`: witnesses that answered recently, the trusted ones among them, and those that found the node silent. */
 function whyUnconfirmed(
-  { sight, countUnanswered }: Evidence,
+  { sight, countUnanswered, isProbeable }: Evidence,
   own: Opinion | undefined,
   counts: { readonly asked: number; readonly trusted: number; readonly agreeing: number },
 ): string {
@@ -184,6 +184,8 @@ function whyUnconfirmed(
   // Requests fill the listen queue of a paused server, and further connections then get no response.
   if (isAddressed && sight.profile.probeUrl === null) return 'it has no probe port, so it has to be silent for longer';
   if (own?.result !== 'silent' || own.inRow < OWN_SILENT_PROBES) return 'our own probes have not failed twice yet';
+  // Behind NAT or a firewall, probes fail whether it lives or not.
+  if (!isProbeable) return 'it has never answered our probes, so it has to be silent for longer';
   if (counts.trusted === 0) return 'no other member has probed it, so it has to be silent for longer';
   if (counts.trusted * 2 < counts.asked)
     return 'most members that probed it are late themselves, so it has to be silent for longer';
