@@ -49,6 +49,7 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
   const stored = new StoredEvents(tls, config.access.openReads ? undefined : token);
   const reads = new OverviewReads({
     nodeId: host.nodeId,
+    httpUrl: host.httpUrl,
     reads: new CoordinatorReads({ coordinators: () => agreed.coordinatorUrls(), metrics, tls }),
     view,
     stored,

@@ -18,7 +18,7 @@ import {
   pastEventsSchema,
   raftStatusSchema,
 } from '@muster/contracts';
-import { AppError } from '@muster/service-host';
+import { AppError, isLoopback } from '@muster/service-host';
 import type { ActionRequest, ConsistentAnswer, ConsistentReads } from '../view/consistent-reads.js';
 import type { MembershipView } from '../view/membership-view.js';
 import { historyFrom, type Kept, pastOf, problemsFrom } from '../view/overview-answers.js';
@@ -26,6 +26,7 @@ import type { StoredEvents } from './stored-events.js';
 
 export interface OverviewReadsOptions {
   readonly nodeId: string;
+  readonly httpUrl?: string;
   readonly reads: ConsistentReads;
   readonly view: Pick<MembershipView, 'status'>;
   readonly stored: Pick<StoredEvents, 'addTo' | 'close'>;
@@ -41,6 +42,11 @@ class Refused extends Error {
 const FORGOTTEN = 'coordinators no longer keep what happened before that';
 
 type Read = (path: string) => Promise<unknown>;
+
+function sharesHost({ coordinators }: CoordinatorsView, ownUrl = ''): boolean {
+  const [own, other] = [ownUrl, coordinators[0]?.httpUrl ?? ''].map((url) => URL.parse(url)?.hostname);
+  return coordinators.length === 1 && own !== undefined && own === other && !isLoopback(own);
+}
 
 export class OverviewReads implements ConsistentReads {
   constructor(private readonly options: OverviewReadsOptions) {}
@@ -129,7 +135,8 @@ export class OverviewReads implements ConsistentReads {
         if (isUnanswered(error)) return ask('/raft/status');
         throw error;
       });
-      return coordinatorsOf(raftStatusSchema.parse(status));
+      const view = coordinatorsOf(raftStatusSchema.parse(status));
+      return sharesHost(view, this.options.httpUrl) ? { ...view, sharesHost: true } : view;
     } catch (error) {
       if (isUnanswered(error)) return this.unanswering();
       throw error;

@@ -31,5 +31,7 @@ export const coordinatorsViewSchema = z.object({
   servedBy: z.string().nullable(),
   /** Sorted by node id. */
   coordinators: z.array(coordinatorViewSchema),
+  /** True if the only coordinator announces the same host as the answering gateway, and that is not loopback. */
+  sharesHost: z.boolean().optional(),
 });
 export type CoordinatorsView = z.infer<typeof coordinatorsViewSchema>;

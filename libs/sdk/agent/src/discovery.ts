@@ -42,11 +42,37 @@ export async function discover(seeds: Seeds, options: DiscoveryOptions): Promise
 async function ask(seed: string, { token, tls, ...limits }: DiscoveryOptions): Promise<readonly string[]> {
   const request = { ...limits, headers: bearer(token), tls: new ClientTls(tls).connect(), bytesMax: 65_536 };
   const { status, text } = await exchange(new URL('cluster/coordinators', seed), request);
-  const named = coordinatorsIn(seed, status, jsonIn(text));
-  if (named.length !== 1 || named[0] === seed) return named;
+  const body = jsonIn(text);
+  const named = coordinatorsIn(seed, status, body);
+  const [only = seed] = named;
+  if (named.length !== 1 || only === seed) return named;
+  if (fieldsOf(body).sharesHost === true) return [await besideGateway(seed, only, request)];
   // A single coordinator behind a published port knows only the address inside its container.
   const isCoordinator = (await exchange(new URL('cluster/incarnations/any', seed), request)).status === 200;
   return isCoordinator ? [seed] : named;
+}
+
+/**
+ * The address of a coordinator on the host of the gateway `seed`. Our name for that host comes first: the announced one
+ * may be known only inside a container, and changes with it.
+ */
+async function besideGateway(
+  seed: string,
+  announced: string,
+  request: Parameters<typeof exchange>[1],
+): Promise<string> {
+  const beside = new URL(announced);
+  beside.hostname = new URL(seed).hostname;
+  if (beside.href === announced) return announced;
+  const isAt = async (url: string): Promise<boolean> => {
+    // The port may belong to another program, which must not get the token, or to another cluster.
+    const live = await exchange(new URL('health/live', url), { ...request, headers: {} });
+    if (typeof fieldsOf(jsonIn(live.text)).nodeId !== 'string') return false;
+    const { status, text } = await exchange(new URL('cluster/coordinators', url), request);
+    return coordinatorsIn(url, status, jsonIn(text)).includes(announced);
+  };
+  for (const url of [beside.href, announced]) if (await isAt(url).catch(() => false)) return url;
+  throw new Error(`its coordinator is not at ${beside.origin}: open that port too, under the same number`);
 }
 
 /** Reads the answer of `seed` to `GET /cluster/coordinators`. Throws what the user has to change. */
