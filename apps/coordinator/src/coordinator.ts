@@ -386,7 +386,7 @@ function groupWatchOf(
   { config, nodeId, logger, metrics, timers }: CoordinatorParts,
   { cluster, detection }: Pick<Coordinator, 'cluster' | 'detection'>,
 ): GroupWatch {
-  const readers = readersOf(config.groups, nodeId, logger);
+  const readers = readersOf(config, nodeId, logger);
   const watch = new GroupWatch({
     readers,
     removingIn: removingIn(config.groups),

@@ -96,14 +96,22 @@ export class GroupWatch {
 export const removingIn = ({ kafka, removeCrashed }: GroupsSettings): string[] =>
   Object.keys(kafka).filter((name) => kafka[name]?.removeCrashed ?? removeCrashed);
 
-export const readersOf = (groups: GroupsSettings, clientId: string, logger: Logger): GroupWatchOptions['readers'] =>
+export const readersOf = (
+  { groups, kafka }: { readonly groups: GroupsSettings; readonly kafka: Parameters<typeof kafkaOptions>[0] },
+  clientId: string,
+  logger: Logger,
+): GroupWatchOptions['readers'] =>
   new Map(
     Object.entries(groups.kafka).map(([name, settings]) => [
       name,
       () =>
         new GroupReader(
           settings.brokers,
-          { clientId, logger, kafka: kafkaOptions(settings) },
+          {
+            clientId,
+            logger,
+            kafka: kafkaOptions(groups.shareLogIn ? { ...kafka, prefix: settings.prefix } : settings),
+          },
           removingIn(groups).includes(name),
         ),
     ]),

@@ -34,9 +34,12 @@ export const groups = z
       .preprocess(byName, z.record(z.string().min(1).max(64), oneKafka))
       .prefault({})
       .meta({
-        doc: 'Kafkas whose consumer groups the leading coordinator watches: `a:9092,b:9092`, or several by name, `main=a:9092,edge=c:9092`. In a file each may have `brokers` and the TLS and log-in settings of the section `kafka`; none is inherited from there. See docs/guides/stuck-consumers.md.',
+        doc: 'Kafkas whose consumer groups the leading coordinator watches: `a:9092,b:9092`, or several by name, `main=a:9092,edge=c:9092`. In a file each may have `brokers` and the TLS and log-in settings of the section `kafka`; none is inherited from there without `groups.shareLogIn`. See docs/guides/stuck-consumers.md.',
         defaultDoc: 'none',
       }),
+    shareLogIn: z.boolean().default(false).meta({
+      doc: 'Whether every Kafka in `groups.kafka` is reached with the TLS and log-in settings of the section `kafka`, instead of its own.',
+    }),
     removeCrashed: z.boolean().default(false).meta({
       doc: 'Whether the leader removes a crashed member from its consumer groups in `groups.kafka`, so that its partitions move at once. Needs the right `Read` on these groups. In a file, each Kafka may have its own `removeCrashed`.',
     }),
