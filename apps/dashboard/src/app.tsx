@@ -17,6 +17,7 @@ import { OverviewPage } from './pages/overview/page.js';
 import { ProblemPage } from './pages/problem/page.js';
 import { ServicePage } from './pages/service/page.js';
 import { TopologyPage } from './pages/topology/page.js';
+import { WithStorage } from './parts/storage.js';
 import { PAGE } from './paths.js';
 
 export const App = (): ReactNode => (
@@ -32,9 +33,17 @@ export const App = (): ReactNode => (
         <Route path="/groups" component={ConsumersPage} />
         <Route path="/group" component={GroupPage} />
         <Route path="/leases" component={LeasesPage} />
-        <Route path="/logs" component={LogsPage} />
+        <Route path="/logs">
+          <WithStorage title="Logs">
+            <LogsPage />
+          </WithStorage>
+        </Route>
         <Route path="/events" component={EventsPage} />
-        <Route path="/history" component={HistoryPage} />
+        <Route path="/history">
+          <WithStorage title="History">
+            <HistoryPage />
+          </WithStorage>
+        </Route>
         <Route path="/coordinators" component={CoordinatorsPage} />
         <Route path="/gateways" component={HealthPage} />
         {/* Addresses of earlier releases. */}

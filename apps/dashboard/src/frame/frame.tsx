@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import { Link, useLocation } from 'wouter';
 import { useClusterName } from '../data/hooks.js';
+import { useHasStorage } from '../parts/storage.js';
 import { Finder } from './finder.js';
 import styles from './frame.module.css';
 import { Keys } from './keys.js';
@@ -14,6 +15,7 @@ import { Who } from './who.js';
 export function Frame({ children }: { readonly children: ReactNode }): ReactNode {
   const [location] = useLocation();
   const here = tabOf(location);
+  const tabs = useHasStorage() ? TABS : TABS.filter(({ path }) => !['/logs', '/history'].includes(path));
   return (
     <>
       <a className={styles.skip} href="#main">
@@ -31,7 +33,7 @@ export function Frame({ children }: { readonly children: ReactNode }): ReactNode
           <Cluster />
         </Link>
         <nav className={styles.nav} aria-label="Pages">
-          {TABS.map(({ path, name }) => (
+          {tabs.map(({ path, name }) => (
             <Link key={path} href={path} aria-current={path === here ? 'page' : undefined}>
               {name}
             </Link>

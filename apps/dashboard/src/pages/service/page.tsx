@@ -24,6 +24,7 @@ import { LogsLink } from '../../parts/logs-link.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { Problems } from '../../parts/problems.js';
 import { Shape } from '../../parts/shape.js';
+import { useHasStorage } from '../../parts/storage.js';
 import { ServiceTrends } from '../../parts/trends.js';
 import rows from '../overview/services.module.css';
 import { calledByRows, callsRows } from './observed.js';
@@ -45,6 +46,7 @@ export function ServicePage({ name }: Named): ReactNode {
   const members = useMemo(() => all.filter(({ service }) => service === name), [all, name]);
   const answer = useProblems().value;
   const [service] = useMemo(() => withProblems(servicesOf(members), answer?.problems ?? []), [members, answer]);
+  const hasStorage = useHasStorage();
   if (!isKnown) return <Page title={name} headline={name} />;
   const reason = service?.reason ?? 'No member of the cluster has this service name.';
   // A reason may begin with a node id, which keeps its case.
@@ -67,7 +69,7 @@ export function ServicePage({ name }: Named): ReactNode {
         aside={
           <>
             <Ties name={name} />
-            <Availability name={name} />
+            {hasStorage ? <Availability name={name} /> : null}
           </>
         }
       >
