@@ -1,5 +1,6 @@
 # One image for all services and the command line; which one a container runs is its command:
 #   docker run muster apps/gateway/dist/main.js
+#   docker run muster muster server
 #   docker run muster muster --help
 ARG NODE_IMAGE=node:24-bookworm-slim
 # `npm run release` writes it here, in every package.json and in docker-compose.yml.
@@ -46,8 +47,12 @@ LABEL org.opencontainers.image.title="muster" \
       org.opencontainers.image.licenses="Apache-2.0"
 WORKDIR /app
 ENV NODE_ENV=production NODE_OPTIONS="--enable-source-maps --disable-warning=TimeoutNegativeWarning" MUSTER_NODE_DATA_DIR=/var/lib/muster
+# Where `muster server` listens unless it is told otherwise.
+ENV MUSTER_CLI_SERVER_HOST=::
 # Group 0 may write too, because OpenShift runs a container as an arbitrary user of that group.
 RUN mkdir -p /var/lib/muster /run/muster/cluster /run/muster/gossip /run/muster/database /run/muster/redis /run/muster/accounts && chown -R node:0 /var/lib/muster /run/muster && chmod -R g=u /var/lib/muster /run/muster && ln -s /app/apps/cli/bin/muster.mjs /usr/local/bin/muster
+# So that commands find a server in the same container.
+RUN ln -s /var/lib/muster .muster
 COPY --from=runtime-packages /app ./
 COPY --from=build /built ./
 # The agent's preload, for init containers and other images to copy.

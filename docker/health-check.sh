@@ -6,6 +6,10 @@
 # A container with only IPv6 has 127.0.0.1 too, and a service on :: answers there.
 set -u
 port=${MUSTER_HTTP_PORT:-}
+# `muster server` writes its addresses to this file, that of its gateway first.
+state=${MUSTER_NODE_DATA_DIR:-}/cluster.json
+address='"https?://[^"]*:([0-9]+)"'
+if [ -r "$state" ] && [[ $(<"$state") =~ $address ]]; then port=${BASH_REMATCH[1]}; fi
 if [ -z "$port" ]; then
   echo 'MUSTER_HTTP_PORT is not set: the health check does not know where to ask' >&2
   exit 1

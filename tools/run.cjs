@@ -248,6 +248,12 @@ function prepareForCluster(done) {
   });
 }
 
+function prepareForServer(done) {
+  preparePageIfPossible(function () {
+    prepareBundle(done);
+  });
+}
+
 var knownBundleFolder;
 /** Computed once, because it reads all sources. */
 function bundleFolder() {
@@ -415,7 +421,7 @@ switch (wanted) {
     break;
   default:
     prepare(apps(), function () {
-      (wanted === 'up' ? prepareForCluster : runAtOnce)(function () {
+      (wanted === 'up' ? prepareForCluster : wanted === 'server' ? prepareForServer : runAtOnce)(function () {
         run(commandLine(), process.argv.slice(2));
       });
     });

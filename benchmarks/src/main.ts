@@ -81,6 +81,15 @@ program
   );
 
 program
+  .command('server')
+  .description('memory of `muster server` at rest')
+  .option('--settle <n>', 'seconds to wait first', countOrNone, 300)
+  .option('--json', 'machine-readable')
+  .action(async (options: { settle: number; json?: boolean }) =>
+    print(await (await import('./server.js')).server(options), options.json),
+  );
+
+program
   .command('pipeline')
   .description(
     'log records through real Kafka into PostgreSQL, the consumer killed with -9 meanwhile; counts must match',

@@ -13,6 +13,7 @@ import { declareProblems } from './commands/problems/declare.js';
 import { declareRaft } from './commands/raft/declare.js';
 import { declareRollout } from './commands/rollout/declare.js';
 import { declareRun } from './commands/run/declare.js';
+import { declareServer } from './commands/server/declare.js';
 import { declareSetup } from './commands/setup/declare.js';
 import { declareStatus } from './commands/status/declare.js';
 import { declareUser } from './commands/user/declare.js';
@@ -29,7 +30,7 @@ Exit codes:
      nobody leads, or a coordinator is away or behind (raft status); it was not well in time (wait);
      something is wrong (doctor); a problem is open and not muted (problems);
      no quorum, or a service has a faulty member (services); a database is not current (databases)
-  5  a local cluster runs here already (up)
+  5  a local cluster runs here already (up, server)
   75  the lease was taken by another holder, or was lost (lease)
   130  stopped at once by a second Ctrl-C (up), or by Ctrl-C before all was well (wait)
   run and lease end with the exit code of their program
@@ -69,6 +70,7 @@ export function declare(context: CliContext, done: (code: ExitCode) => void): Co
     .option('--key-file <file>', 'key of that certificate (default: MUSTER_TLS_KEY_FILE)')
     .hook('preAction', (root) => readTlsFiles(context, root.opts<TlsFlags>()))
     .showSuggestionAfterError();
+  declareServer(program, context, done);
   declareUp(program, context, done);
   declareLocal(program, context, done);
   declareRun(program, context, done);

@@ -13,7 +13,7 @@ export const NODE_ARGS = [
 ];
 /** The gateway serves outside requests, which a small young generation makes dearer. */
 export const GATEWAY_NODE_ARGS = ['--max-semi-space-size=8'];
-const SETTINGS = {
+export const MEMORY_SETTINGS = {
   MALLOC_ARENA_MAX: '2',
   // This is glibc's initial value. Unless it is set, it grows, and large buffers are then not returned to the system.
   MALLOC_MMAP_THRESHOLD_: '131072',
@@ -32,12 +32,12 @@ const FOREIGN_SETTINGS = [
 /** Settings meant for other clusters. The local one has its own secret, and uses no TLS within this machine. */
 const OF_OTHER_CLUSTERS = /^MUSTER_(TLS_|(CLUSTER_SECRET_FILE|GOSSIP_(KEY_FILE|JOIN|ADVERTISE_PORT))$)/;
 
-/** `env` is the environment of `muster up`. Its values override `SETTINGS`. */
+/** `env` is the environment of `muster up`. Its values override `MEMORY_SETTINGS`. */
 export function childEnvironment(
   env: Readonly<Record<string, string | undefined>>,
 ): Readonly<Record<string, string | undefined>> {
   return {
-    ...SETTINGS,
+    ...MEMORY_SETTINGS,
     ...Object.fromEntries(
       Object.entries(env).filter(([name]) => !FOREIGN_SETTINGS.includes(name) && !OF_OTHER_CLUSTERS.test(name)),
     ),

@@ -23,7 +23,8 @@ export interface ChildSurroundings {
   /** Arguments for Node before the program's. */
   readonly nodeArgs: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly logFile: string;
+  /** With null, it writes to our own output. */
+  readonly logFile: string | null;
   /** Called each time the process exits. */
   readonly onExit: (child: Child, exit: Exit) => void;
 }
@@ -62,14 +63,14 @@ export class Child {
   start(): void {
     if (this.process !== null) return;
     const { nodePath, nodeArgs, env, logFile } = this.surroundings;
-    const log = openLog(logFile, this.lives++ === 0 ? 'fresh' : 'append');
-    this.logFrom = fstatSync(log).size;
+    const log = logFile === null ? 'inherit' : openLog(logFile, this.lives++ === 0 ? 'fresh' : 'append');
+    if (log !== 'inherit') this.logFrom = fstatSync(log).size;
     const child = spawn(nodePath, [...nodeArgs, ...this.spec.args], {
       detached: true,
       stdio: ['pipe', log, log],
       env: { ...env, ...this.spec.env },
     });
-    closeSync(log);
+    if (log !== 'inherit') closeSync(log);
     child.stdin?.on('error', () => {});
     this.process = child;
     this.isStopping = false;
@@ -111,7 +112,8 @@ export class Child {
   }
 
   lastLines(): string[] {
-    return lastLines(this.surroundings.logFile, LAST_LINES, this.logFrom);
+    const { logFile } = this.surroundings;
+    return logFile === null ? [] : lastLines(logFile, LAST_LINES, this.logFrom);
   }
 
   private async untilEnd(child: ChildProcess): Promise<Exit> {

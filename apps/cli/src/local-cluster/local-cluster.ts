@@ -28,7 +28,8 @@ export interface LocalClusterOptions {
   readonly nodePath: string;
   readonly nodeArgs: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly logsFolder: string;
+  /** With null, the processes write to our own output. */
+  readonly logsFolder: string | null;
   readonly listener: LocalClusterListener;
 }
 
@@ -63,7 +64,7 @@ export class LocalCluster {
   constructor(private readonly options: LocalClusterOptions) {
     this.children = new Map(options.specs.map((spec) => [spec.name, this.childOf(spec)]));
     this.logCheck = setInterval(() => {
-      for (const spec of options.specs) cutLogIfLarge(this.logFileOf(spec.name));
+      for (const file of options.specs.flatMap(({ name }) => this.logFileOf(name) ?? [])) cutLogIfLarge(file);
     }, LOG_CHECK_EVERY_MS);
     this.logCheck.unref();
   }
@@ -156,8 +157,9 @@ export class LocalCluster {
     return { kind: 'unknown-name', known: [...this.children.keys()] };
   }
 
-  private logFileOf(name: string): string {
-    return join(this.options.logsFolder, `${name}.log`);
+  private logFileOf(name: string): string | null {
+    const { logsFolder } = this.options;
+    return logsFolder === null ? null : join(logsFolder, `${name}.log`);
   }
 
   private childOf(spec: ProcessSpec): Child {

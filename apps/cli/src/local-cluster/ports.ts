@@ -17,17 +17,19 @@ export async function takenPorts(specs: readonly ProcessSpec[]): Promise<TakenPo
   const wanted = specs.flatMap(({ ports, name }) => ports.map((port) => ({ port, name })));
   const checked = await Promise.all(
     wanted.map(async ({ port, name }): Promise<TakenPort | null> =>
-      (await isFree(port)) ? null : { port, wantedBy: name, heldByNodeId: await nodeIdAt(port) },
+      (await whyNotFree(port, '127.0.0.1')) === null
+        ? null
+        : { port, wantedBy: name, heldByNodeId: await nodeIdAt(port) },
     ),
   );
   return checked.filter((taken) => taken !== null);
 }
 
-function isFree(port: number): Promise<boolean> {
+export function whyNotFree(port: number, host: string): Promise<string | null> {
   return new Promise((resolve) => {
     const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen({ port, host: '127.0.0.1', exclusive: true }, () => server.close(() => resolve(true)));
+    server.once('error', (error) => resolve(error.message));
+    server.listen({ port, host, exclusive: true }, () => server.close(() => resolve(null)));
   });
 }
 

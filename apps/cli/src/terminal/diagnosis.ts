@@ -1,6 +1,7 @@
 /** Derives problems and remedies from the status reports of a cluster. Pure. */
 import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { briefly, spellDuration } from '@muster/explain';
+import { isLoopback } from '@muster/net';
 import { labelOf, samplesOf } from '../cluster-client/metric-samples.js';
 import type { PortTrial } from '../cluster-client/port-trial.js';
 import type { RaftView } from '../cluster-client/raft-client.js';
@@ -167,10 +168,22 @@ function ofReleases(reports: readonly SelfReport[]): Finding[] {
   return [wrong('release', each.join('; '), 'finish the upgrade: docs/operating/upgrades.md')];
 }
 
+const isLocal = (url: string): boolean => isLoopback(URL.parse(url)?.hostname ?? '');
+
 /** This machine may be outside the network of the members, so only a refusal among open ports is a fault. */
 function ofPorts(reports: readonly SelfReport[]): Finding[] {
   const trials = reports.flatMap(({ member: { nodeId }, ports }) => ports.map((trial) => ({ nodeId, ...trial })));
-  const { open = [], refused = [], unreached = [] } = Object.groupBy(trials, ({ result }) => result);
+  // Seen from the container of a coordinator, the loopback address of a member is another machine's.
+  const isSpread = reports.some(
+    ({ member }) => member.service === 'coordinator' && member.httpUrl !== null && !isLocal(member.httpUrl),
+  );
+  const {
+    open = [],
+    refused = [],
+    unreached = [],
+  } = Object.groupBy(trials, ({ result, url }) =>
+    result === 'refused' && isSpread && isLocal(url) ? 'unreached' : result,
+  );
   const failsCheck = (nodeId: string): boolean =>
     reports.some(({ member }) => member.nodeId === nodeId && member.vitals?.checks.some(({ ok: isOk }) => !isOk));
   if (trials.length === 0) return [];

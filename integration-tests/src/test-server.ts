@@ -1,0 +1,69 @@
+/** `muster server` and preloaded services as real processes. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { programOf, scratchFolder, Service } from '@muster/test-cluster';
+import { eventually, freePort } from '@muster/testing';
+import { repositoryFile } from './repository.js';
+
+type Env = Readonly<Record<string, string>>;
+export const WAIT_MS = 120_000;
+
+export class TestServer {
+  readonly home = scratchFolder('server');
+  readonly url: string;
+  private readonly started: Service[] = [];
+
+  private constructor(readonly port: number) {
+    this.url = `http://127.0.0.1:${port}`;
+  }
+
+  static async plan(): Promise<TestServer> {
+    const port = await freePort();
+    return freePort(() => port + 1).then(
+      () => new TestServer(port),
+      () => TestServer.plan(),
+    );
+  }
+
+  muster(args: readonly string[], env: Env = {}): Service {
+    return this.run([programOf('cli'), ...args, '--data', this.home], env);
+  }
+
+  async start(env: Env, ...args: string[]): Promise<Service> {
+    const server = this.muster(['server', '--port', String(this.port), ...args], env);
+    const isOver = (output: string): boolean => output.includes('Muster is ready') || server.hasEnded;
+    await eventually('the server to be ready', () => server.output, isOver, WAIT_MS);
+    if (server.hasEnded) throw new Error(server.report());
+    return server;
+  }
+
+  /** An unchanged program, with `name` as its service and node id. */
+  async join(name: string, env: Env = {}): Promise<Service> {
+    const file = join(this.home, `${name}.cjs`);
+    writeFileSync(file, "require('node:http').createServer((_, out) => out.end()).listen(0, '127.0.0.1');");
+    const args = ['--import', repositoryFile('libs/sdk/agent/dist/register.js'), file];
+    const member = this.run(args, { MUSTER_URL: this.url, MUSTER_SERVICE: name, MUSTER_NODE_ID: name, ...env });
+    await this.answers(`/cluster/members/${name}`, '"status":"HEALTHY"');
+    return member;
+  }
+
+  async read(path: string): Promise<string> {
+    return (await fetch(this.url + path, { signal: AbortSignal.timeout(10_000) })).text();
+  }
+
+  answers(path: string, text: string): Promise<string> {
+    const read = (): Promise<string> => this.read(path).catch(String);
+    return eventually(`${text} at ${path}`, read, (answer) => answer.includes(text), WAIT_MS);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.started.map((one) => one.stop()));
+    rmSync(this.home, { recursive: true, force: true });
+  }
+
+  private run(args: readonly string[], env: Env): Service {
+    const one = Service.start('server', args, env);
+    this.started.push(one);
+    return one;
+  }
+}
