@@ -43,7 +43,7 @@ test.each<[Partial<Checked>, string]>([
   ],
   [
     { overall: 'degraded', nodes: [node('a')], failover: failover(1) },
-    'The gateway is degraded. It is the only one: nobody takes over when it fails.',
+    'The gateway is well. It is the only one: nobody takes over when it fails.',
   ],
   [
     {

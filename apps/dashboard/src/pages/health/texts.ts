@@ -22,6 +22,9 @@ export function answerOf({ overall, backend, nodes, failover }: Checked): { head
             ? 'It is the only one: nobody takes over when it fails.'
             : 'One gateway is well: nobody takes over when it fails.'
           : `The cluster can lose ${spare} of ${spellCount(nodes.length, 'gateway')}.`;
+  // The API calls every single gateway degraded, but one may be all that is wanted.
+  if (nodes.length === 1 && overall === 'degraded' && backend.error === null)
+    return { headline: 'The gateway is well.', rest };
   return { headline: `The ${nodes.length === 1 ? 'gateway is' : 'gateways are'} ${OVERALL[overall]}.`, rest };
 }
 
