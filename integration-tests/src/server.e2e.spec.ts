@@ -23,7 +23,8 @@ beforeAll(async () => {
     MUSTER_PROBLEMS_MIN_MEMBERS: 'mailer=1',
     MUSTER_PROBLEMS_GRACE_MS: '0',
   };
-  running = await server.start({ ...env, MUSTER_NODE_ADVERTISE_HOST: 'first.invalid' });
+  // A name with an empty label fails without a query.
+  running = await server.start({ ...env, MUSTER_NODE_ADVERTISE_HOST: 'first..invalid' });
   billing = await server.join('billing', { MUSTER_TOKEN });
 }, WAIT_MS);
 afterAll(() => Promise.all([server.close(), inbox.close()]), WAIT_MS);
@@ -59,13 +60,14 @@ test(
     billing.pause();
     const KAFKA_BROKERS = `127.0.0.1:${await freePort()}`;
     const needs = { MUSTER_PROBLEMS_MIN_MEMBERS: 'mailer=1,search=1' };
-    running = await server.start({ ...env, ...needs, KAFKA_BROKERS, MUSTER_NODE_ADVERTISE_HOST: 'second.invalid' });
+    running = await server.start({ ...env, ...needs, KAFKA_BROKERS, MUSTER_NODE_ADVERTISE_HOST: 'second..invalid' });
     await server.answers('/cluster/members/billing/why', 'has never answered');
     billing.resume();
     await told('search');
     expect(await problemOf('mailer')).toEqual(before);
     await server.answers('/cluster/members/billing', '"vitals":{');
-    const events = await server.answers('/cluster/events?format=json&before=1000000&nodeId=billing', 'SUSPECT');
+    const past = `/cluster/events?format=json&before=${Number.MAX_SAFE_INTEGER}&nodeId=billing`;
+    const events = await server.answers(past, 'SUSPECT');
     expect(events).not.toContain('DOWN');
   },
   3 * WAIT_MS,
@@ -76,7 +78,7 @@ test(
   async () => {
     server.muster(['kill', 'gateway-1']);
     expect(await exitOf(running)).toMatch(/code 1: .*gateway-1 was ended by SIGKILL/);
-    await expect(fetch(`http://127.0.0.1:${server.port + 1}`)).rejects.toThrow();
+    await expect(fetch(`http://127.0.0.1:${server.port + 1}`)).rejects.toThrow('fetch failed');
   },
   WAIT_MS,
 );
