@@ -69,7 +69,7 @@ export const FAILURES: readonly Failure[] = [
   {
     name: 'a leak nears the heap limit',
     id: 'heap-leak',
-    title: /^catalog-\S+ is running out of heap/,
+    title: /^(catalog-\S+ is|2 members of catalog are) running out of heap/,
     details: [/heap limit/],
     alert: /^HeapNearLimit catalog/,
     later: /ran out of heap/,

@@ -21,7 +21,7 @@ spec:
           command: [node, dist/web.js]
           envFrom: [{ configMapRef: { name: shop } }]
           readinessProbe: { tcpSocket: { port: 3000 }, periodSeconds: 2 }
-          resources: { requests: { cpu: 50m } }
+          resources: { requests: { cpu: 100m } }
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
 ---
 apiVersion: v1
@@ -46,7 +46,7 @@ spec:
           command: [node, --max-old-space-size=80, dist/catalog.js]
           envFrom: [{ configMapRef: { name: shop } }]
           readinessProbe: { tcpSocket: { port: 3000 }, periodSeconds: 2 }
-          resources: { requests: { cpu: 50m } }
+          resources: { requests: { cpu: 100m } }
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
 ---
 apiVersion: v1
@@ -71,7 +71,7 @@ spec:
           command: [node, dist/orders.js]
           envFrom: [{ configMapRef: { name: shop } }]
           readinessProbe: { tcpSocket: { port: 3000 }, periodSeconds: 2 }
-          resources: { requests: { cpu: 50m } }
+          resources: { requests: { cpu: 100m } }
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
 ---
 apiVersion: v1
@@ -96,5 +96,5 @@ spec:
           command: [node, dist/mailer.js]
           envFrom: [{ configMapRef: { name: shop } }]
           readinessProbe: { tcpSocket: { port: 3000 }, periodSeconds: 2 }
-          resources: { requests: { cpu: 50m } }
+          resources: { requests: { cpu: 100m } }
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }

@@ -10,19 +10,23 @@ import {
   together,
 } from '@muster/explain';
 import { withPodWords } from '@muster/reports';
-import { earliest, type Facts } from './facts.js';
-import { isBack } from './standing.js';
+import { earliest, type Facts, type Watched } from './facts.js';
+import { nearLimit } from './of-processes.js';
+import { isBack, keepsStalling } from './standing.js';
 import { COORDINATOR, ofOne, reasonWithPod, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
 
 /** A member that returns later than this after its failure opens no problem: the failure was reported already, or is too old. */
 const QUICK_RETURN_MS = 10_000;
 const FIX_IT = 'Fix that cause, or it will happen again.';
 
-export function damped({ name, own }: Service, facts: Facts): Trouble | null {
+export function damped(service: Service, facts: Facts): Trouble | null {
+  const { name, own } = service;
   const { nowUnixMs, reports } = facts;
   const members = own.filter(({ marks }) => marks.includes('damped')).map((one) => withPodWords(one, reports));
   const [first] = members;
   if (first === undefined) return null;
+  // A full heap stalls a process by its collections.
+  if (members.every(keepsStalling)) return nearLimit({ ...service, own: members }, facts) ?? stalling(name, members);
   const isDown = first.status === 'DOWN';
   const words = isDown ? lastWordsIn(first.reason) : (reports?.earlierWords(first.nodeId) ?? '');
   const what = isDown ? briefly(first, nowUnixMs) : asSentence(words);
@@ -37,6 +41,15 @@ export function damped({ name, own }: Service, facts: Facts): Trouble | null {
     ...sinceChange(members),
   };
 }
+
+const stalling = (name: string, members: readonly Watched[]): Trouble => ({
+  kind: 'damped',
+  title: titleOf(name, members, ['stalls again and again', 'stall again and again']),
+  reason:
+    'A member whose event loop stands still so often gets no requests from gateways until it has been steady for a while.',
+  advice: 'Look for a CPU limit or a busy host, for long computations, and for garbage collection.',
+  ...sinceChange(members),
+});
 
 /** How the title of a problem ends while its members are only SUSPECT. */
 const SUSPECTED = 'may be down';

@@ -139,6 +139,23 @@ test('a heap near its limit is a warning once it has lasted, and the crash after
   expect(world.sent).toEqual(['opened service/orders', 'worsened service/orders']);
 });
 
+test('repeated stalls are not called an end, and do not hide the full heap that causes them', () => {
+  world.set('orders-1', 'SUSPECT', 'its main loop has not moved for 0.7 s', { marks: ['damped'] });
+  expect(titles()).toEqual(['warning: orders-1 stalls again and again']);
+  expect(world.open[0]?.advice).toContain('CPU limit');
+  world.report('orders-1', { nearLimits: [{ resource: 'heap', used: 90, limit: 100 }] });
+  world.run(3);
+  expect(titles()).toEqual(['warning: orders-1 is running out of heap']);
+});
+
+test('a problem says that its member is ejected', () => {
+  const failing = { cause: 'errors', detail: 'it answered 500', isTotal: true, isOut: false, sinceUnixMs: 0 };
+  world.set('orders-1', 'DEGRADED', failing.detail, { failing });
+  world.report('orders-1', { results: { count: 20, failed: 20, isEjected: true } });
+  world.run(60);
+  expect(world.open[0]?.reason).toContain('It answered 500. It is ejected from the Kubernetes Service');
+});
+
 test('sends that are not overdue yet are named when a consumer notices the outage first', () => {
   world.report('orders-1', calling('kafka://k:9092', { slow: 4, failures: streak(0, 0, { topic: 'paid' }) }));
   world.report('billing-1', calling('kafka://k:9092', { failures: streak(7, 5000) }));

@@ -2,13 +2,13 @@
 import { asSentence, briefly, lastWordsIn, remedies, spellCount, spellNumber } from '@muster/explain';
 import { roleOf } from '@muster/membership';
 import { podSentenceOf, type Target } from '@muster/reports';
-import { about, earliest, type Facts, type Finding, latest, serviceKey, type Watched } from './facts.js';
+import { about, earliest, type Facts, type Finding, freshReportOf, latest, serviceKey, type Watched } from './facts.js';
 import { unanswered } from './of-dependencies.js';
 import { back, damped, lost } from './of-losses.js';
 import { crashLoop, nearLimit } from './of-processes.js';
 import { failingRequests, requestsOf } from './of-routes.js';
 import { badVersion } from './of-versions.js';
-import { isExcused, isServing } from './standing.js';
+import { isExcused, isServing, keepsStalling } from './standing.js';
 import { sharedSentence } from './traits.js';
 import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
 
@@ -104,14 +104,14 @@ function taggedMinimum(members: readonly Watched[]): number {
 function findingOf(service: Service, { members, ...found }: Trouble, facts: Facts): Omit<Finding, 'key'> {
   const { name, servingCount, expectedCount, needed, own } = service;
   const shared = found.cause?.kind === 'version' ? '' : sharedSentence(members, own);
-  const trouble = { ...found, reason: `${found.reason} ${shared}` };
+  const trouble = { ...found, reason: `${found.reason} ${shared} ${ejectedSentence(members, facts)}` };
   const { count, failed } = requestsOf(own, facts);
   const share = failed >= SHARE_FROM_FAILURES && { failedShare: Math.round((100 * failed) / count) / 100 };
   const common = { cause: { kind: 'service', name }, ...trouble, service: name, ...about(members), ...share };
   if (trouble.kind === 'back') return { ...common, severity: 'warning' };
   const severity = servingCount === 0 || needed !== null ? 'critical' : 'warning';
   if (trouble.kind === 'too-few' || trouble.kind === 'degraded') return { ...common, severity };
-  const isAnswering = own.some(({ failing }) => failing?.cause === 'errors') && failed < count;
+  const isAnswering = own.some((one) => one.failing?.cause === 'errors' || keepsStalling(one)) && failed < count;
   if (servingCount === 0 && !isAnswering && own.every(({ failing }) => failing?.cause !== 'stuck'))
     return { ...common, severity, kind: 'down', title: `${name} is down: ${trouble.title}` };
   // That all members serve, or none does, would contradict a title about some requests or a crash.
@@ -122,6 +122,13 @@ function findingOf(service: Service, { members, ...found }: Trouble, facts: Fact
   const rest = `${spellNumber(servingCount)} of ${spellCount(expectedCount, 'member')} of ${name} ${servingCount === 1 ? 'serves' : 'serve'}`;
   const need = needed === null ? '' : `, and its minimum is ${spellNumber(needed)}`;
   return { ...common, severity, reason: `${trouble.reason} ${rest}${need}.` };
+}
+
+function ejectedSentence(members: readonly Watched[], facts: Facts): string {
+  const { length } = members.filter((one) => freshReportOf(one, facts)?.isEjected);
+  if (length === 0) return '';
+  const who = members.length === 1 ? 'It is' : `${spellNumber(length)} of them ${length === 1 ? 'is' : 'are'}`;
+  return `${who} ejected from the Kubernetes Service, and will be tried again.`;
 }
 
 /** Only a leader with a majority finds problems, so the cluster works. */

@@ -12,3 +12,7 @@ export const isBack = ({ status, reason }: Watched): boolean =>
   status === 'JOINING' && /^(back after DOWN|restarted without a word|beats again after)/.test(reason);
 
 export const isServing = (member: Watched): boolean => ['well', 'weak', 'faulty'].includes(roleOf(member));
+
+/** It is damped for repeated stalls, and answers between them. */
+export const keepsStalling = ({ status, marks, reason }: Watched): boolean =>
+  status === 'SUSPECT' && marks.includes('damped') && causeOf(reason).kind === 'frozen';
