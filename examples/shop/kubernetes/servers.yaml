@@ -18,7 +18,14 @@ spec:
     spec:
       shareProcessNamespace: true
       enableServiceLinks: false
-      securityContext: { runAsNonRoot: true, runAsUser: 70, fsGroup: 70, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+      securityContext:
+        {
+          runAsNonRoot: true,
+          runAsUser: 70,
+          fsGroup: 70,
+          fsGroupChangePolicy: OnRootMismatch,
+          seccompProfile: { type: RuntimeDefault },
+        }
       containers:
         - name: db
           image: postgres:17-alpine

@@ -3,11 +3,11 @@
  * text stays fixed and is translated for display here.
  */
 import type { EvidenceClass } from '@muster/contracts';
-import { withoutLastWords } from './last-words.js';
+import { hasReportedExit, withoutLastWords } from './last-words.js';
 import { plain, spellDuration } from './spelling.js';
 
 export type Cause =
-  /** Its process is gone from a host that is up. */
+  /** Its process is gone from a host that is up, or has reported its exit. */
   | { readonly kind: 'ended' }
   /** The process exists but does not run. `forMs`: how long its event loop was blocked, if that is the cause. */
   | { readonly kind: 'frozen'; readonly forMs: number | null }
@@ -30,7 +30,9 @@ export function causeOf(agreed: string): Cause {
     return { kind: 'ended' };
   if (reason.startsWith('process does not run')) return { kind: 'frozen', forMs: null };
   if (reason.startsWith('its main loop has not moved for')) return { kind: 'frozen', forMs: msIn(reason) };
-  if (/^no (heartbeat|beat) for /.test(reason)) return { kind: 'silent', forMs: msIn(reason) };
+  // A container that crashes takes its address along, so its verdict rests on silence.
+  if (/^no (heartbeat|beat) for /.test(reason))
+    return hasReportedExit(agreed) ? { kind: 'ended' } : { kind: 'silent', forMs: msIn(reason) };
   if (reason.startsWith('its beats are lost again and again')) return { kind: 'lossy' };
   if (/ cannot connect to \S+: /.test(reason) && !ORDERED.test(reason)) return { kind: 'unserved', text: reason };
   const score = /^health score (\d+(?:\.\d+)?)(?:: ([^]*))?$/.exec(reason);

@@ -17,3 +17,9 @@ export const withoutLastWords = (reason: string): string => reason.split(MARK, 1
 /** Empty if the reason has none. */
 export const lastWordsIn = (reason: string): string =>
   plain(reason.slice(withoutLastWords(reason).length + MARK.length));
+
+/** Other last words are inferred from a last heartbeat. */
+const OF_AN_EXIT = /^(?:it (?:ended on|exited with|was ended by|reached V8's)|the kernel killed it) /;
+
+/** The process, its wrapper or Kubernetes has reported its end. */
+export const hasReportedExit = (reason: string): boolean => OF_AN_EXIT.test(lastWordsIn(reason));
