@@ -478,7 +478,7 @@ program
   .option('--seed <n>', 'the same seed gives the same faults (default: a random one)', countOrNone)
   .action(async (options: { minutes: number; seed?: number }) => {
     if (process.env[INSIDE] !== undefined) process.exit(await (await import('./hour/hour.js')).hour(options));
-    const code = await runInside(process.env);
+    const code = await (await import('./hour/shop.js')).withInstalledShop(runInside);
     if (code === null) throw new Error('this needs Linux with `unshare`, `nsenter`, `ip` and `iptables`');
     process.exitCode = code;
   });

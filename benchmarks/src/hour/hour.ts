@@ -6,6 +6,7 @@ import { messageOf, withinMs } from '@muster/base';
 import { furnish, until } from '@muster/test-cluster';
 import { Sender, SERVICE } from '../brokers/sender.js';
 import { tell } from '../progress.js';
+import { Customers } from '../shop/customers.js';
 import { type Finding, judge, type MadeFault, type Seen, timeOf, untoldClosings } from './judge.js';
 import { type Round, roundsOf } from './plan.js';
 import { SERVICES, setStage, type Stage, USER } from './stage.js';
@@ -14,7 +15,6 @@ import { Visitor } from './visitor.js';
 import { PRESENT, Watch } from './watch.js';
 
 const RECOVERY_MS_MAX = 180_000;
-/** Long enough for a damped member to be trusted again, and for its problem to close. Milliseconds. */
 /** A problem that has come and gone closes up to ten minutes after its end. */
 const SETTLING_MS_MAX = 960_000;
 /** Each partition in a post costs requests at all three brokers. At this pace two cores have room left for restarts. */
@@ -89,7 +89,7 @@ async function drill(stage: Stage, rounds: Iterator<Round, never>, minutes: numb
   watch.changes.length = 0;
   say(`${watch.members.length} members are HEALTHY`);
   const visitor = await Visitor.signIn(stage.gateways, USER, stage.password);
-  const paths = [...SERVICES.map((service) => `/${service}/`), '/api/logs?limit=1'];
+  const paths = [...SERVICES.map((service) => `/${service}/`), '/web/products/1', '/api/logs?limit=1'];
   const areServed = async (): Promise<string[]> => {
     for (const path of paths) for (const _ of stage.gateways) await visitor.ask(path);
     return [];
@@ -101,16 +101,20 @@ async function drill(stage: Stage, rounds: Iterator<Round, never>, minutes: numb
   const asking = Promise.all(paths.map((path) => visitor.keepAsking(path, done.signal)));
   const sender = new Sender((records) => visitor.ask('/api/logs', records), PACE);
   await insist('storing', () => Promise.resolve(sender.acknowledged > 0 ? [] : [String(sender.failures.at(-1))]));
+  const customers = new Customers({ webUrls: () => stage.webUrls });
   const faults: MadeFault[] = [];
   for (const endMs = performance.now() + minutes * 60_000; performance.now() < endMs;) {
-    const failedBefore = visitor.failures.length;
+    const [failedBefore, notifiedBefore] = [visitor.failures.length, watch.told.length];
     faults.push(...(await play(stage, watch, rounds.next().value)));
     sayFailures(visitor.failures.slice(failedBefore));
+    for (const { change, key, title, openedAtUnixMs } of watch.told.slice(notifiedBefore))
+      say(`  ${change} ${key}: ${title}`, openedAtUnixMs);
   }
   say('no more faults; waiting until all is well');
   done.abort();
   await withinMs(Promise.all([asking, sender.stop()]), RECOVERY_MS_MAX);
   const ending = await settle(watch, visitor, sender.acknowledged);
+  customers.stop();
   await watch.readChanges();
   const { members, changes, memory, waits, told } = watch;
   const failures = visitor.failures.filter(({ sentUnixMs }) => sentUnixMs >= beganUnixMs);
@@ -118,6 +122,7 @@ async function drill(stage: Stage, rounds: Iterator<Round, never>, minutes: numb
     members,
     faults,
     changes,
+    crashes: stage.targets.flatMap(({ crashes = [] }) => crashes),
     memory,
     waits,
     told,

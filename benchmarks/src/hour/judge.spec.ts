@@ -21,10 +21,17 @@ const failed = (sentUnixMs: number, failedUnixMs: number): Seen['requests'] => (
   answered: 9,
   failures: [{ what: '/web: 502', sentUnixMs, failedUnixMs }],
 });
-const opened = { key: 'service/web', openedAtUnixMs: 103_000, change: 'opened' } as const;
+const opened = { key: 'service/web', openedAtUnixMs: 103_000, change: 'opened', title: 'web-1 has crashed' } as const;
 const closed = { ...opened, change: 'closed' } as const;
 const stalled = down({ nodeId: 'web-2', status: 'SUSPECT', reason: 'its main loop has not moved for 0.7 s' });
 const waited = (forMs: number): Seen['waits'] => [{ nodeId: 'web-2', forMs, untilUnixMs: 103_200 }];
+
+const crashDuring = (target: string, atUnixMs = 103_010): Partial<Seen> => ({
+  faults: [fault('kill', 35_000), fault('kill', 35_000, target)],
+  crashes: [{ nodeId: 'orders-1', atUnixMs, report: 'exit code 1' }],
+  changes: [down(), down({ nodeId: 'orders-1', reason: 'process is gone' })],
+});
+const aboutOrders = [opened, closed].map((one) => ({ ...one, key: 'service/orders', title: 'orders fails' }));
 
 const GOOD: Seen = {
   members: ['web-1', 'web-2'],
@@ -34,6 +41,7 @@ const GOOD: Seen = {
   requests: failed(101_000, 101_005),
   memory: memory(60, () => 100),
   waits: [],
+  crashes: [],
   told: [opened, closed],
   unsettled: [],
 };
@@ -41,6 +49,7 @@ const GOOD: Seen = {
 test.each<[string, Partial<Seen>]>([
   ['a kill that is noticed and closed', {}],
   ['a suspected member that got no processor', { changes: [down(), stalled], waits: waited(600) }],
+  ['an instance of the shop that crashes with its database', crashDuring('postgres')],
   ['a message that is repeated', { told: [opened, opened, closed, closed] }],
   ['a request that was under way when the fault began', { requests: failed(99_990, 100_010) }],
   [
@@ -49,10 +58,13 @@ test.each<[string, Partial<Seen>]>([
   ],
   ['a long freeze that ends in DOWN', { faults: [fault('freeze', 35_000)], changes: [down()] }],
 ])('%s breaks no promise', (_, seen) => {
-  expect(judge({ ...GOOD, ...seen }).map(({ outcome }) => outcome)).toEqual(Array(6).fill('kept'));
+  expect(judge({ ...GOOD, ...seen }).map(({ outcome }) => outcome)).toEqual(Array(8).fill('kept'));
 });
 
 test.each<[string, Partial<Seen>, RegExp]>([
+  ['an instance of the shop that crashes with a coordinator', crashDuring('coordinator-2'), /orders-1: exit code 1/],
+  ['a verdict long before the crash', crashDuring('postgres', 110_000), /orders-1.*not harmed/],
+  ['a message that blames a bystander', { told: aboutOrders }, /orders fails/],
   ['a lost record', { records: { acknowledged: 40, stored: 39, unread: 0 } }, /^39 are stored/],
   ['a doubled record', { records: { acknowledged: 40, stored: 41, unread: 0 } }, /^41 are stored/],
   ['an unread record', { records: { acknowledged: 40, stored: 40, unread: 1 } }, /have not read 1/],
@@ -71,7 +83,7 @@ test.each<[string, Partial<Seen>, RegExp]>([
   ['a closing without its opening', { told: [closed] }, /opening was not told/],
   [
     'a second problem that is not closed',
-    { told: [opened, closed, { ...opened, openedAtUnixMs: 1 }] },
+    { told: [opened, closed, { ...opened, openedAtUnixMs: 104_000 }] },
     /closing was not/,
   ],
 ])('%s is the one breach', (_, seen, breach) => {
@@ -90,5 +102,6 @@ test('what a short run cannot show is not called kept', () => {
     'every long outage of a member ends in DOWN',
     'memory is flat',
     'every problem is closed at the end',
+    'no message blames a service of the shop that was not harmed',
   ]);
 });

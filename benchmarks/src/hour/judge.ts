@@ -1,7 +1,8 @@
 /** Compares what was seen in a drill with the faults that were made. Pure. All times are of one machine's wall clock. */
 import type { MemberStatus, ProblemChange } from '@muster/contracts';
 import { spread } from '../report.js';
-import type { Fault } from './plan.js';
+import { SERVICES as SHOP_SERVICES } from '../shop/deployment.js';
+import { type Fault, roleOf } from './plan.js';
 
 export interface MadeFault extends Fault {
   readonly beganUnixMs: number;
@@ -15,6 +16,13 @@ export interface Change {
   readonly status: MemberStatus;
   readonly reason: string;
   readonly atUnixMs: number;
+}
+
+/** An instance of the shop that exited by itself, as it does when its database goes away. */
+export interface Crash {
+  readonly nodeId: string;
+  readonly atUnixMs: number;
+  readonly report: string;
 }
 
 export interface MemorySample {
@@ -35,6 +43,7 @@ export interface Seen {
   readonly members: readonly string[];
   readonly faults: readonly MadeFault[];
   readonly changes: readonly Change[];
+  readonly crashes: readonly Crash[];
   readonly records: { readonly acknowledged: number; readonly stored: number; readonly unread: number };
   readonly requests: {
     readonly answered: number;
@@ -43,7 +52,12 @@ export interface Seen {
   readonly memory: readonly MemorySample[];
   readonly waits: readonly Wait[];
   /** In the order of their arrival. */
-  readonly told: readonly { readonly key: string; readonly openedAtUnixMs: number; readonly change: ProblemChange }[];
+  readonly told: readonly {
+    readonly key: string;
+    readonly openedAtUnixMs: number;
+    readonly change: ProblemChange;
+    readonly title: string;
+  }[];
   /** Open problems and members that are not HEALTHY, at the end. */
   readonly unsettled: readonly string[];
 }
@@ -58,6 +72,8 @@ export interface Finding {
 
 /** Evidence that was gathered during a fault may lead to a verdict this long after it. Milliseconds. */
 const AFTERMATH_MS = 5000;
+/** The drill may see an exit this much later than the cluster does. Milliseconds. */
+const EXIT_SEEN_MS = 1000;
 /** A shorter freeze must not end in DOWN: `failure.timeoutMs`, less the time in which a thawed process catches up. */
 const FREEZE_TOLERATED_MS = 10_000;
 /** A longer outage must end in DOWN: `failure.timeoutMs`, and time for an election and a lost broker. */
@@ -86,6 +102,8 @@ export const judge = (seen: Seen): Finding[] => [
   requestsBetweenFaults(seen),
   flatMemory(seen),
   problemsClosed(seen),
+  crashesDuringFaults(seen),
+  noBystanderBlamed(seen),
 ];
 
 function exactCounts({ records: { acknowledged, stored, unread } }: Seen): Finding {
@@ -103,13 +121,21 @@ function isStarved({ nodeId, status, reason, atUnixMs }: Change, waits: readonly
   return near.reduce((sum, { forMs }) => sum + forMs, 0) >= STARVED.forMs;
 }
 
-function noFalseVerdict({ changes, faults, waits }: Seen): Finding {
+/** Whether the member had exited by itself in the same round. */
+function followsCrash({ nodeId, status, atUnixMs }: Change, { crashes, faults }: Seen): boolean {
+  const earlier = crashes.filter((crash) => crash.nodeId === nodeId && crash.atUnixMs <= atUnixMs + EXIT_SEEN_MS);
+  const round = faults.filter((fault) => covers(fault, atUnixMs));
+  return status !== 'LEFT' && earlier.some((crash) => round.some((fault) => covers(fault, crash.atUnixMs)));
+}
+
+function noFalseVerdict(seen: Seen): Finding {
+  const { changes, faults, waits } = seen;
   const verdicts = changes.filter(({ status }) => status === 'SUSPECT' || status === 'DOWN' || status === 'LEFT');
   const judged = verdicts.filter((change) => !isStarved(change, waits));
   const breaches = judged.flatMap((change) => {
     const { nodeId, status, reason, atUnixMs } = change;
     const fault = faults.findLast((one) => one.target === nodeId && covers(one, atUnixMs));
-    const why = whyFalse(change, fault);
+    const why = followsCrash(change, seen) ? null : whyFalse(change, fault);
     return why === null ? [] : [`${timeOf(atUnixMs)} ${nodeId} was ${status}, although ${why}: ${reason}`];
   });
   const what = `faults, ${verdicts.length} verdicts, ${verdicts.length - judged.length} on members that got no processor`;
@@ -170,7 +196,7 @@ function flatMemory({ memory }: Seen): Finding {
   return finding('memory is flat', growths.length, what, breaches);
 }
 
-/** What was told of each problem. */
+/** The changes that the webhook received for each problem. */
 function storiesOf(told: Seen['told']): (readonly [name: string, changes: readonly ProblemChange[]])[] {
   const stories = new Map<string, ProblemChange[]>();
   for (const { key, openedAtUnixMs, change } of told) {
@@ -190,4 +216,35 @@ function problemsClosed({ told, unsettled }: Seen): Finding {
   );
   const breaches = [...unsettled, ...untoldClosings(told), ...unopened];
   return finding('every problem is closed at the end', stories.length, 'problems told', breaches);
+}
+
+/** Trouble in Muster must never end a program that runs under the preload. */
+function crashesDuringFaults({ crashes, faults }: Seen): Finding {
+  const isExplained = ({ nodeId, atUnixMs }: Crash): boolean =>
+    faults.some(
+      (fault) =>
+        covers(fault, atUnixMs) && (fault.target === nodeId || ['postgres', 'broker'].includes(roleOf(fault.target))),
+    );
+  const breaches = crashes
+    .filter((crash) => !isExplained(crash))
+    .map(({ nodeId, atUnixMs, report }) => `${timeOf(atUnixMs)} ${nodeId}: ${report}`);
+  return finding(
+    'the shop crashes only when it or its servers are harmed',
+    faults.length,
+    `faults, ${crashes.length} crashes`,
+    breaches,
+  );
+}
+
+/** A service that suffers from another's fault belongs in that problem, and gets no message of its own. */
+function noBystanderBlamed({ told, faults }: Seen): Finding {
+  const openings = told.filter(({ change }) => change === 'opened');
+  const breaches = openings
+    .filter(({ key }) => SHOP_SERVICES.some((service) => key === `service/${service}`))
+    .filter(
+      ({ key, openedAtUnixMs }) =>
+        !faults.some((fault) => key === `service/${roleOf(fault.target)}` && covers(fault, openedAtUnixMs)),
+    )
+    .map(({ title, openedAtUnixMs }) => `${timeOf(openedAtUnixMs)} ${title}`);
+  return finding('no message blames a service of the shop that was not harmed', openings.length, 'openings', breaches);
 }

@@ -11,6 +11,9 @@ export interface Candidate {
   readonly kinds: readonly FaultKind[];
 }
 
+/** `gateway` for `gateway-2`. */
+export const roleOf = (name: string): string => name.replace(/-\d+$/, '');
+
 export interface Fault {
   readonly target: string;
   readonly kind: FaultKind;

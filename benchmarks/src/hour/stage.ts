@@ -12,6 +12,10 @@ import { OwnPostgres } from '@muster/test-servers';
 import { Cable, Inbox } from '@muster/testing';
 import { BrokerHosts } from '../brokers/hosts.js';
 import type { ConsumerSettings } from '../consumers/consumer-main.js';
+import { SERVICES as SHOP_SERVICES } from '../shop/deployment.js';
+import { RESTART_MS } from '../shop/shop.js';
+import { roleOf } from './plan.js';
+import { setUpShop, shopProgram, type ShopServers } from './shop.js';
 import { brokerTarget, coordinatorTarget, postgresTarget, programTarget, type Target } from './targets.js';
 
 /** The services of users, each behind the gateways at `/NAME`. */
@@ -24,8 +28,8 @@ const PORT = 8000;
 const PROBE_PORT = 7070;
 /** Coordinators and brokers have the links below. */
 const FIRST_SLOT = 111;
-/** In the order of their start. The readers come last, because kafkajs would create a missing topic with one partition. */
-const ROLES = [...SERVICES.toReversed(), 'gateway', 'producer', 'consumer', READERS];
+/** In the order of their start. The readers follow the producers, because kafkajs would create a missing topic with one partition. */
+const ROLES = [...SERVICES.toReversed(), 'gateway', 'producer', 'consumer', READERS, ...SHOP_SERVICES];
 const NAMES = ['redis', ...ROLES.flatMap((role) => [`${role}-1`, `${role}-2`])];
 const SERVICE_PROGRAM = [process.execPath, join(import.meta.dirname, 'service-main.js'), String(PORT)];
 const READER_PROGRAM = [process.execPath, join(import.meta.dirname, '..', 'consumers', 'consumer-main.js')];
@@ -37,17 +41,17 @@ export interface Stage {
   readonly group: CoordinatorGroup;
   readonly brokers: readonly string[];
   readonly gateways: readonly string[];
+  /** Where customers reach the shop without a gateway. */
+  readonly webUrls: string[];
   /** Receives the notifications. */
   readonly inbox: Inbox;
   readonly password: string;
   stop(): Promise<void>;
 }
 
-interface Surroundings {
+interface Surroundings extends ShopServers {
   readonly folder: string;
   readonly brokers: string[];
-  readonly coordinators: readonly string[];
-  readonly databaseUrl: string;
   readonly addressOf: (name: string) => string;
 }
 
@@ -75,23 +79,41 @@ export async function setStage(): Promise<Stage> {
   });
   const brokers = kafka.kafka.url.split(',');
   const databaseUrl = await fromAllHosts(postgres.url);
-  const around = { folder, brokers, coordinators: group.urls, databaseUrl, addressOf };
-  const programs = NAMES.map((name, at) => {
-    const [command, env] = [commandOf(name, around), envOf(name, around)];
-    return programTarget({ name, host: hosts[at]!, command, env, isMember: name !== 'redis' });
-  });
+  const urlsOf = (role: string): string[] => [1, 2].map((number) => `http://${addressOf(`${role}-${number}`)}:${PORT}`);
+  const around = { folder, brokers, coordinators: group.urls, databaseUrl, addressOf, urlsOf };
+  await setUpShop(around);
+  const programs = NAMES.map((name, at) => targetOf(name, hosts[at]!, around));
   const targets = [
     ...kafka.hosts.map((host) => brokerTarget(kafka, host)),
     postgresTarget(postgres),
     ...group.seats.map((seat) => coordinatorTarget(group, seat)),
     ...programs,
   ];
-  const gateways = ['gateway-1', 'gateway-2'].map((name) => `http://${addressOf(name)}:${PORT}`);
   async function stop(): Promise<void> {
     for (const target of targets) await target.kill();
     await Promise.all([group.stop(), kafka.stop(), postgres.stop()]);
   }
-  return { targets, programs, group, brokers, gateways, inbox, password, stop };
+  return {
+    targets,
+    programs,
+    group,
+    brokers,
+    gateways: urlsOf('gateway'),
+    webUrls: urlsOf('web'),
+    inbox,
+    password,
+    stop,
+  };
+}
+
+function targetOf(name: string, host: OwnHost, around: Surroundings): Target {
+  const service = roleOf(name);
+  if (!SHOP_SERVICES.includes(service)) {
+    const [command, env] = [commandOf(name, around), envOf(name, around)];
+    return programTarget({ name, host, command, env, isMember: name !== 'redis' });
+  }
+  const program = shopProgram({ service, nodeId: name, url: new URL(`http://${host.address}:${PORT}`) }, around);
+  return programTarget({ name, host, ...program, isMember: true, restartMs: RESTART_MS });
 }
 
 /** All temporary data of this process goes there, and is deleted however the drill ends. */
@@ -113,7 +135,7 @@ async function fromAllHosts(url: string): Promise<string> {
 
 /** Returns the password of the user. */
 function writeFiles(folder: string, addressOf: Surroundings['addressOf']): string {
-  const routes = SERVICES.map((service) => ({ prefix: `/${service}`, service }));
+  const routes = [...SERVICES, 'web'].map((service) => ({ prefix: `/${service}`, service }));
   const members = ['checked-1', 'checked-2'].map((nodeId) => {
     const address = `${addressOf(nodeId)}:${PORT}`;
     return { nodeId, service: 'checked', address, checks: [{ url: `http://${address}/health`, intervalMs: 1000 }] };
@@ -126,7 +148,7 @@ function writeFiles(folder: string, addressOf: Surroundings['addressOf']): strin
 }
 
 function commandOf(nodeId: string, { folder, brokers, coordinators, addressOf }: Surroundings): readonly string[] {
-  const [service = '', host] = [nodeId.split('-')[0], addressOf(nodeId)];
+  const [service, host] = [roleOf(nodeId), addressOf(nodeId)];
   switch (service) {
     case 'redis':
       return [

@@ -4,11 +4,14 @@ import { type CoordinatorGroup, type Link, type OwnHost, type Seat, Service } fr
 import type { OwnPostgres } from '@muster/test-servers';
 import type { BrokerHost, BrokerHosts } from '../brokers/hosts.js';
 import { processTree } from '../processes.js';
-import { type Candidate, FAULT_KINDS, type FaultKind } from './plan.js';
+import type { Crash } from './judge.js';
+import { type Candidate, FAULT_KINDS, type FaultKind, roleOf } from './plan.js';
 
 export interface Target extends Candidate {
   /** Set for members. Their name is their node id. */
   readonly member?: { readonly pid: number; readonly output: string };
+  /** The exits that the drill did not cause, of a program that is restarted after them. */
+  readonly crashes?: readonly Crash[];
   kill(): Promise<void> | void;
   start(): Promise<void> | void;
   signal(name: 'SIGSTOP' | 'SIGCONT'): void;
@@ -47,20 +50,32 @@ export interface ProgramOptions {
   readonly command: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly isMember: boolean;
+  /** Restarts the program this long after it exits by itself, as a supervisor would. Default: never. */
+  readonly restartMs?: number;
 }
 
 /** A program on a host of its own, not started yet. Its role is its name without the number. */
-export function programTarget({ name, host, command, env = {}, isMember }: ProgramOptions): Target {
+export function programTarget({ name, host, command, env = {}, isMember, restartMs }: ProgramOptions): Target {
   const [first = '', ...rest] = [...host.before, ...command];
-  const run = (): Service => Service.run(name, first, rest, env);
+  const crashes: Crash[] = [];
   let service: Service | null = null;
+  let supervised: Service | null = null;
+  function start(): void {
+    const started = Service.run(name, first, rest, env);
+    service = supervised = started;
+    started.child.once('exit', () => {
+      if (restartMs === undefined || supervised !== started) return;
+      crashes.push({ nodeId: name, atUnixMs: Date.now(), report: started.report() });
+      setTimeout(() => supervised === started && start(), restartMs).unref();
+    });
+  }
   const pidOf = (): number => {
     if (service === null) throw new Error(`${name} was not started`);
     return service.pid;
   };
   return {
     name,
-    role: name.replace(/-\d+$/, ''),
+    role: roleOf(name),
     kinds: isMember ? kindsOfMember(name) : FAULT_KINDS,
     ...(isMember && {
       member: {
@@ -72,12 +87,16 @@ export function programTarget({ name, host, command, env = {}, isMember }: Progr
         },
       },
     }),
+    crashes,
     kill() {
+      supervised = null;
       if (service?.isRunning === true) signalTree(service.pid, 'SIGKILL');
       return service?.kill();
     },
-    start: () => void (service = run()),
-    signal: (signal) => signalTree(pidOf(), signal),
+    start,
+    signal(signal) {
+      if (service?.isRunning === true) signalTree(service.pid, signal);
+    },
     link: () => host.link,
   };
 }

@@ -57,7 +57,11 @@ export class Watch {
       const process = `${name} (pid ${member.pid})`;
       const firstMs = this.firstSeenMs.get(process) ?? nowMs;
       this.firstSeenMs.set(process, firstMs);
-      this.memory.push({ process, ageMs: nowMs - firstMs, bytes: memoryOf(member.pid).anonymousBytes });
+      try {
+        this.memory.push({ process, ageMs: nowMs - firstMs, bytes: memoryOf(member.pid).anonymousBytes });
+      } catch {
+        // It has crashed, which the judge reports.
+      }
     }
   }
 

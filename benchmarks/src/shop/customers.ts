@@ -8,7 +8,7 @@ export class Customers {
   sent = 0;
   private readonly timer = setInterval(() => void this.next(), EVERY_MS);
 
-  constructor(private readonly shop: ShopDeployment) {}
+  constructor(private readonly shop: Pick<ShopDeployment, 'webUrls'>) {}
 
   /** Tries the other instance of `web` if one cannot be reached. Never rejects. */
   async ask(path: string, body?: object): Promise<void> {

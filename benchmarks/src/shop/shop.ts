@@ -12,7 +12,7 @@ import { processTree } from '../processes.js';
 import { type Env, releaseWith, type Repair, SERVICES, type ShopDeployment } from './deployment.js';
 
 export const PRELOAD = '--import muster-agent/register';
-const RESTART_MS = 2000;
+export const RESTART_MS = 2000;
 const STEP_MS_MAX = 300_000;
 
 /** A process that is started again after any exit, until it is stopped. */
@@ -57,6 +57,20 @@ export const runnerIn =
   (command: string, args: readonly string[], env: Env = {}): Promise<unknown> =>
     promisify(execFile)(command, args, { cwd: folder, env: { ...process.env, ...env }, timeout: STEP_MS_MAX });
 
+/** Copies the shop into `folder`, and builds it with the agent of this checkout. Needs the npm registry. */
+export async function installShop(folder: string): Promise<void> {
+  const run = runnerIn(folder);
+  cpSync(join(ROOT, 'examples', 'shop'), folder, { recursive: true });
+  await run(process.execPath, [join(ROOT, 'tools', 'run.cjs'), '--pack', join(folder, 'packed')]);
+  await run('npm', [
+    'install',
+    '--prefer-offline',
+    '--no-audit',
+    ...globSync(join(folder, 'packed', 'muster-agent-*.tgz')),
+  ]);
+  await run('npm', ['run', 'build']);
+}
+
 const missing =
   (server: string) =>
   (error: unknown): never => {
@@ -96,15 +110,7 @@ export class Shop<Cluster extends Joined = Joined> implements ShopDeployment {
       const kafka = kept(
         await KafkaCluster.prepare(process.env, [{ address: '127.0.0.1', before: [] }]).catch(missing('Kafka')),
       );
-      cpSync(join(ROOT, 'examples', 'shop'), folder, { recursive: true });
-      await run(process.execPath, [join(ROOT, 'tools', 'run.cjs'), '--pack', join(folder, 'packed')]);
-      await run('npm', [
-        'install',
-        '--prefer-offline',
-        '--no-audit',
-        ...globSync(join(folder, 'packed', 'muster-agent-*.tgz')),
-      ]);
-      await run('npm', ['run', 'build']);
+      await installShop(folder);
       await Promise.all(kafka.brokers.map((broker) => broker.start()));
       const shop = new Shop(folder, kept(await cluster()), postgres, kafka);
       await run(process.execPath, ['dist/setup.js'], shop.env());
