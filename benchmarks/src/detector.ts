@@ -9,7 +9,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { detectorConfig, DetectorSet } from '@muster/failure-detector';
 import { machineConditions } from './conditions.js';
-import { tell } from './progress.js';
+import { printLine } from './progress.js';
 import type { BenchReport, BenchResult } from './report.js';
 
 const INTERVAL_MS = 1000;
@@ -125,7 +125,7 @@ export async function detector(options: {
   const conditions = machineConditions();
   const results: BenchResult[] = [];
   for (const nodes of options.nodes) {
-    tell(`detector: ${nodes} nodes`);
+    printLine(`detector: ${nodes} nodes`);
     // Warm up, so that compiled code does not count as memory per node.
     for (const make of [ours, naive]) await measure(make, 100, 10_000);
     const own = await measure(ours, nodes, options.beats);

@@ -23,7 +23,7 @@ import { changesOf, Membership, membershipRules, type SingleCommand } from '@mus
 import { createMessageBus } from '@muster/messaging';
 import { findServers } from '@muster/test-servers';
 import { machineConditions } from './conditions.js';
-import { tell, tellProgress } from './progress.js';
+import { printLine, printProgress } from './progress.js';
 import type { BenchReport, BenchResult } from './report.js';
 import { beatOf, nodeIdOf } from './sample-beat.js';
 
@@ -199,7 +199,7 @@ async function read(bus: MessageBus, topic: TopicSpec, total: number, state: Sta
     }
     decodeMs += decodedMs - fromMs;
     stateMs += takenMs - decodedMs;
-    tellProgress(`heartbeats: ${read} of ${total} beats read`);
+    printProgress(`heartbeats: ${read} of ${total} beats read`);
     if (read < total) return;
     const spent = process.cpuUsage(cpu);
     resolve({
@@ -248,7 +248,7 @@ async function publish(
     const published = bus.publish(topic.name, records).finally(() => underway.delete(published));
     underway.add(published);
     if (underway.size >= PUBLISH_UNDERWAY) await Promise.race(underway);
-    tellProgress(`heartbeats: ${from + records.length} of ${beats} beats put into Kafka`);
+    printProgress(`heartbeats: ${from + records.length} of ${beats} beats put into Kafka`);
   }
   await Promise.all(underway);
   return bytes / beats;
@@ -256,7 +256,7 @@ async function publish(
 
 export async function heartbeats(options: HeartbeatsOptions): Promise<BenchReport> {
   const machine = machineConditions();
-  tell('heartbeats: looking for Kafka');
+  printLine('heartbeats: looking for Kafka');
   const servers = await findServers({ needed: ['kafka'] });
   const bus = createMessageBus(`kafka://${servers.kafka.url}`, { clientId: 'bench-heartbeats' });
   const conditions = {

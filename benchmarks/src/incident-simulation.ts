@@ -1,6 +1,6 @@
 /** How often the cause of a fault is named, and named right, in random fleets; and what one evaluation costs. */
 import { largeIncident, simulateIncident, simulateRollout } from '@muster/simulation';
-import { tell } from './progress.js';
+import { printLine } from './progress.js';
 import { type BenchResult, spread } from './report.js';
 
 /** The rules were developed on lower seeds. */
@@ -25,7 +25,7 @@ const seconds = (name: string, metric: string, all: readonly (number | null | un
 export function simulatedIncidents({ fleets }: { readonly fleets: number }): BenchResult[] {
   const cost = evaluation();
   const seeded = <T>(what: string, run: (seed: number) => T): T[] => {
-    tell(`incidents: simulating ${fleets} ${what}`);
+    printLine(`incidents: simulating ${fleets} ${what}`);
     return Array.from({ length: fleets }, (_, at) => run(FIRST_SEED + at));
   };
   const single = seeded('single faults', (seed) => simulateIncident(seed, 1));

@@ -11,7 +11,7 @@ import { startEmbeddedBroker } from '@muster/messaging';
 import { ROOT, scratchFolder, Service, until } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
 import { machineConditions } from './conditions.js';
-import { tell } from './progress.js';
+import { printLine } from './progress.js';
 import type { BenchReport, BenchResult } from './report.js';
 
 export interface IntakeOptions {
@@ -160,7 +160,7 @@ export async function intake({ records, release }: IntakeOptions): Promise<Bench
   const results: BenchResult[] = [];
   for (const [name, act] of cases)
     for (const { build, peer } of builds) {
-      tell(`intake: ${name}${peer === undefined ? '' : `, ${peer}`}`);
+      printLine(`intake: ${name}${peer === undefined ? '' : `, ${peer}`}`);
       const { perRecord, perSecond } = await measure(build, act, records);
       const of = { case: name, n: records, ...(peer === undefined ? {} : { peer }) };
       results.push({ ...of, metric: 'CPU of the producer', unit: 'µs/record', value: perRecord });

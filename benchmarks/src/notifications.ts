@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { membersOfZone, NotifyingCluster } from '@muster/test-cluster';
 import { machineConditions } from './conditions.js';
-import { tell } from './progress.js';
+import { printLine } from './progress.js';
 import { type BenchReport, type BenchResult, spread } from './report.js';
 
 /** Longer than a problem waits before it is told. */
@@ -46,7 +46,7 @@ async function crashes(cluster: NotifyingCluster, trials: number): Promise<Bench
 /** The verdict on processes that stand still together is the brake. */
 async function lostZone(cluster: NotifyingCluster, signal: 'SIGKILL' | 'SIGSTOP'): Promise<BenchResult[]> {
   const name = `${signal} of a zone of ${ZONE_MEMBERS}`;
-  tell(`notifications: ${name}`);
+  printLine(`notifications: ${name}`);
   await cluster.gather(membersOfZone('zone-a', 10));
   const { child, members } = await cluster.gather(membersOfZone('zone-b', ZONE_MEMBERS));
   child.kill(signal);
@@ -57,7 +57,7 @@ async function lostZone(cluster: NotifyingCluster, signal: 'SIGKILL' | 'SIGSTOP'
 }
 
 async function rollout(cluster: NotifyingCluster): Promise<BenchResult[]> {
-  tell('notifications: a clean rollout');
+  printLine('notifications: a clean rollout');
   const members = membersOfZone('zone-a', 10).map((member) => ({ ...member, tags: { minMembers: '1' } }));
   await cluster.rollOut(await cluster.gather(members));
   await sleep(AFTERMATH_MS);
@@ -74,7 +74,7 @@ async function leaderChanges(cluster: NotifyingCluster, kills: number): Promise<
     );
   let lost = 0;
   for (const [at, nodeId] of names.entries()) {
-    tell(`notifications: leader ${at + 1} of ${kills}`);
+    printLine(`notifications: leader ${at + 1} of ${kills}`);
     crowd.send({ kind: 'fail', nodeId });
     await sleep(Math.random() * KILL_WITHIN_MS);
     await cluster.killLeader();

@@ -14,7 +14,7 @@ import { machineConditions } from './conditions.js';
 import { ROOT, scratchFolder, Service, until } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
 import { memoryOf } from './processes.js';
-import { tell, tellProgress } from './progress.js';
+import { printLine, printProgress } from './progress.js';
 import { type BenchReport, type BenchResult, spread } from './report.js';
 
 const BATCH = 100;
@@ -154,7 +154,7 @@ export async function load(
     }
     postMs.push(performance.now() - postedMs);
     for (const record of records) acknowledged.add(record.id);
-    tellProgress(
+    printProgress(
       `pipeline: ${Math.round((performance.now() - startedMs) / 1000)} s, ${acknowledged.size} records acknowledged`,
     );
   }
@@ -204,7 +204,7 @@ async function crashes(pipeline: Pipeline, options: Options): Promise<number[]> 
   for (let kill = 0; kill < options.kills; kill++) {
     await pause((options.seconds * 1000) / (options.kills + 1) - (readyMs.at(-1) ?? 0));
     readyMs.push(await pipeline.crashConsumer());
-    tell(`pipeline: consumer killed with -9, ready again after ${Math.round(readyMs.at(-1) ?? 0)} ms`);
+    printLine(`pipeline: consumer killed with -9, ready again after ${Math.round(readyMs.at(-1) ?? 0)} ms`);
   }
   return readyMs;
 }
@@ -238,7 +238,7 @@ export async function readBack(running: Pipeline, service: string, loaded: Load)
     100,
   ).catch(() => undefined);
   const settleMs = performance.now() - settleFromMs;
-  tell('pipeline: reading every record back');
+  printLine('pipeline: reading every record back');
   const ids = await storedIds(running.consumerUrl, service);
   const producerRssBytes = memoryOf(running.producer.pid).rssBytes;
   const consumerRssBytes = memoryOf(running.consumerPid).rssBytes;
@@ -274,7 +274,7 @@ export async function pipeline(options: Options): Promise<BenchReport> {
   const conditions = machineConditions();
   const data = scratchFolder('pipeline');
   const service = `bench-${randomUUID().slice(0, 8)}`;
-  tell('pipeline: looking for Kafka and PostgreSQL');
+  printLine('pipeline: looking for Kafka and PostgreSQL');
   const servers = await findServers({ needed: ['kafka', 'postgres'] });
   try {
     const running = await Pipeline.start(servers, data);

@@ -7,7 +7,7 @@ import { machineConditions } from './conditions.js';
 import { built } from './intake.js';
 import { LocalCluster } from './local-cluster.js';
 import { memoryOf, processTree, threadsOf, type ThreadUse } from './processes.js';
-import { tell } from './progress.js';
+import { printLine } from './progress.js';
 import type { BenchReport, BenchResult } from './report.js';
 import type { SkeletonSetup } from './rest-skeleton.js';
 import { memoryRows } from './start.js';
@@ -45,7 +45,7 @@ export async function rest({ seconds, settle, threads, logs, release }: RestOpti
     await cluster.allHealthy(MEMBERS_MIN);
     await past?.allHealthy(MEMBERS_MIN);
     const names = new Map((await cluster.processes()).map(({ pid, name }) => [pid, name]));
-    tell(`rest: all HEALTHY; measuring for ${seconds} s after ${settle} s`);
+    printLine(`rest: all HEALTHY; measuring for ${seconds} s after ${settle} s`);
     await sleep(settle * 1000);
     const pids = processTree(cluster.pid);
     const ended = bare.find(({ isRunning }) => !isRunning);

@@ -5,7 +5,7 @@ import { scratchFolder, Service, until } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
 import { machineConditions } from './conditions.js';
 import { memoryOf, processTree } from './processes.js';
-import { tell } from './progress.js';
+import { printLine } from './progress.js';
 import type { BenchReport } from './report.js';
 import { memoryRows } from './start.js';
 
@@ -21,7 +21,7 @@ export async function server({ settle }: { readonly settle: number }): Promise<B
   try {
     await until('the server', START_MS_MAX, () => Promise.resolve(isReady() || running.hasEnded || undefined));
     if (isReady()) {
-      tell(`server: ready; measuring after ${settle} s`);
+      printLine(`server: ready; measuring after ${settle} s`);
       await sleep(settle * 1000);
     }
     if (running.hasEnded) throw new Error(`the server has ended: ${running.report()}`);

@@ -8,7 +8,7 @@ import { ROOT, scratchFolder } from '@muster/test-cluster';
 import { findServer } from '@muster/test-servers';
 import { IpcProcess } from '@muster/testing';
 import { machineConditions } from './conditions.js';
-import { tell } from './progress.js';
+import { printLine } from './progress.js';
 import { type BenchReport, type BenchResult, spread } from './report.js';
 
 export interface SessionsOptions {
@@ -23,7 +23,7 @@ const SESSION_COUNTS = [1, 100];
 export async function sessions({ writes, processes }: SessionsOptions): Promise<BenchReport> {
   const folder = scratchFolder('sessions');
   const redis = await findServer('redis', { env: process.env });
-  if (!redis.found) tell(`without Redis: ${redis.reasons.join('; ')}`);
+  if (!redis.found) printLine(`without Redis: ${redis.reasons.join('; ')}`);
   const stores = [
     ...(redis.found ? [['Redis', redis.url] as const] : []),
     ['SQLite', `sqlite:${join(folder, 'sessions.db')}`] as const,
@@ -34,7 +34,7 @@ export async function sessions({ writes, processes }: SessionsOptions): Promise<
     for (const [name, url] of stores)
       for (const count of SESSION_COUNTS) {
         const title = `${name}, ${count === 1 ? 'one session' : `${count} sessions`}`;
-        tell(`${title} …`);
+        printLine(`${title} …`);
         results.push(...(await written(title, { url, count, writes, processes })));
       }
   } finally {

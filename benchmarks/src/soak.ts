@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { busyLoops } from './busy-loops.js';
 import { machineConditions } from './conditions.js';
 import { LocalCluster } from './local-cluster.js';
-import { tellProgress } from './progress.js';
+import { printProgress } from './progress.js';
 import { type BenchReport, spread } from './report.js';
 
 const MEMBERS_MIN = 5;
@@ -48,7 +48,7 @@ export async function soak(options: { minutes: number; hotLoops: number | undefi
       const status = await cluster.status().catch(() => null);
       if (status !== null)
         scores.push(Math.min(...Object.values(status.membership).map((member) => member.healthScore)));
-      tellProgress(
+      printProgress(
         `soak: ${Math.max(0, (endMs - performance.now()) / 60_000).toFixed(1)} of ${options.minutes} minutes left, lowest score now ${scores.at(-1) ?? 'unknown'}`,
       );
     }

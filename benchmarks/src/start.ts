@@ -3,7 +3,7 @@ import { machineConditions } from './conditions.js';
 import { LocalCluster } from './local-cluster.js';
 import { memoryOf, processTree } from './processes.js';
 import { programOf, Service, until } from '@muster/test-cluster';
-import { tell } from './progress.js';
+import { printLine } from './progress.js';
 import { type BenchReport, spread } from './report.js';
 
 /** Three coordinators, two producers or more, consumer, gateway: fewer would be a cluster still forming. */
@@ -42,7 +42,7 @@ export async function start(options: { runs: number }): Promise<BenchReport> {
     for (const { name, program, samples } of ways) {
       const sample = await onceThrough(program);
       samples.push(sample);
-      tell(`start: run ${run + 1} of ${options.runs}, ${name}: all HEALTHY after ${sample.seconds.toFixed(1)} s`);
+      printLine(`start: run ${run + 1} of ${options.runs}, ${name}: all HEALTHY after ${sample.seconds.toFixed(1)} s`);
     }
   const [first] = ways[0]!.samples;
   return {

@@ -5,7 +5,7 @@ import { findServers, ownDatabase } from '@muster/test-servers';
 import { machineConditions } from './conditions.js';
 import { closedLoop } from './gateway/closed-loop.js';
 import { threadsOf } from './processes.js';
-import { tell } from './progress.js';
+import { printLine } from './progress.js';
 import { type BenchReport, type BenchResult, spread } from './report.js';
 
 export interface TracingOptions {
@@ -118,7 +118,7 @@ async function compare(name: string, per: string, sides: readonly Side[], rounds
   for (let round = -Math.ceil(rounds / 2); round < rounds; round++) {
     const ofRound = await Promise.all(sides.map(microsecondsOf));
     if (round >= 0) costs.push(ofRound);
-    tell(`${name}: ${ofRound.map((cost) => cost.toFixed(1)).join(', ')} µs per ${per}`);
+    printLine(`${name}: ${ofRound.map((cost) => cost.toFixed(1)).join(', ')} µs per ${per}`);
   }
   return sides.map((_, at) => {
     const { n, p50 } = spread(costs.map((cost) => (at === 0 ? cost[0]! : (cost[at]! / cost[0]! - 1) * 100)));

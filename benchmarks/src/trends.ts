@@ -6,7 +6,7 @@ import type { ConsumerGroup, Pulse, WatchMessage } from '@muster/contracts';
 import { type MemberOf, type RequestCounts, STEP_MS, STEPS, TrendStore } from '@muster/trends';
 import { machineConditions } from './conditions.js';
 import { heldBytes } from './detector.js';
-import { tell } from './progress.js';
+import { printLine } from './progress.js';
 import { type BenchReport, type BenchResult } from './report.js';
 
 const SERVICE_SIZE = 20;
@@ -92,7 +92,7 @@ export async function trends(options: { readonly members: readonly number[] }): 
   const conditions = { ...machineConditions(), 'members of a service, and of a group': SERVICE_SIZE };
   const results: BenchResult[] = [];
   for (const members of options.members) {
-    tell(`trends: ${members} members`);
+    printLine(`trends: ${members} members`);
     results.push(...(await measure(members, false)), ...(await measure(members, true)));
   }
   return { bench: 'trends', conditions, results };

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { launch } from '@muster/testing';
 import { repositoryFile } from './repository.js';
 
-interface Told {
+interface Reply {
   readonly status: string;
   /** Until when it is on trial, from the start of the test. Milliseconds; null when the cluster does not say. */
   readonly trialMs: number | null;
@@ -20,10 +20,10 @@ afterEach(async () => {
 });
 
 /** Asks `tell` anew for each look. */
-async function gateway(tell: () => Told): Promise<string> {
+async function gateway(respond: () => Reply): Promise<string> {
   const startUnixMs = Date.now();
   server = createServer((request, response) => {
-    const { status, trialMs, changedAtUnixMs } = tell();
+    const { status, trialMs, changedAtUnixMs } = respond();
     const why = {
       status,
       marks: [],

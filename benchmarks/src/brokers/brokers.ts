@@ -10,7 +10,7 @@ import { createMessageBus } from '@muster/messaging';
 import { furnish, until, Verdicts, WholeCluster } from '@muster/test-cluster';
 import { OwnPostgres } from '@muster/test-servers';
 import { machineConditions } from '../conditions.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { type Harm, HARMS } from './harms.js';
 import { type BrokerHost, BrokerHosts } from './hosts.js';
@@ -53,7 +53,8 @@ export async function brokers(options: BrokersOptions): Promise<BenchReport> {
   try {
     verdicts.follow(cluster.gatewayUrl);
     const results = await measure({ brokers: hosts, cluster, sender: new Sender((it) => cluster.post(it)) }, options);
-    for (const { nodeId, status, reason } of verdicts.wrong()) tell(`false verdict: ${nodeId} ${status}: ${reason}`);
+    for (const { nodeId, status, reason } of verdicts.wrong())
+      printLine(`false verdict: ${nodeId} ${status}: ${reason}`);
     results.push(total('false verdicts', verdicts.wrong().length));
     const load = 'one post of 40 records with different keys at a time, 100 ms apart';
     return { bench: 'brokers', conditions: { ...machineConditions(), load }, results };
@@ -121,8 +122,8 @@ async function trial(stage: Stage, harm: Harm, host: BrokerHost): Promise<Trial>
   await untilAcknowledged(sender);
   await untilStored(stage);
   const times = [leadersMs - startMs, publishedMs - leadersMs, storedMs - publishedMs] as const;
-  tell(`broker ${broker.nodeId} ${harm.name}: ${times.map(Math.round).join(', ')} ms`);
-  for (const failure of new Set(sender.failures.slice(failedBefore))) tell(`  ${failure}`);
+  printLine(`broker ${broker.nodeId} ${harm.name}: ${times.map(Math.round).join(', ')} ms`);
+  for (const failure of new Set(sender.failures.slice(failedBefore))) printLine(`  ${failure}`);
   return {
     leadersMs: times[0],
     publishedMs: times[1],

@@ -7,7 +7,7 @@
  */
 import { machineConditions } from '../conditions.js';
 import { etcdVersion } from '../detection/etcd.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { syncs, syncsBeside } from './disk.js';
 import { EtcdProcesses } from './etcd-processes.js';
@@ -54,7 +54,7 @@ export async function commit({ writes }: { readonly writes: number }): Promise<B
     ];
     for (const load of loads) {
       results.push(...(await underLoad(ours, load)));
-      tell(`commit: ours, ${load.name}, done`);
+      printLine(`commit: ours, ${load.name}, done`);
     }
   } finally {
     await ours.stop();
@@ -119,7 +119,7 @@ async function etcdRows(writes: number, peer: string): Promise<BenchResult[]> {
       results.push(
         ...rows(`${lanes} at once`, await etcd.many(countOf(writes, lanes), lanes)).map((row) => ({ ...row, peer })),
       );
-      tell(`commit: etcd, ${lanes} at once, done`);
+      printLine(`commit: etcd, ${lanes} at once, done`);
     }
     return results;
   } finally {

@@ -7,7 +7,7 @@ import { until } from '@muster/test-cluster';
 import { BadDisks } from '@muster/testing';
 import { machineConditions } from '../conditions.js';
 import { etcdVersion } from '../detection/etcd.js';
-import { tell, tellProgress } from '../progress.js';
+import { printLine, printProgress } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { EtcdProcesses } from './etcd-processes.js';
 import { RaftProcesses } from './raft-processes.js';
@@ -38,7 +38,7 @@ export async function failover({ trials, etcdTrials }: FailoverOptions): Promise
       for (let trial = 0; trial < trials; trial++) {
         kills.push(await killed(ours));
         if (etcd !== null && peers.length < (etcdTrials * (trial + 1)) / trials) peers.push(await etcdKilled(etcd));
-        tellProgress(`failover: kill -9, ${trial + 1} of ${trials} trials`);
+        printProgress(`failover: kill -9, ${trial + 1} of ${trials} trials`);
       }
     } finally {
       await etcd?.stop();
@@ -83,9 +83,9 @@ async function repeated(name: string, trials: number, one: () => Promise<number>
   const samples: number[] = [];
   while (samples.length < trials) {
     samples.push(await one());
-    tellProgress(`failover: ${name}, ${samples.length} of ${trials} trials`);
+    printProgress(`failover: ${name}, ${samples.length} of ${trials} trials`);
   }
-  tell(`failover: ${name}, done`);
+  printLine(`failover: ${name}, done`);
   return samples;
 }
 

@@ -41,11 +41,11 @@ const machine = {
   snapshot: () => Buffer.from(String(applied)),
   restore: (data: Uint8Array) => (applied = Number(Buffer.from(data).toString())),
 };
-const tell = (said: Said): void => {
+const send = (said: Said): void => {
   if (process.connected) process.send?.(said);
 };
 const end = (text: string): never => {
-  tell({ failed: text });
+  send({ failed: text });
   process.exit(1);
 };
 
@@ -70,7 +70,7 @@ const node = await RaftNode.start(
     port: 0,
     peers: peersOf(setup.addresses),
     found: { voters, outgoing: [], learners: [] },
-    onRole: ({ role, term }) => tell({ role, term }),
+    onRole: ({ role, term }) => send({ role, term }),
     onFailed: end,
   },
   machine,
@@ -157,9 +157,9 @@ function obey(order: Order): Promise<unknown> {
 
 process.on('message', (order: Order) => {
   obey(order).then(
-    (value) => tell({ id: order.id, value }),
-    (error: unknown) => tell({ id: order.id, error: String(error) }),
+    (value) => send({ id: order.id, value }),
+    (error: unknown) => send({ id: order.id, error: String(error) }),
   );
 });
 process.on('disconnect', () => process.exit(0));
-tell({ started: node.address });
+send({ started: node.address });

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@muster/test-cluster';
 import { busyLoops } from '../busy-loops.js';
 import { machineConditions } from '../conditions.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, spread } from '../report.js';
 import { type ConsumerProcess, HandOverStage, PARTITIONS, WITHIN_MS } from './hand-over-stage.js';
 
@@ -87,6 +87,6 @@ async function kill(stage: HandOverStage, { survivor, victim }: Pair): Promise<T
   await reads(survivor, PARTITIONS, killedAtMs);
   const readS = (performance.now() - killedAtMs) / 1000;
   const [removedS = null] = stage.removalsOf(victim).map((atMs) => (atMs - killedAtMs) / 1000);
-  tell(`${victim.service.name}: removed after ${removedS?.toFixed(1) ?? '–'} s, read after ${readS.toFixed(1)} s`);
+  printLine(`${victim.service.name}: removed after ${removedS?.toFixed(1) ?? '–'} s, read after ${readS.toFixed(1)} s`);
   return { removedS, readS };
 }

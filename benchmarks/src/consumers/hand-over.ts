@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import type { ConsumerSettings } from './consumer-main.js';
 import { HandOverStage, PARTITIONS, WITHIN_MS } from './hand-over-stage.js';
@@ -54,7 +54,7 @@ async function measure(
     await victim.service.kill();
     await holds('the survivor reads all', () => survivor.partitionsSince(killedAtMs).length === PARTITIONS);
     seconds.push((performance.now() - killedAtMs) / 1000);
-    tell(`${groupId}: trial ${trial} of ${trials}: ${seconds.at(-1)?.toFixed(1)} s`);
+    printLine(`${groupId}: trial ${trial} of ${trials}: ${seconds.at(-1)?.toFixed(1)} s`);
   }
   const name = `${CLIENTS[client]}, ${hasAgent ? 'with the hand-over' : 'left to the broker'}`;
   return { case: name, metric: 'from kill -9 until its partitions are read', unit: 's', ...spread(seconds) };

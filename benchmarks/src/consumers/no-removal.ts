@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '@muster/simulation';
 import { furnish, HUB_ADDRESS, isApart, Link, until } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import type { BenchReport } from '../report.js';
 import { type ConsumerProcess, HandOverStage, WITHIN_MS } from './hand-over-stage.js';
 
@@ -72,7 +72,7 @@ class Drill {
     let running = await this.start(at);
     while (this.round < this.rounds) {
       const harm = HARMS[random.nextInt(HARMS.length)]!;
-      tell(`round ${++this.round} of ${this.rounds}: ${harm}`);
+      printLine(`round ${++this.round} of ${this.rounds}: ${harm}`);
       this.count(`rounds: ${harm}`);
       const { process, link } = running;
       const forMs = random.between(1000, 8000);

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ConsumerRunConfig } from 'kafkajs';
 import { machineConditions } from '../conditions.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import type { BenchReport } from '../report.js';
 import { records, Stage } from './stage.js';
 
@@ -34,7 +34,7 @@ export async function quiet({ minutes }: { readonly minutes: number }): Promise<
         restarts ? stage.broker.restart(counts['broker restarts']++ % 2 === 0 ? 'SIGTERM' : 'SIGKILL') : null,
       ]);
       const states = [...stage.judge.groups.values()].map((judge) => `${judge.group} ${judge.summary().state}`);
-      tell(`minute ${minute}${restarts ? ', broker restarted' : ''}: ${states.join(', ')}`);
+      printLine(`minute ${minute}${restarts ? ', broker restarted' : ''}: ${states.join(', ')}`);
     }
     const sides = Object.entries(stage.named).map(([side, named]) => ({ side, named, wrong: named.size }));
     hangs = true;

@@ -1,6 +1,6 @@
 /** False alarms over simulated days of healthy consumers, and whether a hang is still found in each kind of them. */
 import { type HabitName, HABITS, simulateConsumer } from '@muster/simulation';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 
 const DAY_MS = 86_400_000;
@@ -14,7 +14,7 @@ export function simulated({ days, seed }: { readonly days: number; readonly seed
     const first = seed + index * each;
     const alarmed = Array.from({ length: each }, (_, day) => first + day).filter((own) => {
       const { inside, outside } = simulateConsumer({ seed: own, habit, durationMs: DAY_MS });
-      if ((inside ?? outside) !== null) tell(`${habit}, seed ${own}: ${JSON.stringify({ inside, outside })}`);
+      if ((inside ?? outside) !== null) printLine(`${habit}, seed ${own}: ${JSON.stringify({ inside, outside })}`);
       return (inside ?? outside) !== null;
     });
     return [

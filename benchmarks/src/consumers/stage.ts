@@ -6,7 +6,7 @@ import { decodeBeat, type MessageBus, type OutgoingRecord } from '@muster/contra
 import { GroupReader } from '@muster/messaging';
 import { type OwnKafka, startOwnKafka } from '@muster/test-servers';
 import kafkajs, { type Consumer, type ConsumerConfig, type ConsumerRunConfig, type Kafka } from 'kafkajs';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 
 export class Stage {
   readonly kafka: Kafka;
@@ -110,7 +110,7 @@ export class Stage {
   private name(side: 'inside' | 'outside', group: string, reason: string): void {
     if (this.named[side].has(group)) return;
     this.named[side].set(group, performance.now());
-    tell(`${new Date().toISOString()} from ${side}: ${group}: ${reason}`);
+    printLine(`${new Date().toISOString()} from ${side}: ${group}: ${reason}`);
   }
 }
 

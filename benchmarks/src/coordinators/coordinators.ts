@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { clusterStatusSchema, type ErrorBody } from '@muster/contracts';
 import { CoordinatorGroup, furnish, membersOf, OrderHistory, type Seat, until } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
-import { tell, tellProgress } from '../progress.js';
+import { printLine, printProgress } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { follower, type Harm, HARMS } from './harms.js';
 import { Judge } from './judge.js';
@@ -51,7 +51,7 @@ export async function coordinators({ trials, only, isApart }: CoordinatorsOption
   const harms = HARMS.filter(
     ({ key, needsLinks }) => (only.length === 0 || only.includes(key)) && (isApart || !needsLinks),
   );
-  tell(`coordinators: ${COUNT} of them form a group`);
+  printLine(`coordinators: ${COUNT} of them form a group`);
   const group = await CoordinatorGroup.start({ count: COUNT, isApart, env: SETTINGS });
   try {
     await until('all coordinators to be HEALTHY members', HEALTHY_MS_MAX, () => allHealthy(group));
@@ -140,7 +140,7 @@ async function tried({ group, history, judge, trials }: Drill, harm: Harm): Prom
       ),
     );
     wrong += await downsOfOthers(next, since, excusedBy(harm, group, leader));
-    tellProgress(`coordinators: ${harm.title}, ${trial} of ${trials} trials`);
+    printProgress(`coordinators: ${harm.title}, ${trial} of ${trials} trials`);
     await until('all coordinators to be HEALTHY members', HEALTHY_MS_MAX, () => allHealthy(group));
     judge.take(await history.cut(() => leaderUrl(group)));
   }

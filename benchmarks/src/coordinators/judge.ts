@@ -1,7 +1,7 @@
 /** Checks client histories trial by trial, so that only the current one stays in memory. Prints violations at once. */
 import type { HistoryPiece } from '@muster/test-cluster';
 import { HistoryCheck } from '@muster/testing';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 
 export class Judge {
   /** Initially no member is cordoned. */
@@ -20,12 +20,12 @@ export class Judge {
   take({ operations, contradictions }: HistoryPiece): void {
     this.operations += operations.length;
     this.contradictions += contradictions.length;
-    for (const contradiction of contradictions) tell(`coordinators: ${contradiction}`);
+    for (const contradiction of contradictions) printLine(`coordinators: ${contradiction}`);
     if (this.broken) return;
     const verdict = this.check.take(operations);
     if (verdict.kind === 'linearizable') return;
     this.broken = true;
-    tell(
+    printLine(
       `coordinators: ${verdict.key}: ${verdict.reason}\n${verdict.operations.map((operation) => JSON.stringify(operation)).join('\n')}`,
     );
   }

@@ -1,6 +1,6 @@
 /** How soon the gateway stops traffic and shows DOWN after each kind of fault, and how many verdicts are false. */
 import { machineConditions } from '../conditions.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import type { Sample } from './cases.js';
 import { furnish, TestCluster } from '@muster/test-cluster';
@@ -71,7 +71,7 @@ async function ours(
     for (const one of cases) {
       const samples = await runTrials(cluster, one, trials);
       results.push(...rows(one, samples));
-      tell(`detection: ${one.title}, done`);
+      printLine(`detection: ${one.title}, done`);
     }
     const wrong = cluster.verdicts.wrong();
     const brakes = cluster.verdicts.brakeCount;
@@ -81,10 +81,10 @@ async function ours(
         { case: quake.title, metric: 'wrong DOWN', unit: 'verdicts', n, value: downs },
         { case: quake.title, metric: 'wrong SUSPECT', unit: 'verdicts', n, value: suspects },
       );
-      tell(`detection: ${quake.title}, done`);
+      printLine(`detection: ${quake.title}, done`);
     }
     for (const { nodeId, status, reason } of cluster.verdicts.wrong())
-      tell(`detection: ${nodeId} was wrongly ${status}: ${reason}`);
+      printLine(`detection: ${nodeId} was wrongly ${status}: ${reason}`);
     const n = cases.length * trials;
     if (n > 0) {
       results.push(

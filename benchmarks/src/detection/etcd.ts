@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { scratchFolder, until } from '@muster/test-cluster';
 import { freePort, launch } from '@muster/testing';
 import { z } from 'zod';
-import { tellProgress } from '../progress.js';
+import { printProgress } from '../progress.js';
 
 /** A lease is renewed three times per TTL, as etcd's own clients do. */
 export const LEASE_TTL_S = 5;
@@ -96,7 +96,7 @@ export async function etcdTrials(count: number): Promise<readonly number[]> {
         holder.kill('SIGKILL');
         const sinceMs = performance.now();
         samples.push((await until(`${key} gone`, GIVE_UP_MS, async () => gone.get(key), 5)) - sinceMs);
-        tellProgress(`detection: etcd lease, ${samples.length} of ${count} trials`);
+        printProgress(`detection: etcd lease, ${samples.length} of ${count} trials`);
       }
     };
     await Promise.all(Array.from({ length: Math.min(WIDTH, count) }, lane));

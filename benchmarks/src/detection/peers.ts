@@ -1,5 +1,5 @@
 /** How long other systems take for the same `kill -9`, in the same run on the same machine. */
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchResult, spread } from '../report.js';
 import { etcdTrials, etcdVersion, LEASE_TTL_S } from './etcd.js';
 import { PEERS } from './plan.js';
@@ -53,7 +53,7 @@ export async function peers(
       ...spread(samples.map((one) => one / 1000)),
       peer: `${key} ${found}, ${setting}`,
     });
-    tell(`detection: ${key}, done`);
+    printLine(`detection: ${key}, done`);
   }
   return { results, conditions };
 }

@@ -1,7 +1,7 @@
 /** Faults of shared infrastructure. They must cause no verdict about any member. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Service, TestCluster } from '@muster/test-cluster';
-import { tellProgress } from '../progress.js';
+import { printProgress } from '../progress.js';
 
 export interface Quake {
   readonly key: string;
@@ -46,7 +46,7 @@ export async function runQuakes(
     await pause(forMs);
     service.resume();
     await pause(AFTERMATH_MS);
-    tellProgress(`detection: ${title}, ${trial} of ${n} times`);
+    printProgress(`detection: ${title}, ${trial} of ${n} times`);
   }
   const wrong = cluster.verdicts.wrong().slice(before);
   const count = (status: 'SUSPECT' | 'DOWN'): number => wrong.filter((turn) => turn.status === status).length;

@@ -6,7 +6,7 @@ import { type ChildProcess, execFileSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@muster/test-cluster';
 import { launch } from '@muster/testing';
-import { tellProgress } from '../progress.js';
+import { printProgress } from '../progress.js';
 
 export const SERF_AGENTS = 16;
 const FIRST_PORT = 7946;
@@ -88,7 +88,7 @@ export async function serfTrials(count: number, profile: 'lan' | 'local'): Promi
         5,
       );
       samples.push(performance.now() - sinceMs);
-      tellProgress(`detection: serf (${profile}), ${samples.length} of ${count} trials`);
+      printProgress(`detection: serf (${profile}), ${samples.length} of ${count} trials`);
       const renewed = new SerfAgent(victim.name, FIRST_PORT + index, profile);
       agents[index] = renewed;
       await everybodyKnows(renewed);

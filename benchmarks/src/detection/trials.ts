@@ -1,6 +1,6 @@
 /** Runs the trials of one case: members come up, are harmed at a random point between two beats, and are replaced. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { tellProgress } from '../progress.js';
+import { printProgress } from '../progress.js';
 import type { Sample } from './cases.js';
 import type { Member, TestCluster } from '@muster/test-cluster';
 import type { DetectionCase } from './plan.js';
@@ -19,7 +19,7 @@ export async function runTrials(cluster: TestCluster, one: DetectionCase, count:
       await pause(Math.random() * one.intervalMs);
       cluster.verdicts.expect(member.nodeId);
       samples.push(await one.harm(cluster, member));
-      tellProgress(`detection: ${one.title}, ${samples.length} of ${count} trials`);
+      printProgress(`detection: ${one.title}, ${samples.length} of ${count} trials`);
       cluster.remove(member);
     }
   };

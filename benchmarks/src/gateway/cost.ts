@@ -7,7 +7,7 @@
 import { TestCluster } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
 import { memoryOf, processTree, threadsOf } from '../processes.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { hostOf } from './backends.js';
 import { closedLoop } from './closed-loop.js';
@@ -67,7 +67,7 @@ export async function cost(options: CostOptions): Promise<BenchReport> {
     }
     for (let round = 1 - WARM_UP_ROUNDS; round <= options.rounds; round++) {
       for (const runner of round % 2 === 0 ? runners : runners.toReversed()) await turn(runner, options, round > 0);
-      tell(round > 0 ? `proxy: round ${round} of ${options.rounds}` : 'proxy: warming up');
+      printLine(round > 0 ? `proxy: round ${round} of ${options.rounds}` : 'proxy: warming up');
     }
   } finally {
     await Promise.all(peers.map((peer) => peer.stop()));

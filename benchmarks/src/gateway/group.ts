@@ -9,7 +9,7 @@ import { type Gateway, ROOT, Service, TestCluster, until } from '@muster/test-cl
 import { freePort } from '@muster/testing';
 import { machineConditions } from '../conditions.js';
 import { cpuSecondsOf, processTree } from '../processes.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { closedLoop } from './closed-loop.js';
 import { load } from './load.js';
@@ -68,10 +68,10 @@ export async function group(options: GroupOptions): Promise<BenchReport> {
     for (let round = 0; round <= options.rounds; round++) {
       // The first turn warms up and does not count.
       for (const side of sides) await turn(side, options, round > 0);
-      tell(`gateway-group: round ${round} of ${options.rounds}`);
+      printLine(`gateway-group: round ${round} of ${options.rounds}`);
     }
     for (const { name, perSecond } of sides)
-      tell(`gateway-group: ${name}, ${Math.round(spread(perSecond).p50)} requests a second`);
+      printLine(`gateway-group: ${name}, ${Math.round(spread(perSecond).p50)} requests a second`);
     results.push(...sides.flatMap(rowsOf), ...(await killed(cluster, balancer, first, options.rate)));
   } finally {
     await balancer?.stop();
@@ -121,7 +121,7 @@ async function killed(cluster: TestCluster, balancer: Balancer, victim: Gateway,
   const readyMs = await again;
   const all = await answers;
   const failed = all.filter(({ fault }) => fault !== '');
-  tell(`gateway-group: ${failed.length} of ${all.length} requests failed`);
+  printLine(`gateway-group: ${failed.length} of ${all.length} requests failed`);
   return [
     { case: case_, metric: 'failed requests', unit: 'count', n: all.length, value: failed.length },
     { case: case_, metric: 'time of an answer', unit: 'ms', ...spread(all.map(({ waitedMs }) => waitedMs)) },
@@ -158,9 +158,9 @@ class Balancer {
 
   /** Waits until HAProxy logs this state for the first gateway. */
   async says(state: 'DOWN' | 'UP'): Promise<void> {
-    const told = new RegExp(`gateways/gateway-1 is ${state}`);
+    const logLine = new RegExp(`gateways/gateway-1 is ${state}`);
     await until(`HAProxy to take the gateway for ${state}`, CHANGE_MS_MAX, async () =>
-      told.test(this.service.output) ? true : undefined,
+      logLine.test(this.service.output) ? true : undefined,
     );
   }
 

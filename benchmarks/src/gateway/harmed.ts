@@ -1,7 +1,7 @@
 /** What callers notice when a backend dies or freezes under load, through our gateway, HAProxy and nginx. */
 import { type Member, TestCluster } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { hostOf } from './backends.js';
 import { type Answered, load, TIMEOUT_MS } from './load.js';
@@ -128,7 +128,7 @@ async function run(
   backends.remove(victim);
   return sides.flatMap(({ name }, at) => {
     const rows = rowsOf(name, answers[at] ?? [], harmAtMs);
-    tell(`${harm.bench}: ${name}, ${rows[0]?.value ?? 0} of ${rows[0]?.n ?? 0} requests failed`);
+    printLine(`${harm.bench}: ${name}, ${rows[0]?.value ?? 0} of ${rows[0]?.n ?? 0} requests failed`);
     return rows;
   });
 }

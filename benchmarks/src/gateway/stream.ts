@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { scratchFolder, TestCluster } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
 import { memoryOf, processTree } from '../processes.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import type { BenchReport, BenchResult } from '../report.js';
 import { hostOf } from './backends.js';
 import { PEERS } from './peers.js';
@@ -44,7 +44,7 @@ export async function stream({ gigabytes, peers }: StreamOptions): Promise<Bench
     for (const way of WAYS) {
       const rows = await carried(`${name}, ${way.name}`, way, { url, bytes, pid });
       results.push(...rows);
-      tell(
+      printLine(
         `gateway-stream: ${name}, ${way.name}: ${rows.map((row) => `${row.metric} ${row.value?.toFixed(0)} ${row.unit}`).join(', ')}`,
       );
     }
@@ -129,7 +129,7 @@ function download(url: string, bytes: number): Promise<number> {
 /** Returns the bytes that the backend received. */
 async function upload(url: string, bytes: number): Promise<number> {
   const asked = request(url, { method: 'POST', agent: false, headers: { 'content-length': bytes } });
-  const told = new Promise<number>((resolve, reject) => {
+  const reportedBytes = new Promise<number>((resolve, reject) => {
     asked.on('error', reject).on('response', (answer) => {
       let text = '';
       answer.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
@@ -140,7 +140,10 @@ async function upload(url: string, bytes: number): Promise<number> {
       });
     });
   });
-  const [arrived] = await Promise.all([told, pipeline(Readable.from(blocks(bytes), { objectMode: false }), asked)]);
+  const [arrived] = await Promise.all([
+    reportedBytes,
+    pipeline(Readable.from(blocks(bytes), { objectMode: false }), asked),
+  ]);
   return arrived;
 }
 

@@ -8,7 +8,7 @@ import type { Beat, WatchDetail } from '@muster/contracts';
 import { TestCluster, until } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
 import { memoryOf, processTree } from '../processes.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import type { BenchReport, BenchResult } from '../report.js';
 
 export interface WatchersOptions {
@@ -58,7 +58,7 @@ export async function watchers({ members, readers, seconds }: WatchersOptions): 
       const { core, mebibytes } = await watched(pid, seconds);
       const title = `${wanted} readers, ${detail}`;
       const perReader = open.bytes / open.count / seconds;
-      tell(`watchers: ${detail}, ${core.toFixed(0)} % of a core`);
+      printLine(`watchers: ${detail}, ${core.toFixed(0)} % of a core`);
       results.push(
         { case: title, metric: 'of one core', unit: '%', n: seconds, value: core },
         { case: title, metric: 'to each reader', unit: 'B/s', n: open.count, value: perReader },

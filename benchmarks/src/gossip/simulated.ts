@@ -10,7 +10,7 @@ import {
   quietBytesPerSecond,
   settingsOf,
 } from '@muster/simulation';
-import { tellProgress } from '../progress.js';
+import { printProgress } from '../progress.js';
 import { type BenchResult, spread } from '../report.js';
 
 const SEED = 1;
@@ -23,7 +23,7 @@ const sum = (values: readonly number[]): number => values.reduce((all, value) =>
 
 /** Above 500 members, once with relays and once without. */
 export function atScale(members: number): BenchResult[] {
-  tellProgress(`gossip: simulating ${members} members`);
+  printProgress(`gossip: simulating ${members} members`);
   const changes = Math.min(300, Math.ceil(100_000 / members));
   return (members > 500 ? [{}, FLAT] : [FLAT]).flatMap((settings) => {
     const scale = { members, zones: ZONES, seed: SEED, settings };
@@ -87,7 +87,7 @@ export function coordinates(): BenchResult[] {
 }
 
 export function withCoordinator(): BenchResult[] {
-  tellProgress('gossip: the fault matrix without and with gossip');
+  printProgress('gossip: the fault matrix without and with gossip');
   const runs = seeds(2).flatMap((seed) => pairedRuns(settingsOf(seed), 5));
   const row = { case: 'fault matrix, two members lie', unit: 'count', n: runs.length };
   const mistakes = (['wrongDowns', 'wrongSuspects'] as const).flatMap((kind) => {
@@ -112,7 +112,7 @@ export function withCoordinator(): BenchResult[] {
 
 /** A crash of the member ends the benchmark. */
 export function damaged(packets: number): BenchResult[] {
-  tellProgress(`gossip: ${packets} damaged packets`);
+  printProgress(`gossip: ${packets} damaged packets`);
   const { refused, members } = feedDamagedPackets(packets, SEED);
   const row = { case: 'damaged packets', unit: 'count', n: packets };
   return [

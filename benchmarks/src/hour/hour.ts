@@ -5,9 +5,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf, withinMs } from '@muster/base';
 import { furnish, until } from '@muster/test-cluster';
 import { Sender, SERVICE } from '../brokers/sender.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { Customers } from '../shop/customers.js';
-import { type Finding, judge, type MadeFault, type Seen, timeOf, untoldClosings } from './judge.js';
+import { type Finding, judge, type MadeFault, type Seen, timeOf, missingClosings } from './judge.js';
 import { type Round, roundsOf } from './plan.js';
 import { SERVICES, setStage, type Stage, USER } from './stage.js';
 import { FAULTS } from './targets.js';
@@ -24,7 +24,7 @@ const BREACHES_SHOWN = 10;
 const FAILURE_CHARS_SHOWN = 200;
 const OUTPUT_CHARS_SHOWN = 2000;
 
-const say = (text: string, atUnixMs = Date.now()): void => tell(`${timeOf(atUnixMs)} ${text}`);
+const say = (text: string, atUnixMs = Date.now()): void => printLine(`${timeOf(atUnixMs)} ${text}`);
 
 /** Resolves with the exit code. */
 export async function hour({
@@ -44,7 +44,7 @@ export async function hour({
   } catch (error) {
     for (const { name, member } of stage.targets)
       if (member !== undefined && messageOf(error).includes(name))
-        tell(`${name} said: ${member.output.slice(-OUTPUT_CHARS_SHOWN)}`);
+        printLine(`${name} said: ${member.output.slice(-OUTPUT_CHARS_SHOWN)}`);
     throw error;
   } finally {
     await stage.stop();
@@ -104,10 +104,10 @@ async function drill(stage: Stage, rounds: Iterator<Round, never>, minutes: numb
   const customers = new Customers({ webUrls: () => stage.webUrls });
   const faults: MadeFault[] = [];
   for (const endMs = performance.now() + minutes * 60_000; performance.now() < endMs;) {
-    const [failedBefore, notifiedBefore] = [visitor.failures.length, watch.told.length];
+    const [failedBefore, notifiedBefore] = [visitor.failures.length, watch.notifications.length];
     faults.push(...(await play(stage, watch, rounds.next().value)));
     sayFailures(visitor.failures.slice(failedBefore));
-    for (const { change, key, title, openedAtUnixMs } of watch.told.slice(notifiedBefore))
+    for (const { change, key, title, openedAtUnixMs } of watch.notifications.slice(notifiedBefore))
       say(`  ${change} ${key}: ${title}`, openedAtUnixMs);
   }
   say('no more faults; waiting until all is well');
@@ -116,7 +116,7 @@ async function drill(stage: Stage, rounds: Iterator<Round, never>, minutes: numb
   const ending = await settle(watch, visitor, sender.acknowledged);
   customers.stop();
   await watch.readChanges();
-  const { members, changes, memory, waits, told } = watch;
+  const { members, changes, memory, waits, notifications } = watch;
   const failures = visitor.failures.filter(({ sentUnixMs }) => sentUnixMs >= beganUnixMs);
   return {
     members,
@@ -125,7 +125,7 @@ async function drill(stage: Stage, rounds: Iterator<Round, never>, minutes: numb
     crashes: stage.targets.flatMap(({ crashes = [] }) => crashes),
     memory,
     waits,
-    told,
+    notifications,
     ...ending,
     requests: { answered: visitor.answered, failures },
   };
@@ -175,7 +175,7 @@ async function settle(
   await whatRemains(SETTLING_MS_MAX, async () => {
     const { stored, unread } = await count();
     const behind = stored < acknowledged || unread > 0 ? ['records wait'] : [];
-    return [...behind, ...(await unsettled()), ...untoldClosings(watch.told)];
+    return [...behind, ...(await unsettled()), ...missingClosings(watch.notifications)];
   });
   return { records: await count(), unsettled: await unsettled() };
 }

@@ -42,7 +42,7 @@ const GOOD: Seen = {
   memory: memory(60, () => 100),
   waits: [],
   crashes: [],
-  told: [opened, closed],
+  notifications: [opened, closed],
   unsettled: [],
 };
 
@@ -50,7 +50,7 @@ test.each<[string, Partial<Seen>]>([
   ['a kill that is noticed and closed', {}],
   ['a suspected member that got no processor', { changes: [down(), stalled], waits: waited(600) }],
   ['an instance of the shop that crashes with its database', crashDuring('postgres')],
-  ['a message that is repeated', { told: [opened, opened, closed, closed] }],
+  ['a message that is repeated', { notifications: [opened, opened, closed, closed] }],
   ['a request that was under way when the fault began', { requests: failed(99_990, 100_010) }],
   [
     'memory that fills at first, and then is a sawtooth',
@@ -64,7 +64,7 @@ test.each<[string, Partial<Seen>]>([
 test.each<[string, Partial<Seen>, RegExp]>([
   ['an instance of the shop that crashes with a coordinator', crashDuring('coordinator-2'), /orders-1: exit code 1/],
   ['a verdict long before the crash', crashDuring('postgres', 110_000), /orders-1.*not harmed/],
-  ['a message that blames a bystander', { told: aboutOrders }, /orders fails/],
+  ['a message that blames a bystander', { notifications: aboutOrders }, /orders fails/],
   ['a lost record', { records: { acknowledged: 40, stored: 39, unread: 0 } }, /^39 are stored/],
   ['a doubled record', { records: { acknowledged: 40, stored: 41, unread: 0 } }, /^41 are stored/],
   ['an unread record', { records: { acknowledged: 40, stored: 40, unread: 1 } }, /have not read 1/],
@@ -79,11 +79,11 @@ test.each<[string, Partial<Seen>, RegExp]>([
   ['a request that fails between faults', { requests: failed(150_000, 150_010) }, /web: 502/],
   ['a leak of 1 MiB a minute', { memory: memory(60, (at) => 100 + at) }, /^web-1 grew from 118 to 152 MiB/],
   ['a problem that stays open', { unsettled: ['service/web is open'] }, /is open/],
-  ['a closing that is not told', { told: [opened] }, /closing was not told/],
-  ['a closing without its opening', { told: [closed] }, /opening was not told/],
+  ['a closing that is not told', { notifications: [opened] }, /closing was not told/],
+  ['a closing without its opening', { notifications: [closed] }, /opening was not told/],
   [
     'a second problem that is not closed',
-    { told: [opened, closed, { ...opened, openedAtUnixMs: 104_000 }] },
+    { notifications: [opened, closed, { ...opened, openedAtUnixMs: 104_000 }] },
     /closing was not/,
   ],
 ])('%s is the one breach', (_, seen, breach) => {
@@ -96,7 +96,7 @@ test('what a short run cannot show is not called kept', () => {
     ...GOOD,
     faults: [fault('kill', 5000), fault('kill', 35_000, 'broker-1')],
     memory: memory(29, () => 100),
-    told: [],
+    notifications: [],
   };
   expect(judge(seen).flatMap(({ claim, outcome }) => (outcome === 'open' ? claim : []))).toEqual([
     'every long outage of a member ends in DOWN',

@@ -52,7 +52,7 @@ export interface Seen {
   readonly memory: readonly MemorySample[];
   readonly waits: readonly Wait[];
   /** In the order of their arrival. */
-  readonly told: readonly {
+  readonly notifications: readonly {
     readonly key: string;
     readonly openedAtUnixMs: number;
     readonly change: ProblemChange;
@@ -197,25 +197,27 @@ function flatMemory({ memory }: Seen): Finding {
 }
 
 /** The changes that the webhook received for each problem. */
-function storiesOf(told: Seen['told']): (readonly [name: string, changes: readonly ProblemChange[]])[] {
-  const stories = new Map<string, ProblemChange[]>();
-  for (const { key, openedAtUnixMs, change } of told) {
+function changesByProblem(notifications: Seen['told']): (readonly [name: string, changes: readonly ProblemChange[]])[] {
+  const problems = new Map<string, ProblemChange[]>();
+  for (const { key, openedAtUnixMs, change } of notifications) {
     const name = `${key} of ${timeOf(openedAtUnixMs)}`;
-    stories.set(name, [...(stories.get(name) ?? []), change]);
+    problems.set(name, [...(problems.get(name) ?? []), change]);
   }
-  return [...stories];
+  return [...problems];
 }
 
-export const untoldClosings = (told: Seen['told']): string[] =>
-  storiesOf(told).flatMap(([name, changes]) => (changes.includes('closed') ? [] : `${name}: its closing was not told`));
+export const missingClosings = (notifications: Seen['told']): string[] =>
+  changesByProblem(notifications).flatMap(([name, changes]) =>
+    changes.includes('closed') ? [] : `${name}: its closing was not told`,
+  );
 
-function problemsClosed({ told, unsettled }: Seen): Finding {
-  const stories = storiesOf(told);
-  const unopened = stories.flatMap(([name, [first]]) =>
+function problemsClosed({ notifications, unsettled }: Seen): Finding {
+  const problems = changesByProblem(notifications);
+  const unopened = problems.flatMap(([name, [first]]) =>
     first === 'closed' ? `${name}: its opening was not told` : [],
   );
-  const breaches = [...unsettled, ...untoldClosings(told), ...unopened];
-  return finding('every problem is closed at the end', stories.length, 'problems told', breaches);
+  const breaches = [...unsettled, ...missingClosings(notifications), ...unopened];
+  return finding('every problem is closed at the end', problems.length, 'problems told', breaches);
 }
 
 /** Trouble in Muster must never end a program that runs under the preload. */
@@ -237,8 +239,8 @@ function crashesDuringFaults({ crashes, faults }: Seen): Finding {
 }
 
 /** A service that suffers from another's fault belongs in that problem, and gets no message of its own. */
-function noBystanderBlamed({ told, faults }: Seen): Finding {
-  const openings = told.filter(({ change }) => change === 'opened');
+function noBystanderBlamed({ notifications, faults }: Seen): Finding {
+  const openings = notifications.filter(({ change }) => change === 'opened');
   const breaches = openings
     .filter(({ key }) => SHOP_SERVICES.some((service) => key === `service/${service}`))
     .filter(

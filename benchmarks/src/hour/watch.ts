@@ -107,7 +107,7 @@ export class Watch {
     return problems.map(({ key, title }) => `${key} is open: ${title}`);
   }
 
-  get told(): Seen['told'] {
+  get notifications(): Seen['told'] {
     return this.stage.inbox.received.flatMap(({ text }) => notificationSchema.parse(JSON.parse(text)).data.problems);
   }
 

@@ -6,7 +6,7 @@ import { clusterLeasesSchema } from '@muster/contracts';
 import { type CoordinatorGroup, type Seat, until } from '@muster/test-cluster';
 import { busyLoops } from '../busy-loops.js';
 import { coresOf } from '../other-programs/cost.js';
-import { tellProgress } from '../progress.js';
+import { printProgress } from '../progress.js';
 import type { BenchResult } from '../report.js';
 
 export const TTL_MS = 30_000;
@@ -54,7 +54,7 @@ export async function leaderChanges(
   const endLoops = busyLoops(loops);
   try {
     for (let done = 0; done < changes; done++) {
-      tellProgress(`leases: ${done} of ${changes} changes of the leader`);
+      printProgress(`leases: ${done} of ${changes} changes of the leader`);
       const leader = await group.leader(WAIT_MS_MAX);
       const others = group.seats.filter((seat) => seat !== leader);
       const isKilled = done < kills;
@@ -101,13 +101,13 @@ export async function leaseCost(
       n: 1,
       value: 100 * value,
     }));
-  tellProgress('leases: CPU time without leases');
+  printProgress('leases: CPU time without leases');
   // A young process still compiles, which would make the differences too small.
   await pause(6 * RENEW_MS);
   const idle = await coresOf(processes, seconds);
   const results = rows('no leases', 'CPU', idle);
   for (const count of holders) {
-    tellProgress(`leases: CPU time with ${count} holders`);
+    printProgress(`leases: CPU time with ${count} holders`);
     const held = await take(group, count, Math.ceil(leases / count), TTL_MS);
     // Each holder finds the leader within two renewals.
     await pause(2 * RENEW_MS);

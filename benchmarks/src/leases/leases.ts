@@ -7,7 +7,7 @@ import { machineConditions } from '../conditions.js';
 import { EtcdProcesses } from '../consensus/etcd-processes.js';
 import { etcdVersion } from '../detection/etcd.js';
 import { startConsul } from '../other-programs/registry.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { leaderChanges, leaseCost, TTL_MS } from './crowd.js';
 import { afterKill, keptThroughStop, STOP_MS } from './harms.js';
@@ -55,7 +55,7 @@ async function harmedHolders(group: CoordinatorGroup, trials: number, conditions
   const stops: Stop[] = [];
   try {
     const variants = [ours, ...(await startPeers(stops, conditions))];
-    tell('leases: holders are killed');
+    printLine('leases: holders are killed');
     // Our time depends on the detection of each crash. That of the others depends only on the age of the last renewal.
     const killed = async (variant: Variant): Promise<number[]> => {
       if (variant !== ours) return afterKill(variant, trials);
@@ -64,7 +64,7 @@ async function harmedHolders(group: CoordinatorGroup, trials: number, conditions
       return seconds;
     };
     const seconds = await Promise.all(variants.map(killed));
-    tell('leases: holders are stopped');
+    printLine('leases: holders are stopped');
     const kept = await Promise.all(variants.map((variant) => keptThroughStop(variant, trials)));
     return variants.flatMap(({ label, peer }, at) => {
       const row = { case: label, ...(peer !== undefined && { peer }) };

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { cpuSecondsOf } from '../processes.js';
-import { tellProgress } from '../progress.js';
+import { printProgress } from '../progress.js';
 import type { BenchResult } from '../report.js';
 import type { Registry } from './registry.js';
 
@@ -46,7 +46,7 @@ export async function checkCost(
       await once(server.listen(0, '127.0.0.1'), 'listening');
       const { port } = server.address() as AddressInfo;
       await Promise.all(registries.map((registry) => registry.register(name, port, INTERVAL_S)));
-      tellProgress(`other-programs: ${servers.length} of ${members} members`);
+      printProgress(`other-programs: ${servers.length} of ${members} members`);
     }
   };
   try {

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Service } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
 import { processTree } from '../processes.js';
-import { tellProgress } from '../progress.js';
+import { printProgress } from '../progress.js';
 import { type BenchResult, spread } from '../report.js';
 import type { Registry } from './registry.js';
 
@@ -34,7 +34,7 @@ async function timedKill(
   process.kill(pid, 'SIGKILL');
   const goneMs = await gone;
   if (goneMs.some((atMs) => atMs < killedMs)) throw new Error(`${name} was taken out while it ran`);
-  tellProgress(`other-programs: ${name} is out`);
+  printProgress(`other-programs: ${name} is out`);
   return goneMs.map((atMs) => (atMs - killedMs) / 1000);
 }
 

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Member } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
 import { load as requests } from '../gateway/load.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { type Load, LOADS } from './loads.js';
 import { type Stage, startStage, WAIT_MS_MAX } from './stage.js';
@@ -28,10 +28,10 @@ export async function overload(options: OverloadOptions): Promise<BenchReport> {
     const stage = await startStage(peer, (end) => ends.unshift(end));
     for (const [key, load] of Object.entries(LOADS).filter(([one]) => only.includes(one))) {
       const victims = await Promise.all(Array.from({ length: kills }, (_, at) => stage.join(`victim-${key}-${at}`)));
-      tell(`overload: ${load.name}`);
+      printLine(`overload: ${load.name}`);
       const rows = await play(stage, load, victims, seconds);
       for (const { metric, value, max, peer: of = '' } of rows)
-        tell(`  ${metric}: ${(value ?? max)?.toFixed(1)} ${of}`);
+        printLine(`  ${metric}: ${(value ?? max)?.toFixed(1)} ${of}`);
       results.push(...rows.map((row) => ({ case: load.name, ...row })));
     }
   } finally {
@@ -60,7 +60,7 @@ async function play(stage: Stage, load: Load, victims: readonly Member[], second
   const status = await cluster.status();
   const recoverySeconds = (performance.now() - sinceMs) / 1000 - seconds;
   const wrong = verdicts.wrong().filter(({ atMs }) => atMs >= sinceMs);
-  for (const { nodeId, status: to, reason } of wrong.slice(0, 10)) tell(`  ${nodeId} ${to}: ${reason}`);
+  for (const { nodeId, status: to, reason } of wrong.slice(0, 10)) printLine(`  ${nodeId} ${to}: ${reason}`);
   // A coordinator that stands still is rightly suspected, and gets no requests anyway.
   const out = new Set(wrong.map(({ nodeId }) => nodeId).filter((nodeId) => nodeId !== leader.nodeId));
   const opened = cluster.messages
@@ -68,7 +68,7 @@ async function play(stage: Stage, load: Load, victims: readonly Member[], second
     .flat()
     .filter(({ change }) => change === 'opened');
   const others = opened.filter(({ nodeIds }) => !nodeIds.some((nodeId) => nodeId.startsWith('victim-')));
-  for (const { key, title } of others) tell(`  message ${key}: ${title}`);
+  for (const { key, title } of others) printLine(`  message ${key}: ${title}`);
   const ofServices = others.filter(
     ({ key }) => !['service/coordinator', 'cluster/behind', 'cluster/majority', 'cluster/bus'].includes(key),
   );

@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { CoordinatorGroup, programOf, scratchFolder, type Seat, Service, until } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
-import { tellProgress } from '../progress.js';
+import { printProgress } from '../progress.js';
 import type { FleetSetup } from './fleet.js';
 
 /** Members of one fleet process, which needs three open files for each. */
@@ -72,7 +72,7 @@ export class LargeCluster {
     let [healthy, lanes] = [0, 0];
     const poll = async (): Promise<number | undefined> => {
       healthy = await this.healthy();
-      tellProgress(`scale: waiting for all members: ${healthy} HEALTHY, ${lanes} lanes`);
+      printProgress(`scale: waiting for all members: ${healthy} HEALTHY, ${lanes} lanes`);
       if (healthy < wanted) return undefined;
       lanes = await gaugeOf(seat, 'coordinator_lanes_open');
       if (lanes >= wanted) return lanes;

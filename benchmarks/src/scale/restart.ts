@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventPageSchema } from '@muster/contracts';
 import { type Seat, until } from '@muster/test-cluster';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import type { BenchResult } from '../report.js';
 import { gaugeOf, type LargeCluster, SERVICES, WAIT_MS_MAX } from './large-cluster.js';
 
@@ -30,7 +30,7 @@ export async function restart(cluster: LargeCluster, kind: string): Promise<Omit
   const hasLanes = async (): Promise<true | undefined> => {
     cluster.redial(kind !== 'old-agents');
     const lanes = await gaugeOf(seat, 'coordinator_lanes_open').catch(() => Number.NaN);
-    tell(`scale: ${kind}: ${lanes} lanes after ${((performance.now() - upMs) / 1000).toFixed(0)} s`);
+    printLine(`scale: ${kind}: ${lanes} lanes after ${((performance.now() - upMs) / 1000).toFixed(0)} s`);
     return lanes >= cluster.members - SERVICES || undefined;
   };
   await until('all lanes', WAIT_MS_MAX, hasLanes, POLL_MS);
@@ -38,7 +38,7 @@ export async function restart(cluster: LargeCluster, kind: string): Promise<Omit
   await sleep(SETTLE_MS);
   const changed = await changedSince(other, appliedIndex);
   changed.delete(seat.nodeId);
-  for (const [nodeId, change] of [...changed].slice(0, 5)) tell(`scale: ${nodeId} ${change}`);
+  for (const [nodeId, change] of [...changed].slice(0, 5)) printLine(`scale: ${nodeId} ${change}`);
   return [
     { metric: `restart (${kind}), from its first answer to all lanes`, unit: 's', n: 1, value: seconds },
     { metric: `restart (${kind}), other members that changed status`, unit: 'count', n: 1, value: changed.size },
@@ -51,7 +51,7 @@ async function changedSince({ url }: Seat, index: number): Promise<Map<string, s
   for (let since = index; ;) {
     const answer = await fetch(`${url}/cluster/events?since=${since}&limit=1000&format=json`);
     const { events, nextSince, missingUpToIndex } = eventPageSchema.parse(await answer.json());
-    if (missingUpToIndex !== null) tell('scale: more changes than a coordinator keeps; the count is too low');
+    if (missingUpToIndex !== null) printLine('scale: more changes than a coordinator keeps; the count is too low');
     for (const { data } of events)
       if ('member' in data && 'to' in data && data.from !== data.to && !changed.has(data.member.nodeId))
         changed.set(data.member.nodeId, `${data.to}: ${data.member.reason}`);

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { until } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
 import { watched } from '../gateway/watchers.js';
-import { tell, tellProgress } from '../progress.js';
+import { printLine, printProgress } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { nodeIdOf } from '../sample-beat.js';
 import { CHECKED, gaugeOf, LargeCluster, SERVICES, WAIT_MS_MAX } from './large-cluster.js';
@@ -62,19 +62,19 @@ async function measure(
   const cluster = await LargeCluster.start(members, { compact, calls });
   try {
     const lanes = await cluster.complete(await cluster.group.leader(WAIT_MS_MAX));
-    tell(`scale: ${members} members are HEALTHY`);
+    printLine(`scale: ${members} members are HEALTHY`);
     await sleep(SETTLE_MS);
     if (restarts.length > 0) {
-      const rows = told(await steadyCosts(cluster, seconds));
-      for (const kind of restarts) rows.push(...told(await restart(cluster, kind)));
+      const rows = printed(await steadyCosts(cluster, seconds));
+      for (const kind of restarts) rows.push(...printed(await restart(cluster, kind)));
       return rows;
     }
     const dropped = await gaugeOf(cluster.group.seats[0]!, 'coordinator_outbox_dropped_changes');
     return [
-      ...told([{ metric: 'events lost while all members joined', unit: 'count', n: 1, value: dropped }]),
+      ...printed([{ metric: 'events lost while all members joined', unit: 'count', n: 1, value: dropped }]),
       { metric: 'direct lanes at the leader', unit: 'count', n: 1, value: lanes },
-      ...told(await steadyCosts(cluster, seconds)),
-      ...told(await reads('status at the gateway', `${cluster.gatewayUrl}/cluster/status`)),
+      ...printed(await steadyCosts(cluster, seconds)),
+      ...printed(await reads('status at the gateway', `${cluster.gatewayUrl}/cluster/status`)),
       ...(kills === 0 ? [] : await failovers(cluster, kills)),
     ];
   } finally {
@@ -82,8 +82,8 @@ async function measure(
   }
 }
 
-function told(rows: Row[]): Row[] {
-  for (const row of rows) tell(`scale: ${row.metric}: ${typical(row).toFixed(0)} ${row.unit}`);
+function printed(rows: Row[]): Row[] {
+  for (const row of rows) printLine(`scale: ${row.metric}: ${typical(row).toFixed(0)} ${row.unit}`);
   return rows;
 }
 
@@ -154,7 +154,7 @@ async function failovers(cluster: LargeCluster, kills: number): Promise<Row[]> {
     const order = async (): Promise<true | undefined> => {
       const answer = await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' });
       if (!answer.ok && answer.status !== 503)
-        tellProgress(`scale: the order was answered ${answer.status}: ${await answer.text()}`);
+        printProgress(`scale: the order was answered ${answer.status}: ${await answer.text()}`);
       return answer.ok ? true : undefined;
     };
     const killedMs = performance.now();
@@ -162,7 +162,9 @@ async function failovers(cluster: LargeCluster, kills: number): Promise<Row[]> {
     await until('an order to be confirmed', WAIT_MS_MAX, order, 5);
     timesMs.push(performance.now() - killedMs);
     endsMs.push(await ended);
-    tell(`scale: leader gone after ${endsMs.at(-1)!.toFixed(0)} ms, next order after ${timesMs.at(-1)!.toFixed(0)} ms`);
+    printLine(
+      `scale: leader gone after ${endsMs.at(-1)!.toFixed(0)} ms, next order after ${timesMs.at(-1)!.toFixed(0)} ms`,
+    );
     await sleep(SETTLE_MS);
     suspected += Math.max(0, cluster.members - SERVICES - (await cluster.healthy()));
     if (kill === kills) break;

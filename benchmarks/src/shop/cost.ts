@@ -9,7 +9,7 @@ import { Inbox, until } from '@muster/testing';
 import { request } from 'undici';
 import { machineConditions } from '../conditions.js';
 import { cpuSecondsOf, memoryOf } from '../processes.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { beatOf, FIVE_TARGETS } from '../sample-beat.js';
 import { type Instance, PRELOAD, runnerIn, Shop } from './shop.js';
@@ -70,7 +70,9 @@ export const cost = ({ rounds }: { readonly rounds: number }): Promise<BenchRepo
         await Promise.all(shop.of('orders').map((one, at) => restart(shop, one, VARIANTS[at]?.options ?? '')));
         all.push(await round(shop.of('orders')));
         if (collector.received.splice(0).length === 0) throw new Error('OpenTelemetry has exported nothing');
-        tell(`shop-cost: round ${all.length}: ${all.at(-1)?.perCpuSecond.map(Math.round).join(', ')} per CPU second`);
+        printLine(
+          `shop-cost: round ${all.length}: ${all.at(-1)?.perCpuSecond.map(Math.round).join(', ')} per CPU second`,
+        );
       }
     } finally {
       await collector.close();

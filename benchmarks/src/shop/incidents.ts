@@ -1,7 +1,7 @@
 /** Whether the first message about each failure of the shop names its cause, how soon, and how many follow. */
 import { machineConditions } from '../conditions.js';
 import { simulatedIncidents } from '../incident-simulation.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import type { BenchReport, BenchResult } from '../report.js';
 import { type Failure, FAILURES, failuresNamed } from './failures.js';
 import { faultsOf, Player } from './player.js';
@@ -32,7 +32,7 @@ export async function incidents(options: IncidentOptions): Promise<BenchReport> 
   return { bench: 'incidents', conditions: machineConditions(), results };
 }
 
-const onMessage = ({ text, atUnixMs }: Message): void => tell(`${new Date(atUnixMs).toISOString()} ${text}\n`);
+const onMessage = ({ text, atUnixMs }: Message): void => printLine(`${new Date(atUnixMs).toISOString()} ${text}\n`);
 
 function played({ only, peer, quietSeconds }: IncidentOptions): Promise<BenchResult[]> {
   const failures = only === undefined ? FAILURES : failuresNamed(only.filter((id) => id !== RESTART));
@@ -42,9 +42,9 @@ function played({ only, peer, quietSeconds }: IncidentOptions): Promise<BenchRes
     const watch = await Watch.start({ url: shop.cluster.group.urls[0] ?? '', inbox: shop.cluster.inbox, onMessage });
     const results: BenchResult[] = [];
     const measure = async (name: string, rowsOf: (sent?: Sent) => Promise<BenchResult[]>): Promise<void> => {
-      tell(`incidents: ${name}`);
+      printLine(`incidents: ${name}`);
       const rows = await (peer ? withPeer(shop, rowsOf) : rowsOf());
-      for (const row of rows) tell(`  ${row.peer ?? 'Muster'}, ${row.metric}: ${row.value ?? 'none'}`);
+      for (const row of rows) printLine(`  ${row.peer ?? 'Muster'}, ${row.metric}: ${row.value ?? 'none'}`);
       results.push(...rows);
     };
     await Player.run(shop, watch, async (player) => {
@@ -77,9 +77,9 @@ async function play(player: Player, watch: Watch, failure: Failure, sent?: Sent)
   const alerts = (): string[] => [...new Set(sent?.().flatMap((one) => one.alerts))];
   const isPointedAt = (): boolean => alerts().some((one) => failure.alert?.test(one));
   const outcome = await player.play(failure, sent && (() => watch.within(PEER_MS_MAX, isPointedAt)));
-  for (const fault of faultsOf(outcome)) tell(`  missed: ${fault}`);
-  for (const title of outcome.unsent) tell(`  listed, never sent: ${title}`);
-  for (const alert of alerts()) tell(`  alert: ${alert}`);
+  for (const fault of faultsOf(outcome)) printLine(`  missed: ${fault}`);
+  for (const title of outcome.unsent) printLine(`  listed, never sent: ${title}`);
+  for (const alert of alerts()) printLine(`  alert: ${alert}`);
   const [ours, theirs] = [rowsFor(failure.name), rowsFor(failure.name, PEER)];
   const rows = [
     ours('first message', outcome.firstAfterMs === null ? undefined : outcome.firstAfterMs / 1000, 's'),

@@ -10,7 +10,7 @@ import { type OwnKafka, OwnPostgres, startOwnKafka } from '@muster/test-servers'
 import { machineConditions } from '../conditions.js';
 import { load, Pipeline, readBack, resultsOf, stored } from '../pipeline.js';
 import { processTree } from '../processes.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { running } from './stage.js';
 
@@ -79,7 +79,7 @@ async function killInTurns(stage: Stage, rounds: number): Promise<BenchResult[]>
     await storesAgain(stage);
     const [name, tookMs] = [victims.join(', '), performance.now() - startMs];
     outagesMs.set(name, [...(outagesMs.get(name) ?? []), tookMs]);
-    tell(`kills: round ${round + 1} of ${rounds}, ${name}: storing again after ${Math.round(tookMs)} ms`);
+    printLine(`kills: round ${round + 1} of ${rounds}, ${name}: storing again after ${Math.round(tookMs)} ms`);
   }
   return [...outagesMs].map(([name, ms]) => ({
     case: name,

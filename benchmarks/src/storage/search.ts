@@ -6,7 +6,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { OwnPostgres } from '@muster/test-servers';
 import { machineConditions } from '../conditions.js';
-import { tellProgress } from '../progress.js';
+import { printProgress } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { evictLogs, prepareEviction } from './cold-cache.js';
 import { recordOf } from './records.js';
@@ -84,7 +84,7 @@ async function fill({ feed, postgres, consumer }: Stage, records: number): Promi
     await postgres.ask(clockAt(`to_timestamp(${timeOf(from) / 1000})`));
     await feed.publish(from, Math.min(records, from + FILL_RECORDS), (n) => recordOf(n, timeOf(n), 'ordered'));
     await consumer.handled(from - first);
-    tellProgress(`search: ${from} of ${records} records are stored`);
+    printProgress(`search: ${from} of ${records} records are stored`);
   }
   await consumer.handled(records - first);
   await postgres.ask(`UPDATE bench_filled SET records = greatest(records, ${records}); ${REAL_CLOCK}`);
@@ -120,7 +120,7 @@ async function sample(stage: Stage, { samples, only = [''] }: SearchOptions): Pr
         one.found = (await stage.consumer.get<{ items: unknown[] }>(`/logs?${one.query}`)).items.length;
         samplesMs.push(performance.now() - startMs);
       }
-      tellProgress(`search: round ${round + 1} of ${samples}`);
+      printProgress(`search: round ${round + 1} of ${samples}`);
     }
   return (['cold', 'warm'] as const).flatMap((cache) =>
     cases.map((one) => ({ case: one.name, metric: `${cache}, ${one.found} found`, unit: 'ms', ...spread(one[cache]) })),

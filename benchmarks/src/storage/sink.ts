@@ -3,7 +3,7 @@ import { OwnPostgres } from '@muster/test-servers';
 import { machineConditions } from '../conditions.js';
 import { built } from '../intake.js';
 import { cpuSecondsOf, memoryOf, processTree } from '../processes.js';
-import { tell } from '../progress.js';
+import { printLine } from '../progress.js';
 import type { BenchReport, BenchResult } from '../report.js';
 import { recordOf } from './records.js';
 import { sqlBuffers } from './sql-buffers.js';
@@ -47,13 +47,13 @@ export function sink({ records, randomIds = false, release = [] }: SinkOptions):
   for (const commit of release) builds.set(commit, built(commit));
   const conditions = { ...machineConditions(), ids, postgres: 'default settings, commits are synced' };
   return running(Feed.start(), async (feed) => {
-    tell(`sink: publishing ${records} records`);
+    printLine(`sink: publishing ${records} records`);
     const firstUnixMs = Date.now() - records;
     const recordAt = (n: number) => recordOf(n, firstUnixMs + n, ids);
     await feed.publish(0, records, recordAt);
     const results: BenchResult[] = [];
     for (const [name, build] of builds) {
-      tell(`sink: ${name} stores them`);
+      printLine(`sink: ${name} stores them`);
       const measured = await running(OwnPostgres.start(), async (postgres) => [
         ...(await running(Consumer.start(feed, postgres, build), (consumer) =>
           measure(consumer, postgres, records, name),

@@ -123,7 +123,11 @@ const crash: Drill = async (installation) => {
   const url = `${(await installation.status()).membership[victim]?.httpUrl}/crash`;
   await namespace.kubectl(['exec', 'witness', '--', 'node', '-e', "fetch(process.argv[1], { method: 'POST' })", url]);
   await namespace.until('the crash is told', async () =>
-    assert((await installation.seen()).told.some(({ change, title }) => change === 'opened' && title.includes(victim))),
+    assert(
+      (await installation.seen()).notifications.some(
+        ({ change, title }) => change === 'opened' && title.includes(victim),
+      ),
+    ),
   );
   return { crashed: [victim], problems: ['service/hello'] };
 };

@@ -2,13 +2,15 @@ import { type Change, coordinatorsBeforeGateways, faultsOf } from './judge.js';
 import type { Seen } from './witness.js';
 
 const opened = { change: 'opened', key: 'service/hello', title: 'hello-1 has crashed' };
-const before: Seen = { requests: 10, failed: 1, failures: ['earlier'], told: [opened], answers: {} };
+const before: Seen = { requests: 10, failed: 1, failures: ['earlier'], notifications: [opened], answers: {} };
 const after: Seen = { ...before, requests: 20 };
 const change = (nodeId: string, to: string): Change => ({ nodeId, service: nodeId.replace(/-.*/, ''), to });
 
 test('what happened before a drill is no fault of it, and neither is a suspicion or a closing', () => {
-  const told = [opened, { ...opened, change: 'closed' }];
-  expect(faultsOf({ before, after: { ...after, told }, changes: [change('hello-1', 'SUSPECT')] }, {})).toEqual([]);
+  const notifications = [opened, { ...opened, change: 'closed' }];
+  expect(faultsOf({ before, after: { ...after, notifications }, changes: [change('hello-1', 'SUSPECT')] }, {})).toEqual(
+    [],
+  );
 });
 
 test('a failed request is a fault, and so is a drill without load', () => {
@@ -18,7 +20,11 @@ test('a failed request is a fault, and so is a drill without load', () => {
 });
 
 test('a verdict and a message are false unless the drill caused them', () => {
-  const observed = { before, after: { ...after, told: [opened, opened] }, changes: [change('hello-1', 'DOWN')] };
+  const observed = {
+    before,
+    after: { ...after, notifications: [opened, opened] },
+    changes: [change('hello-1', 'DOWN')],
+  };
   expect(faultsOf(observed, { crashed: ['hello-2'], problems: ['cluster/majority'] })).toEqual([
     'false verdict: hello-1 was declared DOWN',
     'false alarm: hello-1 has crashed (service/hello)',

@@ -25,14 +25,14 @@ export interface Observed {
 /** One line for each broken promise. */
 export function faultsOf({ before, after, changes }: Observed, { crashed = [], problems = [] }: Harm): string[] {
   const failed = after.failed - before.failed;
-  const told = after.told.slice(before.told.length);
+  const notifications = after.notifications.slice(before.notifications.length);
   return [
     ...(after.requests > before.requests ? [] : ['no requests were counted: the load has stopped or restarted']),
     ...(failed > 0 ? [`${failed} requests failed: ${after.failures.slice(-failed).join('; ')}`] : []),
     ...changes
       .filter(({ nodeId, to }) => to === 'DOWN' && !crashed.includes(nodeId))
       .map(({ nodeId }) => `false verdict: ${nodeId} was declared DOWN`),
-    ...told
+    ...notifications
       .filter(({ change, key }) => change !== 'closed' && !problems.includes(key))
       .map(({ key, title }) => `false alarm: ${title} (${key})`),
   ];

@@ -81,7 +81,7 @@ async function passes(name: string, installation: Installation, judged: Judged):
   const count = (state: string): string => `${changes.filter(({ to }) => to === state).length} ${state}`;
   const requests = `${after.requests - before.requests} requests, ${after.failed - before.failed} failed`;
   const states = ['DEGRADED', 'SUSPECT', 'DOWN'].map(count).join(', ');
-  const figures = `${secondsSince(startMs)}; ${requests}; ${states}; ${after.told.length - before.told.length} told`;
+  const figures = `${secondsSince(startMs)}; ${requests}; ${states}; ${after.notifications.length - before.notifications.length} told`;
   console.log(`${faults.length === 0 ? 'passed' : 'FAILED'}  ${name.padEnd(17)} ${figures}`);
   for (const fault of faults) console.log(`        ${fault}`);
   return faults.length === 0;
@@ -102,7 +102,7 @@ async function allPass(context: string, names: readonly string[]): Promise<boole
     await installation.settled();
     await installation.startWitness(flags.image);
     console.log(`installed in ${secondsSince(startMs)}`);
-    const judged: Judged = { seen: { requests: 0, failed: 0, failures: [], told: [], answers: {} }, index: 0 };
+    const judged: Judged = { seen: { requests: 0, failed: 0, failures: [], notifications: [], answers: {} }, index: 0 };
     for (const name of names) isPassed = (await passes(name, installation, judged)) && isPassed;
   } catch (error) {
     isPassed = false;

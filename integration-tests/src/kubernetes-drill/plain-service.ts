@@ -65,9 +65,9 @@ export const oomKill = (installation: Installation, image: string): Promise<Harm
     const { namespace } = installation;
     await namespace.read(victim, PORT, '/fill');
     const first = await namespace.until('the kill is told', async () => {
-      const told = (await installation.seen()).told.find(({ title }) => title.includes(victim));
-      assert(told !== undefined);
-      return `${told.title}: ${told.reason}`;
+      const problem = (await installation.seen()).notifications.find(({ title }) => title.includes(victim));
+      assert(problem !== undefined);
+      return `${problem.title}: ${problem.reason}`;
     });
     console.log(`        ${first}`);
     assert.match(first, /OOMKilled/);

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 
-export interface Told {
+export interface NotifiedProblem {
   readonly change: string;
   readonly key: string;
   readonly title: string;
@@ -18,7 +18,7 @@ export interface Seen {
   failed: number;
   /** The newest failures, with their time. */
   readonly failures: string[];
-  readonly told: Told[];
+  readonly notifications: NotifiedProblem[];
   /** Requests by the member that answered. */
   readonly answers: Record<string, number>;
 }
@@ -29,7 +29,7 @@ const CALLERS = 4;
 const PAUSE_MS = 80;
 const ANSWER_MS_MAX = 5000;
 const FAILURES_KEPT = 20;
-const seen: Seen = { requests: 0, failed: 0, failures: [], told: [], answers: {} };
+const seen: Seen = { requests: 0, failed: 0, failures: [], notifications: [], answers: {} };
 
 async function callOnce(): Promise<void> {
   const headers = { authorization: `Bearer ${process.env['TOKEN']}` };
@@ -55,7 +55,7 @@ async function call(): Promise<never> {
 createServer((request, response) => {
   if (request.method !== 'POST') return void response.end(JSON.stringify(seen));
   json(request)
-    .then((message) => seen.told.push(...(message as { data: { problems: Told[] } }).data.problems))
+    .then((message) => seen.notifications.push(...(message as { data: { problems: NotifiedProblem[] } }).data.problems))
     .catch(() => (response.statusCode = 400))
     .finally(() => response.end());
 }).listen(PORT);

@@ -118,9 +118,9 @@ export class Fleet {
   async drain({ nodeId, url }: Place): Promise<void> {
     await this.muster('drain', nodeId, '--reason', 'upgrade');
     await until(`${nodeId} to be drained`, LIMIT_MS, async () => {
-      const isTold = (await fetch(`${url}/health/ready`)).status === 503;
+      const isDraining = (await fetch(`${url}/health/ready`)).status === 503;
       const seen = await Promise.all(this.gateways.map((gateway) => statusAt(gateway.url)));
-      return isTold && seen.every(({ membership }) => membership[nodeId]?.marks.includes('draining'))
+      return isDraining && seen.every(({ membership }) => membership[nodeId]?.marks.includes('draining'))
         ? true
         : undefined;
     });
