@@ -9,7 +9,7 @@ const RECORDS = 40;
 const SOURCES = 40;
 const PAUSE_MS = 100;
 
-export interface Pace {
+export interface SendRate {
   readonly pauseMs: number;
   /** With fewer than all, the sources take turns. */
   readonly sourcesPerPost: number;
@@ -26,7 +26,7 @@ export class Sender {
 
   constructor(
     private readonly post: (records: readonly object[]) => Promise<unknown>,
-    private readonly pace: Pace = { pauseMs: PAUSE_MS, sourcesPerPost: SOURCES },
+    private readonly rate: SendRate = { pauseMs: PAUSE_MS, sourcesPerPost: SOURCES },
   ) {
     this.running = this.run();
   }
@@ -38,7 +38,7 @@ export class Sender {
   }
 
   private async run(): Promise<void> {
-    const { pauseMs, sourcesPerPost } = this.pace;
+    const { pauseMs, sourcesPerPost } = this.rate;
     for (let number = 0; !this.isStopped; number++) {
       const records = Array.from({ length: RECORDS }, (_, at) => ({
         id: randomUUID(),

@@ -23,7 +23,7 @@ export interface CoordinatorsOptions {
 const SETTINGS = { MUSTER_STABILISATION_PERIOD_MS: '0', MUSTER_FLAP_SUPPRESS: '100' };
 const COUNT = 3;
 const CLIENTS = 6;
-const PACE_MS = 10;
+const INTERVAL_MS = 10;
 /** Longer than any fault, so that the late replies of a paused coordinator are checked for staleness. */
 const ANSWER_MS_MAX = 9000;
 const LEADER_MS_MAX = 15_000;
@@ -60,7 +60,7 @@ export async function coordinators({ trials, only, isApart }: CoordinatorsOption
       urls: () => group.urls,
       keys,
       clients: CLIENTS,
-      paceMs: PACE_MS,
+      paceMs: INTERVAL_MS,
       timeoutMs: ANSWER_MS_MAX,
     });
     const judge = new Judge();

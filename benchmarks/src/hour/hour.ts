@@ -18,7 +18,7 @@ const RECOVERY_MS_MAX = 180_000;
 /** A problem that has come and gone closes up to ten minutes after its end. */
 const SETTLING_MS_MAX = 960_000;
 /** Each partition in a post costs requests at all three brokers. At this pace two cores have room left for restarts. */
-const PACE = { pauseMs: 1000, sourcesPerPost: 2 };
+const SEND_RATE = { pauseMs: 1000, sourcesPerPost: 2 };
 const WAITS_EVERY_MS = 500;
 const BREACHES_SHOWN = 10;
 const FAILURE_CHARS_SHOWN = 200;
@@ -99,7 +99,7 @@ async function drill(stage: Stage, rounds: Iterator<Round, never>, minutes: numb
   setInterval(() => watch.sampleWaits(), WAITS_EVERY_MS).unref();
   const done = new AbortController();
   const asking = Promise.all(paths.map((path) => visitor.keepAsking(path, done.signal)));
-  const sender = new Sender((records) => visitor.ask('/api/logs', records), PACE);
+  const sender = new Sender((records) => visitor.ask('/api/logs', records), SEND_RATE);
   await insist('storing', () => Promise.resolve(sender.acknowledged > 0 ? [] : [String(sender.failures.at(-1))]));
   const customers = new Customers({ webUrls: () => stage.webUrls });
   const faults: MadeFault[] = [];

@@ -11,7 +11,7 @@ import { Traffic } from './traffic.js';
 
 const LIMIT_MS = 90_000;
 const ORDERING = 3;
-const ORDER_PACE_MS = 20;
+const ACTION_INTERVAL_MS = 20;
 const ORDER_MS_MAX = 10_000;
 
 export interface Step {
@@ -47,7 +47,7 @@ export class Drill {
       urls: () => fleet.group.urls,
       keys: fleet.agents.map(({ nodeId }) => nodeId),
       clients: ORDERING,
-      paceMs: ORDER_PACE_MS,
+      paceMs: ACTION_INTERVAL_MS,
       timeoutMs: ORDER_MS_MAX,
       onEvent: (event) => this.heed(event),
     });

@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@muster/testing';
 
 const WORKERS = 3;
-const PACE_MS = 30;
+const INTERVAL_MS = 30;
 const BATCH = 5;
 const CHECK_EVERY_MS = 200;
 const ANSWER_MS_MAX = 10_000;
@@ -81,7 +81,7 @@ export class Traffic {
         this.open.add(asked);
         await asked;
         this.open.delete(asked);
-        await pause(PACE_MS);
+        await pause(INTERVAL_MS);
       }
   }
 
