@@ -23,12 +23,12 @@ export async function closedLoop(url: string, connections: number, requests: num
       'Accept: application/json\r\nAccept-Encoding: gzip, br\r\nAccept-Language: en\r\n\r\n',
   );
   const startedMs = performance.now();
-  let [asked, answered, failed] = [0, 0, 0];
+  let [sent, answered, failed] = [0, 0, 0];
   const talk = (): Promise<void> =>
     new Promise((resolve, reject) => {
       const ask = (): void => {
-        asked += 1;
-        if (asked <= requests && performance.now() - startedMs < TURN_MS_MAX) socket.write(question);
+        sent += 1;
+        if (sent <= requests && performance.now() - startedMs < TURN_MS_MAX) socket.write(question);
         else socket.destroy();
       };
       const socket = connect(Number(port), hostname, ask);

@@ -45,11 +45,11 @@ function ask(url: string, agent: Agent, startedMs: number): Promise<Answered> {
   return new Promise((resolve) => {
     const done = (fault: string): void =>
       resolve({ atMs: sentMs - startedMs, waitedMs: performance.now() - sentMs, fault });
-    const asked = request(url, { agent, timeout: TIMEOUT_MS }, (answer) => {
+    const outgoing = request(url, { agent, timeout: TIMEOUT_MS }, (answer) => {
       answer.on('error', (error) => done(error.message));
       answer.on('end', () => done(answer.statusCode === 200 ? '' : `status ${answer.statusCode}`)).resume();
     });
-    asked.on('timeout', () => asked.destroy(new Error('no answer in time')));
-    asked.on('error', (error) => done(error.message)).end();
+    outgoing.on('timeout', () => outgoing.destroy(new Error('no answer in time')));
+    outgoing.on('error', (error) => done(error.message)).end();
   });
 }

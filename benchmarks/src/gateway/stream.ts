@@ -128,9 +128,9 @@ function download(url: string, bytes: number): Promise<number> {
 
 /** Returns the bytes that the backend received. */
 async function upload(url: string, bytes: number): Promise<number> {
-  const asked = request(url, { method: 'POST', agent: false, headers: { 'content-length': bytes } });
+  const outgoing = request(url, { method: 'POST', agent: false, headers: { 'content-length': bytes } });
   const reportedBytes = new Promise<number>((resolve, reject) => {
-    asked.on('error', reject).on('response', (answer) => {
+    outgoing.on('error', reject).on('response', (answer) => {
       let text = '';
       answer.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
       answer.on('error', reject).on('end', () => {
@@ -142,7 +142,7 @@ async function upload(url: string, bytes: number): Promise<number> {
   });
   const [arrived] = await Promise.all([
     reportedBytes,
-    pipeline(Readable.from(blocks(bytes), { objectMode: false }), asked),
+    pipeline(Readable.from(blocks(bytes), { objectMode: false }), outgoing),
   ]);
   return arrived;
 }

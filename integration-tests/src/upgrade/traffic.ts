@@ -77,10 +77,10 @@ export class Traffic {
     ];
     while (!this.stopping.signal.aborted)
       for (const ask of kinds) {
-        const asked = ask();
-        this.open.add(asked);
-        await asked;
-        this.open.delete(asked);
+        const request = ask();
+        this.open.add(request);
+        await request;
+        this.open.delete(request);
         await pause(INTERVAL_MS);
       }
   }
