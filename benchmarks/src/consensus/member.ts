@@ -7,7 +7,7 @@ import { RaftNode } from '@muster/raft-node';
 import { syncs } from './disk.js';
 
 /** A request from the benchmark. The reply has the same id. */
-export type Order =
+export type Command =
   | { readonly id: number; readonly kind: 'propose'; readonly bytes: number; readonly timeoutMs: number }
   | {
       readonly id: number;
@@ -128,18 +128,18 @@ async function paced(
   return { tookMs: performance.now() - startedMs, samples, lateMs };
 }
 
-function obey(order: Order): Promise<unknown> {
-  switch (order.kind) {
+function execute(command: Command): Promise<unknown> {
+  switch (command.kind) {
     case 'propose':
-      return node.propose(new Uint8Array(order.bytes), order.timeoutMs);
+      return node.propose(new Uint8Array(command.bytes), command.timeoutMs);
     case 'many':
-      return many(order.count, order.lanes, new Uint8Array(order.bytes));
+      return many(command.count, command.lanes, new Uint8Array(command.bytes));
     case 'paced':
-      return paced(order.count, order.perSecond, new Uint8Array(order.bytes));
+      return paced(command.count, command.perSecond, new Uint8Array(command.bytes));
     case 'syncs':
-      return Promise.resolve(syncs(dirname(storePath), order.count));
+      return Promise.resolve(syncs(dirname(storePath), command.count));
     case 'transfer':
-      return node.transfer(order.to, order.timeoutMs);
+      return node.transfer(command.to, command.timeoutMs);
     case 'follows':
       return node
         .status()
@@ -150,15 +150,15 @@ function obey(order: Order): Promise<unknown> {
             peers.every(({ state, match }) => state === 'replicate' && match > 0),
         );
     case 'peers':
-      node.setPeers(peersOf(order.addresses));
+      node.setPeers(peersOf(command.addresses));
       return Promise.resolve();
   }
 }
 
-process.on('message', (order: Order) => {
-  obey(order).then(
-    (value) => send({ id: order.id, value }),
-    (error: unknown) => send({ id: order.id, error: String(error) }),
+process.on('message', (command: Command) => {
+  execute(command).then(
+    (value) => send({ id: command.id, value }),
+    (error: unknown) => send({ id: command.id, error: String(error) }),
   );
 });
 process.on('disconnect', () => process.exit(0));

@@ -5,13 +5,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { scratchFolder, until } from '@muster/test-cluster';
 import { IpcProcess, type Launch } from '@muster/testing';
-import type { Order, Said } from './member.js';
+import type { Command, Said } from './member.js';
 
 const MEMBER = fileURLToPath(new URL('./member.js', import.meta.url));
 const START_MS_MAX = 20_000;
 const SETTLE_MS_MAX = 60_000;
 
-type OrderOf<K extends Order['kind']> = Omit<Extract<Order, { readonly kind: K }>, 'id'>;
+type CommandOf<K extends Command['kind']> = Omit<Extract<Command, { readonly kind: K }>, 'id'>;
 
 class MemberProcess {
   private readonly process: IpcProcess;
@@ -29,8 +29,8 @@ class MemberProcess {
     });
   }
 
-  ask<K extends Order['kind']>(order: OrderOf<K>): Promise<unknown> {
-    return this.process.ask(order);
+  ask<K extends Command['kind']>(command: CommandOf<K>): Promise<unknown> {
+    return this.process.ask(command);
   }
 
   kill(): Promise<void> {
