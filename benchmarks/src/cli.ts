@@ -35,7 +35,7 @@ export async function cli({ runs }: { readonly runs: number }): Promise<BenchRep
   const muster = await packagedIn(folder);
   const cases = [
     { name: 'Node, empty program', args: ['--input-type=module', '--eval', ''] },
-    ...COMMANDS.map((words) => ({ name: `muster ${words.join(' ')}`, args: [muster, ...words] })),
+    ...COMMANDS.map((args) => ({ name: `muster ${args.join(' ')}`, args: [muster, ...args] })),
     { name: 'muster status, not bundled', args: [join(ROOT, 'apps', 'cli', 'bin', 'muster.mjs'), 'status'] },
   ].map((one) => ({ ...one, samplesMs: [] as number[] }));
   const cluster = LocalCluster.start({ portOffset: 21_000 });

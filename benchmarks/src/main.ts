@@ -29,7 +29,7 @@ const count = (text: string): number => {
 const counts = (text: string): readonly number[] => text.split(',').map(count);
 
 /** Collects the words of a repeatable option. */
-const wordsToo = (text: string, before: readonly (readonly string[])[]): readonly (readonly string[])[] => [
+const collectArgs = (text: string, before: readonly (readonly string[])[]): readonly (readonly string[])[] => [
   ...before,
   text.split(/\s+/).filter((word) => word !== ''),
 ];
@@ -395,7 +395,7 @@ program
   .option('--requests <n>', 'of a turn', count, 10_000)
   .option('--connections <n>', 'requests under way at once', count, 32)
   .option('--threads <n>', 'above 1: one more gateway beside, with so many threads', count, 1)
-  .option('--node-args <args>', 'arguments of Node for one more gateway beside; may be repeated', wordsToo, [])
+  .option('--node-args <args>', 'arguments of Node for one more gateway beside; may be repeated', collectArgs, [])
   .option('--json', 'machine-readable')
   .action(async (options: CostOptions & { json?: boolean }) =>
     print(await (await import('./gateway/cost.js')).cost(options), options.json),

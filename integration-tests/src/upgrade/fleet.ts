@@ -107,8 +107,8 @@ export class Fleet {
   }
 
   /** What an operator types; rejects with what it said when it did not succeed. */
-  async muster(...words: readonly string[]): Promise<void> {
-    await run(process.execPath, [programOf('cli'), ...words, '--url', ...this.group.urls], {
+  async muster(...args: readonly string[]): Promise<void> {
+    await run(process.execPath, [programOf('cli'), ...args, '--url', ...this.group.urls], {
       env: { PATH: process.env['PATH'], MUSTER_CLUSTER_SECRET: SECRET, NO_COLOR: '1' },
       timeout: LIMIT_MS,
     });
