@@ -93,7 +93,7 @@ async function consume(stage: Stage, onRebalance: () => void): Promise<void> {
       exact.commitOffsets([{ topic, partition, offset: String(Number(message.offset) + 1) }]),
   });
   const pausing = await join('pausing', 'steady');
-  stage.heard.add('pausing');
+  stage.groupsWithAgent.add('pausing');
   stage.every(180_000, async () => {
     await pause(60_000);
     pausing.pause([{ topic: 'steady' }]);

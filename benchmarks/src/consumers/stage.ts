@@ -14,7 +14,7 @@ export class Stage {
   /** When each group was first called stuck, by a heartbeat and by the brokers' answers. */
   readonly named = { inside: new Map<string, number>(), outside: new Map<string, number>() };
   /** Groups for which the outside watch also uses the agents' reports. */
-  readonly heard = new Set<string>();
+  readonly groupsWithAgent = new Set<string>();
   isOver = false;
   private readonly says = new Map<string, string>();
   private readonly agents: Agent[] = [];
@@ -81,7 +81,7 @@ export class Stage {
     const reader = new GroupReader([this.broker.url], { clientId: 'bench' });
     this.every(POLL_OUTSIDE_MS, async () => {
       const doubts = this.judge.take(await reader.read(), performance.now(), (group, { memberId }) =>
-        this.heard.has(group) ? { nodeId: group, says: this.says.get(memberId) ?? null } : null,
+        this.groupsWithAgent.has(group) ? { nodeId: group, says: this.says.get(memberId) ?? null } : null,
       );
       await reader.resolve(doubts);
       for (const judge of this.judge.groups.values()) {
