@@ -83,7 +83,7 @@ interface Measured {
 const draws = Float64Array.from({ length: DRAWS }, () => Math.random());
 
 async function measure(make: () => Subject, nodes: number, beatsWanted: number): Promise<Measured> {
-  // Ids that are parsed anew are what a decoder hands over: strings whose hash is not known yet.
+  // Like a decoder, parse the ids each time, so that V8 has not cached their hashes.
   const text = JSON.stringify(Array.from({ length: nodes }, (_, position) => `payments-worker-${position}`));
   const ids = (): readonly string[] => JSON.parse(text) as string[];
   const before = await heldBytes();

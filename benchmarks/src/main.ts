@@ -28,7 +28,7 @@ const count = (text: string): number => {
 
 const counts = (text: string): readonly number[] => text.split(',').map(count);
 
-/** Collects the words of a repeatable option. */
+/** Collects the arguments of a repeatable option. */
 const collectArgs = (text: string, before: readonly (readonly string[])[]): readonly (readonly string[])[] => [
   ...before,
   text.split(/\s+/).filter((word) => word !== ''),
@@ -282,7 +282,7 @@ program
 
 program
   .command('notifications')
-  .description('how soon and how often people are told: crashes, lost zones, a rollout, and leaders that are killed')
+  .description('how soon and how often people are notified: crashes, lost zones, a rollout, and leaders that are killed')
   .option('--trials <n>', 'crashes', count, 10)
   .option('--kills <n>', 'leaders to kill', count, 50)
   .option('--json', 'machine-readable')

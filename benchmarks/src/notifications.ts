@@ -1,5 +1,5 @@
 /**
- * How soon and how often people are told: of a crash, a lost zone and a clean rollout with default settings, and of
+ * How soon and how often people are notified: of a crash, a lost zone and a clean rollout with default settings, and of
  * problems that open and close while the leader is killed again and again.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,10 +8,10 @@ import { machineConditions } from './conditions.js';
 import { printLine } from './progress.js';
 import { type BenchReport, type BenchResult, spread } from './report.js';
 
-/** Longer than a problem waits before it is told. */
+/** Longer than a problem waits for its notification. */
 const AFTERMATH_MS = 20_000;
 const ZONE_MEMBERS = 100;
-/** Problems are told at once, so that messages are under way when leaders die. */
+/** Notifications are sent at once, so that messages are under way when leaders die. */
 const HASTY = { MUSTER_NOTIFY_WAIT_MS: '0', MUSTER_PROBLEMS_CLOSE_AFTER_MS: '0', MUSTER_STABILISATION_PERIOD_MS: '0' };
 /** The leader is killed at a moment between a fault and its message, which takes up to this long. */
 const KILL_WITHIN_MS = 3000;

@@ -1,6 +1,6 @@
 /**
- * Injects faults into three coordinator processes while clients send orders and read. Measures the longest time without
- * a completed order, stale reads, lost acknowledged orders, and false DOWN verdicts.
+ * Injects faults into three coordinator processes while clients write and read. Measures the longest time without
+ * a completed write, stale reads, lost acknowledged writes, and false DOWN verdicts.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { clusterStatusSchema, type ErrorBody } from '@muster/contracts';
@@ -28,7 +28,7 @@ const INTERVAL_MS = 10;
 const ANSWER_MS_MAX = 9000;
 const LEADER_MS_MAX = 15_000;
 const HEALTHY_MS_MAX = 60_000;
-/** Gaps between orders are measured for at least this long after a fault begins. */
+/** Gaps between writes are measured for at least this long after a fault begins. */
 const SETTLE_MS = 700;
 
 interface Drill {
@@ -39,7 +39,7 @@ interface Drill {
 }
 
 interface Trials {
-  /** Per trial, the longest time without a completed order since the fault began. */
+  /** Per trial, the longest time without a completed write since the fault began. */
   readonly gapsMs: readonly number[];
   /** Number of false DOWN verdicts. */
   readonly wrong: number;

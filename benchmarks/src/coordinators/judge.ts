@@ -9,7 +9,7 @@ export class Judge {
   private broken = false;
   /** Operations that were answered. Count. */
   operations = 0;
-  /** Number of orders whose reply contradicts the log: acknowledged but lost, refused but applied, or applied twice. */
+  /** Number of writes whose reply contradicts the log: acknowledged but lost, refused but applied, or applied twice. */
   contradictions = 0;
 
   /** True after a linearizability violation: later results prove nothing. */

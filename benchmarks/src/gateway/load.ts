@@ -20,7 +20,7 @@ export async function load(url: string, perSecond: number, seconds: number): Pro
   return answers;
 }
 
-/** `send` is told when the load began. */
+/** `send` receives the start time of the load. */
 export async function steadily(
   send: (startedMs: number) => Promise<Answered>,
   perSecond: number,

@@ -1,4 +1,4 @@
-/** `member.js NAME PORT JOIN_PORT`: one of our members with default settings, which prints changes in serf's words. */
+/** `member.js NAME PORT JOIN_PORT`: one of our members with default settings, which prints changes in serf's format. */
 import { GossipNode } from '@muster/gossip-node/protocol';
 
 const HOST = '127.0.0.1';

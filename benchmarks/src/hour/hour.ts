@@ -17,7 +17,7 @@ import { PRESENT, Watch } from './watch.js';
 const RECOVERY_MS_MAX = 180_000;
 /** A problem that has come and gone closes up to ten minutes after its end. */
 const SETTLING_MS_MAX = 960_000;
-/** Each partition in a post costs requests at all three brokers. At this pace two cores have room left for restarts. */
+/** Each partition in a post costs requests at all three brokers. At this rate two cores have room left for restarts. */
 const SEND_RATE = { pauseMs: 1000, sourcesPerPost: 2 };
 const WAITS_EVERY_MS = 500;
 const BREACHES_SHOWN = 10;
@@ -58,7 +58,7 @@ function linesOf({ claim, outcome, basis, breaches }: Finding): string[] {
   return [`${label.padEnd(12)}${claim} (${basis})`, ...details];
 }
 
-/** Asks until nothing is amiss. Resolves with what still is when the time is up. */
+/** Polls until `amiss` lists nothing. At the deadline, resolves with its last list. */
 async function whatRemains(withinMsMax: number, amiss: () => Promise<readonly string[]>): Promise<readonly string[]> {
   let last: readonly string[] = [];
   const poll = async (): Promise<true | undefined> => {

@@ -141,7 +141,7 @@ function download(url: string): Promise<number> {
   });
 }
 
-/** From kill -9 of the leader until another coordinator confirms an order. */
+/** From kill -9 of the leader until another coordinator confirms a write. */
 async function failovers(cluster: LargeCluster, kills: number): Promise<Row[]> {
   const { group } = cluster;
   const timesMs: number[] = [];

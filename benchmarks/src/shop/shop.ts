@@ -133,7 +133,7 @@ export class Shop<Cluster extends Joined = Joined> implements ShopDeployment {
     return this.instances.filter((one) => one.service === service);
   }
 
-  /** Stops the instance in order, and starts it with these variables. */
+  /** Stops the instance gracefully, and starts it with these variables. */
   async deploy(instance: Instance, env: Env = {}): Promise<void> {
     await instance.stop();
     instance.start(env);
@@ -190,7 +190,7 @@ export class Shop<Cluster extends Joined = Joined> implements ShopDeployment {
     return Promise.all(this.of(service).map((one) => this.deploy(one, env)));
   }
 
-  /** The members leave in order, because the cluster may outlive them. */
+  /** The members leave gracefully, because the cluster may outlive them. */
   async stop(): Promise<void> {
     await Promise.all(this.instances.map((one) => one.stop()));
   }

@@ -1,6 +1,6 @@
 /**
- * Takes the steps of an upgrade while clients write, read and order, and tells of each what they lived through: how
- * long no order was carried out, which requests failed, who was doubted.
+ * Takes the steps of an upgrade while clients write and read. Reports for each step how
+ * long writes paused, which requests failed, and which members were suspected.
  */
 import { type ClusterEvent, isMemberEvent } from '@muster/contracts';
 import { type HistoryPiece, OrderHistory, type Seat, until } from '@muster/test-cluster';
@@ -17,7 +17,7 @@ const ORDER_MS_MAX = 10_000;
 export interface Step {
   readonly title: string;
   readonly tookMs: number;
-  /** Longest time without an order carried out. */
+  /** Longest time without a completed operator action. */
   readonly pauseMs: number;
   /** Carried out. Count. */
   readonly orders: number;
@@ -25,7 +25,7 @@ export interface Step {
   readonly requests: number;
   /** Members that said themselves that their main loop stood still, as happens on a busy machine. Count. */
   readonly stalls: number;
-  /** What must not be: requests that failed, members that were doubted, orders lost or carried out twice, stale reads. */
+  /** Broken promises: failed requests, suspected members, lost or repeated operator actions, stale reads. */
   readonly broken: readonly string[];
 }
 

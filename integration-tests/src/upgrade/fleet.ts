@@ -114,7 +114,7 @@ export class Fleet {
     });
   }
 
-  /** Resolves when it is told to take no new work, and both gateways know. */
+  /** Resolves when the member is draining, and both gateways know. */
   async drain({ nodeId, url }: Place): Promise<void> {
     await this.muster('drain', nodeId, '--reason', 'upgrade');
     await until(`${nodeId} to be drained`, LIMIT_MS, async () => {

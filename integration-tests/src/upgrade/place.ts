@@ -28,7 +28,7 @@ export class Place {
     });
   }
 
-  /** As an operator does; rejects when it did not end in order, now or before. */
+  /** Stops it as an operator does. Rejects unless it exited cleanly. */
   async stop(): Promise<void> {
     const { service } = this;
     if (service === null) return;
