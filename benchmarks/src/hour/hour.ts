@@ -148,8 +148,14 @@ async function play({ targets }: Stage, watch: Watch, { faults, holdMs, restMs }
   const recoveredUnixMs = Date.now();
   await pause(restMs);
   watch.sampleMemory();
-  for (const { nodeId, status, reason, atUnixMs } of await watch.readChanges())
-    if (status === 'SUSPECT' || status === 'DOWN') say(`  ${nodeId} ${status}: ${reason}`, atUnixMs);
+  for (const { nodeId, status, reason, atUnixMs } of await watch.readChanges()) {
+    if (status !== 'SUSPECT' && status !== 'DOWN') continue;
+    say(`  ${nodeId} ${status}: ${reason}`, atUnixMs);
+    if (status === 'DOWN' || faults.some(({ target }) => target === nodeId)) continue;
+    // Its own log says whether it really stood still.
+    const output = targets.find(({ name }) => name === nodeId)?.member?.output ?? '';
+    printLine(`${nodeId} was not harmed, and said: ${output.slice(-OUTPUT_CHARS_SHOWN)}`);
+  }
   say(`  all worked again ${((recoveredUnixMs - endedUnixMs) / 1000).toFixed(1)} s after the end`, recoveredUnixMs);
   return faults.map((fault) => ({ ...fault, beganUnixMs, endedUnixMs, recoveredUnixMs }));
 }
