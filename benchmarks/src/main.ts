@@ -282,7 +282,9 @@ program
 
 program
   .command('notifications')
-  .description('how soon and how often people are notified: crashes, lost zones, a rollout, and leaders that are killed')
+  .description(
+    'how soon and how often people are notified: crashes, lost zones, a rollout, and leaders that are killed',
+  )
   .option('--trials <n>', 'crashes', count, 10)
   .option('--kills <n>', 'leaders to kill', count, 50)
   .option('--json', 'machine-readable')

@@ -197,7 +197,9 @@ function flatMemory({ memory }: Seen): Finding {
 }
 
 /** The changes that the webhook received for each problem. */
-function changesByProblem(notifications: Seen['told']): (readonly [name: string, changes: readonly ProblemChange[]])[] {
+function changesByProblem(
+  notifications: Seen['notifications'],
+): (readonly [name: string, changes: readonly ProblemChange[]])[] {
   const problems = new Map<string, ProblemChange[]>();
   for (const { key, openedAtUnixMs, change } of notifications) {
     const name = `${key} of ${timeOf(openedAtUnixMs)}`;
@@ -206,7 +208,7 @@ function changesByProblem(notifications: Seen['told']): (readonly [name: string,
   return [...problems];
 }
 
-export const missingClosings = (notifications: Seen['told']): string[] =>
+export const missingClosings = (notifications: Seen['notifications']): string[] =>
   changesByProblem(notifications).flatMap(([name, changes]) =>
     changes.includes('closed') ? [] : `${name}: its closing was not told`,
   );

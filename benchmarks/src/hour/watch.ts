@@ -107,7 +107,7 @@ export class Watch {
     return problems.map(({ key, title }) => `${key} is open: ${title}`);
   }
 
-  get notifications(): Seen['told'] {
+  get notifications(): Seen['notifications'] {
     return this.stage.inbox.received.flatMap(({ text }) => notificationSchema.parse(JSON.parse(text)).data.problems);
   }
 
