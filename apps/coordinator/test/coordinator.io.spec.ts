@@ -256,13 +256,13 @@ test('the watch stream in brief tells changes and scores, and a reader that come
   await until('c1', 'HEALTHY');
   const brief = `${url}/cluster/watch?detail=brief`;
   const seen = stream(brief);
-  const toldBy = (events: typeof seen): BriefMessage[] => events.map(({ data }) => briefMessageSchema.parse(data));
+  const reportedBy = (events: typeof seen): BriefMessage[] => events.map(({ data }) => briefMessageSchema.parse(data));
   await timers.eventually(
     'a pulse',
-    () => toldBy(seen),
+    () => reportedBy(seen),
     (messages) => messages.some(({ kind }) => kind === 'pulse'),
   );
-  const [first] = toldBy(seen);
+  const [first] = reportedBy(seen);
   expect(first).toMatchObject({
     kind: 'snapshot',
     status: { membership: { c1: { healthScore: expect.any(Number) } } },
@@ -274,12 +274,14 @@ test('the watch stream in brief tells changes and scores, and a reader that come
   const resumed = stream(brief, { 'last-event-id': lastEventId });
   await timers.eventually(
     'what it missed',
-    () => toldBy(resumed),
+    () => reportedBy(resumed),
     (messages) => messages.some(({ kind }) => kind === 'pulse'),
   );
-  expect(toldBy(resumed).map(({ kind }) => kind)).not.toContain('snapshot');
+  expect(reportedBy(resumed).map(({ kind }) => kind)).not.toContain('snapshot');
   expect(
-    toldBy(resumed).flatMap((message) => (message.kind === 'member' ? [[message.member.nodeId, message.from]] : [])),
+    reportedBy(resumed).flatMap((message) =>
+      message.kind === 'member' ? [[message.member.nodeId, message.from]] : [],
+    ),
   ).toEqual([
     ['n1', null],
     ['n1', 'JOINING'],
@@ -289,7 +291,7 @@ test('the watch stream in brief tells changes and scores, and a reader that come
   const elsewhere = stream(brief, { 'last-event-id': '1-00000000' });
   await timers.eventually(
     'a snapshot',
-    () => toldBy(elsewhere)[0]?.kind,
+    () => reportedBy(elsewhere)[0]?.kind,
     (kind) => kind === 'snapshot',
   );
 });

@@ -219,13 +219,13 @@ test('events come in order and at least once over a leader change and an outage 
   await timers.eventually(
     'all is published',
     () => [firstsOf().length, agreed().length],
-    ([told, known]) => told === known,
+    ([reported, known]) => reported === known,
   );
   const firsts = firstsOf();
   expect(firsts.map(key)).toEqual(firsts.map(key).toSorted((a, b) => a - b));
   expect(firsts.map(key)).toEqual(agreed());
   expect(new Set(firsts.map(([term]) => term)).size).toBeGreaterThan(1);
-  const told = placesOf().length;
+  const reported = placesOf().length;
   await timers.eventually(
     'all know the same place',
     () =>
@@ -237,7 +237,7 @@ test('events come in order and at least once over a leader change and an outage 
   // None of these is published again.
   expect(
     placesOf()
-      .slice(told)
+      .slice(reported)
       .map(key)
       .filter((place) => firsts.map(key).includes(place)),
   ).toEqual([]);

@@ -70,13 +70,13 @@ describe('with three coordinators', () => {
         holder: { nodeId: 'crash-b', token: second.token, state: 'held' },
         last: { nodeId: 'crash-a', token: first.token, cause: 'crashed', reason: 'crash-a crashed' },
       });
-      const told = () =>
+      const reported = () =>
         trio
           .events()
           .filter(isMemberEvent)
           .map(({ subject, data }) => `${subject} ${data.update}`);
       const last = `crash-b took the lease 'nightly' with token ${second.token}, after crash-a crashed`;
-      expect(await eventually('the grant is an event', told, (texts) => texts.includes(last))).toContainEqual(
+      expect(await eventually('the grant is an event', reported, (texts) => texts.includes(last))).toContainEqual(
         expect.stringMatching(
           `^crash-a lost the lease 'nightly' with token ${first.token} after [\\d.]+ s: it crashed$`,
         ),

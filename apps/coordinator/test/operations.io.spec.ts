@@ -191,8 +191,8 @@ test('who is gone is forgotten by order, and who is there, or still beats, is no
   expect(answer).toMatchObject({ changed: true, member: { nodeId: 'n1', status: 'DOWN' } });
   expect((await status()).membership['n1']).toBeUndefined();
   expect(await order('forget')).toMatchObject({ code: 404, answer: { code: 'MEMBER_UNKNOWN' } });
-  const told = () => events.map(({ data }) => clusterEventSchema.parse(data)).filter(isMemberEvent);
-  await timers.eventually('the event', told, (seen) =>
+  const reported = () => events.map(({ data }) => clusterEventSchema.parse(data)).filter(isMemberEvent);
+  await timers.eventually('the event', reported, (seen) =>
     seen.some(({ subject, data }) => subject === 'n1' && data.update === 'forgotten by ada: replaced'),
   );
   beating({ nodeId: 'n1', incarnation: 8 }, overBus(bus));
@@ -270,12 +270,12 @@ test('orders are in the events and on the watch stream, with who gave them and w
     { type: 'io.muster.member.updated.v1', data: { update: 'uncordoned by ada: new kernel', member: { marks: [] } } },
     { type: 'io.muster.member.down.v1', data: { from: 'HEALTHY', member: { reason: 'evicted by ada: new kernel' } } },
   ]);
-  const told = (): WatchMessage[] =>
+  const reported = (): WatchMessage[] =>
     watch
       .map(({ data }) => watchMessageSchema.parse(data))
       .filter((message) => message.kind === 'member' && message.member.nodeId === 'n1');
-  await timers.eventually('three changes', told, (messages) => messages.length >= 3);
-  expect(told().slice(0, 3)).toMatchObject([
+  await timers.eventually('three changes', reported, (messages) => messages.length >= 3);
+  expect(reported().slice(0, 3)).toMatchObject([
     { from: 'HEALTHY', update: 'drained by ada: new kernel', member: { marks: ['draining'] } },
     { update: 'uncordoned by ada: new kernel' },
     { from: 'HEALTHY', member: { status: 'DOWN' } },
@@ -325,12 +325,12 @@ test('a zone that falls silent is braked: seen in the status, the events, the wa
     (seen) => seen.includes('io.muster.brake.engaged.v1') && seen.includes('io.muster.brake.released.v1'),
   );
   expect(types()).not.toContain('io.muster.member.down.v1');
-  const told = () =>
+  const reported = () =>
     watch
       .map(({ data }) => watchMessageSchema.parse(data))
       .flatMap((message) => (message.kind === 'brakes' ? [message] : []));
-  await timers.eventually('the end is told', told, (messages) => messages.at(-1)?.brakes.length === 0);
-  expect(told()[0]).toMatchObject({
+  await timers.eventually('the end is told', reported, (messages) => messages.at(-1)?.brakes.length === 0);
+  expect(reported()[0]).toMatchObject({
     brakes: [{ nodeIds: expect.arrayContaining(['n1']) }],
     news: { step: 'engaged', reason: expect.stringMatching(/./) },
   });

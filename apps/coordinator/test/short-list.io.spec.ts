@@ -28,9 +28,9 @@ test(
     const agents = [agentOf('whole', [...trio.urls()]), agentOf('short', [follower.url])];
     try {
       for (const agent of agents) await agent.start();
-      const told = (): string[] => warnings.filter((text) => text.includes('list them all'));
-      await timers.until('the warning', () => told().length > 0, LIMIT_MS);
-      expect(told()).toEqual([expect.stringMatching(/^short: this node knows 1 of 3 coordinators/)]);
+      const reported = (): string[] => warnings.filter((text) => text.includes('list them all'));
+      await timers.until('the warning', () => reported().length > 0, LIMIT_MS);
+      expect(reported()).toEqual([expect.stringMatching(/^short: this node knows 1 of 3 coordinators/)]);
     } finally {
       for (const agent of agents) agent.stop();
       await trio.close();

@@ -112,15 +112,15 @@ describe.each([...STORED_SETS, 4])('the set %s', (set) => {
     const bus = new MemoryBus();
     const first = await start(bus, env);
     const { publishedIndex } = expected.state as { readonly publishedIndex: number };
-    const untold = expected.changes.filter(({ index, kind }) => index > publishedIndex && kind !== 'removed');
-    const told = (): ClusterEvent[] =>
+    const unreported = expected.changes.filter(({ index, kind }) => index > publishedIndex && kind !== 'removed');
+    const reported = (): ClusterEvent[] =>
       bus.records(EVENTS_TOPIC.name).flatMap(({ value }) => {
         const event = decodeClusterEvent(value ?? new Uint8Array(0));
         return event.kind === 'ok' ? [event.value] : [];
       });
-    const events = await eventually('the outbox is told', told, ({ length }) => length >= untold.length);
-    expect(events.slice(0, untold.length).map(({ id }) => id)).toEqual(
-      untold.map(({ term, index, ordinal }) => `muster/${term}/${index}${ordinal === 0 ? '' : `/${ordinal}`}`),
+    const events = await eventually('the outbox is told', reported, ({ length }) => length >= unreported.length);
+    expect(events.slice(0, unreported.length).map(({ id }) => id)).toEqual(
+      unreported.map(({ term, index, ordinal }) => `muster/${term}/${index}${ordinal === 0 ? '' : `/${ordinal}`}`),
     );
     const order = await eventually(
       'it takes an order',

@@ -32,12 +32,12 @@ function replica() {
     info: (_: object, text: string) => void lines.push({ level: 'info', text }),
   };
   const state = new AgreedState(rules, logger);
-  const told: Change[][] = [];
-  state.listen((changes) => told.push([...changes]));
+  const reported: Change[][] = [];
+  state.listen((changes) => reported.push([...changes]));
   let index = 0;
   const apply = (command: AgreedCommand, term = 1) => state.apply({ index: (index += 1), term, command });
   const words = () =>
-    told
+    reported
       .flat()
       .map((change) =>
         change.kind === 'transition' || change.kind === 'updated'
@@ -46,7 +46,7 @@ function replica() {
             ? `${change.index} ${change.nodeId} removed`
             : `${change.index} brake ${change.step}`,
       );
-  return { state, apply, told, words, lines };
+  return { state, apply, told: reported, words, lines };
 }
 
 test('a replica that missed entries and gets a snapshot tells what it missed, entry by entry', () => {

@@ -42,13 +42,13 @@ const nodesOf = (changes: readonly Change[]): string[] =>
 
 test('all changes of an entry are told at once, in their order; an entry that changes nothing is not told', async () => {
   const cluster = open();
-  const told: string[][] = [];
-  cluster.listen((changes) => told.push(nodesOf(changes)));
+  const reported: string[][] = [];
+  cluster.listen((changes) => reported.push(nodesOf(changes)));
   await cluster.propose(joins('a'));
   await cluster.propose(many(joins('b'), joins('a'), joins('c')));
   await cluster.propose(many(joins('b'), joins('c')));
   await cluster.propose({ kind: 'published', term: 1, upToIndex: 1 });
-  expect(told).toEqual([['a'], ['b', 'c']]);
+  expect(reported).toEqual([['a'], ['b', 'c']]);
 });
 
 test('a group that is being founded takes what holds already, and asks for patience with the rest', async () => {
@@ -95,12 +95,12 @@ test('a listener that fails keeps nothing from the others, and is said', async (
   cluster.listen(() => {
     throw new Error('reader');
   });
-  const told: string[][] = [];
-  const stop = cluster.listen((changes) => told.push(nodesOf(changes)));
+  const reported: string[][] = [];
+  const stop = cluster.listen((changes) => reported.push(nodesOf(changes)));
   await cluster.propose(joins('a'));
   stop();
   await cluster.propose(joins('b'));
-  expect(told).toEqual([['a']]);
+  expect(reported).toEqual([['a']]);
   expect(faults).toMatchObject([{ index: 1 }, { index: 2 }]);
 });
 

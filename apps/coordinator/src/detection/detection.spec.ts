@@ -40,7 +40,7 @@ function world() {
   }[] = [];
   const tickets = new Map<number, readonly SingleCommand[]>();
   let leaderStated: () => void = () => undefined;
-  let tell: (changes: readonly Change[]) => void = () => undefined;
+  let report: (changes: readonly Change[]) => void = () => undefined;
   const observer = {
     step(input: ObserverInput): readonly Effect[] {
       inputs.push(input);
@@ -71,8 +71,8 @@ function world() {
       leaderState: () => ({ isLeader: state.isLeader, term: 3 }),
       onLeaderState: (listener) => (leaderStated = () => listener({ isLeader: state.isLeader, term: 3 })),
       listen: (listener) => {
-        tell = listener;
-        return () => (tell = () => undefined);
+        report = listener;
+        return () => (report = () => undefined);
       },
     },
     timers,
@@ -106,7 +106,7 @@ function world() {
     hear,
     kinds,
     leaderStated: () => leaderStated(),
-    tell: (changes: readonly Change[]) => tell(changes),
+    tell: (changes: readonly Change[]) => report(changes),
   };
 }
 

@@ -17,7 +17,7 @@ export interface EpisodeReport {
 export class Episode {
   private begunAtMs = 0;
   private cameAtMs = -Infinity;
-  private toldAtMs = -Infinity;
+  private reportedAtMs = -Infinity;
   private times = 0;
   private longestMs = 0;
 
@@ -27,21 +27,21 @@ export class Episode {
     this.times += 1;
     this.longestMs = Math.max(this.longestMs, tookMs);
     this.cameAtMs = nowMs;
-    if (nowMs - this.toldAtMs < CALM_MS) return null;
-    this.toldAtMs = nowMs;
-    return this.told();
+    if (nowMs - this.reportedAtMs < CALM_MS) return null;
+    this.reportedAtMs = nowMs;
+    return this.report();
   }
 
   /** Call regularly. Returns the summary once, when the episode is over; a single occurrence needs none. */
   over(nowMs: number): EpisodeReport | null {
     if (this.times === 0 || nowMs - this.cameAtMs < CALM_MS) return null;
-    const told = this.times === 1 ? null : this.told();
+    const report = this.times === 1 ? null : this.report();
     this.times = 0;
     this.longestMs = 0;
-    return told;
+    return report;
   }
 
-  private told(): EpisodeReport {
+  private report(): EpisodeReport {
     return { times: this.times, forMs: this.cameAtMs - this.begunAtMs, longestMs: this.longestMs };
   }
 }

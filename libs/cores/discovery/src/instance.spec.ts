@@ -5,7 +5,7 @@ import { checkEntry } from './consul/entries.js';
 import { targetGroups } from './prometheus.js';
 import { memberOf } from '../testing/members.js';
 
-const told = (members: readonly MemberStatusView[], standings: Readonly<Record<string, Standing>>) =>
+const reported = (members: readonly MemberStatusView[], standings: Readonly<Record<string, Standing>>) =>
   Object.fromEntries(
     instancesOf(members, ({ nodeId }) => standings[nodeId] ?? { tier: 'routable', weight: 1 }).map(
       ({ member, health, weight }) => [member.nodeId, [health, weight]],
@@ -22,7 +22,7 @@ test('only members that should get traffic pass, with their score as weight', ()
     gone: { tier: null, weight: 1 },
     silent: { tier: 'braked', weight: 1 },
   };
-  expect(told(members, standings)).toEqual({
+  expect(reported(members, standings)).toEqual({
     cordoned: ['critical', 5],
     dead: ['critical', 1],
     new: ['critical', 100],
@@ -35,7 +35,7 @@ test('only members that should get traffic pass, with their score as weight', ()
 test('a service that fell silent as a whole while a brake holds keeps its instances', () => {
   const members = [memberOf('a'), memberOf('b'), memberOf('c', { service: 'other' })];
   const braked = { tier: 'braked', weight: 0.9 };
-  expect(told(members, { a: braked, b: braked })).toEqual({
+  expect(reported(members, { a: braked, b: braked })).toEqual({
     a: ['passing', 90],
     b: ['passing', 90],
     c: ['passing', 100],
@@ -88,5 +88,5 @@ describe('a member that is out by the mark failing', () => {
 
 test('a member that has never passed its checks does not pass, even as the only one', () => {
   const members = [memberOf('new', { status: 'JOINING' })];
-  expect(told(members, { new: { tier: 'failing', weight: 1 } })).toEqual({ new: ['critical', 100] });
+  expect(reported(members, { new: { tier: 'failing', weight: 1 } })).toEqual({ new: ['critical', 100] });
 });

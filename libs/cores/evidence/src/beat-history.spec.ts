@@ -12,16 +12,16 @@ import {
 
 /** `1` came, `.` was lost; says whether the node is unsteady after each beat that came. */
 function play(beats: string): string {
-  let [came, made, isUnsteady, told] = [ALL_RECEIVED, 0, false, ''];
+  let [came, made, isUnsteady, reported] = [ALL_RECEIVED, 0, false, ''];
   for (const beat of beats) {
     made += 1;
     if (beat === '.') continue;
     came = withNewer(came, made, 1);
     made = 0;
     isUnsteady = isUnsteadyNow(came, isUnsteady);
-    told += isUnsteady ? 'U' : 's';
+    reported += isUnsteady ? 'U' : 's';
   }
-  return told;
+  return reported;
 }
 
 test.each([

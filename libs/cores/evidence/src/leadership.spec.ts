@@ -84,9 +84,9 @@ test('without any address nobody can look: silence is SUSPECT at the deadline, a
 test('a thousand members that are only known from the log, none of which beats, are suspected under a brake, and none is removed', () => {
   const members = 1000;
   const membership = new Membership(membershipRules({ stabilisationMs: 30_000 }));
-  const tell = { term: 1, atUnixMs: T0, reason: 'test' };
+  const report = { term: 1, atUnixMs: T0, reason: 'test' };
   for (let at = 1; at <= members; at++) {
-    const about = { ...tell, nodeId: `n${at}`, incarnation: 1, seq: 5 };
+    const about = { ...report, nodeId: `n${at}`, incarnation: 1, seq: 5 };
     membership.apply({
       index: 2 * at - 1,
       term: 1,
@@ -194,7 +194,7 @@ function learning(itsProfile: Profile = profile): {
   const about = { term: 1, atUnixMs: T0, reason: 'test', nodeId: 'n1', incarnation: 1, seq: 5 };
   membership.apply({ index: 1, term: 1, command: { kind: 'join', ...about, profile: itsProfile } });
   membership.apply({ index: 2, term: 1, command: { kind: 'admit', ...about } });
-  const run = (fromMs: number, untilMs: number, told: (kinds: string[]) => void): void => {
+  const run = (fromMs: number, untilMs: number, reported: (kinds: string[]) => void): void => {
     for (let ms = fromMs; ms < untilMs; ms += TICK_MS) {
       const now = { ms, unixMs: T0 + ms };
       const beat = beatOf({ nodeId: 'self', seq: 1 + ms / TICK_MS, sentMonoMs: ms, intervalMs: TICK_MS });
@@ -203,7 +203,7 @@ function learning(itsProfile: Profile = profile): {
         ...observer.step({ kind: 'alarm' }, now),
         ...observer.step({ kind: 'tick' }, now),
       ];
-      told(
+      reported(
         effects.flatMap((effect) =>
           effect.kind === 'propose'
             ? effect.commands.flatMap((command) =>
@@ -222,22 +222,22 @@ function learning(itsProfile: Profile = profile): {
 test('a member that only the log knows, learnt after our start, has a full deadline from then, and not one more', () => {
   const { observer, run } = learning();
   observer.step({ kind: 'role', isLeader: true, term: 2 }, { ms: 4000, unixMs: T0 + 4000 });
-  const told: string[] = [];
-  run(4250, 12_000, (kinds) => told.push(...kinds));
-  expect(told[0]).toMatch(/^suspect at 7\d\d\d$/);
+  const reported: string[] = [];
+  run(4250, 12_000, (kinds) => reported.push(...kinds));
+  expect(reported[0]).toMatch(/^suspect at 7\d\d\d$/);
 });
 
 test('a follower watches it too, says that somebody else decides, and proposes at once when it leads', () => {
   const { observer, run } = learning();
-  const told: string[] = [];
-  run(250, 10_000, (kinds) => told.push(...kinds));
-  expect(told).toEqual([expect.stringMatching(/^withheld follower at [34]\d\d\d$/)]);
+  const reported: string[] = [];
+  run(250, 10_000, (kinds) => reported.push(...kinds));
+  expect(reported).toEqual([expect.stringMatching(/^withheld follower at [34]\d\d\d$/)]);
   expect(observer.why('n1', { ms: 10_000, unixMs: T0 + 10_000 })?.withheld).toBe(
     'follower: this coordinator does not lead',
   );
   observer.step({ kind: 'role', isLeader: true, term: 2 }, { ms: 10_000, unixMs: T0 + 10_000 });
-  run(10_000, 10_500, (kinds) => told.push(...kinds));
-  expect(told[1]).toMatch(/^suspect at 10(000|250)$/);
+  run(10_000, 10_500, (kinds) => reported.push(...kinds));
+  expect(reported[1]).toMatch(/^suspect at 10(000|250)$/);
 });
 
 test('whoever said that it has left while another led is known to have left as soon as we lead', () => {
@@ -264,9 +264,9 @@ test('what others heard later than we did is taken up when it falls silent: a ve
   );
   observer.step({ kind: 'role', isLeader: true, term: 2 }, { ms: 200, unixMs: T0 + 200 });
   expect(observer.isNews({ nodeId: 'n1', incarnation: 1, seq: 4 })).toBe(true);
-  const told: string[] = [];
-  run(250, 6000, (kinds) => told.push(...kinds));
-  expect(told[0]).toContain('suspect');
+  const reported: string[] = [];
+  run(250, 6000, (kinds) => reported.push(...kinds));
+  expect(reported[0]).toContain('suspect');
   expect(observer.isNews({ nodeId: 'n1', incarnation: 1, seq: 5 })).toBe(false);
   expect(observer.isNews({ nodeId: 'n1', incarnation: 1, seq: 6 })).toBe(true);
 });

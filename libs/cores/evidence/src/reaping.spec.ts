@@ -15,8 +15,8 @@ test('who was replaced under another name is forgotten after ten minutes, by its
   expect(world.status('n1')).toBe('DOWN');
   world.runUntil(world.nowMs + 3 * MINUTE_MS);
   expect(world.membership.member('n1')).toBeUndefined();
-  const told = world.membership.changesAfter(0, 1000).filter((change) => change.kind === 'updated');
-  expect(told).toMatchObject([{ reason: 'forgotten: DOWN, and producer has 3 HEALTHY members without it' }]);
+  const reported = world.membership.changesAfter(0, 1000).filter((change) => change.kind === 'updated');
+  expect(reported).toMatchObject([{ reason: 'forgotten: DOWN, and producer has 3 HEALTHY members without it' }]);
 });
 
 test('who was declared dead and still beats is kept, however long ago that was', () => {

@@ -333,23 +333,23 @@ export class World {
       held.length === 1 ? first : { kind: 'many', term: 1, atUnixMs: this.now.unixMs, commands: held };
     const outcome = this.membership.apply({ index: this.membership.index + 1, term: 1, command });
     const changes = changesOf(outcome);
-    const told: string[] = [];
+    const output: string[] = [];
     for (const change of changes) {
       if (change.kind === 'transition') this.onTransition(change);
       if (change.kind === 'transition') {
         const { from, failure, member } = change;
         const became = failure === null ? member.status : `${member.status} ${failure}`;
-        told.push(`${member.nodeId} ${from ?? 'unknown'} -> ${became} (${member.reason})`);
+        output.push(`${member.nodeId} ${from ?? 'unknown'} -> ${became} (${member.reason})`);
       }
       if (change.kind === 'brake')
-        told.push(
+        output.push(
           `brake ${change.step} of ${change.brake.zone ?? 'the cluster'} for ${change.brake.nodeIds.join(' ')} (${change.reason})`,
         );
       if (change.kind === 'updated')
-        told.push(`${change.member.nodeId} updated${change.reason === '' ? '' : ` (${change.reason})`}`);
+        output.push(`${change.member.nodeId} updated${change.reason === '' ? '' : ` (${change.reason})`}`);
     }
-    for (const text of told) this.line(text);
-    if (told.length > 0) this.commits.push(told);
+    for (const text of output) this.line(text);
+    if (output.length > 0) this.commits.push(output);
     if (changes.length > 0) this.step({ kind: 'changes', changes });
     this.step({ kind: 'settled', ticket, result: 'applied', outcome });
   }

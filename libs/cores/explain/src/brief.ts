@@ -132,8 +132,8 @@ function degraded(member: Listed): string {
     cause.kind === 'score' ? cause.symptom || `its health score is ${cause.score} of 100` : plain(member.reason);
   const measured = symptom === null ? '' : formatSymptom(symptom);
   // Brief streams name a failing check without its detail.
-  const isTold = symptom === null || (symptom.kind === 'check' && agreed.startsWith(measured));
-  const words = isTold ? agreed : measured;
+  const isInReason = symptom === null || (symptom.kind === 'check' && agreed.startsWith(measured));
+  const words = isInReason ? agreed : measured;
   if (words.startsWith(STUCK)) return stuckSentence(words);
   return `It runs badly: ${withStop(words)}${routingOf(member)}`;
 }

@@ -40,7 +40,7 @@ const why = (more: Partial<Why>): Why => ({
   lastVerdict: null,
   ...more,
 });
-const told = (of: Why): string[] =>
+const reported = (of: Why): string[] =>
   howWeKnow(of, NOW).map(
     ({ atUnixMs, text, by }) => `${(atUnixMs - NOW) / 1000} ${text}${by.length === 0 ? '' : ` (${by.join(', ')})`}`,
   );
@@ -100,4 +100,4 @@ test.each<[string, Why, string[]]>([
     why({ now: evidence({ mainLagMs: 800 }) }),
     ['-60 Declared healthy: its heartbeats are steady', '0 Its event loop is blocked for 0.8 s'],
   ],
-])('tells %s', (_, of, steps) => expect(told(of)).toEqual(steps));
+])('tells %s', (_, of, steps) => expect(reported(of)).toEqual(steps));

@@ -35,23 +35,23 @@ export function incidentRows(
   nowUnixMs: number,
 ): IncidentRow[] {
   const rows: IncidentRow[] = [];
-  const told = new Set<string>();
+  const covered = new Set<string>();
   const add = (row: IncidentRow): void => {
     rows.push(row);
-    for (const { nodeId } of row.members) told.add(nodeId);
+    for (const { nodeId } of row.members) covered.add(nodeId);
   };
   for (const brake of brakes) {
     const protectedIds = new Set(brake.nodeIds);
-    const own = members.filter(({ nodeId }) => protectedIds.has(nodeId) && !told.has(nodeId));
+    const own = members.filter(({ nodeId }) => protectedIds.has(nodeId) && !covered.has(nodeId));
     if (own.length > 0) add(brakeRow(brake, own));
   }
   for (const row of lostZones(
-    members.filter(({ nodeId }) => !told.has(nodeId)),
+    members.filter(({ nodeId }) => !covered.has(nodeId)),
     members,
   ))
     add(row);
   const alike = Map.groupBy(
-    members.filter((member) => !told.has(member.nodeId) && UNHEALTHY.includes(stateOf(member))),
+    members.filter((member) => !covered.has(member.nodeId) && UNHEALTHY.includes(stateOf(member))),
     (member) => `${stateOf(member)} ${kindOf(member)} ${member.service}`,
   );
   for (const [key, group] of alike) rows.push(groupRow(key, group, nowUnixMs));

@@ -41,10 +41,10 @@ test.each<[before: string, told: Message, after: string | undefined]>([
   ['left', alive('b', 3), 'left'],
   ['left', alive('b', 4), 'alive'],
   ['left', dead('b', 9, 'c'), 'left'],
-])('%s, then told %j: %s', (before, told, after) => {
+])('%s, then told %j: %s', (before, reported, after) => {
   const member = new LoneMember();
   member.hear(...(BEFORE[before] ?? []));
-  member.hear(told);
+  member.hear(reported);
   expect(member.is('b')).toBe(after);
 });
 

@@ -99,8 +99,8 @@ test.each([2, 3, 5])('the first news for a while goes to %i members at once', (f
   member.run(20_000, answering(member));
   member.hush().hear(suspect('b', 1, 'c'));
   member.run(6);
-  const told = member.sent.filter(({ messages }) => messages.every(({ kind }) => kind === 'suspect'));
-  expect(new Set(told.map(({ to }) => to.host)).size).toBe(fanout);
+  const reported = member.sent.filter(({ messages }) => messages.every(({ kind }) => kind === 'suspect'));
+  expect(new Set(reported.map(({ to }) => to.host)).size).toBe(fanout);
 });
 
 test('no packet is larger than its limit, whatever there is to tell', () => {

@@ -10,7 +10,7 @@ import type { State } from './state.js';
 const RETRY_MS = 1000;
 const RETRY_MS_MAX = 10_000;
 /** How long failed members are included. Later, the receiver may already have forgotten them. */
-const TELL_FAILED_MS = 30_000;
+const SHARE_FAILED_MS = 30_000;
 
 export function join(state: State, addresses: readonly Address[], nowMs: number): void {
   const { address } = state.settings;
@@ -62,18 +62,18 @@ export function recall(state: State, nodes: readonly NodeState[], nowMs: number)
 }
 
 export function knowledge(state: State, isJoin: boolean, nowMs: number): Knowledge {
-  const isTold = (member: Member): boolean =>
-    isLive(member) || member.condition === 'left' || nowMs - member.sinceMs < TELL_FAILED_MS;
-  const told = state.members.all().filter(isTold);
+  const isShared = (member: Member): boolean =>
+    isLive(member) || member.condition === 'left' || nowMs - member.sinceMs < SHARE_FAILED_MS;
+  const shared = state.members.all().filter(isShared);
   const { kind: _, ...self } = aliveSelf(state);
   return {
     isJoin,
-    nodes: [{ ...self, condition: state.is === 'gone' ? 'left' : 'alive' }, ...told.map(stateOf)],
+    nodes: [{ ...self, condition: state.is === 'gone' ? 'left' : 'alive' }, ...shared.map(stateOf)],
     time: state.time,
     eventTime: state.eventTime,
     queryTime: state.queryTime,
-    intents: [[state.name, state.ownIntentTime], ...told.map((it) => [it.name, it.intentTime] as const)],
-    left: told.filter(({ condition, isLeaving }) => condition === 'left' || isLeaving).map(({ name }) => name),
+    intents: [[state.name, state.ownIntentTime], ...shared.map((it) => [it.name, it.intentTime] as const)],
+    left: shared.filter(({ condition, isLeaving }) => condition === 'left' || isLeaving).map(({ name }) => name),
     events: state.recentEvents.all(),
   };
 }
@@ -99,11 +99,11 @@ function challenge(state: State, { node, incarnation, address, versions }: Omit<
 }
 
 /** Merges another member's state. Members that it holds dead only become suspects, so they can refute. */
-export function hearAll(state: State, told: Knowledge, nowMs: number): void {
-  const isFirst = told.isJoin && state.members.liveCount === 0;
+export function hearAll(state: State, shared: Knowledge, nowMs: number): void {
+  const isFirst = shared.isJoin && state.members.liveCount === 0;
   // Skip events from before we joined.
-  if (isFirst) state.recentEvents.begin(told.eventTime);
-  for (const { condition, ...node } of told.nodes) {
+  if (isFirst) state.recentEvents.begin(shared.eventTime);
+  for (const { condition, ...node } of shared.nodes) {
     if (condition === 'alive') {
       challenge(state, node);
       hearAlive(state, { kind: 'alive', ...node }, nowMs);
@@ -114,6 +114,6 @@ export function hearAll(state: State, told: Knowledge, nowMs: number): void {
       hearSuspect(state, { kind: 'suspect', node: node.node, incarnation: node.incarnation, from: state.name }, nowMs);
     }
   }
-  hearTimes(state, told, nowMs);
+  hearTimes(state, shared, nowMs);
   if (isFirst) intend(state, 'joins', nowMs);
 }

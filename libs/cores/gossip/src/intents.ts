@@ -66,13 +66,13 @@ export function hearQuery(state: State, query: Query, nowMs: number): void {
     spread(state, query, nowMs);
 }
 
-export function hearTimes(state: State, told: Knowledge, nowMs: number): void {
-  state.time = Math.max(state.time, told.time);
-  state.queryTime = Math.max(state.queryTime, told.queryTime);
-  const left = new Set(told.left);
-  for (const [node, time] of told.intents) {
+export function hearTimes(state: State, shared: Knowledge, nowMs: number): void {
+  state.time = Math.max(state.time, shared.time);
+  state.queryTime = Math.max(state.queryTime, shared.queryTime);
+  const left = new Set(shared.left);
+  for (const [node, time] of shared.intents) {
     if (time > 0) hearIntent(state, { kind: left.has(node) ? 'leaves' : 'joins', time, node, isPruned: false }, nowMs);
   }
-  state.eventTime = Math.max(state.eventTime, told.eventTime);
-  for (const event of told.events) hearEvent(state, event, nowMs);
+  state.eventTime = Math.max(state.eventTime, shared.eventTime);
+  for (const event of shared.events) hearEvent(state, event, nowMs);
 }

@@ -14,14 +14,14 @@ function serving() {
     apply(joinFrom(nodeId === 'd' ? 'west' : 'east', { nodeId }));
     apply(command('admit', { nodeId }));
   }
-  const tell = (it: Command): string => said(apply(it));
+  const report = (it: Command): string => said(apply(it));
   const about = (
     kind: MemberCommand['kind'],
     nodeId: string,
     atMs = 0,
     more: Parameters<typeof command>[1] = {},
-  ): string => tell(command(kind, { nodeId, atUnixMs: T0 + atMs, ...more }));
-  return { membership, apply, tell, about };
+  ): string => report(command(kind, { nodeId, atUnixMs: T0 + atMs, ...more }));
+  return { membership, apply, tell: report, about };
 }
 
 test('whoever a brake protects is not declared dead for silence, and stays suspect', () => {

@@ -224,27 +224,27 @@ function live(
   status: string | undefined,
   atUnixMs: number,
   oracle: Oracle,
-  tell: (kind: MemberCommand['kind'], more?: object) => string,
+  report: (kind: MemberCommand['kind'], more?: object) => string,
 ): [string, string] {
   const isService = status === 'JOINING' || status === 'HEALTHY';
   const believed = (): 'believed' | 'damped' => (oracle.ask(atUnixMs) ? 'believed' : 'damped');
-  const heard = (it: MemberCommand['kind']): 'believed' | 'damped' => (tell(it) === 'damped' ? 'damped' : 'believed');
+  const heard = (it: MemberCommand['kind']): 'believed' | 'damped' => (report(it) === 'damped' ? 'damped' : 'believed');
   if ((kind === 'suspect' || kind === 'stalled') && isService) {
     oracle.fail(atUnixMs, kind === 'stalled' ? 0.25 : 1);
-    return [tell('suspect', { cause: kind === 'stalled' ? 'stalled' : 'silence' }), 'SUSPECT'];
+    return [report('suspect', { cause: kind === 'stalled' ? 'stalled' : 'silence' }), 'SUSPECT'];
   }
   if (kind === 'clear' && status === 'SUSPECT') return [heard('clear'), believed()];
   if (kind === 'refute' && status === 'DOWN') return [heard('join'), believed()];
   if (kind === 'admit' && status === 'JOINING') return [heard('admit'), believed()];
   if (kind === 'down' && status !== 'DOWN') {
     oracle.fail(atUnixMs, 1);
-    return [tell('down'), 'DOWN'];
+    return [report('down'), 'DOWN'];
   }
   if (kind === 'boot') {
     oracle.boot(atUnixMs, status !== 'DOWN' && status !== 'LEAVING');
-    return [tell('join'), 'JOINING'];
+    return [report('join'), 'JOINING'];
   }
-  if (kind === 'leave') tell('leave');
+  if (kind === 'leave') report('leave');
   return ['', ''];
 }
 

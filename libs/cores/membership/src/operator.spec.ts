@@ -7,14 +7,14 @@ function serving() {
   const { membership, apply } = applying();
   apply(command('join'));
   apply(command('admit'));
-  const tell = (it: Command): string => said(apply(it));
-  const orders = (...kinds: OperatorCommand['kind'][]): string[] => kinds.map((kind) => tell(order(kind)));
+  const report = (it: Command): string => said(apply(it));
+  const orders = (...kinds: OperatorCommand['kind'][]): string[] => kinds.map((kind) => report(order(kind)));
   const marks = (): readonly string[] | undefined => membership.member('a')?.record.marks;
   const words = (it: Command): string => {
     const outcome = apply(it);
     return outcome.kind === 'rejected' ? describeRejection(outcome.rejection) : 'taken';
   };
-  return { membership, apply, tell, orders, marks, words };
+  return { membership, apply, tell: report, orders, marks, words };
 }
 
 test('cordon and drain mark a member, sorted, and leave its status alone; uncordon takes both back', () => {

@@ -29,11 +29,11 @@ const deregister: Command = { ...base, kind: 'deregister' };
 function cluster() {
   const { membership, apply } = applying();
   membership.raise(3);
-  const tell = (it: Command): string => {
+  const report = (it: Command): string => {
     const outcome = apply(it);
     return outcome.kind === 'rejected' ? outcome.rejection.kind : 'taken';
   };
-  return { membership, tell, record: () => membership.member('a')?.record };
+  return { membership, tell: report, record: () => membership.member('a')?.record };
 }
 
 test('a new registration joins, and gets no requests before its checks pass', () => {

@@ -123,8 +123,8 @@ function disagreement(self: Unformed, unformed: readonly RaftIntroduction[]): st
 function isKept({ self, unformed }: Seen, promise: FoundingPromise): boolean {
   const isPromisedBy = (storeId: string): boolean => {
     if (storeId === self.storeId) return true;
-    const told = unformed.find((other) => other.storeId === storeId)?.promise ?? null;
-    return told !== null && compareRank(told, promise) === 0;
+    const reported = unformed.find((other) => other.storeId === storeId)?.promise ?? null;
+    return reported !== null && compareRank(reported, promise) === 0;
   };
   return includes(promise, self.storeId) && promise.members.every(({ storeId }) => isPromisedBy(storeId));
 }
@@ -152,9 +152,9 @@ function preferred({ self, promise, unformed }: Seen): FoundingPromise | null {
     raftUrl,
     ...(stateVersionMax === undefined ? {} : { stateVersionMax }),
   }));
-  const told = unformed.flatMap((other) => (other.promise === null ? [] : [other.promise]));
-  const same = told.filter((other) => storesOf(other) === storesOf({ members })).toSorted(compareRank)[0];
-  const round = Math.max(0, promise?.round ?? 0, ...told.map((other) => other.round));
+  const reported = unformed.flatMap((other) => (other.promise === null ? [] : [other.promise]));
+  const same = reported.filter((other) => storesOf(other) === storesOf({ members })).toSorted(compareRank)[0];
+  const round = Math.max(0, promise?.round ?? 0, ...reported.map((other) => other.round));
   const next: FoundingPromise = { round, members: [...(same?.members ?? members)] };
   return promise === null || compareRank(next, promise) < 0 ? next : { ...next, round: round + 1 };
 }
@@ -162,8 +162,8 @@ function preferred({ self, promise, unformed }: Seen): FoundingPromise | null {
 function missing({ self, unformed }: Seen, promise: FoundingPromise): string {
   const waited = promise.members.filter(({ storeId }) => {
     if (storeId === self.storeId) return false;
-    const told = unformed.find((other) => other.storeId === storeId)?.promise ?? null;
-    return told === null || compareRank(told, promise) !== 0;
+    const reported = unformed.find((other) => other.storeId === storeId)?.promise ?? null;
+    return reported === null || compareRank(reported, promise) !== 0;
   });
   const names = waited.map(({ nodeId, httpUrl }) => `'${nodeId}' at ${httpUrl}`).join(', ');
   const members = promise.members.map(({ nodeId }) => `'${nodeId}'`).join(', ');

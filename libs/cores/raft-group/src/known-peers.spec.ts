@@ -13,9 +13,9 @@ const names = ({ peers }: Peers): string[] => peers.map(({ nodeId }) => nodeId);
 
 function following(before: Directory, initial: readonly Newcomer[]): { known: KnownPeers; told: Peers[] } {
   const known = new KnownPeers(before, initial);
-  const told: Peers[] = [];
-  known.follow((peers) => told.push(peers));
-  return { known, told };
+  const reported: Peers[] = [];
+  known.follow((peers) => reported.push(peers));
+  return { known, told: reported };
 }
 
 test('whoever belonged when we came to is called until the log has brought a directory', () => {

@@ -10,7 +10,7 @@ import { PeerAddresses } from './peer-addresses.js';
 
 export class KnownPeers {
   readonly peerAddresses = new PeerAddresses();
-  private tell: ((peers: Peers) => void) | null = null;
+  private listener: ((peers: Peers) => void) | null = null;
 
   constructor(
     private directory: Directory,
@@ -26,8 +26,8 @@ export class KnownPeers {
   }
 
   /** Calls the listener now and after each change. */
-  follow(tell: (peers: Peers) => void): void {
-    this.tell = tell;
+  follow(listener: (peers: Peers) => void): void {
+    this.listener = listener;
     this.changed();
   }
 
@@ -44,7 +44,7 @@ export class KnownPeers {
 
   /** To be called when an address has changed. */
   changed(): void {
-    this.tell?.(this.peers());
+    this.listener?.(this.peers());
   }
 
   /** True after a crash between joining and receiving the log. Such a member cannot even answer its leader. */

@@ -138,7 +138,7 @@ class Stage {
   }
 
   private deliver(command: Command): string[] {
-    const told: string[] = [];
+    const output: string[] = [];
     for (
       let messages = this.take(command);
       messages.length > 0;
@@ -146,11 +146,11 @@ class Stage {
     ) {
       for (const message of messages) {
         const isLost = !this.group.lets(message);
-        told.push(isLost ? `lost: ${messageInWords(message)}` : messageInWords(message));
+        output.push(isLost ? `lost: ${messageInWords(message)}` : messageInWords(message));
         if (!isLost) this.group.hand(message);
       }
     }
-    return told;
+    return output;
   }
 
   private again(command: Command): string[] {
@@ -188,23 +188,23 @@ class Stage {
   }
 
   private news(): string[] {
-    const told: string[] = [];
+    const output: string[] = [];
     for (const id of this.group.running.keys()) {
       const before = this.seen.get(id) ?? { role: '', members: '', applied: 0 };
       const now = this.poll(id);
-      if (before.role !== now.role) told.push(`${id} ${now.role}`);
-      if (before.members !== now.members) told.push(`${id} counts on ${now.members === '' ? 'nobody' : now.members}`);
+      if (before.role !== now.role) output.push(`${id} ${now.role}`);
+      if (before.members !== now.members) output.push(`${id} counts on ${now.members === '' ? 'nobody' : now.members}`);
       if (now.applied > before.applied)
-        told.push(`${id} applied ${this.group.applied.get(id)?.slice(before.applied).join(' ')}`);
+        output.push(`${id} applied ${this.group.applied.get(id)?.slice(before.applied).join(' ')}`);
     }
     for (const { by, requestId, index } of this.group.reads.slice(this.readsSeen))
-      told.push(
+      output.push(
         index === null
           ? `${by} has to ask again (read ${requestId})`
           : `${by} may read at ${index} (read ${requestId})`,
       );
     this.readsSeen = this.group.reads.length;
-    return told;
+    return output;
   }
 }
 

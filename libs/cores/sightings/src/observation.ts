@@ -49,7 +49,7 @@ const STEADY: Rhythm = { suspicion: 0, irregularity: 0 };
 export class Observations {
   private readonly heard = new Map<string, ReceivedBeat>();
   private readonly agreedLive = new Map<string, { readonly incarnation: number; readonly atMs: number }>();
-  private told: ReadonlyMap<string, ReportedSighting> = new Map();
+  private reported: ReadonlyMap<string, ReportedSighting> = new Map();
 
   /** `soundSinceMs`: when this gateway began to observe. */
   constructor(
@@ -74,11 +74,11 @@ export class Observations {
   tell(sightings: readonly Sighting[], nowMs: number): void {
     const newest = new Map<string, ReportedSighting>();
     for (const sighting of sightings) {
-      const told = { ...sighting, atMs: nowMs - sighting.silentMs };
-      const before = newest.get(told.nodeId);
-      if (before === undefined || isNewer(told, before)) newest.set(told.nodeId, told);
+      const reported = { ...sighting, atMs: nowMs - sighting.silentMs };
+      const before = newest.get(reported.nodeId);
+      if (before === undefined || isNewer(reported, before)) newest.set(reported.nodeId, reported);
     }
-    this.told = newest;
+    this.reported = newest;
   }
 
   /** Restarts all silence timers, after a period in which this gateway could not observe. */
@@ -130,7 +130,7 @@ export class Observations {
   /** The newest sign of life of this incarnation at any gateway. Silence starts no earlier than `soundSinceMs`. */
   of(nodeId: string, incarnation: number, nowMs: number): SeenMember {
     const heard = this.heard.get(nodeId);
-    const told = this.told.get(nodeId);
+    const reported = this.reported.get(nodeId);
     const agreed = this.agreedLive.get(nodeId);
     let seq = 0;
     let atMs = this.soundSinceMs;
@@ -139,9 +139,9 @@ export class Observations {
       seq = heard.beat.seq;
       atMs = Math.max(atMs, heard.atMs);
     }
-    if (told?.incarnation === incarnation) {
-      seq = Math.max(seq, told.seq);
-      atMs = Math.max(atMs, told.atMs);
+    if (reported?.incarnation === incarnation) {
+      seq = Math.max(seq, reported.seq);
+      atMs = Math.max(atMs, reported.atMs);
     }
     return { incarnation, seq, silentMs: Math.max(0, nowMs - atMs) };
   }
@@ -167,7 +167,7 @@ export class Observations {
 
   /** The newest sighting of the node by another gateway. */
   reportedOf(nodeId: string): (Sighting & { readonly atMs: number }) | undefined {
-    return this.told.get(nodeId);
+    return this.reported.get(nodeId);
   }
 }
 

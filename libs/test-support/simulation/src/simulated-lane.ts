@@ -173,11 +173,11 @@ export class SimulatedLane {
     connection.up.send(() => server.opened(connection));
   }
 
-  private close(connection: Connection, isTold: boolean): void {
+  private close(connection: Connection, isNotified: boolean): void {
     this.connection = null;
     this.awaitsAnswer = false;
     connection.down.close();
-    if (isTold) connection.up.send(() => this.options.server.closed(connection));
+    if (isNotified) connection.up.send(() => this.options.server.closed(connection));
     else connection.up.close();
   }
 }

@@ -152,7 +152,7 @@ export class SimulatedNode implements Target {
   /** Sends a leave message and ends. */
   leave(): void {
     this.state = 'left';
-    this.tell(this.makeBeat());
+    this.announce(this.makeBeat());
     this.process.end();
     this.main.end();
     this.lane.end(true);
@@ -189,14 +189,14 @@ export class SimulatedNode implements Target {
 
   private beat(timer: BeatTimer): void {
     const { clock, intervalMs, random } = this.options;
-    this.tell(this.makeBeat());
+    this.announce(this.makeBeat());
     const sinceMs = clock.nowMs() - this.startedAtMs;
     const dueMs = (Math.floor(sinceMs / intervalMs) + 1) * intervalMs;
     const lateMs = this.load.beatLateMs === 0 ? 0 : Math.min(intervalMs - 1, random.exponential(this.load.beatLateMs));
     clock.plan(this.startedAtMs + dueMs + lateMs, timer);
   }
 
-  private tell(beat: SimulatedBeat): void {
+  private announce(beat: SimulatedBeat): void {
     const { clock, bus, intervalMs } = this.options;
     if (this.main.presence !== 'running') {
       this.main.receive(() => bus.publish(beat, this.partition, this.toBus, this.fromBus));

@@ -20,11 +20,11 @@ test('only the service that changed has a new index, and all together have it to
 
 test('a weight counts as changed once it moved by ten since it was told', () => {
   const changes = new Changes();
-  const told = [100, 95, 91, 90, 85].map((weight) => {
+  const published = [100, 95, 91, 90, 85].map((weight) => {
     changes.note([one('a', { weight })], 7);
     return changes.of('billing') - 7_000_000;
   });
-  expect(told).toEqual([0, 0, 0, 1, 1]);
+  expect(published).toEqual([0, 0, 0, 1, 1]);
 });
 
 test('who waits for a service that nobody has hears when it comes and when it goes', () => {

@@ -32,9 +32,9 @@ export class Changes {
       else of.push(instance);
     }
     for (const [service, all] of found) {
-      const told = this.services.get(service);
+      const published = this.services.get(service);
       const print = JSON.stringify(all.map(printOf));
-      if (told?.print === print && !all.some((one) => isReweighted(one, told))) continue;
+      if (published?.print === print && !all.some((one) => isReweighted(one, published))) continue;
       this.services.set(service, { print, weights: new Map(all.map((one) => [one.member.nodeId, one.weight])), index });
       this.latest = index;
     }
@@ -75,5 +75,5 @@ const printOf = ({ member, health }: Instance): readonly unknown[] => [
   health,
 ];
 
-const isReweighted = ({ member, weight }: Instance, told: Published): boolean =>
-  Math.abs((told.weights.get(member.nodeId) ?? weight) - weight) >= WEIGHT_CHANGE;
+const isReweighted = ({ member, weight }: Instance, published: Published): boolean =>
+  Math.abs((published.weights.get(member.nodeId) ?? weight) - weight) >= WEIGHT_CHANGE;

@@ -14,13 +14,13 @@ export interface Incident {
 export function incidentsOf(own: readonly Finding[], observed: Observed, evidence: Evidence): Incident[] {
   const { graph } = evidence;
   const incidents = new Map<string, Incident>();
-  const told = new Set<string>();
+  const covered = new Set<string>();
   const add = (finding: Finding, first: readonly Link[]): void => {
     const reached = graph.reach(finding.key, first);
     incidents.set(finding.key, { finding, reached });
-    for (const { from, effect } of reached) if (effect === 'fails') told.add(from);
+    for (const { from, effect } of reached) if (effect === 'fails') covered.add(from);
   };
-  const isUntold = (key: string): boolean => observed.symptoms.has(key) && !told.has(key) && !incidents.has(key);
+  const isUncovered = (key: string): boolean => observed.symptoms.has(key) && !covered.has(key) && !incidents.has(key);
   for (const finding of own)
     add(
       finding,
@@ -35,7 +35,7 @@ export function incidentsOf(own: readonly Finding[], observed: Observed, evidenc
     ([, a], [, b]) => weightOf(b) - weightOf(a) || 0,
   )) {
     const isFailing = links.some(({ edge }) => edge?.isFailing && edge.target.service !== null);
-    if (!isFailing && !isNeeded(key, links, graph, isUntold)) continue;
+    if (!isFailing && !isNeeded(key, links, graph, isUncovered)) continue;
     const finding = endOf(key, links, observed, evidence);
     if (finding === null || (incidents.get(finding.key)?.finding.kind ?? 'degraded') !== 'degraded') continue;
     const isHarmless = finding.key !== key && links.every(({ effect }) => effect === 'none');
@@ -47,7 +47,7 @@ export function incidentsOf(own: readonly Finding[], observed: Observed, evidenc
 
   // An open problem keeps its key.
   for (const key of [...observed.open, ...observed.symptoms.keys()]) {
-    const cycle = isUntold(key) ? cycleFrom(key, graph) : [];
+    const cycle = isUncovered(key) ? cycleFrom(key, graph) : [];
     const finding = [...cycle.filter((one) => observed.open.has(one)), ...cycle, key].flatMap((one) =>
       incidents.has(one) ? [] : (observed.symptoms.get(one) ?? []),
     )[0];
@@ -57,7 +57,7 @@ export function incidentsOf(own: readonly Finding[], observed: Observed, evidenc
   // Its calls fail, and their trail ends in nothing that could be named.
   for (const [key, finding] of observed.symptoms)
     if (
-      isUntold(key) &&
+      isUncovered(key) &&
       graph.from(key).some(({ effect, edge }) => effect === 'fails' && (edge || !observed.affected.has(key)))
     )
       add({ ...finding, cause: { kind: 'unknown', name: nameIn(key) } }, graph.to(key));
@@ -88,10 +88,10 @@ const weightOf = (links: readonly Link[]): number =>
   sumOf(links, ({ edge }) => (edge ? edge.failed + edge.slow : Infinity));
 
 /** Single errors are everywhere, and end nowhere in particular. */
-function isNeeded(key: string, links: readonly Link[], graph: Graph, isUntold: (key: string) => boolean): boolean {
+function isNeeded(key: string, links: readonly Link[], graph: Graph, isUncovered: (key: string) => boolean): boolean {
   const count = weightOf(links);
   return (
-    count >= FAILURES_MIN && graph.reach(key, links).some(({ from, effect }) => effect === 'fails' && isUntold(from))
+    count >= FAILURES_MIN && graph.reach(key, links).some(({ from, effect }) => effect === 'fails' && isUncovered(from))
   );
 }
 

@@ -89,10 +89,10 @@ function subjectsOf({ change, problem, lastSent, audience = [] }: ProblemNotific
   // A lost zone is one alert, however many services it has.
   if (zone !== undefined || key === 'cluster/silence') return [own];
   const affected = Object.entries(extentOf(problem, audience, lastSent?.extent).affected).map(([of, now]): Subject => {
-    const told = lastSent?.extent?.affected[of];
+    const sentSeverity = lastSent?.extent?.affected[of];
     return {
       labels: { problem: of, [of.startsWith('group/') ? 'group' : 'service']: nameIn(of), cause: key },
-      before: told === 'none' ? 'warning' : told,
+      before: sentSeverity === 'none' ? 'warning' : sentSeverity,
       now: unlessClosed(now === 'none' ? 'warning' : now),
     };
   });

@@ -81,7 +81,7 @@ export class SwimMember {
           kind: 'ack',
           from: this.options.id,
           seq: message.seq,
-          news: this.newsToTell(),
+          news: this.updatesToSend(),
         });
       case 'ack':
         this.acked.add(message.seq);
@@ -102,7 +102,13 @@ export class SwimMember {
     after(periodMs / 2, () => {
       if (!this.acked.has(seq))
         for (const helper of this.some(HELPERS, target))
-          this.options.send(helper, { kind: 'ping-req', from: this.options.id, seq, target, news: this.newsToTell() });
+          this.options.send(helper, {
+            kind: 'ping-req',
+            from: this.options.id,
+            seq,
+            target,
+            news: this.updatesToSend(),
+          });
     });
     after(periodMs - 1, () => {
       if (!this.acked.delete(seq)) this.suspect(target);
@@ -111,7 +117,7 @@ export class SwimMember {
 
   private ping(target: string): number {
     const seq = ++this.seq;
-    this.options.send(target, { kind: 'ping', from: this.options.id, seq, news: this.newsToTell() });
+    this.options.send(target, { kind: 'ping', from: this.options.id, seq, news: this.updatesToSend() });
     return seq;
   }
 
@@ -169,19 +175,19 @@ export class SwimMember {
     const { after, periodMs, send, id } = this.options;
     after(periodMs / 5, () => this.gossip());
     if (this.rumours.size === 0) return;
-    for (const to of this.some(GOSSIP_TO, '')) send(to, { kind: 'gossip', from: id, news: this.newsToTell() });
+    for (const to of this.some(GOSSIP_TO, '')) send(to, { kind: 'gossip', from: id, news: this.updatesToSend() });
   }
 
-  private newsToTell(): readonly News[] {
+  private updatesToSend(): readonly News[] {
     if (this.rumours.size === 0) return [];
-    const told: News[] = [];
+    const picked: News[] = [];
     for (const [about, rumour] of this.rumours) {
-      if (told.length === NEWS_MAX) break;
-      told.push(rumour.news);
+      if (picked.length === NEWS_MAX) break;
+      picked.push(rumour.news);
       rumour.left -= 1;
       if (rumour.left <= 0) this.rumours.delete(about);
     }
-    return told;
+    return picked;
   }
 
   /** Round robin, reshuffled after each pass. */

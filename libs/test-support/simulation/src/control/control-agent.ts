@@ -121,20 +121,20 @@ export class ControlAgent implements Target {
   }
 
   leave(): void {
-    this.tell(this.makeBeat('left'));
+    this.announce(this.makeBeat('left'));
     this.crash('process');
     if (this.life !== null) this.life.how = 'left';
   }
 
   private beat(): void {
     const { clock, intervalMs } = this.options;
-    this.tell(this.makeBeat('running'));
+    this.announce(this.makeBeat('running'));
     const sinceMs = clock.nowMs() - this.startedAtMs;
     this.process.wakeAfter((Math.floor(sinceMs / intervalMs) + 1) * intervalMs - sinceMs, () => this.beat());
   }
 
   /** Publishes the heartbeat, and falls back to the direct lanes if the bus does not confirm it in time. */
-  private tell(beat: SimulatedBeat): void {
+  private announce(beat: SimulatedBeat): void {
     const { buses, clock, intervalMs, onBeat } = this.options;
     onBeat?.(beat);
     let isRefused = false;

@@ -26,7 +26,7 @@ export class KafkaModel {
   /** Number of changes dropped while Kafka was down. */
   dropped = 0;
   /** Since the last change, the records of all members were published: changes before them may be missing. */
-  private areMembersTold = false;
+  private areMembersNotified = false;
   /** Index of the latest record of each member, as readers of the topic know it. */
   private readonly latest = new Map<string, number>();
 
@@ -76,7 +76,7 @@ export class KafkaModel {
   /** The same for the records of all members. */
   private publishMembers(members: readonly MemberRecord[]): number | null {
     return this.take(() => {
-      this.areMembersTold = true;
+      this.areMembersNotified = true;
       for (const { nodeId, index } of members) this.recorded(nodeId, index);
     });
   }
@@ -105,7 +105,7 @@ export class KafkaModel {
       }
       if (change.kind === 'transition' || change.kind === 'updated')
         this.recorded(change.member.nodeId, change.member.index);
-      if (this.areMembersTold) this.skipDropped(change);
+      if (this.areMembersNotified) this.skipDropped(change);
       const expected = this.agreed[this.seen];
       if (
         expected === undefined ||
@@ -134,6 +134,6 @@ export class KafkaModel {
       this.dropped += 1;
       change = this.agreed[this.seen];
     }
-    this.areMembersTold = false;
+    this.areMembersNotified = false;
   }
 }

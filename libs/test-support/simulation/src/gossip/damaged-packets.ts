@@ -95,9 +95,9 @@ export function feedDamagedPackets(packets: number, seed: number): FuzzResult {
     });
     if (at % 10 === 0)
       read(() => {
-        const told = new StreamReader(secret).take(damaged(EXCHANGE, draw));
-        if (told === null) counts.waiting += 1;
-        else if (told.kind === 'knowledge') member.step({ kind: 'told-all', knowledge: told.knowledge }, at);
+        const decoded = new StreamReader(secret).take(damaged(EXCHANGE, draw));
+        if (decoded === null) counts.waiting += 1;
+        else if (decoded.kind === 'knowledge') member.step({ kind: 'told-all', knowledge: decoded.knowledge }, at);
       });
     if (alarmAtMs <= at)
       for (const effect of member.step({ kind: 'alarm' }, at)) if (effect.kind === 'arm') alarmAtMs = effect.atMs;

@@ -114,7 +114,7 @@ export class LeaseCoordinator {
   wallOffsetMs = 0;
   /** Until then it is cut off from the other coordinators. Holders still reach it. */
   cutUntilMs = 0;
-  private told: LogNews | null = null;
+  private lastUpdate: LogNews | null = null;
 
   constructor(
     private readonly world: LeaseWorld,
@@ -136,7 +136,7 @@ export class LeaseCoordinator {
   kill(): void {
     const { log } = this.world;
     this.serving?.life.host.end();
-    [this.serving, this.told] = [null, null];
+    [this.serving, this.lastUpdate] = [null, null];
     if (log.leader === this) log.leader = null;
   }
 
@@ -145,11 +145,11 @@ export class LeaseCoordinator {
     if (this.saved.index > index) this.saved = NO_SNAPSHOT;
   }
 
-  tell(news: LogNews): void {
-    const { serving, told, world } = this;
+  notify(news: LogNews): void {
+    const { serving, lastUpdate, world } = this;
     if (serving === null || this.isCut) return;
-    if (told?.term === news.term && told.commitIndex === news.commitIndex) return;
-    this.told = news;
+    if (lastUpdate?.term === news.term && lastUpdate.commitIndex === news.commitIndex) return;
+    this.lastUpdate = news;
     const lagMs = news.leader === this ? 0 : world.random.exponential(world.settings.followerLagMsMean);
     world.clock.after(lagMs, () => serving.life.receive(() => serving.learn(news)));
   }

@@ -74,9 +74,9 @@ export class LeaseHolder {
     const { monitors, counts } = this.world;
     const { name, token, signal } = lease;
     if (signal.aborted) return;
-    let wasTold = false;
+    let wasNotified = false;
     signal.addEventListener('abort', () => {
-      wasTold = true;
+      wasNotified = true;
       if (this.life.host.presence !== 'gone' && (signal.reason as LeaseError).code === 'LEASE_LOST')
         counts.add('losses');
     });
@@ -86,7 +86,7 @@ export class LeaseHolder {
       token,
       afterCrashMs: freeOnCrash ? Math.max(keepMs, afterCrashMs) : Infinity,
       // A running process must be told by the event. One that stands still can only look when it wakes.
-      isLive: () => (this.life.host.presence === 'running' ? !wasTold : !signal.aborted),
+      isLive: () => (this.life.host.presence === 'running' ? !wasNotified : !signal.aborted),
     });
   }
 

@@ -92,6 +92,6 @@ export class LogModel {
   private teach(): void {
     if (!this.hasMajority) return;
     const news = { term: this.term, leader: this.leader, commitIndex: this.entries.length };
-    for (const coordinator of this.world.coordinators) coordinator.tell(news);
+    for (const coordinator of this.world.coordinators) coordinator.notify(news);
   }
 }
