@@ -16,7 +16,7 @@ function intake(options: { size?: number } = {}) {
     membersMax: 10,
     canary: { back: (partition) => void canaries.push(partition) },
     detection: {
-      isNews: ({ nodeId, incarnation }) => incarnation >= (known.get(nodeId) ?? 0),
+      isNewBeat: ({ nodeId, incarnation }) => incarnation >= (known.get(nodeId) ?? 0),
       heard(beats, lane, partition) {
         for (const { beat: newest, count } of beats) {
           if (newest.incarnation < (known.get(newest.nodeId) ?? 0)) continue;

@@ -106,9 +106,9 @@ export class BeatIntake {
         continue;
       }
       if (isStranger) strangers += 1;
-      const isNews = detection.isNews(one.beat);
-      if (!isNews && nodeId !== ownId) metrics.beatRefused(lane, 'stale');
-      outcomes.set(nodeId, isNews ? 'accepted' : 'stale');
+      const isNewBeat = detection.isNewBeat(one.beat);
+      if (!isNewBeat && nodeId !== ownId) metrics.beatRefused(lane, 'stale');
+      outcomes.set(nodeId, isNewBeat ? 'accepted' : 'stale');
       const beat = this.options.amend?.(one.beat) ?? one.beat;
       taken.push(beat === one.beat ? one : { ...one, beat });
     }

@@ -39,16 +39,16 @@ export class BeatRelay {
 
   /** Relays the raw `beats` that `results` marks as accepted. Each peer checks the sender's `authorization` itself. */
   handOn(beats: readonly unknown[], results: readonly BeatResult[], authorization?: string): void {
-    const news = beats.flatMap((beat, position) => {
+    const newBeats = beats.flatMap((beat, position) => {
       const result = results[position];
       if (result?.outcome !== 'accepted') return [];
       // All coordinators must count a small beat for the same incarnation.
       return [isSmallBeat(beat) ? { ...beat, incarnation: result.knownIncarnation } : beat];
     });
     const others = this.options.peers().filter(({ nodeId }) => nodeId !== this.options.nodeId);
-    if (news.length === 0 || others.length === 0 || this.isClosed) return;
-    const text = JSON.stringify(news);
-    for (const peer of others) void this.send(peer, text, news.length, authorization);
+    if (newBeats.length === 0 || others.length === 0 || this.isClosed) return;
+    const text = JSON.stringify(newBeats);
+    for (const peer of others) void this.send(peer, text, newBeats.length, authorization);
   }
 
   /** Stops relaying and abandons requests in flight. */

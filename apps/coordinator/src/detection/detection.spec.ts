@@ -50,7 +50,7 @@ function world() {
       return effects;
     },
     stillHolds: (ticket: number) => state.holds(tickets.get(ticket) ?? []),
-    isNews: () => true,
+    isNewBeat: () => true,
     pulse: () => null,
     why: () => null,
     next: () => null,
@@ -350,5 +350,5 @@ test('after its end it tells the observer nothing, and wakes for nothing', async
   it.probes.own.resolve({ result: 'refused', mainLagMs: 0 });
   await it.timers.advance(5000);
   expect(it.inputs).toEqual([]);
-  expect(it.detection.isNews(beat())).toBe(false);
+  expect(it.detection.isNewBeat(beat())).toBe(false);
 });

@@ -139,8 +139,8 @@ export class Detection {
   }
 
   /** Whether the beat is new to the observer. Call before `heard`. */
-  isNews(beat: Pick<Beat, 'nodeId' | 'incarnation' | 'seq'>): boolean {
-    return !this.isStopped && this.options.observer.isNews(beat);
+  isNewBeat(beat: Pick<Beat, 'nodeId' | 'incarnation' | 'seq'>): boolean {
+    return !this.isStopped && this.options.observer.isNewBeat(beat);
   }
 
   /** Highest incarnation that was seen of a node; null when it is unknown. */

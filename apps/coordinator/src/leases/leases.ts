@@ -2,7 +2,7 @@
 import { LogThrottle, type Timers } from '@muster/base';
 import { withoutSecretsInProse } from '@muster/config';
 import type { ClusterLeases, Logger } from '@muster/contracts';
-import { type JobView, type LeaseChange, newsOf, pauseText, type ScriptView } from '@muster/leases';
+import { type JobView, type LeaseChange, eventTextOf, pauseText, type ScriptView } from '@muster/leases';
 import { LeaseKeeper, LeaseWaits } from '@muster/leasing';
 import { roleOf } from '@muster/membership';
 import { Counter, Gauge, type Registry } from 'prom-client';
@@ -18,15 +18,15 @@ export interface LeasesOptions {
 }
 
 /** In this time a lease makes one event for grants that follow a release, and a holder at most one for each slot. */
-const NEWS_MS = 10_000;
+const EVENT_WINDOW_MS = 10_000;
 const HOLDER_SLOTS = [1, 2, 3, 4, 5];
 
 export class Leases {
   readonly keeper: LeaseKeeper;
   readonly waits: LeaseWaits;
   isClosed = false;
-  private readonly routine = new LogThrottle(NEWS_MS);
-  private readonly slots = new LogThrottle(NEWS_MS);
+  private readonly routine = new LogThrottle(EVENT_WINDOW_MS);
+  private readonly slots = new LogThrottle(EVENT_WINDOW_MS);
   private readonly granted: Counter;
   private readonly ended: Counter<'cause'>;
 
@@ -114,9 +114,9 @@ export class Leases {
       const { service, name, holding, last } = change.lease;
       if (change.before === null) this.granted.inc();
       else if (holding === null && last !== null) this.ended.inc({ cause: last.cause });
-      const news = newsOf(change);
-      if (news === null) continue;
-      const { nodeId, text, isRoutine } = news;
+      const eventText = eventTextOf(change);
+      if (eventText === null) continue;
+      const { nodeId, text, isRoutine } = eventText;
       const nowMs = timers.nowMs();
       if (isRoutine && this.routine.admit(`${service}/${name}`, nowMs) === null) continue;
       if (!HOLDER_SLOTS.some((slot) => this.slots.admit(`${slot}/${nodeId}`, nowMs) !== null)) continue;

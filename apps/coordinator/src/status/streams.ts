@@ -21,12 +21,12 @@ import type { Views } from './views.js';
 
 const PULSE_MS = 1000;
 /** How soon watchers learn that quorum or leader changed. Milliseconds. */
-const NEWS_MS = 100;
+const LEADERSHIP_POLL_MS = 100;
 /**
  * With more members than this, a pulse that only reports such a change has no readings. Writing them would keep a new
  * leader from its first orders; they follow with the regular pulse.
  */
-const NEWS_MEMBERS_MAX = 1000;
+const EXTRA_PULSE_MEMBERS_MAX = 1000;
 /** Idle connections are kept open through proxies by a comment. Milliseconds. */
 const KEEP_ALIVE_MS = 15_000;
 /** Changes per replay batch, in whole entries. The next batch follows when the reader has drained this one. */
@@ -97,7 +97,7 @@ export class Streams implements OnModuleDestroy {
     if (this.pulseTimer !== null) return;
     this.pulsedMs = this.timers.nowMs();
     this.sentStanding = this.standing();
-    this.pulseTimer = this.timers.every(NEWS_MS, () => this.pulse());
+    this.pulseTimer = this.timers.every(LEADERSHIP_POLL_MS, () => this.pulse());
   }
 
   /** The transitions after `index`, then those to come. */
@@ -177,9 +177,9 @@ export class Streams implements OnModuleDestroy {
   private pulse(): void {
     const nowMs = this.timers.nowMs();
     const standing = this.standing();
-    const isDue = nowMs - this.pulsedMs >= PULSE_MS - NEWS_MS / 2 && !this.watchers.hasPulseWaiting;
+    const isDue = nowMs - this.pulsedMs >= PULSE_MS - LEADERSHIP_POLL_MS / 2 && !this.watchers.hasPulseWaiting;
     if (standing === this.sentStanding && !isDue) return;
-    const hasReadings = isDue || this.cluster.membership.size <= NEWS_MEMBERS_MAX;
+    const hasReadings = isDue || this.cluster.membership.size <= EXTRA_PULSE_MEMBERS_MAX;
     if (hasReadings) this.pulsedMs = nowMs;
     this.sentStanding = standing;
     const message = hasReadings ? this.views.pulse() : this.views.pulse([]);

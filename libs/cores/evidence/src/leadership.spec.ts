@@ -263,12 +263,12 @@ test('what others heard later than we did is taken up when it falls silent: a ve
     { ms: 100, unixMs: T0 + 100 },
   );
   observer.step({ kind: 'role', isLeader: true, term: 2 }, { ms: 200, unixMs: T0 + 200 });
-  expect(observer.isNews({ nodeId: 'n1', incarnation: 1, seq: 4 })).toBe(true);
+  expect(observer.isNewBeat({ nodeId: 'n1', incarnation: 1, seq: 4 })).toBe(true);
   const reported: string[] = [];
   run(250, 6000, (kinds) => reported.push(...kinds));
   expect(reported[0]).toContain('suspect');
-  expect(observer.isNews({ nodeId: 'n1', incarnation: 1, seq: 5 })).toBe(false);
-  expect(observer.isNews({ nodeId: 'n1', incarnation: 1, seq: 6 })).toBe(true);
+  expect(observer.isNewBeat({ nodeId: 'n1', incarnation: 1, seq: 5 })).toBe(false);
+  expect(observer.isNewBeat({ nodeId: 'n1', incarnation: 1, seq: 6 })).toBe(true);
 });
 
 /** Drives an observer whose verdicts about `n1` the agreed state refuses each time. Tells when they were proposed. */

@@ -86,7 +86,7 @@ export class Observer {
   // ---- Questions, which change nothing ----
 
   /** Whether a heartbeat is newer than everything that is known of its node. */
-  isNews(beat: { readonly nodeId: string; readonly incarnation: number; readonly seq: number }): boolean {
+  isNewBeat(beat: { readonly nodeId: string; readonly incarnation: number; readonly seq: number }): boolean {
     const node = this.facts.nodes.get(beat.nodeId);
     return (
       node === undefined ||
@@ -196,7 +196,7 @@ export class Observer {
 
   private beats(input: Extract<ObserverInput, { kind: 'beats' }>, now: Now): boolean {
     let needsArming = false;
-    let hasNews = false;
+    let hasChanges = false;
     let ageMs = Infinity;
     for (const newest of input.beats) {
       const { beat } = newest;
@@ -205,14 +205,14 @@ export class Observer {
         this.olderProcessBeat(beat, input.partition, now);
         continue;
       }
-      if (beat.nodeId !== this.options.nodeId || input.lane === 'bus') hasNews = true;
+      if (beat.nodeId !== this.options.nodeId || input.lane === 'bus') hasChanges = true;
       ageMs = Math.min(ageMs, this.facts.nodes.detectors.underwayMs(beat.nodeId));
       needsArming ||= taken.isNew || this.facts.investigations.has(beat.nodeId);
       if (!this.isAsAgreed(taken.node)) this.consider(taken.node, now);
     }
     // Our own heartbeat is known already when it comes through the bus, and proves the partition all the same.
     const hasCanary = input.lane === 'bus' && this.facts.hasCanaryNow(input.partition, now.ms);
-    if (hasNews || hasCanary)
+    if (hasChanges || hasCanary)
       this.noteUnobserved(this.facts.pathProven(input.lane, input.partition, now.ms, hasCanary ? 0 : ageMs));
     return needsArming;
   }

@@ -84,11 +84,11 @@ function nowSteps(now: Evidence, nowUnixMs: number, known: readonly Step[], sinc
     now.probes.filter(({ ageMs }) => nowUnixMs - ageMs > sinceUnixMs),
     nowUnixMs,
   );
-  const news = later.filter((step) => !known.some(({ text }) => text === step.text));
+  const newSteps = later.filter((step) => !known.some(({ text }) => text === step.text));
   const text = isSilent
-    ? `Silent for ${formatDuration(silenceMs)}${news.length < later.length ? '; others still find the same' : ''}`
+    ? `Silent for ${formatDuration(silenceMs)}${newSteps.length < later.length ? '; others still find the same' : ''}`
     : mainLagMs > 0
       ? `Its event loop is blocked for ${formatDuration(mainLagMs)}`
       : `Last heartbeat ${formatDuration(silenceMs)} ago`;
-  return [...(isSilent ? news : []), { atUnixMs: nowUnixMs, text, by: [], kind: 'now' }];
+  return [...(isSilent ? newSteps : []), { atUnixMs: nowUnixMs, text, by: [], kind: 'now' }];
 }

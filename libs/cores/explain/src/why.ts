@@ -24,8 +24,8 @@ export interface Reader {
 export function verdictSentence(why: Why, nowUnixMs: number): string {
   if (!why.withheld.startsWith(LEADERLESS)) return [agreedSentence(why, nowUnixMs), ...(why.reported ?? [])].join(' ');
   const { now, status } = why;
-  const isNews = now !== null && !SEEN_WELL.has(now.class) && status !== 'DOWN' && status !== 'LEFT';
-  const seen = isNews ? suspicion(now, causeOf(why.reason)) : agreedSentence(why, nowUnixMs);
+  const isNoteworthy = now !== null && !SEEN_WELL.has(now.class) && status !== 'DOWN' && status !== 'LEFT';
+  const seen = isNoteworthy ? suspicion(now, causeOf(why.reason)) : agreedSentence(why, nowUnixMs);
   return `Nothing can be decided, because no coordinator leads. ${seen}`;
 }
 

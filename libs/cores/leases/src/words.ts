@@ -43,7 +43,7 @@ export function quoted(name: string): string {
   return `'${name.length > NAME_SHOWN_MAX ? `${name.slice(0, NAME_SHOWN_MAX).toWellFormed()}…` : name}'`;
 }
 
-export interface LeaseNews {
+export interface LeaseEventText {
   readonly nodeId: string;
   readonly text: string;
   /** It follows a release, which may happen many times a second. */
@@ -51,7 +51,7 @@ export interface LeaseNews {
 }
 
 /** Null for what happens in the ordinary course: renewals, releases, and the grants and expiry of jobs. */
-export function newsOf({ before, lease: { name, use, holding, last } }: LeaseChange): LeaseNews | null {
+export function eventTextOf({ before, lease: { name, use, holding, last } }: LeaseChange): LeaseEventText | null {
   if (holding !== null) {
     if (before !== null || use !== 'lead') return null;
     const text = `took the lease ${quoted(name)} with token ${holding.token}${last === null ? '' : `, after ${lossText(last)}`}`;

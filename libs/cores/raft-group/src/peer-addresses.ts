@@ -45,13 +45,13 @@ export class PeerAddresses {
 
   /** Records the addresses in these introductions. True if any was new. */
   introduced(directory: Directory, clusterId: string, introductions: readonly RaftIntroduction[]): boolean {
-    let isNews = false;
+    let hasChanged = false;
     for (const introduction of introductions) {
       const { nodeId, storeId, raftUrl, httpUrl } = introduction;
       const peer = peerNamed(directory, nodeId);
       if (introduction.clusterId !== clusterId) continue;
       if (peer?.storeId !== storeId) {
-        isNews = this.leads(directory, introduction) || isNews;
+        hasChanged = this.leads(directory, introduction) || hasChanged;
         continue;
       }
       const known = this.of(peer);
@@ -59,9 +59,9 @@ export class PeerAddresses {
         known === null ? isAt(peer, { httpUrl, raftUrl }) : known.raftUrl === raftUrl && known.httpUrl === httpUrl;
       if (isKnown) continue;
       this.sightings.set(nodeId, { storeId, raftUrl, httpUrl, before: peer });
-      isNews = true;
+      hasChanged = true;
     }
-    return isNews;
+    return hasChanged;
   }
 
   /** The addresses of all peers. Uses `initial` until there is a directory. */

@@ -90,11 +90,11 @@ export class Progress {
   matched(index: number): boolean {
     this.free(index);
     this.next = Math.max(this.next, index + 1);
-    const isNews = index > this.match;
-    if (isNews) this.match = index;
+    const hasAdvanced = index > this.match;
+    if (hasAdvanced) this.match = index;
     if (this.state === 'probe' || (this.state === 'snapshot' && this.match >= (this.snapshot?.index ?? 0)))
       this.become('replicate');
-    return isNews;
+    return hasAdvanced;
   }
 
   /** Records a mismatch at `rejectedIndex`; the logs may match at `hintIndex`. False if the reply is stale. */

@@ -104,8 +104,9 @@ export function onAppendReply(state: State, message: MessageOf<'append-reply'>):
     return;
   }
   // Entries beyond the end of the leader's log are stale and will be overwritten.
-  const isNews = progress.matched(Math.min(message.matchIndex, state.log.lastIndex));
-  if ((!isNews || !maybeCommit(state)) && progress.next <= state.log.lastIndex) fill(state, message.from, progress);
+  const hasAdvanced = progress.matched(Math.min(message.matchIndex, state.log.lastIndex));
+  if ((!hasAdvanced || !maybeCommit(state)) && progress.next <= state.log.lastIndex)
+    fill(state, message.from, progress);
   if (state.transferTo === message.from && progress.match === state.log.lastIndex) handOver(state, message.from);
 }
 
@@ -137,8 +138,8 @@ export function onHeartbeatReply(state: State, { from, round }: MessageOf<'heart
 /** Counts the leader's completed write like a follower's acknowledgement. */
 export function ownDurable(state: State): void {
   if (state.role !== 'leader') return;
-  const isNews = state.peers.get(state.id)?.matched(state.log.durableIndex) ?? false;
-  if (isNews) maybeCommit(state);
+  const hasAdvanced = state.peers.get(state.id)?.matched(state.log.durableIndex) ?? false;
+  if (hasAdvanced) maybeCommit(state);
 }
 
 /**

@@ -93,7 +93,7 @@ class Stage {
     const isNamed = (word: string): boolean => word.includes('=');
     const named = new Map(rest.filter(isNamed).map((word) => word.split('=') as [string, string]));
     const printed = act({ name, words: rest.filter((word) => !isNamed(word)), named });
-    return [...(printed ?? []), ...this.news()];
+    return [...(printed ?? []), ...this.describeChanges()];
   }
 
   private get group(): Group {
@@ -187,7 +187,7 @@ class Stage {
     return now;
   }
 
-  private news(): string[] {
+  private describeChanges(): string[] {
     const output: string[] = [];
     for (const id of this.group.running.keys()) {
       const before = this.seen.get(id) ?? { role: '', members: '', applied: 0 };

@@ -200,8 +200,8 @@ export class GroupJudge {
         ? ['stuck', `the group has been rebalancing for ${duration(forMs)}`]
         : ['unknown', NO_OPINION[phase]];
     }
-    const news = track.recentNews(nowMs);
-    if (news !== null) return news;
+    const notice = track.recentNotice(nowMs);
+    if (notice !== null) return notice;
     if (track.lag <= 1) return [track.pace(nowMs), ''];
     if (nowMs - track.movedAtMs >= this.limitMs) {
       if (owner === null) return ['unowned', `nobody holds it, and ${recordsWait(track.lag)}`];

@@ -22,7 +22,7 @@ export interface Step {
 const KEEPING_UP_MS = 12_000;
 const TREND_MS = 30_000;
 /** How long a rewind or a loss is shown. */
-const NEWS_MS = 60_000;
+const NOTICE_MS = 60_000;
 /** Records that come this soon after a standstill began may be in the batch that is being worked on. */
 const BATCH_FILLS_MS = 7500;
 
@@ -50,7 +50,7 @@ export class PartitionTrack implements Doubt {
   private readonly arrivals = new Arrivals();
   private baseline: { readonly atMs: number; readonly lag: number; readonly lagMs: number } | null = null;
   private trend: 'flowing' | 'catching-up' | 'falling-behind' = 'flowing';
-  private news: { readonly state: ConsumptionState; readonly detail: string; readonly atMs: number } | null = null;
+  private notice: { readonly state: ConsumptionState; readonly detail: string; readonly atMs: number } | null = null;
 
   constructor(public reading: PartitionReading) {
     this.topic = reading.topic;
@@ -75,7 +75,7 @@ export class PartitionTrack implements Doubt {
     }
     if (log.start - committed > 1) {
       const detail = `offsets ${committed} to ${log.start - 1} were deleted before the group committed them`;
-      this.news = { state: 'overtaken', detail, atMs: nowMs };
+      this.notice = { state: 'overtaken', detail, atMs: nowMs };
     }
     this.position = Math.max(this.position, log.start);
     this.lag = Math.max(0, log.end - this.position);
@@ -116,9 +116,9 @@ export class PartitionTrack implements Doubt {
     return this.arrivals.ageMs(this.position, nowMs);
   }
 
-  recentNews(nowMs: number): readonly [ConsumptionState, string] | null {
-    const { news } = this;
-    return news !== null && nowMs - news.atMs < NEWS_MS ? [news.state, news.detail] : null;
+  recentNotice(nowMs: number): readonly [ConsumptionState, string] | null {
+    const { notice } = this;
+    return notice !== null && nowMs - notice.atMs < NOTICE_MS ? [notice.state, notice.detail] : null;
   }
 
   pace(nowMs: number): ConsumptionState {
@@ -137,7 +137,7 @@ export class PartitionTrack implements Doubt {
     this.movedAtMs = nowMs;
     if (committed > before)
       return { waitedMs, gapMs: Math.max(gapMs, gapBeforeMs), recordsPerMs: (committed - before) / Math.max(1, gapMs) };
-    this.news = { state: 'going-back', detail: `the offset went back from ${before} to ${committed}`, atMs: nowMs };
+    this.notice = { state: 'going-back', detail: `the offset went back from ${before} to ${committed}`, atMs: nowMs };
     return null;
   }
 

@@ -2,7 +2,7 @@
 import type { Notification, Severity } from '@muster/contracts';
 import { affectedSentence } from '@muster/explain';
 import { nameIn } from '../find/facts.js';
-import { extentOf } from './news.js';
+import { extentOf } from './escalation.js';
 import type { ProblemNotification } from './notifications.js';
 import { isTrial, linkOf, type Sender, shown, formatOmitted, textOf } from './text.js';
 

@@ -11,7 +11,7 @@ import {
   type NotificationLogEntry,
 } from '../state/problem-state.js';
 import { worstFirst } from '../state/review.js';
-import { extentOf, isWorse } from './news.js';
+import { extentOf, isWorse } from './escalation.js';
 
 export interface ProblemNotification {
   readonly change: ProblemChange;

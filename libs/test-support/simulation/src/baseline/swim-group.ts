@@ -4,7 +4,7 @@ import type { Life } from '../ground-truth.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import type { World } from '../world.js';
 import { SETTLED_MS } from '../weather.js';
-import { type News, SwimMember, type SwimMessage } from './swim-member.js';
+import { type Update, SwimMember, type SwimMessage } from './swim-member.js';
 
 export interface SwimFigures {
   /** From a crash until the first member declares the process dead. */
@@ -67,7 +67,7 @@ export class SwimGroup {
       random: world.random.fork(`swim ${node.nodeId} ${node.incarnation}`),
       send: (to, message) => this.send(node, to, message),
       after: (delayMs, act) => void node.process.wakeAfter(delayMs, act),
-      onVerdict: (news) => this.verdict(node.nodeId, news),
+      onVerdict: (update) => this.verdict(node.nodeId, update),
     });
     body.member.start();
   }
@@ -79,7 +79,7 @@ export class SwimGroup {
     });
   }
 
-  private verdict(by: string, { about, state, incarnation }: News): void {
+  private verdict(by: string, { about, state, incarnation }: Update): void {
     const life = this.bodies.get(about)?.life;
     const body = this.bodies.get(about);
     if (life === undefined || life === null || body === undefined || incarnation < life.incarnation) return;

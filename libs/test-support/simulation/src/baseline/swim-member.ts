@@ -9,23 +9,23 @@ import type { SeededRandom } from '../seeded-random.js';
 
 export type SwimState = 'alive' | 'suspect' | 'dead';
 
-export interface News {
+export interface Update {
   readonly about: string;
   readonly state: SwimState;
   readonly incarnation: number;
 }
 
 export type SwimMessage =
-  | { readonly kind: 'ping' | 'ack'; readonly from: string; readonly seq: number; readonly news: readonly News[] }
+  | { readonly kind: 'ping' | 'ack'; readonly from: string; readonly seq: number; readonly updates: readonly Update[] }
   /** Please ping `target`, and pass its ack on under the same number. */
   | {
       readonly kind: 'ping-req';
       readonly from: string;
       readonly seq: number;
       readonly target: string;
-      readonly news: readonly News[];
+      readonly updates: readonly Update[];
     }
-  | { readonly kind: 'gossip'; readonly from: string; readonly news: readonly News[] };
+  | { readonly kind: 'gossip'; readonly from: string; readonly updates: readonly Update[] };
 
 export interface SwimMemberOptions {
   readonly id: string;
@@ -36,7 +36,7 @@ export interface SwimMemberOptions {
   readonly send: (to: string, message: SwimMessage) => void;
   /** A timer of the process. */
   readonly after: (delayMs: number, act: () => void) => void;
-  readonly onVerdict: (news: News) => void;
+  readonly onVerdict: (update: Update) => void;
 }
 
 interface View {
@@ -45,14 +45,14 @@ interface View {
 }
 
 interface Rumour {
-  readonly news: News;
+  readonly updates: Update;
   left: number;
 }
 
 const HELPERS = 3;
 const GOSSIP_TO = 3;
 /** Maximum updates per message. */
-const NEWS_MAX = 10;
+const UPDATES_MAX = 10;
 
 export class SwimMember {
   private readonly views = new Map<string, View>();
@@ -74,14 +74,14 @@ export class SwimMember {
   }
 
   receive(message: SwimMessage): void {
-    for (const news of message.news) this.learn(news);
+    for (const update of message.updates) this.learn(update);
     switch (message.kind) {
       case 'ping':
         return this.options.send(message.from, {
           kind: 'ack',
           from: this.options.id,
           seq: message.seq,
-          news: this.updatesToSend(),
+          updates: this.updatesToSend(),
         });
       case 'ack':
         this.acked.add(message.seq);
@@ -107,7 +107,7 @@ export class SwimMember {
             from: this.options.id,
             seq,
             target,
-            news: this.updatesToSend(),
+            updates: this.updatesToSend(),
           });
     });
     after(periodMs - 1, () => {
@@ -117,7 +117,7 @@ export class SwimMember {
 
   private ping(target: string): number {
     const seq = ++this.seq;
-    this.options.send(target, { kind: 'ping', from: this.options.id, seq, news: this.updatesToSend() });
+    this.options.send(target, { kind: 'ping', from: this.options.id, seq, updates: this.updatesToSend() });
     return seq;
   }
 
@@ -126,7 +126,7 @@ export class SwimMember {
     const { after, periodMs, send, id } = this.options;
     // Poll for the ack until the requester's period is over.
     const poll = (leftMs: number): void => {
-      if (this.acked.delete(seq)) return send(asker, { kind: 'ack', from: id, seq: askedSeq, news: [] });
+      if (this.acked.delete(seq)) return send(asker, { kind: 'ack', from: id, seq: askedSeq, updates: [] });
       if (leftMs > 0) after(10, () => poll(leftMs - 10));
     };
     poll(periodMs / 2);
@@ -137,53 +137,53 @@ export class SwimMember {
     if (view?.state === 'alive') this.learn({ about: target, state: 'suspect', incarnation: view.incarnation });
   }
 
-  private learn(news: News): void {
-    if (news.about === this.options.id) return this.refute(news);
-    const view = this.views.get(news.about);
-    if (view === undefined || !isNewer(news, view)) return;
-    view.state = news.state;
-    view.incarnation = news.incarnation;
-    this.spread(news);
-    if (news.state === 'suspect') this.doubt(news, view);
+  private learn(update: Update): void {
+    if (update.about === this.options.id) return this.refute(update);
+    const view = this.views.get(update.about);
+    if (view === undefined || !isNewer(update, view)) return;
+    view.state = update.state;
+    view.incarnation = update.incarnation;
+    this.spread(update);
+    if (update.state === 'suspect') this.doubt(update, view);
   }
 
-  private doubt({ about, incarnation }: News, view: View): void {
+  private doubt({ about, incarnation }: Update, view: View): void {
     const { periodMs, peers, after, onVerdict } = this.options;
     onVerdict({ about, state: 'suspect', incarnation });
     after(5 * Math.max(1, Math.log10(peers.length)) * periodMs, () => {
       if (view.state !== 'suspect' || view.incarnation !== incarnation) return;
       view.state = 'dead';
-      const verdict: News = { about, state: 'dead', incarnation };
+      const verdict: Update = { about, state: 'dead', incarnation };
       onVerdict(verdict);
       this.spread(verdict);
     });
   }
 
-  private refute({ state, incarnation }: News): void {
+  private refute({ state, incarnation }: Update): void {
     if (state === 'alive' || incarnation < this.incarnation) return;
     this.incarnation = incarnation + 1;
-    const news: News = { about: this.options.id, state: 'alive', incarnation: this.incarnation };
-    this.spread(news);
-    this.options.onVerdict(news);
+    const update: Update = { about: this.options.id, state: 'alive', incarnation: this.incarnation };
+    this.spread(update);
+    this.options.onVerdict(update);
   }
 
-  private spread(news: News): void {
-    this.rumours.set(news.about, { news, left: 4 * Math.ceil(Math.log10(this.options.peers.length + 1)) });
+  private spread(update: Update): void {
+    this.rumours.set(update.about, { updates: update, left: 4 * Math.ceil(Math.log10(this.options.peers.length + 1)) });
   }
 
   private gossip(): void {
     const { after, periodMs, send, id } = this.options;
     after(periodMs / 5, () => this.gossip());
     if (this.rumours.size === 0) return;
-    for (const to of this.some(GOSSIP_TO, '')) send(to, { kind: 'gossip', from: id, news: this.updatesToSend() });
+    for (const to of this.some(GOSSIP_TO, '')) send(to, { kind: 'gossip', from: id, updates: this.updatesToSend() });
   }
 
-  private updatesToSend(): readonly News[] {
+  private updatesToSend(): readonly Update[] {
     if (this.rumours.size === 0) return [];
-    const picked: News[] = [];
+    const picked: Update[] = [];
     for (const [about, rumour] of this.rumours) {
-      if (picked.length === NEWS_MAX) break;
-      picked.push(rumour.news);
+      if (picked.length === UPDATES_MAX) break;
+      picked.push(rumour.updates);
       rumour.left -= 1;
       if (rumour.left <= 0) this.rumours.delete(about);
     }
@@ -219,9 +219,9 @@ export class SwimMember {
 }
 
 /** A higher incarnation wins. Within one incarnation, the worse state wins. */
-function isNewer(news: News, view: View): boolean {
-  if (news.incarnation !== view.incarnation) return news.incarnation > view.incarnation;
-  return RANK[news.state] > RANK[view.state];
+function isNewer(update: Update, view: View): boolean {
+  if (update.incarnation !== view.incarnation) return update.incarnation > view.incarnation;
+  return RANK[update.state] > RANK[view.state];
 }
 
 const RANK: Readonly<Record<SwimState, number>> = { alive: 0, suspect: 1, dead: 2 };

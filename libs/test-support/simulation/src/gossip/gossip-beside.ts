@@ -35,7 +35,7 @@ interface Participant {
   alarm: Planned | null;
 }
 
-const NEWS_BYTES = 100;
+const BROADCAST_BYTES = 100;
 const addressOf = (name: string) => ({ host: name, port: 7946 });
 
 export class GossipBeside {
@@ -95,7 +95,7 @@ export class GossipBeside {
   private start(name: string, incarnation: number, process: SimulatedProcess): void {
     const nowMs = this.world.clock.nowMs();
     const own = { name, address: addressOf(name), meta: new Uint8Array(), incarnation: 1 + Math.floor(nowMs / 1000) };
-    const core = new Gossip({ ...own, random: () => this.random.next(), sizeOf: () => NEWS_BYTES }, nowMs);
+    const core = new Gossip({ ...own, random: () => this.random.next(), sizeOf: () => BROADCAST_BYTES }, nowMs);
     const participant = { name, incarnation, process, core, alarm: null };
     this.participants.set(name, participant);
     this.give(participant, { kind: 'join', addresses: [COORDINATOR, 'node-1', 'node-2'].map(addressOf) });

@@ -4,7 +4,7 @@ import type { LeasesCommand, LeasesSnapshot } from '@muster/leases';
 import { LeaseKeeper, LeaseState, LeaseWaits } from '@muster/leasing';
 import { TTL_MS_MAX } from './lease-settings.js';
 import type { LeaseWorld } from './lease-world.js';
-import type { Entry, LogNews } from './log-model.js';
+import type { Entry, LogUpdate } from './log-model.js';
 import { OwnLife } from './own-life.js';
 
 interface Snapshot {
@@ -60,7 +60,7 @@ export class Serving {
   }
 
   /** A leader gets its right to decide only after it has applied the entries of earlier terms. */
-  learn({ term, leader, commitIndex }: LogNews): void {
+  learn({ term, leader, commitIndex }: LogUpdate): void {
     const { random, counts } = this.world;
     if (term < this.leaderState.term) return;
     if (term > this.leaderState.term) this.become({ isLeader: false, term });
@@ -114,7 +114,7 @@ export class LeaseCoordinator {
   wallOffsetMs = 0;
   /** Until then it is cut off from the other coordinators. Holders still reach it. */
   cutUntilMs = 0;
-  private lastUpdate: LogNews | null = null;
+  private lastUpdate: LogUpdate | null = null;
 
   constructor(
     private readonly world: LeaseWorld,
@@ -145,12 +145,12 @@ export class LeaseCoordinator {
     if (this.saved.index > index) this.saved = NO_SNAPSHOT;
   }
 
-  notify(news: LogNews): void {
+  notify(update: LogUpdate): void {
     const { serving, lastUpdate, world } = this;
     if (serving === null || this.isCut) return;
-    if (lastUpdate?.term === news.term && lastUpdate.commitIndex === news.commitIndex) return;
-    this.lastUpdate = news;
-    const lagMs = news.leader === this ? 0 : world.random.exponential(world.settings.followerLagMsMean);
-    world.clock.after(lagMs, () => serving.life.receive(() => serving.learn(news)));
+    if (lastUpdate?.term === update.term && lastUpdate.commitIndex === update.commitIndex) return;
+    this.lastUpdate = update;
+    const lagMs = update.leader === this ? 0 : world.random.exponential(world.settings.followerLagMsMean);
+    world.clock.after(lagMs, () => serving.life.receive(() => serving.learn(update)));
   }
 }

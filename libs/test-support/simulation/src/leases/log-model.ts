@@ -13,7 +13,7 @@ export type Entry =
   | { readonly kind: 'restore'; readonly saved: SavedLeases };
 
 /** What a coordinator hears from the log. */
-export interface LogNews {
+export interface LogUpdate {
   readonly term: number;
   readonly leader: LeaseCoordinator | null;
   readonly commitIndex: number;
@@ -91,7 +91,7 @@ export class LogModel {
 
   private teach(): void {
     if (!this.hasMajority) return;
-    const news = { term: this.term, leader: this.leader, commitIndex: this.entries.length };
-    for (const coordinator of this.world.coordinators) coordinator.notify(news);
+    const update = { term: this.term, leader: this.leader, commitIndex: this.entries.length };
+    for (const coordinator of this.world.coordinators) coordinator.notify(update);
   }
 }
