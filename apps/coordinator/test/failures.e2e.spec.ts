@@ -154,14 +154,14 @@ test('an order to drain reaches the member over its lane, and so does its end', 
   expect((await order('drain')).status).toBe(200);
   await eventually(
     'it knows',
-    () => it.member('a').orders.at(-1),
+    () => it.member('a').drainRequests.at(-1),
     (seen) => seen?.isDraining === true && seen.reason.includes('new disk'),
     LIMIT_MS,
   );
   expect((await order('uncordon')).status).toBe(200);
   await eventually(
     'it knows',
-    () => it.member('a').orders.at(-1),
+    () => it.member('a').drainRequests.at(-1),
     (seen) => seen?.isDraining === false,
     LIMIT_MS,
   );

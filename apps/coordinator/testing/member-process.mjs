@@ -30,7 +30,7 @@ const agent = new Agent({
 await agent.start();
 
 createInterface({ input: process.stdin }).on('line', (line) => {
-  const [order, value] = line.split(' ');
-  if (order === 'lose-bus') isBusLost = true;
-  if (order === 'block') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(value));
+  const [command, value] = line.split(' ');
+  if (command === 'lose-bus') isBusLost = true;
+  if (command === 'block') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(value));
 });

@@ -13,7 +13,7 @@ export interface MemberProcessOptions {
 
 export class MemberProcess extends TestProcess {
   /** What operators told it, newest last. */
-  readonly orders: { readonly isDraining: boolean; readonly reason: string }[] = [];
+  readonly drainRequests: { readonly isDraining: boolean; readonly reason: string }[] = [];
 
   constructor(options: MemberProcessOptions, bus: MemoryBus) {
     super(process.execPath, [fileURLToPath(new URL('member-process.mjs', import.meta.url)), JSON.stringify(options)], {
@@ -24,7 +24,7 @@ export class MemberProcess extends TestProcess {
       const said = JSON.parse(line) as
         | { kind: 'beat'; text: string }
         | { kind: 'drain'; isDraining: boolean; reason: string };
-      if (said.kind === 'drain') this.orders.push({ isDraining: said.isDraining, reason: said.reason });
+      if (said.kind === 'drain') this.drainRequests.push({ isDraining: said.isDraining, reason: said.reason });
       else
         bus
           .publish(HEARTBEATS_TOPIC.name, [{ key: options.nodeId, value: Buffer.from(said.text) }])

@@ -1,6 +1,6 @@
 /** Runs the checks of all checked members, and gives their readings to detection. `@muster/checks` plans them. */
 import type { Timers } from '@muster/base';
-import { type CheckOrder, CheckWatch, isLost, type Question } from '@muster/checks';
+import { type CheckTask, CheckWatch, isLost, type Question } from '@muster/checks';
 import { type CheckOutcome, type CheckSeen, isLive } from '@muster/contracts';
 import { TICK_MS } from '@muster/evidence';
 import type { CheckTarget } from '@muster/prober';
@@ -113,23 +113,23 @@ export class Checker {
 
   private begin(only?: string): void {
     const room = Math.min(PER_TICK_MAX, UNDERWAY_MAX - this.underway);
-    for (const order of this.watch.start(this.options.timers.nowMs(), room, only)) void this.perform(order);
+    for (const task of this.watch.start(this.options.timers.nowMs(), room, only)) void this.perform(task);
   }
 
-  private async perform(order: CheckOrder): Promise<void> {
+  private async perform(task: CheckTask): Promise<void> {
     const { timers, run } = this.options;
     const startedMs = timers.nowMs();
     this.underway += 1;
-    const outcome = await run(order.check as CheckTarget);
+    const outcome = await run(task.check as CheckTarget);
     this.underway -= 1;
     if (this.stop === null) return;
     this.results.inc({ result: outcome.result });
     const nowMs = timers.nowMs();
     const wasAway = startedMs < this.resumedMs || nowMs - this.tickedMs > PAUSE_MS;
     const isDoubtful = wasAway && isLost(outcome);
-    if (this.watch.finish(order, isDoubtful ? null : outcome, nowMs)) this.emit(order.nodeId);
-    else if (!isDoubtful) this.begin(order.nodeId);
-    this.ask(order.nodeId);
+    if (this.watch.finish(task, isDoubtful ? null : outcome, nowMs)) this.emit(task.nodeId);
+    else if (!isDoubtful) this.begin(task.nodeId);
+    this.ask(task.nodeId);
   }
 
   private ask(only?: string): void {

@@ -314,11 +314,11 @@ test('a step is over before the next begins, whatever its effects set off', () =
     { kind: 'propose', ticket: 1, commands: [] },
     { kind: 'report', note: { kind: 'replaced', nodeId: 'n' } },
   );
-  const order: string[] = [];
+  const task: string[] = [];
   it.when('settled', { kind: 'report', note: { kind: 'replaced', nodeId: 'later' } });
   it.hear();
-  order.push(...it.notes.map((note) => (note.kind === 'replaced' ? note.nodeId : '')));
-  expect(order).toEqual(['n', 'later']);
+  task.push(...it.notes.map((note) => (note.kind === 'replaced' ? note.nodeId : '')));
+  expect(task).toEqual(['n', 'later']);
   expect(it.inputs.at(-1)).toEqual({ kind: 'settled', ticket: 1, result: 'withdrawn', outcome: null });
 });
 

@@ -15,7 +15,7 @@ import {
   type ObservedPulse,
   type Observer,
   ObserverRunner,
-  type ProbeOrder,
+  type ProbeTask,
   type Settlement,
   type Submission,
   type Survey,
@@ -81,7 +81,7 @@ export class Detection {
     this.runner = new ObserverRunner(options.observer, {
       now: () => this.now(),
       arm: (atMs) => this.arm(atMs),
-      probe: (order, answer) => void this.probe(order).then(answer),
+      probe: (task, answer) => void this.probe(task).then(answer),
       propose: (submission, settle) => {
         const proposal = this.propose(submission).then(settle);
         this.proposals.add(proposal);
@@ -226,7 +226,7 @@ export class Detection {
     this.alarm = alarm;
   }
 
-  private async probe({ target, by, timeLimitMs }: ProbeOrder): Promise<HelperAnswer | null> {
+  private async probe({ target, by, timeLimitMs }: ProbeTask): Promise<HelperAnswer | null> {
     const { nodeId, probe, ask, timers } = this.options;
     if (by !== nodeId) return ask(by, target, timeLimitMs);
     const sinceMs = timers.nowMs();

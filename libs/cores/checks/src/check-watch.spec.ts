@@ -16,9 +16,9 @@ function watching(one: Member): CheckWatch {
 
 /** Gives each check its result twice, as a refusal needs. `-` leaves a check without one. */
 function answer(watch: CheckWatch, results: readonly string[], nowMs: number): void {
-  watch.start(nowMs, 100).forEach((order, at) => {
+  watch.start(nowMs, 100).forEach((task, at) => {
     const result = results[at] ?? '-';
-    if (result !== '-') for (const _ of [1, 2]) watch.finish(order, said(result), nowMs);
+    if (result !== '-') for (const _ of [1, 2]) watch.finish(task, said(result), nowMs);
   });
 }
 
@@ -89,9 +89,9 @@ test.each([
 
 test('the result of a check that was removed meanwhile does not count', () => {
   const watch = watching(member(tcp(1)));
-  const [order] = watch.start(0, 1);
+  const [task] = watch.start(0, 1);
   watch.follow('a', member([{ url: 'tcp://host:9' }]), 1);
-  expect(watch.finish(order!, said('failing'), 2)).toBe(false);
+  expect(watch.finish(task!, said('failing'), 2)).toBe(false);
 });
 
 test('with little room the longest wait goes first, and no check runs twice at once', () => {
@@ -105,7 +105,7 @@ test('with little room the longest wait goes first, and no check runs twice at o
 test('1,000 checks that begin together spread evenly over their interval', () => {
   const watch = new CheckWatch();
   for (let at = 0; at < 1000; at++) watch.follow(`n${at}`, memberOf(registered(`n${at}`)), 0);
-  for (const order of watch.start(0, 1000)) watch.finish(order, said('passing'), 0);
+  for (const task of watch.start(0, 1000)) watch.finish(task, said('passing'), 0);
   for (let nowMs = 450; nowMs < 5000; nowMs += 500)
     expect(Math.abs(watch.start(nowMs, 1000).length - 100)).toBeLessThanOrEqual(3);
 });

@@ -6,7 +6,7 @@ import { type CheckReading, isAnswer, isGood } from './reading.js';
 import { viewOf } from './registered.js';
 import type { Opinion, SecondOpinion } from './second-opinion.js';
 
-export interface CheckOrder {
+export interface CheckTask {
   readonly nodeId: string;
   readonly check: Check;
 }
@@ -70,7 +70,7 @@ export class CheckWatch {
   }
 
   /** Starts the checks that are due, at most `countMax`, of one member or of all. Each order needs one `finish`. */
-  start(nowMs: number, countMax: number, only?: string): CheckOrder[] {
+  start(nowMs: number, countMax: number, only?: string): CheckTask[] {
     const due: (readonly [string, CheckState])[] = [];
     for (const nodeId of only === undefined ? this.watched.keys() : [only])
       for (const state of this.watched.get(nodeId)?.states ?? [])
@@ -81,7 +81,7 @@ export class CheckWatch {
   }
 
   /** Null: the run says nothing, because this coordinator was stalled. True if the result counts. */
-  finish({ nodeId, check }: CheckOrder, outcome: CheckOutcome | null, nowMs: number): boolean {
+  finish({ nodeId, check }: CheckTask, outcome: CheckOutcome | null, nowMs: number): boolean {
     const state = this.watched.get(nodeId)?.states.find((one) => one.check === check);
     state?.finish(outcome, nowMs);
     return outcome !== null && state?.outcome === outcome;

@@ -1,5 +1,5 @@
 export { isLost } from './check-state.js';
-export { type CheckOrder, CheckWatch, type Question } from './check-watch.js';
+export { type CheckTask, CheckWatch, type Question } from './check-watch.js';
 export { FILE, type FileChange, fileChanges, isListed } from './file-members.js';
 export { findRegistered, type Found } from './lookup.js';
 export { type CheckReading, isUnanswered, NO_READING } from './reading.js';

@@ -10,7 +10,7 @@ const other = (result: Result | null, ageMs = 0, name = 'tcp') => ({
 });
 
 function run(watch: CheckWatch, result: Result, nowMs: number): void {
-  for (const order of watch.start(nowMs, 100)) watch.finish(order, { result, detail: `is ${result}` }, nowMs);
+  for (const task of watch.start(nowMs, 100)) watch.finish(task, { result, detail: `is ${result}` }, nowMs);
 }
 
 /** The members passed their check, which then times out at 10 s. */

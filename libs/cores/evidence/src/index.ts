@@ -16,7 +16,7 @@ export { type Finding, type Observation, WELL, WITHHELD_CAUSES, type Withheld } 
 export {
   ObserverRunner,
   type ProbeAnswer,
-  type ProbeOrder,
+  type ProbeTask,
   type Settlement,
   type Submission,
 } from './observer-runner.js';

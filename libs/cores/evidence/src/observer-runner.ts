@@ -7,7 +7,7 @@ import type { Effect, Note } from './effect.js';
 import type { Now, ObserverInput } from './input.js';
 import type { Observer } from './observer.js';
 
-export type ProbeOrder = Extract<Effect, { kind: 'probe' }>;
+export type ProbeTask = Extract<Effect, { kind: 'probe' }>;
 export type ProbeAnswer = Pick<Extract<ObserverInput, { kind: 'probed' }>, 'result' | 'mainLagMs' | 'lateMs'>;
 export type Settlement = Pick<Extract<ObserverInput, { kind: 'settled' }>, 'result' | 'outcome'>;
 
@@ -23,7 +23,7 @@ export interface ObserverHost {
   /** Replaces the alarm; null disarms. The host gives `{ kind: 'alarm' }` when it rings. */
   arm(atMs: number | null): void;
   /** `answer` takes null if a witness had no result. */
-  probe(order: ProbeOrder, answer: (found: ProbeAnswer | null) => void): void;
+  probe(task: ProbeTask, answer: (found: ProbeAnswer | null) => void): void;
   propose(submission: Submission, settle: (settlement: Settlement) => void): void;
   report?(note: Note): void;
 }
@@ -72,10 +72,10 @@ export class ObserverRunner {
     }
   }
 
-  private probe(order: ProbeOrder): void {
-    const { target, by, askedAtMs } = order;
+  private probe(task: ProbeTask): void {
+    const { target, by, askedAtMs } = task;
     const { nodeId, incarnation } = target;
-    this.host.probe(order, (found) => {
+    this.host.probe(task, (found) => {
       const { result, mainLagMs, lateMs } = found ?? NO_RESULT;
       this.give({ kind: 'probed', nodeId, incarnation, by, result, mainLagMs, askedAtMs, lateMs });
     });

@@ -34,9 +34,9 @@ export function howWeKnow(why: Why, nowUnixMs: number): Step[] {
     by: [],
     kind: 'decision',
   };
-  const marks = (why.marked ?? []).map(({ atUnixMs, reason: order }): Step => ({
+  const marks = (why.marked ?? []).map(({ atUnixMs, reason: action }): Step => ({
     atUnixMs,
-    text: capital(formatReason(order)),
+    text: capital(formatReason(action)),
     by: [],
     kind: 'decision',
   }));

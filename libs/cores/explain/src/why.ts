@@ -17,7 +17,7 @@ export interface Reader {
   /** A time of day: `12:03:59`. */
   readonly clock: (unixMs: number) => string;
   /** Formats an action: `` `muster uncordon orders-1` ``. Omit it where buttons replace these hints. */
-  readonly order?: (order: OperatorAction, nodeId: string) => string;
+  readonly order?: (action: OperatorAction, nodeId: string) => string;
 }
 
 /** A short summary of the member's state. */

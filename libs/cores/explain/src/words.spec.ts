@@ -63,8 +63,8 @@ test.each([
 });
 
 test('history says what an order was, what a state rests on, and when one runs well again', () => {
-  const order = 'drained by ada: new kernel';
-  expect(happened({ from: 'HEALTHY', to: 'HEALTHY', reason: '3 beats in a row', update: order })).toBe(order);
+  const action = 'drained by ada: new kernel';
+  expect(happened({ from: 'HEALTHY', to: 'HEALTHY', reason: '3 beats in a row', update: action })).toBe(action);
   expect(happened({ from: 'DEGRADED', to: 'HEALTHY', reason: 'health score 82' })).toBe('runs well again');
   expect(happened({ from: 'HEALTHY', to: 'SUSPECT', reason: 'no heartbeat for 2.5 s (phi 8.0)' })).toBe(
     'no heartbeat for 2.5 s',

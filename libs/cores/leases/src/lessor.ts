@@ -131,15 +131,15 @@ export class Lessor {
 
   /** The free ones last; otherwise by service, then by name. */
   views(isWanted: (lease: Lease) => boolean, now: { readonly ms: number; readonly unixMs: number }): LeaseView[] {
-    const order = (a: string, b: string): number => Number(a > b) - Number(a < b);
+    const compare = (a: string, b: string): number => Number(a > b) - Number(a < b);
     const whole = (ms: number): number => Math.max(0, Math.round(ms));
     return [...this.table().all()]
       .filter(isWanted)
       .toSorted(
         (a, b) =>
           Number(a.holding === null) - Number(b.holding === null) ||
-          order(a.service, b.service) ||
-          order(a.name, b.name),
+          compare(a.service, b.service) ||
+          compare(a.name, b.name),
       )
       .map(({ service, name, use, holding, last }) => ({
         service,

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { applying, brake, command, joinFrom, many, order, release, rules, said, T0 } from '../testing/fixtures.js';
+import { applying, brake, command, joinFrom, many, action, release, rules, said, T0 } from '../testing/fixtures.js';
 import type { Command, MemberCommand } from './command.js';
 import { Membership } from './membership.js';
 import { changesOf } from './outcome.js';
@@ -187,9 +187,9 @@ test.each([
 test('an order that removes a member takes it out of the brake', () => {
   const { membership, tell } = serving();
   tell(brake(['a', 'b']));
-  expect(tell(order('cordon'))).toBe('HEALTHY');
+  expect(tell(action('cordon'))).toBe('HEALTHY');
   expect(membership.brakes()[0]?.nodeIds).toEqual(['a', 'b']);
-  expect(tell(order('evict'))).toBe('DOWN');
+  expect(tell(action('evict'))).toBe('DOWN');
   expect(membership.brakes()[0]?.nodeIds).toEqual(['b']);
 });
 

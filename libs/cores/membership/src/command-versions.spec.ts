@@ -1,7 +1,7 @@
 /** Commands hold from a version of the agreed state on, everywhere from the same entry, and no sooner. */
 import fc from 'fast-check';
 import { script } from '../testing/any-command.js';
-import { applying, command, many, order, rules, said } from '../testing/fixtures.js';
+import { applying, command, many, action, rules, said } from '../testing/fixtures.js';
 import type { Command } from './command.js';
 import { hindranceTo, HOLDS_FROM } from './command-versions.js';
 import { Membership } from './membership.js';
@@ -22,7 +22,7 @@ test('the commands of version 1 are those of the first release, which knows no o
 
 test('a later command is refused with the way to have it, also as one of many', () => {
   asIfLater();
-  for (const wanted of [order('cordon'), many(command('join'), order('cordon'))]) {
+  for (const wanted of [action('cordon'), many(command('join'), action('cordon'))]) {
     expect(hindranceTo(wanted, 1)).toMatch(
       /^'cordon' holds from version 2 of the agreed state on, which has version 1: .*`muster raft upgrade`$/,
     );
@@ -34,10 +34,10 @@ test('a later command is refused with the way to have it, also as one of many', 
 test('one that was agreed on all the same does nothing before its version, and its neighbours go on', () => {
   asIfLater();
   const { membership, apply } = applying();
-  const outcome = apply(many(command('join'), order('cordon'), command('admit')));
+  const outcome = apply(many(command('join'), action('cordon'), command('admit')));
   expect(outcome.kind === 'many' && outcome.outcomes.map(said)).toEqual(['JOINING', 'not-yet', 'HEALTHY']);
   membership.raise(2);
-  expect(apply(order('cordon'))).toMatchObject({ kind: 'changed', change: { member: { marks: ['cordoned'] } } });
+  expect(apply(action('cordon'))).toMatchObject({ kind: 'changed', change: { member: { marks: ['cordoned'] } } });
 });
 
 test('of an entry with a command that nobody knows nothing is applied', () => {

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { applying, brake, command, joinFrom, many, order, release, rules, said, T0 } from '../testing/fixtures.js';
+import { applying, brake, command, joinFrom, many, action, release, rules, said, T0 } from '../testing/fixtures.js';
 import { singleCommand } from '../testing/any-command.js';
 import type { SingleCommand } from './command.js';
 import { Membership } from './membership.js';
@@ -42,7 +42,7 @@ test('each command of many is applied or refused on its own, in order', () => {
 test('what is refused takes no number: ordinals count changes, brakes that end among them', () => {
   const { apply } = applying();
   const outcome = apply(
-    many(command('admit'), joinFrom('east'), brake(['a']), command('leave'), order('cordon'), release()),
+    many(command('admit'), joinFrom('east'), brake(['a']), command('leave'), action('cordon'), release()),
   );
   expect(said(outcome)).toBe('unknown-member, JOINING, engaged, LEAVING + released, LEAVING, no-brake');
   expect(changesOf(outcome).map(({ kind, ordinal }) => `${ordinal} ${kind}`)).toEqual([

@@ -24,7 +24,7 @@ import { type DampingView, penaltyAt, reusableAtMs } from './damping.js';
 import { History } from './history.js';
 import { invariant } from './invariant.js';
 import { isGone, type Member } from './member.js';
-import { ordered } from './operator.js';
+import { afterAction } from './operator.js';
 import { type Outcome, rejectIfStale, type SingleOutcome } from './outcome.js';
 import { registered } from './registration.js';
 import type { Rejection } from './rejection.js';
@@ -41,7 +41,7 @@ export interface Entry {
   readonly command: Command;
 }
 
-type Order = OperatorCommand | NoteCommand | RegistrationCommand;
+type ActionCommand = OperatorCommand | NoteCommand | RegistrationCommand;
 type Changed = Extract<SingleOutcome, { kind: 'changed' }>;
 
 /** Commands that remove a member from its brakes. */
@@ -289,11 +289,11 @@ export class Membership {
       case 'evict':
       case 'forget':
       case 'note':
-        return this.order(command, ordered(this.member(command.nodeId), command, at), at);
+        return this.applyAction(command, afterAction(this.member(command.nodeId), command, at), at);
       case 'register':
       case 'deregister':
       case 'maintain':
-        return this.order(command, registered(this.agreedRules, this.member(command.nodeId), command, at), at);
+        return this.applyAction(command, registered(this.agreedRules, this.member(command.nodeId), command, at), at);
       case 'brake':
         return this.brake(command, at);
       case 'release':
@@ -371,7 +371,7 @@ export class Membership {
     return failure === 'hung' && this.version >= 2 ? 'still' : null;
   }
 
-  private order(command: Order, next: Next, at: At): SingleOutcome {
+  private applyAction(command: ActionCommand, next: Next, at: At): SingleOutcome {
     const { nodeId, reason } = command;
     const before = this.members.get(nodeId);
     if (next.kind === 'rejected') return next;
@@ -404,7 +404,7 @@ export class Membership {
   }
 
   /** Emits an `updated` change that carries the reason, then the removal. `isQuiet`: only if a service changes. */
-  private forgotten(command: MemberCommand | Order, { index, term }: At, { isQuiet = false } = {}): Changed {
+  private forgotten(command: MemberCommand | ActionCommand, { index, term }: At, { isQuiet = false } = {}): Changed {
     const { nodeId, reason, atUnixMs } = command;
     const known = this.members.get(nodeId);
     invariant(known !== undefined, 'only a member is forgotten', { nodeId });

@@ -1,4 +1,4 @@
-import { applying, command, joinFrom, order, rules, said, T0 } from '../testing/fixtures.js';
+import { applying, command, joinFrom, action, rules, said, T0 } from '../testing/fixtures.js';
 import type { Command, MemberCommand, OperatorCommand } from './command.js';
 import { describeRejection } from './rejection.js';
 
@@ -8,26 +8,26 @@ function serving() {
   apply(command('join'));
   apply(command('admit'));
   const report = (it: Command): string => said(apply(it));
-  const orders = (...kinds: OperatorCommand['kind'][]): string[] => kinds.map((kind) => report(order(kind)));
+  const actions = (...kinds: OperatorCommand['kind'][]): string[] => kinds.map((kind) => report(action(kind)));
   const marks = (): readonly string[] | undefined => membership.member('a')?.record.marks;
   const words = (it: Command): string => {
     const outcome = apply(it);
     return outcome.kind === 'rejected' ? describeRejection(outcome.rejection) : 'taken';
   };
-  return { membership, apply, tell: report, orders, marks, words };
+  return { membership, apply, tell: report, actions, marks, words };
 }
 
 test('cordon and drain mark a member, sorted, and leave its status alone; uncordon takes both back', () => {
-  const { orders, marks } = serving();
-  expect(orders('drain', 'cordon')).toEqual(['HEALTHY', 'HEALTHY']);
+  const { actions, marks } = serving();
+  expect(actions('drain', 'cordon')).toEqual(['HEALTHY', 'HEALTHY']);
   expect(marks()).toEqual(['cordoned', 'draining']);
-  expect(orders('uncordon')).toEqual(['HEALTHY']);
+  expect(actions('uncordon')).toEqual(['HEALTHY']);
   expect(marks()).toEqual([]);
 });
 
 test.each([{ mark: 'cordon' as const }, { mark: 'drain' as const }])('uncordon alone ends $mark', ({ mark }) => {
-  const { orders, marks } = serving();
-  orders(mark, 'uncordon');
+  const { actions, marks } = serving();
+  actions(mark, 'uncordon');
   expect(marks()).toEqual([]);
 });
 
@@ -38,15 +38,15 @@ test.each([
   { first: 'uncordon', again: 'a is neither cordoned nor draining already' },
 ] as const)('to $first twice changes nothing the second time, and is said so', ({ first, again }) => {
   const { membership, tell, words } = serving();
-  tell(order(first));
+  tell(action(first));
   const before = membership.member('a');
-  expect(words(order(first))).toBe(again);
+  expect(words(action(first))).toBe(again);
   expect(membership.member('a')).toBe(before);
 });
 
 test('the change says why in the words of the operator, and the record keeps the reason of its status', () => {
   const { apply } = serving();
-  expect(apply(order('cordon'))).toMatchObject({
+  expect(apply(action('cordon'))).toMatchObject({
     change: {
       kind: 'updated',
       reason: 'cordon: new kernel (by ada)',
@@ -58,15 +58,15 @@ test('the change says why in the words of the operator, and the record keeps the
 
 test('an order is about the member as it is: no beat makes it stale, another incarnation does when it was named', () => {
   const { tell, membership } = serving();
-  expect(tell(order('cordon', { incarnation: 4 }))).toBe('stale-incarnation');
-  expect(tell(order('cordon', { incarnation: 5 }))).toBe('HEALTHY');
+  expect(tell(action('cordon', { incarnation: 4 }))).toBe('stale-incarnation');
+  expect(tell(action('cordon', { incarnation: 5 }))).toBe('HEALTHY');
   expect(membership.member('a')?.seq).toBe(20);
-  expect(tell(order('drain', { nodeId: 'stranger' }))).toBe('unknown-member');
+  expect(tell(action('drain', { nodeId: 'stranger' }))).toBe('unknown-member');
 });
 
 test('a cordon survives a restart of the node, draining ends with the process', () => {
-  const { orders, tell, marks } = serving();
-  orders('cordon', 'drain');
+  const { actions, tell, marks } = serving();
+  actions('cordon', 'drain');
   expect(tell(command('join', { incarnation: 6, seq: 1 }))).toBe('JOINING');
   expect(marks()).toEqual(['cordoned']);
   tell(command('admit', { incarnation: 6, seq: 2 }));
@@ -74,44 +74,44 @@ test('a cordon survives a restart of the node, draining ends with the process', 
 });
 
 test('marks of operators outlive failure and return of the same process', () => {
-  const { orders, tell, marks } = serving();
-  orders('cordon', 'drain');
+  const { actions, tell, marks } = serving();
+  actions('cordon', 'drain');
   for (const kind of ['suspect', 'down'] as const) tell(command(kind));
   expect(tell(command('join', { seq: 21 }))).toBe('JOINING');
   expect(marks()).toEqual(['cordoned', 'draining']);
 });
 
 test('damped and cordoned are marks of their own: neither ends the other', () => {
-  const { orders, tell, marks } = serving();
-  orders('cordon');
+  const { actions, tell, marks } = serving();
+  actions('cordon');
   for (const kind of ['suspect', 'clear', 'suspect'] as const) tell(command(kind));
   expect(marks()).toEqual(['cordoned', 'damped']);
-  orders('uncordon');
+  actions('uncordon');
   expect(marks()).toEqual(['damped']);
-  orders('drain');
+  actions('drain');
   tell(command('clear', { atUnixMs: T0 + 600_000 }));
   expect(marks()).toEqual(['draining']);
 });
 
 test('a node that is gone can be cordoned, so that its next boot does not serve, but not drained', () => {
-  const { tell, orders, words } = serving();
+  const { tell, actions, words } = serving();
   tell(command('down'));
-  expect(orders('cordon')).toEqual(['DOWN']);
-  expect(words(order('drain'))).toBe('drain does not apply to a, which is DOWN');
+  expect(actions('cordon')).toEqual(['DOWN']);
+  expect(words(action('drain'))).toBe('drain does not apply to a, which is DOWN');
   tell(command('left'));
-  expect(orders('uncordon', 'drain')).toEqual(['LEFT', 'wrong-status']);
+  expect(actions('uncordon', 'drain')).toEqual(['LEFT', 'wrong-status']);
 });
 
 test('a member that is leaving is not drained: it does so by itself', () => {
-  const { tell, orders } = serving();
+  const { tell, actions } = serving();
   tell(command('leave'));
-  expect(orders('drain')).toEqual(['wrong-status']);
+  expect(actions('drain')).toEqual(['wrong-status']);
 });
 
 describe('an evicted incarnation', () => {
   test('is DOWN at once, by order, whatever it was', () => {
     const { apply } = serving();
-    expect(apply(order('evict', { reason: 'bad disk (by ada)' }))).toMatchObject({
+    expect(apply(action('evict', { reason: 'bad disk (by ada)' }))).toMatchObject({
       change: {
         kind: 'transition',
         from: 'HEALTHY',
@@ -123,7 +123,7 @@ describe('an evicted incarnation', () => {
   });
 
   test.each([
-    { by: 'order', it: order('evict') },
+    { by: 'order', it: action('evict') },
     { by: 'verdict', it: command('down', { failure: 'evicted' }) },
   ])('by $by is final: no beat refutes it, no last word changes it', ({ it }) => {
     const { tell, words } = serving();
@@ -137,8 +137,8 @@ describe('an evicted incarnation', () => {
   });
 
   test('does not stand in the way of the next boot, which must show that it is stable', () => {
-    const { membership, tell, orders } = serving();
-    orders('evict');
+    const { membership, tell, actions } = serving();
+    actions('evict');
     expect(tell(command('join', { incarnation: 6, seq: 1 }))).toBe('JOINING');
     expect(membership.member('a')).toMatchObject({
       isEvicted: false,
@@ -151,7 +151,7 @@ describe('an evicted incarnation', () => {
   test('may have been DOWN before: from then on it cannot come back, and is DOWN since when it was', () => {
     const { apply, tell } = serving();
     tell(command('down'));
-    expect(apply(order('evict', { atUnixMs: T0 + 5000 }))).toMatchObject({
+    expect(apply(action('evict', { atUnixMs: T0 + 5000 }))).toMatchObject({
       change: {
         kind: 'updated',
         member: { status: 'DOWN', changedAtUnixMs: T0, reason: 'evict: new kernel (by ada)' },
@@ -163,31 +163,31 @@ describe('an evicted incarnation', () => {
   test('that has left by its own word is gone already', () => {
     const { tell, words } = serving();
     tell(command('left'));
-    expect(words(order('evict'))).toBe('a is gone by its own word already');
+    expect(words(action('evict'))).toBe('a is gone by its own word already');
   });
 
   test('is not counted as a failure of its node', () => {
-    const { membership, orders } = serving();
-    orders('evict');
+    const { membership, actions } = serving();
+    actions('evict');
     expect(membership.member('a')?.failuresUnixMs).toEqual([]);
     expect(membership.damping('a', T0).penalty).toBe(0);
   });
 
   test('is forgotten like all the dead', () => {
-    const { tell, orders } = serving();
-    orders('evict');
+    const { tell, actions } = serving();
+    actions('evict');
     expect(tell(command('reap', { atUnixMs: T0 + rules.reapAfterMs }))).toBe('removed');
   });
 });
 
 test('an order in an old term is refused like everything else', () => {
   const { membership } = serving();
-  expect(said(membership.apply({ index: 9, term: 2, command: order('evict') }))).toBe('stale-term');
+  expect(said(membership.apply({ index: 9, term: 2, command: action('evict') }))).toBe('stale-term');
 });
 
 test('cordoned, a node joins under its mark from another zone too', () => {
-  const { tell, orders, membership } = serving();
-  orders('cordon');
+  const { tell, actions, membership } = serving();
+  actions('cordon');
   tell(joinFrom('west', { incarnation: 6 }));
   expect(membership.member('a')?.record).toMatchObject({ zone: 'west', marks: ['cordoned'], status: 'JOINING' });
 });
@@ -202,16 +202,16 @@ function servingLater() {
 test.each(['down', 'left'] as const)(
   'who is gone (%s) is forgotten by order: told with who wanted it and why, then as removed, and another boot is a new member',
   (end) => {
-    const { membership, apply, tell, orders } = servingLater();
-    orders('cordon');
+    const { membership, apply, tell, actions } = servingLater();
+    actions('cordon');
     tell(command(end));
-    expect(apply(order('forget'))).toMatchObject({
+    expect(apply(action('forget'))).toMatchObject({
       kind: 'changed',
       change: { kind: 'updated', ordinal: 0, reason: 'forget: new kernel (by ada)', member: { nodeId: 'a' } },
       also: [{ kind: 'removed', ordinal: 1, nodeId: 'a' }],
     });
     expect(membership.member('a')).toBeUndefined();
-    expect(tell(order('forget'))).toBe('unknown-member');
+    expect(tell(action('forget'))).toBe('unknown-member');
     expect(tell(command('join', { incarnation: 6, seq: 1 }))).toBe('JOINING');
     expect(membership.member('a')?.record.marks).toEqual([]);
   },
@@ -219,19 +219,19 @@ test.each(['down', 'left'] as const)(
 
 test('who is there is not forgotten, whatever is thought of it, nor another boot than the one that was meant', () => {
   const { tell, words } = servingLater();
-  expect(words(order('forget'))).toBe('forget does not apply to a, which is HEALTHY');
+  expect(words(action('forget'))).toBe('forget does not apply to a, which is HEALTHY');
   for (const kind of ['suspect', 'clear', 'leave'] as const) {
     tell(command(kind));
-    expect(tell(order('forget'))).toBe('wrong-status');
+    expect(tell(action('forget'))).toBe('wrong-status');
   }
   tell(command('down'));
-  expect(tell(order('forget', { incarnation: 4 }))).toBe('stale-incarnation');
+  expect(tell(action('forget', { incarnation: 4 }))).toBe('stale-incarnation');
 });
 
 test('nobody is forgotten by order before version 2 of the agreed state', () => {
   const { membership, tell } = serving();
   tell(command('down'));
-  expect(tell(order('forget'))).toBe('not-yet');
+  expect(tell(action('forget'))).toBe('not-yet');
   expect(membership.member('a')).toBeDefined();
 });
 

@@ -9,7 +9,7 @@ import { isGone, type Member } from './member.js';
 import type { Rejection } from './rejection.js';
 import type { At, Next } from './transition.js';
 
-export function ordered(member: Member | undefined, command: OperatorCommand | NoteCommand, at: At): Next {
+export function afterAction(member: Member | undefined, command: OperatorCommand | NoteCommand, at: At): Next {
   const { nodeId, kind } = command;
   if (member === undefined) return reject({ kind: 'unknown-member', nodeId });
   const { record } = member;

@@ -1,4 +1,4 @@
-import { applying, command, order, profile, rules, T0 } from '../testing/fixtures.js';
+import { applying, command, action, profile, rules, T0 } from '../testing/fixtures.js';
 import type { Command, Registered } from './command.js';
 import { Membership } from './membership.js';
 
@@ -74,11 +74,11 @@ test("maintenance lifts its own cordon and not an operator's", () => {
   const marksAfter = (...commands: Command[]) => (commands.forEach(tell), record()?.marks);
   expect(marksAfter(maintain(true))).toEqual(['cordoned']);
   expect(marksAfter(maintain(false))).toEqual([]);
-  expect(marksAfter(order('cordon'), maintain(true), maintain(false))).toEqual(['cordoned']);
-  expect(marksAfter(order('uncordon'), maintain(true), order('cordon'), maintain(false))).toEqual(['cordoned']);
-  expect(marksAfter(order('uncordon'), maintain(true), order('uncordon'), order('cordon'), maintain(false))).toEqual([
-    'cordoned',
-  ]);
+  expect(marksAfter(action('cordon'), maintain(true), maintain(false))).toEqual(['cordoned']);
+  expect(marksAfter(action('uncordon'), maintain(true), action('cordon'), maintain(false))).toEqual(['cordoned']);
+  expect(marksAfter(action('uncordon'), maintain(true), action('uncordon'), action('cordon'), maintain(false))).toEqual(
+    ['cordoned'],
+  );
 });
 
 test('a snapshot keeps the registration and the maintenance', () => {

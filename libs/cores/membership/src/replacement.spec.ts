@@ -1,5 +1,5 @@
 /** Members that were replaced under another name are dropped sooner, from version 2 of the agreed state on. */
-import { applying, command, many, order, rules, said, T0 } from '../testing/fixtures.js';
+import { applying, command, many, action, rules, said, T0 } from '../testing/fixtures.js';
 import type { Command, RulesCommand } from './command.js';
 import { Membership } from './membership.js';
 import { rulesIn } from './rules.js';
@@ -85,7 +85,7 @@ test('members of other services replace nobody', () => {
 test.each(['cordon', 'evict'] as const)('what an operator said (%s) is not forgotten with it', (kind) => {
   const { goes, join, apply, reapable, reap, membership } = service(2);
   goes('a', 0);
-  apply(order(kind));
+  apply(action(kind));
   join('x');
   expect([reapable(SOON_MS), reap('a', SOON_MS)]).toEqual([[], 'too-early']);
   expect(membership.forgetting('a')?.others).toBeNull();

@@ -1,5 +1,5 @@
 import type { Failing, MemberStatus } from '@muster/contracts';
-import { applying, command, memberIn, order, rules, said, T0 } from '../testing/fixtures.js';
+import { applying, command, memberIn, action, rules, said, T0 } from '../testing/fixtures.js';
 import type { Command, Fault } from './command.js';
 import { Membership } from './membership.js';
 import { changesOf } from './outcome.js';
@@ -109,7 +109,7 @@ describe('in the agreed state', () => {
 
   test('an evicted member loses the mark failing', () => {
     const { apply, membership } = cluster('a');
-    for (const step of [mark('a', CHECK), order('evict')]) apply(step);
+    for (const step of [mark('a', CHECK), action('evict')]) apply(step);
     expect(membership.member('a')?.record).not.toHaveProperty('failing');
   });
 
@@ -119,7 +119,7 @@ describe('in the agreed state', () => {
     ['stay if an operator has chosen the time', { membership: new Membership({ ...rules, reapAfterMs: 7e6 }) }, []],
   ])('members that left in a scale-down %s', (_name, options, expected) => {
     const { apply, reapable } = cluster('abcd', options);
-    apply(order('cordon'));
+    apply(action('cordon'));
     for (const nodeId of 'abc') apply(command('left', { nodeId }));
     expect(reapable()).toEqual(expected);
   });

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { applying, brake, command, many, order, profile, rules, said, T0 } from '../testing/fixtures.js';
+import { applying, brake, command, many, action, profile, rules, said, T0 } from '../testing/fixtures.js';
 import { script } from '../testing/any-command.js';
 import type { Command } from './command.js';
 import { Membership } from './membership.js';
@@ -205,8 +205,8 @@ test('brakes, penalties, orders and agreed time are part of the snapshot', () =>
     command('join', { nodeId: 'b' }),
     command('suspect'),
     brake(['a', 'b']),
-    order('drain'),
-    many(order('evict', { nodeId: 'b' })),
+    action('drain'),
+    many(action('evict', { nodeId: 'b' })),
   ];
   const restored = new Membership(rules, throughJson(play(commands).snapshot()));
   expect(restored.braked('a', T0)).toEqual({ zone: null, untilUnixMs: T0 + 60_000 });

@@ -1,6 +1,6 @@
 import type { MemberStatus } from '@muster/contracts';
 import { MEMBER_STATUSES } from '@muster/contracts';
-import { command, memberIn, order, rules, type Said, T0 } from '../testing/fixtures.js';
+import { command, memberIn, action, rules, type Said, T0 } from '../testing/fixtures.js';
 import { FAILURE_CLASSES, type MemberCommand, type OperatorCommand } from './command.js';
 import { ordered } from './operator.js';
 import { type At, transition } from './transition.js';
@@ -10,7 +10,7 @@ const at: At = { index: 9, term: 1, agreedMs: T0, unixMs: (agreedMs) => agreedMs
 /** Status after the command, or the kind of the rejection. */
 function after(status: MemberStatus, kind: Kind, said: Said = {}): string {
   const member = memberIn(status);
-  const next = isOrder(kind) ? ordered(member, order(kind), at) : transition(rules, member, command(kind, said), at);
+  const next = isAction(kind) ? ordered(member, action(kind), at) : transition(rules, member, command(kind, said), at);
   switch (next.kind) {
     case 'next':
       return next.member.record.status;
@@ -22,7 +22,7 @@ function after(status: MemberStatus, kind: Kind, said: Said = {}): string {
 }
 
 type Kind = MemberCommand['kind'] | OperatorCommand['kind'];
-const isOrder = (kind: Kind): kind is OperatorCommand['kind'] =>
+const isAction = (kind: Kind): kind is OperatorCommand['kind'] =>
   kind === 'cordon' || kind === 'uncordon' || kind === 'drain' || kind === 'evict' || kind === 'forget';
 const same = Object.fromEntries(MEMBER_STATUSES.map((status) => [status, status]));
 

@@ -1,7 +1,7 @@
 /** Commands of every kind about few nodes, in any order, for property tests: most are refused, which is the point. */
 import fc from 'fast-check';
 import type { Command, SingleCommand } from '../src/command.js';
-import { brake, command, joinFrom, many, order, release, rules, T0 } from './fixtures.js';
+import { brake, command, joinFrom, many, action, release, rules, T0 } from './fixtures.js';
 
 export const NODE_IDS = ['a', 'b', 'c'] as const;
 
@@ -32,7 +32,7 @@ const byOperator = fc
     incarnation: fc.option(about.incarnation, { nil: undefined }),
     kind: fc.constantFrom('cordon', 'uncordon', 'drain', 'evict', 'forget'),
   })
-  .map(({ kind, ...it }) => order(kind, it));
+  .map(({ kind, ...it }) => action(kind, it));
 const zone = fc.constantFrom(null, 'east', 'west');
 const ofBrake = fc
   .record({

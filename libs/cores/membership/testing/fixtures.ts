@@ -102,7 +102,7 @@ export function joinFrom(zone: string, said: Said = {}): MemberCommand {
   return { ...command('join', said), kind: 'join', profile: { ...profile, zone } };
 }
 
-export function order(kind: OperatorCommand['kind'], said: Partial<OperatorCommand> = {}): OperatorCommand {
+export function action(kind: OperatorCommand['kind'], said: Partial<OperatorCommand> = {}): OperatorCommand {
   return { term: 1, atUnixMs: T0, nodeId: 'a', reason: `${kind}: new kernel (by ada)`, ...said, kind };
 }
 

@@ -11,7 +11,7 @@ import type { SimulatedNetwork } from './simulated-network.js';
 import { SimulatedStream } from './simulated-stream.js';
 
 /** A coordinator's request that a member probe another. */
-export interface ProbeOrder {
+export interface ProbeTask {
   readonly id: number;
   readonly nodeId: string;
   readonly incarnation: number;
@@ -32,7 +32,7 @@ export interface LaneConnection {
   readonly incarnation: number;
   /** The coordinator answers a beat. */
   acknowledge(): void;
-  order(order: ProbeOrder): void;
+  requestProbe(task: ProbeTask): void;
   /** The coordinator's kernel closes it, because its process ended. */
   hangUp(): void;
 }
@@ -54,7 +54,7 @@ export interface LaneOptions {
   readonly network: SimulatedNetwork;
   readonly process: SimulatedProcess;
   readonly server: LaneServer;
-  readonly onOrder: (order: ProbeOrder, report: (report: ProbeReport) => void) => void;
+  readonly onProbeTask: (task: ProbeTask, report: (report: ProbeReport) => void) => void;
 }
 
 /** The connection is closed if a heartbeat is not acknowledged in this time. */
@@ -80,8 +80,8 @@ class Connection implements LaneConnection {
     this.down.send(() => this.lane.acknowledged(this));
   }
 
-  order(order: ProbeOrder): void {
-    this.down.send(() => this.lane.ordered(this, order));
+  requestProbe(task: ProbeTask): void {
+    this.down.send(() => this.lane.probeRequested(this, task));
   }
 
   hangUp(): void {
@@ -132,9 +132,9 @@ export class SimulatedLane {
   }
 
   /** Called by `Connection`. */
-  ordered(connection: Connection, order: ProbeOrder): void {
-    const { process, onOrder, server } = this.options;
-    process.receive(() => onOrder(order, (report) => connection.up.send(() => server.probed(connection, report))));
+  probeRequested(connection: Connection, task: ProbeTask): void {
+    const { process, onProbeTask, server } = this.options;
+    process.receive(() => onProbeTask(task, (report) => connection.up.send(() => server.probed(connection, report))));
   }
 
   /** Called by `Connection`. */

@@ -61,7 +61,8 @@ function harness() {
     said,
     reports,
     seqs,
-    order: (incarnation: number) => connection?.order({ id: 9, nodeId: 'b', incarnation, timeLimitMs: 500 }),
+    requestProbe: (incarnation: number) =>
+      connection?.requestProbe({ id: 9, nodeId: 'b', incarnation, timeLimitMs: 500 }),
   };
 }
 
@@ -125,11 +126,11 @@ test('a lane on a way that is cut is given up and opened again when the way is w
 });
 
 test('a member looks at another one for the coordinator', () => {
-  const { clock, node, other, reports, order } = harness();
+  const { clock, node, other, reports, requestProbe } = harness();
   node.start();
   other.start();
   clock.runUntil(1500);
-  order(other.incarnation);
+  requestProbe(other.incarnation);
   clock.runUntil(2100);
   other.crash('process');
   // The order goes over the lane of the node that started last.

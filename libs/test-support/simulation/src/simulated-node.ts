@@ -8,7 +8,7 @@ import { Happening, SimulatedProcess, type VirtualClock } from '@muster/testing'
 import type { Life } from './ground-truth.js';
 import { SimulatedBeat } from './simulated-beat.js';
 import { BUS, PARTITIONS, REFUSED, type SimulatedBus } from './simulated-bus.js';
-import { type LaneServer, type ProbeOrder, type ProbeReport, SimulatedLane } from './simulated-lane.js';
+import { type LaneServer, type ProbeTask, type ProbeReport, SimulatedLane } from './simulated-lane.js';
 import type { Link, SimulatedNetwork } from './simulated-network.js';
 import { type Prober, probe, type Target } from './simulated-probe.js';
 import type { SeededRandom } from './seeded-random.js';
@@ -106,7 +106,7 @@ export class SimulatedNode implements Target {
       network,
       process: this.process,
       server,
-      onOrder: (order, report) => this.runProbe(order, report),
+      onProbeTask: (task, report) => this.runProbe(task, report),
     });
   }
 
@@ -215,7 +215,7 @@ export class SimulatedNode implements Target {
     this.process.wakeAfter(afterMs, () => this.lane.send(beat));
   }
 
-  private runProbe({ id, nodeId, incarnation, timeLimitMs }: ProbeOrder, report: (report: ProbeReport) => void): void {
+  private runProbe({ id, nodeId, incarnation, timeLimitMs }: ProbeTask, report: (report: ProbeReport) => void): void {
     const { findTarget, random } = this.options;
     const target = findTarget(nodeId);
     if (target === undefined) return;

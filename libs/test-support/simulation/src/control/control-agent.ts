@@ -9,7 +9,7 @@ import type { Life } from '../ground-truth.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { EPOCH_UNIX_MS, SimulatedBeat } from '../simulated-beat.js';
 import { BUS, PARTITIONS, REFUSED, type SimulatedBus } from '../simulated-bus.js';
-import { type LaneServer, type ProbeOrder, type ProbeReport, SimulatedLane } from '../simulated-lane.js';
+import { type LaneServer, type ProbeTask, type ProbeReport, SimulatedLane } from '../simulated-lane.js';
 import type { Link, SimulatedNetwork } from '../simulated-network.js';
 import { probe, type Target } from '../simulated-probe.js';
 
@@ -74,7 +74,7 @@ export class ControlAgent implements Target {
             network,
             process: this.process,
             server,
-            onOrder: (order, report) => this.runProbe(order, report),
+            onProbeTask: (task, report) => this.runProbe(task, report),
           }),
       );
   }
@@ -153,7 +153,7 @@ export class ControlAgent implements Target {
     for (const lane of this.lanes) lane.send(beat);
   }
 
-  private runProbe({ id, nodeId, incarnation, timeLimitMs }: ProbeOrder, report: (report: ProbeReport) => void): void {
+  private runProbe({ id, nodeId, incarnation, timeLimitMs }: ProbeTask, report: (report: ProbeReport) => void): void {
     const { clock, network, findTarget } = this.options;
     const target = findTarget(nodeId);
     if (target === undefined) return;

@@ -10,7 +10,7 @@ import {
   type ObserverOptions,
   ObserverRunner,
   type ProbeAnswer,
-  type ProbeOrder,
+  type ProbeTask,
   TICK_MS,
 } from '@muster/evidence';
 import {
@@ -72,7 +72,7 @@ export class ControlCoordinator implements LaneServer {
   private platform: ThreadPlatform | null = null;
   private observer: Observer;
   private runner: ObserverRunner;
-  private orders = 0;
+  private probeCount = 0;
   private wasBusUp: boolean | null = null;
 
   constructor(
@@ -311,7 +311,7 @@ export class ControlCoordinator implements LaneServer {
     return new ObserverRunner(this.observer, {
       now: () => this.now(),
       arm: (atMs) => this.alarm.arm(atMs),
-      probe: (order, answer) => (order.by === this.nodeId ? this.probe(order, answer) : this.askWitness(order, answer)),
+      probe: (task, answer) => (task.by === this.nodeId ? this.probe(task, answer) : this.askWitness(task, answer)),
       propose: ({ command, revise }, settle) =>
         this.submit(command, { revise }, (proposed) =>
           settle({ result: proposed.kind, outcome: proposed.kind === 'applied' ? proposed.outcome : null }),
@@ -319,16 +319,16 @@ export class ControlCoordinator implements LaneServer {
     });
   }
 
-  private probe({ target, timeLimitMs }: ProbeOrder, answer: (found: ProbeAnswer) => void): void {
+  private probe({ target, timeLimitMs }: ProbeTask, answer: (found: ProbeAnswer) => void): void {
     const { clock, network, findTarget } = this.host;
     const there = findTarget(target.nodeId);
     if (there === undefined) return this.main.immediately(() => answer({ result: 'silent', mainLagMs: 0, lateMs: 0 }));
     probe({ nodeId: this.nodeId, process: this.main, clock, network }, there, target.incarnation, timeLimitMs, answer);
   }
 
-  private askWitness({ target, by, timeLimitMs }: ProbeOrder, done: (found: ProbeAnswer | null) => void): void {
+  private askWitness({ target, by, timeLimitMs }: ProbeTask, done: (found: ProbeAnswer | null) => void): void {
     const { nodeId, incarnation } = target;
-    const id = this.orders++;
+    const id = this.probeCount++;
     const answer = (report: ProbeReport | null): void => {
       if (!this.asked.delete(id)) return;
       timeout.cancel();
@@ -339,6 +339,6 @@ export class ControlCoordinator implements LaneServer {
       this.main.immediately(() => answer(null)),
     );
     this.asked.set(id, answer);
-    lane?.order({ id, nodeId, incarnation, timeLimitMs });
+    lane?.requestProbe({ id, nodeId, incarnation, timeLimitMs });
   }
 }

@@ -53,7 +53,7 @@ export class ControlFaults {
     if (leader === null) return;
     const to = this.anyId();
     if (to === leader.nodeId) leader.handOver();
-    else leader.member.order((raft) => void raft.transferLeadership(to));
+    else leader.member.enqueue((raft) => void raft.transferLeadership(to));
   }
 
   private anyId(): string {
@@ -71,7 +71,7 @@ export class ControlFaults {
     // Raft's transport reports the refused connections.
     for (const other of coordinators.values()) {
       if (other.nodeId !== id && this.random.chance(0.5))
-        clock.after(this.random.between(1, 30), () => other.member.order((raft) => raft.peerGone(id)));
+        clock.after(this.random.between(1, 30), () => other.member.enqueue((raft) => raft.peerGone(id)));
     }
   }
 

@@ -11,7 +11,7 @@ import {
   type ObserverOptions,
   ObserverRunner,
   type ProbeAnswer,
-  type ProbeOrder,
+  type ProbeTask,
   TICK_MS,
 } from '@muster/evidence';
 import { type Change, type Entry, type Membership, type Outcome } from '@muster/membership';
@@ -67,7 +67,7 @@ export class SimulatedCoordinator implements LaneServer {
   private latest: Now = { ms: 0, unixMs: EPOCH_UNIX_MS };
   private observer: Observer;
   private runner: ObserverRunner;
-  private orders = 0;
+  private probeCount = 0;
   private incarnation = 0;
   private seq = 0;
   private wasBusUp = true;
@@ -221,20 +221,20 @@ export class SimulatedCoordinator implements LaneServer {
     return new ObserverRunner(this.observer, {
       now: () => this.now(),
       arm: (atMs) => this.alarm.arm(atMs),
-      probe: (order, done) => {
+      probe: (task, done) => {
         const answer = (found: ProbeAnswer | null): void => {
-          if (found?.result === 'answered') this.options.onAnswer(order.target.nodeId, order.askedAtMs);
+          if (found?.result === 'answered') this.options.onAnswer(task.target.nodeId, task.askedAtMs);
           done(found);
         };
-        if (order.by === this.options.nodeId) this.probe(order, answer);
-        else this.askWitness(order, answer);
+        if (task.by === this.options.nodeId) this.probe(task, answer);
+        else this.askWitness(task, answer);
       },
       // The log revises and settles by ticket.
       propose: ({ ticket }) => this.log.propose(ticket),
     });
   }
 
-  private probe({ target, timeLimitMs }: ProbeOrder, answer: (found: ProbeAnswer) => void): void {
+  private probe({ target, timeLimitMs }: ProbeTask, answer: (found: ProbeAnswer) => void): void {
     const { clock, network, findTarget, nodeId } = this.options;
     const there = findTarget(target.nodeId);
     if (there === undefined)
@@ -242,9 +242,9 @@ export class SimulatedCoordinator implements LaneServer {
     probe({ nodeId, process: this.process, clock, network }, there, target.incarnation, timeLimitMs, answer);
   }
 
-  private askWitness({ target, by, timeLimitMs }: ProbeOrder, done: (found: ProbeAnswer | null) => void): void {
+  private askWitness({ target, by, timeLimitMs }: ProbeTask, done: (found: ProbeAnswer | null) => void): void {
     const { nodeId, incarnation } = target;
-    const id = this.orders++;
+    const id = this.probeCount++;
     const answer = (report: ProbeReport | null): void => {
       if (!this.asked.delete(id)) return;
       timeout.cancel();
@@ -255,7 +255,7 @@ export class SimulatedCoordinator implements LaneServer {
       this.process.immediately(() => answer(null)),
     );
     this.asked.set(id, { by, answer });
-    lane?.order({ id, nodeId, incarnation, timeLimitMs });
+    lane?.requestProbe({ id, nodeId, incarnation, timeLimitMs });
   }
 }
 

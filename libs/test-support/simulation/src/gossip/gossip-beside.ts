@@ -78,15 +78,15 @@ export class GossipBeside {
       if (input.kind === 'role') this.start(COORDINATOR, now.unixMs, this.world.coordinator.process);
       if (input.kind === 'changes' && this.conditions.spreads !== false)
         for (const { nodeId, incarnation } of failuresToSpread(input.changes, options.membership))
-          this.order('declare-dead', nodeId, incarnation);
+          this.instruct('declare-dead', nodeId, incarnation);
       for (const nodeId of effects.flatMap((effect) => (effect.kind === 'report' ? (toSurvey(effect.note) ?? []) : [])))
-        this.order('survey', nodeId, observer.incarnation(nodeId));
+        this.instruct('survey', nodeId, observer.incarnation(nodeId));
       return effects;
     };
     return observer;
   }
 
-  private order(kind: 'survey' | 'declare-dead', node: string, incarnation: number | null): void {
+  private instruct(kind: 'survey' | 'declare-dead', node: string, incarnation: number | null): void {
     const coordinator = this.participants.get(COORDINATOR);
     if (coordinator !== undefined && this.participants.get(node)?.incarnation === incarnation)
       this.give(coordinator, { kind, node });

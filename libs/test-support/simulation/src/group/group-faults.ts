@@ -44,10 +44,10 @@ export class GroupFaults {
     this.faults.often(settings.removeEveryMs, () => this.remove());
     this.faults.often(settings.replaceEveryMs, () => this.replace());
     this.faults.often(settings.handOverEveryMs, () =>
-      world.leader()?.order((group) => group.transfer(this.any().nodeId)),
+      world.leader()?.perform((group) => group.transfer(this.any().nodeId)),
     );
     this.faults.often(settings.replayEveryMs, () => this.replay());
-    this.faults.often(settings.raiseEveryMs, () => world.leader()?.order((group) => group.upgrade()));
+    this.faults.often(settings.raiseEveryMs, () => world.leader()?.perform((group) => group.upgrade()));
   }
 
   /** Stops injecting faults. */
@@ -117,7 +117,7 @@ export class GroupFaults {
       // Check again: the majority may need this site by now. If so, it keeps its disk.
       if (!this.faults.isOver && !site.isRunning && canLose(world, site)) {
         world.counts.wipes += 1;
-        world.monitors.ordered(site.disk.storeId);
+        world.monitors.allowRemoval(site.disk.storeId);
         site.wipe();
       }
       this.start(site);
@@ -141,7 +141,7 @@ export class GroupFaults {
     const leader = this.world.leader();
     const site = this.any();
     if (leader === null || !canLose(this.world, site)) return;
-    this.orderOut(leader, site, 'removals', (group) => group.removePeer(site.nodeId));
+    this.removeSite(leader, site, 'removals', (group) => group.removePeer(site.nodeId));
   }
 
   /** Replaces a member with a new machine. */
@@ -153,20 +153,20 @@ export class GroupFaults {
     const by = world.addSite();
     by.fault = old.fault;
     this.start(by);
-    this.orderOut(leader, old, 'replacements', (group) => group.replacePeer(old.nodeId, by.self));
+    this.removeSite(leader, old, 'replacements', (group) => group.replacePeer(old.nodeId, by.self));
   }
 
-  private orderOut(
+  private removeSite(
     leader: Site,
     { nodeId }: Site,
     count: 'removals' | 'replacements',
-    order: (group: RaftGroup) => Promise<void>,
+    action: (group: RaftGroup) => Promise<void>,
   ): void {
     const { monitors, counts } = this.world;
-    leader.order(async (group) => {
+    leader.perform(async (group) => {
       const storeId = peerNamed(leader.directory, nodeId)?.storeId;
-      if (storeId !== undefined) monitors.ordered(storeId);
-      await order(group);
+      if (storeId !== undefined) monitors.allowRemoval(storeId);
+      await action(group);
       counts[count] += 1;
       if (nodeId !== leader.nodeId && monitors.directoryNow?.peers.some((peer) => peer.storeId === storeId) === true)
         monitors.violate(`the removal of ${nodeId} is confirmed, and it is still a member`);

@@ -129,7 +129,7 @@ export class GroupMonitors {
   }
 
   /** Permits the removal of this store, after an order or a wipe. */
-  ordered(storeId: string): void {
+  allowRemoval(storeId: string): void {
     this.mayGo.add(storeId);
   }
 

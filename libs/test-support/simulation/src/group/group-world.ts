@@ -202,7 +202,7 @@ export class GroupWorld {
     this.clock.after(this.work.exponential(COUNT_EVERY_MS), () => {
       for (const site of this.sites)
         if (site.group?.isLeader() === true)
-          site.order(
+          site.perform(
             (group) => group.propose(commandOf(++this.commandId)),
             () => (this.counts.acknowledged += 1),
           );

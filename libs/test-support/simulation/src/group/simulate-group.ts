@@ -85,7 +85,7 @@ async function recover(world: GroupWorld): Promise<void> {
   ];
   while (problems().length > 0 && clock.nowMs() < deadlineMs) {
     await clock.settleUntil(clock.nowMs() + 250);
-    if (isRaised && monitors.version === 1) world.leader()?.order((group) => group.upgrade());
+    if (isRaised && monitors.version === 1) world.leader()?.perform((group) => group.upgrade());
   }
   for (const problem of problems())
     monitors.violate(`${problem}, ${(SETTLE_MS / 1000).toFixed(0)} s after the faults ended`);

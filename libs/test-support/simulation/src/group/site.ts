@@ -91,7 +91,7 @@ export class Site implements Place {
   }
 
   /** Runs an order of an operator or a client in the main thread. The group may refuse it. */
-  order(work: (group: RaftGroup) => Promise<unknown>, onDone?: () => void): void {
+  perform(work: (group: RaftGroup) => Promise<unknown>, onDone?: () => void): void {
     const { group, platform, world } = this;
     if (group === null) return;
     platform?.timers.immediately(

@@ -62,7 +62,7 @@ export class SimulatedThread implements RaftThread, LoopObserver {
   }
 
   post(message: ToLoop): void {
-    if (!this.isEnded) this.options.member.order((raft) => this.perform(message, raft));
+    if (!this.isEnded) this.options.member.enqueue((raft) => this.perform(message, raft));
   }
 
   stop(): Promise<void> {

@@ -57,7 +57,7 @@ export class RaftFaults {
     if (!settings.reportsCrashes || this.random.chance(0.3)) return;
     for (const other of members.values()) {
       if (other.id !== id)
-        clock.after(this.random.between(0, GONE_MS_MAX), () => other.order((raft) => raft.peerGone(id)));
+        clock.after(this.random.between(0, GONE_MS_MAX), () => other.enqueue((raft) => raft.peerGone(id)));
     }
   }
 

@@ -97,7 +97,7 @@ export class RaftMember {
   private isTickLate = false;
   private lastTickMs = 0;
   private inbox: Message[] = [];
-  private orders: ((raft: Raft) => void)[] = [];
+  private tasks: ((raft: Raft) => void)[] = [];
 
   constructor(
     readonly id: PeerId,
@@ -148,7 +148,7 @@ export class RaftMember {
     this.writing = null;
     this.isTickLate = false;
     this.inbox = [];
-    this.orders = [];
+    this.tasks = [];
     this.host.onCrashed(this);
   }
 
@@ -169,10 +169,10 @@ export class RaftMember {
   }
 
   /** Runs a request of the main thread as soon as the loop is free. */
-  order(work: (raft: Raft) => void): void {
+  enqueue(work: (raft: Raft) => void): void {
     if (this.running === null) return;
     if (this.writing !== null || this.isStill) {
-      this.orders.push(work);
+      this.tasks.push(work);
       return;
     }
     work(this.running);
@@ -245,14 +245,14 @@ export class RaftMember {
       this.isTickLate = false;
       this.tick();
     }
-    while (this.isFree() && (this.orders.length > 0 || this.inbox.length > 0)) this.takeWaiting();
+    while (this.isFree() && (this.tasks.length > 0 || this.inbox.length > 0)) this.takeWaiting();
   }
 
   private takeWaiting(): void {
     const raft = this.running;
     if (raft === null) return;
     for (const message of this.inbox.splice(0)) this.step(raft, message);
-    for (const work of this.orders.splice(0)) work(raft);
+    for (const work of this.tasks.splice(0)) work(raft);
     this.turn();
   }
 

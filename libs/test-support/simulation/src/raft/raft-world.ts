@@ -156,7 +156,7 @@ export class RaftWorld {
   /** Proposes the change at the current leader. */
   change(change: ConfigChange): void {
     const leader = this.leader();
-    leader?.order((raft) => {
+    leader?.enqueue((raft) => {
       if (this.isCalm) return;
       // Do not shrink a group that is down to two voters: one crash would halt it, which is no defect.
       if (
@@ -170,7 +170,7 @@ export class RaftWorld {
   }
 
   handOver(to: PeerId): void {
-    this.leader()?.order((raft) => {
+    this.leader()?.enqueue((raft) => {
       if (raft.transferLeadership(to).kind === 'transferring') this.counts.handOvers += 1;
     });
   }
@@ -296,7 +296,7 @@ export class RaftWorld {
     for (const member of this.members.values()) {
       if (member.raft?.isLeader !== true) continue;
       const id = ++this.commandId;
-      member.order((raft) => this.proposeTo(member.id, raft, id));
+      member.enqueue((raft) => this.proposeTo(member.id, raft, id));
     }
   }
 
@@ -320,6 +320,6 @@ export class RaftWorld {
     const requestId = ++this.requestId;
     this.reads.set(requestId, { by, floor: this.monitors.appliedIndex });
     this.reads.delete(requestId - READS_MAX);
-    this.members.get(by)?.order((raft) => raft.requestRead(requestId));
+    this.members.get(by)?.enqueue((raft) => raft.requestRead(requestId));
   }
 }
