@@ -141,7 +141,7 @@ export class Checker {
   private async put(question: Question): Promise<void> {
     const opinions = await this.options.peers.opinionsOn(question.nodeId);
     if (this.stop === null) return;
-    this.watch.hear(question, opinions, this.options.timers.nowMs());
+    this.watch.receive(question, opinions, this.options.timers.nowMs());
     this.emit(question.nodeId);
   }
 

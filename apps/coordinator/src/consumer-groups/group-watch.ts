@@ -18,7 +18,7 @@ export interface GroupWatchOptions {
 }
 
 /** A request for a turn may arrive before the heartbeat that reports the stuck consumer. */
-const NOT_HEARD_YET: RemedyTurn = { granted: false, waitMs: 3000 };
+const NOT_SEEN_YET: RemedyTurn = { granted: false, waitMs: 3000 };
 
 export class GroupWatch {
   kafkas: readonly KafkaWatch[] = [];
@@ -81,7 +81,7 @@ export class GroupWatch {
   }
 
   turn(nodeId: string, group: string): RemedyTurn {
-    if (this.turns === null || !this.reports().isStuck(nodeId, group)) return NOT_HEARD_YET;
+    if (this.turns === null || !this.reports().isStuck(nodeId, group)) return NOT_SEEN_YET;
     const turn = this.turns.ask(group, this.options.timers.nowMs());
     if (turn.granted)
       this.options.logger.warn({ member: nodeId, group, pauseMs: turn.waitMs }, 'a stuck member may apply its remedy');

@@ -81,13 +81,13 @@ export class KafkaWatch {
     try {
       const reading = await (this.reader ??= open()).read();
       if (this.isClosed) return;
-      this.heard(reading.isComplete);
+      this.roundEnded(reading.isComplete);
       this.forbidden = new Set(reading.groups.filter(({ mayRemove }) => mayRemove === false).map(({ group }) => group));
       const doubts = this.judge.take(reading, timers.nowMs(), recognise());
       this.publish();
       await this.reader.resolve(doubts);
     } catch (error) {
-      this.heard(false);
+      this.roundEnded(false);
       this.judge.problem = (error as Error).message;
     }
     const { problem } = this.judge;
@@ -97,7 +97,7 @@ export class KafkaWatch {
       this.timer = timers.wakeAfter(Math.max(POLL_OUTSIDE_MS / 5, dueMs - timers.nowMs()), () => void this.round());
   }
 
-  private heard(isComplete: boolean): void {
+  private roundEnded(isComplete: boolean): void {
     this.isAsked = true;
     this.silentSinceUnixMs = isComplete ? null : (this.silentSinceUnixMs ?? this.options.timers.nowUnixMs());
   }

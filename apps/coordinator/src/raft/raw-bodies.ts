@@ -12,7 +12,7 @@ export const JOIN_BYTES_MAX = 16 * 1024;
 /** Allowance for the rest of a restore request, besides the state. Bytes. */
 const AROUND_STATE_BYTES = 64 * 1024;
 /** An oversized body is drained up to this multiple of the limit: some clients read the answer only after sending. */
-const HEARD_MAX = 4;
+const DRAIN_FACTOR_MAX = 4;
 /** A state has more bytes than this for each of its values. */
 const VALUE_BYTES_MIN = 12;
 
@@ -84,7 +84,7 @@ async function collected(
   for await (const chunk of payload) {
     if (bytes < bytesMax) chunk.copy(body, bytes);
     bytes += chunk.length;
-    if (bytes > HEARD_MAX * bytesMax) break;
+    if (bytes > DRAIN_FACTOR_MAX * bytesMax) break;
   }
   if (bytes > bytesMax) throw Object.assign(new Error(tooLong), { statusCode: 413 });
   return { body: body.subarray(0, bytes), bytes };

@@ -102,8 +102,8 @@ export class CheckWatch {
   }
 
   /** Null: there are other coordinators, but none of them has answered. */
-  hear({ waiting }: Question, opinions: readonly Opinion[] | null, nowMs: number): void {
-    for (const one of waiting) one.hear(opinions, nowMs);
+  receive({ waiting }: Question, opinions: readonly Opinion[] | null, nowMs: number): void {
+    for (const one of waiting) one.receive(opinions, nowMs);
   }
 
   /** Takes what a program reports to one of its TTL checks. */

@@ -22,9 +22,9 @@ function timedOut(nodeIds = ['a']): CheckWatch {
   return watch;
 }
 
-function hear(watch: CheckWatch, opinions: Parameters<CheckWatch['hear']>[1], nowMs: number) {
+function receive(watch: CheckWatch, opinions: Parameters<CheckWatch['hear']>[1], nowMs: number) {
   const [question] = watch.ask(nowMs, 1);
-  watch.hear(question!, opinions, nowMs);
+  watch.receive(question!, opinions, nowMs);
   return watch.read('a', nowMs)!;
 }
 
@@ -39,15 +39,15 @@ test.each([
   ['is another check', [other('passing', 0, 'http')], 'silent', false],
   ['is run by nobody', [], 'silent', false],
 ])('a timeout of a check that elsewhere %s', (_, opinions, contact, isReady) => {
-  expect(hear(timedOut(), opinions, 10_010)).toMatchObject({ contact, isReady });
+  expect(receive(timedOut(), opinions, 10_010)).toMatchObject({ contact, isReady });
 });
 
 test('a timeout counts after 3 s in which the others were not asked, or said nothing', () => {
   const waiting = timedOut();
   expect([12_999, 13_000].map((nowMs) => waiting.read('a', nowMs)?.contact)).toEqual(['answers', 'silent']);
   const watch = timedOut();
-  hear(watch, [other('passing')], 11_000);
-  expect([12_000, 13_400, 14_000].map((nowMs) => hear(watch, null, nowMs).contact)).toEqual([
+  receive(watch, [other('passing')], 11_000);
+  expect([12_000, 13_400, 14_000].map((nowMs) => receive(watch, null, nowMs).contact)).toEqual([
     'answers',
     'answers',
     'silent',
@@ -56,17 +56,17 @@ test('a timeout counts after 3 s in which the others were not asked, or said not
 
 test('the others are asked twice a second while they get an answer, and else every 5 s', () => {
   const watch = timedOut();
-  hear(watch, [other('passing')], 10_000);
+  receive(watch, [other('passing')], 10_000);
   expect(watch.ask(10_499, 9)).toEqual([]);
-  expect(hear(watch, [other('silent')], 10_500).sinceMs).toBe(10_500);
+  expect(receive(watch, [other('silent')], 10_500).sinceMs).toBe(10_500);
   run(watch, 'silent', 13_000);
   expect(watch.ask(15_499, 9)).toEqual([]);
-  expect(hear(watch, [other('passing')], 15_500).contact).toBe('answers');
+  expect(receive(watch, [other('passing')], 15_500).contact).toBe('answers');
 });
 
 test('what a coordinator shows is its own result, so that two cannot keep a dead member alive for each other', () => {
   const watch = timedOut();
-  hear(watch, [other('passing')], 10_000);
+  receive(watch, [other('passing')], 10_000);
   expect(watch.seen('a', 10_000)).toMatchObject([
     { result: 'silent', detail: 'is silent, but coordinator-2 gets an answer' },
   ]);
@@ -76,13 +76,13 @@ test('its own answer ends the questions, and one under way changes nothing', () 
   const watch = timedOut();
   const [question] = watch.ask(10_000, 9);
   run(watch, 'failing', 12_000);
-  watch.hear(question!, [other('passing')], 12_100);
+  watch.receive(question!, [other('passing')], 12_100);
   expect([watch.read('a', 12_100)?.isReady, watch.ask(60_000, 9)]).toEqual([false, []]);
 });
 
 test('with little room every member gets its turn, and none is asked about twice at once', () => {
   const watch = timedOut(['a', 'b', 'c']);
-  hear(watch, [other('passing')], 10_000);
+  receive(watch, [other('passing')], 10_000);
   const asked = (countMax: number) => watch.ask(20_000, countMax).map(({ nodeId }) => nodeId);
   expect([asked(0), asked(2), asked(9), asked(9)]).toEqual([[], ['b', 'c'], ['a'], []]);
 });

@@ -23,7 +23,7 @@ export class SecondOpinion {
   dueMs: number;
   /** The coordinator that gets an answer. */
   from: string | null = null;
-  private heardMs: number;
+  private receivedMs: number;
 
   /** `answer`: the last one that this coordinator got, if it came right before the timeout. */
   constructor(
@@ -32,19 +32,19 @@ export class SecondOpinion {
     nowMs: number,
   ) {
     this.dueMs = nowMs;
-    this.heardMs = nowMs;
+    this.receivedMs = nowMs;
   }
 
   /** The result that counts instead of the timeout, if any. */
   answerAt(nowMs: number): CheckOutcome | null {
-    return this.from !== null || nowMs < this.heardMs + TIMEOUT_MS ? this.answer : null;
+    return this.from !== null || nowMs < this.receivedMs + TIMEOUT_MS ? this.answer : null;
   }
 
   /** Null: there are others, but none of them has said anything. */
-  hear(opinions: readonly Opinion[] | null, nowMs: number): void {
-    if (opinions !== null || nowMs >= this.heardMs + TIMEOUT_MS) {
+  receive(opinions: readonly Opinion[] | null, nowMs: number): void {
+    if (opinions !== null || nowMs >= this.receivedMs + TIMEOUT_MS) {
       const [found] = (opinions ?? []).flatMap((opinion) => this.answerIn(opinion));
-      [this.from, this.answer, this.heardMs] = [found?.from ?? null, found?.answer ?? null, nowMs];
+      [this.from, this.answer, this.receivedMs] = [found?.from ?? null, found?.answer ?? null, nowMs];
     }
     this.dueMs = nowMs + (this.answer === null ? ASK_EVERY_MS.unanswered : ASK_EVERY_MS.answered);
   }

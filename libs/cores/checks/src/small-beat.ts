@@ -18,15 +18,15 @@ export function fullBeat(small: SmallBeat, known: KnownNode, now: { ms: number; 
   const { nodeId, intervalMs, state, cpu, memory, errorRate, checks } = small;
   const { heard, agreed } = known;
   const incarnation = small.incarnation ?? incarnationOf(known, now.unixMs);
-  const heardSeq = heard?.incarnation === incarnation ? heard.seq : 0;
+  const receivedSeq = heard?.incarnation === incarnation ? heard.seq : 0;
   const agreedSeq = agreed?.record.incarnation === incarnation ? agreed.seq : 0;
   const ageMs = now.unixMs - (heard?.lastBeatUnixMs ?? -Infinity);
-  const isCopy = heardSeq > 0 && heard?.state === state && ageMs >= 0 && ageMs < intervalMs * COPY_SHARE;
+  const isCopy = receivedSeq > 0 && heard?.state === state && ageMs >= 0 && ageMs < intervalMs * COPY_SHARE;
   return {
     v: 1,
     nodeId,
     incarnation,
-    seq: isCopy ? heardSeq : Math.max(heardSeq, agreedSeq) + 1,
+    seq: isCopy ? receivedSeq : Math.max(receivedSeq, agreedSeq) + 1,
     sentMonoMs: now.ms,
     sentUnixMs: now.unixMs,
     intervalMs,

@@ -104,7 +104,7 @@ test('a suspect that beats and is not believed yet is suspected anew with its ne
   world.runUntil(world.nowMs + 10_000);
   expect(world.status('n1')).toBe('SUSPECT');
   world.set('n1', 'gone');
-  const fromMs = world.heardAtMs.get('n1') ?? 0;
+  const fromMs = world.lastSeenMs.get('n1') ?? 0;
   until(world, 'n1', 'DOWN', 10_000);
   expect(world.nowMs - fromMs).toBeGreaterThanOrEqual(2450 + 750);
 });

@@ -54,7 +54,7 @@ export class DuplicateIds {
   /** Takes a heartbeat of a process that is older than the known one. */
   olderBeat(beat: Beat, node: Newer, partition: number | null, now: Now): void {
     // A process that leaves makes room for the newer one.
-    if (beat.state !== 'running' || !isHeardThere(node, partition)) return;
+    if (beat.state !== 'running' || !isReceivedThere(node, partition)) return;
     // The same process continues under a greater incarnation.
     if (beat.probeUrl !== null && beat.probeUrl === node.profile.probeUrl) return;
     const known = this.kept.get(node.nodeId);
@@ -113,7 +113,7 @@ export class DuplicateIds {
 }
 
 /** Whether the newer process was heard on that path before. */
-function isHeardThere({ partition, isOnBus, directAtMs }: Newer, by: number | null): boolean {
+function isReceivedThere({ partition, isOnBus, directAtMs }: Newer, by: number | null): boolean {
   return by === null ? directAtMs !== -Infinity : isOnBus && partition === by;
 }
 

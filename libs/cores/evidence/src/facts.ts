@@ -30,8 +30,8 @@ import {
   INVESTIGATIONS_BEHIND_MAX,
   OPINION_MS_MAX,
   PROBER_LATE_MS_MAX,
-  UNHEARD_MS_MAX,
-  UNHEARD_PROBE_MS,
+  NO_CONTACT_MS_MAX,
+  NO_CONTACT_PROBE_MS,
 } from './policy.js';
 import { ProbePlan } from './probe-plan.js';
 import { Reception } from './reception.js';
@@ -58,7 +58,7 @@ export class Facts {
   private readonly serving: Serving;
   private resumedAtMs = -Infinity;
   /** When anything at all reached us: heartbeats, or answers of any kind. */
-  private heardAnythingAtMs = -Infinity;
+  private lastReceivedAtMs = -Infinity;
   private readonly witnessProfile = (nodeId: string): Profile | null =>
     this.isTrusted(nodeId) ? (this.nodes.get(nodeId)?.profile ?? null) : null;
 
@@ -139,7 +139,7 @@ export class Facts {
     const { beat } = newest;
     if (beat.nodeId === nodeId && partition !== null && beat.incarnation === this.nodes.get(nodeId)?.incarnation) {
       this.reception.selfCheck.canary(partition, beat.sentMonoMs, now.ms);
-      this.heardAnythingAtMs = now.ms;
+      this.lastReceivedAtMs = now.ms;
     }
     const before = partition === null ? undefined : this.nodes.get(beat.nodeId);
     if (before !== undefined && isFromBeforeHangUp(before, beat, now.ms)) return null;
@@ -147,9 +147,9 @@ export class Facts {
     if (taken === null) return null;
     const delayMs = Math.max(this.nodes.detectors.underwayMs(beat.nodeId), this.reception.selfCheck.lagMs(partition));
     taken.node.clockOffsetMs = now.ms - delayMs - beat.sentMonoMs;
-    this.serving.takeBeat(taken.node, beat, taken.wasHeard, now.ms);
+    this.serving.takeBeat(taken.node, beat, taken.wasSeen, now.ms);
     this.nodes.readHealth(taken.node, beat, now.ms);
-    if (nodeId !== beat.nodeId) this.heardAnythingAtMs = now.ms;
+    if (nodeId !== beat.nodeId) this.lastReceivedAtMs = now.ms;
     if (taken.isNew && beat.nodeId === nodeId) this.reception.selfCheck.clockRestarted();
     if (this.investigations.size > 0) this.signOfLife(beat.nodeId, now.ms);
     return taken;
@@ -157,16 +157,16 @@ export class Facts {
 
   /** New heartbeats in a batch prove that its path works. */
   pathProven(lane: Lane, partition: number | null, nowMs: number, ageMs: number): Unobserved | null {
-    const unheard = this.reception.pathProven(lane, partition, nowMs, ageMs);
-    if (unheard !== null) this.excuse(nowMs, unheard.unobservedMs, unheard.partition);
-    return unheard;
+    const gaps = this.reception.pathProven(lane, partition, nowMs, ageMs);
+    if (gaps !== null) this.excuse(nowMs, gaps.unobservedMs, gaps.partition);
+    return gaps;
   }
 
   /** While the bus is away, checks whether direct lanes replace it. When they begin to, excuses what was not observed. */
   checkLanes(nowMs: number): readonly Unobserved[] {
-    const unheard = this.reception.checkLanes(nowMs);
-    for (const { partition, unobservedMs } of unheard) this.excuse(nowMs, unobservedMs, partition);
-    return unheard;
+    const gaps = this.reception.checkLanes(nowMs);
+    for (const { partition, unobservedMs } of gaps) this.excuse(nowMs, unobservedMs, partition);
+    return gaps;
   }
 
   /** A direct lane was opened or closed. Probes the node at once if its last lane was closed. */
@@ -190,7 +190,7 @@ export class Facts {
     if (node.state === 'left' || !this.isWatched(nodeId)) return [];
     const investigation = this.investigations.begin(nodeId, incarnation, nowMs);
     investigation.laneClosedAtMs = nowMs;
-    investigation.wasClosedWhileBehind = this.mayBeUnread(node, nowMs) && nowMs - node.aliveAtMs < UNHEARD_MS_MAX;
+    investigation.wasClosedWhileBehind = this.mayBeUnread(node, nowMs) && nowMs - node.aliveAtMs < NO_CONTACT_MS_MAX;
     investigation.isOurDelay = false;
     if (investigation.probeAtMs !== Infinity) investigation.probeAtMs = nowMs;
     this.investigations.noLaterThan(nowMs);
@@ -204,9 +204,9 @@ export class Facts {
     const investigation = this.investigations.get(nodeId);
     const node = this.nodes.get(nodeId);
     const isOwn = by === this.options.nodeId;
-    if (isOwn && result !== null && result !== 'silent') this.heardAnythingAtMs = nowMs;
+    if (isOwn && result !== null && result !== 'silent') this.lastReceivedAtMs = nowMs;
     // A prober that stood still, or received nothing, sees silence everywhere. Other results are true all the same.
-    const isDeaf = isOwn && this.heardAnythingAtMs < input.askedAtMs - DEAF_MS;
+    const isDeaf = isOwn && this.lastReceivedAtMs < input.askedAtMs - DEAF_MS;
     const wasAway = input.lateMs > PROBER_LATE_MS_MAX || isDeaf || (isOwn && input.askedAtMs < this.resumedAtMs);
     const isDoubtful = wasAway && (result === 'silent' || result === 'accepted');
     const opinion = isDoubtful && !(isOwn && this.isSeconded(input, nowMs)) ? null : result;
@@ -364,7 +364,7 @@ export class Facts {
       const node = this.nodes.get(nodeId);
       if (node === undefined) continue;
       // Probing everybody whose heartbeats we have not read yet would put us further behind.
-      const isUrgent = investigation.laneClosedAtMs !== null || nowMs - node.aliveAtMs >= UNHEARD_PROBE_MS;
+      const isUrgent = investigation.laneClosedAtMs !== null || nowMs - node.aliveAtMs >= NO_CONTACT_PROBE_MS;
       if (isUrgent || !this.reception.isBehind(node, nowMs)) candidates.push({ node, investigation });
     }
     return this.plan.probeDue(candidates, this.witnessProfile, nowMs);

@@ -80,10 +80,10 @@ function evidenceAbout(
     wouldReceive,
     doubt: facts.reception.doubtAbout(node, nowMs),
     isSilentAlone: () => facts.majority.isSilentAlone(node, nowMs),
-    unheardMs: nowMs - node.aliveAtMs,
+    noContactMs: nowMs - node.aliveAtMs,
     mainLoopStallMs: mainLoopStallMs(node, nowMs),
     stallMs: Math.min(observation.silenceMs, nowMs - node.stallCountsFromMs, provenMs),
-    wasHeard: node.vitals !== null,
+    wasSeen: node.vitals !== null,
     hasHungUp: !isLinkLossy && hasHungUp(node, observation, facts, nowMs),
     isProbeable: node.isProbeable,
     // A suspect on probation that sends heartbeats is suspected anew with each silence.

@@ -3,7 +3,7 @@
  * process that runs goes on sending heartbeats, and joins again.
  */
 import type { NodeFacts } from './node-facts.js';
-import { FORGOTTEN_HEARD_INTERVALS, FORGOTTEN_KEPT_MS } from './policy.js';
+import { FORGOTTEN_SEEN_INTERVALS, FORGOTTEN_KEPT_MS } from './policy.js';
 
 interface Forgotten {
   readonly incarnation: number;
@@ -31,6 +31,6 @@ export class ForgottenProcesses {
   ): boolean {
     const known = this.kept.get(nodeId);
     if (known === undefined || incarnation > known.incarnation || nowMs - known.atMs >= FORGOTTEN_KEPT_MS) return false;
-    return nowMs - joiningSinceMs < FORGOTTEN_HEARD_INTERVALS * intervalMs;
+    return nowMs - joiningSinceMs < FORGOTTEN_SEEN_INTERVALS * intervalMs;
   }
 }

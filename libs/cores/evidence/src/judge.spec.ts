@@ -127,14 +127,14 @@ const cases: readonly Case[] = [
   {
     name: 'a late one that did not beat in our life accepts and does not answer',
     observation: late,
-    wasHeard: false,
+    wasSeen: false,
     probes: ['self accepted', 'self accepted', 'b accepted'],
     expected: 'well',
   },
   {
     name: 'one that did not beat in our life accepts past the deadline',
     observation: overdue,
-    wasHeard: false,
+    wasSeen: false,
     probes: ['self accepted'],
     expected: 'stalled',
   },
@@ -359,7 +359,7 @@ test.each(cases)('$name: $expected', ({ observation: seen, probes = [], isLaneCl
     doubt: 'we do not hear',
     mainLoopStallMs: 0,
     stallMs: observation(seen).silenceMs,
-    wasHeard: true,
+    wasSeen: true,
     hasHungUp: false,
     isProbeable: true,
     suspectedAtMs: Infinity,
@@ -367,7 +367,7 @@ test.each(cases)('$name: $expected', ({ observation: seen, probes = [], isLaneCl
     awaitedUntilMs: -Infinity,
     countUnanswered: () => 0,
     isSilentAlone: () => false,
-    unheardMs: 0,
+    noContactMs: 0,
     isTrusted: () => true,
     ...more,
   };
@@ -390,7 +390,7 @@ test('what others saw long ago is no opinion about now', () => {
     doubt: '',
     mainLoopStallMs: 0,
     stallMs: 0,
-    wasHeard: true,
+    wasSeen: true,
     hasHungUp: false,
     isProbeable: true,
     ...suspected,
@@ -398,7 +398,7 @@ test('what others saw long ago is no opinion about now', () => {
     awaitedUntilMs: -Infinity,
     countUnanswered: () => 0,
     isSilentAlone: () => false,
-    unheardMs: 0,
+    noContactMs: 0,
     isTrusted: () => true,
   };
   expect(judge(evidence, rules, NOW)).toMatchObject({
@@ -418,7 +418,7 @@ test('a verdict says in words what it rests on', () => {
     doubt: '',
     mainLoopStallMs: 0,
     stallMs: 0,
-    wasHeard: true,
+    wasSeen: true,
     hasHungUp: false,
     isProbeable: true,
     suspectedAtMs: Infinity,
@@ -426,7 +426,7 @@ test('a verdict says in words what it rests on', () => {
     awaitedUntilMs: -Infinity,
     countUnanswered: () => 0,
     isSilentAlone: () => false,
-    unheardMs: 0,
+    noContactMs: 0,
     isTrusted: () => true,
   };
   expect(judge(evidence, rules, NOW)).toEqual({

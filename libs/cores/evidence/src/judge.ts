@@ -5,7 +5,7 @@
  * confirmed by others. The agreed state, brakes and damping play no part here.
  */
 import type { Opinion, KnownInvestigation } from './investigation.js';
-import { BEAT_UNDERWAY_MS, OPINION_MS_MAX, OWN_SILENT_PROBES, REFUSALS_OF_ONE, UNHEARD_MS_MAX } from './policy.js';
+import { BEAT_UNDERWAY_MS, OPINION_MS_MAX, OWN_SILENT_PROBES, REFUSALS_OF_ONE, NO_CONTACT_MS_MAX } from './policy.js';
 import { AWAITED, type Finding, type Observation, WELL } from './observation.js';
 
 export interface JudgeRules {
@@ -27,13 +27,13 @@ export interface Evidence {
   /** Whether it has long been silent on every path, while most members were heard. */
   readonly isSilentAlone: () => boolean;
   /** Time since its last sign of life, observed or not. Milliseconds. */
-  readonly unheardMs: number;
+  readonly noContactMs: number;
   /** How long the node's main loop has been stalled, by its own report. Milliseconds; 0 while it runs. */
   readonly mainLoopStallMs: number;
   /** How long the whole process has stood still, if it does, as far as that counts. Milliseconds. */
   readonly stallMs: number;
   /** We received a heartbeat of this process ourselves. */
-  readonly wasHeard: boolean;
+  readonly wasSeen: boolean;
   /** Its lane was closed while its heartbeats were on time, and no new one was opened. */
   readonly hasHungUp: boolean;
   /** It answered a probe once. */
@@ -63,7 +63,7 @@ export function judge(evidence: Evidence, rules: JudgeRules, nowMs: number): Fin
   const accepted = investigation === undefined ? [] : observers(evidence, investigation, 'accepted', nowMs);
   const isOverdue = observation.stage !== 'late';
   // A process that we never heard may just be starting, so it has its full deadline.
-  const counts = accepted.length > 0 && (isOverdue || evidence.wasHeard);
+  const counts = accepted.length > 0 && (isOverdue || evidence.wasSeen);
   if (!counts && !isOverdue) return mainLoopStallMs > 0 ? frozen(mainLoopStallMs, rules) : WELL;
   if (!evidence.wouldReceive && !doProbesSuffice(evidence, nowMs))
     return { kind: 'unsure', withheld: { cause: 'blind', detail: evidence.doubt } };
@@ -94,7 +94,7 @@ function crash(evidence: Evidence, investigation: KnownInvestigation, nowMs: num
   return {
     kind: 'crashed',
     observers: refusers,
-    reason: `process is gone: ${lane}connection refused, as ${names(refusers)} saw, ${heard(observation)}`,
+    reason: `process is gone: ${lane}connection refused, as ${names(refusers)} saw, ${formatSilence(observation)}`,
   };
 }
 
@@ -108,7 +108,7 @@ function vanished(evidence: Evidence, investigation: KnownInvestigation, nowMs: 
   const own = investigation.opinion(ownId);
   const closedMs = nowMs - (investigation.laneClosedAtMs ?? -Infinity);
   if (!evidence.hasHungUp || !evidence.isProbeable || own?.result !== 'silent') return null;
-  if (Math.max(observation.silenceMs, evidence.unheardMs) + BEAT_UNDERWAY_MS < closedMs) return null;
+  if (Math.max(observation.silenceMs, evidence.noContactMs) + BEAT_UNDERWAY_MS < closedMs) return null;
   if (evidence.wouldReceive && (observation.stage === 'overdue' || observation.stage === 'silent')) return null;
   const opinions = [...investigation.opinions()];
   const witnesses = opinions.map(([by]) => by).filter((by) => by !== ownId && isTrusted(by));
@@ -118,7 +118,7 @@ function vanished(evidence: Evidence, investigation: KnownInvestigation, nowMs: 
   return {
     kind: 'silent',
     observers: seen,
-    reason: `${heard(observation)}, its host closed its lane, no answer to ${names(seen)}`,
+    reason: `${formatSilence(observation)}, its host closed its lane, no answer to ${names(seen)}`,
     withheld: isConfirmed
       ? null
       : { cause: 'unconfirmed', detail: 'its next heartbeat may still come', isRoutine: true },
@@ -154,7 +154,7 @@ function stopped(
   return {
     kind: 'stalled',
     observers: accepted,
-    reason: `process does not run: connection accepted and not answered, as ${names(accepted)} saw, ${heard(observation)}`,
+    reason: `process does not run: connection accepted and not answered, as ${names(accepted)} saw, ${formatSilence(observation)}`,
     withheld: stallMs >= failureTimeoutMs ? null : { cause: 'unconfirmed', detail, isRoutine: true },
   };
 }
@@ -169,7 +169,7 @@ function silent(evidence: Evidence, { failureTimeoutMs }: JudgeRules, nowMs: num
   const others = fresh.filter(([by, opinion]) => opinion.result !== 'silent' || evidence.isTrusted(by));
   const agreeing = others.filter(([, opinion]) => opinion.result === 'silent').map(([by]) => by);
   const seen = own?.result === 'silent' ? [ownId, ...agreeing] : agreeing;
-  const reason = `${heard(observation)}${seen.length === 0 ? '' : `, no answer to ${names(seen)}`}`;
+  const reason = `${formatSilence(observation)}${seen.length === 0 ? '' : `, no answer to ${names(seen)}`}`;
   const finding = { kind: 'silent', observers: seen, reason } as const;
   if (nowMs < evidence.suspectedAtMs + evidence.confirmMs) {
     const detail = `a suspicion must last for ${seconds(evidence.confirmMs)}`;
@@ -196,7 +196,7 @@ function whyUnconfirmed(
   const isAddressed = observation.profile.probeUrl !== null || observation.profile.httpUrl !== null;
   if (isAddressed && (own === undefined || own.result === 'answered')) return 'our own probe has not come back yet';
   // Members that fell silent together are probed at different times, and a brake must count them all.
-  if (!wouldReceive && (observation.stage !== 'silent' || stallMs < UNHEARD_MS_MAX))
+  if (!wouldReceive && (observation.stage !== 'silent' || stallMs < NO_CONTACT_MS_MAX))
     return 'its heartbeats would not reach us, so it has to be silent for longer';
   // After that much silence, nobody else is needed.
   if (observation.stage === 'silent') return '';
@@ -231,7 +231,7 @@ function observers(
   return found;
 }
 
-function heard({ silenceMs, phi }: Observation): string {
+function formatSilence({ silenceMs, phi }: Observation): string {
   return `no heartbeat for ${seconds(silenceMs)} (phi ${phi.toFixed(1)})`;
 }
 

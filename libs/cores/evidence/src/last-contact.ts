@@ -9,9 +9,9 @@ import {
   ALWAYS_EXCUSED_MS,
   BEAT_UNDERWAY_MS,
   EXCUSES_MAX,
-  MAJORITY_HEARD_LATER_MS,
+  MAJORITY_SEEN_LATER_MS,
   TICK_MS,
-  UNHEARD_MS_MAX,
+  NO_CONTACT_MS_MAX,
 } from './policy.js';
 import type { AgreedView } from './rules.js';
 
@@ -39,9 +39,9 @@ export class MajorityContact {
 
   /** Whether the node has long been silent on every path, while most members were heard. */
   isSilentAlone({ aliveAtMs }: NodeFacts, nowMs: number): boolean {
-    if (nowMs - aliveAtMs < UNHEARD_MS_MAX) return false;
+    if (nowMs - aliveAtMs < NO_CONTACT_MS_MAX) return false;
     if (nowMs - this.takenAtMs >= TICK_MS) [this.takenAtMs, this.medianMs] = [nowMs, this.median()];
-    return this.medianMs >= aliveAtMs + MAJORITY_HEARD_LATER_MS;
+    return this.medianMs >= aliveAtMs + MAJORITY_SEEN_LATER_MS;
   }
 
   private median(): number {

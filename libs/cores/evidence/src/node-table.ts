@@ -32,7 +32,7 @@ import {
   LOSSY_PATH_OUTAGES,
   PROBATION_LOSSY_PATH,
   PROBATION_MS_MAX,
-  UNHEARD_MS_MAX,
+  NO_CONTACT_MS_MAX,
   WIDESPREAD_NODES_MIN,
   WIDESPREAD_ZONE_SHARE,
 } from './policy.js';
@@ -58,7 +58,7 @@ export interface NodeTableOptions {
 /** A pulse with the time of the last heartbeat as a number. Wall time, milliseconds since 1970. */
 export type ObservedPulse = Omit<Pulse, 'lastHeartbeatTime' | 'next'> & { readonly lastBeatUnixMs: number };
 
-const UNHEARD: Rhythm = { suspicion: 1, irregularity: 0 };
+const NO_RHYTHM: Rhythm = { suspicion: 1, irregularity: 0 };
 const STEADY: Rhythm = { suspicion: 0, irregularity: 0 };
 
 export class NodeTable {
@@ -112,7 +112,7 @@ export class NodeTable {
     { beat, count: arrivedCount, came = receivedTogether(arrivedCount) }: NewestBeat,
     partition: number | null,
     now: Now,
-  ): { readonly node: WritableFacts; readonly isNew: boolean; readonly wasHeard: boolean } | null {
+  ): { readonly node: WritableFacts; readonly isNew: boolean; readonly wasSeen: boolean } | null {
     const { nodeId } = beat;
     const before = this.nodes.get(nodeId);
     if (before !== undefined && beat.incarnation < before.incarnation) return null;
@@ -130,7 +130,7 @@ export class NodeTable {
     node.seq = beat.seq;
     node.state = beat.state;
     this.describe(node, beat);
-    const wasHeard = node.vitals !== null;
+    const wasSeen = node.vitals !== null;
     node.vitals = beat.vitals;
     node.lastBeatUnixMs = now.unixMs;
     node.aliveAtMs = now.ms;
@@ -144,7 +144,7 @@ export class NodeTable {
     this.detectors.heartbeat(nodeId, beat, arrivedCount, now.ms, partition ?? undefined);
     // Through the bus, a delay concerns everybody: the bus is behind, or we are.
     node.isDelayed = partition === null && this.detectors.underwayMs(nodeId) > beat.intervalMs;
-    return { node, isNew: !wasWatched, wasHeard };
+    return { node, isNew: !wasWatched, wasSeen };
   }
 
   /** Updates the score from a heartbeat, once its results and the node's fault have been taken. */
@@ -305,8 +305,8 @@ export class NodeTable {
 
   /** A coordinator that keeps up would have suspected it by now. */
   isUnknown({ nodeId, aliveAtMs }: NodeFacts, nowMs: number): boolean {
-    const unheardMs = nowMs - aliveAtMs;
-    return unheardMs > UNHEARD_MS_MAX && unheardMs > (this.detectors.rhythm(nodeId)?.suspectAfterMs ?? Infinity);
+    const noContactMs = nowMs - aliveAtMs;
+    return noContactMs > NO_CONTACT_MS_MAX && noContactMs > (this.detectors.rhythm(nodeId)?.suspectAfterMs ?? Infinity);
   }
 
   /** Whether so many nodes lose heartbeats, of all or of that zone, that the fault is ours or the network's. */
@@ -446,7 +446,7 @@ export class NodeTable {
   private rhythm({ nodeId, reading: checked }: NodeFacts, nowMs: number): Rhythm {
     if (checked !== null) return STEADY;
     const reading = this.detectors.reading(nodeId, nowMs);
-    return reading === null ? UNHEARD : this.rhythmOf(reading);
+    return reading === null ? NO_RHYTHM : this.rhythmOf(reading);
   }
 
   private rhythmOf({ phi, irregularity }: Reading): Rhythm {

@@ -5,10 +5,10 @@ import { World } from '../testing/world.js';
 test('with beats every 4 s the long limit is more than three of them, and not past failure.timeoutMs', () => {
   const world = settled({ nodes: 4, intervalMs: 4000, lanes: false });
   world.set('n1', 'gone');
-  const heardAtMs = world.heardAtMs.get('n1') ?? 0;
+  const lastSeenMs = world.lastSeenMs.get('n1') ?? 0;
   until(world, 'n1', 'DOWN', 30_000);
-  expect(world.nowMs - heardAtMs).toBeGreaterThan(3 * 4000 + 200);
-  expect(world.nowMs - heardAtMs).toBeLessThanOrEqual(15_000);
+  expect(world.nowMs - lastSeenMs).toBeGreaterThan(3 * 4000 + 200);
+  expect(world.nowMs - lastSeenMs).toBeLessThanOrEqual(15_000);
 });
 
 test('silence with 250 ms beats is DOWN within 2.5 s, with 1 s beats within 5 s', () => {

@@ -22,11 +22,11 @@ export const ABSENCE_MS_MIN = 3000;
 // ---- Overload: the limits of this coordinator's distrust of itself ----
 
 /** While we are behind, a node is probed after so long without a sign of life. Milliseconds. */
-export const UNHEARD_PROBE_MS = 4000;
+export const NO_CONTACT_PROBE_MS = 4000;
 /** An agent tests its direct lanes with every sixth heartbeat, so no bus explains a longer silence. Milliseconds. */
-export const UNHEARD_MS_MAX = 7000;
+export const NO_CONTACT_MS_MAX = 7000;
 /** Most members must have been heard so much later than a silent one: longer than probes are apart. Milliseconds. */
-export const MAJORITY_HEARD_LATER_MS = UNHEARD_PROBE_MS + 1000;
+export const MAJORITY_SEEN_LATER_MS = NO_CONTACT_PROBE_MS + 1000;
 /** One silence is excused by so many gaps in our observation. After that, only a gap of this length still excuses it. */
 export const EXCUSES_MAX = { probeable: 5, other: 15 };
 export const ALWAYS_EXCUSED_MS = 15_000;
@@ -189,7 +189,7 @@ export const ADOPT_EVERY_MS = 1000;
 // ---- Members that were forgotten ----
 
 /** A process whose member was forgotten joins again after being heard for so long: a single heartbeat may be an old one. */
-export const FORGOTTEN_HEARD_INTERVALS = 2;
+export const FORGOTTEN_SEEN_INTERVALS = 2;
 /** No heartbeat is under way for longer. Milliseconds. */
 export const FORGOTTEN_KEPT_MS = 600_000;
 

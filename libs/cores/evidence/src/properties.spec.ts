@@ -89,7 +89,7 @@ const isBySilence = (change: Extract<Change, { kind: 'transition' }>): boolean =
 test('whatever the order, nobody is DOWN for silence without a probe of our own in vain since its last beat', () => {
   always((world, { member, failure }) => {
     if (failure !== 'unreachable') return;
-    expect(world.silentAtMs.get(member.nodeId) ?? -Infinity).toBeGreaterThan(world.heardAtMs.get(member.nodeId) ?? 0);
+    expect(world.silentAtMs.get(member.nodeId) ?? -Infinity).toBeGreaterThan(world.lastSeenMs.get(member.nodeId) ?? 0);
   });
 });
 
@@ -107,9 +107,9 @@ test('a process that exists is DOWN as hung only, and not before its time', () =
  * or so long before it was heard as it lay unread.
  */
 function isHungForLong(world: World, { nodeId, modeAtMs, intervalMs }: Node): boolean {
-  const heardAtMs = world.heardAtMs.get(nodeId) ?? 0;
+  const lastSeenMs = world.lastSeenMs.get(nodeId) ?? 0;
   return (
-    world.nowMs - modeAtMs >= 15_000 - intervalMs || world.nowMs - heardAtMs >= 15_000 - Math.min(world.pausedMs, 3000)
+    world.nowMs - modeAtMs >= 15_000 - intervalMs || world.nowMs - lastSeenMs >= 15_000 - Math.min(world.pausedMs, 3000)
   );
 }
 
@@ -143,7 +143,7 @@ test('nobody is judged by silence while nothing comes by the way of its beats, u
     // Or the bus is known to be away, and the others come by their lanes.
     const othersDirect = [...world.nodes.values()].some(
       ({ nodeId }) =>
-        nodeId !== change.member.nodeId && world.nowMs - (world.heardAtMs.get(nodeId) ?? -Infinity) <= 5000,
+        nodeId !== change.member.nodeId && world.nowMs - (world.lastSeenMs.get(nodeId) ?? -Infinity) <= 5000,
     );
     expect(readAgoMs <= 2510 || (!world.isBusUp && othersDirect)).toBe(true);
   });

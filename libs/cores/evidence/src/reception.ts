@@ -7,7 +7,7 @@ import type { Lane } from './input.js';
 import type { Lanes } from './lanes.js';
 import type { NodeFacts } from './node-facts.js';
 import { BEHIND_INTERVALS, BLIND_INTERVALS, LAGGING, OWN_PAUSE_MS, TICK_MS } from './policy.js';
-import { SelfCheck, type Unheard } from './self-check.js';
+import { SelfCheck, type ReceptionGap } from './self-check.js';
 
 export class Reception {
   readonly selfCheck: SelfCheck;
@@ -33,7 +33,7 @@ export class Reception {
   }
 
   /** Records new heartbeats on a path. Returns the time for which it was unobserved; null if there was none. */
-  pathProven(lane: Lane, partition: number | null, nowMs: number, ageMs = 0): Unheard | null {
+  pathProven(lane: Lane, partition: number | null, nowMs: number, ageMs = 0): ReceptionGap | null {
     if (lane === 'direct' || lane === 'http') this.directAtMs = nowMs;
     if (lane !== 'bus' || partition === null) return null;
     if (Math.max(ageMs, this.selfCheck.lagMs(partition)) >= LAGGING.fromMs) this.laggedAtMs = nowMs;
@@ -42,7 +42,7 @@ export class Reception {
   }
 
   /** To be called at every tick. Checks whether direct lanes replace the bus, and if they begin to, returns what was missed. */
-  checkLanes(nowMs: number): readonly Unheard[] {
+  checkLanes(nowMs: number): readonly ReceptionGap[] {
     if (this.isBusUp && this.selfCheck.leastProofMs(nowMs) === -Infinity) this.backlog.note('bus', TICK_MS, nowMs);
     const wereEnough = this.areLanesEnough;
     this.areLanesEnough = !this.isBusUp && this.doMostBeatByLane(nowMs);
@@ -83,11 +83,11 @@ export class Reception {
   }
 
   private doMostBeatByLane(nowMs: number): boolean {
-    let heardCount = 0;
+    let seenCount = 0;
     for (const nodeId of this.lanes.nodeIds()) {
       if (nowMs - (this.nodes.get(nodeId)?.directAtMs ?? -Infinity) <= BLIND_INTERVALS * this.intervalMs)
-        heardCount += 1;
+        seenCount += 1;
     }
-    return heardCount >= 2 && heardCount * 2 >= this.lanes.size;
+    return seenCount >= 2 && seenCount * 2 >= this.lanes.size;
   }
 }

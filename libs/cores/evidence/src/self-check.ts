@@ -33,7 +33,7 @@ interface Partition {
 }
 
 /** Time in which nothing came through a partition. */
-export interface Unheard {
+export interface ReceptionGap {
   readonly partition: number;
   readonly unobservedMs: number;
 }
@@ -93,16 +93,16 @@ export class SelfCheck {
   }
 
   /** Direct lanes replace the blind partitions. Returns the time that was not observed through each, once. */
-  takeBlindTime(nowMs: number): Unheard[] {
-    const unheard: Unheard[] = [];
+  takeBlindTime(nowMs: number): ReceptionGap[] {
+    const gaps: ReceptionGap[] = [];
     for (const [partition, at] of this.partitions) {
       if (!this.isBlind(partition, nowMs)) continue;
       const unobservedMs = Math.max(0, nowMs - at.seenUpToMs - at.excusedMs);
       at.seenUpToMs = nowMs;
       at.excusedMs = 0;
-      if (unobservedMs > 0) unheard.push({ partition, unobservedMs });
+      if (unobservedMs > 0) gaps.push({ partition, unobservedMs });
     }
-    return unheard;
+    return gaps;
   }
 
   isBlind(partition: number, nowMs: number): boolean {

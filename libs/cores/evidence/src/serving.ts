@@ -24,16 +24,14 @@ export class Serving {
   ) {}
 
   /** Updates `fault`, `unreachedBy` and `unserved` of the sender. `wasHeard`: an earlier heartbeat of it came. */
-  takeBeat(node: WritableFacts, beat: Beat, wasHeard: boolean, nowMs: number): void {
+  takeBeat(node: WritableFacts, beat: Beat, wasSeen: boolean, nowMs: number): void {
     this.connections.takeBeat(beat);
     const { nodeId, state, service, faulted, results } = beat;
     if (faulted !== undefined && state === 'running' && service === GATEWAY_SERVICE) this.faulted.set(nodeId, faulted);
     else if (this.faulted.size > 0) this.faulted.delete(nodeId);
     if (results !== undefined) {
       // What a process did before we first heard it may be long ago.
-      node.results ??= wasHeard
-        ? new ResultHistory(NOBODY, nowMs - beat.intervalMs)
-        : new ResultHistory(results, nowMs);
+      node.results ??= wasSeen ? new ResultHistory(NOBODY, nowMs - beat.intervalMs) : new ResultHistory(results, nowMs);
       node.results.take(results, () => this.peersOf(node, nowMs), nowMs);
     }
     this.update(node, beat.vitals, nowMs);

@@ -87,7 +87,7 @@ export class World {
    * When a record of a partition, and a beat of a node, was last read; when a probe of ours was last silent or refused.
    */
   readonly readAtMs = new Map<number, number>();
-  readonly heardAtMs = new Map<string, number>();
+  readonly lastSeenMs = new Map<string, number>();
   readonly silentAtMs = new Map<string, number>();
   /** Told of commands when they are about to be appended, and of transitions when they were. */
   beforeCommit: (commands: readonly SingleCommand[]) => void = () => undefined;
@@ -224,7 +224,7 @@ export class World {
     }
     if (input.kind === 'beats') {
       if (input.partition !== null) this.readAtMs.set(input.partition, this.nowMs);
-      for (const { beat } of input.beats) this.heardAtMs.set(beat.nodeId, this.nowMs);
+      for (const { beat } of input.beats) this.lastSeenMs.set(beat.nodeId, this.nowMs);
     }
     if (input.kind === 'settled') this.onSettled(input.ticket);
     if (input.kind === 'probed' && input.by === SELF && (input.result === 'silent' || input.result === 'refused'))

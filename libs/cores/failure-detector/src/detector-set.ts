@@ -59,7 +59,7 @@ const SENT = 1;
 /** When the last beat was made; suspicion of its absence counts from here. */
 const BEAT = 2;
 /** When the last sign of life was given; suspicion counts from here. */
-const HEARD = 3;
+const LAST_SEEN = 3;
 /** The same for the verdict limit, moved only by unobserved time. Never after `HEARD`. */
 const OBSERVED = 4;
 /** The delay of the last beat beyond the shortest recent delay. */
@@ -120,7 +120,7 @@ export class DetectorSet {
     columns[at + SEQ] = beat.seq;
     columns[at + SENT] = beat.sentMonoMs;
     columns[at + BEAT] = Math.max(columns[at + BEAT]!, nowMs - queuedMs);
-    this.hear(slot, nowMs - queuedMs);
+    this.markSeen(slot, nowMs - queuedMs);
     if (partition !== undefined) this.partitions[slot] = partition;
     this.noLaterThan(slot, columns[at + BEAT]! + rhythms.lateAfterMs(slot));
     return true;
@@ -130,8 +130,8 @@ export class DetectorSet {
   answered(nodeId: string, nowMs: number): void {
     const slot = this.slotOf(nodeId);
     if (slot === undefined) return;
-    this.hear(slot, nowMs);
-    this.noLaterThan(slot, this.columns[slot * STRIDE + HEARD]! + this.rhythms.lateAfterMs(slot));
+    this.markSeen(slot, nowMs);
+    this.noLaterThan(slot, this.columns[slot * STRIDE + LAST_SEEN]! + this.rhythms.lateAfterMs(slot));
   }
 
   forget(nodeId: string): void {
@@ -166,7 +166,7 @@ export class DetectorSet {
       if (except?.has(this.nodeIds[slot]!)) continue;
       const at = slot * STRIDE;
       columns[at + BEAT] = Math.min(nowMs, columns[at + BEAT]! + movedMs);
-      columns[at + HEARD] = Math.min(nowMs, columns[at + HEARD]! + movedMs);
+      columns[at + LAST_SEEN] = Math.min(nowMs, columns[at + LAST_SEEN]! + movedMs);
       columns[at + OBSERVED] = Math.min(nowMs, columns[at + OBSERVED]! + unobservedMs);
       this.noLaterThan(slot, this.nextMs(slot, nowMs));
     }
@@ -306,10 +306,10 @@ export class DetectorSet {
     this.due.reserve(count);
   }
 
-  private hear(slot: number, atMs: number): void {
+  private markSeen(slot: number, atMs: number): void {
     const { columns } = this;
     const at = slot * STRIDE;
-    columns[at + HEARD] = Math.max(columns[at + HEARD]!, atMs);
+    columns[at + LAST_SEEN] = Math.max(columns[at + LAST_SEEN]!, atMs);
     columns[at + OBSERVED] = Math.max(columns[at + OBSERVED]!, atMs);
   }
 
@@ -319,29 +319,29 @@ export class DetectorSet {
    */
   private stageOf(slot: number, nowMs: number): Stage {
     if (nowMs >= this.silentAtMs(slot)) return 'silent';
-    const heardMs = this.columns[slot * STRIDE + HEARD]!;
-    if (nowMs >= heardMs + this.rhythms.suspectAfterMs(slot)) return 'overdue';
-    return nowMs >= heardMs + this.rhythms.lateAfterMs(slot) ? 'late' : 'alive';
+    const lastSeenMs = this.columns[slot * STRIDE + LAST_SEEN]!;
+    if (nowMs >= lastSeenMs + this.rhythms.suspectAfterMs(slot)) return 'overdue';
+    return nowMs >= lastSeenMs + this.rhythms.lateAfterMs(slot) ? 'late' : 'alive';
   }
 
   /** After our own absence, a node near the limit gets a full deadline. The limit moves by one deadline at most. */
   private silentAtMs(slot: number): number {
     const suspectMs = this.rhythms.suspectAfterMs(slot);
     const limitMs = this.columns[slot * STRIDE + OBSERVED]! + this.rhythms.silentAfterMs(slot);
-    return Math.min(Math.max(limitMs, this.columns[slot * STRIDE + HEARD]! + suspectMs), limitMs + suspectMs);
+    return Math.min(Math.max(limitMs, this.columns[slot * STRIDE + LAST_SEEN]! + suspectMs), limitMs + suspectMs);
   }
 
   /** When silence alone would next change anything; Infinity when nothing can. */
   private nextMs(slot: number, nowMs: number): number {
     const beatMs = this.columns[slot * STRIDE + BEAT]!;
-    const heardMs = this.columns[slot * STRIDE + HEARD]!;
+    const lastSeenMs = this.columns[slot * STRIDE + LAST_SEEN]!;
     const lateMs = this.rhythms.lateAfterMs(slot);
     const suspectMs = this.rhythms.suspectAfterMs(slot);
     let nextMs = Infinity;
     const silentAtMs = this.silentAtMs(slot);
     if (silentAtMs > nowMs) nextMs = silentAtMs;
-    if (heardMs + suspectMs > nowMs) nextMs = Math.min(nextMs, heardMs + suspectMs);
-    if (heardMs + lateMs > nowMs) nextMs = Math.min(nextMs, heardMs + lateMs);
+    if (lastSeenMs + suspectMs > nowMs) nextMs = Math.min(nextMs, lastSeenMs + suspectMs);
+    if (lastSeenMs + lateMs > nowMs) nextMs = Math.min(nextMs, lastSeenMs + lateMs);
     if (beatMs + suspectMs > nowMs) nextMs = Math.min(nextMs, beatMs + suspectMs);
     if (beatMs + lateMs > nowMs) nextMs = Math.min(nextMs, beatMs + lateMs);
     return nextMs;

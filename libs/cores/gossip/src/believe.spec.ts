@@ -43,8 +43,8 @@ test.each<[before: string, told: Message, after: string | undefined]>([
   ['left', dead('b', 9, 'c'), 'left'],
 ])('%s, then told %j: %s', (before, reported, after) => {
   const member = new LoneMember();
-  member.hear(...(BEFORE[before] ?? []));
-  member.hear(reported);
+  member.receive(...(BEFORE[before] ?? []));
+  member.receive(reported);
   expect(member.is('b')).toBe(after);
 });
 
@@ -56,7 +56,7 @@ test.each([
   { told: suspect('me', 4, 'c'), incarnation: 5 },
 ])('objects to $told.kind of incarnation $told.incarnation as $incarnation', ({ told, incarnation }) => {
   const member = new LoneMember(['b']);
-  member.hear(told, told);
+  member.receive(told, told);
   expect(member.core.members(0)[0]).toMatchObject({ name: 'me', incarnation, condition: 'alive' });
   expect(member.reports.filter(({ kind }) => kind === 'objected')).toHaveLength(incarnation === 5 ? 0 : 1);
   expect(member.core.score).toBe(incarnation === 5 ? 0 : 1);
@@ -65,7 +65,7 @@ test.each([
 test('an objection is told to others', () => {
   const member = new LoneMember(['b']);
   member.run(2000, answering(member));
-  member.hush().hear(suspect('me', 5, 'c'));
+  member.hush().receive(suspect('me', 5, 'c'));
   member.run(10);
   expect(member.sentOf('alive').map(({ message }) => message)).toContainEqual({
     ...alive('me', 6),
@@ -86,7 +86,7 @@ describe('a suspicion among 100 members lasts', () => {
     const [victim = '', ...witnesses] = others;
     const all = ['me', ...witnesses.slice(0, confirmations)].map((from) => suspect(victim, 1, from));
     // A repeated suspicion from the same member is no confirmation.
-    member.hear(...all, ...all);
+    member.receive(...all, ...all);
     const answer = answering(member, victim);
     member.run(seconds * 1000 - 100, answer);
     expect(member.is(victim)).toBe('suspect');
@@ -97,7 +97,7 @@ describe('a suspicion among 100 members lasts', () => {
 
 test('only the first few confirmations are passed on', () => {
   const member = new LoneMember(each('bcdefgh'));
-  member.hear(...each('cdefgh').map((from) => suspect('b', 1, from)));
+  member.receive(...each('cdefgh').map((from) => suspect('b', 1, from)));
   const passedOn = new Set<string>();
   for (const from of 'cdefgh') {
     member.run(200, answering(member));
@@ -109,20 +109,20 @@ test('only the first few confirmations are passed on', () => {
 
 test('a member that answers us is not convicted because its objection is late', () => {
   const member = new LoneMember(['b', 'c']);
-  member.hear(suspect('b', 1, 'c'));
+  member.receive(suspect('b', 1, 'c'));
   member.run(60_000, answering(member));
   expect(member.is('b')).toBe('suspect');
-  member.hear(alive('b', 2));
+  member.receive(alive('b', 2));
   expect(member.words).toEqual(['b joined', 'c joined', 'b suspected', 'b back']);
 });
 
 test('a second process of a name does not take it from one that lives', () => {
   const member = new LoneMember(['b']);
   const other = { ...alive('b', 7), address: addressOf('z') };
-  member.hear(other);
+  member.receive(other);
   expect(member.reports).toContainEqual({ kind: 'name-taken', name: 'b', address: addressOf('z') });
   expect(member.core.member('b')?.address).toEqual(addressOf('b'));
-  member.hear(dead('b', 1, 'c'), other);
+  member.receive(dead('b', 1, 'c'), other);
   expect(member.core.member('b')).toMatchObject({ condition: 'alive', address: addressOf('z') });
 });
 
@@ -135,14 +135,14 @@ test('what others call dead in an exchange is a suspect here, and may object', (
 
 test('there are never more members than the limit', () => {
   const member = new LoneMember([], { membersMax: 3 });
-  member.hear(...each('bcdef').map((node) => alive(node)));
+  member.receive(...each('bcdef').map((node) => alive(node)));
   expect(member.core.members(0)).toHaveLength(4);
   expect(member.reports).toContainEqual({ kind: 'full', name: 'f' });
 });
 
 test('who failed is forgotten after the time that was set', () => {
   const member = new LoneMember(['b', 'c'], { forgetMs: 600_000 });
-  member.hear(dead('b', 1, 'c'));
+  member.receive(dead('b', 1, 'c'));
   const answer = answering(member);
   member.run(580_000, answer);
   expect(member.is('b')).toBe('dead');
@@ -153,7 +153,7 @@ test('who failed is forgotten after the time that was set', () => {
 
 test('a member that others reach although we gave it up hears of it from us', () => {
   const member = new LoneMember(['b', 'c']);
-  member.hear(dead('b', 1, 'c'));
+  member.receive(dead('b', 1, 'c'));
   const { kind, ...node } = alive('b', 1);
   member.hush().give({ kind: 'told-all', knowledge: knowing([{ ...node, condition: kind }]) });
   expect(member.is('b')).toBe('dead');

@@ -19,11 +19,11 @@ const SPOKEN_VERSION = 2;
 /** How far an accusation may be ahead of the incarnation that we know. One near 2³² could never be refuted. */
 const INCARNATION_LEAP_MAX = 2 ** 24;
 
-export function hearAlive(state: State, broadcast: Alive, nowMs: number): void {
+export function handleAlive(state: State, broadcast: Alive, nowMs: number): void {
   const [lowest = SPOKEN_VERSION, highest = SPOKEN_VERSION] = broadcast.versions;
   if (lowest > SPOKEN_VERSION || highest < SPOKEN_VERSION)
     return state.report({ kind: 'incompatible', name: broadcast.node, versions: broadcast.versions });
-  if (broadcast.node === state.name) return hearAliveSelf(state, broadcast, nowMs);
+  if (broadcast.node === state.name) return handleAliveSelf(state, broadcast, nowMs);
   const member = state.members.get(broadcast.node);
   if (member === undefined) return welcome(state, broadcast, nowMs);
   const hasMoved = !isSameAddress(member.address, broadcast.address);
@@ -90,7 +90,7 @@ export function enter(state: State, broadcast: Omit<Alive, 'kind'>, nowMs: numbe
 }
 
 /** Ignores echoes of our own `alive` message, and refutes any other that is not outdated. */
-function hearAliveSelf(state: State, broadcast: Alive, nowMs: number): void {
+function handleAliveSelf(state: State, broadcast: Alive, nowMs: number): void {
   if (state.is !== 'here' || broadcast.incarnation < state.incarnation) return;
   const { address } = state.settings;
   const isOurs = isSameAddress(address, broadcast.address);
@@ -173,8 +173,8 @@ function endSuspicion(member: Member): void {
 }
 
 /** With three or more peers, some packet is due every probe interval. A fixed `silenceMs` disables this check. */
-export const isDeaf = ({ settings, members, heardAtMs }: State, nowMs: number): boolean =>
-  settings.silenceMs === null && members.liveCount >= 3 && nowMs - heardAtMs > 1.5 * settings.probeIntervalMs;
+export const isDeaf = ({ settings, members, lastReceivedAtMs }: State, nowMs: number): boolean =>
+  settings.silenceMs === null && members.liveCount >= 3 && nowMs - lastReceivedAtMs > 1.5 * settings.probeIntervalMs;
 
 /** Handles a suspicion that timed out without a refutation. */
 export function convict(state: State, name: string, nowMs: number): void {
@@ -185,7 +185,7 @@ export function convict(state: State, name: string, nowMs: number): void {
     suspectAnew(state, member, state.name, nowMs);
     return;
   }
-  if (isDeaf(state, nowMs) && nowMs - state.heardAtMs < state.settings.deafWaitMs) {
+  if (isDeaf(state, nowMs) && nowMs - state.lastReceivedAtMs < state.settings.deafWaitMs) {
     // We receive nothing at all, so we may have missed its refutation.
     member.suspicion.end = state.timerQueue.add(nowMs + state.settings.gossipIntervalMs, {
       kind: 'suspicion',
@@ -198,10 +198,10 @@ export function convict(state: State, name: string, nowMs: number): void {
 
 export function declareDead(state: State, node: string, nowMs: number): void {
   const incarnation = state.members.get(node)?.incarnation;
-  if (incarnation !== undefined) hearDead(state, { kind: 'dead', node, incarnation, from: state.name }, nowMs);
+  if (incarnation !== undefined) handleDead(state, { kind: 'dead', node, incarnation, from: state.name }, nowMs);
 }
 
-export function hearDead(state: State, broadcast: Dead, nowMs: number): void {
+export function handleDead(state: State, broadcast: Dead, nowMs: number): void {
   if (refuseImplausible(state, broadcast)) return;
   if (broadcast.node === state.name) return object(state, broadcast, nowMs);
   const member = state.members.get(broadcast.node);
@@ -217,5 +217,5 @@ export function hearDead(state: State, broadcast: Dead, nowMs: number): void {
   member.successor = null;
   // Queue the old process's death under another topic, or the successor's `alive` would replace it.
   spread(state, broadcast, nowMs, 'successor');
-  hearAlive(state, successor, nowMs);
+  handleAlive(state, successor, nowMs);
 }

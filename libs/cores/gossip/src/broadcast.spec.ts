@@ -97,7 +97,7 @@ test.each([
 test.each([2, 3, 5])('the first news for a while goes to %i members at once', (fanout) => {
   const member = new LoneMember(each('bcdefghi'), { fanout });
   member.run(20_000, answering(member));
-  member.hush().hear(suspect('b', 1, 'c'));
+  member.hush().receive(suspect('b', 1, 'c'));
   member.run(6);
   const reported = member.sent.filter(({ messages }) => messages.every(({ kind }) => kind === 'suspect'));
   expect(new Set(reported.map(({ to }) => to.host)).size).toBe(fanout);
@@ -105,7 +105,7 @@ test.each([2, 3, 5])('the first news for a while goes to %i members at once', (f
 
 test('no packet is larger than its limit, whatever there is to tell', () => {
   const member = new LoneMember([], { sizeOf: () => 300 });
-  for (let at = 0; at < 200; at += 1) member.hear(alive(String.fromCharCode(0x100 + at)));
+  for (let at = 0; at < 200; at += 1) member.receive(alive(String.fromCharCode(0x100 + at)));
   member.run(5000);
   expect(member.sent.length).toBeGreaterThan(10);
   for (const { messages } of member.sent)
@@ -114,13 +114,13 @@ test('no packet is larger than its limit, whatever there is to tell', () => {
 
 test('an event is reported once, however often it is heard', () => {
   const member = new LoneMember(['b']);
-  member.hear(event('deploy', 4, '1'), event('deploy', 4, '1'), event('deploy', 4, '2'), event('deploy', 5, '1'));
+  member.receive(event('deploy', 4, '1'), event('deploy', 4, '1'), event('deploy', 4, '2'), event('deploy', 5, '1'));
   expect(member.reports.filter(({ kind }) => kind === 'event')).toHaveLength(3);
 });
 
 test('what we publish is later than all that we heard', () => {
   const member = new LoneMember(['b']);
-  member.hear(event('deploy', 41));
+  member.receive(event('deploy', 41));
   member.hush().give({ kind: 'publish', name: 'mine', payload: new Uint8Array(), isCoalesced: false });
   member.run(10);
   expect(member.sentOf('event').find(({ message }) => message.name === 'mine')?.message.time).toBe(42);
@@ -141,7 +141,7 @@ test('who leaves says so, and then that it is gone', () => {
   expect(new Set(member.sentOf('leaves').map(({ message }) => message.node))).toEqual(new Set(['me']));
   expect(member.sentOf('dead').map(({ message }) => message)).toContainEqual(dead('me', 5, 'me'));
   expect(member.effects.at(-1)).toEqual({ kind: 'gone' });
-  member.hush().hear(alive('d'));
+  member.hush().receive(alive('d'));
   expect(member.effects).toEqual([]);
 });
 
@@ -151,13 +151,13 @@ test.each([
 ])('$name', ({ first }) => {
   const member = new LoneMember(['b', 'c']);
   const leaves = { kind: 'leaves', time: 7, node: 'b', isPruned: false } as const;
-  member.hear(...(first ? [leaves, dead('b', 1, 'c')] : [dead('b', 1, 'c'), leaves]));
+  member.receive(...(first ? [leaves, dead('b', 1, 'c')] : [dead('b', 1, 'c'), leaves]));
   expect(member.is('b')).toBe('left');
 });
 
 test('that we leave is said by us alone', () => {
   const member = new LoneMember(['b']);
-  member.hush().hear({ kind: 'leaves', time: 7, node: 'me', isPruned: false });
+  member.hush().receive({ kind: 'leaves', time: 7, node: 'me', isPruned: false });
   member.run(10);
   expect(member.sentOf('joins').map(({ message }) => message)).toContainEqual({
     kind: 'joins',
@@ -178,7 +178,7 @@ test('while alone, seeds are tried again and again', () => {
 
 test('members that have just failed use up no transmissions of news', () => {
   const member = new LoneMember(each('bcdefg'));
-  member.hear(...each('bcg').map((node) => dead(node, 1, 'd')));
+  member.receive(...each('bcg').map((node) => dead(node, 1, 'd')));
   member.give({ kind: 'publish', name: 'deploy', payload: new Uint8Array(), isCoalesced: false });
   member.run(900);
   const hosts = member.sentOf('event').map(({ to }) => to.host);

@@ -1,6 +1,6 @@
 /** Full state exchange (push/pull) between two members. It lets members join, and repairs what gossip missed. */
-import { aliveSelf, enter, hearAlive, hearDead, hearSuspect } from './believe.js';
-import { hearTimes, intend } from './intents.js';
+import { aliveSelf, enter, handleAlive, handleDead, hearSuspect } from './believe.js';
+import { mergeTimes, intend } from './intents.js';
 import { isLive, type Member } from './members.js';
 import { type Address, type Alive, isSameAddress, type Knowledge, type NodeState } from './message.js';
 import { exchangeEveryMs, quietExchangeEveryMs } from './options.js';
@@ -99,21 +99,21 @@ function challenge(state: State, { node, incarnation, address, versions }: Omit<
 }
 
 /** Merges another member's state. Members that it holds dead only become suspects, so they can refute. */
-export function hearAll(state: State, shared: Knowledge, nowMs: number): void {
+export function mergeKnowledge(state: State, shared: Knowledge, nowMs: number): void {
   const isFirst = shared.isJoin && state.members.liveCount === 0;
   // Skip events from before we joined.
   if (isFirst) state.recentEvents.begin(shared.eventTime);
   for (const { condition, ...node } of shared.nodes) {
     if (condition === 'alive') {
       challenge(state, node);
-      hearAlive(state, { kind: 'alive', ...node }, nowMs);
+      handleAlive(state, { kind: 'alive', ...node }, nowMs);
     } else if (condition === 'left') {
       const { node: name, incarnation } = node;
-      hearDead(state, { kind: 'dead', node: name, incarnation, from: name }, nowMs);
+      handleDead(state, { kind: 'dead', node: name, incarnation, from: name }, nowMs);
     } else {
       hearSuspect(state, { kind: 'suspect', node: node.node, incarnation: node.incarnation, from: state.name }, nowMs);
     }
   }
-  hearTimes(state, shared, nowMs);
+  mergeTimes(state, shared, nowMs);
   if (isFirst) intend(state, 'joins', nowMs);
 }

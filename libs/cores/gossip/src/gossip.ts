@@ -2,12 +2,12 @@
  * One gossip member: SWIM with Lifeguard in memberlist's protocol, plus serf's intents and events. A step machine: it
  * takes inputs with their time and returns effects as data.
  */
-import { aliveSelf, convict, declareDead, hearAlive, hearDead, hearSuspect, speakUp } from './believe.js';
+import { aliveSelf, convict, declareDead, handleAlive, handleDead, hearSuspect, speakUp } from './believe.js';
 import { estimateRttMs } from './coordinates.js';
 import type { Due } from './due.js';
 import type { Effect, Input } from './effect.js';
-import { exchangeNext, hearAll, join, knowledge, recall, reconnect } from './exchange.js';
-import { hearEvent, hearIntent, hearQuery, intend, publish } from './intents.js';
+import { exchangeNext, mergeKnowledge, join, knowledge, recall, reconnect } from './exchange.js';
+import { handleEvent, handleIntent, handleQuery, intend, publish } from './intents.js';
 import { isLive, type Member } from './members.js';
 import type { Address, Condition, Knowledge, Message } from './message.js';
 import { type GossipOptions, settingsOf } from './options.js';
@@ -145,14 +145,14 @@ export class Gossip {
     const { state } = this;
     switch (input.kind) {
       case 'packet':
-        state.heardAtMs = nowMs;
-        for (const message of input.messages) hear(state, message, input.from, nowMs);
+        state.lastReceivedAtMs = nowMs;
+        for (const message of input.messages) receive(state, message, input.from, nowMs);
         return;
       case 'knocked':
-        if (input.result !== 'silent') state.heardAtMs = nowMs;
+        if (input.result !== 'silent') state.lastReceivedAtMs = nowMs;
         return knocked(state, input, nowMs);
       case 'told-all':
-        return hearAll(state, input.knowledge, nowMs);
+        return mergeKnowledge(state, input.knowledge, nowMs);
       case 'join':
         return join(state, input.addresses, nowMs);
       case 'recall':
@@ -183,7 +183,7 @@ const viewOf = ({ coordinate }: State, member: Member): MemberView => {
   return { name, address, meta, incarnation, condition, sinceMs, heardMs, rttMs };
 };
 
-function hear(state: State, message: Message, from: Address, nowMs: number): void {
+function receive(state: State, message: Message, from: Address, nowMs: number): void {
   switch (message.kind) {
     case 'ping':
       return onPing(state, message, from);
@@ -194,18 +194,18 @@ function hear(state: State, message: Message, from: Address, nowMs: number): voi
     case 'nack':
       return onNack(state, message.seq);
     case 'alive':
-      return hearAlive(state, message, nowMs);
+      return handleAlive(state, message, nowMs);
     case 'suspect':
       return hearSuspect(state, message, nowMs);
     case 'dead':
-      return hearDead(state, message, nowMs);
+      return handleDead(state, message, nowMs);
     case 'joins':
     case 'leaves':
-      return hearIntent(state, message, nowMs);
+      return handleIntent(state, message, nowMs);
     case 'event':
-      return hearEvent(state, message, nowMs);
+      return handleEvent(state, message, nowMs);
     case 'query':
-      return hearQuery(state, message, nowMs);
+      return handleQuery(state, message, nowMs);
   }
 }
 

@@ -7,10 +7,10 @@ import { spread } from './broadcast.js';
 /** Limit on buffered intents about unknown nodes. */
 const EARLY_MAX = 1024;
 
-export function hearIntent(state: State, intent: Intent, nowMs: number): void {
+export function handleIntent(state: State, intent: Intent, nowMs: number): void {
   const { kind, time, node, isPruned } = intent;
   state.time = Math.max(state.time, time + 1);
-  if (node === state.name) return hearIntentOfSelf(state, intent, nowMs);
+  if (node === state.name) return handleIntentOfSelf(state, intent, nowMs);
   const member = state.members.get(node);
   if (member === undefined) {
     const { earlyIntents } = state;
@@ -35,7 +35,7 @@ export function hearIntent(state: State, intent: Intent, nowMs: number): void {
 }
 
 /** Refutes a leave intent that another member issued in our name. */
-function hearIntentOfSelf(state: State, { kind, time }: Intent, nowMs: number): void {
+function handleIntentOfSelf(state: State, { kind, time }: Intent, nowMs: number): void {
   if (kind === 'joins' || state.is !== 'here' || time <= state.ownIntentTime) return;
   intend(state, 'joins', nowMs);
 }
@@ -49,10 +49,10 @@ export function intend(state: State, kind: Intent['kind'], nowMs: number): Inten
 }
 
 export function publish(state: State, event: Omit<UserEvent, 'kind' | 'time'>, nowMs: number): void {
-  hearEvent(state, { kind: 'event', time: state.eventTime, ...event }, nowMs);
+  handleEvent(state, { kind: 'event', time: state.eventTime, ...event }, nowMs);
 }
 
-export function hearEvent(state: State, event: UserEvent, nowMs: number): void {
+export function handleEvent(state: State, event: UserEvent, nowMs: number): void {
   state.eventTime = Math.max(state.eventTime, event.time + 1);
   if (!state.recentEvents.isNew(event, `${event.name}\0${String.fromCharCode(...event.payload)}`, state.eventTime))
     return;
@@ -60,19 +60,20 @@ export function hearEvent(state: State, event: UserEvent, nowMs: number): void {
   spread(state, event, nowMs);
 }
 
-export function hearQuery(state: State, query: Query, nowMs: number): void {
+export function handleQuery(state: State, query: Query, nowMs: number): void {
   state.queryTime = Math.max(state.queryTime, query.time + 1);
   if (state.recentQueries.isNew(query, String(query.id), state.queryTime) && query.isPassedOn)
     spread(state, query, nowMs);
 }
 
-export function hearTimes(state: State, shared: Knowledge, nowMs: number): void {
+export function mergeTimes(state: State, shared: Knowledge, nowMs: number): void {
   state.time = Math.max(state.time, shared.time);
   state.queryTime = Math.max(state.queryTime, shared.queryTime);
   const left = new Set(shared.left);
   for (const [node, time] of shared.intents) {
-    if (time > 0) hearIntent(state, { kind: left.has(node) ? 'leaves' : 'joins', time, node, isPruned: false }, nowMs);
+    if (time > 0)
+      handleIntent(state, { kind: left.has(node) ? 'leaves' : 'joins', time, node, isPruned: false }, nowMs);
   }
   state.eventTime = Math.max(state.eventTime, shared.eventTime);
-  for (const event of shared.events) hearEvent(state, event, nowMs);
+  for (const event of shared.events) handleEvent(state, event, nowMs);
 }

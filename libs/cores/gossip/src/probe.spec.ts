@@ -39,8 +39,8 @@ test.each([
   { name: 'a port that nobody listens on', nacks: 0, end: 'refused', condition: 'suspect', score: 0 },
 ])('$name: $condition, doubting ourselves by $score', ({ nacks, end, condition, score }) => {
   const { member, victim, seq } = asking(each('bcdef'));
-  for (let at = 0; at < nacks; at += 1) member.hear({ kind: 'nack', seq });
-  if (end === 'ack') member.hear({ kind: 'ack', seq, payload: NO_BYTES });
+  for (let at = 0; at < nacks; at += 1) member.receive({ kind: 'nack', seq });
+  if (end === 'ack') member.receive({ kind: 'ack', seq, payload: NO_BYTES });
   if (end === 'answered' || end === 'refused') member.give({ kind: 'knocked', seq, result: end });
   member.run(end === 'silence' ? 500 : 400);
   expect(member.is(victim)).toBe(condition);
@@ -62,7 +62,7 @@ test('a member that answers by TCP alone is reported', () => {
 
 test('who doubts itself probes less often, and waits longer', () => {
   const member = new LoneMember(['b', 'c']);
-  for (let incarnation = 5; incarnation < 8; incarnation += 1) member.hear(suspect('me', incarnation, 'b'));
+  for (let incarnation = 5; incarnation < 8; incarnation += 1) member.receive(suspect('me', incarnation, 'b'));
   expect(member.core.score).toBe(3);
   member.run(1000);
   member.hush().run(3500);
@@ -71,7 +71,7 @@ test('who doubts itself probes less often, and waits longer', () => {
 
 test('a suspect hears from us that it is one', () => {
   const member = new LoneMember(['b']);
-  member.hear(suspect('b', 1, 'c'));
+  member.receive(suspect('b', 1, 'c'));
   member.hush().run(1000);
   const ping = member.sent.find(({ messages }) => messages[0]?.kind === 'ping');
   expect(ping?.messages[1]).toEqual(suspect('b', 1, 'me'));
@@ -82,10 +82,10 @@ describe('asked to ping somebody, we', () => {
 
   test('pass the answer on', () => {
     const member = new LoneMember();
-    member.hearFrom('b', request);
+    member.receiveFrom('b', request);
     const [ping] = member.sentOf('ping');
     expect(ping?.to).toEqual(addressOf('q'));
-    member.hearFrom('q', { kind: 'ack', seq: ping?.message.seq ?? 0, payload: NO_BYTES });
+    member.receiveFrom('q', { kind: 'ack', seq: ping?.message.seq ?? 0, payload: NO_BYTES });
     expect(member.sentOf('ack')).toEqual([
       { to: addressOf('b'), message: { kind: 'ack', seq: 77, payload: NO_BYTES } },
     ]);
@@ -93,7 +93,7 @@ describe('asked to ping somebody, we', () => {
 
   test.each([true, false])('say that there was none, if that is wanted (%s)', (wantsNack) => {
     const member = new LoneMember();
-    member.hearFrom('b', { ...request, wantsNack });
+    member.receiveFrom('b', { ...request, wantsNack });
     member.run(600);
     expect(member.sentOf('nack')).toEqual(
       wantsNack ? [{ to: addressOf('b'), message: { kind: 'nack', seq: 77 } }] : [],
@@ -102,14 +102,14 @@ describe('asked to ping somebody, we', () => {
 
   test('do no more than 1,024 of them at a time', () => {
     const member = new LoneMember();
-    for (let seq = 0; seq < 3000; seq += 1) member.hearFrom('b', { ...request, seq });
+    for (let seq = 0; seq < 3000; seq += 1) member.receiveFrom('b', { ...request, seq });
     expect(member.sentOf('ping')).toHaveLength(1024);
   });
 });
 
 test('a ping for somebody else is not answered', () => {
   const member = new LoneMember();
-  member.hear(
+  member.receive(
     { kind: 'ping', seq: 1, node: 'me' },
     { kind: 'ping', seq: 2, node: 'b' },
     { kind: 'ping', seq: 3, node: '' },

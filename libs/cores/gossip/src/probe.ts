@@ -97,8 +97,8 @@ export function failed(state: State, seq: number, nowMs: number, isRefused = fal
 /** Nothing at all has arrived for a while, not even a nack, so a failed probe says more about us than about its target. */
 function isCutOff(state: State, nowMs: number): boolean {
   const { probeIntervalMs, deafWaitMs } = state.settings;
-  const unheardMs = nowMs - state.heardAtMs;
-  return isDeaf(state, nowMs) && unheardMs > CUT_OFF_INTERVALS * probeIntervalMs && unheardMs < deafWaitMs;
+  const silentMs = nowMs - state.lastReceivedAtMs;
+  return isDeaf(state, nowMs) && silentMs > CUT_OFF_INTERVALS * probeIntervalMs && silentMs < deafWaitMs;
 }
 
 export function onPing(state: State, message: Extract<Message, { kind: 'ping' }>, from: Address): void {

@@ -8,7 +8,7 @@ function afterProbes(coordinate: Coordinate | null, rttMs: (probe: number) => nu
   member.run(60_000, ({ messages: [ping] }) => {
     if (ping?.kind !== 'ping') return;
     member.nowMs += rttMs(ping.seq);
-    member.hearFrom('b', { kind: 'ack', seq: ping.seq, payload });
+    member.receiveFrom('b', { kind: 'ack', seq: ping.seq, payload });
   });
   return member;
 }

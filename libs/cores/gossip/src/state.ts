@@ -59,7 +59,7 @@ export class State {
   /** Lifeguard's local health score; 0 is healthy. */
   score = 0;
   /** When we last received anything. */
-  heardAtMs = Number.NEGATIVE_INFINITY;
+  lastReceivedAtMs = Number.NEGATIVE_INFINITY;
   seeds: readonly Address[] = [];
   /** Current back-off between join attempts while alone. */
   joinRetryMs = 0;

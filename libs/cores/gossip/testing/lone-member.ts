@@ -73,7 +73,7 @@ export class LoneMember {
     };
     this.core = new Gossip({ ...me, ...options }, 0);
     this.give({ kind: 'alarm' });
-    this.hear(...others.map((node) => alive(node)));
+    this.receive(...others.map((node) => alive(node)));
   }
 
   give(input: Input): void {
@@ -83,11 +83,11 @@ export class LoneMember {
     }
   }
 
-  hear(...messages: Message[]): void {
-    this.hearFrom('x', ...messages);
+  receive(...messages: Message[]): void {
+    this.receiveFrom('x', ...messages);
   }
 
-  hearFrom(node: string, ...messages: Message[]): void {
+  receiveFrom(node: string, ...messages: Message[]): void {
     this.give({ kind: 'packet', from: addressOf(node), messages });
   }
 
@@ -142,6 +142,6 @@ export const answering =
   ({ messages }: Sent): void => {
     for (const message of messages) {
       if (message.kind === 'ping' && !silent.includes(message.node))
-        member.hearFrom(message.node, { kind: 'ack', seq: message.seq, payload: NO_BYTES });
+        member.receiveFrom(message.node, { kind: 'ack', seq: message.seq, payload: NO_BYTES });
     }
   };

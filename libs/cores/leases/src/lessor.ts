@@ -97,8 +97,8 @@ export class Lessor {
    * for any other step. A deposed leader may be wrong here, which costs a waiter only time.
    */
   screen(step: HolderStep, nowMs: number): LeaseResult | null {
-    this.succession.hear(step, nowMs);
-    this.scripts.hear(step, nowMs);
+    this.succession.observe(step, nowMs);
+    this.scripts.observe(step, nowMs);
     if (step.kind !== 'acquire' || step.use === 'tick') return null;
     if (step.use === 'job') return this.scripts.defer(step, nowMs);
     const table = this.table();

@@ -28,7 +28,7 @@ interface Script {
   readonly hosts: Map<string, Host>;
   /** Of the last run, whose release may be repeated. */
   readonly owner: string;
-  readonly heardMs: number;
+  readonly lastSeenMs: number;
 }
 
 /** Longer than the pause of a weekly job. */
@@ -44,7 +44,7 @@ export class ScriptRuns {
   constructor(private readonly table: () => LeaseTable) {}
 
   /** Call for each step, before it is applied. */
-  hear(step: HolderStep, nowMs: number): void {
+  observe(step: HolderStep, nowMs: number): void {
     if (step.kind !== 'release' || step.run === undefined) return;
     const { service, name, nodeId, owner } = step;
     const key = keyOf(step);
@@ -59,7 +59,7 @@ export class ScriptRuns {
     const failure = error === null || failedCount < failureThreshold ? null : { count: failedCount, error, nodeId };
     const view = { service, name, failure, isWell: error === null };
     this.scripts.delete(key);
-    this.scripts.set(key, { view, failedCount, failureThreshold, hosts, owner, heardMs: nowMs });
+    this.scripts.set(key, { view, failedCount, failureThreshold, hosts, owner, lastSeenMs: nowMs });
     const [oldest] = this.scripts.keys();
     if (oldest !== undefined && this.scripts.size > SCRIPTS_MAX) this.scripts.delete(oldest);
   }
@@ -82,8 +82,8 @@ export class ScriptRuns {
 
   /** Forgets the scripts that no longer run, and lists the others. */
   sweep(nowMs: number): ScriptView[] {
-    for (const [key, { hosts, heardMs }] of this.scripts)
-      if (nowMs - heardMs > (hosts.size > 0 ? FAILURE_KEPT_MS : SUCCESS_KEPT_MS)) this.scripts.delete(key);
+    for (const [key, { hosts, lastSeenMs }] of this.scripts)
+      if (nowMs - lastSeenMs > (hosts.size > 0 ? FAILURE_KEPT_MS : SUCCESS_KEPT_MS)) this.scripts.delete(key);
     return [...this.scripts.values()].map(({ view }) => view);
   }
 

@@ -24,13 +24,13 @@ interface Candidate {
   readonly impairment: CandidateStatus['impairment'];
   /** Since when it has been impaired, or has not been. */
   readonly sinceMs: number;
-  readonly heardMs: number;
+  readonly lastSeenMs: number;
 }
 
 interface Job extends LeaseKey {
   /** By node id. */
   readonly candidates: Map<string, Candidate>;
-  heardMs: number;
+  lastSeenMs: number;
   failure: JobView['failure'];
   isWell: boolean;
   /** The end of the head start of fit candidates; null until another one has asked for the free lease. */
@@ -58,7 +58,7 @@ export class Succession {
   ) {}
 
   /** Call for each step, before it is applied. */
-  hear(step: HolderStep, nowMs: number): void {
+  observe(step: HolderStep, nowMs: number): void {
     const { status, nodeId } = step;
     const job = status === undefined ? this.jobs.get(keyOf(step)) : this.jobOf(step);
     if (job === undefined) return;
@@ -69,13 +69,13 @@ export class Succession {
       else if (status?.failure !== undefined) job.failure = { ...status.failure, nodeId };
     }
     if (status === undefined) return;
-    job.heardMs = nowMs;
+    job.lastSeenMs = nowMs;
     const known = job.candidates.get(nodeId);
     const { impairment } = status;
     const isSame = known !== undefined && (known.impairment === null) === (impairment === null);
     if (step.kind === 'release') job.candidates.delete(nodeId);
     else if (known !== undefined || job.candidates.size < CANDIDATES_MAX)
-      job.candidates.set(nodeId, { impairment, sinceMs: isSame ? known.sinceMs : nowMs, heardMs: nowMs });
+      job.candidates.set(nodeId, { impairment, sinceMs: isSame ? known.sinceMs : nowMs, lastSeenMs: nowMs });
   }
 
   /** Whom the holder that has just renewed should give way to; null if it should keep the lease. */
@@ -119,10 +119,10 @@ export class Succession {
       const { service, name, candidates, failure, isWell } = job;
       const holding = this.table().lease(job)?.holding;
       const holder = holding?.state === 'held' ? holding.nodeId : null;
-      for (const [nodeId, { heardMs }] of candidates)
-        if (nodeId !== holder && nowMs - heardMs > FORGET_MS) candidates.delete(nodeId);
+      for (const [nodeId, { lastSeenMs }] of candidates)
+        if (nodeId !== holder && nowMs - lastSeenMs > FORGET_MS) candidates.delete(nodeId);
       const hasFitCandidate = this.fitCandidate(job, nowMs, 0) !== null;
-      if (candidates.size === 0 && nowMs - job.heardMs > FORGET_MS) this.jobs.delete(key);
+      if (candidates.size === 0 && nowMs - job.lastSeenMs > FORGET_MS) this.jobs.delete(key);
       else views.push({ service, name, failure, isWell, holder, hasFitCandidate });
     }
     return views;
@@ -134,8 +134,8 @@ export class Succession {
 
   private fitCandidate(job: Job, nowMs: number, forMs: number): string | null {
     const holder = this.table().lease(job)?.holding?.nodeId;
-    for (const [nodeId, { impairment, sinceMs, heardMs }] of job.candidates) {
-      const isFresh = nodeId === holder || nowMs - heardMs < FRESH_MS;
+    for (const [nodeId, { impairment, sinceMs, lastSeenMs }] of job.candidates) {
+      const isFresh = nodeId === holder || nowMs - lastSeenMs < FRESH_MS;
       if (impairment === null && isFresh && nowMs - sinceMs >= forMs && this.serves(job.service, nodeId)) return nodeId;
     }
     return null;
@@ -144,7 +144,7 @@ export class Succession {
   private jobOf({ service, name }: LeaseKey): Job | undefined {
     const key = keyOf({ service, name });
     if (!this.jobs.has(key) && this.jobs.size < JOBS_MAX) {
-      const unknown = { heardMs: -Infinity, failure: null, isWell: false, openMs: null, handOver: null };
+      const unknown = { lastSeenMs: -Infinity, failure: null, isWell: false, openMs: null, handOver: null };
       this.jobs.set(key, { service, name, candidates: new Map(), ...unknown });
     }
     return this.jobs.get(key);

@@ -9,7 +9,7 @@ export interface ContactTimeouts {
 
 /** Long enough for several heartbeats and replies, even if one is lost. */
 const HEARTBEATS = 4;
-const HEARD_MS_MIN = 300;
+const RESPONSE_MS_MIN = 300;
 const TOUCH_MS_MIN = 1000;
 
 export function contactTimeouts({
@@ -20,7 +20,7 @@ export function contactTimeouts({
   readonly electionTimeoutMs: number;
 }): ContactTimeouts {
   return {
-    heardMs: Math.max(HEARD_MS_MIN, HEARTBEATS * heartbeatMs),
+    heardMs: Math.max(RESPONSE_MS_MIN, HEARTBEATS * heartbeatMs),
     touchMs: Math.max(TOUCH_MS_MIN, HEARTBEATS * heartbeatMs, electionTimeoutMs),
   };
 }

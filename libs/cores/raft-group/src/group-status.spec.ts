@@ -51,7 +51,7 @@ test('before there is a group it knows nobody and has no quorum', () => {
 });
 
 test('a leader tells how far the others are and when it heard them; what is applied was committed, though its loop has not said so yet', () => {
-  const peers = [{ id: 'b', voter: true, match: 8, heardAtMs: 990, rttMs: 2, isConnected: true }];
+  const peers = [{ id: 'b', voter: true, match: 8, lastSeenMs: 990, rttMs: 2, isConnected: true }];
   const status = seen({ pulse: pulse({ peers }) });
   expect(status).toMatchObject({
     state: 'leader',

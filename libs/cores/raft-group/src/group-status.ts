@@ -128,7 +128,7 @@ function peersOf(own: Own, { directory, pulse, nowMs }: Belonging): RaftPeer[] {
         rttMs: null,
       };
     const peer = pulse.peers.find(({ id }) => id === nodeId);
-    const heardAtMs = peer?.heardAtMs ?? null;
+    const lastSeenMs = peer?.lastSeenMs ?? null;
     return {
       nodeId,
       storeId,
@@ -136,7 +136,7 @@ function peersOf(own: Own, { directory, pulse, nowMs }: Belonging): RaftPeer[] {
       raftUrl,
       voter,
       matchIndex: peer?.match ?? null,
-      silentMs: heardAtMs === null ? null : Math.max(0, nowMs - heardAtMs),
+      silentMs: lastSeenMs === null ? null : Math.max(0, nowMs - lastSeenMs),
       rttMs: peer?.rttMs ?? null,
     };
   });

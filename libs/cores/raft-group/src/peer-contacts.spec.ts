@@ -18,7 +18,7 @@ test('contact is as old as the question, not as its answer, and one answer of th
   expect(contacts.majorityAtMs(config, 'a', 130)).toBeNull();
   contacts.heard(reply('b', 1), 2, 140);
   expect(contacts.majorityAtMs(config, 'a', 150)).toBe(100);
-  expect(contacts.of('b')).toEqual({ heardAtMs: 140, answeredAtMs: 100, rttMs: 40 });
+  expect(contacts.of('b')).toEqual({ lastSeenMs: 140, answeredAtMs: 100, rttMs: 40 });
 });
 
 test('an answer to an older question takes nothing back, and the round trip is smoothed', () => {
@@ -27,7 +27,7 @@ test('an answer to an older question takes nothing back, and the round trip is s
   contacts.sending([heartbeat(2)], 200);
   contacts.heard(reply('b', 2), 2, 210);
   contacts.heard(reply('b', 1), 2, 260);
-  expect(contacts.of('b')).toEqual({ heardAtMs: 260, answeredAtMs: 200, rttMs: 10 + 150 / 8 });
+  expect(contacts.of('b')).toEqual({ lastSeenMs: 260, answeredAtMs: 200, rttMs: 10 + 150 / 8 });
 });
 
 test('what was answered in an earlier term does not count, nor does a majority of one half of a joint configuration', () => {

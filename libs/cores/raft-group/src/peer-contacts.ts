@@ -13,7 +13,7 @@ const SMOOTHING = 1 / 8;
 
 export interface Contact {
   /** When its latest message arrived. */
-  heardAtMs: number;
+  lastSeenMs: number;
   /** Send time of the latest heartbeat that it answered in this term, or null. */
   answeredAtMs: number | null;
   rttMs: number | null;
@@ -42,9 +42,9 @@ export class PeerContacts {
       this.term = term;
       for (const contact of this.contacts.values()) contact.answeredAtMs = null;
     }
-    const contact = this.contacts.get(message.from) ?? { heardAtMs: nowMs, answeredAtMs: null, rttMs: null };
+    const contact = this.contacts.get(message.from) ?? { lastSeenMs: nowMs, answeredAtMs: null, rttMs: null };
     this.contacts.set(message.from, contact);
-    contact.heardAtMs = nowMs;
+    contact.lastSeenMs = nowMs;
     if (message.term !== term) return;
     // A member that voted for us knew of no later leader at that moment.
     if (message.kind === 'vote-reply' && message.granted && !message.isPre) contact.answeredAtMs ??= nowMs;

@@ -23,7 +23,7 @@ export interface PeerPulse {
   /** Highest index that the peer is known to hold; null except at the leader. */
   readonly match: number | null;
   /** When its latest message came, by the clock of the loop; null when none did. */
-  readonly heardAtMs: number | null;
+  readonly lastSeenMs: number | null;
   /** Smoothed round-trip time of heartbeats; null except at the leader. */
   readonly rttMs: number | null;
   readonly isConnected: boolean;
@@ -136,12 +136,12 @@ export function pulseOf({
       id: peer,
       voter: config.voters.includes(peer),
       match: status.peers.find((known) => known.id === peer)?.match ?? null,
-      heardAtMs: contact?.heardAtMs ?? null,
+      lastSeenMs: contact?.lastSeenMs ?? null,
       rttMs: isLeader ? (contact?.rttMs ?? null) : null,
       isConnected: connected.includes(peer),
     };
   });
-  const fromLeader = leaderId === null ? null : (contacts.of(leaderId)?.heardAtMs ?? null);
+  const fromLeader = leaderId === null ? null : (contacts.of(leaderId)?.lastSeenMs ?? null);
   const contactNowMs = isLeader ? contacts.majorityAtMs(config, id, nowMs) : fromLeader;
   const contactAtMs =
     contactNowMs === null || contactBeforeMs === null

@@ -10,10 +10,10 @@ export function removalRefusal(
   if (!config.voters.includes(nodeId)) return null;
   const rest = config.voters.filter((voter) => voter !== nodeId);
   if (rest.length === 0) return `'${nodeId}' is the only member with a vote: add another one first`;
-  const heard = rest.filter(
+  const responsive = rest.filter(
     (voter) => voter === id || peers.some((peer) => peer.id === voter && peer.silentTicks < silentTicksMax),
   );
-  if (2 * heard.length > rest.length) return null;
-  const silent = rest.filter((voter) => !heard.includes(voter)).join(', ');
-  return `without '${nodeId}' only ${heard.length} of ${rest.length} voters would be in touch, which is no majority: start ${silent} first, or first remove the members that are permanently lost`;
+  if (2 * responsive.length > rest.length) return null;
+  const silent = rest.filter((voter) => !responsive.includes(voter)).join(', ');
+  return `without '${nodeId}' only ${responsive.length} of ${rest.length} voters would be in touch, which is no majority: start ${silent} first, or first remove the members that are permanently lost`;
 }

@@ -24,8 +24,8 @@ export function tickLeader(state: State): void {
   }
   if (state.electionElapsed >= state.settings.electionTicks) {
     state.electionElapsed = 0;
-    const isHeard = (peer: PeerId): boolean => peer === state.id || state.peers.get(peer)?.isActive === true;
-    if (!hasQuorum(state.log.config, isHeard)) return becomeFollower(state, state.term, null);
+    const isResponsive = (peer: PeerId): boolean => peer === state.id || state.peers.get(peer)?.isActive === true;
+    if (!hasQuorum(state.log.config, isResponsive)) return becomeFollower(state, state.term, null);
     for (const progress of state.peers.values()) progress.isActive = false;
   }
   if (state.heartbeatElapsed >= heartbeatTicks(state)) broadcastHeartbeat(state);

@@ -30,7 +30,7 @@ export class Progress {
   /** Whether it has responded since the last quorum check. */
   isActive = false;
   /** Tick of the follower's last message. */
-  heardAtTick = 0;
+  lastSeenTick = 0;
   /** Latest round of heartbeats that it answered. */
   round = 0;
   /** The snapshot being sent, kept until the transfer ends, with its checksum and the acknowledged bytes. */

@@ -247,7 +247,7 @@ export class Raft {
     if (upToIndex <= log.snapshotIndex || upToIndex > log.appliedIndex || term === null) return null;
     const snapshot: Snapshot = { index: upToIndex, term, config: log.configAt(upToIndex), data };
     const underWay = [...peers.values()]
-      .filter(({ heardAtTick }) => ticks - heardAtTick < settings.electionTicks)
+      .filter(({ lastSeenTick }) => ticks - lastSeenTick < settings.electionTicks)
       .map((progress) => progress.snapshot?.index ?? Infinity);
     log.compact(snapshot, Math.min(log.keptFrom(upToIndex, keep, settings.keepBytesMax), 1 + Math.min(...underWay)));
     return snapshot;
@@ -304,12 +304,12 @@ export class Raft {
     const { commitIndex, appliedIndex, lastIndex, snapshotIndex, config } = log;
     const known = [...peers]
       .filter(([peer]) => peer !== id)
-      .map(([peer, { match, state, heardAtTick }]): PeerStatus => ({
+      .map(([peer, { match, state, lastSeenTick }]): PeerStatus => ({
         id: peer,
         voter: isVoter(config, peer),
         match,
         state,
-        silentTicks: ticks - heardAtTick,
+        silentTicks: ticks - lastSeenTick,
       }));
     return {
       id,

@@ -5,7 +5,7 @@ import type { Progress } from './progress.js';
 import { committedIndex } from './quorum.js';
 import { releaseReads } from './reads.js';
 import { sendSnapshot } from './send-snapshot.js';
-import { becomeFollower, hearFollower, hearLeader, type State, syncPeers } from './state.js';
+import { becomeFollower, markFollowerSeen, markLeaderSeen, type State, syncPeers } from './state.js';
 import { type Configuration, type Entry, entryBytes, type PeerId } from './types.js';
 
 /** Appends the term's initial no-op, which commits the entries of earlier terms (paper, section 8). */
@@ -84,7 +84,7 @@ function send(state: State, to: PeerId, progress: Progress): void {
 export function onAppend(state: State, message: MessageOf<'append'>): void {
   const { log } = state;
   const { from, prevIndex, prevTerm, entries, commit } = message;
-  hearLeader(state, from);
+  markLeaderSeen(state, from);
   // Everything up to our commit index agrees with any leader's log.
   if (prevIndex < log.commitIndex) return replyAppend(state, from, { matchIndex: log.commitIndex });
   if (log.termAt(prevIndex) !== prevTerm) return replyRejected(state, from, message);
@@ -97,7 +97,7 @@ export function onAppend(state: State, message: MessageOf<'append'>): void {
 export function onAppendReply(state: State, message: MessageOf<'append-reply'>): void {
   const progress = state.peers.get(message.from);
   if (state.role !== 'leader' || progress === undefined) return;
-  hearFollower(state, progress);
+  markFollowerSeen(state, progress);
   if (!message.accepted) {
     if (progress.rejected(message.rejectedIndex, conflictIndex(state, message.hintIndex, message.hintTerm)))
       fill(state, message.from, progress);
@@ -116,7 +116,7 @@ export function handOver(state: State, to: PeerId): void {
 }
 
 export function onHeartbeat(state: State, { from, commit, round }: MessageOf<'heartbeat'>): void {
-  hearLeader(state, from);
+  markLeaderSeen(state, from);
   state.log.commitTo(Math.min(commit, state.log.lastIndex));
   state.late.push({ kind: 'heartbeat-reply', from: state.id, to: from, term: state.term, round });
 }
@@ -124,7 +124,7 @@ export function onHeartbeat(state: State, { from, commit, round }: MessageOf<'he
 export function onHeartbeatReply(state: State, { from, round }: MessageOf<'heartbeat-reply'>): void {
   const progress = state.peers.get(from);
   if (state.role !== 'leader' || progress === undefined) return;
-  hearFollower(state, progress);
+  markFollowerSeen(state, progress);
   // Resend, in case a message was lost. A snapshot chunk is large, so it gets one election timeout to arrive.
   if (progress.state !== 'snapshot' || state.ticks - progress.sentAtTick >= state.settings.electionTicks)
     progress.resume();

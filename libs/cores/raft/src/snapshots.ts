@@ -2,12 +2,12 @@
 import { checksumOf } from './checksum.js';
 import type { MessageOf } from './message.js';
 import { fill, maybeCommit } from './replication.js';
-import { hearFollower, hearLeader, type IncomingSnapshot, type State } from './state.js';
+import { markFollowerSeen, markLeaderSeen, type IncomingSnapshot, type State } from './state.js';
 
 export function onSnapshot(state: State, message: MessageOf<'snapshot'>): void {
   const { log } = state;
   const { from, index, indexTerm, offset, chunk } = message;
-  hearLeader(state, from);
+  markLeaderSeen(state, from);
   if (index <= log.commitIndex) return reply(state, message, { nextOffset: message.totalBytes, done: true });
   if (log.termAt(index) === indexTerm) {
     // The log already contains the entries that the snapshot covers.
@@ -35,7 +35,7 @@ export function onSnapshot(state: State, message: MessageOf<'snapshot'>): void {
 export function onSnapshotReply(state: State, { from, index, nextOffset, done }: MessageOf<'snapshot-reply'>): void {
   const progress = state.peers.get(from);
   if (state.role !== 'leader' || progress === undefined) return;
-  hearFollower(state, progress);
+  markFollowerSeen(state, progress);
   if (progress.state !== 'snapshot' || progress.snapshot?.index !== index) return;
   if (!done) {
     progress.snapshotOffset = nextOffset;

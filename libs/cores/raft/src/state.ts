@@ -162,7 +162,7 @@ export function becomeLeader(state: State): void {
   state.leaderId = state.id;
   state.termStartIndex = state.log.lastIndex + 1;
   syncPeers(state);
-  for (const progress of state.peers.values()) progress.heardAtTick = state.ticks;
+  for (const progress of state.peers.values()) progress.lastSeenTick = state.ticks;
 }
 
 function forgetRole(state: State): void {
@@ -211,7 +211,7 @@ export function answerRead(state: State, from: PeerId, answer: ReadAnswer): void
   else state.late.push({ kind: 'read-index-reply', from: state.id, to: from, term: state.term, ...answer });
 }
 
-export function hearLeader(state: State, from: PeerId): void {
+export function markLeaderSeen(state: State, from: PeerId): void {
   invariant(state.role !== 'leader', 'a term has one leader', { term: state.term, id: state.id, other: from });
   if (state.role !== 'follower') becomeFollower(state, state.term, from);
   state.leaderId = from;
@@ -222,7 +222,7 @@ export function hearLeader(state: State, from: PeerId): void {
   drawTimeout(state);
 }
 
-export function hearFollower(state: State, progress: Progress): void {
+export function markFollowerSeen(state: State, progress: Progress): void {
   progress.isActive = true;
-  progress.heardAtTick = state.ticks;
+  progress.lastSeenTick = state.ticks;
 }

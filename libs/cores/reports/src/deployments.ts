@@ -19,7 +19,7 @@ export interface DeploymentsView {
 interface Seen {
   readonly version: string;
   readonly startedMs: number;
-  heardMs: number;
+  lastSeenMs: number;
 }
 
 const INTERVAL_MS = 2000;
@@ -59,12 +59,12 @@ export class Deployments {
     const seen = this.versions.find((one) => one.version === version);
     const isStart = isFirst && ageMsOf(beat) < GONE_MS;
     const isReturn =
-      isStart && seen !== undefined && this.versions.some(({ heardMs }) => heardMs - seen.heardMs > GONE_MS);
+      isStart && seen !== undefined && this.versions.some(({ lastSeenMs }) => lastSeenMs - seen.lastSeenMs > GONE_MS);
     if (isFirst && version !== undefined && (seen === undefined || isReturn))
-      this.addVersion({ version, startedMs: nowMs - ageMsOf(beat), heardMs: nowMs });
+      this.addVersion({ version, startedMs: nowMs - ageMsOf(beat), lastSeenMs: nowMs });
     else if (isStart) this.noteStart(version, nowMs);
     if (seen === undefined) return;
-    seen.heardMs = nowMs;
+    seen.lastSeenMs = nowMs;
     if (nowMs - this.interval.fromMs >= INTERVAL_MS) this.closeInterval(nowMs);
     if (before !== undefined) this.count(beat, before, nowMs);
   }
@@ -87,16 +87,16 @@ export class Deployments {
       .sort((a, b) => b.startedMs - a.startedMs)
       .slice(0, VERSIONS_MAX);
     const [newest = seen, ...older] = this.versions;
-    const [previous] = older.sort((a, b) => b.heardMs - a.heardMs);
+    const [previous] = older.sort((a, b) => b.lastSeenMs - a.lastSeenMs);
     if (previous === undefined || newest === this.rollout?.of) return;
-    this.interval = intervalFrom(seen.heardMs);
+    this.interval = intervalFrom(seen.lastSeenMs);
     this.rollout = { of: newest, previous: previous.version, test: new VersionTest(), history: this.history.splice(0) };
   }
 
   private noteStart(version: string | undefined, nowMs: number): void {
     const isRollout =
       version === this.rollout?.of.version &&
-      this.versions.some((one) => one.version !== version && nowMs - one.heardMs < SERIES_GAP_MS);
+      this.versions.some((one) => one.version !== version && nowMs - one.lastSeenMs < SERIES_GAP_MS);
     if (isRollout || nowMs - this.leftAtMs > SERIES_GAP_MS) return;
     const { firstMs, lastMs } = this.restarts;
     this.restarts = { firstMs: nowMs - lastMs < SERIES_GAP_MS ? firstMs : nowMs, lastMs: nowMs };
@@ -122,7 +122,7 @@ export class Deployments {
     if (all.n > 0 && this.history.push(all) > HISTORY_MAX) this.history.shift();
     if (rollout === null || members.size === 0) return;
     const isOldGone = !this.versions.some(
-      ({ version, heardMs }) => version === rollout.previous && nowMs - heardMs < GONE_MS,
+      ({ version, lastSeenMs }) => version === rollout.previous && nowMs - lastSeenMs < GONE_MS,
     );
     rollout.test.take(members, old.n > 0 ? old : isOldGone ? rollout.history.pop() : undefined);
   }

@@ -57,7 +57,7 @@ export interface ReportsView {
 type Process = Pick<Beat, 'nodeId' | 'incarnation'>;
 type Standing = Process & Pick<Member, 'status'>;
 
-interface Heard {
+interface Received {
   readonly incarnation: number;
   readonly firstAtMs: number;
   readonly earlierWords: string | undefined;
@@ -95,47 +95,47 @@ const MEMORY_FULL = 0.95;
 const NONE: readonly never[] = [];
 
 export class Reports {
-  private readonly heard = new Map<string, Heard>();
+  private readonly received = new Map<string, Received>();
   /** By service and node, the oldest first. */
   private readonly series = new Map<string, Series>();
   private readonly deployments = new Map<string, Deployments>();
 
   takeBeat(beat: Beat, nowMs: number): void {
-    let heard = this.heard.get(beat.nodeId);
-    if (heard === undefined || heard.incarnation < beat.incarnation) {
+    let received = this.received.get(beat.nodeId);
+    if (received === undefined || received.incarnation < beat.incarnation) {
       const deployments = this.deployments.get(beat.service) ?? new Deployments();
       this.deployments.set(beat.service, deployments);
-      this.heard.set(beat.nodeId, (heard = firstHeard(beat, heard, deployments, nowMs)));
+      this.received.set(beat.nodeId, (received = firstReceived(beat, received, deployments, nowMs)));
       // It has started at last. If it ran before the series, that still says why it was away.
       const series = this.series.get(keyOf(beat));
-      if (series?.isAtStart === true && heard.earlierWords === undefined) this.series.delete(keyOf(beat));
+      if (series?.isAtStart === true && received.earlierWords === undefined) this.series.delete(keyOf(beat));
       else if (series?.isAtStart === true) this.series.set(keyOf(beat), { ...series, isAtStart: false, count: 1 });
     }
-    if (beat.incarnation < heard.incarnation || beat.seq <= heard.seq) return;
-    heard.deployments.take(beat, beat.mainLagMs > 0 ? undefined : heard.results, heard.seq === 0, nowMs);
-    heard.isLeaving = beat.state !== 'running';
-    heard.seq = beat.seq;
-    heard.blockedAt = beat.blockedAt;
-    heard.memory = beat.vitals.memory;
-    if (heard.pod !== undefined) {
-      heard.pod.lastBeatUnixMs = beat.sentUnixMs;
-      heard.pod.lastBeatAtMs = nowMs;
+    if (beat.incarnation < received.incarnation || beat.seq <= received.seq) return;
+    received.deployments.take(beat, beat.mainLagMs > 0 ? undefined : received.results, received.seq === 0, nowMs);
+    received.isLeaving = beat.state !== 'running';
+    received.seq = beat.seq;
+    received.blockedAt = beat.blockedAt;
+    received.memory = beat.vitals.memory;
+    if (received.pod !== undefined) {
+      received.pod.lastBeatUnixMs = beat.sentUnixMs;
+      received.pod.lastBeatAtMs = nowMs;
     }
     // A blocked process repeats old figures, or sends none.
     if (beat.mainLagMs > 0) return;
-    if (heard.nearLimits === undefined) heard.nearSinceMs = nowMs;
-    heard.nearLimits = beat.nearLimits;
-    sample(heard, beat, nowMs);
-    heard.results = beat.results;
-    heard.lastCalls = beat.results?.calls ?? heard.lastCalls;
-    heard.freshUntilMs = nowMs + beat.intervalMs + FRESH_MS;
+    if (received.nearLimits === undefined) received.nearSinceMs = nowMs;
+    received.nearLimits = beat.nearLimits;
+    sample(received, beat, nowMs);
+    received.results = beat.results;
+    received.lastCalls = beat.results?.calls ?? received.lastCalls;
+    received.freshUntilMs = nowMs + beat.intervalMs + FRESH_MS;
   }
 
   takeExit(report: ExitReport, nowMs: number): void {
     const { nodeId, service, incarnation, isAtStart, version } = report;
     const lastWords = formatEnding(report);
-    const heard = this.heard.get(nodeId);
-    if (heard?.incarnation === incarnation) heard.lastWords = lastWords;
+    const received = this.received.get(nodeId);
+    if (received?.incarnation === incarnation) received.lastWords = lastWords;
     const key = keyOf(report);
     this.expire(nowMs);
     const last = this.series.get(key);
@@ -154,7 +154,7 @@ export class Reports {
       isAtStart,
       lastWords,
       version,
-      targets: heard?.lastCalls?.map(({ to }) => to) ?? last?.targets ?? NONE,
+      targets: received?.lastCalls?.map(({ to }) => to) ?? last?.targets ?? NONE,
       count: (before?.count ?? 0) + 1,
       ...times,
     });
@@ -162,21 +162,21 @@ export class Reports {
 
   /** The totals of its latest heartbeat, unless they are old. */
   resultsOf({ nodeId, incarnation }: Process, nowMs: number): Beat['results'] {
-    const heard = this.heard.get(nodeId);
-    return heard?.incarnation === incarnation && nowMs <= heard.freshUntilMs ? heard.results : undefined;
+    const received = this.received.get(nodeId);
+    return received?.incarnation === incarnation && nowMs <= received.freshUntilMs ? received.results : undefined;
   }
 
   /** Forgets the nodes that are no longer watched. */
   keepOnly(isWatched: (nodeId: string) => boolean): void {
-    for (const nodeId of this.heard.keys()) if (!isWatched(nodeId)) this.heard.delete(nodeId);
-    const used = new Set(Array.from(this.heard.values(), ({ deployments }) => deployments));
+    for (const nodeId of this.received.keys()) if (!isWatched(nodeId)) this.received.delete(nodeId);
+    const used = new Set(Array.from(this.received.values(), ({ deployments }) => deployments));
     for (const [service, one] of this.deployments) if (!used.has(one)) this.deployments.delete(service);
   }
 
   /** The processes in pods that have ended, for `PodLookups`. */
   podEnds(memberOf: (nodeId: string) => Standing | undefined): PodEnd[] {
     const ends: PodEnd[] = [];
-    for (const { pod, earlierPod, incarnation } of this.heard.values()) {
+    for (const { pod, earlierPod, incarnation } of this.received.values()) {
       if (earlierPod !== undefined) ends.push({ of: earlierPod, hasLeft: false, successor: incarnation });
       const member = pod && memberOf(pod.nodeId);
       if (pod !== undefined && member?.incarnation === incarnation && isGone(member))
@@ -189,18 +189,18 @@ export class Reports {
     this.expire(nowMs);
     return {
       of: ({ nodeId, incarnation }) => {
-        const heard = this.heard.get(nodeId);
-        return heard?.incarnation === incarnation ? reportOf(heard, nowMs) : undefined;
+        const received = this.received.get(nodeId);
+        return received?.incarnation === incarnation ? reportOf(received, nowMs) : undefined;
       },
       earlierWords: (nodeId) => {
-        const heard = this.heard.get(nodeId);
-        return wordsWithPod(heard?.earlierWords, heard?.earlierPod?.facts);
+        const received = this.received.get(nodeId);
+        return wordsWithPod(received?.earlierWords, received?.earlierPod?.facts);
       },
       podOf: (member) => {
-        const pod = endedPodOf(member, this.heard.get(member.nodeId));
+        const pod = endedPodOf(member, this.received.get(member.nodeId));
         return pod?.facts && { ...pod.facts, agoMs: nowMs - pod.lastBeatAtMs };
       },
-      ageMs: (nodeId) => nowMs - (this.heard.get(nodeId)?.firstAtMs ?? -Infinity),
+      ageMs: (nodeId) => nowMs - (this.received.get(nodeId)?.firstAtMs ?? -Infinity),
       deploymentsOf: (service) => this.deployments.get(service)?.view(nowMs),
       crashes: Array.from(this.series.values(), ({ firstAtMs, lastAtMs, ...series }) => ({
         ...series,
@@ -219,11 +219,13 @@ export class Reports {
 
   private explainedOne(command: SingleCommand): SingleCommand {
     if (command.kind !== 'down' && command.kind !== 'join') return command;
-    const heard = this.heard.get(command.nodeId);
-    if (heard?.incarnation !== command.incarnation) return command;
+    const received = this.received.get(command.nodeId);
+    if (received?.incarnation !== command.incarnation) return command;
     const isUnnoticed = command.reason.startsWith('restarted without a word');
     const words =
-      command.kind === 'down' ? lastWordsOf(heard, command.failure === 'crashed') : isUnnoticed && heard.earlierWords;
+      command.kind === 'down'
+        ? lastWordsOf(received, command.failure === 'crashed')
+        : isUnnoticed && received.earlierWords;
     return words ? { ...command, reason: withLastWords(command.reason, words) } : command;
   }
 
@@ -239,19 +241,19 @@ const keyOf = ({ service, nodeId }: Pick<Beat, 'service' | 'nodeId'>): string =>
 
 const isGone = ({ status }: Standing): boolean => status === 'DOWN' || status === 'LEFT';
 
-function endedPodOf(member: Standing, heard: Heard | undefined): PodProcess | undefined {
-  if (!isGone(member)) return heard?.earlierPod;
-  const pod = [heard?.pod, heard?.earlierPod].find((one) => one?.incarnation === member.incarnation);
+function endedPodOf(member: Standing, received: Received | undefined): PodProcess | undefined {
+  if (!isGone(member)) return received?.earlierPod;
+  const pod = [received?.pod, received?.earlierPod].find((one) => one?.incarnation === member.incarnation);
   // An orderly leave needs no explanation, unless an eviction has caused it.
   return member.status === 'DOWN' || pod?.facts?.eviction !== undefined ? pod : undefined;
 }
 
-const firstHeard = (
+const firstReceived = (
   { nodeId, service, incarnation, tags, sentUnixMs }: Beat,
-  earlier: Heard | undefined,
+  earlier: Received | undefined,
   deployments: Deployments,
   nowMs: number,
-): Heard => ({
+): Received => ({
   incarnation,
   firstAtMs: nowMs,
   earlierWords: earlier?.isLeaving === false ? lastWordsOf(earlier, true) : undefined,
@@ -274,7 +276,7 @@ const firstHeard = (
   lastWords: undefined,
 });
 
-function sample({ samples, firstAtMs }: Heard, { results }: Beat, nowMs: number): void {
+function sample({ samples, firstAtMs }: Received, { results }: Beat, nowMs: number): void {
   if (results === undefined) return;
   if (samples.length === 0 && firstAtMs < nowMs) samples.push({ count: 0, failed: 0, atMs: nowMs });
   if (nowMs - (samples.at(-1)?.atMs ?? -Infinity) >= SAMPLES.everyMs)
@@ -282,26 +284,26 @@ function sample({ samples, firstAtMs }: Heard, { results }: Beat, nowMs: number)
   while (nowMs - (samples[1]?.atMs ?? nowMs) >= SAMPLES.keptMs) samples.shift();
 }
 
-function requestsOf({ results, samples }: Heard): Report['requests'] {
+function requestsOf({ results, samples }: Received): Report['requests'] {
   const count = Math.max(0, (results?.count ?? 0) - (samples[0]?.count ?? 0));
   const failed = Math.max(0, (results?.failed ?? 0) - (samples[0]?.failed ?? 0));
   return { count, failed: Math.min(count, failed), status: results?.status };
 }
 
-const reportOf = (heard: Heard, nowMs: number): Report => ({
-  calls: heard.results?.calls ?? NONE,
-  routes: heard.results?.routes ?? NONE,
-  waiting: heard.results?.waiting ?? NONE,
-  requests: requestsOf(heard),
-  nearLimits: heard.nearLimits ?? NONE,
-  nearForMs: nowMs - heard.nearSinceMs,
-  blockedAt: heard.blockedAt,
-  isEjected: heard.results?.isEjected === true,
-  isStale: nowMs > heard.freshUntilMs || heard.lastWords !== undefined,
+const reportOf = (received: Received, nowMs: number): Report => ({
+  calls: received.results?.calls ?? NONE,
+  routes: received.results?.routes ?? NONE,
+  waiting: received.results?.waiting ?? NONE,
+  requests: requestsOf(received),
+  nearLimits: received.nearLimits ?? NONE,
+  nearForMs: nowMs - received.nearSinceMs,
+  blockedAt: received.blockedAt,
+  isEjected: received.results?.isEjected === true,
+  isStale: nowMs > received.freshUntilMs || received.lastWords !== undefined,
 });
 
 /** No code runs at the heap limit or at an OOM kill, so these are inferred from the last heartbeat, and said so. */
-function lastWordsOf({ lastWords, nearLimits, blockedAt, memory }: Heard, hasEnded: boolean): string | undefined {
+function lastWordsOf({ lastWords, nearLimits, blockedAt, memory }: Received, hasEnded: boolean): string | undefined {
   if (lastWords !== undefined) return lastWords;
   const probably = (what: string): string => (hasEnded ? `${what}: ` : '');
   const heap = nearLimits?.find(({ resource }) => resource === 'heap');

@@ -32,8 +32,8 @@ export class MemberRecord {
   private ejections = 0;
   private ejectedUntilMs = Number.NEGATIVE_INFINITY;
   /** Requests in flight that were sent since the last response, and the time of the first. */
-  private unheard = 0;
-  private unheardSinceMs = Number.POSITIVE_INFINITY;
+  private unanswered = 0;
+  private unansweredSinceMs = Number.POSITIVE_INFINITY;
 
   /** `sinceMs`: when the member was first seen; -Infinity if it was present when the caller started. */
   constructor(
@@ -44,13 +44,13 @@ export class MemberRecord {
 
   started(nowMs: number): void {
     this.inflight += 1;
-    if (this.unheard === 0) this.unheardSinceMs = nowMs;
-    this.unheard += 1;
+    if (this.unanswered === 0) this.unansweredSinceMs = nowMs;
+    this.unanswered += 1;
   }
 
   /** The head of an answer came, `latencyMs` after its request was sent. An error is never a fast answer. */
   heard(latencyMs: number, nowMs: number, config: RoutingConfig, isError: boolean): void {
-    this.unheard = 0;
+    this.unanswered = 0;
     if (isError && latencyMs <= this.latencyMs(nowMs, config)) return;
     this.latency.observe(latencyMs, nowMs, config.latencyMemoryMs);
     this.confirmed.observe(latencyMs, nowMs, config.latencyMemoryMs);
@@ -58,7 +58,7 @@ export class MemberRecord {
 
   finished(outcome: Outcome, nowMs: number, config: RoutingConfig): void {
     this.inflight = Math.max(0, this.inflight - 1);
-    this.unheard = Math.min(this.unheard, this.inflight);
+    this.unanswered = Math.min(this.unanswered, this.inflight);
     switch (outcome) {
       case 'answered':
         this.failuresInARow = 0;
@@ -104,22 +104,22 @@ export class MemberRecord {
    */
   delayMs(nowMs: number, config: RoutingConfig): number {
     const observedMs = this.confirmed.at(nowMs, config.latencyMemoryMs);
-    const waitingMs = this.unheard > 0 ? nowMs - this.unheardSinceMs : 0;
+    const waitingMs = this.unanswered > 0 ? nowMs - this.unansweredSinceMs : 0;
     const isForgiven = nowMs - this.failedAtMs >= (config.ejectMs * 2 ** Math.min(this.failuresInARow, 4)) / 4;
     return Math.max(LATENCY_MS_MIN, observedMs, waitingMs) / (isForgiven ? 1 : this.trust());
   }
 
   /** When the first request since the last response was sent; null if none is waiting. */
   get silentSinceMs(): number | null {
-    return this.unheard === 0 ? null : this.unheardSinceMs;
+    return this.unanswered === 0 ? null : this.unansweredSinceMs;
   }
 
   /** Whether the member accepts requests but no longer answers, like a frozen process. */
   isStalled(nowMs: number, config: RoutingConfig): boolean {
     const countMin = this.failuresInARow > 0 ? 1 : config.stallCountMin;
-    if (this.unheard < countMin) return false;
+    if (this.unanswered < countMin) return false;
     const patienceMs = Math.max(config.stallMs, STALL_LATENCIES * this.latencyMs(nowMs, config));
-    return nowMs - this.unheardSinceMs >= patienceMs;
+    return nowMs - this.unansweredSinceMs >= patienceMs;
   }
 
   /** Requests already on their way when it was ejected fail too; they do not lengthen the ejection. */

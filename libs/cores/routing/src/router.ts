@@ -97,7 +97,7 @@ export class Router {
   private choicesSinceTrial = 0;
   private shortlist: Shortlist | null = null;
   /** When any member last began a response. */
-  private heardMs = Number.NEGATIVE_INFINITY;
+  private lastResponseMs = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly config: RoutingConfig = ROUTING_DEFAULTS) {}
 
@@ -162,7 +162,7 @@ export class Router {
   /** An answer begins, `latencyMs` after its request was sent. */
   heard(answer: RequestResult & { readonly latencyMs: number }): void {
     const { latencyMs, nowMs, status = 200 } = answer;
-    this.heardMs = nowMs;
+    this.lastResponseMs = nowMs;
     const record = this.recordOf(answer);
     if (record === null) return;
     const isError = isFailureStatus(status);
@@ -339,7 +339,7 @@ export class Router {
   /** If other members also have requests waiting and none answers, the requests are slow: that is no stall. */
   private isStalled(record: MemberRecord, nowMs: number): boolean {
     if (!record.isStalled(nowMs, this.config)) return false;
-    if (this.heardMs >= (record.silentSinceMs ?? nowMs)) return true;
+    if (this.lastResponseMs >= (record.silentSinceMs ?? nowMs)) return true;
     return ![...this.records.values()].some((other) => other !== record && other.silentSinceMs !== null);
   }
 

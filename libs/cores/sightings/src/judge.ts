@@ -61,10 +61,10 @@ export class Judge {
       const seq = Math.max(member.seq, observations.of(nodeId, incarnation, now.ms).seq);
       if (proposal !== null) commands.set(nodeId, commandOf(proposal, { nodeId, incarnation, seq }, now));
     }
-    for (const heard of observations.allReceived()) {
-      const proposal = this.ofBeat(heard, now);
+    for (const received of observations.allReceived()) {
+      const proposal = this.ofBeat(received, now);
       // A member's own beat overrides a verdict from silence.
-      if (proposal !== null) commands.set(heard.beat.nodeId, commandOf(proposal, heard.beat, now));
+      if (proposal !== null) commands.set(received.beat.nodeId, commandOf(proposal, received.beat, now));
     }
     return [...this.braked([...commands.values()], now), ...this.releases(now), ...this.reapings(now)];
   }
@@ -76,7 +76,7 @@ export class Judge {
     const silence = `no heartbeat for ${seconds(silentMs)}`;
     const reason = `process is gone: its lane was closed, connection refused, as ${by} saw, ${silence}`;
     const finding: Finding = { kind: 'crashed', reason, observers: [by] };
-    const proposal = decide({ member, observation: this.unheard(member, now), finding, isBelieved: true });
+    const proposal = decide({ member, observation: this.withoutBeat(member, now), finding, isBelieved: true });
     return proposal === null ? null : commandOf(proposal, { nodeId, incarnation, seq: Math.max(member.seq, seq) }, now);
   }
 
@@ -106,7 +106,7 @@ export class Judge {
     const finding = this.finding(this.options.observations.of(nodeId, incarnation, now.ms).silentMs);
     return finding.kind === 'well'
       ? null
-      : decide({ member, observation: this.unheard(member, now), finding, isBelieved: false });
+      : decide({ member, observation: this.withoutBeat(member, now), finding, isBelieved: false });
   }
 
   /** The proposal that follows from a beat; null if the state needs no change. */
@@ -144,7 +144,7 @@ export class Judge {
     return !isDamped || (untilUnixMs === null && steadyForMs >= steadyMs);
   }
 
-  private unheard({ record, seq }: Member, now: Now): NodeObservation {
+  private withoutBeat({ record, seq }: Member, now: Now): NodeObservation {
     return { ...this.seen(record.nodeId, record.incarnation, now), seq, profile: profileOf(record) };
   }
 
@@ -204,9 +204,12 @@ export class Judge {
     const membership = this.options.membership();
     return membership.reapable(now.unixMs).flatMap(({ record, seq }): SingleCommand[] => {
       const { nodeId, incarnation } = record;
-      const heard = this.options.observations.receivedOf(nodeId);
+      const received = this.options.observations.receivedOf(nodeId);
       // A node that still sends beats would rejoin at once, and the reason for its removal would be lost.
-      if (heard?.beat.state === 'running' && now.ms - heard.atMs < this.options.observations.limits.suspectAfterMs)
+      if (
+        received?.beat.state === 'running' &&
+        now.ms - received.atMs < this.options.observations.limits.suspectAfterMs
+      )
         return [];
       const reason = reapReason(record, membership.forgetting(nodeId));
       return [{ kind: 'reap', term: TERM, atUnixMs: now.unixMs, nodeId, incarnation, seq, reason }];

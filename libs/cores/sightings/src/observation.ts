@@ -47,7 +47,7 @@ export interface SeenMember {
 const STEADY: Rhythm = { suspicion: 0, irregularity: 0 };
 
 export class Observations {
-  private readonly heard = new Map<string, ReceivedBeat>();
+  private readonly received = new Map<string, ReceivedBeat>();
   private readonly agreedLive = new Map<string, { readonly incarnation: number; readonly atMs: number }>();
   private reported: ReadonlyMap<string, ReportedSighting> = new Map();
 
@@ -59,14 +59,14 @@ export class Observations {
 
   /** False for a duplicate or older beat. */
   beat(beat: Beat, nowMs: number, nowUnixMs: number): boolean {
-    const before = this.heard.get(beat.nodeId);
+    const before = this.received.get(beat.nodeId);
     if (before !== undefined && !isNewer(beat, before.beat)) return false;
     const same = before?.beat.incarnation === beat.incarnation ? before : undefined;
     const health = same?.health ?? new HealthTracker(SCORE_DEFAULTS);
     health.read(beat, STEADY, nowMs);
     const isSteady = same !== undefined && nowMs - same.atMs < this.limits.suspectAfterMs;
     const steadySinceMs = isSteady ? same.steadySinceMs : nowMs;
-    this.heard.set(beat.nodeId, { beat, atMs: nowMs, atUnixMs: nowUnixMs, health, steadySinceMs });
+    this.received.set(beat.nodeId, { beat, atMs: nowMs, atUnixMs: nowUnixMs, health, steadySinceMs });
     return true;
   }
 
@@ -92,23 +92,23 @@ export class Observations {
   }
 
   forget(nodeId: string): void {
-    this.heard.delete(nodeId);
+    this.received.delete(nodeId);
     this.agreedLive.delete(nodeId);
   }
 
   /** Drops silent nodes that never became members. They are never reaped and would use up the node limit. */
   forgetStrangers(isMember: (nodeId: string) => boolean, nowMs: number): void {
-    for (const [nodeId, { atMs }] of this.heard)
+    for (const [nodeId, { atMs }] of this.received)
       if (nowMs - atMs >= this.limits.downAfterMs && !isMember(nodeId)) this.forget(nodeId);
   }
 
   receivedOf(nodeId: string): ReceivedBeat | undefined {
-    return this.heard.get(nodeId);
+    return this.received.get(nodeId);
   }
 
   /** Whether the member itself told this gateway the service, address and tags that are agreed. */
   confirms({ nodeId, incarnation, service, httpUrl, tags }: MemberRecord): boolean {
-    const beat = this.heard.get(nodeId)?.beat;
+    const beat = this.received.get(nodeId)?.beat;
     return (
       beat?.incarnation === incarnation &&
       beat.service === service &&
@@ -119,25 +119,25 @@ export class Observations {
   }
 
   allReceived(): IterableIterator<ReceivedBeat> {
-    return this.heard.values();
+    return this.received.values();
   }
 
   /** Number of nodes with a beat received here. */
   get size(): number {
-    return this.heard.size;
+    return this.received.size;
   }
 
   /** The newest sign of life of this incarnation at any gateway. Silence starts no earlier than `soundSinceMs`. */
   of(nodeId: string, incarnation: number, nowMs: number): SeenMember {
-    const heard = this.heard.get(nodeId);
+    const received = this.received.get(nodeId);
     const reported = this.reported.get(nodeId);
     const agreed = this.agreedLive.get(nodeId);
     let seq = 0;
     let atMs = this.soundSinceMs;
     if (agreed?.incarnation === incarnation) atMs = Math.max(atMs, agreed.atMs);
-    if (heard?.beat.incarnation === incarnation) {
-      seq = heard.beat.seq;
-      atMs = Math.max(atMs, heard.atMs);
+    if (received?.beat.incarnation === incarnation) {
+      seq = received.beat.seq;
+      atMs = Math.max(atMs, received.atMs);
     }
     if (reported?.incarnation === incarnation) {
       seq = Math.max(seq, reported.seq);
@@ -154,7 +154,7 @@ export class Observations {
 
   /** The sightings to publish to other gateways. */
   sightings(nowMs: number): Sighting[] {
-    return [...this.heard.values()]
+    return [...this.received.values()]
       .filter(({ atMs }) => nowMs - atMs < this.limits.downAfterMs)
       .map(({ beat: { nodeId, incarnation, seq }, atMs, health }) => ({
         nodeId,

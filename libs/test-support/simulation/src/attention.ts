@@ -37,9 +37,9 @@ export class Attention {
   /**
    * The time from which a node's silence counts. A short absence of the observer postpones it; a long one restarts it.
    */
-  silentSince(heardAtMs: number, graceFromMs: number): number {
-    let sinceMs = heardAtMs;
-    for (const { fromMs, toMs } of this.absencesAfter(heardAtMs))
+  silentSince(lastSeenMs: number, graceFromMs: number): number {
+    let sinceMs = lastSeenMs;
+    for (const { fromMs, toMs } of this.absencesAfter(lastSeenMs))
       sinceMs = toMs - fromMs >= graceFromMs ? toMs : Math.min(toMs, sinceMs + toMs - fromMs);
     return sinceMs;
   }

@@ -17,7 +17,7 @@ export interface Life {
   how: Ending | null;
   seq: number;
   /** Last sign of life that reached the coordinator's host; null before the first. */
-  heardAtMs: number | null;
+  lastSeenMs: number | null;
   /** Send time of the latest sign of life that arrived. */
   aliveAtMs: number;
 }
@@ -42,7 +42,7 @@ export class GroundTruth {
       endedAtMs: null,
       how: null,
       seq: 0,
-      heardAtMs: null,
+      lastSeenMs: null,
       aliveAtMs: atMs,
     };
     let ofNode = this.lives.get(nodeId);
@@ -63,7 +63,7 @@ export class GroundTruth {
   arrived(life: Life, { seq, madeAtMs }: { readonly seq: number; readonly madeAtMs: number }, atMs: number): void {
     if (seq <= life.seq) return;
     life.seq = seq;
-    life.heardAtMs = atMs;
+    life.lastSeenMs = atMs;
     life.aliveAtMs = Math.max(life.aliveAtMs, madeAtMs);
   }
 
@@ -71,7 +71,7 @@ export class GroundTruth {
   answered(nodeId: string, atMs: number): void {
     const life = this.current.get(nodeId);
     if (life === undefined) return;
-    life.heardAtMs = Math.max(life.heardAtMs ?? 0, atMs);
+    life.lastSeenMs = Math.max(life.lastSeenMs ?? 0, atMs);
     life.aliveAtMs = Math.max(life.aliveAtMs, atMs);
   }
 

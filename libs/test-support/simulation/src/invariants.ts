@@ -196,13 +196,13 @@ export class Invariants {
     const again = (atMs: number): void =>
       void clock.at(Math.max(nowMs + 1, atMs), () => this.isNoticed(nodeId, incarnation));
     if (membership.brakes().length > 0) return again(nowMs + failureTimeoutMs);
-    const heardAtMs = truth.life(nodeId, incarnation)?.heardAtMs ?? nowMs;
+    const lastSeenMs = truth.life(nodeId, incarnation)?.lastSeenMs ?? nowMs;
     // A restarted coordinator has no lane to this node, and cannot detect silence while the bus is down.
     const { startedAtMs, isBusUp } = this.options.observer();
-    if (!isBusUp && startedAtMs > heardAtMs) return again(nowMs + failureTimeoutMs);
+    if (!isBusUp && startedAtMs > lastSeenMs) return again(nowMs + failureTimeoutMs);
     const attention = this.attention(nodeId);
-    const { count } = attention.absence(heardAtMs, nowMs);
-    const sinceMs = attention.silentSince(heardAtMs, GRACE_INTERVALS * intervalMs);
+    const { count } = attention.absence(lastSeenMs, nowMs);
+    const sinceMs = attention.silentSince(lastSeenMs, GRACE_INTERVALS * intervalMs);
     // The deadline restarts when a brake is released or the coordinator restarts.
     const dueAtMs = attention.isBlind(nowMs)
       ? nowMs + failureTimeoutMs
@@ -214,7 +214,7 @@ export class Invariants {
       nodeId,
       incarnation,
       status: record.status,
-      heardAtMs,
+      lastSeenMs,
       sinceMs,
       nowMs,
       unixMs: EPOCH_UNIX_MS + nowMs,

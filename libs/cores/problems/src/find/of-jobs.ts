@@ -6,7 +6,7 @@ type Kind = 'job' | 'script';
 type Outlook = Pick<Finding, 'severity' | 'advice'> & { readonly text: string };
 
 /** In this time a new leader hears from the instances of every job, and of the next run of a weekly script. */
-const HEARD_MS: Readonly<Record<Kind, number>> = { job: 60_000, script: 8 * 86_400_000 };
+const SEEN_WITHIN_MS: Readonly<Record<Kind, number>> = { job: 60_000, script: 8 * 86_400_000 };
 const NAME_SHOWN_MAX = 120;
 const ERROR_SHOWN_MAX = 400;
 
@@ -23,12 +23,12 @@ export function ofJobs(facts: Facts, open: ReadonlySet<string>): Pick<Findings, 
 }
 
 /** The open problems of which no success is known. */
-function unknownOf(kind: Kind, heard: readonly Script[], facts: Facts, open: ReadonlySet<string>): string[] {
+function unknownOf(kind: Kind, seen: readonly Script[], facts: Facts, open: ReadonlySet<string>): string[] {
   const keys = [...open].filter((key) => key.startsWith(`${kind}/`));
   if (keys.length === 0) return [];
-  const isWell = new Map(heard.map((one) => [keyOf(kind, one), one.isWell]));
-  const hasHeardAll = facts.nowUnixMs - facts.sinceUnixMs >= HEARD_MS[kind];
-  return keys.filter((key) => !(isWell.get(key) ?? hasHeardAll));
+  const isWell = new Map(seen.map((one) => [keyOf(kind, one), one.isWell]));
+  const hasSeenAll = facts.nowUnixMs - facts.sinceUnixMs >= SEEN_WITHIN_MS[kind];
+  return keys.filter((key) => !(isWell.get(key) ?? hasSeenAll));
 }
 
 function findingOf(kind: Kind, job: Script, outlook: (nodeId: string) => Outlook, nowUnixMs: number): Finding[] {

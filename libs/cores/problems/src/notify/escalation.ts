@@ -9,7 +9,7 @@ const DOWN_TIMES = 1.5;
 const MEMBER_TIMES = 2;
 const SHARE = { times: 2, more: 0.25 };
 
-export interface Hearing {
+export interface EscalationContext {
   readonly nowUnixMs: number;
   readonly waitMs: number;
   /** The receiver routes by service, so each affected one must reach it at once. */
@@ -21,7 +21,7 @@ export function isWorse(
   problem: Problem,
   audience: readonly Affected[],
   last: NotificationLogEntry,
-  { nowUnixMs, waitMs, isRouting }: Hearing,
+  { nowUnixMs, waitMs, isRouting }: EscalationContext,
 ): boolean {
   const { kind, severity, downCount = 0, memberCount, failedShare = 0, cause } = problem;
   if (severity === 'critical' && last.severity !== 'critical') return true;

@@ -87,9 +87,9 @@ function isSilenced(
   const isOfServices = /^(?:host|check)\//.test(key) || (key.startsWith('dependency/') && cause?.kind === 'connection');
   if (isOfServices && affected.length > 0 && affected.every((one) => isMuted(one.key))) return true;
   // The mute of a cause does not keep it from another service that suffers, and has not heard of it.
-  const isUnheard = (one: Affected): boolean =>
+  const isUnsent = (one: Affected): boolean =>
     one.severity !== undefined && one.name !== service && lastSent?.extent?.affected[one.key] === undefined;
-  return isMuted(key) && !audience.some(isUnheard);
+  return isMuted(key) && !audience.some(isUnsent);
 }
 
 const OMITTED_EVERY_MS = 60_000;

@@ -101,7 +101,7 @@ export class ControlAgent implements Target {
       endedAtMs: null,
       how: null,
       seq: 0,
-      heardAtMs: null,
+      lastSeenMs: null,
       aliveAtMs: this.startedAtMs,
     };
     onStarted(this, this.life);

@@ -127,7 +127,7 @@ export class GroupWorld {
     return this.sites.filter(() => isCalm || by.random.chance(settings.discoverRate)).map(({ httpUrl }) => httpUrl);
   }
 
-  overheard(request: JoinRequest): void {
+  capture(request: JoinRequest): void {
     this.joinRequests.push(request);
     if (this.joinRequests.length > JOIN_REQUESTS_MAX)
       this.joinRequests.splice(this.work.nextInt(this.joinRequests.length), 1);

@@ -35,7 +35,7 @@ export class SimulatedPeerClient implements PeerClient {
     const unanswered: JoinOutcome = { kind: 'later', reason: `no leader answered at ${url}` };
     const nonce = await askLeader(site, url, (group) => group.joinNonce());
     if (nonce === null) return unanswered;
-    site.world.overheard({ request, nonce });
+    site.world.capture({ request, nonce });
     return (await sendJoin(site, url, { request, nonce })) ?? unanswered;
   }
 
