@@ -20,44 +20,44 @@ const peer = {
   raftUrl: 'raft://h:7081',
 };
 
-const changes: ReadonlyArray<{ what: string; method: string; path: string; body?: unknown; asked: string }> = [
-  { what: 'a member is added', method: 'POST', path: '/raft/peers', body: peer, asked: 'c1: add c4' },
-  { what: 'a member is removed', method: 'DELETE', path: '/raft/peers/c3', asked: 'c1: remove c3' },
+const changes: ReadonlyArray<{ what: string; method: string; path: string; body?: unknown; calls: string }> = [
+  { what: 'a member is added', method: 'POST', path: '/raft/peers', body: peer, calls: 'c1: add c4' },
+  { what: 'a member is removed', method: 'DELETE', path: '/raft/peers/c3', calls: 'c1: remove c3' },
   {
     what: 'a member is replaced',
     method: 'POST',
     path: '/raft/peers/c3/replace',
     body: peer,
-    asked: 'c1: replace c3 by c4',
+    calls: 'c1: replace c3 by c4',
   },
   {
     what: 'leadership is handed over',
     method: 'POST',
     path: '/raft/transfer',
     body: { to: 'c2' },
-    asked: 'c1: transfer c2',
+    calls: 'c1: transfer c2',
   },
   {
     what: 'leadership is handed to whoever is furthest',
     method: 'POST',
     path: '/raft/transfer',
     body: {},
-    asked: 'c1: transfer c3',
+    calls: 'c1: transfer c3',
   },
   {
     what: 'the agreed state gets its next version',
     method: 'POST',
     path: '/raft/upgrade',
     body: { to: 2 },
-    asked: 'c1: upgrade to 2',
+    calls: 'c1: upgrade to 2',
   },
 ];
 
-describe.each(changes)('$what ($method $path)', ({ method, path, body, asked }) => {
+describe.each(changes)('$what ($method $path)', ({ method, path, body, calls }) => {
   test.each(['c1', 'c2'])('by the leader, when %s is asked with the secret', async (nodeId) => {
     const { at, world } = await fleet();
     expect(await at(nodeId).operate(method, path, body)).toMatchObject({ code: 200 });
-    expect(world.asked).toEqual([asked]);
+    expect(world.calls).toEqual([calls]);
   });
 
   test('by nobody without the secret, or with another one', async () => {
@@ -71,7 +71,7 @@ describe.each(changes)('$what ($method $path)', ({ method, path, body, asked }) 
         body: { code: 'UNAUTHENTICATED', message: expect.stringMatching(says) },
       });
     }
-    expect(world.asked).toEqual([]);
+    expect(world.calls).toEqual([]);
   });
 
   test('by nobody where no secret was set', async () => {
@@ -99,7 +99,7 @@ describe.each(changes)('$what ($method $path)', ({ method, path, body, asked }) 
     const { at, world } = await fleet();
     world.failure = raftUnavailable(code, "'c1' leads");
     expect(await at('c2').operate(method, path, body)).toMatchObject({ code: 200 });
-    expect(world.asked).toEqual([asked]);
+    expect(world.calls).toEqual([calls]);
   });
 });
 
@@ -113,7 +113,7 @@ test.each([
     code: 404,
     body: { code: 'PEER_UNKNOWN', message: expect.stringMatching(/'c9': there are c1, c2, c3/) },
   });
-  expect(world.asked).toEqual([]);
+  expect(world.calls).toEqual([]);
 });
 
 test.each([
@@ -128,7 +128,7 @@ test.each([
     code: 400,
     body: { code: 'RAFT_REQUEST_INVALID', message: expect.stringMatching(says) },
   });
-  expect(world.asked).toEqual([]);
+  expect(world.calls).toEqual([]);
 });
 
 test('a group that stays busy is said to be so in the end', async () => {
@@ -201,7 +201,7 @@ describe('coordinators that look for each other', () => {
         code: 401,
         body: { code: 'SIGNATURE_INVALID' },
       });
-    expect(world.asked).toEqual([]);
+    expect(world.calls).toEqual([]);
   });
 
   test.each(['c1', 'c2'])(
@@ -213,7 +213,7 @@ describe('coordinators that look for each other', () => {
         code: 503,
         body: { code: 'JOIN_LATER', message: expect.stringContaining('another change is under way') },
       });
-      expect(world.asked).toEqual([]);
+      expect(world.calls).toEqual([]);
     },
   );
 
@@ -223,7 +223,7 @@ describe('coordinators that look for each other', () => {
       code: 200,
       body: { peers: [] },
     });
-    expect(world.asked).toEqual(['c1: join c4 with a-nonce']);
+    expect(world.calls).toEqual(['c1: join c4 with a-nonce']);
   });
 
   test.each([
@@ -237,7 +237,7 @@ describe('coordinators that look for each other', () => {
         headers: { [NONCE_HEADER]: 'a-nonce', ...(signature === undefined ? {} : { [SIGNATURE_HEADER]: signature }) },
       }),
     ).toMatchObject({ code: 401, body: { code: 'SIGNATURE_INVALID' } });
-    expect(world.asked).toEqual([]);
+    expect(world.calls).toEqual([]);
   });
 
   test('are refused in words when what they sign is no request, or far too long', async () => {

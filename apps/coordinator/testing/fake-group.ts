@@ -13,7 +13,7 @@ export class FakeWorld {
   term = 1;
   index = 10;
   /** What was asked of the group at the leader, oldest first. */
-  readonly asked: string[] = [];
+  readonly calls: string[] = [];
   /** What the next request at the group fails with. */
   failure: Error | null = null;
 
@@ -117,7 +117,7 @@ export class FakeGroup implements RaftControl {
 
   async joinNonce(): Promise<string> {
     await this.ask('nonce');
-    return `nonce-of-${this.nodeId}-${this.world.asked.length}-0123456789`;
+    return `nonce-of-${this.nodeId}-${this.world.calls.length}-0123456789`;
   }
 
   verify(signature: string, nonce: string, text: string): boolean {
@@ -162,7 +162,7 @@ export class FakeGroup implements RaftControl {
     this.world.failure = null;
     if (failure !== null) return Promise.reject(failure);
     if (!this.isLeader()) return Promise.reject(raftUnavailable('not-leader', `'${this.world.leaderId}' leads`));
-    this.world.asked.push(`${this.nodeId}: ${what}`);
+    this.world.calls.push(`${this.nodeId}: ${what}`);
     return Promise.resolve();
   }
 }

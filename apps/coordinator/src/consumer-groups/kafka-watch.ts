@@ -30,7 +30,7 @@ export class KafkaWatch {
   /** By node id. */
   blamed = new Map<string, { readonly group: string; readonly reason: string }>();
   /** False until the first round has ended. */
-  isAsked = false;
+  wasQueried = false;
   /** Since when not all brokers answer; null while they do. */
   silentSinceUnixMs: number | null = null;
   /** Groups whose members the brokers do not let us remove. */
@@ -98,7 +98,7 @@ export class KafkaWatch {
   }
 
   private roundEnded(isComplete: boolean): void {
-    this.isAsked = true;
+    this.wasQueried = true;
     this.silentSinceUnixMs = isComplete ? null : (this.silentSinceUnixMs ?? this.options.timers.nowUnixMs());
   }
 

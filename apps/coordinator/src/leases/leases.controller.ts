@@ -48,8 +48,8 @@ export class LeasesController {
   @ApiJsonBody(leaseRequestSchema)
   @ApiOkResponse({ description: 'one result for each step', standardSchema: leaseAnswerSchema })
   async steps(@Incoming() request: ClusterRequest): Promise<LeaseAnswer> {
-    const asked = this.allowed(request, leaseRequestSchema);
-    const answer = await this.atLeader.perform(request, () => this.decide(asked, false), 'lease');
+    const leaseRequest = this.allowed(request, leaseRequestSchema);
+    const answer = await this.atLeader.perform(request, () => this.decide(leaseRequest, false), 'lease');
     return { ...answer, isForwarded: !this.raft.isLeader() };
   }
 
@@ -62,7 +62,9 @@ export class LeasesController {
   batch(@Incoming() request: ClusterRequest): Promise<LeaseBatchAnswer> {
     const { requests } = parsed(request.body, leaseBatchSchema);
     this.access.check('agent', request.headers.authorization, requests);
-    const decide = async () => ({ answers: await Promise.all(requests.map((asked) => this.decide(asked, true))) });
+    const decide = async () => ({
+      answers: await Promise.all(requests.map((leaseRequest) => this.decide(leaseRequest, true))),
+    });
     return this.atLeader.perform(request, decide, 'lease');
   }
 
@@ -74,7 +76,7 @@ export class LeasesController {
   @ApiOkResponse({ description: 'the grants that have ended', standardSchema: leaseWaitAnswerSchema })
   async wait(@Incoming() request: ClusterRequest): Promise<LeaseWaitAnswer> {
     const { waits, isClosed } = this.leases;
-    const asked = this.allowed(request, leaseWaitSchema);
+    const leaseRequest = this.allowed(request, leaseWaitSchema);
     if (isClosed) throw new AppError('COORDINATOR_ENDING', askAnother('stops'), UNAVAILABLE);
     if (!this.cluster.status().hasQuorum)
       throw new AppError('NO_QUORUM', askAnother('is out of touch with a majority'), UNAVAILABLE);
@@ -87,17 +89,17 @@ export class LeasesController {
     const onClose = (): void => gone.abort();
     const { socket } = request.raw;
     socket.once('close', onClose);
-    const ended = await waits.ended(asked, gone.signal);
+    const ended = await waits.ended(leaseRequest, gone.signal);
     socket.off('close', onClose);
     return { ended };
   }
 
-  private async decide(asked: LeaseRequest, isUrgent: boolean): Promise<Omit<LeaseAnswer, 'isForwarded'>> {
+  private async decide(leaseRequest: LeaseRequest, isUrgent: boolean): Promise<Omit<LeaseAnswer, 'isForwarded'>> {
     const { cluster, leases } = this;
     this.atLeader.requireFounded();
     const hindrance = cluster.leaderState().isLeader ? cluster.hindranceToLeases : null;
     if (hindrance !== null) throw new AppError('RAFT_REFUSED', hindrance, { statusCode: 409 });
-    const results = await leases.keeper.perform(asked, isUrgent);
+    const results = await leases.keeper.perform(leaseRequest, isUrgent);
     // Every step may be repeated.
     if (results === null) throw new NotNow('the steps were not agreed on');
     return { group: cluster.founding ?? '', results: [...results] };

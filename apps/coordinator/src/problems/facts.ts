@@ -38,7 +38,7 @@ export function factsOf(
     members,
     reports: reports.view(clock.nowMs()),
     brakes: membership.brakes(),
-    groups: groups.kafkas.every(({ isAsked }) => isAsked) ? groups.view().groups : null,
+    groups: groups.kafkas.every(({ wasQueried }) => wasQueried) ? groups.view().groups : null,
     ...leases.jobs(),
     kafkas: groups.kafkas.flatMap(({ name, judge, silentSinceUnixMs }) =>
       silentSinceUnixMs === null ? [] : [{ name, detail: judge.problem, sinceUnixMs: silentSinceUnixMs }],

@@ -9,9 +9,9 @@ const DETAIL_LENGTH_MAX = 200;
  * A draining member gets weight 0 instead of the word `drain`. Only `ready` ends that word's effect, and `ready` would
  * also cancel a maintenance that an operator set in HAProxy.
  */
-export function agentCheckReply(asked: string, instances: readonly Instance[]): string {
-  if (asked === '') return 'down #agent-send must name a member';
-  const instance = instanceCalled(asked, instances);
+export function agentCheckReply(query: string, instances: readonly Instance[]): string {
+  if (query === '') return 'down #agent-send must name a member';
+  const instance = instanceCalled(query, instances);
   if (instance === undefined) return 'down #Muster knows no such member';
   if (instance.health === 'passing') return `up ${instance.weight}%`;
   const { status, marks, failing } = instance.member;
@@ -24,10 +24,10 @@ export function agentCheckReply(asked: string, instances: readonly Instance[]): 
 const oneLine = (text: string): string => text.replaceAll(/[^ -~]+/g, ' ').slice(0, DETAIL_LENGTH_MAX);
 
 /** A dead member may still be listed with the address that its successor has now. */
-function instanceCalled(asked: string, instances: readonly Instance[]): Instance | undefined {
+function instanceCalled(query: string, instances: readonly Instance[]): Instance | undefined {
   const called = instances.filter(
     ({ member, address }) =>
-      member.nodeId === asked || (address !== null && hostPort(address).toLowerCase() === asked.toLowerCase()),
+      member.nodeId === query || (address !== null && hostPort(address).toLowerCase() === query.toLowerCase()),
   );
   return (
     called.find(({ health }) => health === 'passing') ??

@@ -108,7 +108,7 @@ function countUnanswered(
   for (const by of investigation.unansweringIds)
     if (investigation.isUnanswered(by, nowMs) && facts.isTrusted(by)) count += 1;
   if (nowMs < facts.plan.awaitedUntilMs(nodeId, investigation)) return count;
-  for (const by of investigation.asked) {
+  for (const by of investigation.queried) {
     if (by === ownId || !facts.plan.isUnderway(nodeId, by)) continue;
     if (!investigation.isUnanswered(by, nowMs) && facts.isTrusted(by)) count += 1;
   }

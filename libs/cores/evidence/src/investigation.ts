@@ -36,7 +36,7 @@ export class Investigation {
   rounds = 0;
   /** When the last round began, and who was asked to probe. */
   askedAtMs = -Infinity;
-  asked: readonly string[] = [];
+  queried: readonly string[] = [];
   /** Who got an answer last: this witness is asked again in every round. */
   reachedBy: string | null = null;
   /** Null unless witnesses reached it by gossip. */
@@ -101,7 +101,7 @@ export class Investigation {
   }
 
   /** Whether that witness is asked only if there is no other. */
-  isAskedLast(by: string, nowMs: number): boolean {
+  isQueriedLast(by: string, nowMs: number): boolean {
     const atMs = this.unansweredBy.get(by);
     return atMs !== undefined && nowMs - atMs <= WITNESS_LAST_MS;
   }

@@ -176,7 +176,7 @@ function silent(evidence: Evidence, { failureTimeoutMs }: JudgeRules, nowMs: num
     return { ...finding, withheld: { cause: 'unconfirmed', detail, isRoutine: true } };
   }
   const detail = whyUnconfirmed(evidence, own, {
-    asked: fresh.length,
+    queried: fresh.length,
     trusted: others.length,
     agreeing: agreeing.length,
   });
@@ -191,7 +191,7 @@ function silent(evidence: Evidence, { failureTimeoutMs }: JudgeRules, nowMs: num
 function whyUnconfirmed(
   { observation, countUnanswered, isProbeable, wouldReceive, stallMs }: Evidence,
   own: Opinion | undefined,
-  counts: { readonly asked: number; readonly trusted: number; readonly agreeing: number },
+  counts: { readonly queried: number; readonly trusted: number; readonly agreeing: number },
 ): string {
   const isAddressed = observation.profile.probeUrl !== null || observation.profile.httpUrl !== null;
   if (isAddressed && (own === undefined || own.result === 'answered')) return 'our own probe has not come back yet';
@@ -207,7 +207,7 @@ function whyUnconfirmed(
   // Behind NAT or a firewall, probes fail whether it lives or not.
   if (!isProbeable) return 'it has never answered our probes, so it has to be silent for longer';
   if (counts.trusted === 0) return 'no other member has probed it, so it has to be silent for longer';
-  if (counts.trusted * 2 < counts.asked)
+  if (counts.trusted * 2 < counts.queried)
     return 'most members that probed it are late themselves, so it has to be silent for longer';
   // The witnesses that do answer may be as isolated as we are.
   if (countUnanswered() >= counts.trusted)

@@ -114,11 +114,11 @@ test('a thousand members that are only known from the log, none of which beats, 
   );
   const statuses = new Set<string>();
   let firstMs = Infinity;
-  let asked: Extract<Effect, { kind: 'probe' }>[] = [];
+  let queried: Extract<Effect, { kind: 'probe' }>[] = [];
   const step = (input: Parameters<Observer['step']>[0], ms: number): void => {
     const now = { ms, unixMs: T0 + ms };
     for (const effect of observer.step(input, now)) {
-      if (effect.kind === 'probe') asked.push(effect);
+      if (effect.kind === 'probe') queried.push(effect);
       if (effect.kind !== 'propose') continue;
       const commands = observer.stillHolds(effect.ticket, now);
       if (commands.length === 0) continue;
@@ -142,8 +142,8 @@ test('a thousand members that are only known from the log, none of which beats, 
       step({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'local', partition: null }, ms);
       for (const partition of [0, 1]) step({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'bus', partition }, ms);
     }
-    const timedOut = asked.filter(({ askedAtMs }) => ms - askedAtMs >= rules.probeTimeLimitMs);
-    asked = asked.filter(({ askedAtMs }) => ms - askedAtMs < rules.probeTimeLimitMs);
+    const timedOut = queried.filter(({ askedAtMs }) => ms - askedAtMs >= rules.probeTimeLimitMs);
+    queried = queried.filter(({ askedAtMs }) => ms - askedAtMs < rules.probeTimeLimitMs);
     for (const { target, by, askedAtMs } of timedOut)
       step(
         {

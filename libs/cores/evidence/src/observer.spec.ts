@@ -143,10 +143,10 @@ test('many silent members are probed with a limit, and each in its turn', () => 
   }
   expect(most).toBeGreaterThan(100);
   expect(most).toBeLessThanOrEqual(2 * 128);
-  const asked = new Set(
+  const queried = new Set(
     world.effects.flatMap((effect) => (effect.kind === 'probe' && effect.by === 'self' ? [effect.target.nodeId] : [])),
   );
-  expect(asked.size).toBe(300);
+  expect(queried.size).toBe(300);
 });
 
 test('nobody is unreachable while an answer may be on its way: one that accepts at last is stalled, not gone', () => {

@@ -3,9 +3,9 @@ import { ProbeLedger } from './probe-ledger.js';
 
 const LIMITS = { nowMs: 0, timeLimitMs: 500 };
 
-function ledger(...asked: readonly (readonly [nodeId: string, by: string])[]): ProbeLedger {
+function ledger(...queried: readonly (readonly [nodeId: string, by: string])[]): ProbeLedger {
   const it = new ProbeLedger('own');
-  for (const [nodeId, by] of asked) expect(it.take(nodeId, by, LIMITS)).toBe(true);
+  for (const [nodeId, by] of queried) expect(it.take(nodeId, by, LIMITS)).toBe(true);
   return it;
 }
 

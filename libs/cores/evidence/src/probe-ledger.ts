@@ -9,7 +9,7 @@ interface PendingProbe {
 
 export class ProbeLedger {
   /** All of them in the order of their begin, and by target: there are few of each. */
-  private readonly asked = new Set<PendingProbe>();
+  private readonly pending = new Set<PendingProbe>();
   private readonly about = new Map<string, PendingProbe[]>();
   private readonly perMember = new Map<string, number>();
   private othersCount = 0;
@@ -19,22 +19,22 @@ export class ProbeLedger {
   /** Returns whether that probe may begin. If so, `done` must follow. */
   take(nodeId: string, by: string, limits: { readonly nowMs: number; readonly timeLimitMs: number }): boolean {
     if (this.isUnderway(nodeId, by) || !this.hasRoom(by)) return false;
-    const asked: PendingProbe = { nodeId, by, giveUpAtMs: limits.nowMs + limits.timeLimitMs + PROBE_LOST_MS };
-    this.asked.add(asked);
+    const pending: PendingProbe = { nodeId, by, giveUpAtMs: limits.nowMs + limits.timeLimitMs + PROBE_LOST_MS };
+    this.pending.add(pending);
     const others = this.about.get(nodeId);
-    if (others === undefined) this.about.set(nodeId, [asked]);
-    else others.push(asked);
+    if (others === undefined) this.about.set(nodeId, [pending]);
+    else others.push(pending);
     this.count(by, 1);
     return true;
   }
 
   done(nodeId: string, by: string): void {
     const about = this.about.get(nodeId);
-    const asked = about?.find((it) => it.by === by);
-    if (about === undefined || asked === undefined) return;
+    const pending = about?.find((it) => it.by === by);
+    if (about === undefined || pending === undefined) return;
     if (about.length === 1) this.about.delete(nodeId);
-    else about.splice(about.indexOf(asked), 1);
-    this.asked.delete(asked);
+    else about.splice(about.indexOf(pending), 1);
+    this.pending.delete(pending);
     this.count(by, -1);
   }
 
@@ -49,13 +49,13 @@ export class ProbeLedger {
 
   /** Probes of our own that may begin. Count. */
   get ownRoom(): number {
-    return UNDERWAY_MAX - (this.asked.size - this.othersCount);
+    return UNDERWAY_MAX - (this.pending.size - this.othersCount);
   }
 
   /** Gives up probes without a result. Returns the targets of our own ones. */
   expire(nowMs: number): string[] {
     const own: string[] = [];
-    for (const { nodeId, by, giveUpAtMs } of this.asked) {
+    for (const { nodeId, by, giveUpAtMs } of this.pending) {
       if (nowMs < giveUpAtMs) continue;
       this.done(nodeId, by);
       if (by === this.ownId) own.push(nodeId);
@@ -64,7 +64,7 @@ export class ProbeLedger {
   }
 
   get size(): number {
-    return this.asked.size;
+    return this.pending.size;
   }
 
   private count(by: string, change: 1 | -1): void {

@@ -11,23 +11,23 @@ const candidate = (nodeId: string, nowMs = 0) => ({
   node: { nodeId, incarnation: 1, profile } as NodeFacts,
   investigation: new Investigation(1, nowMs),
 });
-const asked = (effects: readonly Effect[]): string[] =>
+const queried = (effects: readonly Effect[]): string[] =>
   effects.flatMap((effect) => (effect.kind === 'probe' ? [`${effect.target.nodeId} by ${effect.by}`] : []));
 
 test('a node is probed once at a time, sooner again after a refusal than after silence', () => {
   const plan = new ProbePlan('self', 500);
   const one = candidate('a');
-  expect(asked(plan.probeDue([one], able, 0))).toEqual(['a by self']);
-  expect(asked(plan.probeDue([one], able, 5000))).toEqual([]);
+  expect(queried(plan.probeDue([one], able, 0))).toEqual(['a by self']);
+  expect(queried(plan.probeDue([one], able, 5000))).toEqual([]);
   plan.done('a', 'self');
   plan.planNext(one.investigation, 'refused', 5000);
-  expect([asked(plan.probeDue([one], able, 5099)), asked(plan.probeDue([one], able, 5100))]).toEqual([
+  expect([queried(plan.probeDue([one], able, 5099)), queried(plan.probeDue([one], able, 5100))]).toEqual([
     [],
     ['a by self'],
   ]);
   plan.done('a', 'self');
   plan.planNext(one.investigation, 'silent', 6000);
-  expect([asked(plan.probeDue([one], able, 6199)), asked(plan.probeDue([one], able, 6200))]).toEqual([
+  expect([queried(plan.probeDue([one], able, 6199)), queried(plan.probeDue([one], able, 6200))]).toEqual([
     [],
     ['a by self'],
   ]);
@@ -37,11 +37,11 @@ test('others are asked beside us, two at first and three later, never the node i
   const plan = new ProbePlan('self', 500);
   for (const nodeId of ['a', 'b', 'c', 'd', 'e']) plan.witnesses.opened(nodeId);
   const one = candidate('a');
-  expect(asked(plan.probeDue([one], able, 0))).toHaveLength(3);
+  expect(queried(plan.probeDue([one], able, 0))).toHaveLength(3);
   plan.done('a', 'self');
   for (const by of ['b', 'c', 'd', 'e']) plan.done('a', by);
   plan.planNext(one.investigation, 'silent', 500);
-  const second = asked(plan.probeDue([one], able, 1000));
+  const second = queried(plan.probeDue([one], able, 1000));
   expect(second).toHaveLength(4);
   expect(second).not.toContain('a by a');
 });
@@ -79,8 +79,8 @@ test('who is new is looked at once, so many at a time', () => {
   const plan = new ProbePlan('self', 500);
   for (let at = 0; at < 100; at++) plan.introduce(`n${at}`);
   const seenOf = (nodeId: string) => ({ nodeId, incarnation: 1, profile, isProbeable: false }) as NodeFacts;
-  const first = asked(plan.firstProbes(seenOf, 0));
-  const second = asked(plan.firstProbes(seenOf, 250));
+  const first = queried(plan.firstProbes(seenOf, 0));
+  const second = queried(plan.firstProbes(seenOf, 250));
   expect([first.length, second.length, new Set([...first, ...second]).size]).toEqual([32, 32, 64]);
 });
 
@@ -142,7 +142,7 @@ test('while some do not answer, each round asks others, until everybody was aske
   for (let round = 0; round < 3; round++, nowMs += 700) {
     one.investigation.probeAtMs = nowMs;
     plan.probeDue([one], able, nowMs);
-    for (const by of one.investigation.asked) {
+    for (const by of one.investigation.queried) {
       plan.done('a', by);
       if (by === 'self') continue;
       expect(askedOnce).not.toContain(by);
@@ -153,8 +153,8 @@ test('while some do not answer, each round asks others, until everybody was aske
   expect(askedOnce.size).toBe(8);
   expect(ids.filter((by) => one.investigation.isUnanswered(by, nowMs))).toHaveLength(8);
   expect(ids.filter((by) => one.investigation.isUnanswered(by, nowMs + 5000))).toEqual([]);
-  expect(ids.filter((by) => one.investigation.isAskedLast(by, nowMs + 5000))).toHaveLength(8);
-  expect(ids.filter((by) => one.investigation.isAskedLast(by, nowMs + 20_000))).toEqual([]);
+  expect(ids.filter((by) => one.investigation.isQueriedLast(by, nowMs + 5000))).toHaveLength(8);
+  expect(ids.filter((by) => one.investigation.isQueriedLast(by, nowMs + 20_000))).toEqual([]);
 });
 
 test('who got an answer is asked again, whoever has his turn, while he may be asked', () => {
@@ -166,11 +166,11 @@ test('who got an answer is asked again, whoever has his turn, while he may be as
   for (let round = 0; round < 12; round++) {
     one.investigation.probeAtMs = 0;
     plan.probeDue([one], round === 11 ? (nodeId) => (nodeId === 'w7' ? null : profile) : able, 0);
-    rounds.push(one.investigation.asked);
-    for (const by of one.investigation.asked) plan.done('a', by);
+    rounds.push(one.investigation.queried);
+    for (const by of one.investigation.queried) plan.done('a', by);
   }
-  expect(rounds.map((asked) => asked.includes('w7'))).toEqual([...Array.from({ length: 11 }, () => true), false]);
-  expect(rounds.map((asked) => new Set(asked).size)).toEqual([3, ...Array.from({ length: 11 }, () => 4)]);
+  expect(rounds.map((queried) => queried.includes('w7'))).toEqual([...Array.from({ length: 11 }, () => true), false]);
+  expect(rounds.map((queried) => new Set(queried).size)).toEqual([3, ...Array.from({ length: 11 }, () => 4)]);
 });
 
 test('who answers again is no longer one who does not', () => {
@@ -207,7 +207,7 @@ test('when thousands answer at once only so many are asked in a moment; closed l
   expect(count).toBe(128);
   const closed = candidate('closed', 20);
   closed.investigation.laneClosedAtMs = 20;
-  expect(asked(plan.probeDue([closed], able, 20))).toEqual(['closed by self']);
+  expect(queried(plan.probeDue([closed], able, 20))).toEqual(['closed by self']);
   plan.done('closed', 'self');
   expect(plan.probeDue(all, able, 260).length).toBe(128);
 });

@@ -128,8 +128,8 @@ export class ProbePlan {
   }
 
   /** Until when answers of the last round may still come; -Infinity if all are there. */
-  awaitedUntilMs(nodeId: string, { asked, askedAtMs }: Pick<KnownInvestigation, 'asked' | 'askedAtMs'>): number {
-    return asked.some((by) => this.ledger.isUnderway(nodeId, by))
+  awaitedUntilMs(nodeId: string, { queried, askedAtMs }: Pick<KnownInvestigation, 'asked' | 'askedAtMs'>): number {
+    return queried.some((by) => this.ledger.isUnderway(nodeId, by))
       ? askedAtMs + this.timeLimitMs + ANSWERS_LATE_MS
       : -Infinity;
   }
@@ -159,7 +159,7 @@ export class ProbePlan {
       count,
       round: investigation.rounds,
       able: witnessProfile,
-      isLast: (by) => investigation.isAskedLast(by, nowMs),
+      isLast: (by) => investigation.isQueriedLast(by, nowMs),
     });
     // A witness that reached the node before stays in every round.
     const { reachedBy } = investigation;
@@ -169,9 +169,9 @@ export class ProbePlan {
       !chosen.includes(reachedBy) &&
       this.witnesses.has(reachedBy) &&
       witnessProfile(reachedBy) !== null;
-    investigation.asked = [this.ownId, ...(isMissed ? [reachedBy, ...chosen.slice(0, count - 1)] : chosen)];
+    investigation.queried = [this.ownId, ...(isMissed ? [reachedBy, ...chosen.slice(0, count - 1)] : chosen)];
     investigation.askedAtMs = nowMs;
-    for (const by of investigation.asked) this.ask(node, by, nowMs, effects);
+    for (const by of investigation.queried) this.ask(node, by, nowMs, effects);
     investigation.rounds += 1;
     investigation.probeAtMs = Infinity;
   }

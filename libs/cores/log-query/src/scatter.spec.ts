@@ -46,9 +46,9 @@ test.each([
   ['an old answer is marked', [holder('a'), holder('b', BEHIND)], { dead: 'a' }, 'ab', ['behind']],
   ['a partial answer is marked', [holder('a', FILLING), holder('b')], { dead: 'b' }, 'ba', ['filling']],
   ['half a quorum is marked', [holder('a'), holder('b')], { needed: 2, dead: 'a' }, 'ab', ['no-quorum']],
-])('%s', (_, holders, faults, asked, reasons) => {
+])('%s', (_, holders, faults, queried, reasons) => {
   const result = run(holders, faults);
-  expect([result.asked, result.missing.map(({ reason }) => reason)]).toEqual([asked, reasons]);
+  expect([result.asked, result.missing.map(({ reason }) => reason)]).toEqual([queried, reasons]);
 });
 
 test('a late holder is not waited for once another has answered', () => {

@@ -59,7 +59,7 @@ export class Scatter<H extends Holder> {
 
   /** Valid after `next`. */
   isDone(): boolean {
-    return this.parts.every((part) => this.faultOf(part) === null || this.asked(part, 'sent', 'late').length === 0);
+    return this.parts.every((part) => this.faultOf(part) === null || this.queried(part, 'sent', 'late').length === 0);
   }
 
   /** The parts whose answer may be incomplete, grouped by reason and by the databases that should hold them. */
@@ -76,9 +76,9 @@ export class Scatter<H extends Holder> {
   }
 
   private toAsk(part: number): H[] {
-    const tried = this.asked(part, 'sent', 'late', 'answered', 'failed');
-    const counted = databasesOf(this.asked(part, 'sent', 'answered'));
-    const late = databasesOf(this.asked(part, 'late'));
+    const tried = this.queried(part, 'sent', 'late', 'answered', 'failed');
+    const counted = databasesOf(this.queried(part, 'sent', 'answered'));
+    const late = databasesOf(this.queried(part, 'late'));
     // A database is more often the cause of a delay than its consumer, so other databases come first.
     const rankOf = (holder: H): number => 2 * gradeOf(holder, part) + Number(databasesOf(tried).has(holder.database));
     const candidates = this.holders
@@ -95,7 +95,7 @@ export class Scatter<H extends Holder> {
   }
 
   private faultOf(part: number): MissingParts['reason'] | null {
-    const answered = this.asked(part, 'answered');
+    const answered = this.queried(part, 'answered');
     const complete = answered.filter((holder) => holder.complete.includes(part));
     if (answered.length === 0) return 'unanswered';
     if (complete.length === 0) return 'filling';
@@ -103,7 +103,7 @@ export class Scatter<H extends Holder> {
     return databasesOf(complete).size < this.needed ? 'no-quorum' : null;
   }
 
-  private asked(part: number, ...states: State[]): H[] {
+  private queried(part: number, ...states: State[]): H[] {
     return [...this.asks]
       .filter(([{ parts }, state]) => states.includes(state) && parts.includes(part))
       .map(([{ holder }]) => holder);

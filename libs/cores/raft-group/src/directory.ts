@@ -132,9 +132,11 @@ function raise(
   if (to <= version) return done(directory);
   const refuse = (refused: string): DirectoryChange => ({ directory, refused });
   if (to !== version + 1) return refuse(`the state has version ${version}, and the next one is not ${to}`);
-  const unasked = directory.peers.filter(({ storeId }) => !readBy.includes(storeId)).map(({ nodeId }) => `'${nodeId}'`);
-  if (unasked.length > 0)
-    return refuse(`${unasked.join(', ')} joined while the supported versions were being checked: ask again`);
+  const unconfirmed = directory.peers
+    .filter(({ storeId }) => !readBy.includes(storeId))
+    .map(({ nodeId }) => `'${nodeId}'`);
+  if (unconfirmed.length > 0)
+    return refuse(`${unconfirmed.join(', ')} joined while the supported versions were being checked: ask again`);
   return done({ ...directory, version: to });
 }
 

@@ -258,12 +258,12 @@ class World {
       applied.push(textOf(entry));
     }
     for (const { requestId, index } of reads) {
-      const asked = this.reads.get(requestId);
+      const request = this.reads.get(requestId);
       this.reads.delete(requestId);
-      if (asked === undefined || asked.by !== id || index === null) continue;
+      if (request === undefined || request.by !== id || index === null) continue;
       this.counts.reads += 1;
-      if (index < asked.floor)
-        this.violate(`${id} may read at ${index}, but ${asked.floor} was applied before it asked`);
+      if (index < request.floor)
+        this.violate(`${id} may read at ${index}, but ${request.floor} was applied before it asked`);
     }
   }
 }

@@ -40,11 +40,11 @@ export function replay(script: string): string {
   const replayed = blocks.map((block) => {
     const lines = block.split('\n');
     const end = lines.indexOf('----');
-    const asked = end === -1 ? lines : lines.slice(0, end);
-    const commands = asked.filter((line) => !line.startsWith('#'));
-    if (commands.length === 0) return asked.join('\n');
+    const input = end === -1 ? lines : lines.slice(0, end);
+    const commands = input.filter((line) => !line.startsWith('#'));
+    if (commands.length === 0) return input.join('\n');
     const printed = commands.flatMap((line) => stage.perform(line));
-    return [...asked, '----', ...(printed.length === 0 ? ['(nothing)'] : printed)].join('\n');
+    return [...input, '----', ...(printed.length === 0 ? ['(nothing)'] : printed)].join('\n');
   });
   return `${replayed.join('\n\n')}\n`;
 }

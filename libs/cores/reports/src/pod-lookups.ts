@@ -20,7 +20,7 @@ export interface PodLookup extends PodEnd {
   readonly namespace: string;
   readonly path: string;
   readonly sinceMs: number;
-  askedCount: number;
+  requestCount: number;
   dueAtMs: number;
 }
 
@@ -80,8 +80,8 @@ export class PodLookups {
       const { exitCode = of.facts?.exitCode, eviction = of.facts?.eviction } = facts;
       if (!of.facts?.isFinal) of.facts = { ...facts, exitCode, eviction };
     } else if (answer.result !== 'failed') return;
-    lookup.askedCount += 1;
-    const afterMs = (hasLeft ? ASK_AFTER_LEAVE_MS : ASK_AFTER_MS)[lookup.askedCount] ?? Infinity;
+    lookup.requestCount += 1;
+    const afterMs = (hasLeft ? ASK_AFTER_LEAVE_MS : ASK_AFTER_MS)[lookup.requestCount] ?? Infinity;
     // The nearest tick counts, also if it comes a little early.
     lookup.dueAtMs = sinceMs + afterMs - POD_TICK_MS / 2;
   }
@@ -90,7 +90,7 @@ export class PodLookups {
     const { namespace = '', pod = end.of.nodeId } = end.of.tags;
     if (!this.namespaces.includes(namespace) || !POD_NAME.test(pod)) return [];
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}`;
-    return { ...end, namespace, path, sinceMs: nowMs, askedCount: 0, dueAtMs: nowMs };
+    return { ...end, namespace, path, sinceMs: nowMs, requestCount: 0, dueAtMs: nowMs };
   }
 }
 

@@ -15,7 +15,7 @@ export class KafkaJudge {
   private readonly unlistedSinceMs = new Map<string, number>();
   private observedMs = 0;
   private polledAtMs: number | null = null;
-  private doubtsAsked = 0;
+  private doubtsQueried = 0;
 
   /** Returns the doubts that the shell is to resolve before the next round. */
   take(reading: KafkaReading, nowMs: number, recognise: Recognise): Doubt[] {
@@ -51,6 +51,6 @@ export class KafkaJudge {
   private nextDoubts(): Doubt[] {
     const doubts = [...this.groups.values()].flatMap((judge) => judge.doubts);
     if (doubts.length <= DOUBTS_MAX) return doubts;
-    return Array.from({ length: DOUBTS_MAX }, () => doubts[this.doubtsAsked++ % doubts.length]!);
+    return Array.from({ length: DOUBTS_MAX }, () => doubts[this.doubtsQueried++ % doubts.length]!);
   }
 }

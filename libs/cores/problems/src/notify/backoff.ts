@@ -28,8 +28,8 @@ export function backoffAfter({ failures }: Backoff, reply: Reply, nowMs: number)
   if (status !== null && status >= 200 && status < 300) return { ...NO_BACKOFF, notBeforeMs: nowMs + BETWEEN_MS };
   const isTransient = status === null || status === 408 || status === 429 || status >= 500;
   const { fromMs, toMs } = isTransient ? TRANSIENT : REFUSED;
-  const askedMs = status === null ? 0 : Math.min(reply.retryAfterMs ?? 0, RETRY_AFTER_MS_MAX);
-  const pauseMs = status === 410 ? Infinity : Math.max(askedMs, Math.min(toMs, fromMs * 2 ** failures));
+  const requestedMs = status === null ? 0 : Math.min(reply.retryAfterMs ?? 0, RETRY_AFTER_MS_MAX);
+  const pauseMs = status === 410 ? Infinity : Math.max(requestedMs, Math.min(toMs, fromMs * 2 ** failures));
   return { failures: failures + 1, notBeforeMs: nowMs + pauseMs, fault: faultOf(reply) };
 }
 

@@ -121,12 +121,12 @@ export class SwimMember {
     return seq;
   }
 
-  private help(asker: string, askedSeq: number, target: string): void {
+  private help(asker: string, requestSeq: number, target: string): void {
     const seq = this.ping(target);
     const { after, periodMs, send, id } = this.options;
     // Poll for the ack until the requester's period is over.
     const poll = (leftMs: number): void => {
-      if (this.acked.delete(seq)) return send(asker, { kind: 'ack', from: id, seq: askedSeq, updates: [] });
+      if (this.acked.delete(seq)) return send(asker, { kind: 'ack', from: id, seq: requestSeq, updates: [] });
       if (leftMs > 0) after(10, () => poll(leftMs - 10));
     };
     poll(periodMs / 2);

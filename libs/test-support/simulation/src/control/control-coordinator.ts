@@ -66,7 +66,7 @@ export class ControlCoordinator implements LaneServer {
   private publisher: PublishingLoop<SendingTask, Command>;
   private readonly alarm: Alarm;
   private readonly lanes = new Map<string, LaneConnection>();
-  private readonly asked = new Map<number, (report: ProbeReport | null) => void>();
+  private readonly pending = new Map<number, (report: ProbeReport | null) => void>();
   private readonly timers: VirtualTimers;
   private state: WatchedState;
   private platform: ThreadPlatform | null = null;
@@ -126,7 +126,7 @@ export class ControlCoordinator implements LaneServer {
     this.main.end();
     this.platform?.end();
     this.alarm.arm(null);
-    this.asked.clear();
+    this.pending.clear();
     for (const connection of this.lanes.values()) connection.hangUp();
     this.lanes.clear();
   }
@@ -156,7 +156,7 @@ export class ControlCoordinator implements LaneServer {
   }
 
   probed(_connection: LaneConnection, report: ProbeReport): void {
-    this.main.receive(() => this.asked.get(report.id)?.(report));
+    this.main.receive(() => this.pending.get(report.id)?.(report));
   }
 
   /** Its own heartbeat is also sent through each partition: its return proves that the partition works. */
@@ -330,7 +330,7 @@ export class ControlCoordinator implements LaneServer {
     const { nodeId, incarnation } = target;
     const id = this.probeCount++;
     const answer = (report: ProbeReport | null): void => {
-      if (!this.asked.delete(id)) return;
+      if (!this.pending.delete(id)) return;
       timeout.cancel();
       done(report);
     };
@@ -338,7 +338,7 @@ export class ControlCoordinator implements LaneServer {
     const timeout = this.main.wakeAfter(lane === undefined ? 0 : timeLimitMs + HELPER_EXTRA_MS, () =>
       this.main.immediately(() => answer(null)),
     );
-    this.asked.set(id, answer);
+    this.pending.set(id, answer);
     lane?.requestProbe({ id, nodeId, incarnation, timeLimitMs });
   }
 }

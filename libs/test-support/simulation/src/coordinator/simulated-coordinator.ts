@@ -59,7 +59,7 @@ export class SimulatedCoordinator implements LaneServer {
   /** Time of the latest start. */
   startedAtMs = 0;
   private readonly lanes = new Map<string, LaneConnection>();
-  private readonly asked = new Map<number, PendingProbe>();
+  private readonly pending = new Map<number, PendingProbe>();
   private readonly alarm: Alarm;
   private readonly log: SimulatedLog;
   private readonly toBus: Link;
@@ -125,7 +125,7 @@ export class SimulatedCoordinator implements LaneServer {
     this.process.end();
     this.alarm.arm(null);
     this.log.end();
-    this.asked.clear();
+    this.pending.clear();
     for (const connection of this.lanes.values()) connection.hangUp();
     this.lanes.clear();
   }
@@ -161,7 +161,7 @@ export class SimulatedCoordinator implements LaneServer {
   }
 
   probed(_connection: LaneConnection, report: ProbeReport): void {
-    this.process.receive(() => this.asked.get(report.id)?.answer(report));
+    this.process.receive(() => this.pending.get(report.id)?.answer(report));
   }
 
   private arrive(partition: number, beats: readonly SimulatedBeat[]): void {
@@ -246,7 +246,7 @@ export class SimulatedCoordinator implements LaneServer {
     const { nodeId, incarnation } = target;
     const id = this.probeCount++;
     const answer = (report: ProbeReport | null): void => {
-      if (!this.asked.delete(id)) return;
+      if (!this.pending.delete(id)) return;
       timeout.cancel();
       done(report);
     };
@@ -254,7 +254,7 @@ export class SimulatedCoordinator implements LaneServer {
     const timeout = this.process.wakeAfter(lane === undefined ? 0 : timeLimitMs + HELPER_EXTRA_MS, () =>
       this.process.immediately(() => answer(null)),
     );
-    this.asked.set(id, { by, answer });
+    this.pending.set(id, { by, answer });
     lane?.requestProbe({ id, nodeId, incarnation, timeLimitMs });
   }
 }

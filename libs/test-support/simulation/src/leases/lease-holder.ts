@@ -194,10 +194,10 @@ export class LeaseHolder {
   /** All instances ask for the same tick, each at its own time. */
   private async tick(): Promise<void> {
     const { clock, settings, monitors } = this.world;
-    const askedMs = clock.nowMs();
-    const name = `tick-${Math.floor(askedMs / TICK_MS)}`;
+    const requestedMs = clock.nowMs();
+    const name = `tick-${Math.floor(requestedMs / TICK_MS)}`;
     const ttlMs = Math.max(...settings.ttlsMs);
-    if (await runCoordinatorOf(this.client).shouldRun(name, ttlMs)) monitors.ticked(this, name, { askedMs, ttlMs });
+    if (await runCoordinatorOf(this.client).shouldRun(name, ttlMs)) monitors.ticked(this, name, { requestedMs, ttlMs });
   }
 
   private workMs({ ttlMs }: Options): number {

@@ -24,9 +24,9 @@ export class LeaseLink implements LeaseTransport {
     this.position = world.random.nextInt(world.coordinators.length);
   }
 
-  steps(asked: LeaseRequest, timeoutMs: number, onLate?: (answer: LeaseAnswer) => void): Promise<LeaseAnswer> {
+  steps(leaseRequest: LeaseRequest, timeoutMs: number, onLate?: (answer: LeaseAnswer) => void): Promise<LeaseAnswer> {
     const { log, settings } = this.world;
-    const request = settings.namesGroup ? asked : { ...asked, group: undefined };
+    const request = settings.namesGroup ? leaseRequest : { ...leaseRequest, group: undefined };
     const perform = async ({ keeper, group }: Serving): Promise<LeaseAnswer | null> => {
       const results = this.world.admits(request) ? await keeper.perform(request) : null;
       return results && { group, isForwarded: false, results: [...results] };

@@ -55,8 +55,8 @@ export class LeaseMonitors {
     if (token <= before.token) this.violate(`${holder.name} holds ${name} with token ${token} after ${before.token}`);
   }
 
-  ticked(holder: LeaseHolder, name: string, { askedMs, ttlMs }: { askedMs: number; ttlMs: number }): void {
-    const firstMs = Math.min(this.ticks.get(name) ?? Infinity, askedMs);
+  ticked(holder: LeaseHolder, name: string, { requestedMs, ttlMs }: { requestedMs: number; ttlMs: number }): void {
+    const firstMs = Math.min(this.ticks.get(name) ?? Infinity, requestedMs);
     if (this.ticks.has(name) && this.world.clock.nowMs() - firstMs < ttlMs * (1 - DRIFT_MAX))
       this.violate(`${holder.name} runs ${name} a second time within its time to live`);
     this.ticks.set(name, firstMs);

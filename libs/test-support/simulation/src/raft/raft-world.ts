@@ -276,12 +276,12 @@ export class RaftWorld {
   }
 
   private answered(id: PeerId, { requestId, index }: ReadAnswer): void {
-    const asked = this.reads.get(requestId);
+    const request = this.reads.get(requestId);
     this.reads.delete(requestId);
-    if (asked === undefined || asked.by !== id || index === null) return;
+    if (request === undefined || request.by !== id || index === null) return;
     this.counts.reads += 1;
-    if (index < asked.floor)
-      this.monitors.violate(`${id} may read at ${index}, but ${asked.floor} was applied before it asked`);
+    if (index < request.floor)
+      this.monitors.violate(`${id} may read at ${index}, but ${request.floor} was applied before it asked`);
   }
 
   private proposeLater(): void {
