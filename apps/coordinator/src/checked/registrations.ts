@@ -61,8 +61,8 @@ export class Registrations implements Registrar {
         return this.propose({ kind: 'deregister', nodeId, reason: 'deregistered' });
       case 'maintenance': {
         const { isOn, reason } = action.body;
-        const words = `${isOn ? 'cordoned' : 'uncordoned'} by its maintenance mode${reason === '' ? '' : `: ${reason}`}`;
-        return this.propose({ kind: 'maintain', nodeId, isOn, reason: words });
+        const text = `${isOn ? 'cordoned' : 'uncordoned'} by its maintenance mode${reason === '' ? '' : `: ${reason}`}`;
+        return this.propose({ kind: 'maintain', nodeId, isOn, reason: text });
       }
       case 'add-check': {
         const { add } = action.body;

@@ -75,7 +75,7 @@ export class DetectionLog {
     const text =
       episode.times === 1
         ? `this coordinator did not run for ${seconds(unobservedMs)} s`
-        : `this coordinator did not run, again and again: ${inWords(episode)}`;
+        : `this coordinator did not run, again and again: ${formatEpisode(episode)}`;
     this.logger.warn(
       { unobservedMs: Math.round(unobservedMs), times: episode.times },
       `${text}: that time does not count against any member`,
@@ -93,7 +93,7 @@ export class DetectionLog {
     const text =
       episode.times === 1
         ? `nothing came through ${which} of the heartbeats for ${seconds(longestMs)} s`
-        : `heartbeats come with gaps: ${inWords(episode)}, just now in ${which}`;
+        : `heartbeats come with gaps: ${formatEpisode(episode)}, just now in ${which}`;
     this.logger.warn(
       { partitions, unobservedMs: Math.round(longestMs), times: episode.times },
       `${text}: that time does not count against any member`,
@@ -103,16 +103,16 @@ export class DetectionLog {
   private logWhatIsOver(nowMs: number): void {
     const gaps = this.gaps.over(nowMs);
     if (gaps !== null)
-      this.logger.info({ times: gaps.times }, `heartbeats came with gaps ${inWords(gaps)}; that is over`);
+      this.logger.info({ times: gaps.times }, `heartbeats came with gaps ${formatEpisode(gaps)}; that is over`);
     const standstills = this.standstills.over(nowMs);
     if (standstills !== null)
       this.logger.info(
         { times: standstills.times },
-        `this coordinator stood still ${inWords(standstills)}; that is over`,
+        `this coordinator stood still ${formatEpisode(standstills)}; that is over`,
       );
   }
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
-const inWords = ({ times, forMs, longestMs }: EpisodeReport): string =>
+const formatEpisode = ({ times, forMs, longestMs }: EpisodeReport): string =>
   `${times} times within ${Math.round(forMs / 1000)} s, ${seconds(longestMs)} s at most`;

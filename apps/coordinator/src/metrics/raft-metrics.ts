@@ -152,9 +152,9 @@ export function metricName(key: string): {
 } {
   const [, stem = key, ms = '', end = ''] = /^(.*?)(Ms)?(Sum|Max|FreeBytes)?$/.exec(key) ?? [];
   const isTotal = end === '' || end === 'Sum';
-  const words = `${stem}${ms === '' ? '' : 'Seconds'}${end === 'Sum' ? '' : end}`.replaceAll(
+  const snakeCase = `${stem}${ms === '' ? '' : 'Seconds'}${end === 'Sum' ? '' : end}`.replaceAll(
     /[A-Z]/g,
     (letter) => `_${letter.toLowerCase()}`,
   );
-  return { name: `raft_${words}${isTotal ? '_total' : ''}`, isTotal, unitsPer: ms === '' ? 1 : 1000 };
+  return { name: `raft_${snakeCase}${isTotal ? '_total' : ''}`, isTotal, unitsPer: ms === '' ? 1 : 1000 };
 }

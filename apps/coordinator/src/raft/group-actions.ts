@@ -51,7 +51,7 @@ export class GroupActions {
 
   /** Open to anybody: a nonce is cheap to issue, and useless without the secret. */
   joinNonce(request: ClusterRequest): Promise<RaftJoinNonce> {
-    return this.atLeader.perform(request, async () => ({ nonce: await inWords(() => this.raft.joinNonce()) }));
+    return this.atLeader.perform(request, async () => ({ nonce: await withHttpErrors(() => this.raft.joinNonce()) }));
   }
 
   /** Resolves when the caller is a member, at first without a vote. */
@@ -72,7 +72,7 @@ export class GroupActions {
     }
     const join = joinIn(jsonIn(text));
     // Not retried here: the nonce is used up, and the caller retries with a new one.
-    return this.atLeader.perform(request, () => inWords(() => this.raft.join(join, nonce), joinLater));
+    return this.atLeader.perform(request, () => withHttpErrors(() => this.raft.join(join, nonce), joinLater));
   }
 
   add(request: ClusterRequest): Promise<RaftStatus> {
@@ -110,7 +110,7 @@ export class GroupActions {
     return this.atLeader.perform(request, async () => {
       if (to !== undefined) this.known(to);
       const startedMs = performance.now();
-      const leaderId = await inWords(() => this.raft.transfer(to));
+      const leaderId = await withHttpErrors(() => this.raft.transfer(to));
       return { from: this.raft.nodeId, leaderId, tookMs: Math.round(performance.now() - startedMs) };
     });
   }
@@ -126,7 +126,7 @@ export class GroupActions {
       );
     const { to } = parsed.data;
     try {
-      return await this.atLeader.perform(request, () => inWords(() => this.raft.upgrade(to)));
+      return await this.atLeader.perform(request, () => withHttpErrors(() => this.raft.upgrade(to)));
     } catch (error) {
       throw this.isOfOldLeader(error) ? this.oldLeader() : error;
     }
@@ -135,7 +135,7 @@ export class GroupActions {
   /** Runs locally, not on the leader: each coordinator has its own store. */
   async compact(request: ClusterRequest): Promise<{ readonly nodeId: string; readonly index: number }> {
     this.operators.check(request);
-    return { nodeId: this.raft.nodeId, index: await inWords(() => this.raft.compact()) };
+    return { nodeId: this.raft.nodeId, index: await withHttpErrors(() => this.raft.compact()) };
   }
 
   /** `prepare` validates on the leader and may throw. The function that it returns makes the change. */
@@ -143,7 +143,7 @@ export class GroupActions {
     this.operators.check(request);
     return this.atLeader.perform(request, async () => {
       const work = prepare();
-      await inWords(work);
+      await withHttpErrors(work);
       return this.raft.status();
     });
   }
@@ -179,7 +179,7 @@ const joinLater = (reason: string): AppError =>
   });
 
 /** Maps the group's refusals to HTTP errors. `later` builds the error for those that may be retried. */
-async function inWords<T>(
+async function withHttpErrors<T>(
   work: () => Promise<T>,
   later: (reason: string) => Error = (reason) => new NotNow(reason),
 ): Promise<T> {

@@ -2,7 +2,7 @@
 import { TIMERS, type Timers } from '@muster/base';
 import type { ClusterDependencies, Why } from '@muster/contracts';
 import { openKeys } from '@muster/problems';
-import { dependenciesOf, reportedOf, Reports, withPodWords } from '@muster/reports';
+import { dependenciesOf, reportedOf, Reports, withPodLastWords } from '@muster/reports';
 import { Inject, Injectable } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
 
@@ -35,7 +35,7 @@ export class ReportViews {
     const record = this.cluster.membership.member(why.nodeId)?.record;
     if (record === undefined) return why;
     const view = this.reports.view(this.timers.nowMs());
-    const member = withPodWords(record, view);
+    const member = withPodLastWords(record, view);
     const reported = reportedOf(member, view);
     return { ...why, ...(member !== record && { reason: member.reason }), ...(reported.length > 0 && { reported }) };
   }

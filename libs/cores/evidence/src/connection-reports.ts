@@ -47,7 +47,7 @@ export class ConnectionReports {
 export const isHeldAgainst = (by: readonly UnreachedBy[], peers: number): boolean =>
   by.length > 0 && by.length >= REPORTING_SHARE * peers;
 
-const WORDS: Readonly<Record<Unreached['why'], string>> = {
+const LABELS: Readonly<Record<Unreached['why'], string>> = {
   'no-name': 'its name leads to no address',
   refused: 'nobody listens there',
   timeout: 'nobody answers there',
@@ -59,5 +59,5 @@ export function describeReports(by: readonly UnreachedBy[], httpUrl: string | nu
   const [first] = by;
   if (first === undefined) return '';
   const names = by.slice(0, 3).map((it) => it.by);
-  return `${names.join(', ')} cannot connect to ${httpUrl ?? 'it'}: ${WORDS[first.why]}`;
+  return `${names.join(', ')} cannot connect to ${httpUrl ?? 'it'}: ${LABELS[first.why]}`;
 }

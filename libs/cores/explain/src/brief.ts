@@ -105,7 +105,7 @@ function failingSentence({ cause, detail }: Failing): string {
   return text.startsWith(STUCK) ? stuckSentence(text) : asSentence(text);
 }
 
-const stuckSentence = (words: string): string => withStop(`It is alive, and stuck${words.slice(STUCK.length)}`);
+const stuckSentence = (text: string): string => withStop(`It is alive, and stuck${text.slice(STUCK.length)}`);
 
 /** What follows for its requests, with a leading blank; empty if nothing does, or it takes none. */
 function routingOf({ failing, httpUrl }: Listed): string {
@@ -133,9 +133,9 @@ function degraded(member: Listed): string {
   const measured = symptom === null ? '' : formatSymptom(symptom);
   // Brief streams name a failing check without its detail.
   const isInReason = symptom === null || (symptom.kind === 'check' && agreed.startsWith(measured));
-  const words = isInReason ? agreed : measured;
-  if (words.startsWith(STUCK)) return stuckSentence(words);
-  return `It runs badly: ${withStop(words)}${routingOf(member)}`;
+  const text = isInReason ? agreed : measured;
+  if (text.startsWith(STUCK)) return stuckSentence(text);
+  return `It runs badly: ${withStop(text)}${routingOf(member)}`;
 }
 
 function suspected(cause: Cause, { next, changedAtUnixMs }: Listed, nowUnixMs: number): string {
@@ -162,9 +162,9 @@ function suspected(cause: Cause, { next, changedAtUnixMs }: Listed, nowUnixMs: n
 }
 
 function down(reason: string): string {
-  const [cause, words] = [causeOf(reason), asSentence(lastWordsIn(reason))];
-  if (words === '') return verdictOf(cause);
-  return cause.kind === 'ended' ? words : `${verdictOf(cause)} ${words}`;
+  const [cause, text] = [causeOf(reason), asSentence(lastWordsIn(reason))];
+  if (text === '') return verdictOf(cause);
+  return cause.kind === 'ended' ? text : `${verdictOf(cause)} ${text}`;
 }
 
 function verdictOf(cause: Cause): string {

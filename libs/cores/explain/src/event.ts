@@ -17,9 +17,9 @@ export function happened(change: {
   const { from, to, reason, update } = change;
   if (update !== undefined) return formatReason(update);
   if (to === 'HEALTHY' && from === 'DEGRADED') return 'runs well again';
-  const [{ kind }, words] = [causeOf(reason), lastWordsIn(reason)];
+  const [{ kind }, lastWords] = [causeOf(reason), lastWordsIn(reason)];
   const text = to === 'DOWN' && kind === 'frozen' ? 'its process did not respond for too long' : formatReason(reason);
-  return words === '' ? text : kind === 'ended' ? words : `${text}; ${words}`;
+  return lastWords === '' ? text : kind === 'ended' ? lastWords : `${text}; ${lastWords}`;
 }
 
 /** The plural form of `happened`. Text written by users stays unchanged. */

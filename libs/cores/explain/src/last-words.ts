@@ -7,8 +7,8 @@ const REASON_LENGTH_MAX = 512;
 
 export const NO_LAST_WORDS = 'The reason is not known: there were no last words, as after a kill by a signal.';
 
-export function withLastWords(reason: string, words: string): string {
-  const text = reason + MARK + words;
+export function withLastWords(reason: string, lastWords: string): string {
+  const text = reason + MARK + lastWords;
   return (text.length <= REASON_LENGTH_MAX ? text : `${text.slice(0, REASON_LENGTH_MAX - 1)}…`).toWellFormed();
 }
 

@@ -2,7 +2,7 @@
 import type { MemberMark } from '@muster/contracts';
 import { plain, withStop } from './format.js';
 
-const MARK_WORDS: Readonly<Record<MemberMark, string>> = {
+const MARK_LABELS: Readonly<Record<MemberMark, string>> = {
   draining: 'drained',
   cordoned: 'cordoned',
   damped: 'not trusted yet',
@@ -25,7 +25,7 @@ export function markSentence(mark: MemberMark, marked: Marked = []): string {
 function markCause(mark: MemberMark, marked: Marked = []): string {
   if (mark === 'damped') return 'It failed several times in a short while.';
   const reason = plain(marked.find((one) => one.mark === mark)?.reason ?? '');
-  const done = MARK_WORDS[mark];
+  const done = MARK_LABELS[mark];
   // The reason of an action already begins with the verb; any other reason is appended.
   if (reason.startsWith(`${done} by `)) return `It was ${withStop(reason)}`;
   return reason === '' ? `An operator ${done} it.` : `An operator ${done} it: ${withStop(reason)}`;

@@ -137,13 +137,13 @@ export function formatSymptoms(symptoms: readonly Symptom[]): string {
 
 const readingIn = (symptom: Symptom): number => (symptom.kind === 'check' ? 0 : (symptom.reading ?? 0));
 
-function formatted(symptom: Symptom, words: typeof ONE, before: string): string {
+function formatted(symptom: Symptom, phrases: typeof ONE, before: string): string {
   if (symptom.kind === 'check') {
     const named = symptom.name === '' ? 'a check fails' : `the check "${plain(symptom.name)}" fails`;
     const check = isConsumerCheck(symptom.name) ? STUCK : named;
-    return symptom.detail === '' || words === MANY ? check : `${check}: ${plain(symptom.detail)}`;
+    return symptom.detail === '' || phrases === MANY ? check : `${check}: ${plain(symptom.detail)}`;
   }
-  const [exact, vague] = words[symptom.kind];
+  const [exact, vague] = phrases[symptom.kind];
   // A reading near zero has recovered ahead of the smoothed term, so the number is omitted.
   if (symptom.reading === null || exact === '' || symptom.reading < 0.005) return vague;
   const reading = symptom.kind === 'eventLoop' ? formatShort(symptom.reading) : formatShare(symptom.reading);

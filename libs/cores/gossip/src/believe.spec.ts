@@ -113,7 +113,7 @@ test('a member that answers us is not convicted because its objection is late', 
   member.run(60_000, answering(member));
   expect(member.is('b')).toBe('suspect');
   member.receive(alive('b', 2));
-  expect(member.words).toEqual(['b joined', 'c joined', 'b suspected', 'b back']);
+  expect(member.summaries).toEqual(['b joined', 'c joined', 'b suspected', 'b back']);
 });
 
 test('a second process of a name does not take it from one that lives', () => {
@@ -148,7 +148,7 @@ test('who failed is forgotten after the time that was set', () => {
   expect(member.is('b')).toBe('dead');
   member.run(40_000, answer);
   expect(member.is('b')).toBeUndefined();
-  expect(member.words.at(-1)).toBe('b forgotten');
+  expect(member.summaries.at(-1)).toBe('b forgotten');
 });
 
 test('a member that others reach although we gave it up hears of it from us', () => {

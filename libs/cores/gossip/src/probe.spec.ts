@@ -149,7 +149,7 @@ test('a member that receives nothing stops suspecting others, and gives them up 
   const member = new LoneMember(each('bcdef'));
   member.run(5000);
   member.hush().run(110_000);
-  expect(member.words).toEqual([]);
+  expect(member.summaries).toEqual([]);
   member.run(120_000);
   expect(each('bcdef').filter((node) => member.is(node) !== 'dead')).toEqual([]);
 });

@@ -120,7 +120,7 @@ export class LoneMember {
   }
 
   /** What became of members, in order: `b failed`. */
-  get words(): string[] {
+  get summaries(): string[] {
     return this.reports.flatMap((report) => (report.kind === 'member' ? [`${report.name} ${report.is}`] : []));
   }
 

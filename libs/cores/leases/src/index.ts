@@ -34,5 +34,5 @@ export {
   TTL_MS_DEFAULT,
   TTL_MS_MIN,
 } from './tenure.js';
-export { givingWayText, type LeaseEventText, eventTextOf, pauseText, quoted } from './words.js';
+export { givingWayText, type LeaseEventText, eventTextOf, pauseText, quoted } from './texts.js';
 export type { ScriptView } from './script-runs.js';

@@ -20,7 +20,7 @@ import {
   type SavedLeases,
   type StaleTerm,
 } from './lease.js';
-import { lostText, pauseText } from './words.js';
+import { lostText, pauseText } from './texts.js';
 
 export interface Applied {
   readonly kind: 'applied';

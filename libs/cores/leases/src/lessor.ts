@@ -6,7 +6,7 @@ import { isHeldBy, type LeaseTable } from './lease-table.js';
 import { ScriptRuns, type ScriptView } from './script-runs.js';
 import { DEFERRED, type JobView, type Serves, Succession } from './succession.js';
 import { Turns } from './turns.js';
-import { lossText } from './words.js';
+import { lossText } from './texts.js';
 
 const TURN_RETRY_MS = 50;
 /** Renewals wait for others to share an entry of the log: for this share of their time to live, and at most that long. */

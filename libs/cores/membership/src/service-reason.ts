@@ -46,11 +46,11 @@ export function worstFirst(one: ServiceMember, other: ServiceMember): number {
 /** Members with the same cause share a clause. Failed checks are told apart by their names. */
 function causeOf(member: ServiceMember): string {
   const { cause = '', detail = '' } = member.failing ?? {};
-  return conditionWords(member) ?? `${cause} ${FAILED_CHECK.exec(detail)?.[1]?.split(': ')[0] ?? ''}`;
+  return conditionText(member) ?? `${cause} ${FAILED_CHECK.exec(detail)?.[1]?.split(': ')[0] ?? ''}`;
 }
 
 /** What follows "is" or "are"; null if the mark `failing` says it better. */
-function conditionWords({ status, marks = [], failing }: ServiceMember): string | null {
+function conditionText({ status, marks = [], failing }: ServiceMember): string | null {
   if (status === 'DOWN' || status === 'SUSPECT') return status;
   if (marks.includes('damped')) return 'damped after repeated failures';
   return failing === undefined ? status : null;
@@ -58,15 +58,15 @@ function conditionWords({ status, marks = [], failing }: ServiceMember): string 
 
 function clauseOf(group: readonly [ServiceMember, ...ServiceMember[]], expectedCount: number): string {
   const [first] = group;
-  const words = conditionWords(first);
+  const text = conditionText(first);
   const { cause = '', detail = '' } = first.failing ?? {};
   const check = FAILED_CHECK.exec(detail)?.[1];
   if (group.length === 1) {
-    if (words !== null) return `${first.nodeId} is ${words}`;
+    if (text !== null) return `${first.nodeId} is ${text}`;
     return check === undefined ? `${first.nodeId}: ${detail}` : `${first.nodeId} fails ${check}`;
   }
   const subject = subjectOf(group, expectedCount);
-  if (words !== null) return `${subject} are ${words}`;
+  if (text !== null) return `${subject} are ${text}`;
   if (check !== undefined) return `${subject} fail ${check}`;
   return `${subject} ${SEVERAL.get(cause) ?? 'are failing'} (${first.nodeId}: ${detail})`;
 }

@@ -17,11 +17,11 @@
  */
 import type { ConfigChange, Message, PeerId, Proposed, RaftStatus } from '../src/index.js';
 import { Group, type Step, STEPS } from './group.js';
-import { entriesInWords, membersInWords, messageInWords, roleInWords } from './words.js';
+import { formatEntries, formatMembers, formatMessage, formatRole } from './format.js';
 
 interface Command {
   readonly name: string;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly named: ReadonlyMap<string, string>;
 }
 
@@ -58,32 +58,30 @@ class Stage {
   private readonly acts: Readonly<Record<string, Act>> = {
     group: (command) => this.begin(command),
     campaign: this.forMember((id) => this.group.raft(id).campaign()),
-    propose: this.forMember((id, { words }) =>
-      said(this.group.raft(id).propose(words.slice(1).map((text) => new TextEncoder().encode(text)))),
+    propose: this.forMember((id, { args }) =>
+      said(this.group.raft(id).propose(args.slice(1).map((text) => new TextEncoder().encode(text)))),
     ),
     change: this.forMember((id, { named }) => said(this.group.raft(id).changeConfig(changeOf(named)))),
-    transfer: this.forMember((id, { words }) => said(this.group.raft(id).transferLeadership(words[1] ?? ''))),
-    read: this.forMember((id, { words }) => this.group.raft(id).requestRead(Number(words[1]))),
-    gone: this.forMember((id, { words }) => this.group.raft(id).peerGone(words[1] ?? '')),
-    tick: this.forMember((id, { words }) => this.group.tick(id, Number(words[1] ?? 1))),
+    transfer: this.forMember((id, { args }) => said(this.group.raft(id).transferLeadership(args[1] ?? ''))),
+    read: this.forMember((id, { args }) => this.group.raft(id).requestRead(Number(args[1]))),
+    gone: this.forMember((id, { args }) => this.group.raft(id).peerGone(args[1] ?? '')),
+    tick: this.forMember((id, { args }) => this.group.tick(id, Number(args[1] ?? 1))),
     compact: this.forMember((id, { named }) => this.group.snapshot(id, Number(named.get('keep') ?? 0))),
-    hold: ({ words }) => words.forEach((id) => this.group.held.add(id)),
+    hold: ({ args }) => args.forEach((id) => this.group.held.add(id)),
     release: this.forMember((id) => void this.group.held.delete(id)),
-    crash: ({ words, named }) => this.crash(words[0] ?? '', named.get('before')),
-    start: ({ words }) => words.forEach((id) => this.group.start(id)),
-    run: ({ words }) => this.group.run(Number(words[0])),
+    crash: ({ args, named }) => this.crash(args[0] ?? '', named.get('before')),
+    start: ({ args }) => args.forEach((id) => this.group.start(id)),
+    run: ({ args }) => this.group.run(Number(args[0])),
     settle: () => this.group.deliver(),
-    cut: ({ words }) => this.cut(words),
+    cut: ({ args }) => this.cut(args),
     heal: () => this.cuts.clear(),
     deliver: (command) => this.deliver(command),
-    drop: (command) => this.take(command).map((message) => `lost: ${messageInWords(message)}`),
+    drop: (command) => this.take(command).map((message) => `lost: ${formatMessage(message)}`),
     again: (command) => this.again(command),
-    wire: () => this.group.wire.map(messageInWords),
-    status: ({ words }) =>
-      (words.length > 0 ? words : [...this.group.running.keys()]).map((id) =>
-        statusInWords(this.group.raft(id).status()),
-      ),
-    log: ({ words }) => words.map((id) => `${id} has ${this.logOf(id)}`),
+    wire: () => this.group.wire.map(formatMessage),
+    status: ({ args }) =>
+      (args.length > 0 ? args : [...this.group.running.keys()]).map((id) => formatStatus(this.group.raft(id).status())),
+    log: ({ args }) => args.map((id) => `${id} has ${this.logOf(id)}`),
   };
 
   perform(line: string): string[] {
@@ -92,7 +90,7 @@ class Stage {
     if (act === undefined) throw new Error(`no command is called '${name}': ${Object.keys(this.acts).join(', ')}`);
     const isNamed = (word: string): boolean => word.includes('=');
     const named = new Map(rest.filter(isNamed).map((word) => word.split('=') as [string, string]));
-    const printed = act({ name, words: rest.filter((word) => !isNamed(word)), named });
+    const printed = act({ name, args: rest.filter((word) => !isNamed(word)), named });
     return [...(printed ?? []), ...this.describeChanges()];
   }
 
@@ -101,14 +99,14 @@ class Stage {
     return this.made;
   }
 
-  private begin({ words, named }: Command): string[] {
+  private begin({ args, named }: Command): string[] {
     const list = (name: string): string[] => named.get(name)?.split(',') ?? [];
     const settings = Object.fromEntries(
       [...named]
         .filter(([name]) => name !== 'learners' && name !== 'spares')
         .map(([name, value]) => [name, Number(value)]),
     );
-    this.made = new Group({ voters: words, learners: list('learners'), spares: list('spares'), settings });
+    this.made = new Group({ voters: args, learners: list('learners'), spares: list('spares'), settings });
     this.made.lets = ({ from, to }) => !this.cuts.has(`${from}>${to}`);
     for (const { id } of [...this.made.running.values()].map((raft) => raft.status())) this.poll(id);
     return [];
@@ -116,7 +114,7 @@ class Stage {
 
   private forMember(act: (id: PeerId, command: Command) => string | void): Act {
     return (command) => {
-      const id = command.words[0] ?? '';
+      const id = command.args[0] ?? '';
       const answer = act(id, command);
       this.group.settle(id);
       return typeof answer === 'string' ? [answer] : [];
@@ -146,7 +144,7 @@ class Stage {
     ) {
       for (const message of messages) {
         const isLost = !this.group.lets(message);
-        output.push(isLost ? `lost: ${messageInWords(message)}` : messageInWords(message));
+        output.push(isLost ? `lost: ${formatMessage(message)}` : formatMessage(message));
         if (!isLost) this.group.hand(message);
       }
     }
@@ -156,7 +154,7 @@ class Stage {
   private again(command: Command): string[] {
     const copies = this.group.wire.filter((message) => fits(message, command.named));
     copies.forEach((message) => this.group.hand(message));
-    return copies.map((message) => `twice: ${messageInWords(message)}`);
+    return copies.map((message) => `twice: ${formatMessage(message)}`);
   }
 
   /** Removes the matching messages from the wire. */
@@ -172,15 +170,15 @@ class Stage {
     const start =
       snapshot === null || snapshot.index === 0
         ? ''
-        : `snapshot ${snapshot.term}:${snapshot.index} (${membersInWords(snapshot.config)}) `;
-    return `${start}${entriesInWords(entries)} on disk, term ${hard.term}, vote ${hard.votedFor ?? 'for nobody'}`;
+        : `snapshot ${snapshot.term}:${snapshot.index} (${formatMembers(snapshot.config)}) `;
+    return `${start}${formatEntries(entries)} on disk, term ${hard.term}, vote ${hard.votedFor ?? 'for nobody'}`;
   }
 
   private poll(id: PeerId): Seen {
     const status = this.group.raft(id).status();
     const now = {
-      role: roleInWords(status),
-      members: membersInWords(status.config),
+      role: formatRole(status),
+      members: formatMembers(status.config),
       applied: this.group.applied.get(id)?.length ?? 0,
     };
     this.seen.set(id, now);
@@ -232,7 +230,7 @@ function said(proposed: Proposed): string {
   }
 }
 
-function statusInWords(status: RaftStatus): string {
+function formatStatus(status: RaftStatus): string {
   const peers = status.peers.map(({ id, state, match }) => `${id} ${state} ${match}`).join(', ');
-  return `${status.id} ${roleInWords(status)}, last ${status.lastIndex}, committed ${status.commitIndex}, applied ${status.appliedIndex}${peers === '' ? '' : ` (${peers})`}`;
+  return `${status.id} ${formatRole(status)}, last ${status.lastIndex}, committed ${status.commitIndex}, applied ${status.appliedIndex}${peers === '' ? '' : ` (${peers})`}`;
 }

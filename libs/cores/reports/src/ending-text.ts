@@ -23,7 +23,7 @@ function causeOf({ cause, code, signal, error = 'error', frames }: Ending): stri
 const SIGNALS: Readonly<Record<number, string>> = { 134: 'SIGABRT', 137: 'SIGKILL', 139: 'SIGSEGV', 143: 'SIGTERM' };
 
 /** `words`: what is known without the pod. An OOM kill or an eviction says more than those, and an exit code less. */
-export function wordsWithPod(words: string | undefined, pod: PodFacts | undefined): string | undefined {
+export function lastWordsWithPod(words: string | undefined, pod: PodFacts | undefined): string | undefined {
   if (pod === undefined) return words;
   const { isOomKilled, eviction, exitCode } = pod;
   if (isOomKilled) return causeOf({ cause: 'oom' });

@@ -3,7 +3,7 @@ export { type Rollout } from './deployments.js';
 export { formatNearLimit, formatPod } from './ending-text.js';
 export { commonest, failingAmong, FAILURES_MIN, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';
-export { podSentenceOf, reportedOf, withPodWords } from './reported.js';
+export { podSentenceOf, reportedOf, withPodLastWords } from './reported.js';
 export { type Crashes, type Report, Reports, type ReportsView } from './reports.js';
 export { formatFailure, isConnections, nounsOf, servicesOf, summaryOf, symptomOf, worstOf } from './target-text.js';
 export { dependenciesOf } from './target-view.js';

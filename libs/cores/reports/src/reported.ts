@@ -9,7 +9,7 @@ import {
   withoutLastWords,
 } from '@muster/explain';
 import { addressIn, type Member, nameOf } from './addresses.js';
-import { formatNearLimit, formatPod, wordsWithPod } from './ending-text.js';
+import { formatNearLimit, formatPod, lastWordsWithPod } from './ending-text.js';
 import { failingAmong, type Figures } from './failing.js';
 import type { Report, ReportsView } from './reports.js';
 import { formatFailure } from './target-text.js';
@@ -27,9 +27,9 @@ export function reportedOf(member: Member, reports: ReportsView): string[] {
 }
 
 /** Kubernetes answers after the verdict, so its last words are added to the reason when that is read. */
-export function withPodWords<T extends Member>(member: T, reports: ReportsView | undefined): T {
+export function withPodLastWords<T extends Member>(member: T, reports: ReportsView | undefined): T {
   const pod = member.status === 'DOWN' ? reports?.podOf(member) : undefined;
-  const words = pod && wordsWithPod(lastWordsIn(member.reason) || undefined, pod);
+  const words = pod && lastWordsWithPod(lastWordsIn(member.reason) || undefined, pod);
   return words === undefined ? member : { ...member, reason: withLastWords(withoutLastWords(member.reason), words) };
 }
 
@@ -48,7 +48,7 @@ function crashesOf({ nodeId, service, reason, status }: Member, reports: Reports
     const often = count === 1 ? '' : `, the last of ${formatCount(count, 'crash', 'crashes')}`;
     return [`it crashed at start ${formatSeconds(lastAgoMs)} ago${often}: ${lastWords}`];
   }
-  const earlier = reports.earlierWords(nodeId);
+  const earlier = reports.earlierLastWords(nodeId);
   if (earlier === undefined || status === 'LEFT' || (status === 'DOWN' && lastWordsIn(reason) !== '')) return [];
   return [`before its restart ${formatSeconds(reports.ageMs(nodeId))} ago, ${earlier}`];
 }

@@ -71,7 +71,7 @@ test('a process that left in order near its heap limit did not run out of heap',
   const reports = new Reports();
   reports.takeBeat(beatWith({ state: 'left', nearLimits: [{ resource: 'heap', used: 95, limit: 100 }] }), 0);
   reports.takeBeat(beatWith({ incarnation: 2 }), 1);
-  expect(reports.view(1).earlierWords('a')).toBeUndefined();
+  expect(reports.view(1).earlierLastWords('a')).toBeUndefined();
 });
 
 test('crashes at start are counted apart from the crashes before them', () => {

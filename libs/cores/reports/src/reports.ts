@@ -4,7 +4,7 @@ import { plain, formatShare, withLastWords } from '@muster/explain';
 import type { Command, SingleCommand } from '@muster/membership';
 import type { Member } from './addresses.js';
 import { Deployments, type DeploymentsView } from './deployments.js';
-import { formatEnding, formatNearLimit, wordsWithPod } from './ending-text.js';
+import { formatEnding, formatNearLimit, lastWordsWithPod } from './ending-text.js';
 import type { PodFacts } from './pod.js';
 import type { PodEnd, PodProcess } from './pod-lookups.js';
 import type { Tally } from './version-test.js';
@@ -45,7 +45,7 @@ export interface Crashes {
 export interface ReportsView {
   of(member: Process): Report | undefined;
   /** Why the process before the present one has ended, if that is known. */
-  earlierWords(nodeId: string): string | undefined;
+  earlierLastWords(nodeId: string): string | undefined;
   /** What Kubernetes knows of the end of a member that is gone, or else of the process before its present one. */
   podOf(member: Standing): (PodFacts & { readonly agoMs: number }) | undefined;
   /** How long ago the first heartbeat of the present process came. */
@@ -60,7 +60,7 @@ type Standing = Process & Pick<Member, 'status'>;
 interface Received {
   readonly incarnation: number;
   readonly firstAtMs: number;
-  readonly earlierWords: string | undefined;
+  readonly earlierLastWords: string | undefined;
   readonly pod: PodProcess | undefined;
   /** Of the process before, unless that has left. */
   readonly earlierPod: PodProcess | undefined;
@@ -108,7 +108,7 @@ export class Reports {
       this.received.set(beat.nodeId, (received = firstReceived(beat, received, deployments, nowMs)));
       // It has started at last. If it ran before the series, that still says why it was away.
       const series = this.series.get(keyOf(beat));
-      if (series?.isAtStart === true && received.earlierWords === undefined) this.series.delete(keyOf(beat));
+      if (series?.isAtStart === true && received.earlierLastWords === undefined) this.series.delete(keyOf(beat));
       else if (series?.isAtStart === true) this.series.set(keyOf(beat), { ...series, isAtStart: false, count: 1 });
     }
     if (beat.incarnation < received.incarnation || beat.seq <= received.seq) return;
@@ -192,9 +192,9 @@ export class Reports {
         const received = this.received.get(nodeId);
         return received?.incarnation === incarnation ? reportOf(received, nowMs) : undefined;
       },
-      earlierWords: (nodeId) => {
+      earlierLastWords: (nodeId) => {
         const received = this.received.get(nodeId);
-        return wordsWithPod(received?.earlierWords, received?.earlierPod?.facts);
+        return lastWordsWithPod(received?.earlierLastWords, received?.earlierPod?.facts);
       },
       podOf: (member) => {
         const pod = endedPodOf(member, this.received.get(member.nodeId));
@@ -225,7 +225,7 @@ export class Reports {
     const words =
       command.kind === 'down'
         ? lastWordsOf(received, command.failure === 'crashed')
-        : isUnnoticed && received.earlierWords;
+        : isUnnoticed && received.earlierLastWords;
     return words ? { ...command, reason: withLastWords(command.reason, words) } : command;
   }
 
@@ -256,7 +256,7 @@ const firstReceived = (
 ): Received => ({
   incarnation,
   firstAtMs: nowMs,
-  earlierWords: earlier?.isLeaving === false ? lastWordsOf(earlier, true) : undefined,
+  earlierLastWords: earlier?.isLeaving === false ? lastWordsOf(earlier, true) : undefined,
   pod:
     tags['namespace'] === undefined
       ? undefined

@@ -2,9 +2,9 @@
 import { runControlCommand } from './control/control-command.js';
 import { runRaftCommand } from './raft/raft-command.js';
 
-const [word, ...words] = process.argv.slice(2);
-if (word === 'raft') await runRaftCommand(words);
-else if (word === 'group') await (await import('./group/group-command.js')).runGroupCommand(words);
-else if (word === 'control') await runControlCommand(words);
-else if (word === 'leases') await (await import('./leases/lease-command.js')).runLeaseCommand(words);
+const [word, ...args] = process.argv.slice(2);
+if (word === 'raft') await runRaftCommand(args);
+else if (word === 'group') await (await import('./group/group-command.js')).runGroupCommand(args);
+else if (word === 'control') await runControlCommand(args);
+else if (word === 'leases') await (await import('./leases/lease-command.js')).runLeaseCommand(args);
 else await import('./matrix-command.js');

@@ -42,7 +42,7 @@ interface Options {
 
 const SHOWN_MAX = 20;
 
-export async function runSeeds(command: SeedsCommand, words: readonly string[]): Promise<void> {
+export async function runSeeds(command: SeedsCommand, args: readonly string[]): Promise<void> {
   const options = new Command(`simulate ${command.name}`)
     .description(command.description)
     .option('--seed <n>', 'where randomness begins; drawn and printed when left out', wholeNumber(0, 2 ** 32 - 1))
@@ -52,7 +52,7 @@ export async function runSeeds(command: SeedsCommand, words: readonly string[]):
     .option('--jobs <n>', 'runs at the same time', wholeNumber(1, 64), 1)
     .option('--json', 'machine-readable')
     .showHelpAfterError()
-    .parse(words, { from: 'user' })
+    .parse(args, { from: 'user' })
     .opts<Options>();
   const { seeds, minutes, members, jobs } = options;
   const firstSeed = options.seed ?? Math.floor(Math.random() * 2 ** 32);

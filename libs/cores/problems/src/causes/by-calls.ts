@@ -118,9 +118,9 @@ function accountingFor(
   const best = quoted.length > 0 ? quoted : fitting;
   const bad = sumOf(best, badOf);
   // An error in the application's own words needs a failed call for nearly every request that ends with it.
-  const isOwnWords = !isCall && quoted.length === 0 && failures.error !== undefined;
+  const isOwnError = !isCall && quoted.length === 0 && failures.error !== undefined;
   if (
-    isOwnWords &&
+    isOwnError &&
     bad < 0.8 * sumOf(all, (one) => (one.failures.error === failures.error ? one.failures.failed : 0)) - 2
   )
     return [];

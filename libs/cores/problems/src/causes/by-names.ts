@@ -85,10 +85,11 @@ export function namingCrashes(facts: Facts, keys: Keys): NamingCrash[] {
   return crashes.flatMap((crash) => {
     const { lastWords, targets, nodeId, isAtStart, service } = crash;
     const member = byId.get(nodeId);
-    const words = member?.status === 'DOWN' ? lastWordsIn(member.reason) : (reports?.earlierWords(nodeId) ?? '');
+    const description =
+      member?.status === 'DOWN' ? lastWordsIn(member.reason) : (reports?.earlierLastWords(nodeId) ?? '');
     // The exit report may come after the verdict, or before it.
     const isOfThisProcess = crash.lastAgoMs <= (reports?.ageMs(nodeId) ?? 0);
-    if (!isAtStart && !isOfThisProcess && !isConnectionLost(words)) return [];
+    if (!isAtStart && !isOfThisProcess && !isConnectionLost(description)) return [];
     const [place] = placesIn(lastWords);
     const url = urlIn(lastWords, targets) ?? urlIn(lastWords, known) ?? (place && `tcp://${place}`);
     if (!url) return [];

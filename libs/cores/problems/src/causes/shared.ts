@@ -1,6 +1,6 @@
 /** Members of several services that fail together: on one host, in one zone, or at one check. */
 import { asSentence, briefly, lastWordsIn, formatCount, formatNames, formatNumber } from '@muster/explain';
-import { sumOf, withPodWords } from '@muster/reports';
+import { sumOf, withPodLastWords } from '@muster/reports';
 import { about, earliest, type Facts, type Finding, latest, servicesOf, type Watched } from '../find/facts.js';
 import type { Common } from '../find/of-zones.js';
 import { isBack, isExcused } from '../find/standing.js';
@@ -124,7 +124,7 @@ function placeFinding({ trait, value, members, all }: Place, { facts, failingCal
     severity: 'warning',
     cause: { kind: trait.kind, name },
     title: away.length === 0 ? `The members of ${name} are coming back` : `${who} of ${name} ${conditionOf(away)}`,
-    reason: `They belong to ${formatNames(servicesOf(members), 5)}. ${first.nodeId}: ${called === undefined ? briefly(withPodWords(first, facts.reports), facts.nowUnixMs) : `Its calls to ${called} fail.`}`,
+    reason: `They belong to ${formatNames(servicesOf(members), 5)}. ${first.nodeId}: ${called === undefined ? briefly(withPodLastWords(first, facts.reports), facts.nowUnixMs) : `Its calls to ${called} fail.`}`,
     advice:
       away.length === 0
         ? 'Wait until they are steady.'

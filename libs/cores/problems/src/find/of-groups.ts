@@ -18,8 +18,10 @@ export function ofGroups(facts: Facts, open: ReadonlySet<string>): Pick<Findings
   // Groups come worst first. The key has no Kafka, because members do not say which one they read.
   const worst = new Map((groups ?? []).toReversed().map((group) => [groupKey(group), group]));
   const found = [...worst].flatMap(([key, group]) => {
-    const words = wordsOf(group, open.has(key));
-    return words === null ? [] : [{ key, ...words, ...subjectOf(group), openedAtUnixMs: nowUnixMs - NOTICED_AFTER_MS }];
+    const description = descriptionOf(group, open.has(key));
+    return description === null
+      ? []
+      : [{ key, ...description, ...subjectOf(group), openedAtUnixMs: nowUnixMs - NOTICED_AFTER_MS }];
   });
   const unknown = [...open].filter((key) => {
     if (!key.startsWith('group/')) return false;
@@ -32,9 +34,9 @@ export function ofGroups(facts: Facts, open: ReadonlySet<string>): Pick<Findings
 const hasMoved = ({ state, lagSeconds }: ConsumerGroup): boolean =>
   MOVING.includes(state) || (state === 'flowing' && (lagSeconds ?? 0) * 1000 < PROOF_MS);
 
-type Words = Pick<Finding, 'kind' | 'severity' | 'title' | 'reason' | 'advice'>;
+type Description = Pick<Finding, 'kind' | 'severity' | 'title' | 'reason' | 'advice'>;
 
-function wordsOf(group: ConsumerGroup, isOpen: boolean): Words | null {
+function descriptionOf(group: ConsumerGroup, isOpen: boolean): Description | null {
   const name = `The consumer group ${plain(group.group)}`;
   const reasons = reasonsOf(group);
   const [first = ''] = reasons;

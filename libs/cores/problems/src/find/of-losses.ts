@@ -9,7 +9,7 @@ import {
   remedies,
   together,
 } from '@muster/explain';
-import { withPodWords } from '@muster/reports';
+import { withPodLastWords } from '@muster/reports';
 import { earliest, type Facts, type Watched } from './facts.js';
 import { nearLimit } from './of-processes.js';
 import { isBack, keepsStalling } from './standing.js';
@@ -22,13 +22,13 @@ const FIX_IT = 'Fix that cause, or it will happen again.';
 export function damped(service: Service, facts: Facts): Trouble | null {
   const { name, own } = service;
   const { nowUnixMs, reports } = facts;
-  const members = own.filter(({ marks }) => marks.includes('damped')).map((one) => withPodWords(one, reports));
+  const members = own.filter(({ marks }) => marks.includes('damped')).map((one) => withPodLastWords(one, reports));
   const [first] = members;
   if (first === undefined) return null;
   // A full heap stalls a process by its collections.
   if (members.every(keepsStalling)) return nearLimit({ ...service, own: members }, facts) ?? stalling(name, members);
   const isDown = first.status === 'DOWN';
-  const words = isDown ? lastWordsIn(first.reason) : (reports?.earlierWords(first.nodeId) ?? '');
+  const words = isDown ? lastWordsIn(first.reason) : (reports?.earlierLastWords(first.nodeId) ?? '');
   const what = isDown ? briefly(first, nowUnixMs) : asSentence(words);
   const last = reasonWithPod(what && ofOne(first, members, what), first, facts);
   return {
@@ -64,7 +64,7 @@ const LOSSES: Readonly<Record<string, readonly [string, string]>> = {
 /** A suspect opens no problem, and keeps one open. */
 export function lost({ name, own, isOpen }: Service, facts: Facts): Trouble | null {
   const { nowUnixMs, reports } = facts;
-  const down = own.filter(({ status }) => status === 'DOWN').map((one) => withPodWords(one, reports));
+  const down = own.filter(({ status }) => status === 'DOWN').map((one) => withPodLastWords(one, reports));
   const members = down.length > 0 || !isOpen ? down : own.filter(({ status }) => status === 'SUSPECT');
   const spoken = members.find(({ reason }) => lastWordsIn(reason) !== '');
   const first = spoken ?? members[0];
@@ -104,7 +104,7 @@ export function back({ name, own, isOpen, isAffected }: Service, facts: Facts): 
   if (first === undefined) return null;
   const isRestarted = !first.reason.startsWith('beats again');
   const what = isRestarted ? 'has failed and was started again' : 'was taken for dead';
-  const words = isRestarted ? reports?.earlierWords(first.nodeId) : undefined;
+  const words = isRestarted ? reports?.earlierLastWords(first.nodeId) : undefined;
   const last = reasonWithPod(`It ${what}. ${asSentence(words ?? '')}`, isRestarted ? first : undefined, facts);
   return {
     kind: 'back',

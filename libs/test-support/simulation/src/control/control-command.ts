@@ -2,7 +2,7 @@
 import { runSeeds } from '../seeds-command.js';
 import { simulateControl } from './simulate-control.js';
 
-export function runControlCommand(words: readonly string[]): Promise<void> {
+export function runControlCommand(args: readonly string[]): Promise<void> {
   const description =
     'Coordinators with the real observer, state machine and Raft core, agents, and a Kafka that comes and goes, under faults drawn for each seed; then peace.';
   return runSeeds(
@@ -13,6 +13,6 @@ export function runControlCommand(words: readonly string[]): Promise<void> {
       simulate: simulateControl,
       minutes: 5,
     },
-    words,
+    args,
   );
 }

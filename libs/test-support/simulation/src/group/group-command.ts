@@ -2,7 +2,7 @@
 import { runSeeds } from '../seeds-command.js';
 import { simulateGroup } from './simulate-group.js';
 
-export function runGroupCommand(words: readonly string[]): Promise<void> {
+export function runGroupCommand(args: readonly string[]): Promise<void> {
   const description =
     'Coordinators with empty disks and the real rules of founding and belonging, under faults from the first moment on, drawn for each seed; then peace.';
   return runSeeds(
@@ -13,6 +13,6 @@ export function runGroupCommand(words: readonly string[]): Promise<void> {
       simulate: simulateGroup,
       minutes: 2,
     },
-    words,
+    args,
   );
 }

@@ -103,16 +103,16 @@ const HARSH: Partial<GroupSettings> = {
   olderRate: 0.6,
   raiseEveryMs: 3000,
 };
-test.each<{ fault: GroupFault; words: RegExp }>([
-  { fault: 'forgets its promise', words: /goes back from/ },
-  { fault: 'tells before it writes', words: /never promised it|goes back from/ },
-  { fault: 'founds alone', words: /there are \d groups/ },
-  { fault: 'raises unasked', words: /the state has version 2, and n\d \(.*\) never ran a release that reads it/ },
-])('that a coordinator $fault is noticed', async ({ fault, words }) => {
+test.each<{ fault: GroupFault; message: RegExp }>([
+  { fault: 'forgets its promise', message: /goes back from/ },
+  { fault: 'tells before it writes', message: /never promised it|goes back from/ },
+  { fault: 'founds alone', message: /there are \d groups/ },
+  { fault: 'raises unasked', message: /the state has version 2, and n\d \(.*\) never ran a release that reads it/ },
+])('that a coordinator $fault is noticed', async ({ fault, message }) => {
   let found = '';
-  for (let seed = 1; seed <= 25 && !words.test(found); seed++)
+  for (let seed = 1; seed <= 25 && !message.test(found); seed++)
     found = (await simulateGroup({ seed, minutes: 1, settings: HARSH, fault })).violations.join('\n');
-  expect(found).toMatch(words);
+  expect(found).toMatch(message);
 });
 
 test.each<{ fault: GroupFault | null; expected: readonly string[] }>([

@@ -59,17 +59,17 @@ test('the faults bring about what they are meant to test', () => {
   expect(sum('reads')).toBeGreaterThan(100);
 });
 
-const FAULTS: readonly { fault: Fault; words: RegExp }[] = [
-  { fault: 'forgets its vote', words: /votes for|changes its vote/ },
-  { fault: 'forgets its term', words: /votes for|lead term|goes from term/ },
-  { fault: 'loses its last entries', words: /without the entry|too few voters|committed/ },
-  { fault: 'speaks before it writes', words: /votes for|too few voters|without the entry/ },
+const FAULTS: readonly { fault: Fault; message: RegExp }[] = [
+  { fault: 'forgets its vote', message: /votes for|changes its vote/ },
+  { fault: 'forgets its term', message: /votes for|lead term|goes from term/ },
+  { fault: 'loses its last entries', message: /without the entry|too few voters|committed/ },
+  { fault: 'speaks before it writes', message: /votes for|too few voters|without the entry/ },
 ];
 
-test.each(FAULTS)('that a member $fault is noticed', ({ fault, words }) => {
+test.each(FAULTS)('that a member $fault is noticed', ({ fault, message }) => {
   const said = broken(runs(16, { minutes: 1, members: 5, settings: HARSH, fault })).map(({ violations }) =>
     violations.join('\n'),
   );
   expect(said.length).toBeGreaterThan(4);
-  expect(said.filter((text) => words.test(text)).length).toBeGreaterThan(4);
+  expect(said.filter((text) => message.test(text)).length).toBeGreaterThan(4);
 });

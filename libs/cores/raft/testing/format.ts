@@ -2,16 +2,16 @@
 import type { Configuration, Entry, Message, RaftStatus } from '../src/index.js';
 import { textOf } from './group.js';
 
-export function entriesInWords(entries: readonly Entry[]): string {
+export function formatEntries(entries: readonly Entry[]): string {
   return `[${entries.map((entry) => `${entry.index}=${textOf(entry)}`).join(' ')}]`;
 }
 
-export function membersInWords({ voters, outgoing, learners }: Configuration): string {
+export function formatMembers({ voters, outgoing, learners }: Configuration): string {
   const halves = outgoing.length === 0 ? voters.join(',') : `${outgoing.join(',')} => ${voters.join(',')}`;
   return learners.length === 0 ? halves : `${halves} learning ${learners.join(',')}`;
 }
 
-export function roleInWords({ role, term, leaderId }: RaftStatus): string {
+export function formatRole({ role, term, leaderId }: RaftStatus): string {
   switch (role) {
     case 'leader':
       return `leads term ${term}`;
@@ -24,14 +24,14 @@ export function roleInWords({ role, term, leaderId }: RaftStatus): string {
   }
 }
 
-export function messageInWords(message: Message): string {
-  return `${message.from}>${message.to} term ${message.term} ${contentInWords(message)}`;
+export function formatMessage(message: Message): string {
+  return `${message.from}>${message.to} term ${message.term} ${formatContent(message)}`;
 }
 
-function contentInWords(message: Message): string {
+function formatContent(message: Message): string {
   switch (message.kind) {
     case 'append':
-      return `append after ${message.prevTerm}:${message.prevIndex} ${entriesInWords(message.entries)} commit ${message.commit}`;
+      return `append after ${message.prevTerm}:${message.prevIndex} ${formatEntries(message.entries)} commit ${message.commit}`;
     case 'append-reply':
       return message.accepted
         ? `append-reply has ${message.matchIndex}`
