@@ -52,7 +52,7 @@ export function keepRawBodies(app: INestApplication, { stateBytesMax, mayRestore
       `the body has more than ${JOIN_BYTES_MAX} bytes, which no request to join has`,
     );
     request.rawText = body.toString('utf8');
-    return standingFor(body, bytes);
+    return replayOf(body, bytes);
   };
   const keepRestore: Keep = async (request, _, payload) => {
     mayRestore(request.headers);
@@ -65,7 +65,7 @@ export function keepRawBodies(app: INestApplication, { stateBytesMax, mayRestore
     // Unlike `toString`, the decoder drops a byte order mark.
     request.rawText = new TextDecoder().decode(body);
     // Only the coordinator that restores the state parses it.
-    return standingFor(Buffer.from('{}'), bytes);
+    return replayOf(Buffer.from('{}'), bytes);
   };
   server.addHook('onRoute', (route) => {
     if (route.url === '/raft/join') route.preParsing = keepJoin;
@@ -90,6 +90,6 @@ async function collected(
   return { body: body.subarray(0, bytes), bytes };
 }
 
-function standingFor(body: Buffer, receivedEncodedLength: number): AsyncIterable<Buffer> {
+function replayOf(body: Buffer, receivedEncodedLength: number): AsyncIterable<Buffer> {
   return Object.assign(Readable.from([body]), { receivedEncodedLength });
 }

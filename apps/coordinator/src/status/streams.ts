@@ -40,7 +40,7 @@ export class Streams implements OnModuleDestroy {
   private pulseTimer: { cancel(): void } | null = null;
   /** When the latest pulse was sent, and the `standing()` at that time. */
   private pulsedMs = 0;
-  private sentStanding = '';
+  private sentLeadership = '';
   private readonly keepAliveTimer: NodeJS.Timeout;
   private readonly stopListening: () => void;
 
@@ -96,7 +96,7 @@ export class Streams implements OnModuleDestroy {
   private beginPulse(): void {
     if (this.pulseTimer !== null) return;
     this.pulsedMs = this.timers.nowMs();
-    this.sentStanding = this.standing();
+    this.sentLeadership = this.leadership();
     this.pulseTimer = this.timers.every(LEADERSHIP_POLL_MS, () => this.pulse());
   }
 
@@ -176,12 +176,12 @@ export class Streams implements OnModuleDestroy {
   /** Tolerates a slightly early timer, so that the pulse is not delayed to the next one. */
   private pulse(): void {
     const nowMs = this.timers.nowMs();
-    const standing = this.standing();
+    const leadership = this.leadership();
     const isDue = nowMs - this.pulsedMs >= PULSE_MS - LEADERSHIP_POLL_MS / 2 && !this.watchers.hasPulseWaiting;
-    if (standing === this.sentStanding && !isDue) return;
+    if (leadership === this.sentLeadership && !isDue) return;
     const hasReadings = isDue || this.cluster.membership.size <= EXTRA_PULSE_MEMBERS_MAX;
     if (hasReadings) this.pulsedMs = nowMs;
-    this.sentStanding = standing;
+    this.sentLeadership = leadership;
     const message = hasReadings ? this.views.pulse() : this.views.pulse([]);
     this.watchers.live.take(message);
     if (!this.watchers.isWatched) return;
@@ -191,7 +191,7 @@ export class Streams implements OnModuleDestroy {
   }
 
   /** Quorum, leader and term, by which watchers choose their coordinator. */
-  private standing(): string {
+  private leadership(): string {
     const { hasQuorum, leaderId, term } = this.cluster.status();
     return `${hasQuorum} ${leaderId} ${term}`;
   }

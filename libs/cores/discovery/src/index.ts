@@ -24,6 +24,6 @@ export {
   hostPort,
   type Instance,
   instancesOf,
-  type Standing,
+  type RoutingStatus,
 } from './instance.js';
 export { type TargetGroup, targetGroups } from './prometheus.js';

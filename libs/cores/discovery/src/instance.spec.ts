@@ -1,13 +1,13 @@
 import type { MemberStatusView } from '@muster/contracts';
-import { addressOf, hostPort, instancesOf, type Standing } from './instance.js';
+import { addressOf, hostPort, instancesOf, type RoutingStatus } from './instance.js';
 import { agentCheckReply } from './agent-check.js';
 import { checkEntry } from './consul/entries.js';
 import { targetGroups } from './prometheus.js';
 import { memberOf } from '../testing/members.js';
 
-const reported = (members: readonly MemberStatusView[], standings: Readonly<Record<string, Standing>>) =>
+const reported = (members: readonly MemberStatusView[], routed: Readonly<Record<string, RoutingStatus>>) =>
   Object.fromEntries(
-    instancesOf(members, ({ nodeId }) => standings[nodeId] ?? { tier: 'routable', weight: 1 }).map(
+    instancesOf(members, ({ nodeId }) => routed[nodeId] ?? { tier: 'routable', weight: 1 }).map(
       ({ member, health, weight }) => [member.nodeId, [health, weight]],
     ),
   );
@@ -15,14 +15,14 @@ const reported = (members: readonly MemberStatusView[], standings: Readonly<Reco
 test('only members that should get traffic pass, with their score as weight', () => {
   const ids = ['well', 'weak', 'cordoned', 'dead', 'gone', 'silent'];
   const members = [...ids.map((nodeId) => memberOf(nodeId)), memberOf('new', { status: 'JOINING' })];
-  const standings = {
+  const routed = {
     weak: { tier: 'routable', weight: 0.214 },
     cordoned: { tier: 'cordoned', weight: 0.05 },
     dead: { tier: 'down', weight: 0 },
     gone: { tier: null, weight: 1 },
     silent: { tier: 'braked', weight: 1 },
   };
-  expect(reported(members, standings)).toEqual({
+  expect(reported(members, routed)).toEqual({
     cordoned: ['critical', 5],
     dead: ['critical', 1],
     new: ['critical', 100],

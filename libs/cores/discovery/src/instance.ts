@@ -9,7 +9,7 @@ import type { MemberStatusView } from '@muster/contracts';
 export type Health = 'passing' | 'warning' | 'critical';
 
 /** A member's routing tier and weight. */
-export interface Standing {
+export interface RoutingStatus {
   /** `routable`, `braked`, `failing`, or another tier, which gets no traffic; null once the member has left. */
   readonly tier: string | null;
   /** Share of traffic in comparison to others. 0..1. */
@@ -37,16 +37,16 @@ export interface Instance {
 /** Sorted by service and name, without members that have left. */
 export function instancesOf(
   members: readonly MemberStatusView[],
-  standingOf: (member: MemberStatusView) => Standing,
+  routingOf: (member: MemberStatusView) => RoutingStatus,
 ): readonly Instance[] {
-  const standings = members
-    .map((member) => ({ member, ...standingOf(member) }))
+  const routed = members
+    .map((member) => ({ member, ...routingOf(member) }))
     .filter(({ tier }) => tier !== null)
     .toSorted((one, other) => compare(one.member.service, other.member.service) || compareIds(one, other));
-  const servicesWith = (is: (one: Standings) => boolean): ReadonlySet<string> =>
-    new Set(standings.filter(is).map(({ member }) => member.service));
+  const servicesWith = (is: (one: RoutedMember) => boolean): ReadonlySet<string> =>
+    new Set(routed.filter(is).map(({ member }) => member.service));
   const others = { routable: servicesWith(isRoutable), braked: servicesWith(({ tier }) => tier === 'braked') };
-  return standings.map((one) => ({
+  return routed.map((one) => ({
     member: one.member,
     address: addressOf(one.member.httpUrl) ?? rpcAddressOf(one.member.tags['rpc-url']),
     health: healthOf(one, others),
@@ -54,17 +54,17 @@ export function instancesOf(
   }));
 }
 
-interface Standings extends Standing {
+interface RoutedMember extends RoutingStatus {
   readonly member: MemberStatusView;
 }
 
 /** A gateway sends JOINING members some traffic. Other clients lack its retries, so they must wait. */
-const isAdmitted = ({ member, skipsAdmission = false }: Standings): boolean =>
+const isAdmitted = ({ member, skipsAdmission = false }: RoutedMember): boolean =>
   member.status !== 'JOINING' || skipsAdmission;
-const isRoutable = (one: Standings): boolean => one.tier === 'routable' && isAdmitted(one);
+const isRoutable = (one: RoutedMember): boolean => one.tier === 'routable' && isAdmitted(one);
 
 /** `others`: the services that have an instance in that tier. */
-function healthOf(one: Standings, others: Readonly<Record<'routable' | 'braked', ReadonlySet<string>>>): Health {
+function healthOf(one: RoutedMember, others: Readonly<Record<'routable' | 'braked', ReadonlySet<string>>>): Health {
   if (isRoutable(one)) return 'passing';
   const { service } = one.member;
   const isServed = others.routable.has(service);
@@ -95,4 +95,4 @@ export const hostPort = ({ host, port }: Pick<Address, 'host' | 'port'>): string
   `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 const compare = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
-const compareIds = (one: Standings, other: Standings): number => compare(one.member.nodeId, other.member.nodeId);
+const compareIds = (one: RoutedMember, other: RoutedMember): number => compare(one.member.nodeId, other.member.nodeId);

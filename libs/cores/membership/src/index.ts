@@ -21,7 +21,7 @@ export {
   type Member,
   type Profile,
   type Registration,
-  type Standing,
+  type ActiveStatus,
 } from './member.js';
 export { type Entry, Membership } from './membership.js';
 export { changesOf, type Outcome, rejectIfStale, type SingleOutcome } from './outcome.js';

@@ -5,7 +5,7 @@ import type { Check, MemberRecord, MemberStatus } from '@muster/contracts';
 export type Profile = Pick<MemberRecord, 'service' | 'zone' | 'tags' | 'resources' | 'httpUrl' | 'probeUrl'>;
 
 /** Statuses that a suspect can go back to. */
-export type Standing = 'JOINING' | 'HEALTHY' | 'DEGRADED';
+export type ActiveStatus = 'JOINING' | 'HEALTHY' | 'DEGRADED';
 
 /** The conditions for a JOINING member to become HEALTHY. Both must hold. */
 export interface Admission {
@@ -30,7 +30,7 @@ export interface Member {
   /** Highest sequence number in a committed command. Commands with a lower one are stale. */
   readonly seq: number;
   /** What a suspect was before; null otherwise. */
-  readonly standing: Standing | null;
+  readonly standing: ActiveStatus | null;
   readonly admission: Admission;
   /** When it failed, in the window. Wall time, milliseconds since 1970. */
   readonly failuresUnixMs: readonly number[];
@@ -63,7 +63,7 @@ export interface Gone {
 
 export const UNDAMPED: Damping = { penalty: 0, atMs: 0, charged: 0 };
 
-export function standingOf(status: MemberStatus): Standing | null {
+export function activeStatusOf(status: MemberStatus): ActiveStatus | null {
   return status === 'JOINING' || status === 'HEALTHY' || status === 'DEGRADED' ? status : null;
 }
 

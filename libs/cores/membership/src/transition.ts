@@ -8,7 +8,7 @@ import { afterBeats, afterFailure, recentFailures, withFailure } from './admissi
 import type { MemberCommand } from './command.js';
 import { CHARGE_FAILURE, CHARGE_STALLED, charged, over, penaltyAt, reusableAtMs } from './damping.js';
 import { withMark, withoutFailing, withoutMarks, marksOfNextBoot } from './marks.js';
-import { type Admission, type Damping, isGone, type Member, standingOf, UNDAMPED } from './member.js';
+import { type Admission, type Damping, isGone, type Member, activeStatusOf, UNDAMPED } from './member.js';
 import type { Rejection } from './rejection.js';
 import type { MembershipRules } from './rules.js';
 
@@ -66,7 +66,7 @@ export function transition(rules: MembershipRules, member: Member | undefined, c
         ? to(command.to)
         : wrongStatus();
     case 'suspect': {
-      const standing = standingOf(record.status);
+      const standing = activeStatusOf(record.status);
       if (standing === null) return wrongStatus();
       return to('SUSPECT', {
         standing,

@@ -1,9 +1,9 @@
 /** When a member announces itself, and to whom. */
 import type { RaftIntroduction } from '@muster/contracts';
-import { hasToAnnounce, leaderUrlIn, type Standing } from './announcing.js';
+import { hasToAnnounce, leaderUrlIn, type OwnStatus } from './announcing.js';
 
 const config = (...voters: string[]) => ({ voters, outgoing: [], learners: [] });
-const well: Standing = {
+const well: OwnStatus = {
   nodeId: 'a',
   leaderId: 'b',
   config: config('a', 'b', 'c'),
@@ -11,33 +11,33 @@ const well: Standing = {
   isLost: false,
 };
 
-test.each<{ name: string; standing: Partial<Standing>; expected: boolean }>([
-  { name: 'a member with a leader, where the directory has it, does not', standing: {}, expected: false },
+test.each<{ name: string; status: Partial<OwnStatus>; expected: boolean }>([
+  { name: 'a member with a leader, where the directory has it, does not', status: {}, expected: false },
   {
     name: 'a learner with a leader does not',
-    standing: { config: { voters: ['b'], outgoing: [], learners: ['a'] } },
+    status: { config: { voters: ['b'], outgoing: [], learners: ['a'] } },
     expected: false,
   },
   {
     name: 'one that is handing its vote over does not',
-    standing: { config: { voters: ['b'], outgoing: ['a', 'b'], learners: [] } },
+    status: { config: { voters: ['b'], outgoing: ['a', 'b'], learners: [] } },
     expected: false,
   },
   {
     name: 'one whose log has not come yet does not while a leader calls it',
-    standing: { config: config() },
+    status: { config: config() },
     expected: false,
   },
-  { name: 'one without a leader does', standing: { leaderId: null }, expected: true },
-  { name: 'one that has moved does', standing: { isAddressCurrent: false }, expected: true },
-  { name: 'one that knows nobody does', standing: { isLost: true }, expected: true },
+  { name: 'one without a leader does', status: { leaderId: null }, expected: true },
+  { name: 'one that has moved does', status: { isAddressCurrent: false }, expected: true },
+  { name: 'one that knows nobody does', status: { isLost: true }, expected: true },
   {
     name: 'one that is no member in its own log does, though it knows a leader',
-    standing: { config: config('b', 'c') },
+    status: { config: config('b', 'c') },
     expected: true,
   },
-])('$name', ({ standing, expected }) => {
-  expect(hasToAnnounce({ ...well, ...standing })).toBe(expected);
+])('$name', ({ status, expected }) => {
+  expect(hasToAnnounce({ ...well, ...status })).toBe(expected);
 });
 
 describe('whom to ask', () => {

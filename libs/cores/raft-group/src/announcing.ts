@@ -5,7 +5,7 @@
 import type { RaftIntroduction } from '@muster/contracts';
 import { type Configuration, membersOf } from '@muster/raft';
 
-export interface Standing {
+export interface OwnStatus {
   readonly nodeId: string;
   /**
    * Null also if the leader was not heard recently: a removed learner would otherwise keep its last leader for ever.
@@ -19,7 +19,7 @@ export interface Standing {
   readonly isLost: boolean;
 }
 
-export function hasToAnnounce({ nodeId, leaderId, config, isAddressCurrent, isLost }: Standing): boolean {
+export function hasToAnnounce({ nodeId, leaderId, config, isAddressCurrent, isLost }: OwnStatus): boolean {
   if (isLost || leaderId === null || !isAddressCurrent) return true;
   // A member that has read of its own removal gets no messages and starts no election, so it never drops its leader.
   const members = membersOf(config);

@@ -47,7 +47,7 @@ export interface ReportsView {
   /** Why the process before the present one has ended, if that is known. */
   earlierLastWords(nodeId: string): string | undefined;
   /** What Kubernetes knows of the end of a member that is gone, or else of the process before its present one. */
-  podOf(member: Standing): (PodFacts & { readonly agoMs: number }) | undefined;
+  podOf(member: ProcessStatus): (PodFacts & { readonly agoMs: number }) | undefined;
   /** How long ago the first heartbeat of the present process came. */
   ageMs(nodeId: string): number;
   deploymentsOf(service: string): DeploymentsView | undefined;
@@ -55,7 +55,7 @@ export interface ReportsView {
 }
 
 type Process = Pick<Beat, 'nodeId' | 'incarnation'>;
-type Standing = Process & Pick<Member, 'status'>;
+type ProcessStatus = Process & Pick<Member, 'status'>;
 
 interface Received {
   readonly incarnation: number;
@@ -174,7 +174,7 @@ export class Reports {
   }
 
   /** The processes in pods that have ended, for `PodLookups`. */
-  podEnds(memberOf: (nodeId: string) => Standing | undefined): PodEnd[] {
+  podEnds(memberOf: (nodeId: string) => ProcessStatus | undefined): PodEnd[] {
     const ends: PodEnd[] = [];
     for (const { pod, earlierPod, incarnation } of this.received.values()) {
       if (earlierPod !== undefined) ends.push({ of: earlierPod, hasLeft: false, successor: incarnation });
@@ -239,9 +239,9 @@ export class Reports {
 
 const keyOf = ({ service, nodeId }: Pick<Beat, 'service' | 'nodeId'>): string => `${service} ${nodeId}`;
 
-const isGone = ({ status }: Standing): boolean => status === 'DOWN' || status === 'LEFT';
+const isGone = ({ status }: ProcessStatus): boolean => status === 'DOWN' || status === 'LEFT';
 
-function endedPodOf(member: Standing, received: Received | undefined): PodProcess | undefined {
+function endedPodOf(member: ProcessStatus, received: Received | undefined): PodProcess | undefined {
   if (!isGone(member)) return received?.earlierPod;
   const pod = [received?.pod, received?.earlierPod].find((one) => one?.incarnation === member.incarnation);
   // An orderly leave needs no explanation, unless an eviction has caused it.

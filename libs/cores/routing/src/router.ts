@@ -243,7 +243,7 @@ export class Router {
       return {
         nodeId: candidate.nodeId,
         incarnation: candidate.incarnation,
-        tier: ejected.has(candidate.nodeId) ? 'ejected' : this.standing(candidate, nowMs),
+        tier: ejected.has(candidate.nodeId) ? 'ejected' : this.effectiveTier(candidate, nowMs),
         weight,
         inflight: record.inflight,
         lasting: record.lasting,
@@ -318,7 +318,7 @@ export class Router {
     const ejected = this.ejected(nowMs);
     const tiers = new Map<Tier, Weighted[]>();
     for (const candidate of candidates) {
-      const tier = ejected.has(candidate.nodeId) ? 'ejected' : this.standing(candidate, nowMs);
+      const tier = ejected.has(candidate.nodeId) ? 'ejected' : this.effectiveTier(candidate, nowMs);
       if (tier === null) continue;
       const inTier = tiers.get(tier) ?? [];
       inTier.push(this.weigh(candidate, nowMs));
@@ -331,7 +331,7 @@ export class Router {
    * A braked member whose connections also fail is treated as suspect. Unlike ejection, this has no limit, because two
    * independent observers agree.
    */
-  private standing(candidate: Candidate, nowMs: number): Tier | null {
+  private effectiveTier(candidate: Candidate, nowMs: number): Tier | null {
     const tier = tierOf(candidate, this.braked.has(candidate.nodeId));
     return tier === 'braked' && this.ejectionEndMs(candidate) > nowMs ? 'suspect' : tier;
   }

@@ -56,7 +56,7 @@ export interface Figures {
   };
 }
 
-interface Standing {
+interface StatusSpan {
   readonly status: MemberStatus;
   readonly incarnation: number;
   readonly isDamped: boolean;
@@ -80,7 +80,7 @@ const OUT_MS = 10_000;
 const TEN_MINUTES_MS = 600_000;
 
 export class QualityOfService {
-  private readonly standing = new Map<string, Standing>();
+  private readonly current = new Map<string, StatusSpan>();
   private readonly impaired = new Map<string, Impaired>();
   private readonly isolatedUntilMs = new Map<string, number>();
   private readonly distressed = new Set<string>();
@@ -185,7 +185,7 @@ export class QualityOfService {
   finish(atMs: number): Figures {
     this.running(this.nodes, atMs);
     for (const nodeId of this.mistakes.keys()) this.correct(nodeId, atMs);
-    for (const [nodeId, standing] of this.standing) this.countService(nodeId, standing, atMs);
+    for (const [nodeId, current] of this.current) this.countService(nodeId, current, atMs);
     const nodeHours = this.nodeMs / 3_600_000;
     const {
       replaced,
@@ -240,7 +240,7 @@ export class QualityOfService {
 
   private moved({ member, from, index, failure }: Extract<Change, { kind: 'transition' }>, atMs: number): void {
     const { nodeId, incarnation, status } = member;
-    const before = this.standing.get(nodeId);
+    const before = this.current.get(nodeId);
     this.stands(member, atMs);
     if (status !== 'SUSPECT' && status !== 'DOWN') this.held.delete(nodeId);
     const impaired = this.impaired.get(nodeId);
@@ -289,9 +289,9 @@ export class QualityOfService {
     },
     atMs: number,
   ): void {
-    const before = this.standing.get(nodeId);
+    const before = this.current.get(nodeId);
     if (before !== undefined) this.countService(nodeId, before, atMs);
-    this.standing.set(nodeId, { status, incarnation, isDamped: marks.includes('damped'), sinceMs: atMs });
+    this.current.set(nodeId, { status, incarnation, isDamped: marks.includes('damped'), sinceMs: atMs });
   }
 
   private countDown(index: number): void {
@@ -339,7 +339,7 @@ export class QualityOfService {
     (mistake.status === 'DOWN' ? this.downMs : this.suspectMs).push(atMs - mistake.sinceMs);
   }
 
-  private countService(nodeId: string, { status, isDamped, sinceMs }: Standing, atMs: number): void {
+  private countService(nodeId: string, { status, isDamped, sinceMs }: StatusSpan, atMs: number): void {
     const impaired = this.impaired.get(nodeId);
     if (impaired === undefined || isDamped || (status !== 'HEALTHY' && status !== 'DEGRADED')) return;
     impaired.inServiceMs += Math.max(0, atMs - Math.max(sinceMs, impaired.sinceMs + OUT_MS));

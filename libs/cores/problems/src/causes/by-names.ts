@@ -3,7 +3,7 @@ import { failedCheckIn, lastWordsIn, formatCount } from '@muster/explain';
 import { addressIn, type Crashes } from '@muster/reports';
 import { isConnectionLost } from '../find/errors.js';
 import { type Facts, type Finding, nameIn, serviceKey, type Watched } from '../find/facts.js';
-import { isExcused, isServing } from '../find/standing.js';
+import { isExcused, isServing } from '../find/member-status.js';
 import { type MemberEdge, quotes } from './by-calls.js';
 import { countOf, failedOf, slowOf } from './edges.js';
 import type { Link } from './graph.js';

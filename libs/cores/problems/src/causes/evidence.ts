@@ -3,7 +3,7 @@ import { isOfFailedRequests } from '@muster/explain';
 import { type Report, sumOf, type Target } from '@muster/reports';
 import { type Facts, type Finding, type Findings, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
 import type { Common } from '../find/of-zones.js';
-import { isBack, isServing } from '../find/standing.js';
+import { isBack, isServing } from '../find/member-status.js';
 import { ANY_ROUTE, edgesByMember, explainByCalls, type Explained } from './by-calls.js';
 import { type Keys, linksOf, namingChecks, type NamingCrash, namingCrashes } from './by-names.js';
 import { explainByReplies, readerLinks, stuckLinks } from './by-topics.js';

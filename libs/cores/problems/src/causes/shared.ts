@@ -3,7 +3,7 @@ import { asSentence, briefly, lastWordsIn, formatCount, formatNames, formatNumbe
 import { sumOf, withPodLastWords } from '@muster/reports';
 import { about, earliest, type Facts, type Finding, latest, servicesOf, type Watched } from '../find/facts.js';
 import type { Common } from '../find/of-zones.js';
-import { isBack, isExcused } from '../find/standing.js';
+import { isBack, isExcused } from '../find/member-status.js';
 import { HOST, type Trait, ZONE } from '../find/traits.js';
 import { checkOf, placesIn } from './by-names.js';
 

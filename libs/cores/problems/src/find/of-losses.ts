@@ -12,7 +12,7 @@ import {
 import { withPodLastWords } from '@muster/reports';
 import { earliest, type Facts, type Watched } from './facts.js';
 import { nearLimit } from './of-processes.js';
-import { isBack, keepsStalling } from './standing.js';
+import { isBack, keepsStalling } from './member-status.js';
 import { COORDINATOR, ofOne, reasonWithPod, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
 
 /** A member that returns later than this after its failure opens no problem: the failure was reported already, or is too old. */

@@ -3,7 +3,7 @@ import { asSentence, formatCount, formatNames, formatSeconds } from '@muster/exp
 import { formatNearLimit } from '@muster/reports';
 import type { Facts, Watched } from './facts.js';
 import { withRollout } from './of-versions.js';
-import { isServing } from './standing.js';
+import { isServing } from './member-status.js';
 import { ofOne, reasonWithPod, type Service, titleOf, type Trouble } from './trouble.js';
 
 const LOOP_FROM = 3;

@@ -15,7 +15,7 @@ import {
 import { errorTextOf, isPassedOn } from './errors.js';
 import { earliest, type Facts, freshReportOf, type Watched } from './facts.js';
 import { withRollout } from './of-versions.js';
-import { isServing } from './standing.js';
+import { isServing } from './member-status.js';
 import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
 type Reported = RouteReport & { readonly member: Watched };

@@ -18,7 +18,7 @@ import { back, damped, lost } from './of-losses.js';
 import { crashLoop, nearLimit } from './of-processes.js';
 import { failingRequests, requestsOf } from './of-routes.js';
 import { badVersion } from './of-versions.js';
-import { isExcused, isServing, keepsStalling } from './standing.js';
+import { isExcused, isServing, keepsStalling } from './member-status.js';
 import { sharedSentence } from './traits.js';
 import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
 

@@ -2,7 +2,7 @@
 import type { Brake } from '@muster/contracts';
 import { asSentence, lastWordsIn, plain, formatCount, formatNames, formatNumber, formatZone } from '@muster/explain';
 import { about, type Facts, type Finding, servicesOf, type Watched } from './facts.js';
-import { isBack, isExcused, isServing } from './standing.js';
+import { isBack, isExcused, isServing } from './member-status.js';
 import { NO_ZONE, sharedSentence } from './traits.js';
 
 /** Fewer members that fail together are a coincidence. */
