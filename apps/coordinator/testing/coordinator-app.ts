@@ -12,7 +12,7 @@ import { freePort } from '@muster/testing';
 import { coordinatorService } from '../src/coordinator-service.js';
 import { beat } from './beats.js';
 import { MemoryBus } from './memory-bus.js';
-import { currentTimers, eventuallyInTime, keepPaceWith } from './time.js';
+import { currentTimers, eventuallyInTime, syncTimeWith } from './time.js';
 
 const closers: (() => unknown)[] = [];
 let folder: string | null = null;
@@ -63,7 +63,7 @@ export async function start(bus = new MemoryBus(), env: Record<string, string> =
       { bus, timers: currentTimers() },
     ),
   );
-  keepPaceWith(service);
+  syncTimeWith(service);
   let isClosed = false;
   const close = async (): Promise<void> => {
     if (!isClosed) await service.close();

@@ -21,7 +21,7 @@ import { coordinatorService } from '../src/coordinator-service.js';
 import { Coordinator } from '../src/coordinator.js';
 import { RAFT_CONTROL } from '../src/leader/raft-control.js';
 import { MemoryBus } from './memory-bus.js';
-import { currentTimers, eventuallyInTime, hurried, keepPaceWith } from './time.js';
+import { currentTimers, eventuallyInTime, hurried, syncTimeWith } from './time.js';
 
 export interface Place {
   readonly nodeId: string;
@@ -99,7 +99,7 @@ export class CoordinatorTrio {
         },
       ),
     );
-    keepPaceWith(service);
+    syncTimeWith(service);
     const url = `http://127.0.0.1:${service.port}`;
     const place = {
       nodeId,

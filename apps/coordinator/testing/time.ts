@@ -26,7 +26,7 @@ export const eventuallyInTime: typeof eventually = (...wait) => (virtual?.eventu
 export const hurried = <T>(work: Promise<T>): Promise<T> => virtual?.result(work) ?? work;
 
 /** Keeps virtual time from running ahead of the disk and the thread of this coordinator's Raft group. */
-export function keepPaceWith({ app }: RunningService): void {
+export function syncTimeWith({ app }: RunningService): void {
   const timers = virtual;
   if (timers === null) return;
   const group = app.get<RaftGroup>(RAFT_CONTROL);

@@ -18,7 +18,7 @@ const FAILURES_MIN = 3;
 /** A record that is not tried any more was skipped. */
 const FAILURE_KEPT_MS = 120_000;
 /** Records over which the pace of the handler is averaged. */
-const PACE_RECORDS = 10_000;
+const RATE_RECORDS = 10_000;
 
 export type StuckCause = 'hanging' | 'failing' | 'not-fetching' | 'crashed';
 export type ConsumerVerdict =
@@ -190,7 +190,7 @@ export class ConsumerJudge {
 
   private learn({ stillMs, handled }: PartitionWork, nowMs: number): void {
     this.handler.learn(stillMs, nowMs);
-    const kept = this.records > PACE_RECORDS ? 0.5 : 1;
+    const kept = this.records > RATE_RECORDS ? 0.5 : 1;
     this.busyMs = this.busyMs * kept + stillMs;
     this.records = this.records * kept + handled;
   }

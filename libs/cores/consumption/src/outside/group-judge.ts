@@ -202,13 +202,13 @@ export class GroupJudge {
     }
     const notice = track.recentNotice(nowMs);
     if (notice !== null) return notice;
-    if (track.lag <= 1) return [track.pace(nowMs), ''];
+    if (track.lag <= 1) return [track.flowState(nowMs), ''];
     if (nowMs - track.movedAtMs >= this.limitMs) {
       if (owner === null) return ['unowned', `nobody holds it, and ${recordsWait(track.lag)}`];
       if (this.memberOf(owner)?.says === 'paused') return ['paused', ''];
       if (track.proof === 'refused') return ['unknown', NO_OPINION.unread];
     }
-    return track.movedAtMs === -Infinity ? ['unknown', NO_OPINION.new] : [track.pace(nowMs), ''];
+    return track.movedAtMs === -Infinity ? ['unknown', NO_OPINION.new] : [track.flowState(nowMs), ''];
   }
 }
 

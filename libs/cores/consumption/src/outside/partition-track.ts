@@ -121,7 +121,7 @@ export class PartitionTrack implements Doubt {
     return notice !== null && nowMs - notice.atMs < NOTICE_MS ? [notice.state, notice.detail] : null;
   }
 
-  pace(nowMs: number): ConsumptionState {
+  flowState(nowMs: number): ConsumptionState {
     if (this.lag > 1) return this.trend;
     return nowMs - this.movedAtMs < KEEPING_UP_MS ? 'flowing' : 'idle';
   }
