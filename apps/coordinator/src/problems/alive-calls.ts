@@ -28,11 +28,11 @@ export class AliveCalls {
   tick(): void {
     if (this.isCalling || this.options.clock.nowMs() < this.dueMs) return;
     this.isCalling = true;
-    void this.trial(ANSWER_MS_MAX).finally(() => (this.isCalling = false));
+    void this.sendTest(ANSWER_MS_MAX).finally(() => (this.isCalling = false));
   }
 
   /** A call that fails is tried again sooner, or it would look like the end of all coordinators. */
-  async trial(timeoutMs: number): Promise<ReceiverStatus> {
+  async sendTest(timeoutMs: number): Promise<ReceiverStatus> {
     const { url, everyMs, clock, logger, count } = this.options;
     const [startedMs, before] = [clock.nowMs(), this.backoff.fault];
     const reply = await call(url, timeoutMs);

@@ -54,9 +54,9 @@ export class Notifier {
   }
 
   /** Ignores every pause. A trial that succeeds ends the pause. */
-  async trial(timeoutMs: number): Promise<ReceiverStatus> {
+  async sendTest(timeoutMs: number): Promise<ReceiverStatus> {
     const { receiver, sender, clock } = this.options;
-    const message = { notifications: [], active: [], omittedBefore: 0, isTrial: true };
+    const message = { notifications: [], active: [], omittedBefore: 0, isTest: true };
     const reply = await receiver.send(message, sender(0), timeoutMs);
     const backoff = backoffAfter(NO_BACKOFF, reply, clock.nowMs());
     this.backoff = backoff.fault === '' ? backoff : { ...this.backoff, fault: backoff.fault };
@@ -104,7 +104,7 @@ export class Notifier {
     const hasSent = state.told.some((entry) => entry.receiver === name);
     const isCountDue = hasSent && isOmittedDue(tracker.omittedCount, { count: omittedBefore, agoMs });
     const isDue = notifications.length + active.length > 0 || isCountDue;
-    return isDue ? { notifications, active, omittedBefore, isTrial: false } : null;
+    return isDue ? { notifications, active, omittedBefore, isTest: false } : null;
   }
 
   private async record(tracker: ProblemTracker): Promise<boolean> {

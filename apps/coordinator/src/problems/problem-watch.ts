@@ -28,7 +28,7 @@ const TICK_MS = 1000;
 /** Longer than an election, and than coordinators that are stopped together wait for each other. */
 const ALONE_MS = 6000;
 /** Shorter than a gateway waits for the answer to an action. */
-const TRIAL_MS_MAX = 5000;
+const TEST_MS_MAX = 5000;
 /** A message that is under way at shutdown gets this long, so that the next leader need not repeat it. */
 const LAST_MESSAGE_MS = 1500;
 
@@ -107,14 +107,14 @@ export class ProblemWatch {
     };
   }
 
-  async trial(): Promise<TrialResult> {
+  async sendTest(): Promise<TrialResult> {
     const { clock, nodeId } = this.options;
     const startedMs = clock.nowMs();
-    const trials = [...this.notifiers, ...this.alive].map(async (one) => ({
-      ...(await one.trial(TRIAL_MS_MAX)),
+    const tests = [...this.notifiers, ...this.alive].map(async (one) => ({
+      ...(await one.sendTest(TEST_MS_MAX)),
       tookMs: Math.round(clock.nowMs() - startedMs),
     }));
-    return { sentBy: nodeId, receivers: await Promise.all(trials) };
+    return { sentBy: nodeId, receivers: await Promise.all(tests) };
   }
 
   private async tick(): Promise<void> {

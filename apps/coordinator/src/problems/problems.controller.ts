@@ -38,7 +38,7 @@ export class ProblemsController {
   trial(@Incoming() request: ClusterRequest): Promise<TrialResult> {
     // Refuses a request without a JSON body, which any web page could make a browser send.
     actionReason('mute', request.body);
-    return this.atLeader.perform(request, () => this.watch.trial());
+    return this.atLeader.perform(request, () => this.watch.sendTest());
   }
 
   private async setMute(key: string, forMs: number, reason: string): Promise<MuteResult> {

@@ -14,7 +14,7 @@ import {
   type Sender,
   slackBody,
   teamsBody,
-  trialAlerts,
+  testAlerts,
   webhookBody,
 } from '@muster/problems';
 import { type NotifySettings, SECRET_PREFIX } from './settings.js';
@@ -25,7 +25,7 @@ export interface Message {
   readonly active: readonly ProblemNotification[];
   /** `omittedCount` of the last message. */
   readonly omittedBefore: number;
-  readonly isTrial: boolean;
+  readonly isTest: boolean;
 }
 
 export interface Receiver {
@@ -88,9 +88,9 @@ function alertmanager(name: string, given: string): Receiver {
   return {
     name,
     needsResend: true,
-    send({ notifications, active, omittedBefore, isTrial }, sender, timeoutMs) {
+    send({ notifications, active, omittedBefore, isTest }, sender, timeoutMs) {
       const omitted = sender.omittedCount + omittedBefore === 0 ? [] : [omittedAlert(sender)];
-      const alerts = isTrial ? trialAlerts(sender) : [...alertsBody(notifications, active, sender), ...omitted];
+      const alerts = isTest ? testAlerts(sender) : [...alertsBody(notifications, active, sender), ...omitted];
       return call(url.href, timeoutMs, JSON.stringify(alerts));
     },
   };

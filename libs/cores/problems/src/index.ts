@@ -13,7 +13,7 @@ export { type Facts, type Finding, type Findings, type Outage, type Watched } fr
 export { find, type Memory, NO_MEMORY } from './causes/find.js';
 export { MAJORITY_KEY, majorityLost, raftStalled } from './find/of-cluster.js';
 export { type ChatFormat, discordBody, googleChatBody, slackBody, teamsBody } from './notify/chats.js';
-export { alertsBody, omittedAlert, trialAlerts, webhookBody } from './notify/formats.js';
+export { alertsBody, omittedAlert, testAlerts, webhookBody } from './notify/formats.js';
 export { type Sender } from './notify/text.js';
 export {
   delivered,

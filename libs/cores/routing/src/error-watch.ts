@@ -18,8 +18,8 @@ const FAILED_MIN = 5;
 /** Members notice a common outage at slightly different times. Milliseconds. */
 const SUSPICION_MS_MIN = 500;
 /** Evidence that ends a trial: 12 answers in a row after total failure, 20 after a third. */
-const TRIAL_PASSED = 8;
-const TRIAL_FAILED = -2;
+const HALF_OPEN_PASSED = 8;
+const HALF_OPEN_FAILED = -2;
 /** Without a failure for this long beyond a pause, the member starts afresh. Milliseconds. */
 const FORGET_MS = 30_000;
 /** A member fails outright once this many requests, and most, have failed over this time. */
@@ -46,7 +46,7 @@ interface Verdict {
   readonly share: number;
   figures: Figures;
   pausedUntilMs: number;
-  trial: number;
+  halfOpenScore: number;
 }
 
 export class ErrorWatch {
@@ -100,7 +100,7 @@ export class ErrorWatch {
     if (this.outright !== null) this.judgeOutright(this.outright, isFailure, nowMs);
     const isFirstCaller = caller !== null && this.callers.size < 2;
     if (this.verdict === null) this.service.noteResult(isFailure && !isFirstCaller);
-    if (this.verdict !== null && !(isFailure && isFirstCaller)) this.judgeTrial(this.verdict, isFailure, nowMs);
+    if (this.verdict !== null && !(isFailure && isFirstCaller)) this.judgeHalfOpen(this.verdict, isFailure, nowMs);
     else if (this.suspicion !== null) this.judgeSuspicion(this.suspicion, isFailure, nowMs);
   }
 
@@ -170,24 +170,24 @@ export class ErrorWatch {
     this.suspectShare = isProven ? 0.05 : Math.max(0.25, 2 ** (1 - suspicion.failed));
     if (!isProven || !isFailure || nowMs - suspicion.span.sinceMs < SUSPICION_MS_MIN) return;
     this.suspicion = null;
-    this.pause((this.verdict = { span: suspicion.span, share, figures, pausedUntilMs: 0, trial: 0 }), nowMs);
+    this.pause((this.verdict = { span: suspicion.span, share, figures, pausedUntilMs: 0, halfOpenScore: 0 }), nowMs);
   }
 
-  private judgeTrial(verdict: Verdict, isFailure: boolean, nowMs: number): void {
+  private judgeHalfOpen(verdict: Verdict, isFailure: boolean, nowMs: number): void {
     if (isFailure) verdict.figures = verdict.span.figures(nowMs);
     // Requests that were under way when the pause began are no trial.
     if (nowMs < verdict.pausedUntilMs) return;
     const ifSick = Math.min(0.5, verdict.share);
     const ifWell = Math.min(ifSick / RATIO_MIN, Math.max(0.01, this.service.recentShare));
-    verdict.trial += Math.log(isFailure ? ifWell / ifSick : (1 - ifWell) / (1 - ifSick));
-    if (verdict.trial >= TRIAL_PASSED) this.verdict = null;
-    else if (verdict.trial <= TRIAL_FAILED) this.pause(verdict, nowMs);
+    verdict.halfOpenScore += Math.log(isFailure ? ifWell / ifSick : (1 - ifWell) / (1 - ifSick));
+    if (verdict.halfOpenScore >= HALF_OPEN_PASSED) this.verdict = null;
+    else if (verdict.halfOpenScore <= HALF_OPEN_FAILED) this.pause(verdict, nowMs);
   }
 
   private pause(verdict: Verdict, nowMs: number): void {
     const { ejectMs, ejectMsMax } = this.config;
     verdict.pausedUntilMs = nowMs + Math.min(ejectMsMax, ejectMs * 2 ** Math.min(this.pauses, 20));
-    verdict.trial = 0;
+    verdict.halfOpenScore = 0;
     this.pauses += 1;
     this.forgetAtMs = verdict.pausedUntilMs + FORGET_MS;
     this.callers.clear();

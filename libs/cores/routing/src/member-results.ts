@@ -30,13 +30,13 @@ export interface Finding {
 export const isFailureStatus = (status: number): boolean => status >= 500;
 
 /** A trial request without a result blocks the next one this long. Milliseconds. */
-const TRIAL_MS_MAX = 2000;
+const TEST_REQUEST_MS_MAX = 2000;
 
 export class MemberResults {
   readonly errors: ErrorWatch;
   readonly slowness: SlowWatch;
   private status: number | null = null;
-  private nextTrialMs = Number.NEGATIVE_INFINITY;
+  private nextTestRequestMs = Number.NEGATIVE_INFINITY;
 
   constructor(service: ServiceResults, config: RoutingConfig) {
     const tally = emptyTally();
@@ -52,7 +52,7 @@ export class MemberResults {
   note(status: number | null, nowMs: number, caller: string | null): void {
     const isFailure = status === null || isFailureStatus(status);
     if (isFailure) this.status = status;
-    this.nextTrialMs = Number.NEGATIVE_INFINITY;
+    this.nextTestRequestMs = Number.NEGATIVE_INFINITY;
     this.errors.note(isFailure, nowMs, caller);
   }
 
@@ -62,10 +62,10 @@ export class MemberResults {
   }
 
   /** True if the member is due for a trial request, which then counts as sent. */
-  takeTrial(nowMs: number): boolean {
-    if (nowMs < this.nextTrialMs) return false;
-    if (!(this.errors.isOut ? this.errors.isOnTrial(nowMs) : this.slowness.wantsTrial(nowMs))) return false;
-    this.nextTrialMs = nowMs + TRIAL_MS_MAX;
+  takeTestRequest(nowMs: number): boolean {
+    if (nowMs < this.nextTestRequestMs) return false;
+    if (!(this.errors.isOut ? this.errors.isOnTrial(nowMs) : this.slowness.wantsTestRequest(nowMs))) return false;
+    this.nextTestRequestMs = nowMs + TEST_REQUEST_MS_MAX;
     return true;
   }
 

@@ -83,7 +83,7 @@ const DRAW_STEPS = 2 ** 30;
 /** From this many members on, the choice is made among a sample. */
 const SHORTLIST_FROM = 32;
 /** At most one in this many requests is a trial. */
-const TRIAL_EVERY = 4;
+const TEST_REQUEST_EVERY = 4;
 const NOBODY: ReadonlySet<string> = new Set();
 
 export class Router {
@@ -94,7 +94,7 @@ export class Router {
   /** Members whose results give a reason for doubt. Usually none. */
   private readonly doubted = new Map<string, MemberRecord>();
   private byId = new Map<string, Candidate>();
-  private choicesSinceTrial = 0;
+  private choicesSinceTestRequest = 0;
   private shortlist: Shortlist | null = null;
   /** When any member last began a response. */
   private lastResponseMs = Number.NEGATIVE_INFINITY;
@@ -125,7 +125,7 @@ export class Router {
   choose(request: ChooseRequest, random: Random): Choice {
     if (this.doubted.size > 0) this.expire(request.nowMs);
     const affinity = request.affinity ?? null;
-    const listed = affinity === null ? (this.forTrial(request) ?? this.fromShortlist(request, random)) : null;
+    const listed = affinity === null ? (this.forTestRequest(request) ?? this.fromShortlist(request, random)) : null;
     if (listed !== null)
       return { kind: 'member', nodeId: listed.nodeId, incarnation: listed.incarnation, tier: 'routable' };
     const { tried } = request;
@@ -272,12 +272,12 @@ export class Router {
   }
 
   /** Trials do not depend on weight, which is small for a member that the cluster knows to be failing. */
-  private forTrial({ nowMs, tried, isRetry }: ChooseRequest): Candidate | null {
-    if (this.doubted.size === 0 || isRetry === true || ++this.choicesSinceTrial < TRIAL_EVERY) return null;
+  private forTestRequest({ nowMs, tried, isRetry }: ChooseRequest): Candidate | null {
+    if (this.doubted.size === 0 || isRetry === true || ++this.choicesSinceTestRequest < TEST_REQUEST_EVERY) return null;
     for (const [nodeId, record] of this.doubted) {
       if (tried.has(nodeId) || !this.isRoutable(nodeId) || record.wantsEjectionUntilMs() > nowMs) continue;
-      if (!record.results.takeTrial(nowMs)) continue;
-      this.choicesSinceTrial = 0;
+      if (!record.results.takeTestRequest(nowMs)) continue;
+      this.choicesSinceTestRequest = 0;
       return this.byId.get(nodeId) ?? null;
     }
     return null;

@@ -41,7 +41,7 @@ export class SlowWatch {
     return this.figures;
   }
 
-  wantsTrial(nowMs: number): boolean {
+  wantsTestRequest(nowMs: number): boolean {
     if (this.figures !== null) return nowMs >= this.pausedUntilMs;
     return this.rounds >= CONFIRM_FROM && this.rounds < CONFIRM_UNTIL;
   }

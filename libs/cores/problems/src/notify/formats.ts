@@ -4,7 +4,7 @@ import { affectedSentence } from '@muster/explain';
 import { nameIn } from '../find/facts.js';
 import { extentOf } from './escalation.js';
 import type { ProblemNotification } from './notifications.js';
-import { isTrial, linkOf, type Sender, shown, formatOmitted, textOf } from './text.js';
+import { isTest, linkOf, type Sender, shown, formatOmitted, textOf } from './text.js';
 
 /** Alertmanager ends an alert that is not repeated within this time. It is longer than most losses of the majority. */
 const ALERT_LASTS_MS = 15 * 60_000;
@@ -12,7 +12,7 @@ const ALERT_LASTS_MS = 15 * 60_000;
 const CLOCK_SKEW_MS_MAX = 60_000;
 
 export const webhookBody = (notifications: readonly ProblemNotification[], sender: Sender): Notification => ({
-  type: isTrial(notifications, sender) ? 'notification.trial' : 'problems.changed',
+  type: isTest(notifications, sender) ? 'notification.trial' : 'problems.changed',
   timestamp: sender.formatTime(sender.nowUnixMs),
   data: {
     cluster: sender.cluster,
@@ -109,7 +109,7 @@ export const omittedAlert = ({ cluster, omittedCount, pageUrl, nowUnixMs, format
 });
 
 /** It lasts long enough for Alertmanager to pass it on, which waits 30 s by default. */
-export const trialAlerts = (sender: Sender): object[] => [
+export const testAlerts = (sender: Sender): object[] => [
   {
     labels: { alertname: 'MusterTrial', cluster: sender.cluster, severity: 'warning' },
     annotations: { summary: textOf([], { ...sender, pageUrl: null }) },

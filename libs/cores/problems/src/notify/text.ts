@@ -41,7 +41,7 @@ export const shown = (problem: Problem, { hasReasons }: Sender): Problem =>
       };
 
 /** A message with nothing to report is a test notification. */
-export const isTrial = (notifications: readonly ProblemNotification[], { omittedCount }: Sender): boolean =>
+export const isTest = (notifications: readonly ProblemNotification[], { omittedCount }: Sender): boolean =>
   notifications.length + omittedCount === 0;
 
 export const formatOmitted = (count: number): string =>
@@ -55,7 +55,7 @@ export function paragraphsOf(
 ): Paragraph[] {
   const { cluster, pageUrl, omittedCount } = sender;
   const link = pageUrl === null ? null : `${pageUrl}/ui/`;
-  if (isTrial(notifications, sender))
+  if (isTest(notifications, sender))
     return [
       { lines: [`This is a test message from the Muster cluster "${cluster}". Problems will be reported here.`], link },
     ];
