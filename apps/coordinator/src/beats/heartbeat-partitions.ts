@@ -24,7 +24,7 @@ export class HeartbeatPartitions {
   }
 
   /** Refreshes the count. The bus caches its answer for a while. */
-  poll(): void {
+  refresh(): void {
     if (this.isAsking || this.bus.partitionCount === undefined) return;
     this.isAsking = true;
     this.bus

@@ -85,7 +85,7 @@ test.each([3, 24])('a topic that has %d partitions gets our beat through each of
 test('no member is placed in a partition before the bus has told how many there are', async () => {
   const partitions = new HeartbeatPartitions({ partitionCount: () => Promise.resolve(1) });
   expect([partitions.count, partitions.of('a')]).toEqual([12, null]);
-  partitions.poll();
+  partitions.refresh();
   await new Promise(setImmediate);
   expect([partitions.count, partitions.of('a')]).toEqual([1, 0]);
 });

@@ -42,7 +42,7 @@ export function ownBeats(options: OwnBeatsOptions): MessageBus {
     close: () => Promise.resolve(),
     async publish(topic: string, records: readonly OutgoingRecord[]): Promise<void> {
       for (const { value } of records) if (value !== null) intake.fromSelf(value);
-      partitions.poll();
+      partitions.refresh();
       // One call per partition, so that a hanging one does not delay the others.
       const sent = anyOf(
         Array.from({ length: partitions.count }, (_, partition) =>

@@ -27,7 +27,7 @@ export interface AtLeaderOptions {
   /** For a leader at `https://`. */
   readonly clientTls?: ClientTls | undefined;
   /** Time without a leader after which no new one is waited for. Milliseconds. Default 2500. */
-  readonly patienceMs?: number;
+  readonly leaderTimeoutMs?: number;
   /** Longest time in which a request is tried again. Milliseconds. Default 5000. */
   readonly tryMs?: number;
   /** Requests that may wait or be on their way to the leader at once. Count. Default 500. */
@@ -48,7 +48,7 @@ type Tried<T> = { readonly kind: 'done'; readonly value: T } | { readonly kind: 
 export class AtLeader {
   private readonly raft: RaftControl;
   private readonly timers: Timers;
-  private readonly patienceMs: number;
+  private readonly leaderTimeoutMs: number;
   private readonly tryMs: number;
   private readonly waitingMax: number;
   private readonly forwarded: Counter<'outcome'>;
@@ -63,7 +63,7 @@ export class AtLeader {
       metrics,
       timers = systemTimers,
       clientTls,
-      patienceMs = 2500,
+      leaderTimeoutMs = 2500,
       tryMs = 5000,
       waitingMax = 500,
     } = options;
@@ -72,7 +72,7 @@ export class AtLeader {
     this.watch = new LeaderWatch(raft, timers);
     this.pass = options.pass ?? ((passed, isOver) => passOn(passed, isOver, clientTls));
     this.batches = new LeaseBatches(this.pass);
-    this.patienceMs = patienceMs;
+    this.leaderTimeoutMs = leaderTimeoutMs;
     this.tryMs = tryMs;
     this.waitingMax = waitingMax;
     this.forwarded = new Counter({
@@ -121,7 +121,7 @@ export class AtLeader {
   readIndex(request: ClusterRequest): Promise<number> {
     return this.counted('read', async () => {
       await this.known(request, 'read');
-      return this.raft.read(this.patienceMs).catch((error: unknown) => {
+      return this.raft.read(this.leaderTimeoutMs).catch((error: unknown) => {
         if (unavailability(error) === null) throw error;
         throw this.noQuorum(request);
       });
@@ -137,7 +137,7 @@ export class AtLeader {
       if (isForwarded(request) && !this.raft.isLeader()) throw notLeader(this.raft);
       const { hasQuorum, contactAgeMs } = this.raft.status();
       if (leader !== null && hasQuorum) return leader;
-      if (contactAgeMs === null || contactAgeMs > this.patienceMs) throw this.noQuorum(request);
+      if (contactAgeMs === null || contactAgeMs > this.leaderTimeoutMs) throw this.noQuorum(request);
       await this.watch.changed();
     }
   }

@@ -57,10 +57,10 @@ export function howWeKnow(why: Why, nowUnixMs: number): Step[] {
 /** The last heartbeat, then the first occurrence of each probe result. */
 function evidenceSteps({ silenceMs, probes }: Evidence, atUnixMs: number): Step[] {
   const last: Step = { atUnixMs: atUnixMs - silenceMs, text: 'Last heartbeat', by: [], kind: 'seen' };
-  return [last, ...polls(probes, atUnixMs)];
+  return [last, ...probeSteps(probes, atUnixMs)];
 }
 
-function polls(probes: Evidence['probes'], nowUnixMs: number): Step[] {
+function probeSteps(probes: Evidence['probes'], nowUnixMs: number): Step[] {
   const found = new Map<ProbeResult, { atUnixMs: number; by: string[]; lagMs: number }>();
   for (const { by, result, ageMs, mainLagMs } of probes.toReversed()) {
     const known = found.get(result) ?? { atUnixMs: nowUnixMs - ageMs, by: [], lagMs: 0 };
@@ -80,7 +80,7 @@ function polls(probes: Evidence['probes'], nowUnixMs: number): Step[] {
 function nowSteps(now: Evidence, nowUnixMs: number, known: readonly Step[], sinceUnixMs: number): Step[] {
   const { silenceMs, mainLagMs } = now;
   const isSilent = silenceMs >= now.suspectAfterMs;
-  const later = polls(
+  const later = probeSteps(
     now.probes.filter(({ ageMs }) => nowUnixMs - ageMs > sinceUnixMs),
     nowUnixMs,
   );

@@ -225,13 +225,13 @@ describe('what we did not observe', () => {
 
   test('a beat that came during an absence of ours gives a full deadline, not one longer by the absence', () => {
     const set = pair();
-    const patienceMs = set.nextDeadlineMs(0) ?? 0;
+    const toleranceMs = set.nextDeadlineMs(0) ?? 0;
     set.heartbeat('a', timing(1, 0), 1, 2900);
     set.answered('b', 2950);
     set.excuse(3000, 1500, 2000);
-    expect(set.deadlineMs('a', 3000)).toBeCloseTo(3000 + patienceMs);
-    expect(set.reading('b', 3000 + patienceMs - 1)?.stage).toBe('alive');
-    expect(set.reading('b', 3000 + patienceMs)?.stage).toBe('late');
+    expect(set.deadlineMs('a', 3000)).toBeCloseTo(3000 + toleranceMs);
+    expect(set.reading('b', 3000 + toleranceMs - 1)?.stage).toBe('alive');
+    expect(set.reading('b', 3000 + toleranceMs)?.stage).toBe('late');
     expect(set.reading('a', 3500)?.silenceMs).toBeCloseTo(500);
   });
 

@@ -147,7 +147,7 @@ class World {
       this.send(ready.messages);
       this.apply(id, ready);
       raft.advance(ready);
-      this.monitors.poll(raft, this.stores);
+      this.monitors.inspect(raft, this.stores);
       if (this.happens(0.005)) this.snapshot(id, raft);
     }
   }

@@ -91,7 +91,7 @@ export class Monitors {
   }
 
   /** Checks a member's role and commit index after a write. */
-  poll(raft: Raft, stores: ReadonlyMap<PeerId, Store>): void {
+  inspect(raft: Raft, stores: ReadonlyMap<PeerId, Store>): void {
     const status = raft.status();
     const { id, role, term, commitIndex } = status;
     const before = this.commits.get(id) ?? 0;

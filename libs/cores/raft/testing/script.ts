@@ -108,7 +108,7 @@ class Stage {
     );
     this.made = new Group({ voters: args, learners: list('learners'), spares: list('spares'), settings });
     this.made.lets = ({ from, to }) => !this.cuts.has(`${from}>${to}`);
-    for (const { id } of [...this.made.running.values()].map((raft) => raft.status())) this.poll(id);
+    for (const { id } of [...this.made.running.values()].map((raft) => raft.status())) this.inspect(id);
     return [];
   }
 
@@ -174,7 +174,7 @@ class Stage {
     return `${start}${formatEntries(entries)} on disk, term ${hard.term}, vote ${hard.votedFor ?? 'for nobody'}`;
   }
 
-  private poll(id: PeerId): Seen {
+  private inspect(id: PeerId): Seen {
     const status = this.group.raft(id).status();
     const now = {
       role: formatRole(status),
@@ -189,7 +189,7 @@ class Stage {
     const output: string[] = [];
     for (const id of this.group.running.keys()) {
       const before = this.seen.get(id) ?? { role: '', members: '', applied: 0 };
-      const now = this.poll(id);
+      const now = this.inspect(id);
       if (before.role !== now.role) output.push(`${id} ${now.role}`);
       if (before.members !== now.members) output.push(`${id} counts on ${now.members === '' ? 'nobody' : now.members}`);
       if (now.applied > before.applied)

@@ -118,8 +118,8 @@ export class MemberRecord {
   isStalled(nowMs: number, config: RoutingConfig): boolean {
     const countMin = this.failuresInARow > 0 ? 1 : config.stallCountMin;
     if (this.unanswered < countMin) return false;
-    const patienceMs = Math.max(config.stallMs, STALL_LATENCIES * this.latencyMs(nowMs, config));
-    return nowMs - this.unansweredSinceMs >= patienceMs;
+    const toleranceMs = Math.max(config.stallMs, STALL_LATENCIES * this.latencyMs(nowMs, config));
+    return nowMs - this.unansweredSinceMs >= toleranceMs;
   }
 
   /** Requests already on their way when it was ejected fail too; they do not lengthen the ejection. */

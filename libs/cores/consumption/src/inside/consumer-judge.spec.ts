@@ -2,8 +2,8 @@ import { ConsumerJudge, type ConsumerVerdict, type FetchWatch, POLL_INSIDE_MS } 
 
 const AT = { topic: 'orders', partition: 3 };
 
-function consumer(fetches: FetchWatch = 'reported', patienceMs = 0) {
-  const judge = new ConsumerJudge(fetches, patienceMs);
+function consumer(fetches: FetchWatch = 'reported', toleranceMs = 0) {
+  const judge = new ConsumerJudge(fetches, toleranceMs);
   judge.group = 'billing';
   judge.assigned([AT]);
   let nowMs = 0;
@@ -56,8 +56,8 @@ test('a slow handler is reported once and then known; a long hang teaches little
 test.each([
   ['patienceMs', 60_000, 1],
   ['the size of a batch', 0, 200],
-])('%s gives a handler time', (_, patienceMs, records) => {
-  const { work, after } = consumer('reported', patienceMs);
+])('%s gives a handler time', (_, toleranceMs, records) => {
+  const { work, after } = consumer('reported', toleranceMs);
   work.started(0, records);
   expect([after(55).state, after(10).state]).toEqual(['working', 'stuck']);
 });

@@ -51,10 +51,10 @@ export class ConsumerJudge {
 
   constructor(
     private readonly fetches: FetchWatch,
-    patienceMs = 0,
+    toleranceMs = 0,
   ) {
-    this.handler = new StallTolerance(Math.max(HANDLER_MS_MIN, patienceMs));
-    this.fetching = new StallTolerance(Math.max(FETCH_MS_MIN, patienceMs));
+    this.handler = new StallTolerance(Math.max(HANDLER_MS_MIN, toleranceMs));
+    this.fetching = new StallTolerance(Math.max(FETCH_MS_MIN, toleranceMs));
   }
 
   /** A partition that is worked on is held, whether or not its assignment was told. */

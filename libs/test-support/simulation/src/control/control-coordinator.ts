@@ -117,7 +117,7 @@ export class ControlCoordinator implements LaneServer {
     this.wasBusUp = null;
     this.openGroup();
     this.runner.give({ kind: 'role', ...this.log.leaderState() });
-    this.lookAround();
+    this.checkBus();
     this.tick();
   }
 
@@ -287,7 +287,7 @@ export class ControlCoordinator implements LaneServer {
     this.publisher.hurry();
   }
 
-  private lookAround(): void {
+  private checkBus(): void {
     const { isUp } = this.bus;
     if (this.wasBusUp === isUp) return;
     this.wasBusUp = isUp;
@@ -297,7 +297,7 @@ export class ControlCoordinator implements LaneServer {
   private tick(): void {
     this.main.wakeAfter(TICK_MS, () => {
       this.tick();
-      this.lookAround();
+      this.checkBus();
       this.runner.give({ kind: 'tick' });
     });
   }
