@@ -46,7 +46,7 @@ function replica() {
             ? `${change.index} ${change.nodeId} removed`
             : `${change.index} brake ${change.step}`,
       );
-  return { state, apply, told: reported, words, lines };
+  return { state, apply, reported, words, lines };
 }
 
 test('a replica that missed entries and gets a snapshot tells what it missed, entry by entry', () => {
@@ -56,10 +56,10 @@ test('a replica that missed entries and gets a snapshot tells what it missed, en
   one.apply({ kind: 'many', term: 1, atUnixMs: about.atUnixMs, commands: [join('b'), join('c')] });
   one.apply(admit('a'));
   one.apply({ ...about, kind: 'left', nodeId: 'a' });
-  other.told.length = 0;
+  other.reported.length = 0;
   other.state.restore(structuredClone(one.state.snapshot()));
   expect(other.words()).toEqual(['2 b JOINING', '2 c JOINING', '3 a HEALTHY', '4 a LEFT']);
-  expect(other.told.map(({ length }) => length)).toEqual([2, 1, 1]);
+  expect(other.reported.map(({ length }) => length)).toEqual([2, 1, 1]);
   expect(other.state.snapshot()).toEqual(one.state.snapshot());
 });
 
@@ -91,7 +91,7 @@ test('where the history does not reach back, it tells what became of each member
   });
   for (let turn = 0; turn < 6; turn++) one.apply(join(`n${turn}`));
   expect(one.state.membership.forgottenIndex).toBeGreaterThan(3);
-  other.told.length = 0;
+  other.reported.length = 0;
   other.state.restore(structuredClone(one.state.snapshot()));
   expect(other.words()).toEqual([
     '6 b HEALTHY',
@@ -104,7 +104,7 @@ test('where the history does not reach back, it tells what became of each member
     '13 a removed',
     '13 brake engaged',
   ]);
-  for (const ofEntry of other.told)
+  for (const ofEntry of other.reported)
     expect(ofEntry.map(({ ordinal }) => ordinal)).toEqual(ofEntry.map((_, position) => position));
 });
 
@@ -127,10 +127,10 @@ test('a saved state that is brought back is the same on every replica, and its d
     it.apply(join('x'));
     it.apply(join('a', { incarnation: 9 }));
     it.apply({ kind: 'published', term: 1, upToIndex: 2 });
-    it.told.length = 0;
+    it.reported.length = 0;
     it.apply({ kind: 'restore', term: 2, atUnixMs: 5, state }, 2);
     expect(it.words()).toEqual(['4 a JOINING', '4 b JOINING', '4 x removed']);
-    expect(it.state.membership.changesAfter(it.state.membership.publishedIndex, 10)).toEqual(it.told.flat());
+    expect(it.state.membership.changesAfter(it.state.membership.publishedIndex, 10)).toEqual(it.reported.flat());
     expect(it.state.membership.member('a')?.record).toMatchObject({ index: 4, term: 2, incarnation: 1 });
     expect([it.state.membership.index, it.state.membership.term]).toEqual([4, 2]);
     it.apply({ ...join('y'), term: 2 }, 2);
@@ -153,7 +153,7 @@ test('a member of the same index in the log of another cluster is another one', 
   const [saved, it] = [replica(), replica()];
   saved.apply(join('a', { reason: 'another first beat' }));
   it.apply(join('a'));
-  it.told.length = 0;
+  it.reported.length = 0;
   it.apply({ kind: 'restore', term: 1, atUnixMs: 1, state: saved.state.snapshot() });
   expect(it.words()).toEqual(['2 a JOINING']);
 });

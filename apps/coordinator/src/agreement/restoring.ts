@@ -54,12 +54,12 @@ export function restoredAt(
       : { ...member, record: { ...member.record, index, term } },
   );
   const braked = new Set(saved.brakes.map(({ zone }) => zone));
-  const told = differences(
+  const differing = differences(
     before,
     { members: renumbered, brakes: before.brakes().filter(({ zone }) => braked.has(zone)) },
     'brought back by an operator',
   );
-  const changes = told.map((change, ordinal): Change => ({ ...change, index, term, ordinal, atUnixMs }));
+  const changes = differing.map((change, ordinal): Change => ({ ...change, index, term, ordinal, atUnixMs }));
   const history = {
     publishedIndex: now.publishedIndex,
     outboxDropped: now.outboxDropped,

@@ -4,7 +4,7 @@ import { BeatIntake } from './beat-intake.js';
 
 /** An intake that notes what it hands on, and knows incarnation 7 of `node-1`. */
 function intake(options: { size?: number } = {}) {
-  const heard: { beat: Beat; count: number; lane: string; partition: number | null }[] = [];
+  const received: { beat: Beat; count: number; lane: string; partition: number | null }[] = [];
   const canaries: number[] = [];
   const refused: string[] = [];
   const known = new Map([
@@ -17,11 +17,11 @@ function intake(options: { size?: number } = {}) {
     canary: { back: (partition) => void canaries.push(partition) },
     detection: {
       isNewBeat: ({ nodeId, incarnation }) => incarnation >= (known.get(nodeId) ?? 0),
-      heard(beats, lane, partition) {
+      received(beats, lane, partition) {
         for (const { beat: newest, count } of beats) {
           if (newest.incarnation < (known.get(newest.nodeId) ?? 0)) continue;
           known.set(newest.nodeId, newest.incarnation);
-          heard.push({ beat: newest, count, lane, partition });
+          received.push({ beat: newest, count, lane, partition });
         }
       },
       incarnation: (nodeId) => known.get(nodeId) ?? null,
@@ -29,27 +29,27 @@ function intake(options: { size?: number } = {}) {
     },
     metrics: { beatsReceived: () => undefined, beatRefused: (lane, reason) => void refused.push(`${lane} ${reason}`) },
   });
-  return { it, heard, refused, canaries };
+  return { it, received, refused, canaries };
 }
 
 test('of a batch the newest beat of each node is handed on, with the number that came', () => {
-  const { it, heard } = intake();
+  const { it, received } = intake();
   const beats = [beat({ seq: 4 }), beat({ seq: 6 }), beat({ seq: 5 }), beat({ nodeId: 'node-2', seq: 1 })];
   expect(it.fromBus(beats.map(encodeBeat), 4).size).toBe(0);
-  expect(heard.map((x) => [x.beat.nodeId, x.beat.seq, x.count, x.lane, x.partition])).toEqual([
+  expect(received.map((x) => [x.beat.nodeId, x.beat.seq, x.count, x.lane, x.partition])).toEqual([
     ['node-1', 6, 3, 'bus', 4],
     ['node-2', 1, 1, 'bus', 4],
   ]);
 });
 
 test('a newer incarnation in the batch outdoes the older one, however high its sequence', () => {
-  const { it, heard } = intake();
+  const { it, received } = intake();
   it.fromBus([beat({ seq: 900 }), beat({ incarnation: 8, seq: 1 }), beat({ seq: 901 })].map(encodeBeat), 0);
-  expect(heard.map((x) => [x.beat.incarnation, x.count])).toEqual([[8, 1]]);
+  expect(received.map((x) => [x.beat.incarnation, x.count])).toEqual([[8, 1]]);
 });
 
 test('what cannot be read is named by its place with the reason, and does not hold up the rest', () => {
-  const { it, heard, refused } = intake();
+  const { it, received, refused } = intake();
   const text = (value: string): Uint8Array => new TextEncoder().encode(value);
   const bad = it.fromBus(
     [
@@ -68,7 +68,7 @@ test('what cannot be read is named by its place with the reason, and does not ho
   expect(bad.get(4)).toContain('at most');
   expect(bad.get(5)).toContain('seq');
   expect(refused).toEqual(['bus malformed', 'bus unknown-version', 'bus malformed', 'bus too-large', 'bus malformed']);
-  expect(heard).toHaveLength(1);
+  expect(received).toHaveLength(1);
 });
 
 test('each posted beat has its own result, and who is behind learns the incarnation to go beyond', () => {
@@ -97,24 +97,24 @@ test('beats of nodes beyond the limit are refused with the remedy; known ones ar
 });
 
 test('a batch of nodes that are new is taken up to the limit and no further', () => {
-  const { it, heard, refused } = intake({ size: 8 });
+  const { it, received, refused } = intake({ size: 8 });
   it.fromBus(
     ['a', 'b', 'c', 'd'].map((nodeId) => encodeBeat(beat({ nodeId }))),
     0,
   );
-  expect(heard.map((x) => x.beat.nodeId)).toEqual(['a', 'b']);
+  expect(received.map((x) => x.beat.nodeId)).toEqual(['a', 'b']);
   expect(refused).toEqual(['bus members-max', 'bus members-max']);
 });
 
 test('a beat over a direct lane is taken at once and answered', () => {
-  const { it, heard } = intake();
+  const { it, received } = intake();
   expect(it.fromLane(beat({ nodeId: 'node-2' }))).toEqual({
     nodeId: 'node-2',
     outcome: 'accepted',
     knownIncarnation: 7,
   });
   expect(it.fromLane(beat({ incarnation: 6 }))).toEqual({ nodeId: 'node-1', outcome: 'stale', knownIncarnation: 7 });
-  expect(heard.map((x) => [x.beat.nodeId, x.lane, x.partition])).toEqual([['node-2', 'direct', null]]);
+  expect(received.map((x) => [x.beat.nodeId, x.lane, x.partition])).toEqual([['node-2', 'direct', null]]);
 });
 
 test('our own beat that comes back is the canary of its partition, unless it is of our last life; that it is old is no fault', () => {

@@ -13,7 +13,7 @@ import type { AuthenticatedMembers } from './authenticated-members.js';
 import type { Canary } from './canary.js';
 
 export interface BeatIntakeOptions {
-  readonly detection: Pick<Detection, 'heard' | 'isNews' | 'incarnation' | 'size'>;
+  readonly detection: Pick<Detection, 'received' | 'isNewBeat' | 'incarnation' | 'size'>;
   readonly canary: Pick<Canary, 'back'>;
   readonly metrics: Pick<CoordinatorMetrics, 'beatsReceived' | 'beatRefused'>;
   readonly membersMax: number;
@@ -86,7 +86,7 @@ export class BeatIntake {
   /** Takes this coordinator's own beat directly, without the bus. */
   fromSelf(bytes: Uint8Array): void {
     const decoded = this.decoder.decode(bytes);
-    if (decoded.kind === 'ok') this.options.detection.heard([{ beat: decoded.value, count: 1 }], 'local', null);
+    if (decoded.kind === 'ok') this.options.detection.received([{ beat: decoded.value, count: 1 }], 'local', null);
   }
 
   private take(
@@ -112,7 +112,7 @@ export class BeatIntake {
       const beat = this.options.amend?.(one.beat) ?? one.beat;
       taken.push(beat === one.beat ? one : { ...one, beat });
     }
-    detection.heard(taken, lane, partition);
+    detection.received(taken, lane, partition);
     return outcomes;
   }
 

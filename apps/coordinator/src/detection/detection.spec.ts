@@ -90,7 +90,7 @@ function world() {
   });
   /** What the next input of that kind is answered with. */
   const when = (kind: ObserverInput['kind'], ...effects: Effect[]): void => void answers.set(kind, effects);
-  const hear = (): void => detection.heard([{ beat: beat(), count: 1 }], 'bus', 4);
+  const hear = (): void => detection.received([{ beat: beat(), count: 1 }], 'bus', 4);
   const kinds = (): string[] => inputs.splice(0).map(({ kind }) => kind);
   return {
     timers,
@@ -106,7 +106,7 @@ function world() {
     hear,
     kinds,
     leaderStated: () => leaderStated(),
-    tell: (changes: readonly Change[]) => report(changes),
+    report: (changes: readonly Change[]) => report(changes),
   };
 }
 
@@ -298,7 +298,7 @@ test('the observer learns what was applied before it learns what became of its p
   it.hear();
   it.kinds();
   const outcome: Outcome = { kind: 'changed', change: change('a'), also: [] };
-  it.tell([change('a')]);
+  it.report([change('a')]);
   it.proposed[0]?.settle({ kind: 'applied', index: 1, term: 1, outcome });
   await turns();
   expect(it.inputs).toEqual([
@@ -346,7 +346,7 @@ test('after its end it tells the observer nothing, and wakes for nothing', async
   it.kinds();
   it.detection.stop();
   it.hear();
-  it.tell([change('a')]);
+  it.report([change('a')]);
   it.probes.own.resolve({ result: 'refused', mainLagMs: 0 });
   await it.timers.advance(5000);
   expect(it.inputs).toEqual([]);

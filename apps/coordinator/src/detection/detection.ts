@@ -118,7 +118,7 @@ export class Detection {
   }
 
   /** Takes a batch with the newest beat of each node. `partition` is null unless it came from the bus. */
-  heard(beats: readonly NewestBeat[], lane: Lane, partition: number | null): void {
+  received(beats: readonly NewestBeat[], lane: Lane, partition: number | null): void {
     if (beats.length === 0) return;
     const nowMs = this.options.timers.nowMs();
     for (const { beat } of beats) this.options.reports.takeBeat(beat, nowMs);

@@ -128,7 +128,7 @@ export class ProbePlan {
   }
 
   /** Until when answers of the last round may still come; -Infinity if all are there. */
-  awaitedUntilMs(nodeId: string, { queried, askedAtMs }: Pick<KnownInvestigation, 'asked' | 'askedAtMs'>): number {
+  awaitedUntilMs(nodeId: string, { queried, askedAtMs }: Pick<KnownInvestigation, 'queried' | 'askedAtMs'>): number {
     return queried.some((by) => this.ledger.isUnderway(nodeId, by))
       ? askedAtMs + this.timeLimitMs + ANSWERS_LATE_MS
       : -Infinity;

@@ -34,7 +34,7 @@ export const STATES = [
 /** The word for a member, worst first in `STATES`. `held back`: it runs, and a mark keeps requests away from it. */
 export type State = (typeof STATES)[number];
 
-const WORDS: Readonly<Record<MemberStatus, State>> = {
+const STATE_LABELS: Readonly<Record<MemberStatus, State>> = {
   HEALTHY: 'healthy',
   DEGRADED: 'degraded',
   SUSPECT: 'suspected',
@@ -47,7 +47,7 @@ const WORDS: Readonly<Record<MemberStatus, State>> = {
 /** DOWN, SUSPECT and leaving take precedence over marks: a drained member that is DOWN is `down`. */
 export function stateOf({ status, marks = [], isUnknown }: Pick<Listed, 'status' | 'marks' | 'isUnknown'>): State {
   if (isUnknown && isRunning(status)) return 'not known';
-  return isRunning(status) && marks.length > 0 ? 'held back' : WORDS[status];
+  return isRunning(status) && marks.length > 0 ? 'held back' : STATE_LABELS[status];
 }
 
 /** The word for a member in a list: `failing` says more than `degraded`. */

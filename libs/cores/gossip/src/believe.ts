@@ -121,7 +121,7 @@ function object(state: State, { incarnation, from }: Suspect | Dead, nowMs: numb
 }
 
 /** `isRefused`: the member's host refused the connection, which is stronger evidence than silence. */
-export function hearSuspect(state: State, broadcast: Suspect, nowMs: number, isRefused = false): void {
+export function handleSuspect(state: State, broadcast: Suspect, nowMs: number, isRefused = false): void {
   if (refuseImplausible(state, broadcast)) return;
   if (broadcast.node === state.name) return object(state, broadcast, nowMs);
   const member = state.members.get(broadcast.node);

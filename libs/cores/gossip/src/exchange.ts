@@ -1,5 +1,5 @@
 /** Full state exchange (push/pull) between two members. It lets members join, and repairs what gossip missed. */
-import { aliveSelf, enter, handleAlive, handleDead, hearSuspect } from './believe.js';
+import { aliveSelf, enter, handleAlive, handleDead, handleSuspect } from './believe.js';
 import { mergeTimes, intend } from './intents.js';
 import { isLive, type Member } from './members.js';
 import { type Address, type Alive, isSameAddress, type Knowledge, type NodeState } from './message.js';
@@ -111,7 +111,11 @@ export function mergeKnowledge(state: State, shared: Knowledge, nowMs: number): 
       const { node: name, incarnation } = node;
       handleDead(state, { kind: 'dead', node: name, incarnation, from: name }, nowMs);
     } else {
-      hearSuspect(state, { kind: 'suspect', node: node.node, incarnation: node.incarnation, from: state.name }, nowMs);
+      handleSuspect(
+        state,
+        { kind: 'suspect', node: node.node, incarnation: node.incarnation, from: state.name },
+        nowMs,
+      );
     }
   }
   mergeTimes(state, shared, nowMs);

@@ -2,7 +2,7 @@
  * One gossip member: SWIM with Lifeguard in memberlist's protocol, plus serf's intents and events. A step machine: it
  * takes inputs with their time and returns effects as data.
  */
-import { aliveSelf, convict, declareDead, handleAlive, handleDead, hearSuspect, speakUp } from './believe.js';
+import { aliveSelf, convict, declareDead, handleAlive, handleDead, handleSuspect, speakUp } from './believe.js';
 import { estimateRttMs } from './coordinates.js';
 import type { Due } from './due.js';
 import type { Effect, Input } from './effect.js';
@@ -196,7 +196,7 @@ function receive(state: State, message: Message, from: Address, nowMs: number): 
     case 'alive':
       return handleAlive(state, message, nowMs);
     case 'suspect':
-      return hearSuspect(state, message, nowMs);
+      return handleSuspect(state, message, nowMs);
     case 'dead':
       return handleDead(state, message, nowMs);
     case 'joins':

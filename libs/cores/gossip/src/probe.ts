@@ -1,5 +1,5 @@
 /** Probes: a direct ping, then indirect pings and a TCP ping. If all fail, the member is suspected. */
-import { hearSuspect, isDeaf } from './believe.js';
+import { handleSuspect, isDeaf } from './believe.js';
 import type { Input } from './effect.js';
 import { isLive, type Member } from './members.js';
 import type { Address, Message } from './message.js';
@@ -91,7 +91,7 @@ export function failed(state: State, seq: number, nowMs: number, isRefused = fal
   const { member, incarnation, nacksExpected, nacks } = probe;
   if (!isRefused) state.doubt(nacksExpected === 0 ? 1 : nacksExpected - nacks);
   if (!isLive(member) || isCutOff(state, nowMs)) return;
-  hearSuspect(state, { kind: 'suspect', node: member.name, incarnation, from: state.name }, nowMs, isRefused);
+  handleSuspect(state, { kind: 'suspect', node: member.name, incarnation, from: state.name }, nowMs, isRefused);
 }
 
 /** Nothing at all has arrived for a while, not even a nack, so a failed probe says more about us than about its target. */

@@ -21,12 +21,12 @@ function serving() {
     atMs = 0,
     more: Parameters<typeof command>[1] = {},
   ): string => report(command(kind, { nodeId, atUnixMs: T0 + atMs, ...more }));
-  return { membership, apply, tell: report, about };
+  return { membership, apply, report, about };
 }
 
 test('whoever a brake protects is not declared dead for silence, and stays suspect', () => {
-  const { membership, tell, about } = serving();
-  expect(tell(brake(['a', 'b'], { zone: 'east' }))).toBe('engaged');
+  const { membership, report, about } = serving();
+  expect(report(brake(['a', 'b'], { zone: 'east' }))).toBe('engaged');
   expect([about('suspect', 'a'), about('down', 'a', 1000), about('down', 'c', 1000)]).toEqual([
     'SUSPECT',
     'braked',
@@ -38,16 +38,16 @@ test('whoever a brake protects is not declared dead for silence, and stays suspe
 test.each(['crashed', 'hung', 'evicted'] as const)(
   'a brake does not protect from a verdict that does not rest on silence: %s',
   (failure) => {
-    const { tell, about } = serving();
-    tell(brake(['a', 'b']));
+    const { report, about } = serving();
+    report(brake(['a', 'b']));
     expect(about('down', 'a', 0, { failure })).toBe('DOWN');
   },
 );
 
 test('from version 2 of the agreed state on processes that stand still go one by one as well, and take no turn from a host that is gone', () => {
-  const { membership, tell, about } = serving();
+  const { membership, report, about } = serving();
   membership.raise(2);
-  tell(brake(['a', 'b', 'c', 'd']));
+  report(brake(['a', 'b', 'c', 'd']));
   const hung = { failure: 'hung' } as const;
   expect(about('down', 'a', HOLD_MS - 1, hung)).toBe('braked');
   expect([about('down', 'a', HOLD_MS, hung), about('down', 'b', HOLD_MS, hung)]).toEqual(['DOWN', 'braked']);
@@ -96,19 +96,19 @@ test('a brake is told with whom it protects, since when and until when, and can 
 });
 
 test('a brake of a zone protects its members only, and none who is gone or about to go', () => {
-  const { membership, tell, about } = serving();
+  const { membership, report, about } = serving();
   about('down', 'a');
   about('leave', 'b');
-  expect(tell(brake(['a', 'b', 'd'], { zone: 'east' }))).toBe('nobody-to-protect');
-  expect(tell(brake(['a', 'b', 'c', 'd'], { zone: 'east' }))).toBe('engaged');
+  expect(report(brake(['a', 'b', 'd'], { zone: 'east' }))).toBe('nobody-to-protect');
+  expect(report(brake(['a', 'b', 'c', 'd'], { zone: 'east' }))).toBe('engaged');
   expect(membership.brakes()[0]?.nodeIds).toEqual(['c']);
 });
 
 test('a brake grows by those who are new to it, each with a hold of its own', () => {
-  const { membership, tell, about } = serving();
-  tell(brake(['a']));
-  expect(tell(brake(['a'], { atUnixMs: T0 + 5000 }))).toBe('nobody-to-protect');
-  expect(tell(brake(['a', 'b'], { atUnixMs: T0 + 30_000, reason: 'still more' }))).toBe('grown');
+  const { membership, report, about } = serving();
+  report(brake(['a']));
+  expect(report(brake(['a'], { atUnixMs: T0 + 5000 }))).toBe('nobody-to-protect');
+  expect(report(brake(['a', 'b'], { atUnixMs: T0 + 30_000, reason: 'still more' }))).toBe('grown');
   expect(membership.brakes()).toEqual([
     { zone: null, reason: 'still more', sinceUnixMs: T0, holdsUntilUnixMs: T0 + HOLD_MS, nodeIds: ['a', 'b'] },
   ]);
@@ -120,8 +120,8 @@ test('a brake grows by those who are new to it, each with a hold of its own', ()
 });
 
 test('A15: after the hold they are removed one by one: a sixth of the hold apart in each zone', () => {
-  const { tell, about } = serving();
-  tell(brake(['a', 'b', 'c', 'd']));
+  const { report, about } = serving();
+  report(brake(['a', 'b', 'c', 'd']));
   expect([about('down', 'a', HOLD_MS - 1), about('down', 'a', HOLD_MS)]).toEqual(['braked', 'DOWN']);
   expect([about('down', 'b', HOLD_MS), about('down', 'd', HOLD_MS)]).toEqual(['braked', 'DOWN']);
   expect([about('down', 'b', HOLD_MS + STEP_MS - 1), about('down', 'b', HOLD_MS + STEP_MS)]).toEqual([
@@ -152,13 +152,13 @@ test('many that are due in one entry are still removed one by one', () => {
 });
 
 test('of two brakes over one member the longer one counts, and a removal counts for both', () => {
-  const { membership, tell, about } = serving();
-  tell(brake(['a', 'b'], { zone: 'east' }));
-  tell(brake(['a', 'b', 'd'], { atUnixMs: T0 + 1000 }));
+  const { membership, report, about } = serving();
+  report(brake(['a', 'b'], { zone: 'east' }));
+  report(brake(['a', 'b', 'd'], { atUnixMs: T0 + 1000 }));
   expect(membership.brakes().map(({ zone }) => zone)).toEqual([null, 'east']);
   expect(membership.braked('a', T0)).toEqual({ zone: null, untilUnixMs: T0 + 1000 + HOLD_MS });
   expect([about('down', 'a', HOLD_MS), about('down', 'a', HOLD_MS + 1000)]).toEqual(['braked', 'DOWN']);
-  tell(release({ zone: null, atUnixMs: T0 + HOLD_MS + 1000 }));
+  report(release({ zone: null, atUnixMs: T0 + HOLD_MS + 1000 }));
   expect(about('down', 'b', HOLD_MS + 1000)).toBe('braked');
 });
 
@@ -169,10 +169,10 @@ test.each([
   { how: 'has left', kind: 'left' as const },
   { how: 'is another process', kind: 'join' as const, more: { incarnation: 6 } },
 ])('a member that $how drops out, and a brake that protects nobody ends with it', ({ kind, more = {} }) => {
-  const { membership, apply, tell, about } = serving();
+  const { membership, apply, report, about } = serving();
   about('suspect', 'a');
-  tell(brake(['a', 'b'], { zone: 'east' }));
-  tell(brake(['a'], { reason: 'only one' }));
+  report(brake(['a', 'b'], { zone: 'east' }));
+  report(brake(['a'], { reason: 'only one' }));
   const outcome = apply(command(kind, { atUnixMs: T0 + 1000, ...more }));
   expect(changesOf(outcome).map(({ kind: what, ordinal, atUnixMs }) => [what, ordinal, atUnixMs])).toEqual([
     ['transition', 0, T0 + 1000],
@@ -185,40 +185,40 @@ test.each([
 });
 
 test('an order that removes a member takes it out of the brake', () => {
-  const { membership, tell } = serving();
-  tell(brake(['a', 'b']));
-  expect(tell(action('cordon'))).toBe('HEALTHY');
+  const { membership, report } = serving();
+  report(brake(['a', 'b']));
+  expect(report(action('cordon'))).toBe('HEALTHY');
   expect(membership.brakes()[0]?.nodeIds).toEqual(['a', 'b']);
-  expect(tell(action('evict'))).toBe('DOWN');
+  expect(report(action('evict'))).toBe('DOWN');
   expect(membership.brakes()[0]?.nodeIds).toEqual(['b']);
 });
 
 test('suspicion does not take a member out of the brake', () => {
-  const { membership, tell, about } = serving();
-  tell(brake(['a']));
+  const { membership, report, about } = serving();
+  report(brake(['a']));
   about('suspect', 'a');
   expect(membership.brakes()[0]?.nodeIds).toEqual(['a']);
 });
 
 test('a brake that grows remembers whom it let go', () => {
-  const { tell, about } = serving();
-  tell(brake(['a', 'b']));
+  const { report, about } = serving();
+  report(brake(['a', 'b']));
   expect(about('down', 'a', HOLD_MS)).toBe('DOWN');
-  expect(tell(brake(['c'], { atUnixMs: T0 + HOLD_MS }))).toBe('grown');
+  expect(report(brake(['c'], { atUnixMs: T0 + HOLD_MS }))).toBe('grown');
   expect(about('down', 'b', HOLD_MS + 1)).toBe('braked');
 });
 
 test('a removal that one brake let happen does not count for another that did not protect the member', () => {
-  const { tell, about } = serving();
-  tell(brake(['a', 'c'], { zone: 'east' }));
-  tell(brake(['b']));
+  const { report, about } = serving();
+  report(brake(['a', 'c'], { zone: 'east' }));
+  report(brake(['b']));
   expect([about('down', 'a', HOLD_MS), about('down', 'b', HOLD_MS)]).toEqual(['DOWN', 'DOWN + released']);
 });
 
 test('released by command, a brake is shown as it was, and protects nobody', () => {
-  const { membership, apply, tell, about } = serving();
-  tell(brake(['a', 'b'], { zone: 'east' }));
-  expect(tell(release())).toBe('no-brake');
+  const { membership, apply, report, about } = serving();
+  report(brake(['a', 'b'], { zone: 'east' }));
+  expect(report(release())).toBe('no-brake');
   expect(apply(release({ zone: 'east' }))).toMatchObject({
     change: { step: 'released', reason: 'they beat again', brake: { zone: 'east', nodeIds: ['a', 'b'] } },
     also: [],
@@ -228,10 +228,10 @@ test('released by command, a brake is shown as it was, and protects nobody', () 
 });
 
 test('a brake that comes again has a hold of its own', () => {
-  const { tell, about } = serving();
-  tell(brake(['a', 'b']));
-  tell(release({ atUnixMs: T0 + HOLD_MS }));
-  tell(brake(['a', 'b'], { atUnixMs: T0 + HOLD_MS }));
+  const { report, about } = serving();
+  report(brake(['a', 'b']));
+  report(release({ atUnixMs: T0 + HOLD_MS }));
+  report(brake(['a', 'b'], { atUnixMs: T0 + HOLD_MS }));
   expect(about('down', 'a', HOLD_MS + 1)).toBe('braked');
 });
 
@@ -255,15 +255,15 @@ describe('what other systems got wrong', () => {
   });
 
   test('A15: a zone that is dark altogether is protected like one that is half dark', () => {
-    const { tell, about } = serving();
-    tell(brake(['a', 'b', 'c'], { zone: 'east' }));
+    const { report, about } = serving();
+    report(brake(['a', 'b', 'c'], { zone: 'east' }));
     expect(['a', 'b', 'c'].map((nodeId) => about('down', nodeId, HOLD_MS - 1))).toEqual(['braked', 'braked', 'braked']);
   });
 
   test('a brake does not latch: when the last of its members is back it is gone, with nobody releasing it', () => {
-    const { membership, tell, about } = serving();
+    const { membership, report, about } = serving();
     for (const nodeId of ['a', 'b']) about('suspect', nodeId);
-    tell(brake(['a', 'b'], { zone: 'east' }));
+    report(brake(['a', 'b'], { zone: 'east' }));
     expect(['a', 'b'].map((nodeId) => about('clear', nodeId, 1000))).toEqual(['HEALTHY', 'HEALTHY + released']);
     expect(membership.brakes()).toEqual([]);
   });

@@ -14,7 +14,7 @@ function serving() {
     const outcome = apply(it);
     return outcome.kind === 'rejected' ? describeRejection(outcome.rejection) : 'taken';
   };
-  return { membership, apply, tell: report, actions, marks, words };
+  return { membership, apply, report, actions, marks, words };
 }
 
 test('cordon and drain mark a member, sorted, and leave its status alone; uncordon takes both back', () => {
@@ -37,8 +37,8 @@ test.each([
   { first: 'evict', again: 'a is evicted already' },
   { first: 'uncordon', again: 'a is neither cordoned nor draining already' },
 ] as const)('to $first twice changes nothing the second time, and is said so', ({ first, again }) => {
-  const { membership, tell, words } = serving();
-  tell(action(first));
+  const { membership, report, words } = serving();
+  report(action(first));
   const before = membership.member('a');
   expect(words(action(first))).toBe(again);
   expect(membership.member('a')).toBe(before);
@@ -57,54 +57,54 @@ test('the change says why in the words of the operator, and the record keeps the
 });
 
 test('an order is about the member as it is: no beat makes it stale, another incarnation does when it was named', () => {
-  const { tell, membership } = serving();
-  expect(tell(action('cordon', { incarnation: 4 }))).toBe('stale-incarnation');
-  expect(tell(action('cordon', { incarnation: 5 }))).toBe('HEALTHY');
+  const { report, membership } = serving();
+  expect(report(action('cordon', { incarnation: 4 }))).toBe('stale-incarnation');
+  expect(report(action('cordon', { incarnation: 5 }))).toBe('HEALTHY');
   expect(membership.member('a')?.seq).toBe(20);
-  expect(tell(action('drain', { nodeId: 'stranger' }))).toBe('unknown-member');
+  expect(report(action('drain', { nodeId: 'stranger' }))).toBe('unknown-member');
 });
 
 test('a cordon survives a restart of the node, draining ends with the process', () => {
-  const { actions, tell, marks } = serving();
+  const { actions, report, marks } = serving();
   actions('cordon', 'drain');
-  expect(tell(command('join', { incarnation: 6, seq: 1 }))).toBe('JOINING');
+  expect(report(command('join', { incarnation: 6, seq: 1 }))).toBe('JOINING');
   expect(marks()).toEqual(['cordoned']);
-  tell(command('admit', { incarnation: 6, seq: 2 }));
+  report(command('admit', { incarnation: 6, seq: 2 }));
   expect(marks()).toEqual(['cordoned']);
 });
 
 test('marks of operators outlive failure and return of the same process', () => {
-  const { actions, tell, marks } = serving();
+  const { actions, report, marks } = serving();
   actions('cordon', 'drain');
-  for (const kind of ['suspect', 'down'] as const) tell(command(kind));
-  expect(tell(command('join', { seq: 21 }))).toBe('JOINING');
+  for (const kind of ['suspect', 'down'] as const) report(command(kind));
+  expect(report(command('join', { seq: 21 }))).toBe('JOINING');
   expect(marks()).toEqual(['cordoned', 'draining']);
 });
 
 test('damped and cordoned are marks of their own: neither ends the other', () => {
-  const { actions, tell, marks } = serving();
+  const { actions, report, marks } = serving();
   actions('cordon');
-  for (const kind of ['suspect', 'clear', 'suspect'] as const) tell(command(kind));
+  for (const kind of ['suspect', 'clear', 'suspect'] as const) report(command(kind));
   expect(marks()).toEqual(['cordoned', 'damped']);
   actions('uncordon');
   expect(marks()).toEqual(['damped']);
   actions('drain');
-  tell(command('clear', { atUnixMs: T0 + 600_000 }));
+  report(command('clear', { atUnixMs: T0 + 600_000 }));
   expect(marks()).toEqual(['draining']);
 });
 
 test('a node that is gone can be cordoned, so that its next boot does not serve, but not drained', () => {
-  const { tell, actions, words } = serving();
-  tell(command('down'));
+  const { report, actions, words } = serving();
+  report(command('down'));
   expect(actions('cordon')).toEqual(['DOWN']);
   expect(words(action('drain'))).toBe('drain does not apply to a, which is DOWN');
-  tell(command('left'));
+  report(command('left'));
   expect(actions('uncordon', 'drain')).toEqual(['LEFT', 'wrong-status']);
 });
 
 test('a member that is leaving is not drained: it does so by itself', () => {
-  const { tell, actions } = serving();
-  tell(command('leave'));
+  const { report, actions } = serving();
+  report(command('leave'));
   expect(actions('drain')).toEqual(['wrong-status']);
 });
 
@@ -126,43 +126,43 @@ describe('an evicted incarnation', () => {
     { by: 'order', it: action('evict') },
     { by: 'verdict', it: command('down', { failure: 'evicted' }) },
   ])('by $by is final: no beat refutes it, no last word changes it', ({ it }) => {
-    const { tell, words } = serving();
-    tell(it);
+    const { report, words } = serving();
+    report(it);
     expect(words(command('join', { seq: 999 }))).toBe(
       'incarnation 5 of a was evicted: only a restart of it joins again',
     );
     const worse: MemberCommand['kind'][] = ['suspect', 'clear', 'admit', 'grade', 'down', 'describe', 'leave'];
-    expect(worse.map((kind) => tell(command(kind)))).toEqual(worse.map(() => 'wrong-status'));
-    expect(tell(command('left'))).toBe('evicted');
+    expect(worse.map((kind) => report(command(kind)))).toEqual(worse.map(() => 'wrong-status'));
+    expect(report(command('left'))).toBe('evicted');
   });
 
   test('does not stand in the way of the next boot, which must show that it is stable', () => {
-    const { membership, tell, actions } = serving();
+    const { membership, report, actions } = serving();
     actions('evict');
-    expect(tell(command('join', { incarnation: 6, seq: 1 }))).toBe('JOINING');
+    expect(report(command('join', { incarnation: 6, seq: 1 }))).toBe('JOINING');
     expect(membership.member('a')).toMatchObject({
       isEvicted: false,
       admission: { periodMs: rules.stabilisationMs },
       failuresUnixMs: [],
     });
-    expect(tell(command('suspect', { incarnation: 6, seq: 1 }))).toBe('SUSPECT');
+    expect(report(command('suspect', { incarnation: 6, seq: 1 }))).toBe('SUSPECT');
   });
 
   test('may have been DOWN before: from then on it cannot come back, and is DOWN since when it was', () => {
-    const { apply, tell } = serving();
-    tell(command('down'));
+    const { apply, report } = serving();
+    report(command('down'));
     expect(apply(action('evict', { atUnixMs: T0 + 5000 }))).toMatchObject({
       change: {
         kind: 'updated',
         member: { status: 'DOWN', changedAtUnixMs: T0, reason: 'evict: new kernel (by ada)' },
       },
     });
-    expect(tell(command('join', { seq: 21 }))).toBe('evicted');
+    expect(report(command('join', { seq: 21 }))).toBe('evicted');
   });
 
   test('that has left by its own word is gone already', () => {
-    const { tell, words } = serving();
-    tell(command('left'));
+    const { report, words } = serving();
+    report(command('left'));
     expect(words(action('evict'))).toBe('a is gone by its own word already');
   });
 
@@ -174,9 +174,9 @@ describe('an evicted incarnation', () => {
   });
 
   test('is forgotten like all the dead', () => {
-    const { tell, actions } = serving();
+    const { report, actions } = serving();
     actions('evict');
-    expect(tell(command('reap', { atUnixMs: T0 + rules.reapAfterMs }))).toBe('removed');
+    expect(report(command('reap', { atUnixMs: T0 + rules.reapAfterMs }))).toBe('removed');
   });
 });
 
@@ -186,9 +186,9 @@ test('an order in an old term is refused like everything else', () => {
 });
 
 test('cordoned, a node joins under its mark from another zone too', () => {
-  const { tell, actions, membership } = serving();
+  const { report, actions, membership } = serving();
   actions('cordon');
-  tell(joinFrom('west', { incarnation: 6 }));
+  report(joinFrom('west', { incarnation: 6 }));
   expect(membership.member('a')?.record).toMatchObject({ zone: 'west', marks: ['cordoned'], status: 'JOINING' });
 });
 
@@ -202,47 +202,47 @@ function servingLater() {
 test.each(['down', 'left'] as const)(
   'who is gone (%s) is forgotten by order: told with who wanted it and why, then as removed, and another boot is a new member',
   (end) => {
-    const { membership, apply, tell, actions } = servingLater();
+    const { membership, apply, report, actions } = servingLater();
     actions('cordon');
-    tell(command(end));
+    report(command(end));
     expect(apply(action('forget'))).toMatchObject({
       kind: 'changed',
       change: { kind: 'updated', ordinal: 0, reason: 'forget: new kernel (by ada)', member: { nodeId: 'a' } },
       also: [{ kind: 'removed', ordinal: 1, nodeId: 'a' }],
     });
     expect(membership.member('a')).toBeUndefined();
-    expect(tell(action('forget'))).toBe('unknown-member');
-    expect(tell(command('join', { incarnation: 6, seq: 1 }))).toBe('JOINING');
+    expect(report(action('forget'))).toBe('unknown-member');
+    expect(report(command('join', { incarnation: 6, seq: 1 }))).toBe('JOINING');
     expect(membership.member('a')?.record.marks).toEqual([]);
   },
 );
 
 test('who is there is not forgotten, whatever is thought of it, nor another boot than the one that was meant', () => {
-  const { tell, words } = servingLater();
+  const { report, words } = servingLater();
   expect(words(action('forget'))).toBe('forget does not apply to a, which is HEALTHY');
   for (const kind of ['suspect', 'clear', 'leave'] as const) {
-    tell(command(kind));
-    expect(tell(action('forget'))).toBe('wrong-status');
+    report(command(kind));
+    expect(report(action('forget'))).toBe('wrong-status');
   }
-  tell(command('down'));
-  expect(tell(action('forget', { incarnation: 4 }))).toBe('stale-incarnation');
+  report(command('down'));
+  expect(report(action('forget', { incarnation: 4 }))).toBe('stale-incarnation');
 });
 
 test('nobody is forgotten by order before version 2 of the agreed state', () => {
-  const { membership, tell } = serving();
-  tell(command('down'));
-  expect(tell(action('forget'))).toBe('not-yet');
+  const { membership, report } = serving();
+  report(command('down'));
+  expect(report(action('forget'))).toBe('not-yet');
   expect(membership.member('a')).toBeDefined();
 });
 
 test('a note is an event about a member of any status, and changes nothing else', () => {
-  const { membership, apply, tell } = serving();
+  const { membership, apply, report } = serving();
   const note = { kind: 'note', nodeId: 'a', term: 1, atUnixMs: T0, reason: 'it was removed' } as const;
   apply(command('down'));
-  expect(tell(note)).toBe('not-yet');
+  expect(report(note)).toBe('not-yet');
   membership.raise(3);
   const before = membership.member('a')!;
   expect(apply(note)).toMatchObject({ change: { kind: 'updated', reason: 'it was removed' } });
   expect(membership.member('a')).toEqual({ ...before, record: { ...before.record, index: membership.index } });
-  expect(tell({ ...note, nodeId: 'b' })).toBe('unknown-member');
+  expect(report({ ...note, nodeId: 'b' })).toBe('unknown-member');
 });

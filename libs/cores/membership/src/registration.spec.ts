@@ -33,45 +33,49 @@ function cluster() {
     const outcome = apply(it);
     return outcome.kind === 'rejected' ? outcome.rejection.kind : 'taken';
   };
-  return { membership, tell: report, record: () => membership.member('a')?.record };
+  return { membership, report, record: () => membership.member('a')?.record };
 }
 
 test('a new registration joins, and gets no requests before its checks pass', () => {
-  const { tell, record } = cluster();
-  expect(tell(register())).toBe('taken');
+  const { report, record } = cluster();
+  expect(report(register())).toBe('taken');
   expect(record()).toMatchObject({ status: 'JOINING', checked: { source: 'api' }, failing: { isOut: true } });
 });
 
 test('a repetition changes nothing, other tags keep the boot, and another address is a new boot', () => {
-  const { tell, record } = cluster();
-  tell(register());
+  const { report, record } = cluster();
+  report(register());
   const incarnation = record()?.incarnation ?? 0;
-  expect(tell(register())).toBe('already');
-  tell(register({ profile: { ...profile, tags: { version: '2' } } }));
+  expect(report(register())).toBe('already');
+  report(register({ profile: { ...profile, tags: { version: '2' } } }));
   expect(record()).toMatchObject({ incarnation, tags: { version: '2' } });
-  tell(register({ profile: { ...profile, httpUrl: 'http://127.0.0.1:9' } }));
+  report(register({ profile: { ...profile, httpUrl: 'http://127.0.0.1:9' } }));
   expect(record()?.incarnation).toBeGreaterThan(incarnation);
 });
 
 test('a member with an agent cannot be registered, deregistered or put into maintenance', () => {
-  const { tell } = cluster();
-  tell(command('join'));
-  expect([register(), deregister, maintain(true)].map(tell)).toEqual(['has-agent', 'unknown-member', 'unknown-member']);
+  const { report } = cluster();
+  report(command('join'));
+  expect([register(), deregister, maintain(true)].map(report)).toEqual([
+    'has-agent',
+    'unknown-member',
+    'unknown-member',
+  ]);
 });
 
 test('deregistration makes it LEFT and ends its maintenance; it may register again', () => {
-  const { tell, record, membership } = cluster();
-  for (const it of [register(), maintain(true), deregister]) tell(it);
+  const { report, record, membership } = cluster();
+  for (const it of [register(), maintain(true), deregister]) report(it);
   expect(record()).toMatchObject({ status: 'LEFT', marks: [] });
   expect(membership.member('a')?.registration).toBeUndefined();
-  tell(register());
+  report(register());
   expect(record()?.status).toBe('JOINING');
 });
 
 test("maintenance lifts its own cordon and not an operator's", () => {
-  const { tell, record } = cluster();
-  tell(register());
-  const marksAfter = (...commands: Command[]) => (commands.forEach(tell), record()?.marks);
+  const { report, record } = cluster();
+  report(register());
+  const marksAfter = (...commands: Command[]) => (commands.forEach(report), record()?.marks);
   expect(marksAfter(maintain(true))).toEqual(['cordoned']);
   expect(marksAfter(maintain(false))).toEqual([]);
   expect(marksAfter(action('cordon'), maintain(true), maintain(false))).toEqual(['cordoned']);
@@ -82,8 +86,8 @@ test("maintenance lifts its own cordon and not an operator's", () => {
 });
 
 test('a snapshot keeps the registration and the maintenance', () => {
-  const { tell, membership } = cluster();
-  for (const it of [register(), maintain(true)]) tell(it);
+  const { report, membership } = cluster();
+  for (const it of [register(), maintain(true)]) report(it);
   const restored = new Membership(rules, JSON.parse(JSON.stringify(membership.snapshot())));
   expect(restored.member('a')).toEqual(membership.member('a'));
 });

@@ -11,18 +11,18 @@ const at = (nodeId: string): Newcomer => ({
 });
 const names = ({ peers }: Peers): string[] => peers.map(({ nodeId }) => nodeId);
 
-function following(before: Directory, initial: readonly Newcomer[]): { known: KnownPeers; told: Peers[] } {
+function following(before: Directory, initial: readonly Newcomer[]): { known: KnownPeers; reported: Peers[] } {
   const known = new KnownPeers(before, initial);
   const reported: Peers[] = [];
   known.follow((peers) => reported.push(peers));
-  return { known, told: reported };
+  return { known, reported };
 }
 
 test('whoever belonged when we came to is called until the log has brought a directory', () => {
-  const { known, told } = following(EMPTY_DIRECTORY, [at('a')]);
+  const { known, reported } = following(EMPTY_DIRECTORY, [at('a')]);
   known.agreed({ ...directoryOf([at('b'), at('c')]), tombstones: ['gone'] });
-  expect(told.map(names)).toEqual([['a'], ['b', 'c']]);
-  expect(told.at(-1)!.removedStoreIds).toEqual(['gone']);
+  expect(reported.map(names)).toEqual([['a'], ['b', 'c']]);
+  expect(reported.at(-1)!.removedStoreIds).toEqual(['gone']);
 });
 
 test('a store that knows its group counts from the start, removed members included', () => {
@@ -40,5 +40,5 @@ test('only a member that knows nobody believes a leader that names the others', 
   lost.known.taught([at('a')]);
   expect(lost.known.isNobodyKnown).toBe(false);
   lost.known.taught([at('x')]);
-  expect(lost.told.map(names)).toEqual([[], ['a']]);
+  expect(lost.reported.map(names)).toEqual([[], ['a']]);
 });

@@ -45,7 +45,7 @@ interface View {
 }
 
 interface Rumour {
-  readonly updates: Update;
+  readonly update: Update;
   left: number;
 }
 
@@ -168,7 +168,7 @@ export class SwimMember {
   }
 
   private spread(update: Update): void {
-    this.rumours.set(update.about, { updates: update, left: 4 * Math.ceil(Math.log10(this.options.peers.length + 1)) });
+    this.rumours.set(update.about, { update, left: 4 * Math.ceil(Math.log10(this.options.peers.length + 1)) });
   }
 
   private gossip(): void {
@@ -183,7 +183,7 @@ export class SwimMember {
     const picked: Update[] = [];
     for (const [about, rumour] of this.rumours) {
       if (picked.length === UPDATES_MAX) break;
-      picked.push(rumour.updates);
+      picked.push(rumour.update);
       rumour.left -= 1;
       if (rumour.left <= 0) this.rumours.delete(about);
     }
