@@ -6,11 +6,41 @@ import type { FoundingPromise } from '@muster/contracts';
 import type { Message, Snapshot } from '@muster/raft';
 import { compareRank, type Directory, RaftUnavailable, stateVersionOf } from '@muster/raft-group';
 import { GroupMachine } from '@muster/raft-node';
+import type { VirtualClock } from '@muster/testing';
 import { RaftMonitors } from '../raft/raft-monitors.js';
 import type { RaftMember } from '../raft/raft-member.js';
-import type { GroupWorld } from './group-world.js';
-import type { Site } from './site.js';
+import type { GroupSettings } from './group-settings.js';
 import { Tally } from './tally.js';
+
+export type GroupCounts = {
+  starts: number;
+  crashes: number;
+  wipes: number;
+  moves: number;
+  removals: number;
+  replacements: number;
+  replays: number;
+  /** State version upgrades, and processes that exited because the version was too new. */
+  raises: number;
+  turnedAway: number;
+  founded: number;
+  joined: number;
+  acknowledged: number;
+  messages: number;
+};
+
+export interface MonitoredSite {
+  readonly nodeId: string;
+  readonly disk: { readonly storeId: string; readonly clusterId: string | null; readonly member: RaftMember };
+  readonly appliedIndex: number;
+}
+
+export interface MonitoredWorld {
+  readonly clock: VirtualClock;
+  readonly settings: GroupSettings;
+  readonly counts: GroupCounts;
+  readonly sites: readonly MonitoredSite[];
+}
 
 interface Watched {
   readonly members: Map<string, RaftMember>;
@@ -31,7 +61,7 @@ export class GroupMonitors {
   version = 1;
   private latest: { readonly index: number; readonly directory: Directory } | null = null;
 
-  constructor(private readonly world: GroupWorld) {
+  constructor(private readonly world: MonitoredWorld) {
     this.own = new RaftMonitors(new Map(), () => world.clock.nowMs());
   }
 
@@ -58,12 +88,12 @@ export class GroupMonitors {
   }
 
   /** The Raft monitors of this site's group. */
-  of({ disk: { clusterId } }: Site): RaftMonitors | null {
+  of({ disk: { clusterId } }: MonitoredSite): RaftMonitors | null {
     return clusterId === null ? null : (this.groups.get(clusterId)?.raft ?? null);
   }
 
   /** A promise has become durable. */
-  promised({ nodeId, disk: { storeId } }: Site, promise: FoundingPromise): void {
+  promised({ nodeId, disk: { storeId } }: MonitoredSite, promise: FoundingPromise): void {
     const before = this.promises.get(storeId) ?? [];
     const last = before.at(-1);
     if (last !== undefined && compareRank(promise, last) > 0)
@@ -72,7 +102,7 @@ export class GroupMonitors {
   }
 
   /** Every founder must have promised this set of members. */
-  founds(site: Site, { data, index }: Snapshot): void {
+  founds(site: MonitoredSite, { data, index }: Snapshot): void {
     const machine = new GroupMachine(new Tally(), () => undefined);
     machine.restore(data, index);
     const members = machine.directory.peers;
@@ -92,7 +122,7 @@ export class GroupMonitors {
   }
 
   /** Records that a store founded or joined this group. */
-  belongs(site: Site, clusterId: string): void {
+  belongs(site: MonitoredSite, clusterId: string): void {
     let watched = this.groups.get(clusterId);
     if (watched === undefined) {
       const members = new Map<string, RaftMember>();
@@ -111,7 +141,7 @@ export class GroupMonitors {
     else this.world.counts.founded += 1;
   }
 
-  said(site: Site, message: Message): void {
+  said(site: MonitoredSite, message: Message): void {
     this.of(site)?.said(site.nodeId, message);
     const isVote =
       (message.kind === 'vote' && !message.isPre) ||
@@ -124,7 +154,7 @@ export class GroupMonitors {
       this.violate(`${before} and ${site.disk.storeId} vote in term ${message.term} under one name`);
   }
 
-  applied(site: Site, index: number, hash: number): void {
+  applied(site: MonitoredSite, index: number, hash: number): void {
     this.of(site)?.applied(site.nodeId, index, hash);
   }
 
@@ -134,7 +164,7 @@ export class GroupMonitors {
   }
 
   /** Checks a directory that a member has applied. */
-  directory(site: Site, directory: Directory): void {
+  directory(site: MonitoredSite, directory: Directory): void {
     const index = site.appliedIndex;
     if (stateVersionOf(directory) > this.version) this.raised(directory);
     if (this.latest === null || index >= this.latest.index) this.latest = { index, directory };
@@ -163,7 +193,7 @@ export class GroupMonitors {
         this.violate(`the state has version ${version}, and ${nodeId} (${storeId}) never ran a release that reads it`);
   }
 
-  crashed(site: Site): void {
+  crashed(site: MonitoredSite): void {
     this.of(site)?.crashed(site.nodeId);
   }
 }

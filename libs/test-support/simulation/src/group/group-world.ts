@@ -7,31 +7,14 @@ import type { SeededRandom } from '../seeded-random.js';
 import { ANY, SimulatedNetwork } from '../simulated-network.js';
 import { StateHash } from '../state-hash.js';
 import { commandOf } from '../raft/applied-state.js';
-import { GroupMonitors } from './group-monitors.js';
+import { type GroupCounts, GroupMonitors } from './group-monitors.js';
 import type { GroupSettings } from './group-settings.js';
 import { HttpModel } from './http-model.js';
-import type { JoinRequest } from './simulated-peer-client.js';
-import { type GroupFault, Site } from './site.js';
+import { Site } from './site.js';
+import type { GroupFault, JoinRequest, SiteView } from './types.js';
 
 const COUNT_EVERY_MS = 500;
 const JOIN_REQUESTS_MAX = 32;
-
-export type GroupCounts = {
-  starts: number;
-  crashes: number;
-  wipes: number;
-  moves: number;
-  removals: number;
-  replacements: number;
-  replays: number;
-  /** State version upgrades, and processes that exited because the version was too new. */
-  raises: number;
-  turnedAway: number;
-  founded: number;
-  joined: number;
-  acknowledged: number;
-  messages: number;
-};
 
 export class GroupWorld {
   readonly clock = new VirtualClock();
@@ -122,7 +105,7 @@ export class GroupWorld {
   }
 
   /** A discovery result, which may be incomplete. */
-  discover(by: Site): string[] {
+  discover(by: SiteView): string[] {
     const { settings, isCalm } = this;
     return this.sites.filter(() => isCalm || by.random.chance(settings.discoverRate)).map(({ httpUrl }) => httpUrl);
   }

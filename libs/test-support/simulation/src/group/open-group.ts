@@ -3,10 +3,10 @@ import type { Application } from '@muster/raft-group';
 import { type GroupOptions, type Platform, RaftGroup } from '@muster/raft-node';
 import { NO_LOG, type ThreadPlatform } from '../platform/thread-platform.js';
 import { SimulatedPeerClient } from './simulated-peer-client.js';
-import type { Site } from './site.js';
+import type { SiteView } from './types.js';
 
 export function openGroup(
-  site: Site,
+  site: SiteView,
   threads: ThreadPlatform,
   application: Application,
   listeners: Pick<GroupOptions, 'onDirectory' | 'onFailed'>,

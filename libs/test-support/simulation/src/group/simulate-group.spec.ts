@@ -6,7 +6,7 @@ import { drawGroupSettings, type GroupSettings } from './group-settings.js';
 import { GroupWorld } from './group-world.js';
 import { sendJoin } from './simulated-peer-client.js';
 import { type GroupRun, type GroupRunResult, simulateGroup } from './simulate-group.js';
-import type { GroupFault } from './site.js';
+import type { GroupFault } from './types.js';
 
 async function runs(count: number, run: Omit<GroupRun, 'seed'>): Promise<GroupRunResult[]> {
   const results = [];

@@ -8,7 +8,8 @@ import { ANY } from '../simulated-network.js';
 import { GroupFaults } from './group-faults.js';
 import { drawGroupSettings, type GroupSettings } from './group-settings.js';
 import { GroupWorld } from './group-world.js';
-import type { GroupFault, Site } from './site.js';
+import type { Site } from './site.js';
+import type { GroupFault } from './types.js';
 
 export interface GroupRun {
   readonly seed: number;

@@ -3,7 +3,7 @@ import type { FoundingPromise } from '@muster/contracts';
 import type { Restored } from '@muster/raft';
 import type { GroupStore } from '../platform/ports.js';
 import type { RaftMember } from '../raft/raft-member.js';
-import type { Site } from './site.js';
+import type { SiteView } from './types.js';
 
 export class SimulatedDisk implements GroupStore {
   clusterId: string | null = null;
@@ -13,7 +13,7 @@ export class SimulatedDisk implements GroupStore {
   private promise: string | null = null;
 
   constructor(
-    private readonly site: Site,
+    private readonly site: SiteView,
     readonly storeId: string,
     readonly member: RaftMember,
   ) {}

@@ -3,18 +3,13 @@ import type { RaftIntroduction, RaftJoin } from '@muster/contracts';
 import { RaftUnavailable } from '@muster/raft-group';
 import type { RaftGroup } from '@muster/raft-node';
 import type { JoinOutcome, PeerClient } from '../platform/ports.js';
-import type { Site } from './site.js';
-
-export interface JoinRequest {
-  readonly request: RaftJoin;
-  readonly nonce: string;
-}
+import type { JoinRequest, SiteView } from './types.js';
 
 const INTRODUCTION_MS_MAX = 1500;
 const JOIN_MS_MAX = 6000;
 
 export class SimulatedPeerClient implements PeerClient {
-  constructor(private readonly site: Site) {}
+  constructor(private readonly site: SiteView) {}
 
   async ask(): ReturnType<PeerClient['ask']> {
     const { world } = this.site;
@@ -45,7 +40,7 @@ export class SimulatedPeerClient implements PeerClient {
   }
 }
 
-export function sendJoin(from: Site, url: string, { request, nonce }: JoinRequest): Promise<JoinOutcome | null> {
+export function sendJoin(from: SiteView, url: string, { request, nonce }: JoinRequest): Promise<JoinOutcome | null> {
   return askLeader(from, url, async (group): Promise<JoinOutcome> => {
     try {
       const used = from.fault === 'accepts a nonce twice' ? await group.joinNonce() : nonce;
@@ -62,7 +57,7 @@ export function sendJoin(from: Site, url: string, { request, nonce }: JoinReques
 
 /** Any member forwards the request to its leader, once. */
 function askLeader<T>(
-  from: Site,
+  from: SiteView,
   url: string,
   serve: (group: RaftGroup) => Promise<T>,
   mayForward = true,

@@ -1,27 +1,25 @@
 /** One coordinator's machine: a disk that may be wiped, addresses that may change, and the real `RaftGroup`. */
 import type { RaftIntroduction, RaftJoin } from '@muster/contracts';
-import { type Directory, EMPTY_DIRECTORY, stateTooNew, stateVersionOf } from '@muster/raft-group';
+import { type Directory, EMPTY_DIRECTORY, type PeerAddress, stateTooNew, stateVersionOf } from '@muster/raft-group';
 import type { RaftGroup } from '@muster/raft-node';
 import { SimulatedProcess, VirtualTimers } from '@muster/testing';
+import type { RaftMember } from '../raft/raft-member.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { ThreadPlatform } from '../platform/thread-platform.js';
 import { StateHash } from '../state-hash.js';
 import { CLUSTER } from './group-settings.js';
-import type { GroupWorld } from './group-world.js';
-import type { Place } from './http-model.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import { Tally } from './tally.js';
 import { openGroup } from './open-group.js';
+import type { GroupFault, SiteView, WorldView } from './types.js';
 
-/** Planted defects, which the monitors must detect. */
-export type GroupFault =
-  | 'forgets its promise'
-  | 'tells before it writes'
-  | 'founds alone'
-  | 'accepts a nonce twice'
-  | 'raises unasked';
+interface SiteWorld extends WorldView {
+  isConnected(from: Site, to: PeerAddress): boolean;
+  newMember(site: Site, diskName: string, onCrashed: () => void): RaftMember;
+  siteEnded(site: Site): void;
+}
 
-export class Site implements Place {
+export class Site implements SiteView {
   readonly main: SimulatedProcess;
   life = 0;
   disk: SimulatedDisk;
@@ -41,7 +39,7 @@ export class Site implements Place {
 
   constructor(
     readonly nodeId: string,
-    readonly world: GroupWorld,
+    readonly world: SiteWorld,
     readonly random: SeededRandom,
   ) {
     this.main = new SimulatedProcess(world.clock);
@@ -99,7 +97,7 @@ export class Site implements Place {
     );
   }
 
-  introduceTo(asker: Site): RaftIntroduction | null {
+  introduceTo(asker: SiteView): RaftIntroduction | null {
     if (this.group === null) return null;
     const introduction = this.group.introduction();
     if (asker.fault === 'founds alone')

@@ -2,10 +2,17 @@
 import type { LeaseResult } from '@muster/contracts';
 import type { LeasesCommand, LeasesSnapshot } from '@muster/leases';
 import { LeaseKeeper, LeaseState, LeaseWaits } from '@muster/leasing';
+import type { Environment } from './environment.js';
+import type { LeaseMonitors } from './lease-monitors.js';
 import { TTL_MS_MAX } from './lease-settings.js';
-import type { LeaseWorld } from './lease-world.js';
-import type { Entry, LogUpdate } from './log-model.js';
+import type { Entry, LogModel, LogUpdate } from './log-model.js';
 import { OwnLife } from './own-life.js';
+
+export interface CoordinatorWorld extends Environment {
+  readonly log: LogModel<LeaseCoordinator>;
+  readonly monitors: LeaseMonitors;
+  wallMs(offsetMs: number): number;
+}
 
 interface Snapshot {
   readonly index: number;
@@ -30,7 +37,7 @@ export class Serving {
   private readonly proposals = new Map<Entry, (results: readonly LeaseResult[] | null) => void>();
 
   constructor(
-    private readonly world: LeaseWorld,
+    private readonly world: CoordinatorWorld,
     private readonly home: LeaseCoordinator,
   ) {
     const { clock, random, settings, monitors, log } = world;
@@ -60,7 +67,7 @@ export class Serving {
   }
 
   /** A leader gets its right to decide only after it has applied the entries of earlier terms. */
-  learn({ term, leader, commitIndex }: LogUpdate): void {
+  learn({ term, leader, commitIndex }: LogUpdate<LeaseCoordinator>): void {
     const { random, counts } = this.world;
     if (term < this.leaderState.term) return;
     if (term > this.leaderState.term) this.become({ isLeader: false, term });
@@ -114,10 +121,10 @@ export class LeaseCoordinator {
   wallOffsetMs = 0;
   /** Until then it is cut off from the other coordinators. Holders still reach it. */
   cutUntilMs = 0;
-  private lastUpdate: LogUpdate | null = null;
+  private lastUpdate: LogUpdate<LeaseCoordinator> | null = null;
 
   constructor(
-    private readonly world: LeaseWorld,
+    private readonly world: CoordinatorWorld,
     readonly nodeId: string,
   ) {}
 
@@ -145,7 +152,7 @@ export class LeaseCoordinator {
     if (this.saved.index > index) this.saved = NO_SNAPSHOT;
   }
 
-  notify(update: LogUpdate): void {
+  notify(update: LogUpdate<LeaseCoordinator>): void {
     const { serving, lastUpdate, world } = this;
     if (serving === null || this.isCut) return;
     if (lastUpdate?.term === update.term && lastUpdate.commitIndex === update.commitIndex) return;

@@ -1,9 +1,8 @@
 /** One life of a process that takes leases through the real `LeaseClient`, in the ways in which applications do. */
 import { JOB_AFTER_CRASH_MS } from '@muster/leases';
 import { type Lease, LeaseClient, LeaseError, type LeaseOptions, lockStoreOf, runCoordinatorOf } from '@muster/leasing';
-import { LeaseLink } from './lease-link.js';
+import { LeaseLink, type LinkWorld } from './lease-link.js';
 import { DRIFT_MAX, type Form, oneOf } from './lease-settings.js';
-import type { LeaseWorld } from './lease-world.js';
 import { OwnLife } from './own-life.js';
 
 type Options = { readonly [K in keyof LeaseOptions]-?: NonNullable<LeaseOptions[K]> };
@@ -23,7 +22,7 @@ export class LeaseHolder {
   private impairment: 'check' | 'drain' | null = null;
 
   constructor(
-    private readonly world: LeaseWorld,
+    private readonly world: LinkWorld,
     readonly nodeId: string,
     readonly incarnation: number,
   ) {

@@ -1,9 +1,13 @@
 /** The way from one holder to the coordinators. Each message is on its own: lost, late, overtaken or delivered twice. */
 import type { LeaseAnswer, LeaseRequest, LeaseWait, LeaseWaitAnswer } from '@muster/contracts';
 import type { LeaseTransport } from '@muster/leasing';
-import type { LeaseCoordinator, Serving } from './lease-coordinator.js';
-import type { LeaseWorld } from './lease-world.js';
+import type { CoordinatorWorld, LeaseCoordinator, Serving } from './lease-coordinator.js';
 import type { OwnLife } from './own-life.js';
+
+export interface LinkWorld extends CoordinatorWorld {
+  readonly coordinators: readonly LeaseCoordinator[];
+  admits(request: LeaseRequest): boolean;
+}
 
 /** Resolves with null for a 503. */
 type Handler<T> = (serving: Serving, coordinator: LeaseCoordinator) => Promise<T | null>;
@@ -18,7 +22,7 @@ export class LeaseLink implements LeaseTransport {
   private position: number;
 
   constructor(
-    private readonly world: LeaseWorld,
+    private readonly world: LinkWorld,
     private readonly life: OwnLife,
   ) {
     this.position = world.random.nextInt(world.coordinators.length);

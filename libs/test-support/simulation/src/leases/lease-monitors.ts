@@ -1,13 +1,17 @@
 /** The promises of leases, checked by the true time of the simulation, which no process knows. */
 import type { LeaseState } from '@muster/leasing';
 import { StateHash } from '../state-hash.js';
-import type { LeaseHolder } from './lease-holder.js';
+import type { Environment } from './environment.js';
 import { DRIFT_MAX } from './lease-settings.js';
-import type { LeaseWorld } from './lease-world.js';
+
+interface Holder {
+  readonly name: string;
+  readonly killedMs: number;
+}
 
 /** A holder believes that it has the lease. */
 export interface Claim {
-  readonly holder: LeaseHolder;
+  readonly holder: Holder;
   readonly name: string;
   readonly token: number;
   /** How long the claim outlasts the holder's process, unless its time to live ends first. */
@@ -31,7 +35,7 @@ export class LeaseMonitors {
   private appliedIndex = 0;
   private readonly grants = new Set<string>();
 
-  constructor(private readonly world: LeaseWorld) {}
+  constructor(private readonly world: Environment) {}
 
   note(text: string): void {
     if (this.violations.length > 0) return;
@@ -55,7 +59,7 @@ export class LeaseMonitors {
     if (token <= before.token) this.violate(`${holder.name} holds ${name} with token ${token} after ${before.token}`);
   }
 
-  ticked(holder: LeaseHolder, name: string, { requestedMs, ttlMs }: { requestedMs: number; ttlMs: number }): void {
+  ticked(holder: Holder, name: string, { requestedMs, ttlMs }: { requestedMs: number; ttlMs: number }): void {
     const firstMs = Math.min(this.ticks.get(name) ?? Infinity, requestedMs);
     if (this.ticks.has(name) && this.world.clock.nowMs() - firstMs < ttlMs * (1 - DRIFT_MAX))
       this.violate(`${holder.name} runs ${name} a second time within its time to live`);

@@ -22,7 +22,7 @@ class Counts {
 export class LeaseWorld {
   readonly clock = new VirtualClock();
   readonly counts = new Counts();
-  readonly log: LogModel = new LogModel(this);
+  readonly log: LogModel<LeaseCoordinator> = new LogModel(this);
   readonly monitors: LeaseMonitors = new LeaseMonitors(this);
   readonly coordinators: readonly LeaseCoordinator[];
   readonly holders = new Set<LeaseHolder>();

@@ -3,9 +3,8 @@
  * a majority. Coordinators learn of entries and terms late, so a deposed leader goes on believing that it leads.
  */
 import type { LeasesCommand, MembershipChange, SavedLeases } from '@muster/leases';
-import type { LeaseCoordinator } from './lease-coordinator.js';
+import type { Environment } from './environment.js';
 import { oneOf } from './lease-settings.js';
-import type { LeaseWorld } from './lease-world.js';
 
 export type Entry =
   | LeasesCommand
@@ -13,27 +12,33 @@ export type Entry =
   | { readonly kind: 'restore'; readonly saved: SavedLeases };
 
 /** What a coordinator hears from the log. */
-export interface LogUpdate {
+export interface LogUpdate<R> {
   readonly term: number;
-  readonly leader: LeaseCoordinator | null;
+  readonly leader: R | null;
   readonly commitIndex: number;
+}
+
+/** What the log needs of a coordinator. */
+interface Replica<R> {
+  readonly isWell: boolean;
+  notify(update: LogUpdate<R>): void;
 }
 
 const POLL_MS = 100;
 /** Chance at each look that a missing leader is replaced. */
 const ELECTION_CHANCE = 0.25;
 
-export class LogModel {
+export class LogModel<R extends Replica<R>> {
   /** The entry with index n is at n - 1. */
   readonly entries: Entry[] = [];
   group = 'group-1';
   term = 0;
-  leader: LeaseCoordinator | null = null;
+  leader: R | null = null;
   /** What the leader has taken, and no majority has yet. */
   private tail: Entry[] = [];
   private readonly terms = new WeakMap<Entry, number>();
 
-  constructor(private readonly world: LeaseWorld) {}
+  constructor(private readonly world: Environment & { readonly coordinators: readonly R[] }) {}
 
   get hasMajority(): boolean {
     const { coordinators } = this.world;
@@ -55,7 +60,7 @@ export class LogModel {
   }
 
   /** An entry of a deposed leader is never committed. If it leads again, its entry gets the new term. */
-  append(proposer: LeaseCoordinator | null, entry: Entry): void {
+  append(proposer: R | null, entry: Entry): void {
     const { clock, random, settings } = this.world;
     if (proposer !== this.leader || this.leader === null) return;
     this.terms.set(entry, this.term);
