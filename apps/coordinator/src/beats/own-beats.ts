@@ -13,7 +13,7 @@ import type { HeartbeatPartitions } from './heartbeat-partitions.js';
 export interface OwnBeatsOptions {
   readonly bus: MessageBus;
   readonly intake: Pick<BeatIntake, 'fromSelf'>;
-  readonly partitions: Pick<HeartbeatPartitions, 'count' | 'poll'>;
+  readonly partitions: Pick<HeartbeatPartitions, 'count' | 'refresh'>;
   readonly logger: Logger;
   /** Whether the group has other coordinators. */
   readonly hasOthers: () => boolean;

@@ -37,7 +37,7 @@ export interface DetectionOptions {
     | 'step'
     | 'stillHolds'
     | 'vitals'
-    | 'isNews'
+    | 'isNewBeat'
     | 'pulse'
     | 'next'
     | 'why'
