@@ -45,7 +45,7 @@ export class CheckState {
     this.dueMs = Infinity;
   }
 
-  /** Takes the result of a run. Null: it says nothing, and the check runs again. */
+  /** Takes the result of a run. Null: the run was inconclusive, and the check runs again. */
   finish(outcome: CheckOutcome | null, nowMs: number): void {
     const isFirstRefusal = outcome?.result === 'refused' && this.streak.refusals === 0;
     if (outcome !== null) this.count(outcome, nowMs);
@@ -98,5 +98,5 @@ export class CheckState {
   }
 }
 
-/** No answer came, which may be the fault of the one who asked. */
+/** No answer came, which may be the fault of the checking coordinator. */
 export const isLost = ({ result }: CheckOutcome): boolean => result === 'silent' || result === 'stalled';

@@ -11,7 +11,7 @@ export interface CheckTask {
   readonly check: Check;
 }
 
-/** To be put to the other coordinators: what do the checks of this member find there? */
+/** A query to the other coordinators for their check results of this member. */
 export interface Question {
   readonly nodeId: string;
   readonly waiting: readonly SecondOpinion[];
@@ -20,7 +20,7 @@ export interface Question {
 interface Watched {
   readonly incarnation: number;
   readonly states: readonly CheckState[];
-  /** It reports through a gateway. */
+  /** The member sends its TTL reports through a gateway. */
   readonly needsGateway: boolean;
   /** Programs may register before they listen. Until this time, or its first answer, it is not found dead. */
   startingUntilMs: number;
@@ -69,7 +69,7 @@ export class CheckWatch {
     return true;
   }
 
-  /** Starts the checks that are due, at most `countMax`, of one member or of all. Each order needs one `finish`. */
+  /** Starts the checks that are due, at most `countMax`, of one member or of all. Each task needs one `finish`. */
   start(nowMs: number, countMax: number, only?: string): CheckTask[] {
     const due: (readonly [string, CheckState])[] = [];
     for (const nodeId of only === undefined ? this.watched.keys() : [only])
@@ -80,14 +80,14 @@ export class CheckWatch {
     return due.map(([nodeId, { check }]) => ({ nodeId, check }));
   }
 
-  /** Null: the run says nothing, because this coordinator was stalled. True if the result counts. */
+  /** Null: the run is inconclusive, because this coordinator was stalled. True if the result counts. */
   finish({ nodeId, check }: CheckTask, outcome: CheckOutcome | null, nowMs: number): boolean {
     const state = this.watched.get(nodeId)?.states.find((one) => one.check === check);
     state?.finish(outcome, nowMs);
     return outcome !== null && state?.outcome === outcome;
   }
 
-  /** Starts the questions that are due, at most `countMax`, of one member or of all. Each needs one `hear`. */
+  /** Starts the questions that are due, at most `countMax`, of one member or of all. Each needs one `receive`. */
   ask(nowMs: number, countMax: number, only?: string): Question[] {
     const due: (Question & { readonly dueMs: number })[] = [];
     for (const nodeId of only === undefined ? this.watched.keys() : [only]) {

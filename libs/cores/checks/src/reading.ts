@@ -1,4 +1,4 @@
-/** What the checks of one member amount to. */
+/** The combined result of all checks of one member. */
 import type { CheckOutcome, CheckResult } from '@muster/contracts';
 
 export interface CheckReading {

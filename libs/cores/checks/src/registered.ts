@@ -9,7 +9,7 @@ export interface Origin {
 }
 
 const NAME_LENGTH_MAX = 64;
-/** For a member that names no check. Otherwise nobody would notice its end. */
+/** The default check of a member that names none. Without it, nobody would notice that the member has ended. */
 const BY_TCP: Omit<CheckRequest, 'url'> = {
   intervalMs: 5000,
   timeoutMs: 2000,

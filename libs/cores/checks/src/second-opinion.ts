@@ -11,11 +11,11 @@ export interface Opinion {
   readonly checks: readonly CheckSeen[];
 }
 
-/** For how long an answer goes on counting while no other coordinator says anything. Milliseconds. */
+/** How long an answer stays valid while no other coordinator replies. Milliseconds. */
 const TIMEOUT_MS = 3000;
 /** Time between two questions while others get an answer, and while they get none either. Milliseconds. */
 const ASK_EVERY_MS = { answered: 500, unanswered: 5000 };
-/** By so much a check may be late at another coordinator. Milliseconds. */
+/** Allowance for a check that runs late at another coordinator. Milliseconds. */
 const LATE_MS = 1000;
 
 export class SecondOpinion {
@@ -40,7 +40,7 @@ export class SecondOpinion {
     return this.from !== null || nowMs < this.receivedMs + TIMEOUT_MS ? this.answer : null;
   }
 
-  /** Null: there are others, but none of them has said anything. */
+  /** Null: there are other coordinators, but none has replied. */
   receive(opinions: readonly Opinion[] | null, nowMs: number): void {
     if (opinions !== null || nowMs >= this.receivedMs + TIMEOUT_MS) {
       const [found] = (opinions ?? []).flatMap((opinion) => this.answerIn(opinion));

@@ -50,7 +50,7 @@ export function fullBeat(small: SmallBeat, known: KnownNode, now: { ms: number; 
   };
 }
 
-/** The known one goes on, unless it has left or was another kind of member. */
+/** Keeps the known incarnation, unless that one has left, had a probe port or was a checked member. */
 function incarnationOf({ heard, agreed }: KnownNode, nowUnixMs: number): number {
   const record = agreed?.record;
   const latest = Math.max(heard?.incarnation ?? 0, record?.incarnation ?? 0);

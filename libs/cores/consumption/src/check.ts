@@ -51,7 +51,7 @@ export function withBlame(beat: Beat, group: string, reason: string): Beat {
   return { ...beat, vitals: { ...beat.vitals, checks: [...checks, blame] } };
 }
 
-/** Null for a check that is no agent's word about a consumer. */
+/** Null if the check is not an agent's report about a consumer. */
 export function reportIn({ name, ok, detail = '' }: CheckResult): ConsumerReport | null {
   if (!name.startsWith(PREFIX) || name.endsWith(OF_LEADER)) return null;
   const group = name.slice(PREFIX.length).replace(/ #\d+$/, '');

@@ -26,7 +26,7 @@ export interface Surroundings {
   /** The member with that node id now. */
   readonly record: Pick<MemberRecord, 'incarnation' | 'changedAtUnixMs'> | undefined;
   readonly brakes: readonly Pick<Brake, 'zone'>[];
-  /** Its host closed its lane to the leader while its heartbeats were on time. Null: not known, or not yet. */
+  /** The member's host closed its lane to the leader while its heartbeats were on time. Null: not known, or not yet. */
   readonly hasHungUp: boolean | null;
 }
 
@@ -39,7 +39,7 @@ export type Removal = 'removed' | 'absent' | 'static' | 'refused' | 'unsupported
 export const seatsIn = (vitals: ReportingMember['vitals']): GroupSeat[] =>
   reportsIn(vitals?.checks ?? []).flatMap(({ group, memberId }) => (memberId === null ? [] : { group, memberId }));
 
-/** To be asked before each attempt. */
+/** Call before each attempt to remove the member. */
 export function permissionFor({ member, failure }: Death, { record, brakes, hasHungUp }: Surroundings): Permission {
   const wasRefuted = record?.incarnation === member.incarnation && record.changedAtUnixMs !== member.changedAtUnixMs;
   if (wasRefuted) return 'leave';
@@ -50,7 +50,7 @@ export function permissionFor({ member, failure }: Death, { record, brakes, hasH
   return hasHungUp === null ? 'wait' : 'ask-peers';
 }
 
-/** Leaves out the ids that a living member reports too: whoever is wrong about an id must not cost another its place. */
+/** Omits the ids that a live member also reports, so that a wrong id cannot remove another consumer from its group. */
 export function unclaimed(seats: readonly GroupSeat[], members: Iterable<ReportingMember>): GroupSeat[] {
   const claimed = new Set<string>();
   for (const { status, vitals } of members)

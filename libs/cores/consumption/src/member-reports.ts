@@ -1,4 +1,4 @@
-/** What the agents of all members say of their consumers, put beside what the brokers say. */
+/** Combines the agents' reports of their consumers with the brokers' view. */
 import type { CheckResult, ConsumerGroup, ConsumptionState } from '@muster/contracts';
 import { type ConsumerReport, groupInCheck, reportsIn } from './check.js';
 import type { Recognise } from './outside/reading.js';
@@ -90,7 +90,7 @@ const UNSEEN: ConsumerGroup = {
   members: [],
 };
 
-/** An agent knows the cause of a standstill, so its word comes first; of all else the brokers know more. */
+/** An agent knows why its consumer is stuck, so its report takes precedence there. Otherwise the brokers' view does. */
 function withReports(seen: ConsumerGroup, reports: readonly Report[]): ConsumerGroup {
   const members = [...new Set([...seen.members, ...reports.map(({ nodeId }) => nodeId)])].toSorted();
   const stuck = reports.filter(({ state }) => state === 'stuck');

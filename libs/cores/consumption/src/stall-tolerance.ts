@@ -3,7 +3,7 @@
 /** A window closes after this long and this many steps, so a consumer of rare records keeps what was learnt of it. */
 const WINDOW_MS = 3_600_000;
 const WINDOW_STEPS = 100;
-/** A real hang that ends after an hour must not hide the next one for two. */
+/** Limits the growth of the tolerance: a real hang of one hour must not hide the next one for two hours. */
 const GROWTH_MAX = 3;
 const LEARNT_MS_MAX = 900_000;
 
@@ -28,7 +28,7 @@ export class StallTolerance {
   }
 }
 
-/** The most time that its size earns a batch: Kafka's default of `max.poll.interval.ms`. */
+/** The longest time allowed for a batch because of its size: Kafka's default of `max.poll.interval.ms`. */
 export const BATCH_MS_MAX = 300_000;
 /** No new verdict for this long after brokers were away: clients wait up to 30 s between attempts, then join again. */
 export const RECOVERY_MS = 60_000;

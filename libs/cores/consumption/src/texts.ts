@@ -1,4 +1,4 @@
-/** The sentence about a partition that stands still, the same from inside and from outside. */
+/** Describes a stuck partition, in the same way whether the agent or the leader found it. */
 import type { TopicPartition } from '@muster/contracts';
 
 /** A check carries 256 characters: long names must leave room for the cause. */

@@ -4,7 +4,7 @@ import { hostPort, type Instance } from './instance.js';
 const DETAIL_LENGTH_MAX = 200;
 
 /**
- * `asked` is a node id or `host:port`. The reply is one line, without its line feed.
+ * `query` is a node id or `host:port`. The reply is one line, without its line feed.
  *
  * A draining member gets weight 0 instead of the word `drain`. Only `ready` ends that word's effect, and `ready` would
  * also cancel a maintenance that an operator set in HAProxy.

@@ -1,4 +1,4 @@
-/** Whether this coordinator has been behind for so long that people should know. */
+/** Whether this coordinator has been behind for so long that it must be reported. */
 import { BACKLOG } from './policy.js';
 
 export interface Backlog {

@@ -70,7 +70,7 @@ export function countLost(sent: number, together: number): number {
   return Math.max(0, sent - receivedCount);
 }
 
-/** Heartbeats without a gap that a suspect must deliver after it lost so many in a row. Count. */
+/** Heartbeats without a gap that a suspect must deliver after it lost `lost` in a row. Count. */
 export function probationAfter(lost: number, intervalMs: number): number {
   if (lost === 0) return 0;
   const least = between(PROBATION_LEAST.beats, Math.ceil(PROBATION_LEAST.ms / intervalMs));

@@ -104,7 +104,7 @@ export class BrakeControl {
     return extent === 'still' || !isKnownToExist(investigation);
   }
 
-  /** A suspect without any new sign of life. It may have no investigation, after an absence of ours. */
+  /** A suspect without any new sign of life. It may have no investigation, after a stall of this coordinator. */
   private isStillAway({ record, seq }: Member): boolean {
     const { nodeId, incarnation, status } = record;
     const node = this.facts.nodes.get(nodeId);

@@ -34,7 +34,7 @@ export class BrakeWatch {
   /** The highest number of living members in the area of each brake, to know how many were removed meanwhile. */
   private readonly most = new Map<string | null, number>();
 
-  /** Since when other members are heard while a brake holds; Infinity while none is. */
+  /** Since when other members have shown signs of life during a brake; Infinity while none does. */
   private othersSinceMs = -Infinity;
 
   constructor(
@@ -93,8 +93,8 @@ export class BrakeWatch {
   }
 
   /**
-   * Whether other members have been heard for that long. Without them, silence under a brake proves nothing, however long
-   * it lasts. And when the first member returns, the others may follow in a moment.
+   * Whether other members have shown signs of life for `forMs`. Without them, silence under a brake proves nothing,
+   * however long it lasts. And when the first member returns, the others may follow in a moment.
    */
   seesOthers(isSilent: IsSilent, forMs: number, nowMs: number): boolean {
     this.noteOthers(this.census(isSilent, nowMs).late, nowMs);

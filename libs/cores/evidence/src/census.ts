@@ -54,7 +54,7 @@ export function whereToBrake(
   return isClusterMass ? { zone: null, count: cluster } : undefined;
 }
 
-/** Whether enough of the protected members are back. Those that were removed in spite of the brake are not. */
+/** Whether enough of the protected members are back. Members removed despite the brake count as still silent. */
 export function mayRelease(
   brake: Brake,
   area: Count,

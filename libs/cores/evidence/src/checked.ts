@@ -1,5 +1,5 @@
 /**
- * What the reading of a checked member amounts to. Such a member sends no heartbeats and is not probed: its checks stand
+ * Judges a checked member by its check results. Such a member sends no heartbeats and is not probed: its checks stand
  * for both. The rules that follow, from marks to brakes and damping, are those of all members.
  */
 import { type CheckReading, isUnanswered } from '@muster/checks';

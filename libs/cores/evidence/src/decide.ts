@@ -1,6 +1,6 @@
 /**
- * What to propose about one node, given what is seen of it, what that amounts to, and the agreed state; null if nothing.
- * There is one command per node at a time; the next one follows when this one is applied.
+ * What to propose about one node, given its observation, the finding and the agreed state; null if nothing. There is
+ * one command per node at a time; the next one follows when this one is applied.
  */
 import {
   type FailureClass,
@@ -28,7 +28,7 @@ export interface Case {
   readonly member: Member | undefined;
   readonly observation: Observation;
   readonly finding: Finding;
-  /** Whether good news about it is believed: not while it is damped, unsteady or on probation. */
+  /** Whether signs of recovery are trusted: not while the node is damped, unsteady or on probation. */
   readonly isBelieved: boolean;
 }
 
@@ -83,7 +83,7 @@ function running(member: Member, observation: Observation, finding: Finding, isB
     return isBack(member, observation, finding) && isBelieved ? join(observation, reason) : null;
   }
   if (record.status === 'LEFT') return null;
-  // It announced that it leaves, and we have restarted since.
+  // The member announced its leave before this coordinator restarted.
   if (record.status === 'LEAVING') return departed(observation, finding);
   switch (finding.kind) {
     case 'crashed':
@@ -102,7 +102,7 @@ function running(member: Member, observation: Observation, finding: Finding, isB
   }
 }
 
-/** It sends heartbeats again, and runs. */
+/** Whether the member runs and sends heartbeats again. */
 function isBack(member: Member, observation: Observation, finding: Finding): boolean {
   return finding.kind === 'well' && observation.stage === 'alive' && observation.seq > member.seq && !member.isEvicted;
 }
@@ -123,7 +123,7 @@ function failing(
 
 function well(member: Member, observation: Observation, isBelieved: boolean): Proposal | null {
   const { record } = member;
-  // It gets no requests either way, so not every single heartbeat needs a change.
+  // The member gets no requests as SUSPECT or as JOINING, so wait until it is steady instead of flapping.
   if (record.status === 'SUSPECT' && member.standing === 'JOINING' && observation.steadyMs < STEADY_JOINING_MS)
     return null;
   if (record.status === 'SUSPECT') return isBelieved ? cleared(member, observation) : null;

@@ -26,7 +26,7 @@ export interface Process {
 export interface DuplicateId {
   readonly older: Process;
   readonly newer: Process;
-  /** When the older process was last heard. Wall time, milliseconds since 1970. */
+  /** When the older process was last seen. Wall time, milliseconds since 1970. */
   readonly seenUnixMs: number;
   /** Whether the older process still sends heartbeats. */
   readonly isLive: boolean;
@@ -34,7 +34,7 @@ export interface DuplicateId {
   readonly detail: string;
 }
 
-/** The newer process, and the paths on which it was heard. */
+/** The newer process, and the paths on which its heartbeats arrived. */
 type Newer = Pick<NodeFacts, 'nodeId' | 'incarnation' | 'profile' | 'partition' | 'isOnBus' | 'directAtMs'>;
 
 interface Kept {
@@ -112,7 +112,7 @@ export class DuplicateIds {
   }
 }
 
-/** Whether the newer process was heard on that path before. */
+/** Whether that path has already carried a heartbeat of the newer process. */
 function isReceivedThere({ partition, isOnBus, directAtMs }: Newer, by: number | null): boolean {
   return by === null ? directAtMs !== -Infinity : isOnBus && partition === by;
 }

@@ -1,7 +1,7 @@
 /**
  * Everything that one coordinator knows of the nodes, and the only part that writes it: heartbeats, probes, lanes and
- * agreed changes go in here. It also decides whom to probe next. `findings.ts` finds out what the facts amount
- * to, and only reads them (`known-facts.ts`).
+ * agreed changes go in here. It also decides whom to probe next. `findings.ts` judges the facts, and only reads them
+ * (`known-facts.ts`).
  */
 import type { CheckReading } from '@muster/checks';
 import type { ProbeResult } from '@muster/contracts';
@@ -77,13 +77,16 @@ export class Facts {
 
   // ---- Input ----
 
-  /** Adds members that only the agreed state knows, because they joined before our start or were heard by others. */
+  /**
+   * Adds members that only the agreed state knows, because they joined before our start or reached only other
+   * coordinators.
+   */
   adoptMembers(now: Now): void {
     for (const member of this.options.membership.all()) {
       const { nodeId, incarnation, status } = member.record;
       const known = this.nodes.get(nodeId);
       if (known?.incarnation === incarnation && known.seq < member.seq && this.nodes.detectors.isLate(nodeId, now.ms)) {
-        // Others heard it later than we did, so a verdict that knows less would always be refused.
+        // Another coordinator received a later heartbeat. A verdict with our lower sequence number would be rejected.
         known.seq = member.seq;
         this.restartSuspicion(nodeId, now.ms);
       }
@@ -122,7 +125,7 @@ export class Facts {
     this.resumedAtMs = nowMs;
     this.reception.backlog.note('stalls', awayMs, nowMs);
     this.excuse(nowMs, awayMs);
-    // Probes that were under way say nothing, so new ones begin at once.
+    // Probes that were under way are inconclusive, so new ones begin at once.
     for (const investigation of this.investigations.all().values())
       if (investigation.probeAtMs !== Infinity) investigation.probeAtMs = nowMs;
     this.investigations.noLaterThan(nowMs);
@@ -263,7 +266,7 @@ export class Facts {
         return;
       }
       case 'brake':
-        // Members that it protected get a full deadline: they may be about to return with the others.
+        // Members that the brake protected get a full deadline: they may be about to return with the others.
         if (change.step === 'released') for (const nodeId of change.brake.nodeIds) this.restartSuspicion(nodeId, nowMs);
     }
   }
@@ -276,7 +279,7 @@ export class Facts {
     this.duplicateIds.forget(nodeId);
   }
 
-  // ---- What was found out, as far as later findings depend on it ----
+  // ---- Findings that later findings depend on ----
 
   /** Updates the score of a node that answers probes without sending heartbeats, if we would receive them. */
   gradeSilence(nodeId: string, nowMs: number): void {
@@ -380,7 +383,7 @@ export class Facts {
     return this.plan.firstProbes((nodeId) => (this.isWatched(nodeId) ? this.nodes.get(nodeId) : undefined), nowMs);
   }
 
-  // ---- Questions, which change nothing ----
+  // ---- Read-only queries ----
 
   /** Whether our own heartbeat came through the bus at this very moment. */
   hasCanaryNow(partition: number | null, nowMs: number): boolean {
@@ -405,7 +408,7 @@ export class Facts {
     return status === 'HEALTHY' || status === 'DEGRADED' || status === 'JOINING';
   }
 
-  /** Whether the member of that process was forgotten, and what was heard since may be older. */
+  /** Whether this process's member was forgotten, and the heartbeats received since may predate that. */
   mayHaveEnded(node: NodeFacts, nowMs: number): boolean {
     if (this.options.membership.member(node.nodeId) !== undefined) return false;
     return this.forgotten.mayHaveEnded(node, this.nodes.detectors.rhythm(node.nodeId)?.intervalMs ?? 0, nowMs);

@@ -51,7 +51,7 @@ function errorsOf(evidence: ServingEvidence): Fault | null {
   const { episode, before } = evidence;
   const reports = evidence.reports.filter(({ why, count }) => why === 'errors' && count > 0);
   const report = isBelieved(reports.length, evidence) ? largest(reports) : undefined;
-  // A gateway counts from the first failure on. The member counts by heartbeat, with the successes before it.
+  // A gateway counts from the first failure. The member counts per heartbeat, which includes earlier successes.
   const seen =
     episode !== null && (report === undefined || shareOf(episode) >= shareOf(report))
       ? { ...episode, peers: evidence.peers() }

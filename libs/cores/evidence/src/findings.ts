@@ -12,7 +12,7 @@ import { type Finding, type Observation, WELL } from './observation.js';
 
 type Options = Pick<ObserverOptions, 'nodeId' | 'rules'>;
 
-/** What the facts about one node amount to now. `observation`: of the same moment. */
+/** The current finding for one node. `observation` must be from the same moment. */
 export function findingOf(
   node: NodeFacts,
   observation: Observation,
@@ -67,11 +67,12 @@ function evidenceAbout(
   // An agent on a lossy link closes its lane itself, when it gets no answers.
   const isLinkLossy = node.isLossy && !facts.isLossShared(node) && investigation?.wasClosedWhileBehind !== true;
   const silentSinceMs = nowMs - observation.silenceMs;
-  // Our lag must not use up the pause that a member may take. Without a probe, we have to read up to its deadline.
+  // Our lag must not shorten the pause that a member is allowed. Without a probe result, we must have read the bus up
+  // to the member's deadline.
   const isUnproven = facts.reception.isLagging(nowMs) && !investigation?.opinions().size;
   const readUpToMs = silentSinceMs + ((isUnproven ? rhythm?.suspectAfterMs : rhythm?.lateAfterMs) ?? 0);
   const wouldReceive = facts.reception.wouldReceive(node, readUpToMs, nowMs);
-  // Until a probe failed, it may have sent heartbeats that did not reach us.
+  // Until a probe failed, the node may have sent heartbeats that did not reach us.
   const provenMs = wouldReceive ? Infinity : Math.max(0, nowMs - (investigation?.failingSinceMs ?? nowMs));
   return {
     ownId,
@@ -115,7 +116,7 @@ function countUnanswered(
   return count;
 }
 
-/** The node exists, and hardly anything reaches it or comes from it, while other nodes are heard well. */
+/** The node exists, and hardly anything reaches it or comes from it, while the paths to other nodes work. */
 function lossyPath(node: NodeFacts, facts: KnownFacts, nowMs: number): Finding | null {
   if (!facts.nodes.hasLossyPath(node, nowMs)) return null;
   if (facts.reception.doubtAbout(node, nowMs) !== '' || facts.isLossShared(node)) return null;

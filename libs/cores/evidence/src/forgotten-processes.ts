@@ -23,7 +23,7 @@ export class ForgottenProcesses {
     this.kept.set(nodeId, { incarnation, atMs: nowMs });
   }
 
-  /** Whether all that was heard of the process since then may have been sent before it ended. */
+  /** Whether everything received from the process since it was forgotten may have been sent before it ended. */
   mayHaveEnded(
     { nodeId, incarnation, joiningSinceMs }: Pick<NodeFacts, 'nodeId' | 'incarnation' | 'joiningSinceMs'>,
     intervalMs: number,

@@ -46,7 +46,7 @@ export type ObserverInput =
       /** How late the event loop of the prober was meanwhile. Milliseconds. */
       readonly lateMs: number;
     }
-  /** What the checks of a checked member amount to, after each result. */
+  /** The combined check results of a checked member. Given after each new result. */
   | { readonly kind: 'checked'; readonly nodeId: string; readonly incarnation: number; readonly reading: CheckReading }
   /** The result of indirect probes through gossip, where it is on. */
   | ({ readonly kind: 'surveyed' } & Survey)

@@ -43,9 +43,9 @@ export class Investigation {
   gossipReach: GossipReach | null = null;
   /** When its direct lane was closed; null if that is not what began the investigation. */
   laneClosedAtMs: number | null = null;
-  /** We were behind at that time, and had no reason to think that its heartbeats had stopped. */
+  /** We were behind when the lane closed, and had no reason to think that the node's heartbeats had stopped. */
   wasClosedWhileBehind = false;
-  /** Nothing speaks against the node but heartbeats that we may not have read yet. */
+  /** The only evidence against the node is missing heartbeats that we may not have read yet. */
   isOurDelay = false;
   /** When the first probe since its last sign of life failed; Infinity before. */
   failingSinceMs = Infinity;

@@ -18,7 +18,7 @@ export class Investigations {
   private readonly open = new Map<string, Investigation>();
   private reviewedAtMs = -Infinity;
   private passedOver = 0;
-  /** The earliest time at which time alone changes a result, or an earlier one. */
+  /** A lower bound of the next time at which a result changes without new input. */
   private nextAtMs = Infinity;
 
   get(nodeId: string): Investigation | undefined {
@@ -55,12 +55,12 @@ export class Investigations {
     this.open.delete(nodeId);
   }
 
-  /** One of them must be reviewed at that time. */
+  /** Schedules the next review for `atMs` at the latest. */
   noLaterThan(atMs: number): void {
     if (atMs < this.nextAtMs) this.nextAtMs = atMs;
   }
 
-  /** It was reviewed just now; time alone changes the result at `nextMs`. */
+  /** Records a review. Without new input, the investigation's result next changes at `nextMs`. */
   reviewed(investigation: Investigation, nextMs: number, nowMs: number): void {
     investigation.changesAtMs = nextMs;
     investigation.reviewAtMs =
@@ -70,7 +70,8 @@ export class Investigations {
 
   /**
    * Starts a review and returns the nodes due. Crashed nodes are always included, because their verdicts are batched.
-   * `passedOver` late nodes were visited and got no investigation; they make a review as dear as open ones do.
+   * `passedOver` late nodes were visited and got no investigation; they cost a review as much time as open
+   * investigations.
    */
   startReview(nowMs: number, passedOver = 0): string[] {
     this.passedOver = passedOver;
@@ -85,12 +86,14 @@ export class Investigations {
     return due;
   }
 
-  /** When to review next, if anything else changes at `elseMs`. */
+  /** When to review next. `elseMs`: the next deadline outside the open investigations. */
   nextMs(elseMs: number, nowMs: number): number {
     return Math.max(Math.min(this.nextAtMs, elseMs), this.reviewedAtMs + this.apartMs, nowMs);
   }
 
-  /** Whether a tick reviews them. Not if they are so many that reviews must be further apart than ticks. */
+  /**
+   * Whether a tick starts a review. False with so many investigations that reviews must be further apart than ticks.
+   */
   isReviewedAtTick(nowMs: number): boolean {
     return this.open.size > 0 && (this.apartMs <= TICK_MS || nowMs >= this.reviewedAtMs + this.apartMs);
   }

@@ -1,5 +1,5 @@
 /**
- * What the evidence about one node amounts to: its silence, what probes found, and what it says of its main loop.
+ * Judges the evidence about one node: its silence, what probes found, and what it says of its main loop.
  *
  * A refused connection proves a crash. An accepted connection proves that the process exists. Silence has to be
  * confirmed by others. The agreed state, brakes and damping play no part here.
@@ -22,9 +22,9 @@ export interface Evidence {
   readonly investigation: KnownInvestigation | undefined;
   /** Other traffic arrived on the node's path after its heartbeat was due. */
   readonly wouldReceive: boolean;
-  /** Why we might not hear the node, for people. */
+  /** Why we might not receive the node's heartbeats, for display. */
   readonly doubt: string;
-  /** Whether it has long been silent on every path, while most members were heard. */
+  /** Whether the node has long been silent on every path, while most members showed signs of life. */
   readonly isSilentAlone: () => boolean;
   /** Time since its last sign of life, observed or not. Milliseconds. */
   readonly noContactMs: number;
@@ -36,7 +36,7 @@ export interface Evidence {
   readonly wasSeen: boolean;
   /** Its lane was closed while its heartbeats were on time, and no new one was opened. */
   readonly hasHungUp: boolean;
-  /** It answered a probe once. */
+  /** The node has answered at least one probe. */
   readonly isProbeable: boolean;
   /** Since when it is suspected; Infinity if it is not. */
   readonly suspectedAtMs: number;
@@ -62,7 +62,7 @@ export function judge(evidence: Evidence, rules: JudgeRules, nowMs: number): Fin
   if (!isMissing) return WELL;
   const accepted = investigation === undefined ? [] : observers(evidence, investigation, 'accepted', nowMs);
   const isOverdue = observation.stage !== 'late';
-  // A process that we never heard may just be starting, so it has its full deadline.
+  // A process from which we never had a heartbeat may just be starting, so it has its full deadline.
   const counts = accepted.length > 0 && (isOverdue || evidence.wasSeen);
   if (!counts && !isOverdue) return mainLoopStallMs > 0 ? frozen(mainLoopStallMs, rules) : WELL;
   if (!evidence.wouldReceive && !doProbesSuffice(evidence, nowMs))
@@ -101,7 +101,7 @@ function crash(evidence: Evidence, investigation: KnownInvestigation, nowMs: num
 /**
  * A killed container closes its lane and takes its address with it, so nothing refuses a probe. A lost link closes no
  * lane, and after a lane that a proxy closed, probes are answered. This is no proof of a crash: brakes apply, and once
- * the member is past its deadline and we would have heard it, the rules for silence do.
+ * the member is past its deadline and we would have received its heartbeats, the rules for silence do.
  */
 function vanished(evidence: Evidence, investigation: KnownInvestigation, nowMs: number): Finding | null {
   const { ownId, observation, isTrusted } = evidence;
@@ -198,7 +198,7 @@ function whyUnconfirmed(
   // Members that fell silent together are probed at different times, and a brake must count them all.
   if (!wouldReceive && (observation.stage !== 'silent' || stallMs < NO_CONTACT_MS_MAX))
     return 'its heartbeats would not reach us, so it has to be silent for longer';
-  // After that much silence, nobody else is needed.
+  // After this much silence, no witness is needed.
   if (observation.stage === 'silent') return '';
   // Requests fill the listen queue of a paused server, and further connections then get no response.
   if (isAddressed && observation.profile.probeUrl === null)

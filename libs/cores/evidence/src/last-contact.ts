@@ -1,6 +1,6 @@
 /**
- * Rules about the time since a node's last sign of life as it has really passed. The failure detector leaves out what we
- * did not observe, and under lasting overload that is nearly everything.
+ * Rules based on the real time since a node's last sign of life. The failure detector leaves out the time that we did
+ * not observe, and under lasting overload that is nearly all of it.
  */
 import type { Beat } from '@muster/contracts';
 import { isGone } from '@muster/membership';
@@ -22,12 +22,15 @@ export function isFromBeforeHangUp(node: NodeFacts, beat: Beat, nowMs: number): 
   return nowMs > limitMs && beat.sentMonoMs + node.clockOffsetMs <= limitMs;
 }
 
-/** A node that is not excused becomes late, and is probed. One that cannot be probed is excused more often. */
+/**
+ * Whether a gap in our observation postpones the node's deadline. If not, the node becomes late and is probed. A node
+ * that cannot be probed is excused more often.
+ */
 export const isExcusable = ({ isProbeable, excuses, hungUpAtMs }: NodeFacts, unobservedMs: number): boolean =>
   unobservedMs >= ALWAYS_EXCUSED_MS ||
   (excuses < EXCUSES_MAX[isProbeable ? 'probeable' : 'other'] && hungUpAtMs === null);
 
-/** Tells a node that is silent from a coordinator that is cut off together with its witnesses. */
+/** Distinguishes a silent node from a coordinator that is cut off together with its witnesses. */
 export class MajorityContact {
   private takenAtMs = -Infinity;
   private medianMs = -Infinity;
@@ -37,7 +40,7 @@ export class MajorityContact {
     private readonly nodes: { get(nodeId: string): NodeFacts | undefined },
   ) {}
 
-  /** Whether the node has long been silent on every path, while most members were heard. */
+  /** Whether the node has long been silent on every path, while most members showed signs of life. */
   isSilentAlone({ aliveAtMs }: NodeFacts, nowMs: number): boolean {
     if (nowMs - aliveAtMs < NO_CONTACT_MS_MAX) return false;
     if (nowMs - this.takenAtMs >= TICK_MS) [this.takenAtMs, this.medianMs] = [nowMs, this.median()];

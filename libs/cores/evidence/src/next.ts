@@ -18,7 +18,7 @@ type Options = Pick<ObserverOptions, 'nodeId' | 'membership' | 'rules'>;
 /** Null if time alone changes nothing, or nobody can say when. */
 export function nextOf(node: NodeFacts, facts: KnownFacts, options: Options, now: Now): Next | null {
   const status = options.membership.member(node.nodeId)?.record.status;
-  // Nearly all members end here.
+  // Fast path for nearly all members.
   if (status !== 'SUSPECT' && status !== 'JOINING') return null;
   return status === 'SUSPECT' ? afterSuspicion(node, facts, options, now) : afterJoining(node, facts, options, now);
 }

@@ -33,7 +33,7 @@ export interface NodeFacts {
   /** Its last heartbeat was delayed on a direct lane by more than an interval, so it is outdated. */
   readonly isDelayed: boolean;
   readonly lastBeatUnixMs: number;
-  /** When its last heartbeat or answer arrived. No absence of ours moves this. */
+  /** When its last heartbeat or answer arrived. Gaps in our observation do not move this. */
   readonly aliveAtMs: number;
   /** Gaps in our observation since then. Count. */
   readonly excuses: number;
@@ -43,16 +43,16 @@ export interface NodeFacts {
   readonly clockOffsetMs: number;
   readonly joiningBeats: number;
   readonly joiningSinceMs: number;
-  /** Since when it has been heard without an interruption. */
+  /** Since when its signs of life have arrived without interruption. */
   readonly steadySinceMs: number;
   /** When there was last a finding against it, or silence past its deadline. */
   readonly lastFindingAtMs: number;
-  /** A stall counts from here at the earliest: a brake ended, or another coordinator heard it later. */
+  /** A stall counts from here at the earliest: a brake ended, or another coordinator had a later heartbeat. */
   readonly stallCountsFromMs: number;
   /** Which gateways cannot connect to it, and the reason if that is held against it; empty otherwise. */
   readonly unreachedBy: readonly UnreachedBy[];
   readonly unserved: string;
-  /** Why it does not do its job, as of its last heartbeat; null if it does. */
+  /** Why the node is failing, as of its last heartbeat; null if it is not. */
   readonly fault: Fault | null;
   /** When it was suspected, while it is; Infinity otherwise. */
   readonly suspectedAtMs: number;
@@ -101,7 +101,7 @@ export function stateOf(status: MemberRecord['status']): Beat['state'] {
 }
 
 function isWithin(tags: Profile['tags'], others: Profile['tags']): boolean {
-  // No list of the names: this runs for every heartbeat.
+  // Avoids allocating a list of keys, because this runs for every heartbeat.
   for (const name in tags) if (tags[name] !== others[name]) return false;
   return true;
 }

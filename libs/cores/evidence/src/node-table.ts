@@ -49,7 +49,7 @@ import type { Observation } from './observation.js';
 export interface NodeTableOptions {
   readonly detector: DetectorConfig;
   readonly score: ScoreConfig;
-  /** Interval that is assumed of members that were not heard since our start. Milliseconds. */
+  /** The heartbeat interval assumed for members not seen since our start. Milliseconds. */
   readonly intervalMs: number;
   /** See `ObserverOptions`. */
   readonly partitionOf?: ((nodeId: string) => number | null) | undefined;
@@ -71,11 +71,11 @@ export class NodeTable {
     this.detectors = new DetectorSet(options.detector);
   }
 
-  /** Adds a member that is only known from the agreed state: it gets a full deadline to be heard. */
+  /** Adds a member that is only known from the agreed state: it gets a full deadline for its first heartbeat. */
   adopt(member: Member, now: Now): void {
     const { record } = member;
     const { nodeId, status } = record;
-    // The wall clock may have been set meanwhile, so what it says only shortens the wait that is left.
+    // The wall clock may have jumped, so the time already waited is clamped to the admission period.
     const waitedMs = Math.min(Math.max(0, now.unixMs - record.changedAtUnixMs), member.admission.periodMs);
     const node = this.begin(record, stateOf(status), status === 'DEGRADED' ? 'DEGRADED' : 'HEALTHY', now);
     node.seq = member.seq;
@@ -303,7 +303,7 @@ export class NodeTable {
     };
   }
 
-  /** A coordinator that keeps up would have suspected it by now. */
+  /** Whether the node is shown as "not known": a coordinator that kept up would have suspected it by now. */
   isUnknown({ nodeId, aliveAtMs }: NodeFacts, nowMs: number): boolean {
     const noContactMs = nowMs - aliveAtMs;
     return noContactMs > NO_CONTACT_MS_MAX && noContactMs > (this.detectors.rhythm(nodeId)?.suspectAfterMs ?? Infinity);
@@ -403,7 +403,7 @@ export class NodeTable {
       suspectedAtMs: Infinity,
       mainLagMs: 0,
       mainLagAtMs: -Infinity,
-      // Without this, the silence of a member that was never heard would need proof that every partition works.
+      // Without this, the silence of a member that was never seen would need proof that every partition works.
       partition: this.options.partitionOf?.(about.nodeId) ?? -1,
       isOnBus: false,
       directAtMs: -Infinity,

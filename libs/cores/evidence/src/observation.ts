@@ -1,4 +1,4 @@
-/** One node as one observer sees it at one moment, and what that amounts to. */
+/** One observer's view of one node at one moment, and the finding that follows from it. */
 import type { Beat } from '@muster/contracts';
 import type { Stage } from '@muster/failure-detector';
 import type { Fault, Profile } from '@muster/membership';
@@ -26,7 +26,7 @@ export interface Observation {
   readonly score: number;
   /** Why gateways cannot connect to it, if that is held against it; empty otherwise. */
   readonly unserved: string;
-  /** Why it does not do its job. Null or absent: it does. */
+  /** Why the node is failing. Null or absent if it is not. */
   readonly fault?: Fault | null;
   /** It answers probes although its heartbeats are missing. */
   readonly isAnsweringOnly: boolean;
@@ -34,10 +34,10 @@ export interface Observation {
   readonly isChecked?: true;
 }
 
-/** What the evidence about a node amounts to. */
+/** The conclusion from the evidence about a node. */
 export type Finding =
   | { readonly kind: 'well' }
-  /** It is not well, and we may not judge. */
+  /** The node looks unhealthy, but this coordinator may not judge it. */
   | { readonly kind: 'unsure'; readonly withheld: Withheld }
   | { readonly kind: 'crashed'; readonly reason: string; readonly observers: readonly string[] }
   /** It exists, and the path to it loses nearly everything. That alone never makes it DOWN. */

@@ -14,7 +14,7 @@ export type Settlement = Pick<Extract<ObserverInput, { kind: 'settled' }>, 'resu
 export interface Submission {
   readonly ticket: Extract<Effect, { kind: 'propose' }>['ticket'];
   readonly command: Command;
-  /** What still holds of the command, to be asked at the last moment before it is appended; null for nothing. */
+  /** Returns the part of the command that is still valid, or null. Call it just before appending. */
   readonly revise: () => Command | null;
 }
 

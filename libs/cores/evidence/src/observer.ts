@@ -83,7 +83,7 @@ export class Observer {
     return pending.appended;
   }
 
-  // ---- Questions, which change nothing ----
+  // ---- Read-only queries ----
 
   /** Whether a heartbeat is newer than everything that is known of its node. */
   isNewBeat(beat: { readonly nodeId: string; readonly incarnation: number; readonly seq: number }): boolean {
@@ -131,7 +131,9 @@ export class Observer {
     return this.facts.nodes.get(nodeId);
   }
 
-  /** Those of its latest beat; null if that is of another incarnation. Unlike `pulse`, it computes no score. */
+  /**
+   * The vitals of the node's latest beat; null if that is of another incarnation. Unlike `pulse`, it computes no score.
+   */
   vitals(nodeId: string, incarnation: number): NodeFacts['vitals'] {
     const node = this.facts.nodes.get(nodeId);
     return node?.incarnation === incarnation ? node.vitals : null;
@@ -240,7 +242,7 @@ export class Observer {
       );
   }
 
-  /** Nearly every heartbeat ends here: the member is well, and the agreed state says so. */
+  /** Fast path for nearly every heartbeat: the member is well, and the agreed state says so. */
   private isAsAgreed(node: NodeFacts): boolean {
     if (node.state !== 'running' || node.mainLagMs >= MAIN_LOOP_STALL_MS || !node.isProfileAgreed) return false;
     if (node.reading !== null && node.reading.contact !== 'answers') return false;
@@ -329,7 +331,7 @@ export class Observer {
     this.facts.adoptMembers(now);
   }
 
-  /** A node that announced its end sends nothing more, so a new leader considers what was heard before. */
+  /** A node that announced its end sends nothing more, so a new leader considers what it received as a follower. */
   private considerDepartures(now: Now): void {
     if (!this.role.isLeader) return;
     for (const node of this.facts.nodes.all()) if (node.state !== 'running') this.consider(node, now);
@@ -424,7 +426,7 @@ export class Observer {
     if (!this.role.isLeader) return;
     for (const { record, seq } of membership.reapable(now.unixMs).filter((member) => !isListed(member))) {
       const { nodeId, incarnation } = record;
-      // One that still sends heartbeats would join again at once, and the reason for its state would be lost.
+      // A member that still sends heartbeats would join again at once, and the reason for its state would be lost.
       if (this.proposals.isPending(nodeId) || this.facts.nodes.isBeating(nodeId, now.ms)) continue;
       const { term } = this.role;
       const reason = reapReason(record, membership.forgetting(nodeId));
@@ -456,7 +458,7 @@ export class Observer {
   private withhold(nodeId: string, withheld: Withheld | null): void {
     const before = this.withheld.get(nodeId);
     if (withheld === null) {
-      // An answered probe does not end our blindness, which would be reported anew before each probe.
+      // Keep the cause `blind` after an answered probe. Otherwise it would be reported again before each probe.
       if (before?.cause === 'blind' && this.facts.investigations.get(nodeId)?.isOurDelay) return;
       if (before !== undefined) this.withheld.delete(nodeId);
       return;

@@ -11,7 +11,7 @@ type Member = Pick<MemberRecord, 'nodeId' | 'incarnation' | 'service' | 'status'
 export interface Ejection {
   readonly member: Member;
   readonly message: OutlierMessage;
-  /** Present when an ejection begins: the time until its trial. */
+  /** Present when an ejection begins: the time until the member is tried again. */
   readonly pauseMs?: number;
 }
 
@@ -34,7 +34,7 @@ interface Tracked {
   untilMs: number;
 }
 
-/** How long an agent follows one message. */
+/** How long an agent obeys one ejection message. */
 const MESSAGE_MS = 4000;
 const PAUSE_MS = { first: 15_000, max: 300_000 };
 /** After this long in service, the next pause is the shortest again. */
@@ -74,7 +74,7 @@ function ofService(all: readonly Tracked[], nowMs: number): Ejection[] {
   const isFailing = ({ member, untilMs }: Tracked): boolean => member.failing !== undefined || nowMs < untilMs;
   const healthy = all.filter((one) => isServing(one.member) && !isFailing(one) && one.totals?.isEjected !== true);
   const failing = all.filter((one) => !['DOWN', 'LEFT'].includes(one.member.status) && isFailing(one));
-  // What most members do has a shared cause. This also readmits outliers when their peers die.
+  // If most members fail, the cause is shared. This also readmits outliers when their peers die.
   const isShared = failing.length > healthy.length;
   const peers = healthy.reduce((sum, { latest }) => added(sum, latest), NOTHING);
   return all.flatMap((one) => {

@@ -11,28 +11,34 @@
 export const TICK_MS = 250;
 /** A longer gap between two steps means that we did not run: three ticks are missing. Milliseconds. */
 export const OWN_PAUSE_MS = 3 * TICK_MS;
-/** A partition is blind after so many of our own heartbeats: one may be lost, and the next one late. Intervals. */
+/** A partition is blind after this many of our own heartbeats: one may be lost, and the next one late. Intervals. */
 export const BLIND_INTERVALS = 2.5;
 /** A partition is behind after this time. Nodes that use it are not probed for being late, because we are. Intervals. */
 export const BEHIND_INTERVALS = 1.25;
-/** After a longer absence of ours, every node gets a full deadline; a shorter one moves deadlines by its length. */
+/**
+ * After a longer stall of this coordinator, every node gets a full deadline; a shorter one moves deadlines by its
+ * length.
+ */
 export const ABSENCE_INTERVALS = 5;
 export const ABSENCE_MS_MIN = 3000;
 
-// ---- Overload: the limits of this coordinator's distrust of itself ----
+// ---- Overload: how long this coordinator's own lag may delay verdicts ----
 
-/** While we are behind, a node is probed after so long without a sign of life. Milliseconds. */
+/** While we are behind, a node is probed after this long without a sign of life. Milliseconds. */
 export const NO_CONTACT_PROBE_MS = 4000;
 /** An agent tests its direct lanes with every sixth heartbeat, so no bus explains a longer silence. Milliseconds. */
 export const NO_CONTACT_MS_MAX = 7000;
-/** Most members must have been heard so much later than a silent one: longer than probes are apart. Milliseconds. */
+/** Most members must have been seen this much later than a silent one. Exceeds the probe interval. Milliseconds. */
 export const MAJORITY_SEEN_LATER_MS = NO_CONTACT_PROBE_MS + 1000;
-/** One silence is excused by so many gaps in our observation. After that, only a gap of this length still excuses it. */
+/** How many gaps in our observation may excuse one silence. After that, only a gap of `ALWAYS_EXCUSED_MS` does. */
 export const EXCUSES_MAX = { probeable: 5, other: 15 };
 export const ALWAYS_EXCUSED_MS = 15_000;
-/** The bus counts as lagging for so long after a batch of heartbeats that had waited this long. Milliseconds. */
+/** The bus counts as lagging for `forMs` after a batch of heartbeats that had waited for `fromMs`. */
 export const LAGGING = { fromMs: 250, forMs: 10_000 };
-/** We report being behind after so long, if that holds for this share of the time, and until this long after it. */
+/**
+ * A backlog is reported after `afterMs` if we were behind for `shareMin` of that time. It ends `overAfterMs` after we
+ * were last behind.
+ */
 export const BACKLOG = { afterMs: 30_000, shareMin: 1 / 3, overAfterMs: 10_000 };
 
 // ---- Lost heartbeats: when a node is unsteady, and how it recovers ----
@@ -40,12 +46,12 @@ export const BACKLOG = { afterMs: 30_000, shareMin: 1 / 3, overAfterMs: 10_000 }
 /** The last heartbeats that count. One long outage is silence, which has its own limits, so it counts as two losses. */
 export const RECENT_BEATS = 9;
 export const OUTAGE_LOSSES_MAX = 2;
-/** So many losses among them make a node unsteady, and so many heartbeats without a gap make it steady again. Count. */
+/** Recent losses that make a node unsteady, and consecutive heartbeats that make it steady again. Count. */
 export const UNSTEADY_LOSSES = 4;
 export const STEADY_BEATS = 16;
-/** A node with so many losses is lossy. This only serves to find out whether many are, see below. Count. */
+/** A node with this many losses is lossy. This only serves to find out whether many are, see below. Count. */
 export const LOSSY_LOSSES = 2;
-/** Losses are widespread, and no fault of one node, from so many lossy nodes on, and this share of a zone. */
+/** Losses are widespread, and not one node's fault, once this number of nodes and this share of a zone are lossy. */
 export const WIDESPREAD_NODES_MIN = 2;
 export const WIDESPREAD_ZONE_SHARE = 0.5;
 
@@ -59,7 +65,10 @@ export const PROBATION_LEAST = { ms: 5000, beats: [2, 5] } as const;
 export const PROBATION_MOST = { ms: 30_000, beats: [2, 30] } as const;
 /** After a suspicion for a lossy path, the next few heartbeats say little. Count. */
 export const PROBATION_LOSSY_PATH = 12;
-/** Probation ends after so long without a new finding: then single losses, however many, keep nobody out. Milliseconds. */
+/**
+ * Probation ends after this long without a new finding: then single losses, however many, keep nobody out.
+ * Milliseconds.
+ */
 export const PROBATION_MS_MAX = 60_000;
 
 // ---- Results of probes ----
@@ -71,20 +80,22 @@ export const PROBES_NEEDED = 9;
 export const PROBES_FRESH_MS = 10_000;
 /** With a smaller share of answers, the path to the node is lossy. A path that loses half lets more through. */
 export const ANSWERED_SHARE_MIN = 0.25;
-/** The path also has to lose heartbeats so often: a node without losses is merely hard to connect to. Outages. */
+/** A lossy path also needs this many heartbeat outages: a node without losses is merely hard to connect to. */
 export const LOSSY_PATH_OUTAGES = 2;
-/** A silent node that answers again has recovered after so many answers in a row, over so long. Count; milliseconds. */
+/**
+ * A silent node that answers again has recovered after this many answers in a row, over this long. Count; milliseconds.
+ */
 export const RECOVERY_ANSWERS = 3;
 export const RECOVERY_MS = 3000;
-/** A node that answers probes for so long and sends no heartbeats loses score for that. Milliseconds. */
+/** A node that answers probes for this long and sends no heartbeats loses score for that. Milliseconds. */
 export const ANSWERS_WITHOUT_BEATS_MS = 2000;
 /**
- * The same for a member that was not heard since our start. Its agent has to find us again first, and DNS may keep our
+ * The same for a member that was not seen since our start. Its agent has to find us again first, and DNS may keep our
  * old address for 30 s. Milliseconds.
  */
 export const FIRST_BEAT_MS = 45_000;
 
-// ---- What the evidence amounts to ----
+// ---- Judging the evidence ----
 
 /** A main loop that stands still for less is ordinary garbage collection. Milliseconds. */
 export const MAIN_LOOP_STALL_MS = 700;
@@ -105,7 +116,9 @@ export const CONFIRM_MS_MIN = 750;
 export const PROBER_LATE_MS_MAX = 250;
 /** A missing answer is ignored if we received nothing from this long before our probe until its end. Milliseconds. */
 export const DEAF_MS = 250;
-/** A closed lane is investigated for so long although heartbeats arrive: they may have been sent before. Milliseconds. */
+/**
+ * A closed lane is investigated for this long although heartbeats arrive: they may have been sent before. Milliseconds.
+ */
 export const CLOSED_LANE_MS = 3000;
 
 // ---- Probes: how often, by whom, how many ----
@@ -127,7 +140,7 @@ export const WITNESSES_LATER = 3;
 export const WITNESSES_UP_TO_UNDERWAY = 48;
 /** Lanes that are looked at to choose witnesses: the best few are soon found. Count. */
 export const WITNESS_LANES_MAX = 32;
-/** A witness that did not answer counts as silent for so long, and is asked after all others for so long. Milliseconds. */
+/** How long a witness that did not answer counts as silent, and how long it is asked last. Milliseconds. */
 export const WITNESS_SILENT_MS = 5000;
 export const WITNESS_LAST_MS = 20_000;
 /**
@@ -139,7 +152,7 @@ export const PROBE_WINDOW_MS = 250;
 /** Probes that are under way: our own, those of all members together, and those of one member. Count. */
 export const UNDERWAY_MAX = 128;
 export const UNDERWAY_PER_MEMBER_MAX = 16;
-/** A probe without any result is given up so long after its limit. Milliseconds. */
+/** A probe without any result is given up this long after its limit. Milliseconds. */
 export const PROBE_LOST_MS = 2000;
 /** First probes of new members that begin at one tick, and the time until a failed one is repeated. Count; milliseconds. */
 export const FIRST_PROBES_PER_TICK = 32;
@@ -149,10 +162,10 @@ export const FIRST_PROBE_AGAIN_MS = 60_000;
 
 /** Up to this many investigations, all are reviewed each time: it is cheap, and one result may affect another. */
 export const REVIEW_ALL_MAX = 32;
-/** Beyond that, time until an investigation is reviewed without news: for each further one, and at most. Milliseconds. */
+/** Beyond that, the delay of a review without new input: per further investigation, and its cap. Milliseconds. */
 export const REVIEW_MS_EACH = 0.25;
 export const REVIEW_MS_MAX = 1000;
-/** Time between two reviews: with few investigations, for each one more, and at most. Milliseconds. */
+/** Time between two reviews: the minimum, the increase per investigation, and the maximum. Milliseconds. */
 export const REVIEWS_APART_MS_MIN = 5;
 export const REVIEWS_APART_MS_EACH = 0.05;
 export const REVIEWS_APART_MS_MAX = 500;
@@ -161,21 +174,26 @@ export const INVESTIGATIONS_BEHIND_MAX = 256;
 
 // ---- Many at once ----
 
-/** Processes of one host die together: the first crash waits for others, at least and at most so long. Milliseconds. */
+/**
+ * Processes of one host die together: the first crash waits for others, at least and at most this long. Milliseconds.
+ */
 export const CRASH_BATCH_MS_MIN = 40;
 export const CRASH_BATCH_MS_MAX = 120;
 /** A lane that was closed longer ago does not belong to the same event. Milliseconds. */
 export const SAME_EVENT_MS = 500;
-/** One silent member is never too many. Count. */
+/** The fewest silent members that can engage a brake. Count. */
 export const SILENT_MANY_MIN = 2;
-/** A count of silent members is good for so long: verdicts come much later than lateness. Milliseconds. */
+/** A count of silent members is cached for this long: verdicts come much later than lateness. Milliseconds. */
 export const CENSUS_MS = 50;
-/** Others must be heard for this share of `brakeHoldMs` before a member under a brake is removed. */
+/** Others must be seen alive for this share of `brakeHoldMs` before a member under a brake is removed. */
 export const BRAKE_RESPITE_SHARE = 1 / 6;
 
 // ---- Proposals ----
 
-/** A suspect that was JOINING continues with that after being well for so long: it has no requests to lose. Milliseconds. */
+/**
+ * A suspect that was JOINING returns to JOINING after being well this long. It loses no requests by waiting.
+ * Milliseconds.
+ */
 export const STEADY_JOINING_MS = 3000;
 /** Wait after the first refusal, doubled by each further one, and the longest. Milliseconds. */
 export const REFUSED_MS_MIN = 500;
@@ -188,9 +206,9 @@ export const ADOPT_EVERY_MS = 1000;
 
 // ---- Members that were forgotten ----
 
-/** A process whose member was forgotten joins again after being heard for so long: a single heartbeat may be an old one. */
+/** A forgotten member's process rejoins after beating for this long, because a single heartbeat may be an old one. */
 export const FORGOTTEN_SEEN_INTERVALS = 2;
-/** No heartbeat is under way for longer. Milliseconds. */
+/** Longer than any heartbeat stays in transit. Milliseconds. */
 export const FORGOTTEN_KEPT_MS = 600_000;
 
 // ---- Two processes with one node id ----
@@ -201,7 +219,7 @@ export const DUPLICATE_MS_MIN = 2000;
 /** How long a duplicate is kept after its last heartbeat, and how often it is reported. Milliseconds. */
 export const DUPLICATE_KEPT_MS = 10 * 60_000;
 export const DUPLICATE_REPORT_MS = 10 * 60_000;
-/** An older process that was not heard for so long may have ended. */
+/** An older process that was not seen for this long may have ended. */
 export const DUPLICATE_LIVE_INTERVALS = 5;
 export const DUPLICATE_LIVE_MS_MIN = 5000;
 
@@ -226,7 +244,7 @@ export const ADDRESS_LENGTH_MAX = 120;
 
 /** Only members of this service can take another one out, or report its answers. */
 export const GATEWAY_SERVICE = 'gateway';
-/** The results of a member are kept for so long, in samples at least this far apart. Milliseconds. */
+/** The results of a member are kept for this long, in samples at least this far apart. Milliseconds. */
 export const RESULTS_KEPT_MS = 30_000;
 export const RESULT_SAMPLE_MS = 800;
 /** Short windows find a change under load soon, long ones find it with few requests. Milliseconds. */
@@ -237,17 +255,19 @@ export const EPISODE_ALONE = { failedMin: 10, shareMin: 0.2 };
 export const EPISODE_BESIDE_PEERS = { failedMin: 6, shareMin: 0.1, timesPeers: 10 };
 /** Results in one window that end an episode. */
 export const RECOVERED = { countMin: 20, shareBelow: 0.05 };
-/** An episode also ends after so long without a failure: longer than a caller's longest pause. Milliseconds. */
+/** An episode also ends after this long without a failure: longer than a caller's longest pause. Milliseconds. */
 export const EPISODE_QUIET_MS = 40_000;
 /** The health score leaves out `forgiven` failures of this window, and adds `assumed` successes. */
 export const SCORED_RESULTS = { windowMs: 10_000, forgiven: 2, assumed: 20 };
-/** A member does not do its job `from` this share of failures on, `until` the share falls below that one. */
+/** Hysteresis of total failure: it begins at the failure share `from`, and ends below `until`. */
 export const TOTAL_SHARE = { from: 0.7, until: 0.4 };
 /** Own results that confirm a gateway's report, and own successes without a failure that contradict it. Counts. */
 export const OWN_RESULTS = { confirmingFailed: 5, contradictingCount: 20 };
 /** How long the sums of results by service are used. Milliseconds. */
 export const SERVICE_SUMS_MS = 1000;
-/** A coordinator that has heard fewer heartbeats of a member may lack the evidence for its mark, and keeps it. Count. */
+/**
+ * A coordinator that has received fewer heartbeats of a member may lack the evidence for its mark, and keeps it. Count.
+ */
 export const UNMARK_BEATS = 3;
 /** Limit of the record format. Characters. */
 export const FAULT_DETAIL_LENGTH_MAX = 512;

@@ -46,7 +46,7 @@ export function areMostlyUnanswered({ answered, count, atMs }: ProbeHistory, now
   return count >= PROBES_NEEDED && nowMs - atMs <= PROBES_FRESH_MS && bitsOf(answered) < ANSWERED_SHARE_MIN * count;
 }
 
-/** At most one was answered, in more than one silence. */
+/** Whether at most one of the kept probes was answered, and they span more than one period of silence. */
 export function areAllUnanswered({ answered, newSilence, count }: ProbeHistory): boolean {
   return count === PROBES_KEPT && bitsOf(answered) <= 1 && (newSilence & (ALL >> 1)) !== 0;
 }

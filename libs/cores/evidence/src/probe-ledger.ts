@@ -8,7 +8,7 @@ interface PendingProbe {
 }
 
 export class ProbeLedger {
-  /** All of them in the order of their begin, and by target: there are few of each. */
+  /** The pending probes, oldest first, and the same by target. Both collections are small. */
   private readonly pending = new Set<PendingProbe>();
   private readonly about = new Map<string, PendingProbe[]>();
   private readonly perMember = new Map<string, number>();

@@ -63,7 +63,7 @@ export class Reception {
     const provenAtMs =
       node.partition < 0 ? this.selfCheck.leastProofMs(nowMs) : this.selfCheck.provenAtMs(node.partition, nowMs);
     if (provenAtMs >= dueAtMs) return true;
-    // A node that has, or had, a direct lane would use it now.
+    // A node that has, or had, a direct lane would use it while the bus is down.
     const hasLane = this.lanes.has(node.nodeId) || node.directAtMs !== -Infinity;
     return this.areLanesEnough && hasLane && this.directAtMs >= dueAtMs;
   }

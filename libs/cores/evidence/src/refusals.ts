@@ -51,7 +51,7 @@ export class Refusals {
     this.byNode.delete(nodeId);
   }
 
-  /** Another term or brake may decide otherwise. */
+  /** Forgets all refusals: with another term or brake, the same proposal may be accepted. */
   clear(): void {
     this.byNode.clear();
   }

@@ -37,11 +37,11 @@ export interface ObserverOptions {
   readonly membership: AgreedView;
   readonly detector: DetectorConfig;
   readonly score: ScoreConfig;
-  /** Interval of our own heartbeats, which is also assumed of members that were not heard yet. Milliseconds. */
+  /** Interval of our own heartbeats, which is also assumed of members that were not seen yet. Milliseconds. */
   readonly intervalMs: number;
   /** Partition that will carry the heartbeats of a node; null if unknown, which is the default. */
   readonly partitionOf?: ((nodeId: string) => number | null) | undefined;
-  /** Why a member has a low score, in words that are stored with the change. Default: only the score is stored. */
+  /** Why a member has a low score, as text that is stored with the change. Default: only the score is stored. */
   readonly describeSymptom?: ((reading: Pick<Pulse, 'healthTerms' | 'vitals'>) => string) | undefined;
   readonly rules: ObserverRules;
 }

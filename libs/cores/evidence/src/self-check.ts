@@ -26,7 +26,7 @@ interface Partition {
   leastDelayMs: number;
   /** Up to when everything was seen, whatever the lag. */
   seenUpToMs: number;
-  /** Absences of ours since then, which were excused already. Milliseconds. */
+  /** Stalls of this coordinator since then that were already excused. Milliseconds. */
   excusedMs: number;
   /** It was blind at the last proof, or never proved. */
   wasBlind: boolean;

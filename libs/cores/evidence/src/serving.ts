@@ -23,14 +23,14 @@ export class Serving {
     private readonly isTrusted: (nodeId: string) => boolean,
   ) {}
 
-  /** Updates `fault`, `unreachedBy` and `unserved` of the sender. `wasHeard`: an earlier heartbeat of it came. */
+  /** Updates `fault`, `unreachedBy` and `unserved` of the sender. `wasSeen`: this is not its first heartbeat here. */
   takeBeat(node: WritableFacts, beat: Beat, wasSeen: boolean, nowMs: number): void {
     this.connections.takeBeat(beat);
     const { nodeId, state, service, faulted, results } = beat;
     if (faulted !== undefined && state === 'running' && service === GATEWAY_SERVICE) this.faulted.set(nodeId, faulted);
     else if (this.faulted.size > 0) this.faulted.delete(nodeId);
     if (results !== undefined) {
-      // What a process did before we first heard it may be long ago.
+      // The totals in the first heartbeat that we receive may cover old work, so they only serve as the base.
       node.results ??= wasSeen ? new ResultHistory(NOBODY, nowMs - beat.intervalMs) : new ResultHistory(results, nowMs);
       node.results.take(results, () => this.peersOf(node, nowMs), nowMs);
     }
@@ -60,7 +60,7 @@ export class Serving {
   private updateFault(node: WritableFacts, { checks }: Vitals, nowMs: number): void {
     const episode = node.results?.episode ?? null;
     const reports = this.faulted.size === 0 ? null : this.reportsAbout(node);
-    // Nearly every heartbeat ends here.
+    // Fast path for nearly every heartbeat.
     if (episode === null && reports === null && node.unserved === '' && checks.every(({ ok }) => ok)) {
       node.fault = null;
       return;

@@ -1,4 +1,4 @@
-/** Members, sights and beats for tests, with defaults that can be overridden. */
+/** Members, observations and beats for tests, with defaults that can be overridden. */
 import type { Beat, MemberStatus } from '@muster/contracts';
 import type { Member, Profile } from '@muster/membership';
 import type { Observation } from '../src/observation.js';

@@ -74,10 +74,10 @@ export class World {
   readonly refuses = new Set<string>();
   /** Nodes that probes cannot reach. */
   readonly mutes = new Set<string>();
-  /** From whose probes a node is hidden; and members that do not hear what we ask. */
+  /** Hides a node from one prober. The next field has the members that do not receive our probe requests. */
   hides: (nodeId: string, by: string) => boolean = () => false;
   readonly deaf = new Set<string>();
-  /** What beats of a node say besides. */
+  /** Extra fields for the beats of each node. */
   readonly says = new Map<string, Partial<Beat>>();
   /** Beats that are lost on the bus. */
   loses: (beat: Beat, nowMs: number) => boolean = () => false;
@@ -89,7 +89,7 @@ export class World {
   readonly readAtMs = new Map<number, number>();
   readonly lastSeenMs = new Map<string, number>();
   readonly silentAtMs = new Map<string, number>();
-  /** Told of commands when they are about to be appended, and of transitions when they were. */
+  /** Hooks for tests: just before commands are appended, on each effect, and when a proposal is settled. */
   beforeCommit: (commands: readonly SingleCommand[]) => void = () => undefined;
   onEffect: (effect: Effect) => void = () => undefined;
   onSettled: (ticket: number) => void = () => undefined;
@@ -385,7 +385,7 @@ export class World {
     this.after(node.intervalMs, () => this.beatOn(node, incarnation));
   }
 
-  /** A beat of a node that is read at this very moment, whatever became of the node. */
+  /** Delivers a beat of the node at once, whatever its mode is. */
   speak(node: Node): void {
     node.seq += 1;
     const { nodeId, zone, incarnation, seq, intervalMs } = node;

@@ -1,4 +1,4 @@
-/** A member in a list: the word for its state, and one sentence that says why. */
+/** A member in a list: the label of its state, and one sentence that says why. */
 import type { Failing, MemberMark, MemberStatus, MemberStatusView } from '@muster/contracts';
 import { type Cause, causeOf } from './cause.js';
 import { lastWordsIn } from './last-words.js';
@@ -31,7 +31,9 @@ export const STATES = [
   'left',
   'healthy',
 ] as const;
-/** The word for a member, worst first in `STATES`. `held back`: it runs, and a mark keeps requests away from it. */
+/**
+ * The label of a member's state, worst first in `STATES`. `held back`: it runs, and a mark keeps requests away from it.
+ */
 export type State = (typeof STATES)[number];
 
 const STATE_LABELS: Readonly<Record<MemberStatus, State>> = {
@@ -50,7 +52,7 @@ export function stateOf({ status, marks = [], isUnknown }: Pick<Listed, 'status'
   return isRunning(status) && marks.length > 0 ? 'held back' : STATE_LABELS[status];
 }
 
-/** The word for a member in a list: `failing` says more than `degraded`. */
+/** The label of a member in a list: `failing` says more than `degraded`. */
 export function stateWord(member: Pick<Listed, 'status' | 'marks' | 'failing' | 'isUnknown'>): State | 'failing' {
   const state = stateOf(member);
   return state === 'degraded' && member.failing !== undefined ? 'failing' : state;
@@ -107,7 +109,7 @@ function failingSentence({ cause, detail }: Failing): string {
 
 const stuckSentence = (text: string): string => withStop(`It is alive, and stuck${text.slice(STUCK.length)}`);
 
-/** What follows for its requests, with a leading blank; empty if nothing does, or it takes none. */
+/** The effect on the member's requests, with a leading space; empty if there is none, or it takes no requests. */
 function routingOf({ failing, httpUrl }: Listed): string {
   if (httpUrl === null || failing?.cause === 'stuck') return '';
   return failing?.isOut === true ? ' It gets no requests while others can take them.' : ' It gets fewer requests.';

@@ -1,4 +1,4 @@
-/** The words for a checked member, where those for heartbeats would be untrue. */
+/** Texts for checked members, where the texts about heartbeats would be untrue. */
 import type { CheckSeen, Why } from '@muster/contracts';
 import { plain, formatDuration, formatSeconds } from './format.js';
 

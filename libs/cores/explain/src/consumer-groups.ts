@@ -1,4 +1,4 @@
-/** The words about consumer groups that the page and the command line share. */
+/** Texts about consumer groups that the page and the command line share. */
 import type { ConsumerGroup, ConsumerGroups } from '@muster/contracts';
 
 /** Why a group is in its state: one line for each consumer that stands still, else its detail, if it has one. */

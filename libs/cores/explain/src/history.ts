@@ -1,4 +1,4 @@
-/** Availability and outages in words. */
+/** Formats availability and outages. */
 import type { Availability, Condition, Durations, MembersAt, Outage, ServicesHistory } from '@muster/contracts';
 import { formatCount, formatDuration, formatNames, formatNumber } from './format.js';
 

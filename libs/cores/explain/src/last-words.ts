@@ -1,8 +1,10 @@
-/** Last words follow the reason of a verdict, so that older readers still know the reason by its beginning. */
+/**
+ * Last words are appended to the reason of a verdict, so that older readers still recognise the reason by its prefix.
+ */
 import { plain } from './format.js';
 
 const MARK = '; last words: ';
-/** That of `memberRecordSchema`. */
+/** The limit in `memberRecordSchema`. */
 const REASON_LENGTH_MAX = 512;
 
 export const NO_LAST_WORDS = 'The reason is not known: there were no last words, as after a kill by a signal.';

@@ -1,4 +1,4 @@
-/** Words about leases, for the page and the command line. */
+/** Texts about leases, for the page and the command line. */
 import type { LeaseView } from '@muster/contracts';
 import { formatDuration } from './format.js';
 

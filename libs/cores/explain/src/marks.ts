@@ -21,7 +21,7 @@ export function markSentence(mark: MemberMark, marked: Marked = []): string {
   return `${markCause(mark, marked)} ${EFFECTS[mark]}`;
 }
 
-/** The first half of it: what was done, by whom, and why. */
+/** The first half of `markSentence`: what was done, by whom, and why. */
 function markCause(mark: MemberMark, marked: Marked = []): string {
   if (mark === 'damped') return 'It failed several times in a short while.';
   const reason = plain(marked.find((one) => one.mark === mark)?.reason ?? '');

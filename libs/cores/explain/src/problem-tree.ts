@@ -5,7 +5,7 @@ export interface Branch extends Affected {
   readonly children: Branch[];
 }
 
-/** An entry whose `through` names no earlier one hangs on the cause, so that none is lost and no cycle forms. */
+/** An entry whose `through` names no earlier one is attached to the cause, so that none is lost and no cycle forms. */
 export function affectedTree({ key, affected = [] }: Pick<Problem, 'key' | 'affected'>): Branch[] {
   const roots: Branch[] = [];
   const childrenOf = new Map([[key, roots]]);

@@ -100,7 +100,7 @@ function readingOf(kind: Term, vitals: NonNullable<MemberStatusView['vitals']>):
   }
 }
 
-/** With `#` where the reading stands, and without a reading. */
+/** Two phrases per term: one with `#` as the placeholder of the reading, and one for when there is no reading. */
 const ONE: Readonly<Record<Term, readonly [string, string]>> = {
   cpu: ['its CPU is # busy', 'its CPU is busy'],
   hostCpu: ['the CPU of its host is # busy', 'the CPU of its host is busy'],

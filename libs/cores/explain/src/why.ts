@@ -40,7 +40,7 @@ function agreedSentence(given: Why, nowUnixMs: number): string {
   switch (status) {
     case 'HEALTHY':
     case 'DEGRADED':
-      // A mark says what follows for its requests.
+      // The sentence about the mark already states the effect on requests, so leave it out here.
       return and(briefly({ ...why, marks: [], ...(held === '' ? {} : { httpUrl: null }) }, nowUnixMs));
     case 'SUSPECT':
       return `${why.checks === undefined ? suspicion(now, causeOf(reason)) : briefly(why, nowUnixMs)} It gets no new requests while others can take them.`;
@@ -184,7 +184,7 @@ function statusLines(why: Why, { nowUnixMs, clock }: Reader): string[] {
   }
 }
 
-/** When a suspect is given up. */
+/** Says when a suspect will be declared DOWN. */
 function endOf(now: Evidence | null): string {
   if (now?.class === 'stalled' || now?.class === 'hung') return 'It becomes DOWN if it does not respond for too long.';
   const leftMs = now === null ? 0 : now.givenUpAfterMs - now.silenceMs;

@@ -28,7 +28,7 @@ export interface DetectorConfig {
   readonly silentMsMax: number;
 }
 
-/** How patient detection is with the network. */
+/** How much network delay detection tolerates. */
 export type DetectorPreset = 'local' | 'lan' | 'wan';
 
 /**

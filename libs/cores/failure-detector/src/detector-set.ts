@@ -60,7 +60,7 @@ const SENT = 1;
 const BEAT = 2;
 /** When the last sign of life was given; suspicion counts from here. */
 const LAST_SEEN = 3;
-/** The same for the verdict limit, moved only by unobserved time. Never after `HEARD`. */
+/** The same for the verdict limit, moved only by unobserved time. Never after `LAST_SEEN`. */
 const OBSERVED = 4;
 /** The delay of the last beat beyond the shortest recent delay. */
 const UNDERWAY = 5;
@@ -86,7 +86,7 @@ export class DetectorSet {
     this.rhythms = new Rhythms(config);
   }
 
-  /** Starts watching a node as if it was just heard. Discards what was learnt about it before. */
+  /** Starts watching a node as if it had just sent a beat. Discards what was learnt about it before. */
   watch(nodeId: string, start: { readonly intervalMs: number; readonly nowMs: number }): void {
     const slot = this.slotOf(nodeId) ?? this.take(nodeId);
     this.columns.fill(start.nowMs, slot * STRIDE, (slot + 1) * STRIDE);

@@ -1,6 +1,6 @@
 /**
  * Learns each node's rhythm from the gaps between its beats, and turns φ accrual into three deadlines: late, suspect
- * and silent. The caller tracks when a node was last heard.
+ * and silent. The caller tracks when a node was last seen.
  */
 import type { DetectorConfig } from './config.js';
 import { GapWindows, TICKS_PER_INTERVAL } from './gap-windows.js';

@@ -114,7 +114,7 @@ function refuseImplausible(state: State, { node, incarnation, from }: Suspect | 
 
 function object(state: State, { incarnation, from }: Suspect | Dead, nowMs: number): void {
   if (state.is !== 'here' || incarnation < state.incarnation) return;
-  // Others did not hear us in time: perhaps we are the slow one.
+  // Others did not get our ack in time, so we may be the slow one.
   state.doubt(1);
   speakUp(state, incarnation, nowMs);
   state.report({ kind: 'objected', to: from });

@@ -80,5 +80,5 @@ export type Effect =
   /** Send our full state (`knowledge()`) by TCP, and pass the reply back as `told-all`. */
   | { readonly kind: 'exchange'; readonly with: Address; readonly isJoin: boolean }
   | { readonly kind: 'report'; readonly report: Report }
-  /** We have left, and others have been told. */
+  /** We have left, and others have been notified. */
   | { readonly kind: 'gone' };

@@ -23,7 +23,7 @@ export interface Member {
   condition: Condition;
   /** Since when it is in this condition. */
   sinceMs: number;
-  /** When it last answered us, or was first heard of. */
+  /** When it last answered us, or was first discovered. */
   heardMs: number;
   suspicion: Suspicion | null;
   /** A later process of its name at another address, which takes over when this one is gone. */

@@ -36,7 +36,7 @@ export class HealthTracker {
     this.latest = scoreOf(config, UNKNOWN);
   }
 
-  /** Takes what a beat says. */
+  /** Takes the readings of a beat. */
   read(readings: Readings, rhythm: Rhythm, nowMs: number): void {
     const fresh = termValues(this.config, rhythm, readings);
     // The first reading counts in full: there is nothing to smooth it with.

@@ -18,7 +18,7 @@ interface Timed {
   readonly crashedMs: number;
 }
 
-/** A lease that has gone without a renewal for this long gets its remaining time recorded. */
+/** A lease that has gone without a renewal for this long has its remaining time written to the log. */
 export const SHORTEN_AFTER_MS = 300_000;
 
 export class Deadlines {

@@ -38,7 +38,7 @@ interface At {
 
 /** Free leases of a service that are kept, to show why their last holder lost them. */
 export const FREE_KEPT_MAX = 100;
-/** With these, tokens also grow where the counter was lost, as long as the clocks are right. */
+/** Tokens also follow the wall clock, so they keep growing after the counter is lost, provided the clocks are right. */
 const TOKENS_PER_MS = 1024;
 const PAUSED_RETRY_MS = 1000;
 
@@ -179,7 +179,7 @@ export class LeaseTable {
 
   private acquire(step: Step<'acquire'>, known: Lease | undefined, limits: LeaseLimits, at: At): LeaseResult {
     const { service, name, use, owner, requestId, nodeId, incarnation, ttlMs, afterCrashMs } = step;
-    // The caller counts from the repetition, so the repetition renews.
+    // The caller counts its time to live from the repeated request, so the repetition must renew the lease.
     if (isHeldBy(known, owner) && known.holding.requestId === requestId && known.holding.nodeId === nodeId) {
       // A recovery may have dropped the end of this grant, and the grant to another holder.
       const paused = this.paused();
@@ -231,7 +231,7 @@ export class LeaseTable {
     this.changes.push({ before, lease });
   }
 
-  /** Moves the lease to the end of every order, so that a table made from a snapshot has the same orders. */
+  /** Reinserts the lease at the end of each collection, so that a table restored from a snapshot iterates alike. */
   private store(lease: Lease): void {
     const { service, holding } = lease;
     const key = keyOf(lease);

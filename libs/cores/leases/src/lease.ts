@@ -67,7 +67,7 @@ export interface LeasesCommand {
   /** The group of coordinators in which it was proposed. */
   readonly group: string;
   readonly limits: LeaseLimits;
-  /** Applied first. */
+  /** The leader's own steps, which are applied first. */
   readonly own: readonly LeaderStep[];
   readonly steps: readonly HolderStep[];
 }
@@ -100,7 +100,7 @@ export interface SavedLeases {
 
 export interface LeasesSnapshot extends SavedLeases {
   readonly pause: Pause | null;
-  /** The free ones of each service in the order in which they became free. */
+  /** The free leases of each service are in the order in which they became free. */
   readonly leases: readonly Lease[];
 }
 

@@ -9,19 +9,19 @@ import { Turns } from './turns.js';
 import { lossText } from './texts.js';
 
 const TURN_RETRY_MS = 50;
-/** Renewals wait for others to share an entry of the log: for this share of their time to live, and at most that long. */
+/** Renewals are batched into one log entry. They wait for this share of their time to live, up to the cap below. */
 const GATHER_SHARE = 1 / 30;
 const GATHER_MS_MAX = 1000;
 /** For this long a new leader gathers only briefly: renewals have waited for the election, and it may not last. */
 const NEW_LEADER_MS = 3000;
-/** All holders come at once then, and an entry for each would overload it. */
+/** After an election all holders renew at once, and one log entry for each would overload the leader. */
 const BRIEF_GATHER_MS = 40;
 
 export function stepsOf({ service, nodeId, incarnation, steps }: LeaseRequest): HolderStep[] {
   return steps.map((step) => ({ ...step, service, nodeId, incarnation: incarnation ?? null }));
 }
 
-/** A status and the result of a run are no part of the agreed state. */
+/** Strips the status and the result of a run, which are not part of the agreed state. */
 export function forLog(step: HolderStep): HolderStep {
   const agreed = { ...step };
   delete agreed.status;

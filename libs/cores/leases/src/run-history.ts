@@ -2,7 +2,9 @@
 import type { CandidateStatus } from '@muster/contracts';
 
 export const FAILURE_THRESHOLD_DEFAULT = 3;
-/** After its runs have failed, an instance is no successor for this long. It doubles with each grant that ends so. */
+/**
+ * After failed runs, an instance is not chosen as successor for this long. Doubles with each grant that ends that way.
+ */
 const PENALTY_MS = { first: 300_000, max: 3_600_000 } as const;
 
 export class RunHistory {

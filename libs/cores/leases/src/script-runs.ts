@@ -16,7 +16,7 @@ export interface ScriptView extends LeaseKey {
 
 interface Host {
   readonly failedCount: number;
-  /** The head start that others have over it, and the token of the latest grant when that began. */
+  /** When the other hosts' head start over this one ends, and the latest grant's token when it began. */
   deferral?: { readonly endMs: number; readonly token: number | undefined };
 }
 
@@ -26,7 +26,7 @@ interface Script {
   readonly failureThreshold: number;
   /** The nodes whose last run has failed. */
   readonly hosts: Map<string, Host>;
-  /** Of the last run, whose release may be repeated. */
+  /** The owner of the last run, kept because its release may be repeated. */
   readonly owner: string;
   readonly lastSeenMs: number;
 }
@@ -38,7 +38,7 @@ const SCRIPTS_MAX = 2000;
 const HOSTS_MAX = 100;
 
 export class ScriptRuns {
-  /** The longest unheard first. */
+  /** Least recently seen first. */
   private readonly scripts = new Map<string, Script>();
 
   constructor(private readonly table: () => LeaseTable) {}
@@ -74,7 +74,7 @@ export class ScriptRuns {
     const last = lease?.last ?? undefined;
     if (host.deferral === undefined || nowMs > host.deferral.endMs + FIT_HEAD_START_MS)
       host.deferral = { endMs: nowMs + FIT_HEAD_START_MS, token: last?.token };
-    // A whole run fell into the head start. Without it, the two requests would have met.
+    // Another host finished a whole run during the head start. Answer `held`, as we would have without the deferral.
     if (last !== undefined && last.token !== host.deferral.token)
       return { kind: 'held', token: last.token, nodeId: last.nodeId };
     return nowMs < host.deferral.endMs ? DEFERRED : null;

@@ -11,7 +11,7 @@ import { STAND_BY_MS } from './tenure.js';
 export type Serves = (service: string, nodeId: string) => boolean;
 
 export interface JobView extends LeaseKey {
-  /** The latest series of failed runs. Null once a holder has succeeded, and if this leader has heard of none. */
+  /** The latest series of failed runs. Null once a holder has succeeded, and if this leader knows of none. */
   readonly failure: (JobFailure & { readonly nodeId: string }) | null;
   /** The holder's runs succeed. */
   readonly isWell: boolean;
@@ -63,7 +63,7 @@ export class Succession {
     const job = status === undefined ? this.jobs.get(keyOf(step)) : this.jobOf(step);
     if (job === undefined) return;
     if (step.kind !== 'acquire' && isHeldBy(this.table().lease(step), step.owner)) {
-      // A holder that reports nothing will never report a success either.
+      // A holder that sends no status counts as well, because it would never report a success.
       job.isWell = (status?.runs ?? 'ok') === 'ok';
       if (job.isWell) job.failure = null;
       else if (status?.failure !== undefined) job.failure = { ...status.failure, nodeId };
@@ -87,7 +87,8 @@ export class Succession {
     if (own.impairment === null || nowMs - own.sinceMs < SETTLED_MS) return null;
     const successor = this.fitCandidate(job, nowMs, SETTLED_MS);
     const { handOver } = job;
-    // A drain is an operator's decision, and cannot go round in circles. The same token means a lost answer.
+    // No back-off for a drain, which an operator decides and which cannot loop. Nor for the same token: our earlier
+    // answer was lost.
     if (successor === null || own.impairment === 'drain' || handOver?.token === token) return successor;
     const calmMs = nowMs - (handOver?.atMs ?? -Infinity);
     if (handOver !== null && calmMs < handOver.backOffMs) return null;
@@ -97,7 +98,10 @@ export class Succession {
     return successor;
   }
 
-  /** Whether a waiter must leave the free lease to a fit one for now. Not for long, since that one may be dead. */
+  /**
+   * Whether a waiter must leave the free lease to a fit one for now. The wait is short, because the fit one may be
+   * dead.
+   */
   mustDefer(step: HolderStep, nowMs: number): boolean {
     const job = this.jobs.get(keyOf(step));
     if (job === undefined || step.status === undefined) return false;
@@ -112,7 +116,7 @@ export class Succession {
     if (job !== undefined) [job.openMs, job.isWell] = [null, false];
   }
 
-  /** Forgets the candidates and jobs that are no longer heard of, and lists the other jobs. */
+  /** Forgets the candidates and jobs that no longer report, and lists the other jobs. */
   sweep(nowMs: number): JobView[] {
     const views: JobView[] = [];
     for (const [key, job] of this.jobs) {

@@ -5,7 +5,7 @@ export const TTL_MS_MIN = 1000;
 /** A job's lease outlasts a crash by this, so that an instance with a late clock does not run the same tick again. */
 export const JOB_AFTER_CRASH_MS = 1000;
 
-/** The holder stops this much before the lease can expire: time to end its work, and room for clocks that run apart. */
+/** The holder stops this much before the lease can expire: time to end its work, and an allowance for clock drift. */
 export const marginMsOf = (ttlMs: number): number => ttlMs / 10;
 
 export const stopMsOf = (sentMs: number, ttlMs: number): number => sentMs + ttlMs - marginMsOf(ttlMs);

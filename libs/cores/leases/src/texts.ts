@@ -31,7 +31,7 @@ export const pauseText = ({ cause }: Pause): string =>
 export const givingWayText = (name: string, impairment: keyof typeof IMPAIRMENTS, successor: string): string =>
   `this instance ${IMPAIRMENTS[impairment]}, and gives up the lease ${quoted(name)} because ${successor} can take it`;
 
-/** Why a node that believes to hold the lease does not. */
+/** Explains to a node that believes it holds the lease why it does not. */
 export function lostText(lease: Lease | undefined, nodeId: string): string {
   const { holding = null, last = null } = lease ?? {};
   if (last?.nodeId === nodeId && last.cause === 'crashed') return 'the coordinators took this process for crashed';
@@ -46,7 +46,7 @@ export function quoted(name: string): string {
 export interface LeaseEventText {
   readonly nodeId: string;
   readonly text: string;
-  /** It follows a release, which may happen many times a second. */
+  /** The grant follows a release, which may happen many times a second. */
   readonly isRoutine: boolean;
 }
 

@@ -31,7 +31,7 @@ export class Turns {
     return nowMs >= queue.openMs;
   }
 
-  /** Those ahead of the new holder have missed their turn. If they live, they join again. */
+  /** Waiters ahead of the new holder have missed their turn. Those that are alive queue again. */
   granted(key: string, owner: string): void {
     const queue = this.queues.get(key);
     if (queue === undefined) return;

@@ -11,7 +11,7 @@ interface CommandBase {
   readonly term: number;
   /** Wall time of the proposal. Milliseconds since 1970. */
   readonly atUnixMs: number;
-  /** For people: `no heartbeat for 3.0 s (phi 8.0)`. An operator's names who asked, and why. */
+  /** For people: `no heartbeat for 3.0 s (phi 8.0)`. The reason of an operator action names who asked, and why. */
   readonly reason: string;
 }
 

@@ -1,4 +1,4 @@
-/** Why a command was refused when it was applied: as data for programs, in words for people. */
+/** Why a command was refused when it was applied: as data for programs, as text for people. */
 import type { MemberStatus } from '@muster/contracts';
 import type { Command } from './command.js';
 
@@ -42,7 +42,7 @@ export type Rejection =
       readonly version: number;
     };
 
-/** A rejection in words, for logs and answers. */
+/** Formats a rejection for logs and answers. */
 export function describeRejection(rejection: Rejection): string {
   switch (rejection.kind) {
     case 'stale-term':

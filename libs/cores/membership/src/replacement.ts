@@ -19,7 +19,7 @@ export interface Replacement {
   readonly healthy: number;
   /** The earliest time at which it counts as replaced. Agreed time, milliseconds. */
   readonly fromMs: number;
-  /** False if it left in order, and its service may stay smaller. */
+  /** False if the member left gracefully, so that its service may stay smaller. */
   readonly needsSuccessor: boolean;
 }
 

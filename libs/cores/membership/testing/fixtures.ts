@@ -130,7 +130,7 @@ export function applying(membership = new Membership(rules)): {
   };
 }
 
-/** In short: the status that a member has now, how a brake changed, or why not. */
+/** A short summary of an outcome: the member's new status, the change of a brake, or the rejection. */
 export function said(outcome: Outcome): string {
   switch (outcome.kind) {
     case 'many':

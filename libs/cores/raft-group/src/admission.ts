@@ -11,7 +11,7 @@ export type Admission =
   | { readonly kind: 'later'; readonly reason: string }
   | { readonly kind: 'refuse'; readonly reason: string };
 
-/** `isInTouch`: the leader has recently heard the known member of that name. */
+/** `isInTouch`: the leader has had recent contact with the known member of that name. */
 export function admissionOf(directory: Directory, cluster: string, request: RaftJoin, isInTouch: boolean): Admission {
   const { nodeId, storeId } = request;
   if (request.cluster !== cluster)

@@ -7,9 +7,7 @@ import { type Configuration, membersOf } from '@muster/raft';
 
 export interface OwnStatus {
   readonly nodeId: string;
-  /**
-   * Null also if the leader was not heard recently: a removed learner would otherwise keep its last leader for ever.
-   */
+  /** Null also if the leader was not seen recently: a removed learner would otherwise keep its last leader for ever. */
   readonly leaderId: string | null;
   /** The configuration in its own log; empty before it has received the log. */
   readonly config: Configuration;

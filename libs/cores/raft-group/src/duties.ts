@@ -62,7 +62,7 @@ function nextRemoval({ directory: { peers }, config, ready, steady }: Omit<DutyF
 
 /**
  * Whether the others have a majority without this member. Checked again here, because another voter may have failed
- * since the removal was ordered.
+ * since the removal was requested.
  */
 function canGo(nodeId: string, { voters }: Configuration, steady: ReadonlySet<string>): boolean {
   if (!voters.includes(nodeId)) return true;
@@ -75,7 +75,7 @@ function welcome(directory: Directory, config: Configuration, ready: ReadonlySet
   const stays = directory.peers.filter(({ leaving }) => !leaving);
   const newcomer = stays.find(({ nodeId }) => !members.includes(nodeId));
   if (newcomer !== undefined) return { kind: 'change', change: { addLearners: [newcomer.nodeId] } };
-  // A replacement may have become a voter before the replacement was ordered.
+  // A replacement may have become a voter before the replacement was requested.
   const canVote = ({ nodeId }: DirectoryPeer): boolean =>
     config.voters.includes(nodeId) || (config.learners.includes(nodeId) && ready.has(nodeId));
   for (const { replaces } of stays.filter(canVote)) {

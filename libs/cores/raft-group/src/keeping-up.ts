@@ -5,7 +5,7 @@ export interface Follower {
   readonly nodeId: string;
   /** Number of entries that it lacks. */
   readonly lag: number;
-  /** Time since it was heard. Milliseconds. */
+  /** Time since its last message. Milliseconds. */
   readonly silentMs: number;
 }
 

@@ -60,7 +60,7 @@ export interface Pulse extends Role {
   readonly config: Configuration;
   /**
    * At a leader: the send time of the latest heartbeat that a majority answered. Elsewhere: when the leader was last
-   * heard.
+   * seen.
    */
   readonly contactAtMs: number | null;
   /** The other members. */

@@ -71,7 +71,7 @@ export function campaign(state: State, kind: Campaign): void {
   }
 }
 
-/** True while a leader was heard recently, in whatever term: the member then refuses to vote for another. */
+/** True while a leader's message arrived recently, in whatever term: the member then refuses to vote for another. */
 function hasActiveLeader(state: State): boolean {
   return state.role === 'leader' || state.leaderTicks < state.settings.electionTicks;
 }

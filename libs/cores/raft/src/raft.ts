@@ -68,7 +68,7 @@ export interface PeerStatus {
   readonly voter: boolean;
   readonly match: number;
   readonly state: 'probe' | 'replicate' | 'snapshot';
-  /** Ticks since it was heard. */
+  /** Ticks since the peer's last message. */
   readonly silentTicks: number;
 }
 

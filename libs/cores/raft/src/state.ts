@@ -49,9 +49,9 @@ export interface State {
   /** Ticks towards the next election; at a leader, since the last quorum check. */
   electionElapsed: number;
   heartbeatElapsed: number;
-  /** Ticks since any leader was heard. A change of term does not reset it. */
+  /** Ticks since the last message from any leader. A change of term does not reset it. */
   leaderTicks: number;
-  /** The leader's process has ended and no other leader was heard since: election timeouts are short. */
+  /** The leader's process has ended and no other leader was seen since: election timeouts are short. */
   isLeaderGone: boolean;
   /** Drawn anew whenever the role changes. */
   electionTimeout: number;

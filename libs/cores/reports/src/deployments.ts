@@ -10,7 +10,7 @@ export interface Rollout {
 }
 
 export interface DeploymentsView {
-  /** The latest one. */
+  /** The latest rollout. */
   readonly rollout: Rollout | null;
   /** When the latest series of orderly restarts without a new version began; Infinity if there was none. */
   readonly restartAgoMs: number;
@@ -35,7 +35,7 @@ const VERSIONS_MAX = 8;
 /** From this share of failing calls on, a member's failures may not be its own. */
 const FAILING_CALLS_SHARE = 0.1;
 
-/** By the count of heartbeats, so that no two clocks are compared. */
+/** The age of the process, derived from its heartbeat count so that no two clocks are compared. */
 const ageMsOf = ({ seq, intervalMs }: Beat): number => (seq - 1) * intervalMs;
 
 export class Deployments {
@@ -132,7 +132,7 @@ interface Interval {
   readonly fromMs: number;
   readonly all: Counts;
   readonly old: Counts;
-  /** Those of the new version. */
+  /** The counts of each member of the new version. */
   readonly members: Map<string, Counts>;
 }
 

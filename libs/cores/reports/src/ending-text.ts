@@ -22,7 +22,7 @@ function causeOf({ cause, code, signal, error = 'error', frames }: Ending): stri
 /** A container that a signal ends has the exit code 128 plus its number. */
 const SIGNALS: Readonly<Record<number, string>> = { 134: 'SIGABRT', 137: 'SIGKILL', 139: 'SIGSEGV', 143: 'SIGTERM' };
 
-/** `words`: what is known without the pod. An OOM kill or an eviction says more than those, and an exit code less. */
+/** `words`: the last words known without the pod. An OOM kill or eviction outranks them; an exit code does not. */
 export function lastWordsWithPod(words: string | undefined, pod: PodFacts | undefined): string | undefined {
   if (pod === undefined) return words;
   const { isOomKilled, eviction, exitCode } = pod;

@@ -4,7 +4,7 @@ import type { CallReport, Failures } from '@muster/contracts';
 /** What one member reports. */
 export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'>;
 
-/** No rule opens a problem for fewer, or keeps one open. */
+/** With fewer failures, no rule opens a problem or keeps one open. */
 export const FAILURES_MIN = 3;
 /** Less is needed to keep a problem open than to open it. */
 const MANY = { from: { count: 10, share: 0.2 }, until: { count: FAILURES_MIN, share: 0.1 } };
@@ -15,12 +15,14 @@ const OVERDUE = { count: 5, share: 0.2, afterMs: 5000 };
 /** A streak must last, because a restart or one broken connection fails several calls at once. */
 const STREAK = { count: 5, lastingMs: 4000 };
 const QUIET_STREAK = { count: FAILURES_MIN, lastingMs: 20_000 };
-/** The latest failure must be this recent. That nobody tries any more is no recovery, so the second is long. */
+/** The latest failure must be this recent. `until` is long, because callers that stop trying prove no recovery. */
 const RECENT_MS = { from: 10_000, until: 600_000 };
 
 export interface Judging {
   readonly isOpen: boolean;
-  /** `streaks` where a share says nothing; `quiet` where short streaks are ordinary too. Default: every rule. */
+  /**
+   * Limits the rules: `streaks` if a share is meaningless, `quiet` if short streaks are normal too. Default: all rules.
+   */
   readonly only?: 'streaks' | 'quiet' | undefined;
 }
 
@@ -29,14 +31,14 @@ export const sumOf = <T>(all: readonly T[], of: (one: T) => number | undefined):
 /** The largest group; of equal ones, the first. */
 export const commonest = <T>(all: readonly T[], keyOf: (one: T) => string): T[] =>
   [...Map.groupBy(all, keyOf).values()].reduce((best, one) => (one.length > best.length ? one : best), []);
-/** Those of the window, or of a streak that began before it. */
+/** The failures of the window, or of a streak that began before it. */
 export const failureCountOf = (failures: Failures | undefined): number =>
   Math.max(failures?.failed ?? 0, failures?.streak ?? 0);
 const lastedMs = ({ failures }: Figures): number => (failures?.streakMs ?? 0) - (failures?.lastMs ?? 0);
 const streakOf = ({ failures }: Figures): number => failures?.streak ?? 0;
 const isTroubled = ({ overdue = 0, failures }: Figures): boolean => overdue > 0 || failures !== undefined;
 
-/** Those of the members of one service that fail; empty unless it is an outage. */
+/** The failing reports among those of one service's members; empty unless they add up to an outage. */
 export function failingAmong<T extends Figures>(all: readonly T[], { isOpen, only }: Judging): T[] {
   const troubled = all.filter(isTroubled);
   if (troubled.length === 0) return [];
@@ -65,7 +67,9 @@ function failOften(all: readonly Figures[], isOpen: boolean): boolean {
   return overdue >= OVERDUE.count && overdue >= OVERDUE.share * total;
 }
 
-/** The window still holds the failures, but at their rate several more would have followed the last one. */
+/**
+ * Whether the failures have stopped: the window still holds them, but at their rate several more would have followed.
+ */
 const hasStopped = (all: readonly Figures[], failed: number): boolean =>
   all.every(
     ({ failures }) =>

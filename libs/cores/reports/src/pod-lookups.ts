@@ -1,4 +1,4 @@
-/** Which pods to ask Kubernetes for, and when. The caller brings the monotonic time, and makes the requests. */
+/** Which pods to ask Kubernetes for, and when. The caller supplies the monotonic time, and makes the requests. */
 import type { Beat } from '@muster/contracts';
 import { type EndedProcess, type ParseTime, type PodFacts, podFactsOf } from './pod.js';
 
@@ -24,7 +24,7 @@ export interface PodLookup extends PodEnd {
   dueAtMs: number;
 }
 
-/** `missing`: there is no such pod. `refused`: the token lacks the right. Only `failed` may pass by itself. */
+/** `missing`: there is no such pod. `refused`: the token lacks the right. Only `failed` may be temporary. */
 export type PodAnswer =
   | { readonly result: 'found'; readonly pod: unknown }
   | { readonly result: 'missing' | 'refused' | 'failed' };

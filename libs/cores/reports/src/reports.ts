@@ -1,4 +1,4 @@
-/** What one coordinator has heard from each member, beside its health. The caller brings the monotonic time. */
+/** What each member has reported to this coordinator, besides its health. The caller supplies the monotonic time. */
 import type { Beat, CallReport, ExitReport, NearLimit, RouteReport } from '@muster/contracts';
 import { plain, formatShare, withLastWords } from '@muster/explain';
 import type { Command, SingleCommand } from '@muster/membership';
@@ -34,7 +34,7 @@ export interface Crashes {
   readonly lastAgoMs: number;
   /** Between the last two; 0 after the first. */
   readonly gapMs: number;
-  /** Of the last one. */
+  /** Whether the last crash happened during startup. */
   readonly isAtStart: boolean;
   readonly lastWords: string;
   readonly version: string | undefined;
@@ -62,7 +62,7 @@ interface Received {
   readonly firstAtMs: number;
   readonly earlierLastWords: string | undefined;
   readonly pod: PodProcess | undefined;
-  /** Of the process before, unless that has left. */
+  /** The pod of the previous process, unless that process left gracefully. */
   readonly earlierPod: PodProcess | undefined;
   readonly deployments: Deployments;
   /** Totals, the oldest first. */
@@ -71,7 +71,7 @@ interface Received {
   seq: number;
   freshUntilMs: number;
   results: Beat['results'];
-  /** Those of the last heartbeat that had any. */
+  /** The calls of the last heartbeat that had any. */
   lastCalls: readonly CallReport[] | undefined;
   nearLimits: Beat['nearLimits'];
   nearSinceMs: number;
@@ -106,7 +106,8 @@ export class Reports {
       const deployments = this.deployments.get(beat.service) ?? new Deployments();
       this.deployments.set(beat.service, deployments);
       this.received.set(beat.nodeId, (received = firstReceived(beat, received, deployments, nowMs)));
-      // It has started at last. If it ran before the series, that still says why it was away.
+      // The process has started, which ends a series of startup crashes. If the node ran before that series, the series
+      // is kept to explain its absence.
       const series = this.series.get(keyOf(beat));
       if (series?.isAtStart === true && received.earlierLastWords === undefined) this.series.delete(keyOf(beat));
       else if (series?.isAtStart === true) this.series.set(keyOf(beat), { ...series, isAtStart: false, count: 1 });
@@ -302,7 +303,10 @@ const reportOf = (received: Received, nowMs: number): Report => ({
   isStale: nowMs > received.freshUntilMs || received.lastWords !== undefined,
 });
 
-/** No code runs at the heap limit or at an OOM kill, so these are inferred from the last heartbeat, and said so. */
+/**
+ * No code runs at the heap limit or at an OOM kill, so last words are inferred from the last heartbeat, and marked as
+ * such.
+ */
 function lastWordsOf({ lastWords, nearLimits, blockedAt, memory }: Received, hasEnded: boolean): string | undefined {
   if (lastWords !== undefined) return lastWords;
   const probably = (what: string): string => (hasEnded ? `${what}: ` : '');

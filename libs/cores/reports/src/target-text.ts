@@ -1,4 +1,4 @@
-/** What is wrong with the calls to a target, in words. */
+/** Describes what is wrong with the calls to a target. */
 import type { Failures } from '@muster/contracts';
 import { asSentence, plain, formatCount, formatNames, formatNumber, formatSeconds } from '@muster/explain';
 import { commonest, failureCountOf, sumOf } from './failing.js';
@@ -67,14 +67,14 @@ function wellServicesOf({ calls, failing }: Target): string[] {
 }
 
 export interface Symptom {
-  /** It holds names, and no text of an error. */
+  /** Contains only names, never the text of an error. */
   readonly title: string;
   /** Other services, or most members, get their answers, so the target as a whole is not to blame. */
   readonly isPartial: boolean;
   readonly isWaiting: boolean;
 }
 
-/** None where most calls only wait: the few that fail are then ordinary errors. */
+/** The error to show. Undefined if most calls only wait: the few that fail are then ordinary errors. */
 const errorOf = (failing: readonly Calls[]): Failures | undefined =>
   worstOf(failing.filter(({ failures, slow = 0 }) => failures?.failed === 0 || failureCountOf(failures) >= slow / 10));
 

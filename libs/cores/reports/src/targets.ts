@@ -11,7 +11,7 @@ export interface Calls extends CallReport {
 }
 
 export interface Target {
-  /** That of its problem: `service/billing` or `dependency/db:5432`. */
+  /** The key of its problem: `service/billing` or `dependency/db:5432`. */
   readonly key: string;
   /** Null for a dependency. */
   readonly service: string | null;
@@ -58,12 +58,12 @@ export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
   return [...targets.values()];
 }
 
-/** All of one shape, which makes the passes over thousands of them much faster than a spread would. */
+/** Gives all objects one shape, which makes passes over thousands of them much faster than with a spread. */
 function callsOf(from: Member, { to, n, ms, old, poolMs, overdue, slow, queued, failures }: CallReport): Calls {
   return { from, to, n, ms, old, poolMs, overdue, slow, queued, failures };
 }
 
-/** One caller cannot rename what the others call. */
+/** Uses the name that most callers give, so that one caller cannot rename a target. */
 function nameByMajority(target: Target): void {
   const { service, calls } = target;
   if (service !== null || calls.every(({ to }) => to === calls[0]?.to)) return;
@@ -77,15 +77,15 @@ function nameByMajority(target: Target): void {
 
 /** Each calling service is judged by itself, so that a busy one that is well does not hide another. */
 function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[] {
-  // Idle connections break in bunches. And a service reports a share of errors by itself, with their route.
+  // Only streaks count here: idle connections break in bunches, and a service reports its own error share by route.
   const only = scheme === 'tcp' || service !== null ? 'streaks' : undefined;
   if (!calls.some(({ failures, overdue }) => (only ? failures?.streak : (failures ?? overdue)))) return [];
   const ofAll = failingAmong(calls, { isOpen, only });
   const byService = Map.groupBy(calls, ({ from }) => from.service);
   const failing = [...ofAll, ...[...byService.values()].flatMap((own) => failingAmong(own, { isOpen, only }))];
-  // Once the calls of some hang, those whose calls have only begun to wait belong to them.
+  // Once some callers hang, callers whose calls have only begun to wait count as failing too.
   const waiting = failing.some(({ overdue }) => overdue) ? calls.filter(({ slow = 0, n }) => slow > n / 2) : [];
-  // So do those whose driver queues its calls while its connections fail.
+  // So do callers whose driver queues its calls while its connections fail.
   const queueing = failing.length > 0 ? calls.filter(({ slow, failures }) => slow && failures?.failed === 0) : [];
   return [...new Set([...failing, ...waiting, ...queueing])];
 }
@@ -104,7 +104,7 @@ function resolver(members: readonly Member[], targets: Map<string, Target>): (ur
     const key = service === null ? `dependency/${address.place}` : `service/${service}`;
     const named = { name: service ?? nameOf(address), scheme: address.scheme };
     const target = targets.get(key) ?? { key, service, ...named, calls: [], excused: [], failing: [] };
-    // One caller with a known driver says what it is.
+    // One caller with a known driver is enough to identify a plain TCP target.
     targets.set(key, target.scheme === 'tcp' ? Object.assign(target, named) : target);
     return { target, owner };
   };

@@ -2,8 +2,8 @@
  * Decides whether one member fails clearly more than its peers, how long it pauses then, and when it is back.
  *
  * A failure opens a suspicion, which lowers the member's share and ends once its results are like those of its peers.
- * The verdict is a likelihood-ratio test (G-test) of the results since then. The trial after a pause is Wald's
- * sequential test. `results-simulation.spec.ts` checks the thresholds.
+ * The verdict is a likelihood-ratio test (G-test) of the results since then. After a pause the member is half-open, and
+ * is judged by Wald's sequential test. `results-simulation.spec.ts` checks the thresholds.
  */
 import type { RoutingConfig } from './config.js';
 import type { ServiceResults } from './service-results.js';
@@ -17,7 +17,7 @@ const RATIO_MIN = 2;
 const FAILED_MIN = 5;
 /** Members notice a common outage at slightly different times. Milliseconds. */
 const SUSPICION_MS_MIN = 500;
-/** Evidence that ends a trial: 12 answers in a row after total failure, 20 after a third. */
+/** Evidence that ends the half-open state: 12 answers in a row after total failure, 20 after a third. */
 const HALF_OPEN_PASSED = 8;
 const HALF_OPEN_FAILED = -2;
 /** Without a failure for this long beyond a pause, the member starts afresh. Milliseconds. */
@@ -175,7 +175,7 @@ export class ErrorWatch {
 
   private judgeHalfOpen(verdict: Verdict, isFailure: boolean, nowMs: number): void {
     if (isFailure) verdict.figures = verdict.span.figures(nowMs);
-    // Requests that were under way when the pause began are no trial.
+    // Requests that were under way when the pause began do not count as test requests.
     if (nowMs < verdict.pausedUntilMs) return;
     const ifSick = Math.min(0.5, verdict.share);
     const ifWell = Math.min(ifSick / RATIO_MIN, Math.max(0.01, this.service.recentShare));

@@ -48,7 +48,7 @@ export class MemberRecord {
     this.unanswered += 1;
   }
 
-  /** The head of an answer came, `latencyMs` after its request was sent. An error is never a fast answer. */
+  /** The response headers arrived, `latencyMs` after the request was sent. A fast error does not lower the latency. */
   heard(latencyMs: number, nowMs: number, config: RoutingConfig, isError: boolean): void {
     this.unanswered = 0;
     if (isError && latencyMs <= this.latencyMs(nowMs, config)) return;

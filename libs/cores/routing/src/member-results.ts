@@ -14,7 +14,7 @@ export interface Finding {
   readonly windowMs: number;
   readonly count: number;
   readonly failed: number;
-  /** Of its latest failure; absent if that was no answer. */
+  /** The status of its latest failure; absent if that request got no response. */
   readonly status?: number;
   /** Mean of the answers that were no failure; 0 without any. Milliseconds. */
   readonly latencyMs: number;
@@ -29,7 +29,7 @@ export interface Finding {
 /** 4xx is the caller's fault. */
 export const isFailureStatus = (status: number): boolean => status >= 500;
 
-/** A trial request without a result blocks the next one this long. Milliseconds. */
+/** A test request without a result blocks the next one this long. Milliseconds. */
 const TEST_REQUEST_MS_MAX = 2000;
 
 export class MemberResults {
@@ -61,7 +61,7 @@ export class MemberResults {
     this.slowness.expire(nowMs);
   }
 
-  /** True if the member is due for a trial request, which then counts as sent. */
+  /** True if the member is due for a test request, which then counts as sent. */
   takeTestRequest(nowMs: number): boolean {
     if (nowMs < this.nextTestRequestMs) return false;
     if (!(this.errors.isOut ? this.errors.isOnTrial(nowMs) : this.slowness.wantsTestRequest(nowMs))) return false;
@@ -69,7 +69,7 @@ export class MemberResults {
     return true;
   }
 
-  /** Share of its usual requests that it gets, apart from trials, while others have room. 0..1. */
+  /** Share of its usual requests that it gets, apart from test requests, while others have room. 0..1. */
   share(nowMs: number): number {
     return this.errors.isOnTrial(nowMs) || this.slowness.finding() !== null ? 0 : this.errors.share;
   }

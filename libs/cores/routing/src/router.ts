@@ -4,7 +4,8 @@
  * Draws two members by weight and takes the one with less work per weight, which spreads load without herding. If their
  * latencies differ clearly, it takes the one likely to answer first. New members start with a small weight. Members in
  * the caller's zone come first while they have room. Under a brake, the caller's own request outcomes decide. Members
- * that fail or are slow in comparison to their peers get trial requests only. Pure: time and randomness are parameters, and the caller reports each outcome.
+ * that fail or are slow in comparison to their peers get test requests only. Pure: time and randomness are parameters,
+ * and the caller reports each outcome.
  */
 import { type Affinity, boundMember } from './affinity.js';
 import { type Candidate, type Tier, tierOf, TIERS, weightOf } from './candidate.js';
@@ -24,7 +25,7 @@ export interface ChooseRequest {
   readonly isViewStale: boolean;
   /** The connection is long-lived, like a WebSocket. Such connections are spread evenly. */
   readonly isLasting?: boolean;
-  /** The request has failed once, so it is not used as a trial. */
+  /** The request has failed once, so it is not used as a test request. */
   readonly isRetry?: boolean;
   /** Keeps a caller at one member, whatever its load and zone, as long as it is in the best tier. */
   readonly affinity?: Affinity | null;
@@ -39,7 +40,7 @@ export interface RequestTo {
 
 /** What is known of a request beside its outcome. */
 export interface RequestResult extends RequestTo {
-  /** Of the answer. Default 200. */
+  /** The response status. Default 200. */
   readonly status?: number | undefined;
   /** The key of its affinity, if it had one. */
   readonly caller?: string | undefined;
@@ -67,7 +68,7 @@ export interface Standing {
   readonly isStalled: boolean;
   /** What its results show; null if nothing. */
   readonly trouble: Finding['why'] | null;
-  /** It gets single requests to show that it has recovered. */
+  /** Half-open: the member gets single test requests to show that it has recovered. */
   readonly isOnTrial: boolean;
 }
 
@@ -82,7 +83,7 @@ interface Weighted {
 const DRAW_STEPS = 2 ** 30;
 /** From this many members on, the choice is made among a sample. */
 const SHORTLIST_FROM = 32;
-/** At most one in this many requests is a trial. */
+/** At most one in this many requests is a test request. */
 const TEST_REQUEST_EVERY = 4;
 const NOBODY: ReadonlySet<string> = new Set();
 
@@ -271,7 +272,7 @@ export class Router {
     return candidate !== undefined && tierOf(candidate) === 'routable';
   }
 
-  /** Trials do not depend on weight, which is small for a member that the cluster knows to be failing. */
+  /** Test requests do not depend on weight, which is small for a member that the cluster knows to be failing. */
   private forTestRequest({ nowMs, tried, isRetry }: ChooseRequest): Candidate | null {
     if (this.doubted.size === 0 || isRetry === true || ++this.choicesSinceTestRequest < TEST_REQUEST_EVERY) return null;
     for (const [nodeId, record] of this.doubted) {
@@ -385,7 +386,7 @@ export class Router {
     return (workOf(one) + 1) * delayMs < (workOf(other) + 1) * otherDelayMs;
   }
 
-  /** Null for a boot that is gone. */
+  /** Null for an incarnation that is gone. */
   private recordOf({ nodeId, incarnation }: Omit<RequestTo, 'nowMs'>): MemberRecord | null {
     const record = this.records.get(nodeId);
     return record?.incarnation === incarnation ? record : null;

@@ -1,4 +1,4 @@
-/** A day of a service whose members are all alike, so that any member that is singled out is wronged. */
+/** Simulates a day of a service whose members are all alike, so that any verdict against one member is wrong. */
 import { Traffic } from './traffic.js';
 
 const DAY_MS = 86_400_000;

@@ -99,7 +99,7 @@ export class Judge {
     };
   }
 
-  /** The proposal for a member that no gateway hears. `ofBeat` handles the others. */
+  /** The proposal for a member whose beats reach no gateway. `ofBeat` handles the others. */
   private ofSilence(member: Member, now: Now): Proposal | null {
     const { nodeId, incarnation, status } = member.record;
     if (isGone(status)) return null;

@@ -106,7 +106,7 @@ export class Observations {
     return this.received.get(nodeId);
   }
 
-  /** Whether the member itself told this gateway the service, address and tags that are agreed. */
+  /** Whether the member's own beats to this gateway confirm the agreed service, address and tags. */
   confirms({ nodeId, incarnation, service, httpUrl, tags }: MemberRecord): boolean {
     const beat = this.received.get(nodeId)?.beat;
     return (

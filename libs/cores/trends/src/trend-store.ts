@@ -150,7 +150,7 @@ export class TrendStore {
 
   private notePulse({ nodeId, healthScore, vitals }: Pulse, member: ReturnType<MemberOf>): void {
     if (member === null || member.status === 'DOWN' || member.status === 'LEFT') return;
-    // A member that has not been heard yet is shown with a score of 0, which is no reading.
+    // A member that has not been seen yet is shown with a score of 0, which is no reading.
     if (healthScore === 0 && vitals === null && member.checked === undefined) return;
     // The vitals of a suspected member are those of its last heartbeat.
     const hasErrorRate = vitals !== null && vitals.unmeasured?.errors !== true && member.status !== 'SUSPECT';

@@ -1,5 +1,5 @@
 /**
- * Judges one consumer from inside its process. The shell tells it what happens and calls `poll` every `POLL_INSIDE_MS`.
+ * Judges one consumer from inside its process. The shell reports what happens and calls `poll` every `POLL_INSIDE_MS`.
  *
  * Only observed time counts: a process that was suspended, or a clock that jumps, makes no consumer stuck.
  */
@@ -17,7 +17,7 @@ const ASK_AHEAD_MS = 4000;
 const FAILURES_MIN = 3;
 /** A record that is not tried any more was skipped. */
 const FAILURE_KEPT_MS = 120_000;
-/** Records over which the pace of the handler is averaged. */
+/** Records over which the speed of the handler is averaged. */
 const RATE_RECORDS = 10_000;
 
 export type StuckCause = 'hanging' | 'failing' | 'not-fetching' | 'crashed';
@@ -57,7 +57,7 @@ export class ConsumerJudge {
     this.fetching = new StallTolerance(Math.max(FETCH_MS_MIN, toleranceMs));
   }
 
-  /** A partition that is worked on is held, whether or not its assignment was told. */
+  /** A partition that is being processed counts as held, even if its assignment was not reported. */
   partition(topic: string, partition: number): PartitionWork {
     const known = this.topics.get(topic)?.get(partition);
     if (known !== undefined && (this.lost.size === 0 || !this.lost.delete(known))) return known;
@@ -96,7 +96,7 @@ export class ConsumerJudge {
     this.isJoining = true;
     for (const work of this.held) {
       work.released();
-      // Reading goes on from the last commit, which is no repetition.
+      // Reading resumes from the last commit, which must not count as a repetition.
       work.repetition = null;
     }
   }
@@ -105,7 +105,7 @@ export class ConsumerJudge {
     this.hasFetched = true;
   }
 
-  /** It ended and does not start again by itself. */
+  /** The consumer has stopped, and does not restart by itself. */
   crashed(error: string): void {
     const fatal = this.held.find(({ failure }) => failure?.error === error);
     this.crash = fatal === undefined ? error : `offset ${fatal.offset} of ${place(fatal)} has failed: ${error}`;
@@ -122,7 +122,7 @@ export class ConsumerJudge {
     return verdict.cause === 'crashed' || this.graceMs === 0;
   }
 
-  /** Something stands still: whether the brokers answer decides whose fault that is. */
+  /** True while the consumer makes no progress. Whether the brokers answer then decides who is at fault. */
   get wantsBrokersAsked(): boolean {
     if (this.isJoining) return false;
     if (this.verdict.state === 'stuck') return this.verdict.cause === 'hanging';
@@ -196,7 +196,7 @@ export class ConsumerJudge {
   }
 
   private allowanceMs({ inHand }: PartitionWork): number {
-    // Time is sampled, so one look is added for what the samples missed.
+    // Time is sampled, so one poll interval is added for what the samples missed.
     const recordMs = (this.busyMs + POLL_INSIDE_MS) / (this.records + 5);
     return Math.max(this.handler.limitMs, Math.min(BATCH_MS_MAX, 3 * recordMs * (inHand - 1)));
   }

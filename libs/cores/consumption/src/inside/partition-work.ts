@@ -1,4 +1,4 @@
-/** What a consumer does with one partition. Told of every record, so it only counts; time is added at each look. */
+/** One consumer's work on one partition. It is called for every record, so it only counts; each poll adds the time. */
 
 /** Attempts at one offset that did not get past it. */
 export interface Failure {
@@ -18,7 +18,7 @@ export class PartitionWork {
   endOffset = -1;
   /** Records that the handler holds; 0 while it does not run. */
   inHand = 0;
-  /** Records finished since the last look. */
+  /** Records finished since the last poll. */
   handled = 0;
   /** Observed time in the handler without progress. */
   stillMs = 0;

@@ -15,7 +15,7 @@ export class Arrivals {
 
   note(position: number, end: number, nowMs: number): void {
     const { spans } = this;
-    // A log that became shorter was cut, or made anew.
+    // A log that became shorter was truncated or recreated.
     if (end < (spans.at(-1)?.end ?? 0)) spans.length = 0;
     while (spans[0] !== undefined && spans[0].end <= position) spans.shift();
     const first = spans.at(-1)?.end ?? position;

@@ -10,7 +10,7 @@ import { type Doubt, PartitionTrack } from './partition-track.js';
 import type { GroupReading, Owner, PartitionReading, Recognise } from './reading.js';
 
 export const POLL_OUTSIDE_MS = 5000;
-/** Reached at the fourth look after records were first seen to wait. */
+/** Reached at the fourth poll after records were first seen to wait. */
 const STILL_MS_MIN = 18_000;
 /** Until a group has shown how often it commits, it may be one that does so once a minute. */
 const UNKNOWN_RHYTHM_MS = 150_000;
@@ -37,7 +37,7 @@ const NO_OPINION = {
 const HOLDS_ON = 'it does not give the partition up to the member that is to take it';
 
 export class GroupJudge {
-  /** To be resolved before the next look. */
+  /** To be resolved before the next poll. */
   doubts: Doubt[] = [];
   private readonly topics = new Map<string, PartitionTrack[]>();
   private tracks: PartitionTrack[] = [];
@@ -146,7 +146,7 @@ export class GroupJudge {
       if (ofTopic === undefined) this.topics.set(given.topic, (ofTopic = []));
       const track = (ofTopic[given.partition] ??= new PartitionTrack(given));
       const reading = withHolder(given, track.reading.owner);
-      // A wait that ends because another consumer took over is no habit of the group.
+      // A wait that ends because another consumer took over must not be learnt as normal for the group.
       const isSameOwner = track.reading.owner?.memberId === reading.owner?.memberId;
       const step = track.take(reading, this.nowMs);
       if (step === null) return track;
@@ -168,7 +168,7 @@ export class GroupJudge {
     const movedAtMs = tracks.reduce((latest, track) => Math.max(latest, track.movedAtMs), -Infinity);
     const batch = tracks.reduce((most, track) => Math.max(most, track.inHand(movedAtMs, nowMs)), 0);
     if (batch === 0) return;
-    // A pace seen at whole looks may be twice the true one; the batch includes what came during one more look.
+    // A rate measured in whole polls may be twice the true one. The batch includes what arrived during one more poll.
     const batchMs = (2.2 * batch) / this.recordsPerMs - POLL_OUTSIDE_MS;
     const limitMs = Math.max(this.limitMs, Math.min(BATCH_MS_MAX, batchMs));
     const isBusy = says === 'working' || says === 'flowing' || nowMs - movedAtMs < limitMs;

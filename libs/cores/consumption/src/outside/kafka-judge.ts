@@ -1,4 +1,7 @@
-/** The groups of one Kafka, from round to round. Keeps observed time, so that a clock that jumps makes nobody stuck. */
+/**
+ * The groups of one Kafka, from round to round. Keeps observed time, so that a clock that jumps causes no false
+ * verdict.
+ */
 import { GroupJudge, POLL_OUTSIDE_MS } from './group-judge.js';
 import type { Doubt } from './partition-track.js';
 import type { KafkaReading, Recognise } from './reading.js';
@@ -47,7 +50,7 @@ export class KafkaJudge {
     this.unlistedSinceMs.delete(group);
   }
 
-  /** In turns, so that doubts which cannot be resolved do not keep the others waiting. */
+  /** Round-robin, so that doubts which cannot be resolved do not keep the others waiting. */
   private nextDoubts(): Doubt[] {
     const doubts = [...this.groups.values()].flatMap((judge) => judge.doubts);
     if (doubts.length <= DOUBTS_MAX) return doubts;

@@ -1,9 +1,9 @@
-/** Follows the committed offset of one partition of one group. Whether a standstill is too long, its group decides. */
+/** Follows the committed offset of one partition of one group. `GroupJudge` decides whether it is stuck. */
 import type { ConsumptionState, TopicPartition } from '@muster/contracts';
 import { Arrivals } from './arrivals.js';
 import type { PartitionReading } from './reading.js';
 
-/** Offsets that wait may be only transaction markers, aborted records or gaps of compaction: reading them tells. */
+/** Lag that may consist only of transaction markers, aborted records or compaction gaps. Only a read can show that. */
 export interface Doubt extends TopicPartition {
   readonly position: number;
   /** `offset` is that of the first record that a consumer would get or, if there is none, how far the log was read. */
@@ -35,7 +35,7 @@ export class PartitionTrack implements Doubt {
   movedAtMs = -Infinity;
   /** Since when records wait while the offset stands; null when none do. */
   waitsSinceMs: number | null = null;
-  /** Looks of this standstill at which the log had grown. */
+  /** Number of polls during this standstill at which the log had grown. */
   growths = 0;
   proof: 'none' | 'record' | 'refused' = 'none';
   isStuck = false;
@@ -57,7 +57,7 @@ export class PartitionTrack implements Doubt {
     this.partition = reading.partition;
   }
 
-  /** Returns the step forward since the last look, if there was one. */
+  /** Returns the step forward since the last poll, if there was one. */
   take(reading: PartitionReading, nowMs: number): Step | null {
     const { committed, log, owner } = reading;
     // An owner that is told to give the partition up gets time for that.
@@ -106,7 +106,9 @@ export class PartitionTrack implements Doubt {
     return nowMs - (this.waitsSinceMs ?? nowMs);
   }
 
-  /** Records that its owner may be working on: those that waited when it could last have fetched. Call at every look. */
+  /**
+   * Records that its owner may be working on: those that waited when it could last have fetched. Call at every poll.
+   */
   inHand(ownerMovedAtMs: number, nowMs: number): number {
     if (Math.min(this.stillMs(nowMs), nowMs - ownerMovedAtMs) < BATCH_FILLS_MS) this.batch = this.lag;
     return this.waitsSinceMs === null ? 0 : this.batch;
@@ -141,7 +143,10 @@ export class PartitionTrack implements Doubt {
     return null;
   }
 
-  /** A lag of 1 is none: a marker ends every transaction, and many programs commit the last offset instead of the next. */
+  /**
+   * A lag of 1 is ignored: a marker ends every transaction, and many programs commit the last offset instead of the
+   * next.
+   */
   private wait(end: number, nowMs: number): void {
     if (this.waitsSinceMs !== null && end > this.end) this.growths++;
     this.end = end;

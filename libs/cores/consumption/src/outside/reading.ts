@@ -1,4 +1,4 @@
-/** What the brokers of one Kafka said in one round of questions. Offsets are exact up to 2^53. */
+/** The result of one poll of a Kafka cluster. Offsets are exact up to 2^53. */
 
 export interface Owner {
   /** Given by Kafka; a consumer that starts again gets a new one. */
@@ -24,7 +24,7 @@ export interface PartitionReading {
 
 export interface GroupReading {
   readonly group: string;
-  /** `rebalancing` stops the whole group, so a group of KIP-848 never is. */
+  /** `rebalancing` means that the whole group stops, which never happens in a KIP-848 group. */
   readonly phase:
     | 'settled'
     | 'rebalancing'

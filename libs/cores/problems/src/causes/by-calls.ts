@@ -22,7 +22,7 @@ export interface Explained {
 
 /** Stands for all requests of a member that names no route. */
 export const ANY_ROUTE = '';
-/** Shares of calls: below the first they are ordinary errors, and from the second on they explain an error of any text. */
+/** Shares of failing calls. Below `notable` they are ordinary errors. From `most` on they explain any error text. */
 const SHARE = { notable: 0.1, most: 0.5 };
 const TOGETHER_MS = 10_000;
 
@@ -82,7 +82,7 @@ function symptomsOf(member: Watched, facts: Facts): readonly RouteReport[] {
   return failures.failed === 0 ? [] : [{ route: ANY_ROUTE, n: count, failures }];
 }
 
-/** The text holds the error with which the calls fail. */
+/** Whether the text contains the error with which the calls fail. */
 export const quotes = (text: string | undefined, failures: Failures | undefined): boolean =>
   text !== undefined &&
   failures?.error !== undefined &&
@@ -117,7 +117,7 @@ function accountingFor(
   const quoted = fitting.filter(({ calls }) => quotes(failures.error, calls.failures));
   const best = quoted.length > 0 ? quoted : fitting;
   const bad = sumOf(best, badOf);
-  // An error in the application's own words needs a failed call for nearly every request that ends with it.
+  // An application's own error message needs a failed call for nearly every request that ends with it.
   const isOwnError = !isCall && quoted.length === 0 && failures.error !== undefined;
   if (
     isOwnError &&
@@ -130,7 +130,10 @@ function accountingFor(
 
 const isTotal = ({ n, failures }: Pick<Calls, 'n' | 'failures'>): boolean => (failures?.streak ?? 0) >= Math.max(3, n);
 
-/** Only a streak has a known beginning. A rare route shows its trouble late. */
+/**
+ * Whether route and calls began to fail at about the same time. Only a streak has a known start, and a rarely used
+ * route shows its failures late.
+ */
 function beganTogether(route: RouteReport, calls: Calls): boolean {
   const { streak, streakMs, failed } = route.failures;
   if (calls.failures === undefined || streak < Math.max(3, failed) || calls.failures.streak < calls.failures.failed)

@@ -8,7 +8,7 @@ import { type MemberEdge, quotes } from './by-calls.js';
 import { countOf, failedOf, slowOf } from './edges.js';
 import type { Link } from './graph.js';
 
-/** A node whose trouble names the problem with this key. */
+/** A node whose last words or failing check point to the problem with this key. */
 export interface Naming extends Pick<Watched, 'nodeId' | 'service'> {
   readonly key: string;
 }
@@ -16,7 +16,7 @@ export interface Naming extends Pick<Watched, 'nodeId' | 'service'> {
 type Crash = Omit<Crashes, 'count' | 'gapMs' | 'version'>;
 export type NamingCrash = Crash & Naming & { readonly url: string };
 
-/** How drivers and people call what lies behind an address. */
+/** The product names by which drivers and people refer to the server behind a URL. */
 const PRODUCTS: readonly (readonly [url: RegExp, text: RegExp])[] = [
   [/^postgres:|:5432$/, /\bpg\b|postgres|typeorm|prisma|\bdb\b|database|terminating connection/i],
   [/:(?:3306|1433)$/, /sql|maria|tedious|typeorm|prisma|\bdb\b|database/i],
@@ -35,7 +35,7 @@ export const placesIn = (text: string): string[] =>
     .filter((one) => !SOURCE_LINE.test(one))
     .flatMap((one) => addressIn(`tcp://${one.replace('::1', 'localhost')}`)?.place ?? []);
 
-/** The one of `urls` that the text means. An error has the resolved address, so the port may have to do. */
+/** The one of `urls` that the text refers to. Errors quote the resolved address, so sometimes only the port matches. */
 function urlIn(text: string, urls: readonly string[]): string | undefined {
   const places = placesIn(text);
   const exact = urls.find((url) => places.includes(addressIn(url)?.place ?? ''));
@@ -52,7 +52,7 @@ function urlIn(text: string, urls: readonly string[]): string | undefined {
 /** The key of each address that is called or checked. */
 export type Keys = ReadonlyMap<string, string>;
 
-/** An exit report is forgotten after some minutes. The verdict keeps its words while the member is DOWN. */
+/** Exit reports expire after some minutes. For older crashes, use the last words in the reason of a DOWN member. */
 function crashesOf({ reports, members, nowUnixMs }: Facts): Crash[] {
   if (reports === undefined) return [];
   const reported = new Set(reports.crashes.map(({ nodeId }) => nodeId));
@@ -107,7 +107,9 @@ export interface Suspects {
   readonly found: ReadonlyMap<string, Finding>;
 }
 
-/** A check names what the member fails to call, or else something that has failed as a whole. */
+/**
+ * Links failing checks to what they mention: a target that the member fails to call, or else one that is fully down.
+ */
 export function namingChecks(members: readonly Watched[], { edges, keys, found }: Suspects): Naming[] {
   const failing = members.filter((member) => checkOf(member) !== undefined);
   if (failing.length === 0) return [];

@@ -10,7 +10,9 @@ import type { Link } from './graph.js';
 /** NestJS answers a request on `orders.get` on `orders.get.reply`. */
 const REPLY = '.reply';
 
-/** Every consumer that stands still must be accounted for: a record that always fails is a fault of its own. */
+/**
+ * Links a stuck group to a cause only if that explains all its stuck consumers: a poison record is a separate fault.
+ */
 export function stuckLinks(groups: readonly ConsumerGroup[], links: readonly Link[]): Link[] {
   return groups.flatMap((group) => {
     const causes = (group.state === 'stuck' ? (group.reasons ?? []) : []).map(({ nodeId, reason }) =>

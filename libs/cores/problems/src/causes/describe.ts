@@ -35,7 +35,7 @@ export function describer({ facts, symptoms }: Observed, graph: Graph): (inciden
       };
     });
     const all = [finding, ...reached.flatMap((link) => symptomOf(link) ?? [])];
-    // A connection has the key of its caller.
+    // A connection problem has its caller's key, so the caller's symptom counts too.
     if (finding.cause?.kind === 'connection') all.push(symptoms.get(finding.key) ?? finding);
     const failedShare = Math.max(...all.map((one) => one.failedShare ?? 0));
     const timeline = [finding, ...affected].flatMap(({ key }) => deploymentsOf(key, facts)).slice(0, DEPLOYMENTS_MAX);

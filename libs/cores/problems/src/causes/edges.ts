@@ -11,11 +11,11 @@ export interface Edge {
   readonly count: number;
   readonly failed: number;
   readonly slow: number;
-  /** They fail by the rules of `@muster/reports`, whatever becomes of the service's requests. */
+  /** The calls fail by the rules of `@muster/reports`, whatever becomes of the service's requests. */
   readonly isFailing: boolean;
-  /** Enough of them are slow or time out to delay the service's own answers. */
+  /** Enough calls are slow or time out to delay the service's own answers. */
   readonly isWaiting: boolean;
-  /** They do not even connect, so failing requests of the target do not account for them. */
+  /** The calls do not even connect, so failing requests of the target do not account for them. */
   readonly isUnconnected: boolean;
 }
 

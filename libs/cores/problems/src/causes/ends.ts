@@ -1,4 +1,7 @@
-/** The finding for the end of a trail that has none of its own: its trouble is too small or too new, or only callers see it. */
+/**
+ * Creates a finding for the target at the end of a chain of failing calls, if the target has none: its failures are too
+ * few or too new, or only its callers see them.
+ */
 import { asSentence, capital, formatCount, formatNames } from '@muster/explain';
 import { addressIn, nameOf, sinceMsOf, summaryOf, sumOf, symptomOf, type Target, worstOf } from '@muster/reports';
 import { errorTextOf } from '../find/errors.js';
@@ -65,7 +68,10 @@ function ofCrashes(crashes: readonly NamingCrash[], { nowUnixMs }: Facts): Findi
   };
 }
 
-/** The service confirms what its callers say: it has a suspect, or at least half as many failures as they have. */
+/**
+ * A finding if the service confirms its callers' reports: it has a suspect, or at least half as many failures as they
+ * have.
+ */
 function ofOwnFailures({ key, service }: Target, edges: readonly Edge[], { rest, shared }: Evidence): Finding | null {
   const members = rest.members.filter((one) => one.service === service);
   const failed = sumOf(members, (one) => sumOf(freshReportOf(one, rest)?.routes ?? [], failedOf));
@@ -80,13 +86,13 @@ function ofOwnFailures({ key, service }: Target, edges: readonly Edge[], { rest,
   return found.find((one) => one.key === key && one.kind !== 'degraded') ?? null;
 }
 
-/** Several callers that agree name the service. A single one names the connection, under its own key. */
+/** If several callers agree, the service is blamed. With one caller the connection is, under the caller's key. */
 function ofCallers(target: Target, edges: readonly Edge[], facts: Facts): Finding {
   const { key, name, failing } = target;
   const callers = edges.map(({ service }) => service).sort();
   const [caller = name] = callers;
   const reports = facts.members.flatMap((one) => (one.service === name ? (freshReportOf(one, facts) ?? []) : []));
-  // It may pass on the trouble of something that nobody sees it call.
+  // A service that reports no calls may only be passing on the failure of something that we cannot see.
   const isOpaque = reports.every(({ calls }) => calls.length === 0) && !edges.every((edge) => edge.isUnconnected);
   const common = {
     kind: 'failing',

@@ -1,4 +1,4 @@
-/** Splits the trouble of services into what something else accounts for, as links, and what remains their own. */
+/** Splits the symptoms of services into those that something else explains (links), and those that remain their own. */
 import { isOfFailedRequests } from '@muster/explain';
 import { type Report, sumOf, type Target } from '@muster/reports';
 import { type Facts, type Finding, type Findings, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
@@ -33,7 +33,7 @@ export interface Evidence {
   readonly crashes: readonly NamingCrash[];
 }
 
-/** A mark lasts longer than its failures. With fewer than these, it is left over from those that were explained. */
+/** The mark `failing` outlasts its failures. With fewer unexplained failures than this, it counts as a leftover. */
 const MARK_FAILURES_MIN = 3;
 /** Crashes alone blame a dependency for this long. Then its callers must confirm it. */
 export const CRASH_RECENT_MS = 60_000;
@@ -101,15 +101,15 @@ function keysOf({ facts, targets }: Observed): Keys {
 /** For this long, a report may show answers from before a crash as recent. */
 const ANSWERS_AGE_MS = 7000;
 
-/** A caller has had answers since these crashes began, and none fails. */
+/** Whether the target works: a caller has had answers since these crashes began, and no caller fails. */
 export const works = (target: Target | undefined, crashes: readonly NamingCrash[]): boolean =>
   crashes.some(({ isAtStart, lastAgoMs, firstAgoMs }) => (isAtStart ? firstAgoMs : lastAgoMs) >= ANSWERS_AGE_MS) &&
   target?.failing.length === 0 &&
   target.calls.some(({ n, old, failures }) => n > (failures?.failed ?? 0) && !old && !failures?.streak);
 
 /**
- * One process that loses a connection has a fault of its own. So has one that stays away, or goes on crashing, while
- * others use the dependency.
+ * The crashes that may be blamed on a dependency. A single process that loses a connection is at fault itself. So is
+ * one that stays down, or keeps crashing, while others use the dependency.
  */
 function confirmed(crashes: readonly NamingCrash[], { facts, open, symptoms, targets }: Observed): NamingCrash[] {
   const down = new Set(facts.members.filter(({ status }) => status === 'DOWN').map(({ nodeId }) => nodeId));

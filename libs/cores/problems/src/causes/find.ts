@@ -39,7 +39,7 @@ const NO_FINDINGS: Findings = { found: [], unknown: new Set(), covering: new Map
 
 const byKey = (found: readonly Finding[]): Map<string, Finding> => new Map(found.map((one) => [one.key, one]));
 
-/** `problems`: those of the state. Less is needed to keep a problem open than to open it. */
+/** `problems`: those in the problem state. Keeping a problem open takes less evidence than opening it. */
 export function find(
   facts: Facts,
   problems: readonly Problem[],
@@ -80,7 +80,7 @@ export function find(
 function waitMsOf({ finding, reached }: Incident, { facts, open, affected, symptoms }: Observed): number {
   const { key } = finding;
   if (open.has(key) || facts.reports === undefined) return 0;
-  // The last failures of an incident leave the figures of caller and target at different times.
+  // After an incident, its last failures drop out of the caller's and the target's figures at different times.
   const isOfKnown = reached.every(
     ({ from, edge }) => edge?.isFailing === false && (affected.has(from) || open.has(from) || !symptoms.has(from)),
   );
@@ -102,7 +102,7 @@ function ofCauses(
   for (const { finding, reached } of ripe.toReversed())
     for (const { from, effect } of reached) if (effect === 'fails') covering.set(from, finding.key);
   for (const [key, whole] of own.covering) covering.set(key, whole);
-  // What has a symptom and belongs to no problem stays with the one that it had.
+  // A key that still has a symptom, but no finding or cause now, stays with its previous problem.
   const left = new Set([...observed.symptoms.keys()].filter((key) => !found.has(key) && !covering.has(key)));
   const unknown = new Set([...own.unknown, ...observed.groups.unknown]);
   for (const problem of before) {

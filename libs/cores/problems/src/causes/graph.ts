@@ -1,15 +1,15 @@
-/** Who suffers from whom, and everybody whom one cause reaches. */
+/** The graph of which failure causes which, and everything that one cause affects. */
 import type { RouteReport } from '@muster/contracts';
 import type { Edge } from './edges.js';
 
-/** Between the keys of two problems. */
+/** Says that the trouble of one problem key is caused by that of another. */
 export interface Link {
   readonly from: string;
   readonly to: string;
-  /** What it does to `from`, and so to the callers of that. */
+  /** The effect on `from`, and thereby on its callers. */
   readonly effect: 'fails' | 'waits' | 'none';
   readonly edge?: Edge;
-  /** Where the figures of an edge are not the evidence. */
+  /** Set if the evidence is something other than the figures of an edge. */
   readonly evidence?: string;
   /** `2 members crashed on it`. */
   readonly damage?: string;
@@ -17,11 +17,11 @@ export interface Link {
   readonly routes?: readonly RouteReport[];
 }
 
-/** Ordinary errors travel along calls too. Beside a larger trouble, less than this share of it does not count. */
+/** Ordinary errors also propagate along calls. To explain a caller's failures, they must reach this share of them. */
 export const MINOR_SHARE = 0.2;
 const EFFECTS: readonly Link['effect'][] = ['fails', 'waits', 'none'];
 
-/** Whether the trouble that `inner` does to a service accounts for that of `outer`, which leads to that service. */
+/** Whether a service's failing outgoing link (`inner`) explains a failing link into that service. */
 function carries(inner: Link, { edge }: Link): boolean {
   if (inner.effect === 'none') return false;
   if (edge === undefined || inner.edge === undefined) return true;
@@ -50,12 +50,12 @@ export class Graph {
     return this.byTo.get(key) ?? [];
   }
 
-  /** The next link towards the cause; none where the trail ends. */
+  /** The next link towards the cause; none where the chain ends. */
   after(link: Link): Link | undefined {
     return this.from(link.to).find((inner) => carries(inner, link));
   }
 
-  /** One link for each key that suffers from `root`, by the shortest of its worst paths. `first` lead to the root. */
+  /** One link per key that `root` affects, on the shortest of its worst paths. `first`: the links into the root. */
   reach(root: string, first: readonly Link[]): Link[] {
     const reached = new Map<string, Link>();
     const queue = new Set(first);

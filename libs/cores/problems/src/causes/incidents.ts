@@ -1,4 +1,4 @@
-/** Follows the links to where they end. Each end is an incident, with everybody whom it reaches. */
+/** Follows each chain of links to its end. Each end becomes an incident, with everything that it affects. */
 import { FAILURES_MIN, sumOf, worstOf } from '@muster/reports';
 import { type Finding, nameIn } from '../find/facts.js';
 import { endOf, ofCycle } from './ends.js';
@@ -45,7 +45,7 @@ export function incidentsOf(own: readonly Finding[], observed: Observed, evidenc
     );
   }
 
-  // An open problem keeps its key.
+  // A cycle has no end. Open problems come first, so that the cycle's problem keeps its key.
   for (const key of [...observed.open, ...observed.symptoms.keys()]) {
     const cycle = isUncovered(key) ? cycleFrom(key, graph) : [];
     const finding = [...cycle.filter((one) => observed.open.has(one)), ...cycle, key].flatMap((one) =>
@@ -54,7 +54,7 @@ export function incidentsOf(own: readonly Finding[], observed: Observed, evidenc
     if (finding !== undefined && cycle.length > 0)
       add(ofCycle(finding, cycle), [...graph.to(finding.key), ...cycle.flatMap((one) => graph.to(one))]);
   }
-  // Its calls fail, and their trail ends in nothing that could be named.
+  // The remaining symptoms have failing calls that lead to no known cause.
   for (const [key, finding] of observed.symptoms)
     if (
       isUncovered(key) &&
@@ -87,7 +87,7 @@ function withDoubts(incidents: readonly Incident[]): Incident[] {
 const weightOf = (links: readonly Link[]): number =>
   sumOf(links, ({ edge }) => (edge ? edge.failed + edge.slow : Infinity));
 
-/** Single errors are everywhere, and end nowhere in particular. */
+/** Whether this end of a chain explains a failure that no incident covers. Isolated errors are too common to count. */
 function isNeeded(key: string, links: readonly Link[], graph: Graph, isUncovered: (key: string) => boolean): boolean {
   const count = weightOf(links);
   return (
@@ -95,10 +95,13 @@ function isNeeded(key: string, links: readonly Link[], graph: Graph, isUncovered
   );
 }
 
-/** A member that is down answers nothing, so it does not account for error statuses that have another explanation. */
+/**
+ * Whether the finding explains the link. A member that is down answers nothing, so it does not account for error
+ * statuses that have another explanation.
+ */
 function harms({ kind, failedShare, downCount }: Finding, link: Link, graph: Graph): boolean {
   if (kind === 'degraded') return false;
-  // A service that fails requests does take connections.
+  // A service that only fails requests still accepts connections, so it does not explain failures to connect.
   if (
     link.edge?.isUnconnected &&
     failedShare !== undefined &&
@@ -110,7 +113,7 @@ function harms({ kind, failedShare, downCount }: Finding, link: Link, graph: Gra
   return !/^5\d\d$/.test(worstOf(link.edge.calls)?.code ?? '500');
 }
 
-/** Empty if the trail from there has an end. */
+/** The cycle that the chain of links from `key` runs into; empty if the chain ends. */
 function cycleFrom(key: string, graph: Graph): string[] {
   const path = [key];
   for (let [link] = graph.from(key); link !== undefined; link = graph.after(link)) {

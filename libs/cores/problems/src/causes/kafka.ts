@@ -1,4 +1,4 @@
-/** Coordinators and members may lose the same Kafka. That is one problem, in the words of the members. */
+/** Coordinators and members may lose the same Kafka. That is one problem, described as the members report it. */
 import type { Problem } from '@muster/contracts';
 import type { Facts, Finding } from '../find/facts.js';
 

@@ -19,15 +19,15 @@ const FRESH_MS = 1500;
 
 const isVague = ({ cause }: Finding): boolean => cause?.kind === 'unknown' || cause?.kind === 'connection';
 
-/** How long better evidence may take for a finding that no problem has affected. */
+/** How long a finding that no problem has affected waits for better evidence. */
 export function settlingMsOf(finding: Finding): number {
   if (isSuspicion(finding)) return SUSPECT_MS;
   return finding.key.startsWith('service/') && isVague(finding) ? SETTLING_MS : 0;
 }
 
 /**
- * How long a finding of an affected service may be left over from the cause. A crash for another reason is not, nor is
- * a bug, nor an error of its own that goes on.
+ * How long a finding of an affected service may count as an after-effect of the cause. That excludes a crash for
+ * another reason, a bug, and a continuing error of the service itself.
  */
 export function leftOverMsOf(finding: Finding, facts: Facts): number {
   const { cause, kind, nodeIds, error = '' } = finding;
@@ -40,7 +40,7 @@ export function leftOverMsOf(finding: Finding, facts: Facts): number {
   return fresh.length > 0 ? SETTLING_MS : RECOVERY_MS;
 }
 
-/** The problem `before` with those that still recover from it. `now`: its finding, unless its cause is over. */
+/** Adds to the problem `before` those that still recover from it. `now`: its finding, unless its cause is over. */
 export function withRecovering(
   before: Problem,
   now: Finding | undefined,

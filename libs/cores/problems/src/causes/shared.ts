@@ -77,7 +77,7 @@ const countsOf = (members: readonly Watched[]): Map<string, number> =>
     ),
   );
 
-/** Most of its members fail, and the same services are well elsewhere. `counts` are by service. */
+/** Whether most members with this trait fail, and the same services are well elsewhere. `counts` are by service. */
 function isToBlame(
   { members, all }: Place,
   counts: Readonly<Record<'all' | 'bad' | 'lost', ReadonlyMap<string, number>>>,
@@ -100,7 +100,7 @@ function isTogether(members: readonly Watched[]): boolean {
   return times.length === 0 || latest(times) - earliest(times) <= TOGETHER_MS;
 }
 
-/** A suspect has no verdict yet. */
+/** Suspects are not confirmed yet, so they only "may be down". */
 function conditionOf(away: readonly Watched[]): string {
   const are = away.length === 1 ? 'is' : 'are';
   if (!away.every(isLost)) return `${are} failing`;
@@ -135,7 +135,7 @@ function placeFinding({ trait, value, members, all }: Place, { facts, failingCal
   };
 }
 
-/** Checks of one name that give different addresses or errors are about different things. So are those that coordinators run. */
+/** Checks with the same name are unrelated if they give different addresses or errors, or if coordinators run them. */
 function checkFinding(check: string, members: readonly Watched[], { open, facts }: Sharing): Finding | null {
   const key = `check/${check}`;
   const started = members.filter(({ status, checked }) => status !== 'JOINING' && checked === undefined);

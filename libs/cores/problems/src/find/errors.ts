@@ -13,7 +13,7 @@ export const errorTextOf = ({ code, error = '' }: Failure = { code: '' }): strin
 
 export const isConnectionLost = (text: string): boolean => CONNECTION_LOST.test(text);
 export const hasWaited = (failure: Failure): boolean => WAITED.test(errorTextOf(failure));
-/** It reads like the failure of a call. */
+/** Whether the failure looks like that of an outgoing call. */
 export const isPassedOn = (failure: Failure): boolean =>
   hasWaited(failure) || isConnectionLost(errorTextOf(failure)) || PASSED_ON.test(errorTextOf(failure));
 /** An error that JavaScript raises for a mistake in the program. */

@@ -1,4 +1,4 @@
-/** What problems are found in, and what is found. */
+/** The input (facts) and the output (findings) of the rules that find problems. */
 import type { Brake, ConsumerGroup, JobFailure, MemberRecord, Problem } from '@muster/contracts';
 import type { Report, ReportsView } from '@muster/reports';
 
@@ -98,5 +98,5 @@ export const servicesOf = (members: readonly Watched[]): string[] =>
 export const earliest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.min(a, b));
 export const latest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.max(a, b));
 
-/** Its members are only SUSPECT. */
+/** Whether the finding's members are only SUSPECT. */
 export const isSuspicion = ({ kind, downCount }: Finding): boolean => kind === 'lost' && downCount === undefined;

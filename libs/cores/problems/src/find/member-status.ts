@@ -1,18 +1,18 @@
-/** What a member means to a person on call. */
+/** Classifies members for the rules that find problems. */
 import { causeOf } from '@muster/explain';
 import { roleOf } from '@muster/membership';
 import type { Watched } from './facts.js';
 
-/** Nobody expects anything of it: it has left or was replaced, or an operator has taken it out. */
+/** The member is not expected to serve: it has left or was replaced, or an operator has taken it out. */
 export const isExcused = (member: Watched): boolean =>
   roleOf(member) === 'excused' || (member.status === 'DOWN' && causeOf(member.reason).kind === 'ordered');
 
-/** It runs again after a failure, and has not been admitted yet. */
+/** The member runs again after a failure, and has not been admitted yet. */
 export const isBack = ({ status, reason }: Watched): boolean =>
   status === 'JOINING' && /^(back after DOWN|restarted without a word|beats again after)/.test(reason);
 
 export const isServing = (member: Watched): boolean => ['well', 'weak', 'faulty'].includes(roleOf(member));
 
-/** It is damped for repeated stalls, and answers between them. */
+/** The member is damped for repeated stalls, and answers between them. */
 export const keepsStalling = ({ status, marks, reason }: Watched): boolean =>
   status === 'SUSPECT' && marks.includes('damped') && causeOf(reason).kind === 'frozen';

@@ -71,7 +71,7 @@ export function ofBacklog({ backlog, bus, nowUnixMs }: Facts, open: ReadonlySet<
   ];
 }
 
-/** `seenBy` may be the only one that is cut off, so it speaks of itself. */
+/** `seenBy` may be the only coordinator that is cut off, so the text describes only its own view. */
 export const majorityLost = (seenBy: string, silent: readonly string[], sinceUnixMs: number): Finding => ({
   key: MAJORITY_KEY,
   kind: 'majority',
@@ -83,7 +83,7 @@ export const majorityLost = (seenBy: string, silent: readonly string[], sinceUni
   openedAtUnixMs: sinceUnixMs,
 });
 
-/** It has lost the majority because its own Raft thread stands still. */
+/** The coordinator has lost the majority because its own Raft thread stands still. */
 export const raftStalled = (nodeId: string, sinceUnixMs: number): Finding => ({
   ...majorityLost(nodeId, [nodeId], sinceUnixMs),
   title: `${nodeId} cannot take part in decisions: its disk probably hangs`,

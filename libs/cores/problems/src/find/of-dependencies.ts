@@ -48,7 +48,7 @@ export function ofDependencies(
   const found = own
     .flatMap((target) => (target.failing.length === 0 ? [] : dependencyFinding(target, nowUnixMs)))
     .sort((a, b) => rank(b) - rank(a));
-  // That all its callers have crashed is no sign that it works.
+  // A dependency whose callers have all crashed is unknown, not recovered.
   const unknown = [...own.filter(({ calls }) => calls.length === 0), ...found.slice(FOUND_MAX)];
   return { found: found.slice(0, FOUND_MAX), unknown: new Set(unknown.map(({ key }) => key)) };
 }

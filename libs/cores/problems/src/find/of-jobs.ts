@@ -5,7 +5,9 @@ import { type Facts, type Finding, type Findings, type Job, naming, type Script 
 type Kind = 'job' | 'script';
 type Outlook = Pick<Finding, 'severity' | 'advice'> & { readonly text: string };
 
-/** In this time a new leader hears from the instances of every job, and of the next run of a weekly script. */
+/**
+ * A new leader gets a report within this time: from the instances of every job, and from a weekly script's next run.
+ */
 const SEEN_WITHIN_MS: Readonly<Record<Kind, number>> = { job: 60_000, script: 8 * 86_400_000 };
 const NAME_SHOWN_MAX = 120;
 const ERROR_SHOWN_MAX = 400;

@@ -25,7 +25,7 @@ export function damped(service: Service, facts: Facts): Trouble | null {
   const members = own.filter(({ marks }) => marks.includes('damped')).map((one) => withPodLastWords(one, reports));
   const [first] = members;
   if (first === undefined) return null;
-  // A full heap stalls a process by its collections.
+  // With a nearly full heap, garbage collection stalls the process.
   if (members.every(keepsStalling)) return nearLimit({ ...service, own: members }, facts) ?? stalling(name, members);
   const isDown = first.status === 'DOWN';
   const words = isDown ? lastWordsIn(first.reason) : (reports?.earlierLastWords(first.nodeId) ?? '');
@@ -61,7 +61,7 @@ const LOSSES: Readonly<Record<string, readonly [string, string]>> = {
   lossy: ['cannot be reached', 'cannot be reached'],
 };
 
-/** A suspect opens no problem, and keeps one open. */
+/** A suspect does not open a problem, but keeps an existing one open. */
 export function lost({ name, own, isOpen }: Service, facts: Facts): Trouble | null {
   const { nowUnixMs, reports } = facts;
   const down = own.filter(({ status }) => status === 'DOWN').map((one) => withPodLastWords(one, reports));

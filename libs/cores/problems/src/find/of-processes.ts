@@ -7,7 +7,7 @@ import { isServing } from './member-status.js';
 import { ofOne, reasonWithPod, type Service, titleOf, type Trouble } from './trouble.js';
 
 const LOOP_FROM = 3;
-/** Supervisors double their pause, so a loop is over when the next crash is later than that. */
+/** Supervisors double their restart delay, so a crash loop is over only after a longer time without a crash. */
 const OVER_AFTER = { leastMs: 60_000, timesGap: 2.5 };
 /** One collection may count garbage that the next one frees. */
 const NEAR_MS = 2000;

@@ -20,13 +20,13 @@ import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
 type Reported = RouteReport & { readonly member: Watched };
 
-/** The calls of which an agent sees how long they wait. */
+/** The protocols for which an agent measures how long calls wait. */
 const TIMED = /^(?:https?|postgres|redis):/;
 
 export const isHandler = (route: string): boolean => route.startsWith('handler ');
 const failedOf = (reports: readonly Reported[]): number => sumOf(reports, ({ failures }) => failureCountOf(failures));
 
-/** Those of about the last 10 s. */
+/** The members' requests of about the last 10 s. */
 export function requestsOf(members: readonly Watched[], facts: Facts): Tally {
   const all = members.map((member) => freshReportOf(member, facts)?.requests);
   return { count: sumOf(all, (one) => one?.count), failed: sumOf(all, (one) => one?.failed) };
@@ -144,7 +144,7 @@ function failingOf(reports: readonly Reported[], memberCount: number, isOpen: bo
   const failing = new Set(failingAmong([...reports, ...others], { isOpen, only }));
   const shareOf = (one: Reported): number => failedOf([one]) / Math.max(1, one.n, one.failures.streak);
   const highest = reports.reduce((most, one) => Math.max(most, shareOf(one)), 0);
-  // A member with an ordinary error is not one of those that fail.
+  // Leave out members that have only ordinary errors.
   return reports.filter((one) => failing.has(one) && shareOf(one) >= highest / 5);
 }
 

@@ -1,4 +1,4 @@
-/** At most one problem for each service: the worst thing that is the matter with its members. */
+/** At most one problem for each service: the worst trouble of its members. */
 import { asSentence, briefly, lastWordsIn, remedies, formatCount, formatNames, formatNumber } from '@muster/explain';
 import { roleOf } from '@muster/membership';
 import { podSentenceOf, type Target } from '@muster/reports';
@@ -24,7 +24,7 @@ import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } 
 
 /** The tag with which members name the least number of them that their service needs. */
 export const MIN_MEMBERS_TAG = 'minMembers';
-/** Fewer failures make no share. */
+/** With fewer failures, a failure share is meaningless. */
 const SHARE_FROM_FAILURES = 5;
 
 export interface Judging {
@@ -99,7 +99,10 @@ function serviceOf(
   };
 }
 
-/** A suspect has no verdict yet, a stuck consumer is a problem of its group, and an operator knows of a cordon. */
+/**
+ * Whether the member counts towards its service's minimum. Suspects (not confirmed yet), stuck consumers (a problem of
+ * their group) and members that an operator holds back all count.
+ */
 function isCounted(member: Watched): boolean {
   const { status, marks, failing } = member;
   if (status === 'DOWN' || status === 'LEFT' || status === 'LEAVING') return false;
@@ -107,7 +110,7 @@ function isCounted(member: Watched): boolean {
   return isServing(member) || isHeld || status === 'SUSPECT' || failing?.cause === 'stuck';
 }
 
-/** That of the newest process, so that a rollout can change it. */
+/** The minimum in the tag of the newest process, so that a rollout can change it. */
 function taggedMinimum(members: readonly Watched[]): number {
   const newest = members.reduce<Watched | null>(
     (best, one) => (best === null || one.incarnation > best.incarnation ? one : best),
@@ -130,7 +133,7 @@ function findingOf(service: Service, { members, ...found }: Trouble, facts: Fact
   const isAnswering = own.some((one) => one.failing?.cause === 'errors' || keepsStalling(one)) && failed < count;
   if (servingCount === 0 && !isAnswering && own.every(({ failing }) => failing?.cause !== 'stuck'))
     return { ...common, severity, kind: 'down', title: `${name} is down: ${trouble.title}` };
-  // That all members serve, or none does, would contradict a title about some requests or a crash.
+  // Omit the count of serving members: "all" or "none" would contradict a title about a crash or some requests.
   if (needed === null && (servingCount === expectedCount || (trouble.kind === 'failing' && servingCount === 0)))
     return { ...common, severity };
   if (name === COORDINATOR && needed !== null)
@@ -194,7 +197,7 @@ function failingOnes({ name, own }: Service, { nowUnixMs, graceMs }: Facts, with
   };
 }
 
-/** Each step of a rollout starts the grace anew. */
+/** Each step of a rollout restarts the grace period. */
 function tooFew({ name, all, needed, servingCount, isOpen }: Service, facts: Facts): Trouble | null {
   if (needed === null) return null;
   const changes = all.filter(({ status }) => ['JOINING', 'LEAVING', 'LEFT'].includes(status));

@@ -91,7 +91,7 @@ function findingOf(zone: string | null, place: Place, all: readonly Watched[], i
     cause: { kind: isNamed ? 'zone' : 'unknown', name },
     ...about(affected),
   } as const;
-  // The middle one, because a member that failed days ago says nothing about this incident.
+  // Use the median, because a member that failed days ago says nothing about this incident.
   const times = affected.map(({ changedAtUnixMs }) => changedAtUnixMs).sort((a, b) => a - b);
   return {
     ...common,

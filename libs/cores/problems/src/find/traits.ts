@@ -30,7 +30,10 @@ const VERSION: Trait = {
   format: (version) => `version ${version}`,
 };
 
-/** Empty if nothing sets them apart. A single member always has a place of its own, so only its version counts. */
+/**
+ * Says what sets the failing members apart; empty if nothing does. For a single member only the version is compared,
+ * because its host or zone proves nothing.
+ */
 export function sharedSentence(failing: readonly Watched[], all: readonly Watched[]): string {
   const nodeIds = new Set(failing.map(({ nodeId }) => nodeId));
   const others = all.filter(({ nodeId }) => !nodeIds.has(nodeId));

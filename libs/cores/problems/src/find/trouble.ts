@@ -14,19 +14,19 @@ export type Trouble = Pick<
 
 export interface Service {
   readonly name: string;
-  /** All that are listed. */
+  /** All listed members of the service. */
   readonly all: readonly Watched[];
-  /** Those that are meant to serve, and whose loss is no part of a larger problem. */
+  /** The members that are meant to serve, and whose loss is no part of a larger problem. */
   readonly own: readonly Watched[];
   readonly servingCount: number;
   readonly expectedCount: number;
-  /** How many it needs, if it has fewer than that; else null. */
+  /** The required number of members, if the service has fewer; else null. */
   readonly needed: number | null;
   readonly isOpen: boolean;
   readonly isAffected: boolean;
   /** It belongs to a consumer group that is stuck, or has not been seen to move again. */
   readonly isStuck: boolean;
-  /** Its callers suffer, so any failure of its own counts. */
+  /** Its callers report failures, so any failure of its own counts. */
   readonly isSuspected: boolean;
   /** The latest one last. */
   readonly crashes: readonly Crashes[];
@@ -39,7 +39,7 @@ export const titleOf = (service: string, members: readonly Watched[], [one, many
     ? `${members[0]?.nodeId} ${one}`
     : `${formatNumber(members.length)} members of ${service} ${many}`;
 
-/** A sentence about the first of several members names it. */
+/** Names the member that the sentence is about, if there are several. */
 export const ofOne = (first: Watched, members: readonly Watched[], sentence: string): string =>
   members.length === 1 ? sentence : `${first.nodeId}: ${sentence}`;
 

@@ -89,7 +89,7 @@ export const googleChatBody: ChatFormat = fitting(
   (body) => bytesOf(body) <= GOOGLE_CHAT_BYTES_MAX,
 );
 
-/** Spells out as many problems as fit. A receiver would refuse a message above its limit at every attempt. */
+/** Lists as many problems as fit. A receiver would refuse a message above its limit at every attempt. */
 function fitting<Body extends object>(
   render: (paragraphs: readonly Paragraph[]) => Body,
   fits: (body: Body) => boolean,

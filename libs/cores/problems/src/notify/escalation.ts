@@ -1,9 +1,9 @@
-/** Whether a problem has become clearly worse since a receiver last heard of it. */
+/** Whether a problem has become clearly worse since a receiver was last notified of it. */
 import type { Affected, Problem } from '@muster/contracts';
 import { rankOf } from '../state/history.js';
 import type { Extent, NotificationLogEntry } from '../state/problem-state.js';
 
-/** An incident unfolds for a while, and its figures with it. Only crashes and a higher severity are told sooner. */
+/** The figures of a new incident grow for this long. Only crashes and a higher severity are notified sooner. */
 const UNFOLDING_MS = 60_000;
 const DOWN_TIMES = 1.5;
 const MEMBER_TIMES = 2;
@@ -16,7 +16,7 @@ export interface EscalationContext {
   readonly isRouting: boolean;
 }
 
-/** `audience`: the affected that this receiver is to hear of. */
+/** `audience`: the affected services and groups that this receiver is notified of. */
 export function isWorse(
   problem: Problem,
   audience: readonly Affected[],

@@ -108,7 +108,7 @@ export const omittedAlert = ({ cluster, omittedCount, pageUrl, nowUnixMs, format
   generatorURL: pageUrl === null ? undefined : `${pageUrl}/ui/`,
 });
 
-/** It lasts long enough for Alertmanager to pass it on, which waits 30 s by default. */
+/** The test alert lasts long enough for Alertmanager to pass it on, which waits 30 s by default. */
 export const testAlerts = (sender: Sender): object[] => [
   {
     labels: { alertname: 'MusterTrial', cluster: sender.cluster, severity: 'warning' },

@@ -46,7 +46,7 @@ export function dueNotifications(
   const share = (sinceUnixMs: number, ofMs: number): number => (ofMs === 0 ? 1 : (nowUnixMs - sinceUnixMs) / ofMs);
   const all: (ProblemNotification & { readonly waitedShare: number })[] = [];
   const isMuted = (key: string): boolean => muteOf(state, key, nowUnixMs) !== undefined;
-  // One whose own problem was sent has an alert already.
+  // An affected service whose own problem was sent already has an alert.
   const sent = new Set(state.told.filter((entry) => entry.receiver === receiver).map(({ key }) => key));
   for (const problem of state.open.filter(({ partOf }) => partOf === undefined)) {
     const lastSent = lastSentOf(problem);
@@ -83,10 +83,10 @@ function isSilenced(
   isMuted: (key: string) => boolean,
 ): boolean {
   if (/^(?:zone|cluster)\//.test(key)) return isMuted(key);
-  // These consist of nothing but the trouble of their services.
+  // These problems consist only of their services' trouble, so muting all those services mutes them.
   const isOfServices = /^(?:host|check)\//.test(key) || (key.startsWith('dependency/') && cause?.kind === 'connection');
   if (isOfServices && affected.length > 0 && affected.every((one) => isMuted(one.key))) return true;
-  // The mute of a cause does not keep it from another service that suffers, and has not heard of it.
+  // A muted cause is still sent if it affects another service that no notification has named yet.
   const isUnsent = (one: Affected): boolean =>
     one.severity !== undefined && one.name !== service && lastSent?.extent?.affected[one.key] === undefined;
   return isMuted(key) && !audience.some(isUnsent);

@@ -24,7 +24,7 @@ export interface Paragraph {
   readonly link: string | null;
 }
 
-/** Problems that a text spells out. */
+/** The most problems that one message describes in full. */
 export const FORMATTED_MAX = 8;
 const SIGNS: Readonly<Record<Severity, string>> = { critical: '🔴 Critical', warning: '🟠 Warning' };
 
@@ -47,7 +47,7 @@ export const isTest = (notifications: readonly ProblemNotification[], { omittedC
 export const formatOmitted = (count: number): string =>
   `${formatCount(count, 'open problem')} beyond the ${OPEN_MAX} that Muster lists`;
 
-/** Spells out the first `spelledMax` notifications, and counts everything else in a last paragraph. */
+/** Describes the first notifications in full, up to the given limit, and counts the rest in a last paragraph. */
 export function paragraphsOf(
   notifications: readonly ProblemNotification[],
   sender: Sender,

@@ -1,4 +1,4 @@
-/** What a problem keeps of its course: its worst form, everybody whom it has affected, and its timeline. */
+/** The history of a problem: its worst form, everything that it has affected, and its timeline. */
 import type { Affected, Problem, TimelineEntry } from '@muster/contracts';
 import { formatNames } from '@muster/explain';
 import { AFFECTED_MAX } from '../causes/recovery.js';
@@ -56,7 +56,7 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
     ...affectedEntries(added, nowUnixMs),
   ];
   if (!isWorse && entries.length + worse.length === 0) return written;
-  // Each keeps its first path, so that the entries stay a tree.
+  // Each affected entry keeps its first path, so that the entries stay a tree.
   for (const one of [...added, ...worse]) {
     const before = affected.get(one.key) ?? one;
     affected.set(
@@ -64,7 +64,7 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
       before.through === one.through ? one : { ...one, through: before.through, evidence: before.evidence },
     );
   }
-  // Kubernetes tells why a member has ended only after its problem has opened.
+  // Kubernetes reports why a member has ended only after its problem has opened.
   const isExplained = entries.some(({ kind }) => kind === 'pod') && finding.nodeIds.join() === written.nodeIds.join();
   const kept = {
     ...(isExplained && { reason: finding.reason, advice: finding.advice }),

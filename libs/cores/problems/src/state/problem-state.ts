@@ -11,7 +11,7 @@ export interface NotificationLogEntry {
   readonly openedAtUnixMs: number;
   /** The highest severity that was sent. */
   readonly severity: Severity;
-  /** Its members still ran, so their crash is news. Older releases neither write nor read it. */
+  /** The members still ran, so a later crash needs a notification. Older releases neither write nor read it. */
   readonly wasAlive?: true;
   /** The largest extent that was sent. Older releases neither write nor read it. */
   readonly extent?: Extent;

@@ -107,7 +107,7 @@ function resumed(written: Problem, atUnixMs: number): Problem {
     : withEntries(problem, [{ atUnixMs, kind: 'outlasting', text: `It lasts beyond ${partOf}` }]);
 }
 
-/** It stays in the state, so that nobody is told of a closing while its trouble lasts. */
+/** A merged problem stays in the state, so that no closing is sent while its trouble lasts. */
 function merging(problem: Problem, partOf: string, atUnixMs: number): ProblemEdit[] {
   if (problem.partOf === partOf) return [];
   const merged = { ...problem, partOf, closedAtUnixMs: Math.max(atUnixMs, problem.openedAtUnixMs) };
@@ -132,7 +132,7 @@ function ending(problem: Problem, { open }: ProblemState, { nowUnixMs, closeAfte
       },
     ];
   }
-  // A part closes together with the whole.
+  // A merged problem closes together with the problem that it is part of.
   const whole = open.find((one) => one.key === partOf && one.partOf === undefined) ?? problem;
   const isDue =
     whole.closedAtUnixMs !== undefined && Math.abs(nowUnixMs - whole.closedAtUnixMs) >= calmMsOf(whole, closeAfterMs);
@@ -157,7 +157,7 @@ function calmMsOf(
   );
 }
 
-/** It opens after the last problem of that key has closed, so that the two can be told apart. */
+/** The new problem opens after the last problem of that key has closed, so that the two can be told apart. */
 function opened(finding: Finding, { closed }: ProblemState, { nowUnixMs, closeAfterMs }: Reviewing): Problem {
   const last = closed.find(({ key }) => key === finding.key);
   const before = last?.closedAtUnixMs ?? 0;
