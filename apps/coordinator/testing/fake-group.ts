@@ -1,7 +1,4 @@
-/**
- * A Raft group that leads and agrees as it is told: one object per coordinator, all over one shared world. No sockets,
- * no disk.
- */
+/** A fake Raft group that the test controls: one object per coordinator, with shared state. No sockets, no disk. */
 import { randomUUID } from 'node:crypto';
 import type { RaftJoin, RaftStatus } from '@muster/contracts';
 import type { RaftControl } from '../src/leader/raft-control.js';
@@ -12,7 +9,7 @@ export class FakeWorld {
   leaderId: string | null = null;
   term = 1;
   index = 10;
-  /** What was asked of the group at the leader, oldest first. */
+  /** The calls that the leader's group received, oldest first. */
   readonly calls: string[] = [];
   /** What the next request at the group fails with. */
   failure: Error | null = null;
@@ -34,9 +31,9 @@ export const raftUnavailable = (code: string, text: string): Error =>
 
 export class FakeGroup implements RaftControl {
   readonly storeId = randomUUID();
-  /** Cut off from the others since so long; null for one that is in touch. Milliseconds. */
+  /** How long this coordinator has been cut off from the others; null if it is connected. Milliseconds. */
   cutOffMs: number | null = null;
-  /** Whom it takes for the leader, where that is not the truth. */
+  /** Overrides which coordinator this one believes to be the leader. */
   belief: string | null | undefined = undefined;
   reads = 0;
   /** What a handover waits for after the other one leads. */

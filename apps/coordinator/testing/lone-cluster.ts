@@ -1,4 +1,4 @@
-/** A cluster that agrees with itself alone, in memory. */
+/** A cluster of one coordinator, with an in-memory log. */
 import type { Logger } from '@muster/contracts';
 import { type MembershipRules, type MembershipSnapshot, membershipRules, type Outcome } from '@muster/membership';
 import { AgreedState } from '../src/agreement/agreed-state.js';
@@ -18,7 +18,7 @@ export interface LoneOptions {
   readonly nodeId?: string;
   readonly rules?: MembershipRules;
   readonly logger?: Logger;
-  /** What an earlier one had agreed on. */
+  /** The initial state, as if an earlier cluster had agreed on it. */
   readonly state?: MembershipSnapshot;
   readonly isBeginning?: () => boolean;
 }

@@ -27,7 +27,7 @@ export class LoneLog<C, O> implements ReplicatedLog<C, O> {
     for (const listener of this.listeners) listener(leaderState);
   }
 
-  /** From now on nothing is agreed to, for that reason. */
+  /** Refuses all further proposals with this reason. */
   refuse(reason: string): void {
     this.refusal = reason;
   }

@@ -12,7 +12,7 @@ export interface MemberProcessOptions {
 }
 
 export class MemberProcess extends TestProcess {
-  /** What operators told it, newest last. */
+  /** The drain requests that the member received, newest last. */
   readonly drainRequests: { readonly isDraining: boolean; readonly reason: string }[] = [];
 
   constructor(options: MemberProcessOptions, bus: MemoryBus) {
@@ -32,7 +32,7 @@ export class MemberProcess extends TestProcess {
     });
   }
 
-  /** Its main loop stands still. */
+  /** Blocks the member's main loop. */
   block(forMs: number): void {
     this.child.stdin?.write(`block ${forMs}\n`);
   }

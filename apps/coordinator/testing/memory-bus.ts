@@ -108,7 +108,7 @@ export class MemoryBus implements MessageBus {
   }
 }
 
-/** Any place will do, as long as a key keeps it. */
+/** Any partition will do, as long as a key always gets the same one. */
 export function cursorOf(key: string | null, partitionCount: number): number {
   let sum = 0;
   for (const character of key ?? '') sum = (sum * 31 + (character.codePointAt(0) ?? 0)) % 65_521;

@@ -42,7 +42,7 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
   private readonly listeners = new Set<ChangesListener>();
   private readonly raiseListeners: (() => void)[] = [];
   private current: Membership;
-  /** An operator's restore keeps it: what people were told stays true. */
+  /** Survives the restore of a backup, because it records notifications that were really sent. */
   problemState = EMPTY_PROBLEM_STATE;
   readonly leases = new LeaseState((err) => this.logger.error({ err }, 'a listener failed on a change of leases'));
   /** Changes replayed while catching up are old, so they are logged at debug level. */

@@ -31,7 +31,7 @@ export interface ClusterOptions {
   readonly logger: Logger;
 }
 
-/** Why a new group cannot do yet what needs a later state version. No operator has to act. */
+/** The reason given while a new group is still raising its state version. This needs no operator. */
 export const BEING_FOUNDED = 'the group is being founded';
 
 export class Cluster {
@@ -74,7 +74,7 @@ export class Cluster {
     return this.state.leases;
   }
 
-  /** Null if the state version allows leases. */
+  /** Why leases are not available yet; null if the state version allows them. */
   get hindranceToLeases(): string | null {
     if (this.stateVersion >= LEASES_FROM) return null;
     if (this.isBeginning) return BEING_FOUNDED;

@@ -1,6 +1,7 @@
 /**
  * Tracks which members proved their identity with a token. The agreed state cannot show this: it may come from the bus,
- * which others can write to. Every coordinator hears every member by direct lane or HTTP, so each tracks it locally.
+ * which others can write to. Every coordinator receives every member's beats by direct lane or HTTP, so each tracks it
+ * locally.
  */
 import type { Beat, MemberRecord } from '@muster/contracts';
 import type { Registration } from '@muster/membership';
@@ -45,9 +46,9 @@ export class AuthenticatedMembers {
     return claim !== undefined && isSame(claim, record);
   }
 
-  /** To be called when tokens changed. */
+  /** Checks the recorded credentials again. Call when the tokens change. */
   judgeAgain(): void {
-    // What gateways knew may rest on a token that is gone.
+    // End the startup grace period: what gateways remember may be based on a revoked token.
     this.startEndsAtMs = Number.NEGATIVE_INFINITY;
     for (const [nodeId, { authorization, service }] of this.claims)
       if (this.access.why('agent', authorization, [{ nodeId, service }]) !== null) this.claims.delete(nodeId);

@@ -17,7 +17,7 @@ export interface BeatIntakeOptions {
   readonly canary: Pick<Canary, 'back'>;
   readonly metrics: Pick<CoordinatorMetrics, 'beatsReceived' | 'beatRefused'>;
   readonly membersMax: number;
-  /** Dates small beats. Default: the system's. */
+  /** Supplies the timestamps of small beats. Default: the system's timers. */
   readonly timers?: Timers;
   /** This coordinator. Duplicates of its own beats are expected. */
   readonly nodeId: string;

@@ -30,7 +30,7 @@ export const heartbeatStrategy = (
     positions: () => Promise.resolve(new Map()),
     ...HEARTBEATS_READING,
     ensureTopics: TOPICS.map((it) => (it === HEARTBEATS_TOPIC ? { ...it, partitionCount } : it)),
-    // Its handler waits for nothing but dead letters, which have a time limit.
+    // The handler only waits for dead letters to be published, and that has a timeout.
     subscribe: agent.watchBus(bus, { patienceMs: 60_000 }),
     logger,
   });

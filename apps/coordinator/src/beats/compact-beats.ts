@@ -5,7 +5,7 @@ import type { Cluster } from '../agreement/cluster.js';
 /** From this state version on, no coordinator that reads only JSON can belong to the group. */
 const STATE_VERSION_MIN = 2;
 
-/** Asks now or as soon as it is safe. Agents cannot tell that themselves: they may not know every coordinator. */
+/** Requests compact beats as soon as that is safe. Agents cannot decide this: they may not know every coordinator. */
 export function askForCompactBeats(
   cluster: Pick<Cluster, 'stateVersion' | 'onRaise'>,
   lanes: Pick<Lanes, 'askForCompactBeats'>,

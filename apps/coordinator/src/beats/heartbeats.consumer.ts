@@ -13,7 +13,7 @@ export class HeartbeatsConsumer {
 
   @EventPattern(HEARTBEATS_TOPIC.name, { batch: true })
   async onBatch(@Payload() payload: object): Promise<void> {
-    // The transport hands over what its contract says; Nest's types know it as an object only.
+    // The transport always delivers a batch, but Nest types the payload as a plain object.
     const batch = payload as RecordBatch;
     const refused = this.intake.fromBus(
       batch.records.map((record) => record.value),

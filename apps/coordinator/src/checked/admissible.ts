@@ -1,4 +1,4 @@
-/** Which registrations a coordinator takes, by API and from the file alike. */
+/** Validates registrations, whether they come from the API or from the members file. */
 import { checkedSchema, describeIssues, tagsSchema } from '@muster/contracts';
 import type { Registered } from '@muster/membership';
 import type { Reach } from '@muster/prober';
@@ -7,7 +7,7 @@ import { OWN_SERVICES } from '@muster/service-host';
 /** All checks of one member as JSON, headers included. Bytes. */
 const CHECKS_BYTES_MAX = 32 * 1024;
 
-/** Null if it may be registered. */
+/** Why the member cannot be registered; null if it can. */
 export function whyInadmissible(
   { profile, checked, registration }: Registered,
   reach: Pick<Reach, 'allows'>,

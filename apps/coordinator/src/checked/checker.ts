@@ -96,7 +96,7 @@ export class Checker {
     if (nowMs - this.tickedMs > PAUSE_MS) this.resumedMs = nowMs;
     this.tickedMs = nowMs;
     if (this.watch.size === 0) return;
-    // Reports go through the leader.
+    // TTL reports go through the leader, so they may be lost during a stall or without a quorum.
     if (this.resumedMs === nowMs || !cluster.status().hasQuorum) this.restartTtls();
     const hasGateway = [...cluster.membership.all()].some(
       ({ record }) => record.service === 'gateway' && isLive(record.status) && record.status !== 'SUSPECT',

@@ -66,7 +66,7 @@ export class Registrations implements Registrar {
       }
       case 'add-check': {
         const { add } = action.body;
-        // In Consul's API only the default check has no id. It gives way to the first real one.
+        // In Consul's API only the default check has no id. The first real check replaces it.
         const kept = registration.checks.filter(({ id, name }) =>
           add.id === undefined
             ? name !== add.name
@@ -75,7 +75,7 @@ export class Registrations implements Registrar {
         return this.replace(withChecks(registered, [...kept, add]), 'a check was added');
       }
       case 'remove-check': {
-        // Always admissible, also for a registration from before today's limits.
+        // Removing a check is always allowed, even if the registration exceeds the current limits.
         this.refuseListed(nodeId);
         const kept = registration.checks.filter((one) => one !== check);
         return this.propose({ kind: 'register', ...withChecks(registered, kept), reason: 'a check was removed' });
@@ -105,7 +105,7 @@ export class Registrations implements Registrar {
     return this.propose({ kind: 'register', ...registered, reason });
   }
 
-  /** Once the setting is gone, the API may remove what the file has left behind. */
+  /** Refuses API changes to a member from the file, unless `coordinator.membersFile` is no longer set. */
   private refuseListed(nodeId: string): void {
     const member = this.cluster.membership.member(nodeId);
     if (member !== undefined && isListed(member) && this.config.coordinator.membersFile !== undefined)
@@ -151,7 +151,7 @@ export class Registrations implements Registrar {
     if (outcome.kind !== 'rejected') return this.resultOf(draft.nodeId, true);
     if (outcome.rejection.kind === 'already') return this.resultOf(draft.nodeId, false);
     if (outcome.rejection.kind === 'has-agent') throw refused(describeRejection(outcome.rejection));
-    // Another entry came first. The next try sees it.
+    // Another log entry was applied first. The retry sees its result.
     throw new NotNow(describeRejection(outcome.rejection));
   }
 

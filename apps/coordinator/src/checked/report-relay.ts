@@ -1,4 +1,4 @@
-/** Tells the other coordinators what a program has reported to a TTL check. Reports stay out of the log. */
+/** Relays to the other coordinators what a program has reported to a TTL check. Reports stay out of the log. */
 import { REGISTRATIONS_PATH } from '@muster/cluster-api';
 import { ClientTls } from '@muster/net';
 import { Inject, Injectable } from '@nestjs/common';

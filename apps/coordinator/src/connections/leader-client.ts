@@ -13,7 +13,7 @@ export interface Passed {
   readonly headers: Readonly<Record<string, string>>;
   /** The body; empty for none. */
   readonly text: string;
-  /** It shares connections with others, does not wait for a former leader, and is never `unsent`. */
+  /** A repeatable request uses pooled connections, does not wait for a former leader, and is never `unsent`. */
   readonly isRepeatable?: boolean;
 }
 

@@ -16,12 +16,12 @@ export interface PeerViewsOptions {
 export class PeerViews {
   constructor(private readonly options: PeerViewsOptions) {}
 
-  /** False if any of them has an open lane from the member, or does not say. */
+  /** False if any other coordinator has an open lane from the member, or does not answer. */
   async haveLost(nodeId: string): Promise<boolean> {
     return (await this.ask(nodeId)).every(({ why }) => why !== null && why.now?.lane !== 'open');
   }
 
-  /** Their results for a checked member. Null if there are others, and none of them says. */
+  /** The other coordinators' results for a checked member. Null if there are peers and none answers. */
   async opinionsOn(nodeId: string): Promise<Opinion[] | null> {
     const answers = await this.ask(nodeId);
     const opinions = answers.flatMap(({ coordinatorId, why }) =>

@@ -51,7 +51,7 @@ export class GroupWatch {
     this.isClosed = true;
   }
 
-  /** The heartbeat of a member that holds a stuck partition gets a failing check, from which all else follows. */
+  /** Adds a failing check to the heartbeat of a member that holds a stuck partition. Detection does the rest. */
   amend(beat: Beat): Beat {
     for (const { blamed } of this.kafkas) {
       const blame = blamed.get(beat.nodeId);

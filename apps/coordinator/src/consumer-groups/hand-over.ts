@@ -19,7 +19,7 @@ export interface HandOverOptions {
   readonly cluster: Pick<Cluster, 'membership' | 'leaderState' | 'propose' | 'stateVersion'>;
   readonly detection: Pick<Detection, 'incarnation' | 'pulse' | 'why'>;
   readonly members: () => Iterable<ReportingMember>;
-  /** Those from whose groups members may be removed. None unless this coordinator leads. */
+  /** The Kafka clusters from whose groups members may be removed. None unless this coordinator leads. */
   readonly kafkas: () => readonly Pick<KafkaWatch, 'name' | 'groupsReportedAs' | 'remove'>[];
   /** True only if every other living coordinator answers that it has no open lane from the member. */
   readonly haveOthersLost: (nodeId: string) => Promise<boolean>;
@@ -36,7 +36,7 @@ export class HandOver {
 
   constructor(private readonly options: HandOverOptions) {}
 
-  /** On every coordinator, so that a new leader finishes what the one before it left. */
+  /** Runs on every coordinator, so that a new leader can finish its predecessor's removals. */
   follow(changes: readonly Change[]): void {
     const { detection, timers } = this.options;
     for (const change of changes) {

@@ -1,4 +1,4 @@
-/** Asks one Kafka about its groups, round after round, for as long as this coordinator leads. */
+/** Polls one Kafka cluster for its consumer groups while this coordinator leads. */
 import type { Timers } from '@muster/base';
 import {
   isReportedAs,

@@ -1,4 +1,4 @@
-/** Turns for the remedy of stuck members, which the leader gives out. */
+/** Stuck members ask the leader here for their turn to apply a remedy. */
 import { Incoming, type ClusterRequest } from '@muster/cluster-api';
 import { remedyTurnSchema, describeIssues, remedyAskedSchema, type RemedyTurn } from '@muster/contracts';
 import { Access, Allow, ApiJsonBody, AppError, SMALL_BODY_BYTES } from '@muster/service-host';

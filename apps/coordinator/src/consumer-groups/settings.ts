@@ -20,7 +20,7 @@ const oneKafka = z.preprocess(
   sections.kafka.safeExtend({ brokers, removeCrashed: z.boolean().optional() }),
 );
 
-/** `a:9092,b:9092`, or `main=a:9092,b:9092,edge=c:9092`: a comma parts brokers as well as Kafkas. */
+/** `a:9092,b:9092`, or `main=a:9092,b:9092,edge=c:9092`: a comma separates both brokers and clusters. */
 function byName(value: unknown): unknown {
   if (Array.isArray(value) || 'brokers' in Object(value)) return { default: value };
   if (typeof value !== 'string') return value;

@@ -138,7 +138,7 @@ export class Detection {
     this.runner.give({ kind: 'surveyed', ...survey });
   }
 
-  /** Whether the beat is new to the observer. Call before `heard`. */
+  /** Whether the beat is new to the observer. Call before `received`. */
   isNewBeat(beat: Pick<Beat, 'nodeId' | 'incarnation' | 'seq'>): boolean {
     return !this.isStopped && this.options.observer.isNewBeat(beat);
   }
@@ -187,7 +187,7 @@ export class Detection {
     return { ms: this.options.timers.nowMs(), unixMs: this.options.timers.nowUnixMs() };
   }
 
-  /** Tells the observer what changed about the bus and about our role. */
+  /** Notifies the observer of changes to the bus connection and to our role. */
   private noteSurroundings(): void {
     const { isBusUp, cluster } = this.options;
     const leaderState = cluster.leaderState();

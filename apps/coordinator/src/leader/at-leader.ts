@@ -1,7 +1,7 @@
 /**
  * Runs a request on the leader: locally if this coordinator leads, else by HTTP. Waits during an election or handover,
  * but refuses at once after a longer loss of contact. Retries reads and the steps of leases while their caller waits,
- * and orders that certainly had no effect.
+ * and operator actions that certainly had no effect.
  */
 import { systemTimers, type Timers } from '@muster/base';
 import type { ClusterRequest } from '@muster/cluster-api';
@@ -37,7 +37,7 @@ export interface AtLeaderOptions {
 
 type RequestKind = 'read' | 'order' | 'lease';
 
-/** Holders have room of their own, so that reads and orders cannot keep a renewal out. */
+/** Lease requests have their own limit, so that reads and operator actions cannot crowd out a renewal. */
 const LEASE_REQUESTS_MAX = 2000;
 /** Error codes that guarantee that the request had no effect. */
 const NOT_DONE: readonly unknown[] = ['NOT_LEADER', 'RAFT_BUSY', 'STARTING', 'COORDINATOR_ENDING'];
@@ -240,7 +240,7 @@ const busy = (reason: string): AppError =>
     statusCode: 503,
   });
 
-/** Made once: nobody reads it. */
+/** One shared instance is enough, because no caller is left to read it. */
 const CALLER_LEFT = busy('the caller has left');
 
 function notLeader(raft: RaftControl): AppError {

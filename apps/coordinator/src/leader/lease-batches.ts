@@ -1,12 +1,12 @@
 /**
- * Forwards the requests of holders in batches when many come at once, as after an election. One by one, each would need a
- * connection, and wait for seconds until a busy leader accepts it.
+ * Forwards the requests of lease holders in batches when many come at once, as after an election. One by one, each
+ * would need a connection, and wait for seconds until a busy leader accepts it.
  */
 import { leaseAnswerSchema, leaseRequestSchema } from '@muster/contracts';
 import { z } from 'zod';
 import type { Passed, PassedOn } from '../connections/leader-client.js';
 
-/** Requests that may be under way by themselves. */
+/** Limit on unbatched requests in flight. */
 const SINGLES_MAX = 16;
 /** Together these stay below the route's limit of 1 MiB. */
 const BATCH_REQUESTS_MAX = 200;
@@ -44,7 +44,7 @@ export class LeaseBatches {
     });
   }
 
-  /** One batch at a time: those who come meanwhile make the next one. */
+  /** Sends one batch at a time. Requests that arrive meanwhile form the next batch. */
   private async drain(key: string, first: Queued, isOver: () => boolean): Promise<void> {
     const queue = [first];
     const url = first.passed.url.replace(STEPS, '/batch');
@@ -58,7 +58,8 @@ export class LeaseBatches {
         break;
       }
       const answers = leaseBatchAnswerSchema.safeParse(result.body).data?.answers;
-      // An older leader lacks the route, and a refusal may concern only one of them.
+      // Fall back to single requests: an older leader lacks the batch route, and a refusal may concern only one
+      // request.
       for (const [at, { passed, resolve }] of batch.entries())
         resolve(answers?.length === batch.length ? { ...result, body: answers[at] } : this.send(passed, isOver));
     }

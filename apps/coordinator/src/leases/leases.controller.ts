@@ -1,4 +1,4 @@
-/** What the holders of leases ask. Any coordinator takes it. */
+/** The routes for lease holders. Any coordinator accepts these requests. */
 import { type ClusterRequest, Incoming } from '@muster/cluster-api';
 import {
   describeIssues,
@@ -100,7 +100,7 @@ export class LeasesController {
     const hindrance = cluster.leaderState().isLeader ? cluster.hindranceToLeases : null;
     if (hindrance !== null) throw new AppError('RAFT_REFUSED', hindrance, { statusCode: 409 });
     const results = await leases.keeper.perform(leaseRequest, isUrgent);
-    // Every step may be repeated.
+    // Lease steps are idempotent, so a retry is safe.
     if (results === null) throw new NotNow('the steps were not agreed on');
     return { group: cluster.founding ?? '', results: [...results] };
   }

@@ -17,7 +17,7 @@ export interface LeasesOptions {
   readonly timers: Timers;
 }
 
-/** In this time a lease makes one event for grants that follow a release, and a holder at most one for each slot. */
+/** Rate limit of events. Per window, a lease emits one for grants after a release, and a holder one per slot. */
 const EVENT_WINDOW_MS = 10_000;
 const HOLDER_SLOTS = [1, 2, 3, 4, 5];
 
@@ -105,7 +105,7 @@ export class Leases {
     this.waits.wakeAll();
   }
 
-  /** Only the leader counts and tells, so that each change appears once. */
+  /** Only the leader counts and emits events, so that each change appears once. */
   private emit(changes: readonly LeaseChange[]): void {
     const { cluster, logger, timers } = this.options;
     const { isLeader, term } = cluster.leaderState();
@@ -128,7 +128,7 @@ export class Leases {
   }
 }
 
-/** Errors of drivers quote their addresses, and everybody may read problems. */
+/** Redacts the job's error: drivers quote connection URLs, and everybody may read problems. */
 function masked<T extends ScriptView>(job: T): T {
   const { failure } = job;
   return failure === null ? job : { ...job, failure: { ...failure, error: withoutSecretsInProse(failure.error) } };

@@ -31,7 +31,7 @@ export class AliveCalls {
     void this.sendTest(ANSWER_MS_MAX).finally(() => (this.isCalling = false));
   }
 
-  /** A call that fails is tried again sooner, or it would look like the end of all coordinators. */
+  /** A failed call is retried early, or the dead man's switch would conclude that all coordinators are down. */
   async sendTest(timeoutMs: number): Promise<ReceiverStatus> {
     const { url, everyMs, clock, logger, count } = this.options;
     const [startedMs, before] = [clock.nowMs(), this.backoff.fault];

@@ -53,7 +53,7 @@ export class Notifier {
       .finally(() => (this.underway = null));
   }
 
-  /** Ignores every pause. A trial that succeeds ends the pause. */
+  /** Ignores the back-off. A test notification that succeeds ends it. */
   async sendTest(timeoutMs: number): Promise<ReceiverStatus> {
     const { receiver, sender, clock } = this.options;
     const message = { notifications: [], active: [], omittedBefore: 0, isTest: true };
@@ -66,7 +66,7 @@ export class Notifier {
   private async serve(trackers: readonly ProblemTracker[]): Promise<void> {
     const { receiver, clock, sender } = this.options;
     this.waitingCount = 0;
-    // Another leader sends it again, and records that.
+    // After a loss of leadership, drop unrecorded deliveries. The next leader resends and records them.
     for (const tracker of this.unrecorded.keys()) if (!trackers.includes(tracker)) this.unrecorded.delete(tracker);
     for (const tracker of trackers) {
       if (!(await this.record(tracker))) continue;

@@ -8,7 +8,7 @@ interface Observed {
   readonly waiting: () => readonly (readonly [receiver: string, count: number])[];
 }
 
-/** Returns a maker of counters, one for each receiver. */
+/** Returns a factory that creates the counter of each receiver. */
 export function observeProblems(
   registry: Registry,
   { open, waiting }: Observed,

@@ -8,7 +8,7 @@ export interface ProblemStore {
   write(edits: readonly ProblemEdit[]): Promise<boolean>;
 }
 
-/** In this process alone. */
+/** Keeps the problem state in this process only. */
 export class LocalProblemStore implements ProblemStore {
   state = EMPTY_PROBLEM_STATE;
 
@@ -18,7 +18,7 @@ export class LocalProblemStore implements ProblemStore {
   }
 }
 
-/** In the agreed state. Until its version allows that, each leader keeps a local state. */
+/** Keeps the problem state in the agreed state. Until the state version allows that, each leader keeps its own. */
 export class AgreedProblemStore implements ProblemStore {
   private local = new LocalProblemStore();
 

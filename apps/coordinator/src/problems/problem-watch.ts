@@ -27,7 +27,7 @@ export interface ProblemWatchOptions extends Sources {
 const TICK_MS = 1000;
 /** Longer than an election, and than coordinators that are stopped together wait for each other. */
 const ALONE_MS = 6000;
-/** Shorter than a gateway waits for the answer to an action. */
+/** Shorter than a gateway's timeout for an operator action. */
 const TEST_MS_MAX = 5000;
 /** A message that is under way at shutdown gets this long, so that the next leader need not repeat it. */
 const LAST_MESSAGE_MS = 1500;
@@ -43,7 +43,7 @@ export class ProblemWatch {
   private timer: { cancel(): void } | null = null;
   private readonly errors = new LogThrottle();
 
-  /** Every leader would meet the same error, so it must not end the process that keeps the members. */
+  /** Must not end the process: every next leader would hit the same error, and membership would stop. */
   private readonly onError = (error: unknown): void => {
     if (this.errors.admit('look', this.options.clock.nowMs()) !== null)
       this.options.logger.error({ err: error }, 'problems could not be evaluated or sent');
@@ -90,7 +90,7 @@ export class ProblemWatch {
     await withinMs(Promise.all(this.notifiers.flatMap(({ underway }) => underway ?? [])), LAST_MESSAGE_MS);
   }
 
-  /** A follower has each problem as it was at its worst. */
+  /** A follower lacks the current figures, and shows each problem as it was at its worst. */
   view(): ClusterProblems {
     const nowUnixMs = this.options.clock.nowUnixMs();
     const { problems, closed, mutes } = listed(this.agreed.state, nowUnixMs);

@@ -1,4 +1,4 @@
-/** Operators' requests about problems: a mute, and a trial message. Any coordinator takes them. */
+/** Operator routes that mute a problem or send a test notification. Any coordinator accepts them. */
 import { TIMERS, type Timers } from '@muster/base';
 import { ApiMute, ApiTrial, type ClusterRequest, Incoming, muteAsked, actionReason } from '@muster/cluster-api';
 import type { MuteResult, TrialResult } from '@muster/contracts';
@@ -52,7 +52,7 @@ export class ProblemsController {
       throw refused(`${MUTES_MAX} keys are muted already: end one of these mutes first`);
     const mute = forMs === 0 ? null : { key, untilUnixMs: this.clock.nowUnixMs() + forMs, reason };
     const edit: ProblemEdit = mute === null ? { kind: 'unmute', key } : { kind: 'mute', mute };
-    // Writing it twice does no harm.
+    // A mute is idempotent, so a retry is safe.
     if (!(await agreed.write([edit]))) throw new NotNow('the mute was not agreed on');
     return { mute, isOpen: openKeys(agreed.state).has(key) };
   }

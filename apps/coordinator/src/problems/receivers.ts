@@ -1,4 +1,4 @@
-/** The configured receivers, and one request to each. Nothing that leaves this file holds an address. */
+/** Sends requests to the configured receivers. Their URLs are secrets, so no result or error contains one. */
 import { createHash, createHmac, randomUUID } from 'node:crypto';
 import { exchange, ProxyError, proxyOf, tlsFault } from '@muster/net';
 import {
@@ -30,7 +30,7 @@ export interface Message {
 
 export interface Receiver {
   readonly name: string;
-  /** It expires open problems unless they are resent, and sends its own reminders. */
+  /** The receiver expires open problems unless they are resent, and sends its own reminders. */
   readonly needsResend: boolean;
   /** Never rejects. */
   send(message: Message, sender: Sender, timeoutMs: number): Promise<Reply>;
@@ -56,7 +56,7 @@ const webhook = (url: string, secrets: readonly string[]): Receiver => ({
   needsResend: false,
   send({ notifications }, sender, timeoutMs) {
     const body = JSON.stringify(webhookBody(notifications, sender));
-    // Neither a trial nor a count alone has changes that would identify it.
+    // A test notification, or a message with only a count, has no changes from which to derive a stable id.
     const identity = notifications.length === 0 ? randomUUID() : `${sender.cluster} ${identityOf(notifications)}`;
     const id = `msg_${createHash('sha256').update(identity).digest('hex').slice(0, 32)}`;
     const timestamp = String(Math.floor(sender.nowUnixMs / 1000));
@@ -104,7 +104,7 @@ export async function call(
   more: Readonly<Record<string, string>> = {},
 ): Promise<Reply> {
   const headers = { 'user-agent': 'muster', ...(body === '' ? {} : { 'content-type': 'application/json' }), ...more };
-  // The proxy may be the one that is silent, or that answers with an error.
+  // Errors mention the proxy, because it may be the proxy that fails and not the receiver.
   let through = '';
   try {
     const method = body === '' ? 'GET' : 'POST';

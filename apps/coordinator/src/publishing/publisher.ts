@@ -24,7 +24,7 @@ import type { CoordinatorMetrics } from '../metrics/metrics.js';
  * request could succeed after an earlier one failed, which would change the order.
  */
 const CALL = { recordsMax: 500, bytesMax: 512 * 1024 };
-/** When stopping, how often to look whether everything is published. Milliseconds. */
+/** When stopping, how often to check whether everything is published. Milliseconds. */
 const POLL_MS = 20;
 
 /** All changes use one partition, however many the topics have, because they have one order. */

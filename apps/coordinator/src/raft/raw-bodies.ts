@@ -13,7 +13,7 @@ export const JOIN_BYTES_MAX = 16 * 1024;
 const AROUND_STATE_BYTES = 64 * 1024;
 /** An oversized body is drained up to this multiple of the limit: some clients read the answer only after sending. */
 const DRAIN_FACTOR_MAX = 4;
-/** A state has more bytes than this for each of its values. */
+/** A valid state has more bytes than this per JSON value. */
 const VALUE_BYTES_MIN = 12;
 
 export const restoreBytesOf = (stateBytesMax: number): number => stateBytesMax + AROUND_STATE_BYTES;

@@ -6,7 +6,7 @@ import { dependenciesOf, reportedOf, Reports, withPodLastWords } from '@muster/r
 import { Inject, Injectable } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
 
-/** The answer takes a pass over all members, so readers share one for this long. */
+/** Computing the answer visits all members, so it is cached for this long. */
 const SHARED_MS = 500;
 
 @Injectable()

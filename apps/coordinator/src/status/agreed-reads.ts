@@ -89,7 +89,7 @@ export class AgreedReads implements ClusterReads {
     });
   }
 
-  /** Only the leader hears all coordinators. */
+  /** Only the leader is in contact with all coordinators. */
   coordinators(request: ClusterRequest): Promise<CoordinatorsView> {
     return this.ratherAtLeader(request, () => coordinatorsOf(this.raft.status()));
   }

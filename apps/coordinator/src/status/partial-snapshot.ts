@@ -18,7 +18,7 @@ interface Source {
   readonly membership: Pick<Membership, 'size' | 'index' | 'forgottenIndex' | 'changesAfter' | 'member'>;
 }
 
-/** Null if a whole snapshot is needed, or as good. */
+/** Null if a full snapshot is needed, or would be no more expensive. */
 export function partialSnapshot(
   { founding, membership }: Source,
   views: Pick<Views, 'head' | 'membershipOf'>,
@@ -26,7 +26,7 @@ export function partialSnapshot(
   stamp?: Stamp,
 ): Extract<WatchMessage, { kind: 'snapshot' }> | null {
   if (membership.size <= MEMBERS_MAX || founding === null || known.cluster !== clusterPart(founding)) return null;
-  // The reader may have a part of the next entry, which must then be here too.
+  // The reader may already have part of the next entry, so this coordinator must have applied that entry too.
   if (known.index < membership.forgottenIndex || known.index >= membership.index) return null;
   const changed = new Set<string>();
   for (const change of membership.changesAfter(known.index, Number.MAX_SAFE_INTEGER))

@@ -23,8 +23,8 @@ const PULSE_MS = 1000;
 /** How soon watchers learn that quorum or leader changed. Milliseconds. */
 const LEADERSHIP_POLL_MS = 100;
 /**
- * With more members than this, a pulse that only reports such a change has no readings. Writing them would keep a new
- * leader from its first orders; they follow with the regular pulse.
+ * With more members than this, a pulse that only reports such a change has no readings. Writing them would delay a new
+ * leader's first operator actions; they follow with the regular pulse.
  */
 const EXTRA_PULSE_MEMBERS_MAX = 1000;
 /** Idle connections are kept open through proxies by a comment. Milliseconds. */
@@ -38,7 +38,7 @@ export class Streams implements OnModuleDestroy {
   /** Readers that are still replaying past events. */
   private readonly behind = new Set<EventStream>();
   private pulseTimer: { cancel(): void } | null = null;
-  /** When the latest pulse was sent, and the `standing()` at that time. */
+  /** When the latest pulse was sent, and the `leadership()` at that time. */
   private pulsedMs = 0;
   private sentLeadership = '';
   private readonly keepAliveTimer: NodeJS.Timeout;

@@ -28,7 +28,7 @@ export interface Observations {
 }
 
 export interface ViewsOptions {
-  /** Whoever reaches this coordinator can change members. */
+  /** True if anybody who reaches this coordinator can change members. */
   readonly isExposed?: boolean;
   readonly isLoopbackOnly?: boolean;
   readonly authenticated?: Pick<AuthenticatedMembers, 'holds'>;
