@@ -35,7 +35,7 @@ export function metaOf({ random }: GossipWorld, zone = 0): Uint8Array {
 /** Everybody knows the first member and all relays. */
 export function established(scale: Scale): GossipWorld {
   const { members, zones = 1, settings } = scale;
-  // Members send news and use zones as with a complete list; exchanges would complete the samples.
+  // Members send broadcasts and use zones as with a complete list; exchanges would complete the samples.
   const retransmitMult = (4 * Math.ceil(Math.log10(members + 1))) / Math.ceil(Math.log10(SAMPLE));
   const forSamples = isSampled(scale)
     ? { retransmitMult, flatMembersMax: SAMPLE / 2, exchangeIntervalMs: Number.MAX_SAFE_INTEGER }

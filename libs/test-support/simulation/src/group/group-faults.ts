@@ -1,6 +1,6 @@
 /**
- * Injects faults during and after formation: crashes, pauses, partitions, wiped disks, address changes, operator orders
- * and replayed join requests.
+ * Injects faults during and after formation: crashes, pauses, partitions, wiped disks, address changes, operator
+ * actions and replayed join requests.
  */
 import type { Configuration } from '@muster/raft';
 import { peerNamed } from '@muster/raft-group';

@@ -1,6 +1,6 @@
 /**
  * Invariants of formation and membership: only one group, no promise taken back, no founding without all promises, one
- * vote per name, no removal without an order. Includes the invariants of Raft.
+ * vote per name, no removal without an operator action. Includes the invariants of Raft.
  */
 import type { FoundingPromise } from '@muster/contracts';
 import type { Message, Snapshot } from '@muster/raft';
@@ -54,7 +54,7 @@ export class GroupMonitors {
   private readonly promises = new Map<string, FoundingPromise[]>();
   /** The store that voted, by cluster, name and term. */
   private readonly voters = new Map<string, string>();
-  /** Stores that an operator ordered removed, or that were wiped. */
+  /** Stores whose removal an operator requested, or that were wiped. */
   private readonly mayGo = new Set<string>();
   private readonly readers = new Map<string, number>();
   /** Highest state version applied anywhere. */
@@ -82,7 +82,7 @@ export class GroupMonitors {
     this.own.violate(what);
   }
 
-  /** An order may be refused or time out; any other error is a defect. */
+  /** An action may be refused or time out; any other error is a defect. */
   rejected(error: unknown): void {
     if (!(error instanceof RaftUnavailable)) this.violate(`an order fails with ${String(error)}`);
   }
@@ -158,7 +158,7 @@ export class GroupMonitors {
     this.of(site)?.applied(site.nodeId, index, hash);
   }
 
-  /** Permits the removal of this store, after an order or a wipe. */
+  /** Permits the removal of this store, after an operator action or a wipe. */
   allowRemoval(storeId: string): void {
     this.mayGo.add(storeId);
   }

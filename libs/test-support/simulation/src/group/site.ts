@@ -88,7 +88,7 @@ export class Site implements SiteView {
     this.disk = this.emptyDisk();
   }
 
-  /** Runs an order of an operator or a client in the main thread. The group may refuse it. */
+  /** Runs an action of an operator or a client in the main thread. The group may refuse it. */
   perform(work: (group: RaftGroup) => Promise<unknown>, onDone?: () => void): void {
     const { group, platform, world } = this;
     if (group === null) return;

@@ -1,11 +1,11 @@
-/** The faults that are played, and which causes are right for each. */
+/** The injected faults, and the correct causes for each. */
 import type { Problem } from '@muster/contracts';
 import { type Database, type Fleet, placeOf, refused, type Service, targetOf } from './fleet.js';
 
 export interface Fault {
   /** The services and databases that it breaks. */
   readonly parts: readonly (Service | Database)[];
-  /** The keys under which it may be told. */
+  /** The problem keys under which the fault may be reported. */
   readonly keys: readonly string[];
   readonly isCause: (problem: Problem) => boolean;
   readonly set: (isOn: boolean) => void;
@@ -64,7 +64,7 @@ export const FAULTS: Readonly<Record<string, (fleet: Fleet) => Fault | null>> = 
     if (edges.length === 0) return null;
     const [from, to] = fleet.pick(edges);
     const name = 'url' in to ? placeOf(to.url) : to.name;
-    // Nobody can tell a database from the way to it if it has only one caller.
+    // With only one caller, a failed database cannot be distinguished from a failed connection to it.
     const isOnly = 'url' in to && edges.every(([other, target]) => target !== to || other === from);
     return {
       parts: [from, to],

@@ -1,4 +1,4 @@
-/** Faults in a random fleet, and what a receiver was told of them. The same seed is the same run. */
+/** Faults in a random fleet, and the notifications that a receiver got about them. The same seed is the same run. */
 import { SeededRandom } from '../seeded-random.js';
 import { type Fault, FAULT_KINDS, FAULTS } from './faults.js';
 import { Fleet, refused, targetOf } from './fleet.js';
@@ -8,7 +8,7 @@ export interface IncidentOutcome {
   readonly kinds: readonly string[];
   /** The first message names a cause. */
   readonly isNamed: boolean;
-  /** Some message, also during the recovery, names a cause that is none. */
+  /** Some message, also during the recovery, names a wrong cause. */
   readonly isWrong: boolean;
   /** Each fault had a problem of its own while it lasted. */
   readonly isEachTold: boolean;

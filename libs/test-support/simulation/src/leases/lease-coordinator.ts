@@ -24,7 +24,7 @@ const SNAPSHOT_CHANCE = 0.03;
 /** Chance that a follower which lacks several entries gets a snapshot instead. */
 const INSTALL_CHANCE = 0.3;
 
-/** One life of a coordinator's process. */
+/** One incarnation of a coordinator's process. */
 export class Serving {
   readonly life: OwnLife;
   readonly state: LeaseState;
@@ -50,7 +50,7 @@ export class Serving {
       timers: this.life,
       nowUnixMs: () => world.wallMs(home.wallOffsetMs),
       settings: { freeOnCrash: settings.freeOnCrash, pauseMs: TTL_MS_MAX, perServiceMax: 2000, totalMax: 20_000 },
-      // The worst membership: it takes dead members for successors too.
+      // The worst case: the membership also accepts dead members as successors.
       serves: () => true,
       log: {
         leaderState: () => this.leaderState,

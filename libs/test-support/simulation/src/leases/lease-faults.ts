@@ -7,13 +7,13 @@ import type { LeaseWorld } from './lease-world.js';
 
 const WALL_JUMP_MS_MAX = 3_600_000;
 const DROPPED_ENTRIES_MAX = 30;
-/** What may be said of a process that still runs. */
+/** The verdicts that a running process may get. */
 const VERDICTS_ON_LIVING = [...FAILURE_CLASSES.filter((failure) => failure !== 'crashed'), null];
 /** No process stays away for longer. */
 export const AWAY_MS_MAX = 15_000;
 
 export class LeaseFaults {
-  /** The most that the wall clock of an earlier leader showed. */
+  /** The latest time that an earlier leader's wall clock showed. */
   private latestWallMs = 0;
   /** Each returns what it did, or null if it could do nothing. */
   private readonly faults: Record<FaultKind, () => string | null> = {
@@ -66,7 +66,7 @@ export class LeaseFaults {
     return holder?.name ?? null;
   }
 
-  /** Mostly the leader. */
+  /** Applies a fault to a coordinator, usually the leader. */
   private toCoordinator(harm: (coordinator: LeaseCoordinator) => void): string {
     const { random, coordinators, log } = this.world;
     const coordinator = (random.chance(0.5) ? log.leader : null) ?? oneOf(random, coordinators);
@@ -113,7 +113,10 @@ export class LeaseFaults {
     return lost.map(({ nodeId }) => nodeId).join(', ');
   }
 
-  /** The store that is left lacks the last entries. It has at least one about leases, or it would not know of them. */
+  /**
+   * Recovers from a store that lacks the last entries. It keeps at least one lease entry, or it would not know of
+   * leases.
+   */
   private recover(): string | null {
     const { log, random } = this.world;
     const least = log.entries.findIndex(({ kind }) => kind === 'leases') + 1;

@@ -1,4 +1,6 @@
-/** One life of a process that takes leases through the real `LeaseClient`, in the ways in which applications do. */
+/**
+ * One incarnation of a process that takes leases through the real `LeaseClient`, in the ways in which applications do.
+ */
 import { JOB_AFTER_CRASH_MS } from '@muster/leases';
 import { type Lease, LeaseClient, LeaseError, type LeaseOptions, lockStoreOf, runCoordinatorOf } from '@muster/leasing';
 import { LeaseLink, type LinkWorld } from './lease-link.js';
@@ -68,7 +70,7 @@ export class LeaseHolder {
     }
   }
 
-  /** Tells the monitors of a lease with a signal. `afterCrashMs` is the least for its form. */
+  /** Registers a lease that has a signal with the monitors. `afterCrashMs`: the minimum for this form of lease. */
   claim(lease: Lease, { freeOnCrash, keepMs }: Options, afterCrashMs: number): void {
     const { monitors, counts } = this.world;
     const { name, token, signal } = lease;
@@ -84,7 +86,7 @@ export class LeaseHolder {
       name,
       token,
       afterCrashMs: freeOnCrash ? Math.max(keepMs, afterCrashMs) : Infinity,
-      // A running process must be told by the event. One that stands still can only look when it wakes.
+      // A running process must get the abort event. A paused one can only check the signal when it resumes.
       isLive: () => (this.life.host.presence === 'running' ? !wasNotified : !signal.aborted),
     });
   }

@@ -1,4 +1,4 @@
-/** The way from one holder to the coordinators. Each message is on its own: lost, late, overtaken or delivered twice. */
+/** The link from one holder to the coordinators. Each message may be lost, delayed, reordered or duplicated. */
 import type { LeaseAnswer, LeaseRequest, LeaseWait, LeaseWaitAnswer } from '@muster/contracts';
 import type { LeaseTransport } from '@muster/leasing';
 import type { CoordinatorWorld, LeaseCoordinator, Serving } from './lease-coordinator.js';

@@ -1,4 +1,4 @@
-/** The promises of leases, checked by the true time of the simulation, which no process knows. */
+/** The guarantees of leases, checked by the true time of the simulation, which no process knows. */
 import type { LeaseState } from '@muster/leasing';
 import { StateHash } from '../state-hash.js';
 import type { Environment } from './environment.js';

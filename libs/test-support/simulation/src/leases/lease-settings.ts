@@ -1,4 +1,4 @@
-/** What each seed draws for itself. A fault without a period does not occur in that run. */
+/** The settings of a run, drawn from its seed. A fault without a period does not occur in that run. */
 import type { SeededRandom } from '../seeded-random.js';
 
 export const FORMS = ['lease', 'tryLease', 'lead', 'schedule', 'lockStore', 'tick'] as const;
@@ -6,7 +6,7 @@ export type Form = (typeof FORMS)[number];
 
 /** The longest time to live, and so the pause after a recovery. Renewals with this time to live share entries. */
 export const TTL_MS_MAX = 10_000;
-/** The most by which two monotonic clocks run apart. */
+/** The maximum drift between two monotonic clocks, as a ratio. */
 export const DRIFT_MAX = 0.01;
 
 const FAULT_EVERY_MS = {

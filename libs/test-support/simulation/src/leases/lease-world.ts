@@ -27,9 +27,9 @@ export class LeaseWorld {
   readonly coordinators: readonly LeaseCoordinator[];
   readonly holders = new Set<LeaseHolder>();
   isCalm = false;
-  /** No wall clock shows less: tokens outlast a lost counter only if the clocks are not behind. */
+  /** A lower bound of all wall clocks: tokens outlast a lost counter only if the clocks are not behind. */
   wallFloorMs = 0;
-  /** When an empty group was founded that has not heard of the earlier one yet. */
+  /** When an empty group was founded that does not know of the earlier one yet. */
   refoundedMs = -Infinity;
   private incarnations = 0;
 
@@ -79,7 +79,10 @@ export class LeaseWorld {
     this.log.append(this.log.leader, { kind: 'membership', changes });
   }
 
-  /** Nothing is promised of a lease that a new group grants before it has heard of the earlier one. So it hears first. */
+  /**
+   * A new group guarantees nothing for leases that it grants before it learns of the earlier group. So at first it only
+   * gets requests that name the earlier group.
+   */
   admits({ group }: LeaseRequest): boolean {
     if (this.clock.nowMs() - this.refoundedMs > TTL_MS_MAX || this.log.entries.some(({ kind }) => kind === 'leases'))
       return true;

@@ -11,7 +11,7 @@ export type Entry =
   | { readonly kind: 'membership'; readonly changes: readonly MembershipChange[] }
   | { readonly kind: 'restore'; readonly saved: SavedLeases };
 
-/** What a coordinator hears from the log. */
+/** What a coordinator learns from the log. */
 export interface LogUpdate<R> {
   readonly term: number;
   readonly leader: R | null;
@@ -25,7 +25,7 @@ interface Replica<R> {
 }
 
 const POLL_MS = 100;
-/** Chance at each look that a missing leader is replaced. */
+/** Chance at each poll that a missing leader is replaced. */
 const ELECTION_CHANCE = 0.25;
 
 export class LogModel<R extends Replica<R>> {
@@ -34,7 +34,7 @@ export class LogModel<R extends Replica<R>> {
   group = 'group-1';
   term = 0;
   leader: R | null = null;
-  /** What the leader has taken, and no majority has yet. */
+  /** Entries that the leader has appended, and that are not committed yet. */
   private tail: Entry[] = [];
   private readonly terms = new WeakMap<Entry, number>();
 
@@ -45,7 +45,7 @@ export class LogModel<R extends Replica<R>> {
     return coordinators.filter(({ isWell }) => isWell).length > coordinators.length / 2;
   }
 
-  /** Elects, commits and repeats what was lost, from now on. */
+  /** Starts the loop that elects leaders, commits entries and resends lost updates. */
   poll(): void {
     const { clock, random } = this.world;
     clock.after(POLL_MS, () => this.poll());

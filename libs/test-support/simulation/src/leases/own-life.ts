@@ -1,4 +1,4 @@
-/** One life of a process, with a monotonic clock that has its own origin and rate. */
+/** One incarnation of a process, with a monotonic clock that has its own origin and rate. */
 import { type Planned, SimulatedProcess, type VirtualClock, VirtualTimers } from '@muster/testing';
 import type { SeededRandom } from '../seeded-random.js';
 import { DRIFT_MAX, oneOf } from './lease-settings.js';

@@ -56,7 +56,7 @@ async function drain(world: LeaseWorld): Promise<void> {
       return [...table.held()].map(({ name, holding }) => `${holding.owner} holds ${name} at ${nodeId}`);
     }),
   ];
-  // A group that is new to a caller begins a pause, for as long as it is young.
+  // Wait until the group is too old to start a pause when a caller names an earlier group.
   await world.clock.settleUntil(Math.max(world.clock.nowMs(), world.refoundedMs + TTL_MS_MAX));
   if (!(await until(world, DRAIN_MS_MAX, () => unfinished().length === 0)))
     world.monitors.violate(`long after the faults, ${unfinished().join(', ')}`);
