@@ -22,7 +22,7 @@ function timedOut(nodeIds = ['a']): CheckWatch {
   return watch;
 }
 
-function receive(watch: CheckWatch, opinions: Parameters<CheckWatch['hear']>[1], nowMs: number) {
+function receive(watch: CheckWatch, opinions: Parameters<CheckWatch['receive']>[1], nowMs: number) {
   const [question] = watch.ask(nowMs, 1);
   watch.receive(question!, opinions, nowMs);
   return watch.read('a', nowMs)!;

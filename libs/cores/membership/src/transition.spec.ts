@@ -2,7 +2,7 @@ import type { MemberStatus } from '@muster/contracts';
 import { MEMBER_STATUSES } from '@muster/contracts';
 import { command, memberIn, action, rules, type Said, T0 } from '../testing/fixtures.js';
 import { FAILURE_CLASSES, type MemberCommand, type OperatorCommand } from './command.js';
-import { ordered } from './operator.js';
+import { afterAction } from './operator.js';
 import { type At, transition } from './transition.js';
 
 const at: At = { index: 9, term: 1, agreedMs: T0, unixMs: (agreedMs) => agreedMs };
@@ -10,7 +10,9 @@ const at: At = { index: 9, term: 1, agreedMs: T0, unixMs: (agreedMs) => agreedMs
 /** Status after the command, or the kind of the rejection. */
 function after(status: MemberStatus, kind: Kind, said: Said = {}): string {
   const member = memberIn(status);
-  const next = isAction(kind) ? ordered(member, action(kind), at) : transition(rules, member, command(kind, said), at);
+  const next = isAction(kind)
+    ? afterAction(member, action(kind), at)
+    : transition(rules, member, command(kind, said), at);
   switch (next.kind) {
     case 'next':
       return next.member.record.status;
