@@ -132,8 +132,8 @@ async function release(version) {
   writeVersion(root, next);
   git('commit', '--quiet', '--message', `Begin ${next}`, '--', ...placesOfVersion(root));
   say(`\nMuster ${version} is committed and tagged here, and nothing has left this machine.\n`);
-  tellPackages(packages, folder);
-  tellPushing(version);
+  printPackages(packages, folder);
+  printPushSteps(version);
 }
 
 /** The dry run: prints the steps, and packs into a temporary folder. */
@@ -148,18 +148,18 @@ async function rehearse(version) {
     say(`  give the ${CHANGELOG} a heading: ## [${version}] - ${today()}`);
     say(`  build the image muster:${version}`);
     say(`  commit "Release ${version}", tag v${version}, and commit "Begin ${versionAfter(version)}"\n`);
-    tellPackages(packages, join('dist', `muster-${version}`));
-    tellPushing(version);
+    printPackages(packages, join('dist', `muster-${version}`));
+    printPushSteps(version);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-function tellPackages(packages, folder) {
+function printPackages(packages, folder) {
   for (const { filename, size } of packages) say(`  ${join(folder, filename)}  ${Math.ceil(size / 1000)} kB`);
 }
 
-function tellPushing(version) {
+function printPushSteps(version) {
   const remote = lines(git('remote'))[0] ?? 'REMOTE';
   say(`
 To publish it, push the tag. That starts .github/workflows/release.yml.

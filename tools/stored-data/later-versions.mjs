@@ -75,7 +75,7 @@ function problems(proposer, name) {
     memberCount: 1,
     openedAtUnixMs: unixMs,
   }));
-  const told = ({ key, openedAtUnixMs, severity }) => ({
+  const logEntryOf = ({ key, openedAtUnixMs, severity }) => ({
     receiver: 'webhook',
     key,
     openedAtUnixMs,
@@ -84,12 +84,12 @@ function problems(proposer, name) {
   });
   const edits = [open, closed].flatMap((problem) => [
     { kind: 'put', problem },
-    { kind: 'told', told: told(problem) },
+    { kind: 'told', told: logEntryOf(problem) },
     { kind: 'mute', mute: { key: problem.key, untilUnixMs: unixMs + HOUR_MS, reason: 'by ada: "new" kernel' } },
   ]);
   edits.push(
     { kind: 'close', problem: { ...closed, closedAtUnixMs: unixMs + 9000 } },
-    { kind: 'settled', told: told(closed) },
+    { kind: 'settled', told: logEntryOf(closed) },
     { kind: 'unmute', key: closed.key },
   );
   proposer.agree({ kind: 'problems', term, edits });

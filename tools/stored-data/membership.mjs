@@ -33,7 +33,7 @@ export class Proposer {
     this.unixMs += ms;
   }
 
-  told(reason) {
+  commonFields(reason) {
     this.later(250);
     return { term: this.term, atUnixMs: this.unixMs, reason };
   }
@@ -43,7 +43,13 @@ export class Proposer {
     const node = this.nodes.get(nodeId) ?? { incarnation: 1_800_000_000_000_000 + this.nodes.size, seq: 0 };
     node.seq += 1;
     this.nodes.set(nodeId, node);
-    return { kind, nodeId, ...node, ...this.told(`${kind}: als wäre nichts gewesen, 何もなかった, 🚀`), ...more };
+    return {
+      kind,
+      nodeId,
+      ...node,
+      ...this.commonFields(`${kind}: als wäre nichts gewesen, 何もなかった, 🚀`),
+      ...more,
+    };
   }
 
   judge(nodeId, kind, more) {
@@ -51,7 +57,7 @@ export class Proposer {
   }
 
   order(nodeId, kind, more = {}) {
-    return this.agree({ kind, nodeId, ...this.told(`${kind} by ada: "new" kernel\n<b>&</b>`), ...more });
+    return this.agree({ kind, nodeId, ...this.commonFields(`${kind} by ada: "new" kernel\n<b>&</b>`), ...more });
   }
 
   join(nodeId, { boot = false, ...facts } = {}) {
@@ -164,9 +170,9 @@ function brakes(proposer, name) {
       zone: of,
       nodeIds,
       holdMs: 60_000,
-      ...proposer.told(`${nodeIds.length} of 3 are silent at once`),
+      ...proposer.commonFields(`${nodeIds.length} of 3 are silent at once`),
     });
-  const release = (of) => proposer.agree({ kind: 'release', zone: of, ...proposer.told('beats are back') });
+  const release = (of) => proposer.agree({ kind: 'release', zone: of, ...proposer.commonFields('beats are back') });
   release(zone);
   brake(zone, silent.slice(0, 2));
   release(zone);
@@ -188,7 +194,7 @@ function together(proposer, name) {
   const commands = [
     proposer.about(`${name}-joining`, 'admit'),
     proposer.about(`${name}-nobody`, 'clear'),
-    { kind: 'cordon', nodeId: `${name}-joining`, ...proposer.told('cordoned with others') },
+    { kind: 'cordon', nodeId: `${name}-joining`, ...proposer.commonFields('cordoned with others') },
     proposer.about(`${name}-late`, 'join', { profile: profileOf(`${name}-late`) }),
   ];
   proposer.agree({ kind: 'many', term: proposer.term, atUnixMs: proposer.unixMs, commands });

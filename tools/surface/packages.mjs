@@ -112,8 +112,8 @@ function namesOf(z, ids) {
   const names = new Map();
   for (const [value, name] of ids) {
     const schema = z.toJSONSchema(value, { target: 'openapi-3.0', io: 'input', unrepresentable: 'any' });
-    const isTelling = 'properties' in schema || 'oneOf' in schema;
-    if (isTelling && !names.has(textOf(schema))) names.set(textOf(schema), `#schemas.${name}`);
+    const hasStructure = 'properties' in schema || 'oneOf' in schema;
+    if (hasStructure && !names.has(textOf(schema))) names.set(textOf(schema), `#schemas.${name}`);
   }
   return (schema) => names.get(textOf(schema)) ?? null;
 }

@@ -60,7 +60,7 @@ export class StandIn {
     const member = { ...before, ...facts, nodeId, index: this.index } as MemberStatusView;
     this.fleet.members.set(nodeId, member);
     const from = before?.status ?? null;
-    this.tell({
+    this.broadcast({
       kind: 'member',
       index: this.index,
       term: 7,
@@ -90,7 +90,7 @@ export class StandIn {
       return { nodeId, incarnation, healthScore, healthTerms, phiScore, vitals, next, lastHeartbeatTime };
     });
     const { hasQuorum, leaderId } = this.fleet;
-    this.tell({
+    this.broadcast({
       kind: 'pulse',
       hasQuorum,
       leaderId,
@@ -101,7 +101,7 @@ export class StandIn {
     });
   }
 
-  private tell(message: WatchMessage): void {
+  private broadcast(message: WatchMessage): void {
     const frame = `event: ${message.kind}\ndata: ${JSON.stringify(message)}\n\n`;
     for (const watcher of this.watchers) watcher.write(frame);
   }

@@ -57,16 +57,16 @@ test('a client that waits hears of a change of its service, and of no other', as
   ]);
   const waits = get(`${path}&index=${first.index}&wait=5m`);
   await until('it waits', async () => (await waiters()) === 1);
-  fake.tell(changed(11, 'orders-1', { service: 'orders' }));
+  fake.emit(changed(11, 'orders-1', { service: 'orders' }));
   await until('the other is known', async () => (await get('/v1/catalog/service/orders')).body.length === 1);
   expect(await waiters()).toBe(1);
-  fake.tell(changed(12, 'billing-1', { status: 'DOWN' }));
+  fake.emit(changed(12, 'billing-1', { status: 'DOWN' }));
   const second = await waits;
   expect(weights(second.body)).toEqual([['billing-2', 40]]);
   expect(Number(second.index)).toBeGreaterThan(Number(first.index));
   const scored = get(`${path}&index=${second.index}&wait=5m`);
   await until('it waits again', async () => (await waiters()) === 1);
-  fake.tell(pulseOf(memberOf('billing-2', { ...billing, healthScore: 80 }), { index: 12 }));
+  fake.emit(pulseOf(memberOf('billing-2', { ...billing, healthScore: 80 }), { index: 12 }));
   expect(weights((await scored).body)).toEqual([['billing-2', 80]]);
 });
 
@@ -121,10 +121,10 @@ test('answers have the form that clients of Consul read', async () => {
   expect((await get('/v1/catalog/services?node-meta=zone:nowhere')).body).toEqual({});
   expect((await get(`/v1/catalog/services?node-meta=zone:${memberOf('any').zone}`)).body).toEqual(services.body);
   expect((await get('/v1/health/service/')).status).toBe(400);
-  fake.tell(changed(11, 'coordinator-1', { service: 'coordinator', httpUrl: 'http://[fd00::1]:8081' }));
-  fake.tell(changed(12, 'coordinator-2', { service: 'coordinator', httpUrl: 'http://10.0.0.2:8081', status: 'DOWN' }));
-  fake.tell(changed(13, 'coordinator-3', { service: 'coordinator', status: 'LEFT' }));
-  fake.tell(changed(14, 'team-pages-1', { service: 'team-pages' }));
+  fake.emit(changed(11, 'coordinator-1', { service: 'coordinator', httpUrl: 'http://[fd00::1]:8081' }));
+  fake.emit(changed(12, 'coordinator-2', { service: 'coordinator', httpUrl: 'http://10.0.0.2:8081', status: 'DOWN' }));
+  fake.emit(changed(13, 'coordinator-3', { service: 'coordinator', status: 'LEFT' }));
+  fake.emit(changed(14, 'team-pages-1', { service: 'team-pages' }));
   for (const path of ['health/service', 'health/checks', 'catalog/service'])
     await until(`${path} finds it`, async () => (await get(`/v1/${path}/team/pages`)).body.length === 1);
   expect((await get('/v1/status/peers')).body).toEqual(['[fd00::1]:8081', '10.0.0.2:8081']);
@@ -144,7 +144,7 @@ test('the key-value store is empty, and a client that watches a key waits while 
   const watching = read('fabio/config?recurse&index=1');
   const changing = get(`/v1/catalog/services?index=${(await get('/v1/catalog/services')).index}`);
   await until('both wait', async () => (await waiters()) === 2);
-  fake.tell(changed(11, 'orders-1', { service: 'orders' }));
+  fake.emit(changed(11, 'orders-1', { service: 'orders' }));
   await changing;
   expect(await waiters()).toBe(1);
   await gateway.close();

@@ -39,7 +39,7 @@ async function running(members: readonly Member[], env: Readonly<Record<string, 
     const member = memberOf(nodeId, { ...facts, ...now, index });
     // A gateway that connects again must find the change in its snapshot.
     fake.status = { ...fake.status, index, membership: { ...fake.status.membership, [nodeId]: member } };
-    fake.tell({ kind: 'member', index, term: 1, from: 'HEALTHY', member });
+    fake.emit({ kind: 'member', index, term: 1, from: 'HEALTHY', member });
   };
   return { gateway, resolver, dnsPort, checkPort, change };
 }

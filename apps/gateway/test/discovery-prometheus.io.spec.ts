@@ -59,7 +59,7 @@ if (isInstalled('prometheus')) {
     const found = await until('it is scraped', async () => (await targets())?.find(({ health }) => health === 'up'));
     expect(found.labels).toMatchObject({ job: 'billing', node: 'billing-1', zone: 'zone-b' });
     await member.kill();
-    fake.tell({
+    fake.emit({
       kind: 'member',
       index: 11,
       term: 1,
@@ -67,7 +67,7 @@ if (isInstalled('prometheus')) {
       member: memberOf('billing-1', { ...facts, status: 'DOWN' }),
     });
     await until('it is down', async () => (await targets())?.[0]?.health === 'down');
-    fake.tell({ kind: 'removed', index: 12, term: 1, nodeId: 'billing-1' });
+    fake.emit({ kind: 'removed', index: 12, term: 1, nodeId: 'billing-1' });
     await until('it is gone', async () => (await targets())?.length === 0);
   });
 } else {

@@ -76,7 +76,7 @@ test('brakes and marks are shown, passed on to readers, and heeded by routing', 
   const ended = follow(running, heard);
   await until('a snapshot', () => heard.length > 0);
   expect(await (await ask(running, '/api/logs')).text()).toBe('bad');
-  fake.tell({ kind: 'brakes', index: 11, term: 1, brakes: [brake] });
+  fake.emit({ kind: 'brakes', index: 11, term: 1, brakes: [brake] });
   await until('readers hear of it', () => heard.some((message) => message.kind === 'brakes'));
   expect(clusterStatusSchema.parse(await (await ask(running, '/cluster/status')).json())).toMatchObject({
     brakes: [brake],
@@ -213,7 +213,7 @@ test('the live view is passed on to readers over one stream, and goes on pulsing
   const ended = Promise.all([follow(running, one), follow(running, other)]);
   await until('both have a snapshot', () => one.length > 0 && other.length > 0);
   expect(one[0]).toMatchObject({ kind: 'snapshot', status: { membership: { a: { nodeId: 'a' } } } });
-  fake.tell({ kind: 'member', index: 11, term: 1, from: null, member: memberOf('b') });
+  fake.emit({ kind: 'member', index: 11, term: 1, from: null, member: memberOf('b') });
   // A pulse may come between.
   const changes = (messages: readonly WatchMessage[]) => messages.filter(({ kind }) => kind === 'member');
   await until('both hear of it', () => [one, other].every((messages) => changes(messages).length > 0));

@@ -59,7 +59,7 @@ test('after a burst of changes, the status and the routes show the last one', as
   await status();
   for (const name of NAMES.slice(300, 310)) {
     const member = memberOf(name, { status: 'DEGRADED', httpUrl: coordinator.url });
-    coordinator.tell({ kind: 'member', index: 11, term: 1, from: 'HEALTHY', member });
+    coordinator.emit({ kind: 'member', index: 11, term: 1, from: 'HEALTHY', member });
   }
   await until('the routes have it', async () =>
     (await (await ask(gateway, '/cluster/routes')).text()).includes('member-309'),
@@ -71,8 +71,8 @@ test('a change that follows a long pulse is applied after it', async () => {
   const healthTerms = [{ name: 'x'.repeat(1000), value: 1, weight: 1 }];
   const pulses = NAMES.map((name) => memberOf(name, { healthScore: 80, healthTerms }));
   const member = memberOf('member-599', { status: 'DOWN', healthScore: 0 });
-  coordinator.tell(Object.assign(pulseOf(member, { index: 11 }), { pulses }));
-  coordinator.tell({ kind: 'member', index: 12, term: 1, from: 'HEALTHY', member });
+  coordinator.emit(Object.assign(pulseOf(member, { index: 11 }), { pulses }));
+  coordinator.emit({ kind: 'member', index: 12, term: 1, from: 'HEALTHY', member });
   await until('the change is applied', async () => (await status('?limit=0')).index === 12);
   expect((await status()).membership).toMatchObject({ 'member-0': { healthScore: 80 }, 'member-599': member });
 });

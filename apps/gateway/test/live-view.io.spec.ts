@@ -50,12 +50,12 @@ test('behind a coordinator that knows no brief stream, readers get one, and one 
   const first = reader(running);
   await until('a snapshot', () => first.messages.length > 0);
   expect(first.messages[0]).toMatchObject({ kind: 'snapshot', status: { membership: { a: { worst: null } } } });
-  fake.tell(pulseOf(42.4));
+  fake.emit(pulseOf(42.4));
   await until('the score', () => kinds(first).includes('pulse') && first.lastEventId === '12');
   expect(first.messages.flatMap((message) => (message.kind === 'pulse' ? message.scores : []))).toEqual([['a', 42]]);
   first.leave();
-  fake.tell({ kind: 'member', index: 13, term: 1, from: null, member: memberOf('b') });
-  fake.tell({ kind: 'removed', index: 14, term: 1, nodeId: 'b' });
+  fake.emit({ kind: 'member', index: 13, term: 1, from: null, member: memberOf('b') });
+  fake.emit({ kind: 'removed', index: 14, term: 1, nodeId: 'b' });
   await until(
     'the gateway knows',
     async () => (await ask(running, '/cluster/status')).headers.get('x-muster-index') === '14',

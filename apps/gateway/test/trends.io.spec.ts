@@ -38,7 +38,7 @@ test('scores, events, lag and the requests of all threads are recorded, and outl
   for (const path of ['good', 'good', 'good', 'good', 'bad'])
     await (await ask(running, `/svc/shop/${path}`, { method: 'POST', headers: { connection: 'close' } })).text();
   const member = memberOf('a', { ...facts, status: 'DEGRADED', index: 11 });
-  fake.tell({ kind: 'member', index: 11, term: 1, from: 'HEALTHY', member });
+  fake.emit({ kind: 'member', index: 11, term: 1, from: 'HEALTHY', member });
   await until('the change is known', async () => (await trendsOf(running, { member: 'a' })).events.length === 1);
   await fake.close();
   await until('all are counted', async () => total((await trendsOf(running, { member: 'a' })).requests) === 5);

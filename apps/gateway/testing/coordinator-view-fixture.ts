@@ -13,13 +13,13 @@ export async function coordinatorViewFixture(wrap = (agreed: MembershipView) => 
   const { port, url } = fake;
   const members = new Map<string, MemberStatusView>();
   let index = 10;
-  const tell = (nodeId: string, facts: Partial<MemberStatusView>): void => {
+  const emit = (nodeId: string, facts: Partial<MemberStatusView>): void => {
     const before = members.get(nodeId);
     const member = { ...(before ?? memberOf(nodeId, { httpUrl: 'http://127.0.0.1:9/' })), ...facts };
     members.set(nodeId, member);
     index += 1;
     fake.status = { ...statusOf(...members.values()), index };
-    fake.tell({ kind: 'member', index, term: 1, from: before?.status ?? null, member });
+    fake.emit({ kind: 'member', index, term: 1, from: before?.status ?? null, member });
   };
   const pulse = (): void => void fake.pulses(() => pulseOf(memberOf('nobody'), { index }));
   pulse();
@@ -36,9 +36,9 @@ export async function coordinatorViewFixture(wrap = (agreed: MembershipView) => 
   await view.start();
   return {
     view,
-    join: async (nodeId) => tell(nodeId, {}),
-    mark: async (nodeId, mark) => tell(nodeId, { marks: [...(members.get(nodeId)?.marks ?? []), mark].toSorted() }),
-    fail: async (nodeId) => tell(nodeId, { status: 'DOWN', healthScore: 0 }),
+    join: async (nodeId) => emit(nodeId, {}),
+    mark: async (nodeId, mark) => emit(nodeId, { marks: [...(members.get(nodeId)?.marks ?? []), mark].toSorted() }),
+    fail: async (nodeId) => emit(nodeId, { status: 'DOWN', healthScore: 0 }),
     cut: () => void fake.close(),
     mend: async () => {
       fake = await FakeCoordinator.start(fake.status, port);

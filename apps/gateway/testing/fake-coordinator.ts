@@ -73,11 +73,11 @@ export class FakeCoordinator {
     return this.watchers.size;
   }
 
-  tell(message: WatchMessage): void {
-    this.tellRaw(`event: ${message.kind}\ndata: ${JSON.stringify(message)}\n\n`);
+  emit(message: WatchMessage): void {
+    this.emitRaw(`event: ${message.kind}\ndata: ${JSON.stringify(message)}\n\n`);
   }
 
-  tellRaw(bytes: string | Buffer): void {
+  emitRaw(bytes: string | Buffer): void {
     for (const watcher of this.watchers) watcher.write(bytes);
   }
 
@@ -92,7 +92,7 @@ export class FakeCoordinator {
 
   /** Sends pulses until the server closes or the returned function is called. */
   pulses(make: () => WatchMessage): () => void {
-    const timer = setInterval(() => this.tell(make()), PULSE_MS);
+    const timer = setInterval(() => this.emit(make()), PULSE_MS);
     this.server.on('close', () => clearInterval(timer));
     return () => clearInterval(timer);
   }

@@ -10,9 +10,9 @@ const pulse = (leaderId: string | null, term: number, hasQuorum = true): WatchMe
   pulses: [],
 });
 /** The changes reported for messages that arrive once a second, like pulses. */
-const told = (...messages: WatchMessage[]): string[] =>
-  toldAt(...messages.map((message, at) => [at * 1000, message] as const));
-const toldAt = (...messages: (readonly [atMs: number, message: WatchMessage])[]): string[] => {
+const reported = (...messages: WatchMessage[]): string[] =>
+  reportedAt(...messages.map((message, at) => [at * 1000, message] as const));
+const reportedAt = (...messages: (readonly [atMs: number, message: WatchMessage])[]): string[] => {
   const view = new LeadershipView();
   return messages.flatMap(([atMs, message]) => {
     const news = view.apply(message, atMs);
@@ -24,20 +24,23 @@ const toldAt = (...messages: (readonly [atMs: number, message: WatchMessage])[])
 
 describe('news about who leads', () => {
   test('the first leader and every other one are told once, with their term and who led before', () => {
-    expect(told(pulse('a', 1), pulse('a', 1), pulse('b', 2), pulse('b', 2))).toEqual([
+    expect(reported(pulse('a', 1), pulse('a', 1), pulse('b', 2), pulse('b', 2))).toEqual([
       'a in 1 after null',
       'b in 2 after a',
     ]);
   });
 
   test('an election, in which nobody leads for a moment, is no lost quorum', () => {
-    expect(told(pulse('a', 1), pulse(null, 2, false), pulse('b', 3))).toEqual(['a in 1 after null', 'b in 3 after a']);
+    expect(reported(pulse('a', 1), pulse(null, 2, false), pulse('b', 3))).toEqual([
+      'a in 1 after null',
+      'b in 3 after a',
+    ]);
   });
 
   test('however often an election is told within two seconds, it is no lost quorum', () => {
     const lost = pulse(null, 2, false);
     expect(
-      toldAt(
+      reportedAt(
         [0, pulse('a', 1)],
         [50, lost],
         [60, lost],
@@ -53,7 +56,7 @@ describe('news about who leads', () => {
 
   test('a quorum that stays away is told once, and so is its return', () => {
     const lost = pulse(null, 1, false);
-    expect(told(pulse('a', 1), lost, lost, lost, lost, pulse('a', 1), lost, pulse('a', 1))).toEqual([
+    expect(reported(pulse('a', 1), lost, lost, lost, lost, pulse('a', 1), lost, pulse('a', 1))).toEqual([
       'a in 1 after null',
       'quorum-lost',
       'quorum-back',
@@ -61,17 +64,17 @@ describe('news about who leads', () => {
   });
 
   test('a group that is only being formed has lost nothing', () => {
-    expect(told(pulse(null, 0, false), pulse(null, 0, false), pulse(null, 0, false), pulse('a', 1))).toEqual([
+    expect(reported(pulse(null, 0, false), pulse(null, 0, false), pulse(null, 0, false), pulse('a', 1))).toEqual([
       'a in 1 after null',
     ]);
   });
 
   test('what somebody who lags behind says of an earlier term is no news', () => {
-    expect(told(pulse('b', 5), pulse('a', 4))).toEqual(['b in 5 after null']);
+    expect(reported(pulse('b', 5), pulse('a', 4))).toEqual(['b in 5 after null']);
   });
 
   test('a leader that leads again in a later term, after another, is news', () => {
-    expect(told(pulse('a', 1), pulse('b', 2), pulse('a', 3))).toEqual([
+    expect(reported(pulse('a', 1), pulse('b', 2), pulse('a', 3))).toEqual([
       'a in 1 after null',
       'b in 2 after a',
       'a in 3 after b',
@@ -80,7 +83,7 @@ describe('news about who leads', () => {
 
   test('changes of members say nothing about it', () => {
     expect(
-      told({ kind: 'removed', index: 1, term: 9, nodeId: 'a' }, { kind: 'brakes', index: 1, term: 9, brakes: [] }),
+      reported({ kind: 'removed', index: 1, term: 9, nodeId: 'a' }, { kind: 'brakes', index: 1, term: 9, brakes: [] }),
     ).toEqual([]);
   });
 });

@@ -18,7 +18,7 @@ const QUORUM_LOST_MS_MIN = 2_000;
 export class LeadershipView {
   private known: { readonly nodeId: string; readonly term: number } | null = null;
   private withoutQuorumSinceMs: number | null = null;
-  private isLossTold = false;
+  private isLossReported = false;
 
   /** The last reported leader. */
   get leaderId(): string | null {
@@ -48,9 +48,9 @@ export class LeadershipView {
   ): LeadershipNews | null {
     if (this.known === null && leaderId === null) return null;
     if (!hasQuorum) return this.missQuorum(nowMs);
-    const wasLost = this.isLossTold;
+    const wasLost = this.isLossReported;
     this.withoutQuorumSinceMs = null;
-    this.isLossTold = false;
+    this.isLossReported = false;
     const { known } = this;
     // The source may lag, so an older term is ignored.
     if (leaderId !== null && leaderId !== known?.nodeId && term >= (known?.term ?? 0)) {
@@ -62,8 +62,8 @@ export class LeadershipView {
 
   private missQuorum(nowMs: number): LeadershipNews | null {
     this.withoutQuorumSinceMs ??= nowMs;
-    if (this.isLossTold || nowMs - this.withoutQuorumSinceMs < QUORUM_LOST_MS_MIN) return null;
-    this.isLossTold = true;
+    if (this.isLossReported || nowMs - this.withoutQuorumSinceMs < QUORUM_LOST_MS_MIN) return null;
+    this.isLossReported = true;
     return { kind: 'quorum-lost' };
   }
 }

@@ -49,12 +49,12 @@ function ending(index: number): Promise<string> {
 }
 
 /** Watches until `isEnough`, and returns the listener's calls in order. */
-async function watched(urls: readonly string[], isEnough: (told: readonly string[]) => boolean): Promise<string[]> {
-  const told: string[] = [];
+async function watched(urls: readonly string[], isEnough: (reported: readonly string[]) => boolean): Promise<string[]> {
+  const reported: string[] = [];
   const end = new AbortController();
   const listener: WatchListener = {
     onMessage: (message) =>
-      told.push(
+      reported.push(
         message.kind === 'removed'
           ? message.nodeId
           : message.kind === 'snapshot'
@@ -62,11 +62,11 @@ async function watched(urls: readonly string[], isEnough: (told: readonly string
             : message.kind,
       ),
     onConnected: () => {},
-    onLost: (_url, why) => told.push(`lost: ${why}`),
+    onLost: (_url, why) => reported.push(`lost: ${why}`),
   };
   const watching = watchCluster(urls, listener, end.signal);
   try {
-    return await eventually('enough is told', () => told, isEnough);
+    return await eventually('enough is told', () => reported, isEnough);
   } finally {
     end.abort();
     await watching;
@@ -85,7 +85,7 @@ test('messages come in their order; kinds that nobody knows and what is no JSON 
       removed('b'),
     ),
   );
-  expect(await watched([url], (told) => told.includes('b'))).toEqual(['at 1', 'a', 'brakes', 'b']);
+  expect(await watched([url], (reported) => reported.includes('b'))).toEqual(['at 1', 'a', 'brakes', 'b']);
 });
 
 test('a stream that ends is lost once, and opened again', async () => {
@@ -94,7 +94,7 @@ test('a stream that ends is lost once, and opened again', async () => {
     open(response, removed(String(++turn)));
     if (turn === 1) response.end();
   });
-  expect(await watched([url], (told) => told.includes('2'))).toEqual([
+  expect(await watched([url], (reported) => reported.includes('2'))).toEqual([
     'at 1',
     '1',
     'lost: it closed the stream',
@@ -110,7 +110,7 @@ test('while another address streams nothing is lost: it is tried when one refuse
     response.end();
   });
   const streams = await serve((response) => open(response, removed('b')));
-  expect(await watched([refuses, 'http://127.0.0.1:9', ends, streams], (told) => told.includes('b'))).toEqual([
+  expect(await watched([refuses, 'http://127.0.0.1:9', ends, streams], (reported) => reported.includes('b'))).toEqual([
     'at 1',
     'a',
     'at 1',
@@ -124,18 +124,18 @@ test('that nobody streams is told once, with what the last of them said, until s
     if (++turn < 4) response.writeHead(503).end();
     else open(response, removed('a'));
   });
-  expect(await watched(['http://127.0.0.1:9', refuses], (told) => told.includes('a'))).toEqual([
+  expect(await watched(['http://127.0.0.1:9', refuses], (reported) => reported.includes('a'))).toEqual([
     'lost: it answered 503',
     'at 1',
     'a',
   ]);
 });
 
-const snapshotsIn = (told: readonly string[]): string[] => told.filter((what) => what.startsWith('at '));
+const snapshotsIn = (reported: readonly string[]): string[] => reported.filter((what) => what.startsWith('at '));
 
 test('a coordinator that is cut off is left for one that has a quorum', async () => {
   const urls = [await coordinator(() => 7, null), await coordinator(() => 8, 'a')];
-  expect(snapshotsIn(await watched(urls, (told) => told.includes('at 8')))).toEqual(['at 7', 'at 8']);
+  expect(snapshotsIn(await watched(urls, (reported) => reported.includes('at 8')))).toEqual(['at 7', 'at 8']);
 });
 
 test('a coordinator with a quorum that lags is shown only once it has caught up', async () => {
@@ -145,13 +145,13 @@ test('a coordinator with a quorum that lags is shown only once it has caught up'
     'a',
     () => setTimeout(() => (index = 100), 500),
   );
-  const told = await watched([await ending(100), lagging], (all) => snapshotsIn(all).length === 2);
-  expect(snapshotsIn(told)).toEqual(['at 100', 'at 100']);
+  const reported = await watched([await ending(100), lagging], (all) => snapshotsIn(all).length === 2);
+  expect(snapshotsIn(reported)).toEqual(['at 100', 'at 100']);
 });
 
 test('one that is cut off and knows less than was shown is not heard', async () => {
   const urls = [await ending(7), await coordinator(() => 6, null)];
-  expect(await watched(urls, (told) => told.length > 1)).toEqual(['at 7', 'lost: it has no quorum']);
+  expect(await watched(urls, (reported) => reported.length > 1)).toEqual(['at 7', 'lost: it has no quorum']);
 });
 
 test('ends when told to, connected or not, however much there is still to be told', async () => {
@@ -161,8 +161,10 @@ test('ends when told to, connected or not, however much there is still to be tol
     talking.push(setInterval(() => response.write(`data: ${removed('b')}\n\n`), 20));
   });
   try {
-    expect(await watched([url], (told) => told.includes('b'))).toEqual(expect.arrayContaining(['at 1', 'a', 'b']));
-    expect(await watched(['http://127.0.0.1:9'], (told) => told.length > 0)).toEqual([
+    expect(await watched([url], (reported) => reported.includes('b'))).toEqual(
+      expect.arrayContaining(['at 1', 'a', 'b']),
+    );
+    expect(await watched(['http://127.0.0.1:9'], (reported) => reported.length > 0)).toEqual([
       expect.stringContaining('lost: '),
     ]);
   } finally {

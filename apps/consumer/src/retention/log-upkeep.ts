@@ -56,7 +56,7 @@ export class LogUpkeep implements LogIntake {
   private readonly stopping = new AbortController();
   /** Warnings since the last sweep; each is logged once in that time. */
   private readonly warned = new Set<string>();
-  private isTold = false;
+  private isLogged = false;
   private isConverted = true;
   /** Warnings about objects of users. Each is logged once, and again when it changes. */
   private layoutWarnings: readonly string[] = [];
@@ -117,7 +117,7 @@ export class LogUpkeep implements LogIntake {
       void this.packer.packWhatIsDue();
       await this.reindex(nextMs).catch((error: unknown) => this.failed('indexed', error));
       await this.convert(nextMs).catch((error: unknown) => this.failed('converted', error));
-      await this.pause(this.isTold ? nextMs - performance.now() : 1000);
+      await this.pause(this.isLogged ? nextMs - performance.now() : 1000);
     }
   }
 
@@ -142,8 +142,8 @@ export class LogUpkeep implements LogIntake {
     const hours = hoursKept(limits.logsKeepHours ?? null, row?.comment ?? null);
     this.metrics.keptSeconds.set((hours ?? 0) * 3600);
     this.metrics.keptBytes.set(limits.logsKeepMegabytes * MEGABYTE);
-    if (!this.isTold) logger.info({}, describeLimits(hours, limits.logsKeepMegabytes));
-    this.isTold = true;
+    if (!this.isLogged) logger.info({}, describeLimits(hours, limits.logsKeepMegabytes));
+    this.isLogged = true;
     return hours === null ? null : new Date(keptFromUnixMs(hours, row?.now_unix_ms ?? 0)).toISOString();
   }
 

@@ -57,8 +57,8 @@ export function usePast(filter: PastFilter, limit: number, turn: number): Past {
       setIsAsking(false);
       setFault(answer.kind === 'fault' ? answer : null);
       if (answer.kind === 'fault') return;
-      const { events: told, nextBefore, missing = null } = answer.value;
-      const events = nextBefore === undefined ? onlyMeant(told, filter) : told;
+      const { events: received, nextBefore, missing = null } = answer.value;
+      const events = nextBefore === undefined ? onlyMeant(received, filter) : received;
       setRead((known) => ({
         events: before === null ? events : [...known.events, ...events],
         nextBefore: nextBefore ?? null,

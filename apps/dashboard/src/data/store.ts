@@ -33,7 +33,7 @@ class ClusterStore {
   private readonly listeners = new Map<string, Set<Listener>>();
   private readonly due = new Set<string>();
   private isScheduled = false;
-  private toldMs = Number.NEGATIVE_INFINITY;
+  private notifiedMs = Number.NEGATIVE_INFINITY;
   private askAgain: (() => void) | null = null;
 
   /** `topic`: `state`, `scores`, `link`, or `member/` and a name. */
@@ -91,13 +91,13 @@ class ClusterStore {
     if (this.isScheduled || (document.hidden && !this.due.has('state'))) return;
     this.isScheduled = true;
     // Not in an animation frame, where rendering, layout and painting would add up to one long task.
-    setTimeout(() => this.tell(), document.hidden ? HIDDEN_MS : this.toldMs + BETWEEN_MS - performance.now());
+    setTimeout(() => this.notify(), document.hidden ? HIDDEN_MS : this.notifiedMs + BETWEEN_MS - performance.now());
   }
 
   /** Notifies the listeners of pending topics. Also called when the page becomes visible. */
-  tell(): void {
+  notify(): void {
     this.isScheduled = false;
-    this.toldMs = performance.now();
+    this.notifiedMs = performance.now();
     const topics = [...this.due];
     this.due.clear();
     if (topics.includes('scores') || topics.includes('state')) this.sort(topics.includes('state'));
@@ -119,6 +119,6 @@ export const byName = (a: Pick<Member, 'nodeId'>, b: Pick<Member, 'nodeId'>): nu
   collator.compare(a.nodeId, b.nodeId);
 
 export const store = new ClusterStore();
-document.addEventListener('visibilitychange', () => document.hidden || store.tell());
+document.addEventListener('visibilitychange', () => document.hidden || store.notify());
 
 export type { Member, Standing };

@@ -67,7 +67,7 @@ export class GatewayStream {
         this.heardMs = performance.now();
         this.failures = 0;
         // Report the link first, so that the page leaves the signed-out state before it shows data.
-        this.tell({ state: 'open' });
+        this.reportLink({ state: 'open' });
         this.listener.onMessage(JSON.parse(data) as WatchMessage | BriefMessage);
       });
     source.addEventListener('error', () => {
@@ -85,7 +85,7 @@ export class GatewayStream {
     const asked = new AbortController();
     try {
       const answer = await fetch(PATH, { signal: asked.signal });
-      if (answer.status === 401) this.tell({ state: 'signed-out' });
+      if (answer.status === 401) this.reportLink({ state: 'signed-out' });
       else if (!answer.ok) this.lose(((await answer.json()) as { message?: string }).message ?? null);
     } catch {
       this.lose(null);
@@ -108,10 +108,10 @@ export class GatewayStream {
   private lose(why: string | null): void {
     const sinceUnixMs =
       this.link.state === 'lost' ? this.link.sinceUnixMs : Date.now() - (performance.now() - this.heardMs);
-    this.tell({ state: 'lost', sinceUnixMs, why });
+    this.reportLink({ state: 'lost', sinceUnixMs, why });
   }
 
-  private tell(link: Link): void {
+  private reportLink(link: Link): void {
     if (JSON.stringify(link) === JSON.stringify(this.link)) return;
     this.link = link;
     this.listener.onLink(link);

@@ -16,13 +16,13 @@ export class Hub {
       const brief = inBrief(message, (nodeId) => this.view.members.get(nodeId)?.healthScore);
       this.view.take(brief);
       this.heardMs = performance.now();
-      this.tell({ kind: 'message', message: brief, quietMs: 0 });
+      this.broadcast({ kind: 'message', message: brief, quietMs: 0 });
     },
     onLink: (link) => {
       this.link = link;
       // Clear the data on sign-out, so that tabs that join later do not get it.
       if (link.state === 'signed-out') this.view = new View();
-      this.tell({ kind: 'link', link });
+      this.broadcast({ kind: 'link', link });
     },
   });
 
@@ -50,7 +50,7 @@ export class Hub {
     this.stream.again();
   }
 
-  private tell(message: ToTab): void {
+  private broadcast(message: ToTab): void {
     for (const tab of this.tabs) tab(message);
   }
 }

@@ -91,7 +91,7 @@ export class Tunnels {
       void goodbye(tunnel);
     });
     // Registered before `pipe`, which ends the client's side on the same event.
-    member.once('end', () => this.tellOfLeaving(tunnel));
+    member.once('end', () => this.announceLeaving(tunnel));
     for (const [socket, other] of [
       [client, member],
       [member, client],
@@ -139,7 +139,7 @@ export class Tunnels {
   }
 
   /** An exiting process sends no close frame. Send one for it, so that the client knows it may reconnect. */
-  private tellOfLeaving(tunnel: Tunnel): void {
+  private announceLeaving(tunnel: Tunnel): void {
     const { client, isWebSocket } = tunnel;
     if (isWebSocket && this.leaving.has(tunnel) && client.writable) client.write(closeFrame(null));
   }

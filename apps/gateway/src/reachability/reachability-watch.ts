@@ -11,7 +11,7 @@ import { type OnReachability, type Reachability, wayOfError } from '../proxy/rea
 /** Maximum number of tracked members. */
 const KEPT_MAX = 16;
 /** Consecutive failures before a member is reported. A single one may be a restart. */
-const TOLD_FROM = 2;
+const REPORT_FROM_FAILURES = 2;
 const POLL_EVERY_MS = 5000;
 
 interface Kept {
@@ -70,7 +70,7 @@ export class ReachabilityWatch {
     this.checking.add(nodeId);
     void runProbe(url, connectTimeoutMs).then((way) => {
       if (way !== null)
-        for (let count = 0; count < TOLD_FROM; count++) this.onReachability({ nodeId, incarnation }, way);
+        for (let count = 0; count < REPORT_FROM_FAILURES; count++) this.onReachability({ nodeId, incarnation }, way);
       setTimeout(() => this.checking.delete(nodeId), POLL_EVERY_MS).unref();
     });
   }
@@ -78,7 +78,7 @@ export class ReachabilityWatch {
   /** The list for the next heartbeat. */
   unreached(): Unreached[] {
     return [...this.kept].flatMap(([nodeId, { incarnation, failures, why }]) =>
-      failures < TOLD_FROM ? [] : [{ nodeId, incarnation, why }],
+      failures < REPORT_FROM_FAILURES ? [] : [{ nodeId, incarnation, why }],
     );
   }
 

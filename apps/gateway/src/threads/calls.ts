@@ -28,7 +28,7 @@ export class Calls<Theirs extends Methods<Theirs>, Ours extends Methods<Ours>> {
   }
 
   /** A call without a result. `moved` is transferred to the other thread. */
-  tell<Name extends keyof Theirs & string>(name: Name, argument: Parameters<Theirs[Name]>[0], moved?: object): void {
+  notify<Name extends keyof Theirs & string>(name: Name, argument: Parameters<Theirs[Name]>[0], moved?: object): void {
     this.post({ kind: 'call', id: null, name, argument }, moved === undefined ? [] : [moved as Transferable]);
   }
 

@@ -63,7 +63,7 @@ export class ProxyThreads implements FrontThreads {
     this.turn = (this.turn + 1) % (this.threads.length + 1);
     if (thread === undefined || !this.isDealing) return false;
     try {
-      thread.tell('adopt', socket, socket);
+      thread.notify('adopt', socket, socket);
       return true;
     } catch (error) {
       // The transfer began, and failed for this connection only: the process may be out of file descriptors.
@@ -97,7 +97,7 @@ export class ProxyThreads implements FrontThreads {
 
   drain(): void {
     this.isDealing = false;
-    this.tellAll('drain', undefined);
+    this.notifyAll('drain', undefined);
   }
 
   async closeUpgrades(): Promise<void> {
@@ -138,19 +138,19 @@ export class ProxyThreads implements FrontThreads {
 
   private keepInformed(): void {
     const { routes, view } = this.options;
-    routes.subscribe((table) => this.tellAll('setRoutes', table.routes));
-    view.listen(({ kind }) => kind === 'pulse' && this.tellAll('setViewAge', view.ageMs()));
+    routes.subscribe((table) => this.notifyAll('setRoutes', table.routes));
+    view.listen(({ kind }) => kind === 'pulse' && this.notifyAll('setViewAge', view.ageMs()));
     view.subscribe(
       paced((all, brakes) => {
         // Routing needs no readings besides the score, and they are most of what would be copied.
         const members = all.map((member) => ({ ...member, healthTerms: [], vitals: null }));
-        this.tellAll('setView', { members, brakes });
-        this.tellAll('setViewAge', view.ageMs());
+        this.notifyAll('setView', { members, brakes });
+        this.notifyAll('setViewAge', view.ageMs());
       }),
     );
   }
 
-  private tellAll<Name extends keyof ProxyThread>(name: Name, argument: Parameters<ProxyThread[Name]>[0]): void {
-    for (const thread of this.threads) thread.tell(name, argument);
+  private notifyAll<Name extends keyof ProxyThread>(name: Name, argument: Parameters<ProxyThread[Name]>[0]): void {
+    for (const thread of this.threads) thread.notify(name, argument);
   }
 }

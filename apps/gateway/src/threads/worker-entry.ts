@@ -43,7 +43,7 @@ async function serve(main: Main, { config, env, identity, shared }: ThreadSetup)
     handle: (request, response) => proxy.handle(request, response),
     admitsForeign: (request) => proxy.admitsForeign(request),
     upgrade: (request, stream, head) => proxy.upgrade(request, stream as Socket, head),
-    toMain: (relayed) => main.tell('relay', relayed, relayed.port),
+    toMain: (relayed) => main.notify('relay', relayed, relayed.port),
   });
   reportFindings(main, proxy);
   main.serve({
@@ -66,13 +66,13 @@ function reportFindings(main: Main, proxy: Proxy): void {
     const findings = proxy.findings();
     const unserved = proxy.unserved.reports(performance.now());
     const hasAny = findings.length + unserved.length > 0;
-    if (hadAny || hasAny) main.tell('reportFindings', { findings, unserved });
+    if (hadAny || hasAny) main.notify('reportFindings', { findings, unserved });
     hadAny = hasAny;
   }, FINDINGS_EVERY_MS).unref();
 }
 
 function loggerVia(main: Main): Logger {
-  const at = (level: keyof Logger) => (facts: object, message: string) => main.tell('log', { level, facts, message });
+  const at = (level: keyof Logger) => (facts: object, message: string) => main.notify('log', { level, facts, message });
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
 }
 
@@ -83,7 +83,7 @@ function waysVia(main: Main): OnReachability {
     if (way === 'open' && !failing.delete(member.nodeId)) return;
     if (failing.size >= FAILING_MAX) failing.clear();
     if (way !== 'open') failing.add(member.nodeId);
-    main.tell('reportReachability', { member, way });
+    main.notify('reportReachability', { member, way });
   };
 }
 

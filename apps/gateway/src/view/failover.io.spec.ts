@@ -125,8 +125,8 @@ test('a coordinator that lags behind what was shown is waited for, and taken whe
   await until('some pulses of it', () => (view.status()?.ageMs ?? 0) > 400);
   expect(view.status()).toMatchObject({ index: 20, membership: { one: {} } });
   stop();
-  second.tell({ kind: 'member', index: 19, term: 1, from: null, member: memberOf('before') });
-  second.tell({ kind: 'member', index: 21, term: 1, from: null, member: memberOf('after') });
+  second.emit({ kind: 'member', index: 19, term: 1, from: null, member: memberOf('before') });
+  second.emit({ kind: 'member', index: 21, term: 1, from: null, member: memberOf('after') });
   await until('it has caught up', shows(view, 'after'));
   expect(view.status()).toMatchObject({ index: 21, membership: { two: {}, before: {}, after: {} } });
   expect(indexes).toEqual(indexes.toSorted((one, other) => one - other));
@@ -188,7 +188,7 @@ describe('a gateway that leaves a coordinator without a leader', () => {
   });
 
   test('asks for everything if it has left out a message', async () => {
-    const { view } = await switched(2, (first) => first.tellRaw('event: member\ndata: {"kind":"member"}\n\n'));
+    const { view } = await switched(2, (first) => first.emitRaw('event: member\ndata: {"kind":"member"}\n\n'));
     expect(namesIn(view)).toEqual(['whole']);
   });
 });

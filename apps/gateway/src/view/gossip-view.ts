@@ -52,7 +52,7 @@ export class GossipView implements MembershipView {
     });
     this.agreed.subscribe((...latest) => {
       this.latest = latest;
-      this.tellSubscribers();
+      this.notifySubscribers();
     });
     this.agreed.listen((message) => this.take(message));
   }
@@ -123,9 +123,9 @@ export class GossipView implements MembershipView {
     const head = message.kind === 'snapshot' ? message.status : message;
     if ('hasQuorum' in head && head.hasQuorum) this.quorumAtMs = performance.now();
     const { changes } = this;
-    if (changes === null) this.tell(message);
+    if (changes === null) this.emit(message);
     else if (message.kind !== 'pulse') this.show(this.changesNow());
-    else this.tell({ ...message, pulses: message.pulses.filter(({ nodeId }) => !changes.has(nodeId)) });
+    else this.emit({ ...message, pulses: message.pulses.filter(({ nodeId }) => !changes.has(nodeId)) });
   }
 
   /** With a quorum, nothing can change before `quorumDoubtMs` has passed without one. */
@@ -186,17 +186,17 @@ export class GossipView implements MembershipView {
       if (this.member(nodeId)?.status !== status) logger.info({ member: nodeId, status }, reason);
     this.changes = changes;
     this.gauge.set(changes === null ? 0 : 1);
-    this.tellSubscribers();
+    this.notifySubscribers();
     const status = this.status();
-    if (status !== null) this.tell({ kind: 'snapshot', status });
+    if (status !== null) this.emit({ kind: 'snapshot', status });
   }
 
-  private tellSubscribers(): void {
+  private notifySubscribers(): void {
     const members = this.members();
     for (const subscriber of this.subscribers) subscriber(members, this.latest[1]);
   }
 
-  private tell(message: WatchMessage): void {
+  private emit(message: WatchMessage): void {
     for (const listener of this.listeners) listener(message);
   }
 }

@@ -56,7 +56,7 @@ test('A4: the view is live: what a coordinator tells is known at once, in pieces
   const bytes = Buffer.from(text);
   // The cuts lie within a line and within a letter of two bytes.
   const cuts = [0, 20, bytes.indexOf(Buffer.from('ü')) + 1, bytes.length];
-  for (const [index, cut] of cuts.slice(1).entries()) fake.tellRaw(bytes.subarray(cuts[index], cut));
+  for (const [index, cut] of cuts.slice(1).entries()) fake.emitRaw(bytes.subarray(cuts[index], cut));
   await until('the change', knows(view, 'b'));
   expect(view.member('b')?.reason).toBe('grün');
   expect(heard).toEqual([1, 2]);
@@ -127,9 +127,9 @@ test('a message of the future is left out and counted, and the stream goes on', 
   const view = keeper([fake.url], { metrics });
   await view.start();
   await until('the snapshot', knows(view, 'a'));
-  fake.tellRaw('event: weather\ndata: {"kind":"weather"}\n\n');
-  fake.tellRaw('data: no json at all\n\n');
-  fake.tell(pulseOf(memberOf('a', { healthScore: 7 })));
+  fake.emitRaw('event: weather\ndata: {"kind":"weather"}\n\n');
+  fake.emitRaw('data: no json at all\n\n');
+  fake.emit(pulseOf(memberOf('a', { healthScore: 7 })));
   await until('the pulse', () => view.member('a')?.healthScore === 7);
   expect(await metrics.metrics()).toContain('gateway_watch_messages_total{kind="unreadable"} 2');
 });
@@ -139,7 +139,7 @@ test('A4: a gateway that starts while no coordinator is there serves the view it
   const first = keeper([fake.url]);
   await first.start();
   await until('the snapshot', knows(first, 'a'));
-  fake.tell(pulseOf(memberOf('a')));
+  fake.emit(pulseOf(memberOf('a')));
   await until('it was saved', async () => {
     const probe = new SqliteViewCache(join(folder, 'view.db'), 'muster', silentLogger);
     const saved = await probe.load();

@@ -119,7 +119,7 @@ export class ViewKeeper implements MembershipView {
           { ageMs: Math.round(this.view.ageMs(performance.now())) },
           'started from the saved view',
         );
-        this.tell();
+        this.notify();
       }
     } catch (error) {
       this.reportCache(error);
@@ -171,12 +171,12 @@ export class ViewKeeper implements MembershipView {
 
   private take(message: WatchMessage): void {
     this.messages.inc({ kind: message.kind });
-    if (this.view.apply(message, performance.now())) this.tell();
+    if (this.view.apply(message, performance.now())) this.notify();
     for (const listener of this.messageListeners) listener(message);
     void this.save();
   }
 
-  private tell(): void {
+  private notify(): void {
     const members = this.view.all();
     for (const listener of this.listeners) listener(members, this.view.brakes);
   }

@@ -57,7 +57,7 @@ export class FileFollower {
   private fault: string | null = null;
   /** Since when the file has not grown. */
   private quietSinceMs: number | null = null;
-  private toldOf = '';
+  private loggedFile = '';
 
   constructor(private readonly options: FileFollowerOptions) {}
 
@@ -113,7 +113,7 @@ export class FileFollower {
     if (this.followed === null) return false;
     const { file, maker } = this.followed;
     const read = await file.read();
-    this.tellOf(this.followed);
+    this.logFile(this.followed);
     if (read === 'changed') {
       await this.goOnAfterChange(this.followed);
       return true;
@@ -134,10 +134,10 @@ export class FileFollower {
     return true;
   }
 
-  private tellOf({ file, state }: Followed): void {
+  private logFile({ file, state }: Followed): void {
     const of = `${file.path} ${state.generation}`;
-    if (of === this.toldOf) return;
-    this.toldOf = of;
+    if (of === this.loggedFile) return;
+    this.loggedFile = of;
     this.options.logger.info({ path: file.path, offset: state.offset, generation: state.generation }, 'following');
   }
 

@@ -11,7 +11,7 @@ export class OrderLedger {
   /** Log index by mark. */
   private readonly carriedOut = new Map<string, number>();
   /** Index in the reply, by mark; null if the reply said that nothing changed. */
-  private readonly told = new Map<string, number | null>();
+  private readonly replied = new Map<string, number | null>();
   private readonly lost = new Map<string, Operation>();
   private readonly denied = new Set<string>();
   private readonly contradictions: string[] = [];
@@ -32,7 +32,7 @@ export class OrderLedger {
 
   /** `index`: null when nothing had to change. */
   acknowledged(mark: string, index: number | null): void {
-    this.told.set(mark, index);
+    this.replied.set(mark, index);
   }
 
   refused(mark: string): void {
@@ -59,29 +59,29 @@ export class OrderLedger {
     const found: Operation[] = [];
     for (const [mark, index] of this.carriedOut) {
       const lost = this.lost.get(mark);
-      const told = this.told.get(mark);
+      const replied = this.replied.get(mark);
       if (lost !== undefined) found.push({ ...lost, endMs: nowMs, index });
       else if (this.denied.has(mark))
         this.contradictions.push(`order ${mark} was refused, and is in the log with index ${index}`);
-      else if (told === undefined)
+      else if (replied === undefined)
         this.contradictions.push(
           `nobody waits for order ${mark}, and it is in the log with index ${index}: it was carried out twice, or given by somebody else`,
         );
-      else if (told === null)
+      else if (replied === null)
         this.contradictions.push(
           `order ${mark} is said to have changed nothing, and is in the log with index ${index}`,
         );
-      else if (told !== index)
+      else if (replied !== index)
         this.contradictions.push(
-          `order ${mark} was acknowledged with index ${told}, and is in the log with index ${index}`,
+          `order ${mark} was acknowledged with index ${replied}, and is in the log with index ${index}`,
         );
       this.lost.delete(mark);
     }
-    for (const [mark, index] of this.told)
+    for (const [mark, index] of this.replied)
       if (index !== null && !this.carriedOut.has(mark))
         this.contradictions.push(`order ${mark} was acknowledged with index ${index}, and is not in the log`);
     this.carriedOut.clear();
-    this.told.clear();
+    this.replied.clear();
     return { found, contradictions: this.contradictions.splice(0) };
   }
 }

@@ -67,7 +67,7 @@ export class Member {
         throw error;
       });
     const member = new Member(nodeId, child, link);
-    member.tell({
+    member.send({
       kind: 'join',
       nodeId,
       service,
@@ -108,10 +108,10 @@ export class Member {
 
   /** Blocks only the main loop. */
   block(forMs: number): void {
-    this.tell({ kind: 'block', forMs });
+    this.send({ kind: 'block', forMs });
   }
 
-  private tell(order: Order): void {
+  private send(order: Order): void {
     this.child.send(order);
   }
 }

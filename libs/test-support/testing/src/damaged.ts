@@ -2,13 +2,13 @@
 import fc from 'fast-check';
 
 /** Bytes that mean something to parsers of text, of lengths and of varints. */
-const TELLING = [...Buffer.from('{}[]",:\\ \n\r<>-09e'), 0x00, 0x01, 0x7f, 0x80, 0xff];
+const SIGNIFICANT_BYTES = [...Buffer.from('{}[]",:\\ \n\r<>-09e'), 0x00, 0x01, 0x7f, 0x80, 0xff];
 
 const edit = fc.record({
   // Without a bias to the first and last bytes.
   at: fc.noBias(fc.nat()),
   removed: fc.constantFrom(0, 1, 1, 1, 2, 4, 16, Infinity),
-  inserted: fc.array(fc.oneof(fc.constantFrom(...TELLING), fc.nat(255)), { maxLength: 4 }),
+  inserted: fc.array(fc.oneof(fc.constantFrom(...SIGNIFICANT_BYTES), fc.nat(255)), { maxLength: 4 }),
   /** Keeps the length, so that the lengths in a binary format stay right. */
   isInPlace: fc.boolean(),
 });

@@ -76,7 +76,7 @@ function printGroups(terminal: Terminal, { kafkas, groups }: ConsumerGroups, pro
     );
 }
 
-function printPartitions(terminal: Terminal, partitions: readonly GroupPartition[], told: string): void {
+function printPartitions(terminal: Terminal, partitions: readonly GroupPartition[], printed: string): void {
   terminal.print();
   printTable(
     terminal,
@@ -95,7 +95,7 @@ function printPartitions(terminal: Terminal, partitions: readonly GroupPartition
       one.owner === null ? '-' : plain(one.owner.nodeId ?? `${one.owner.clientId} at ${one.owner.host}`),
     ]),
   );
-  const unknown = partitions.filter(({ state, detail }) => state === 'unknown' && detail !== told);
+  const unknown = partitions.filter(({ state, detail }) => state === 'unknown' && detail !== printed);
   for (const note of new Set(unknown.map(({ topic, detail }) => `${topic}: ${detail}`))) printNote(terminal, note);
 }
 

@@ -84,14 +84,14 @@ async function runOne(
     ],
     { cwd: context.cwd, env: childEnvironment(context.env), detached: true, stdio: ['pipe', 'pipe', 'pipe'] },
   );
-  const tell = (text: string): void =>
+  const print = (text: string): void =>
     terminal.print(
       `${terminal.colours.dim(formatClock(context.nowUnixMs()))}  ${terminal.colours.bold(name)} | ${text}`,
     );
   createInterface({ input: child.stdout }).on('line', (line) => {
     const { message, event } = JSON.parse(line) as { readonly message: string; readonly event: string };
     // `unreachable` is expected while the other peers are still starting.
-    if (event !== 'unreachable') tell(message);
+    if (event !== 'unreachable') print(message);
   });
   createInterface({ input: child.stderr }).on('line', (line) => terminal.complain(line));
   child.stdin.on('error', () => {});
@@ -101,7 +101,7 @@ async function runOne(
   stopRequested.removeEventListener('abort', stop);
   if (!stopRequested.aborted && signal !== null) {
     const again = `${terminal.command} peer ${[name, '--port', port, ...join, ...data].join(' ')}`;
-    tell(`was killed (${signal}). Start it again, in another terminal: ${again}`);
+    print(`was killed (${signal}). Start it again, in another terminal: ${again}`);
   }
   return code;
 }

@@ -10,7 +10,7 @@ const DURATION_WIDTH = 6;
 export class RolloutView implements Listener {
   private readonly width: number;
   /** The last step printed to a file or pipe. */
-  private told = '';
+  private lastPrinted = '';
 
   constructor(
     private readonly context: Pick<CliContext, 'terminal'>,
@@ -31,7 +31,7 @@ export class RolloutView implements Listener {
     );
     for (const { process } of this.plan.steps.filter(({ isAlone }) => isAlone))
       this.print(`  ${yellow(`${process.name} is alone: ${whatPauses(process.service)} for some seconds`)}`);
-    this.tellIdle();
+    this.printIdle();
     this.print();
   }
 
@@ -45,7 +45,7 @@ export class RolloutView implements Listener {
         `  ${dim(padLeft(String(at + 1), 2))}  ${padRight(process.name, note === '' ? 0 : this.width)}${note}`,
       );
     }
-    this.tellIdle();
+    this.printIdle();
     this.print();
   }
 
@@ -60,8 +60,8 @@ export class RolloutView implements Listener {
   /** Prints to a file or pipe, where lines cannot be replaced. Skips a line if only its numbers changed. */
   private log(line: string): void {
     const step = line.replaceAll(/\d[\d.,]*/g, '');
-    if (step !== this.told) this.print(this.colours.dim(line));
-    this.told = step;
+    if (step !== this.lastPrinted) this.print(this.colours.dim(line));
+    this.lastPrinted = step;
   }
 
   done({ name }: Process, tookMs: number, notes: readonly string[]): void {
@@ -116,7 +116,7 @@ export class RolloutView implements Listener {
     return `; ${formatCount(total, 'request')}, ${failed === 0 ? 'none failed' : red(`${failed} failed`)}`;
   }
 
-  private tellIdle(): void {
+  private printIdle(): void {
     for (const { name } of this.plan.idle) this.print(`  ${this.colours.dim(`${name} does not run, and is left out`)}`);
   }
 

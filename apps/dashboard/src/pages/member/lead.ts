@@ -20,8 +20,8 @@ export function leadOf({ status, failing, worst }: Facts, plots: readonly Plot[]
   if (status === 'SUSPECT') return 'silence';
   if (status === 'DOWN' || status === 'LEFT' || (status !== 'DEGRADED' && failing === undefined)) return null;
   const cause = failing?.cause ?? (isConsumerCheck(worst?.check ?? '') ? 'stuck' : (worst?.term ?? ''));
-  const telling = (EXPLAINED_BY[cause] ?? []).flatMap((kind) =>
+  const relevant = (EXPLAINED_BY[cause] ?? []).flatMap((kind) =>
     plots.filter((plot) => plot.kind === kind && plot.values.some(Boolean)),
   );
-  return telling[0] ?? plots.find(({ kind }) => kind === 'score') ?? null;
+  return relevant[0] ?? plots.find(({ kind }) => kind === 'score') ?? null;
 }

@@ -36,9 +36,9 @@ function Unwell({ coordinators, problems }: IncidentsProps & { readonly problems
   const [members, brakes, nowUnixMs] = [useMembers(), useBrakes(), useNow()];
   const away = awayOf(coordinators);
   const others = members.filter(({ nodeId }) => !away.some((one) => one.nodeId === nodeId));
-  const isTold = (row: IncidentRow): boolean =>
+  const isCovered = (row: IncidentRow): boolean =>
     row.members.every((member) => problems.some((problem) => isAbout(problem, member)));
-  const rows = incidentRows(others, brakes, nowUnixMs).filter((row) => !isTold(row));
+  const rows = incidentRows(others, brakes, nowUnixMs).filter((row) => !isCovered(row));
   if (rows.length + away.length === 0) return null;
   const hidden = rows.slice(ROWS_MAX);
   return (
