@@ -25,8 +25,10 @@ const PROMISES = {
 } as const;
 
 /** What gossip adds has no index in the log, and comes as a snapshot. */
-const mentions = (nodeId: string, news: WatchMessage): boolean =>
-  news.kind === 'member' ? news.member.nodeId === nodeId : news.kind === 'snapshot' && nodeId in news.status.membership;
+const mentions = (nodeId: string, update: WatchMessage): boolean =>
+  update.kind === 'member'
+    ? update.member.nodeId === nodeId
+    : update.kind === 'snapshot' && nodeId in update.status.membership;
 
 export function membershipViewContract(
   name: string,
@@ -59,7 +61,7 @@ export function membershipViewContract(
       expect(view.status()).toMatchObject({ totalNodes: 2, healthyNodes: hasQuorum ? 2 : 0 });
       expect(view.member('a')).toMatchObject({ service: 'consumer', httpUrl: 'http://127.0.0.1:9/', marks: [] });
       expect(routed.toSorted()).toEqual(['a', 'b']);
-      await until('news of b', () => messages.some((news) => mentions('b', news)));
+      await until('news of b', () => messages.some((update) => mentions('b', update)));
     });
 
     test('drain and cordon are marks of a member, which stays what it was', async () => {

@@ -15,10 +15,10 @@ const reported = (...messages: WatchMessage[]): string[] =>
 const reportedAt = (...messages: (readonly [atMs: number, message: WatchMessage])[]): string[] => {
   const view = new LeadershipView();
   return messages.flatMap(([atMs, message]) => {
-    const news = view.apply(message, atMs);
-    return news === null
+    const update = view.apply(message, atMs);
+    return update === null
       ? []
-      : [news.kind === 'leads' ? `${news.nodeId} in ${news.term} after ${news.before}` : news.kind];
+      : [update.kind === 'leads' ? `${update.nodeId} in ${update.term} after ${update.before}` : update.kind];
   });
 };
 

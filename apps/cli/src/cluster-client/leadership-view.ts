@@ -6,7 +6,7 @@
  */
 import type { WatchMessage } from '@muster/contracts';
 
-export type LeadershipNews =
+export type LeadershipChange =
   /** `before` is the previous leader; null for the first one. */
   | { readonly kind: 'leads'; readonly nodeId: string; readonly term: number; readonly before: string | null }
   | { readonly kind: 'quorum-lost' }
@@ -25,7 +25,7 @@ export class LeadershipView {
     return this.known?.nodeId ?? null;
   }
 
-  apply(message: WatchMessage, nowMs: number): LeadershipNews | null {
+  apply(message: WatchMessage, nowMs: number): LeadershipChange | null {
     switch (message.kind) {
       case 'snapshot':
         return this.learn(message.status, nowMs);
@@ -45,7 +45,7 @@ export class LeadershipView {
       term,
     }: { readonly hasQuorum: boolean; readonly leaderId: string | null; readonly term: number },
     nowMs: number,
-  ): LeadershipNews | null {
+  ): LeadershipChange | null {
     if (this.known === null && leaderId === null) return null;
     if (!hasQuorum) return this.missQuorum(nowMs);
     const wasLost = this.isLossReported;
@@ -60,7 +60,7 @@ export class LeadershipView {
     return wasLost ? { kind: 'quorum-back' } : null;
   }
 
-  private missQuorum(nowMs: number): LeadershipNews | null {
+  private missQuorum(nowMs: number): LeadershipChange | null {
     this.withoutQuorumSinceMs ??= nowMs;
     if (this.isLossReported || nowMs - this.withoutQuorumSinceMs < QUORUM_LOST_MS_MIN) return null;
     this.isLossReported = true;

@@ -66,11 +66,11 @@ class ClusterStore {
     }
     const { message, quietMs } = heard;
     this.heardMs = performance.now() - quietMs;
-    const { nodeIds, isNews } = this.view.take(message);
+    const { nodeIds, isStateChange } = this.view.take(message);
     if (message.kind === 'member' || message.kind === 'brakes')
       this.changes = [{ ...message, atUnixMs: Date.now() }, ...this.changes].slice(0, CHANGES_MAX);
-    if (isNews) this.note('state');
-    if (isNews || nodeIds?.length !== 0) this.note('scores');
+    if (isStateChange) this.note('state');
+    if (isStateChange || nodeIds?.length !== 0) this.note('scores');
     for (const nodeId of nodeIds ?? this.namesListenedTo()) this.note(`member/${nodeId}`);
   }
 
@@ -104,12 +104,12 @@ class ClusterStore {
     for (const topic of topics) for (const listener of this.listeners.get(topic) ?? []) listener();
   }
 
-  private sort(isNews: boolean): void {
+  private sort(isStateChange: boolean): void {
     const { members } = this.view;
     // Comparing names is slow, and needed only when there is a new one.
     const kept = this.scored.map(({ nodeId }) => members.get(nodeId)).filter((member) => member !== undefined);
     this.scored = kept.length === members.size ? kept : [...members.values()].toSorted(byName);
-    if (isNews) this.members = this.scored;
+    if (isStateChange) this.members = this.scored;
   }
 }
 

@@ -7,7 +7,7 @@ export interface Touched {
   /** Null: anything may have changed. */
   readonly nodeIds: readonly string[] | null;
   /** True if more than scores changed, such as members or their states. */
-  readonly isNews: boolean;
+  readonly isStateChange: boolean;
 }
 
 const NOTHING_YET: Standing = { hasQuorum: false, leaderId: null, index: 0, term: 0, ageMs: 0 };
@@ -31,14 +31,14 @@ export class View {
         const { member, index, term } = message;
         this.members.set(member.nodeId, member);
         this.standing = { ...this.standing, index, term };
-        return { nodeIds: [member.nodeId], isNews: true };
+        return { nodeIds: [member.nodeId], isStateChange: true };
       }
       case 'brakes':
         this.brakes = message.brakes;
-        return { nodeIds: [], isNews: true };
+        return { nodeIds: [], isStateChange: true };
       case 'removed':
         this.members.delete(message.nodeId);
-        return { nodeIds: [message.nodeId], isNews: true };
+        return { nodeIds: [message.nodeId], isStateChange: true };
       case 'pulse':
         return this.pulse(message);
     }
@@ -70,7 +70,7 @@ export class View {
     this.source = status.source;
     this.gossipNodes = status.gossipNodes;
     this.isKnown = true;
-    return { nodeIds: null, isNews: true };
+    return { nodeIds: null, isStateChange: true };
   }
 
   private pulse({
@@ -91,14 +91,14 @@ export class View {
       this.members.set(nodeId, { ...member, healthScore });
       touched.push(nodeId);
     }
-    let hasNews = before.hasQuorum !== hasQuorum || before.leaderId !== leaderId;
+    let hasStateChanged = before.hasQuorum !== hasQuorum || before.leaderId !== leaderId;
     for (const { nodeId, ...changing } of facts) {
       const member = this.members.get(nodeId);
       if (member === undefined) continue;
       this.members.set(nodeId, { ...member, ...changing });
       touched.push(nodeId);
-      hasNews = true;
+      hasStateChanged = true;
     }
-    return { nodeIds: touched, isNews: hasNews };
+    return { nodeIds: touched, isStateChange: hasStateChanged };
   }
 }

@@ -150,15 +150,15 @@ export class UpView {
   }
 
   private showLeadership(message: WatchMessage): void {
-    const news = this.leadership.apply(message, performance.now());
-    switch (news?.kind) {
+    const update = this.leadership.apply(message, performance.now());
+    switch (update?.kind) {
       case undefined:
         break;
       case 'leads':
         this.note(
-          news.nodeId,
+          update.nodeId,
           this.colours.green('leads'),
-          news.before === null ? `in term ${news.term}` : `in term ${news.term}, after ${news.before}`,
+          update.before === null ? `in term ${update.term}` : `in term ${update.term}, after ${update.before}`,
         );
         break;
       case 'quorum-lost':

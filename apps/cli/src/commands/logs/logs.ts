@@ -48,13 +48,13 @@ export async function runLogs(context: CliContext, options: LogsOptions): Promis
 async function follow(context: CliContext, api: LogApi, options: LogsOptions): Promise<ExitCode> {
   let shown: ReadonlySet<string> | undefined;
   let isLost = false;
-  for await (const news of followTail(api, filterOf(options).toString(), context.stopRequested)) {
+  for await (const update of followTail(api, filterOf(options).toString(), context.stopRequested)) {
     shown ??= (await showStored(context, api, options)).ids;
-    if (news.kind === 'log') {
-      if (!shown.has(news.record.id)) show(context, options, news.record);
-    } else if (isLost !== (news.fault !== null)) {
+    if (update.kind === 'log') {
+      if (!shown.has(update.record.id)) show(context, options, update.record);
+    } else if (isLost !== (update.fault !== null)) {
       isLost = !isLost;
-      context.terminal.complain(isLost ? `muster: ${news.fault}; trying again …` : 'muster: connected again');
+      context.terminal.complain(isLost ? `muster: ${update.fault}; trying again …` : 'muster: connected again');
     }
   }
   return EXIT.ok;

@@ -11,7 +11,7 @@ import { CliError, EXIT } from '../../exit-codes.js';
 import { Refusal } from './consumers.js';
 import type { LogApi } from './log-api.js';
 
-export type TailNews =
+export type TailUpdate =
   | { readonly kind: 'log'; readonly record: StoredLog }
   /** `fault` is null while records can arrive. The first news is always of this kind. */
   | { readonly kind: 'state'; readonly fault: string | null };
@@ -22,17 +22,17 @@ const RETRY_MS = 500;
 const MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Ends when `signal` aborts. Throws if the first connection fails, or a later one is forbidden. */
-export async function* followTail(api: LogApi, query: string, signal: AbortSignal): AsyncGenerator<TailNews> {
+export async function* followTail(api: LogApi, query: string, signal: AbortSignal): AsyncGenerator<TailUpdate> {
   let lastId = '';
   while (!signal.aborted) {
     const resume: Record<string, string> = lastId === '' ? {} : { 'last-event-id': lastId };
-    const news: TailNews[] = [];
+    const updates: TailUpdate[] = [];
     const parser = createParser({
       maxBufferSize: MESSAGE_BYTES_MAX,
       onEvent: ({ event, id, data }) => {
-        if (event === 'log') news.push({ kind: 'log', record: JSON.parse(data) as StoredLog });
+        if (event === 'log') updates.push({ kind: 'log', record: JSON.parse(data) as StoredLog });
         if (event === 'pulse')
-          news.push({ kind: 'state', fault: (JSON.parse(data) as { fault: string | null }).fault });
+          updates.push({ kind: 'state', fault: (JSON.parse(data) as { fault: string | null }).fault });
         lastId = id ?? lastId;
       },
     });
@@ -42,7 +42,7 @@ export async function* followTail(api: LogApi, query: string, signal: AbortSigna
       );
       for await (const chunk of response.setEncoding('utf8')) {
         parser.feed(chunk as string);
-        yield* news.splice(0);
+        yield* updates.splice(0);
       }
     } catch (error) {
       if (signal.aborted) return;

@@ -16,10 +16,10 @@ export const STANDINGS: Readonly<Record<ConsumptionState, readonly [State, strin
   unknown: ['held back', 'not known'],
 };
 
-const NEWS = ['stuck', 'overtaken', 'falling-behind', 'unowned'] as const;
+const NOTABLE_STATES = ['stuck', 'overtaken', 'falling-behind', 'unowned'] as const;
 
 export function headlineOf({ groups }: ConsumerGroups): string {
-  for (const state of NEWS) {
+  for (const state of NOTABLE_STATES) {
     const { length } = groups.filter((group) => group.state === state);
     if (length > 0) return `${formatCount(length, 'consumer group is', 'consumer groups are')} ${STANDINGS[state][1]}.`;
   }
