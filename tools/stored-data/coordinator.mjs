@@ -11,7 +11,7 @@ import { liveThrough, Proposer, RULES } from './membership.mjs';
 
 const CLUSTER_ID = '7b1f9e2c-0d00-8b04-8b67-eab639a5d95e';
 /** Enough changes to fill the history and make the state exceed one entry. */
-const ORDERS = 1000;
+const ACTIONS = 1000;
 /** The first release that has more than state version 2 has this one. */
 const LEASES_FROM = 4;
 
@@ -150,13 +150,13 @@ const savedLeases = ({ leases }) => (leases === undefined ? {} : { leases: lease
  */
 function restored({ Membership, encodeState, partEntry, partsOf }, log, proposer) {
   const saved = new Membership(RULES, log.machine.agreed.snapshot());
-  for (let number = 1; number <= ORDERS; number++) {
+  for (let number = 1; number <= ACTIONS; number++) {
     const kind = number % 2 === 0 ? 'uncordon' : 'cordon';
     const command = { kind, nodeId: 'a-healthy', ...proposer.told(`order ${number}`) };
     saved.apply({ index: log.index + number, term: log.term, command });
   }
   proposer.healthy('a-too-late');
-  proposer.order('a-cordoned', 'uncordon');
+  proposer.act('a-cordoned', 'uncordon');
   proposer.agree({ kind: 'release', zone: null, ...proposer.told('all are back') });
   const state = { ...saved.snapshot(), ...savedLeases(log.machine.agreed) };
   const command = { kind: 'restore', term: log.term, atUnixMs: proposer.unixMs, state };
@@ -191,14 +191,14 @@ function lastTerm(log, proposer) {
 function raised(log, proposer, nameBefore, name) {
   const { versionMax } = log.release;
   const readBy = log.machine.group.directory.peers.map(({ storeId }) => storeId);
-  proposer.order(`${nameBefore}-left`, 'forget');
+  proposer.act(`${nameBefore}-left`, 'forget');
   for (let to = 2; to <= versionMax; to++) log.directory({ kind: 'raise', to, readBy });
   if (log.machine.agreed.membership.stateVersion !== versionMax) throw new Error('the state version was not raised');
   log.store.raise(versionMax);
   proposer.agree({ kind: 'rules', rules: { ...RULES, replacedAfterMs: 600_000 }, ...proposer.told('version 2') });
   liveThrough(proposer, name);
-  proposer.order(`${name}-healthy`, 'forget');
-  proposer.order(`${name}-left`, 'forget');
+  proposer.act(`${name}-healthy`, 'forget');
+  proposer.act(`${name}-left`, 'forget');
   if (versionMax >= LEASES_FROM) liveOn(log, proposer, name);
 }
 

@@ -28,12 +28,12 @@ function marks(proposer, name) {
   proposer.judge(nodeId, 'mark', { failing: { ...failing, cause: 'slow', isTotal: false, isOut: false } });
   proposer.judge(nodeId, 'mark', { failing: null });
   proposer.judge(nodeId, 'mark', { failing });
-  proposer.order(nodeId, 'note');
+  proposer.act(nodeId, 'note');
 }
 
 function registrations(proposer, name) {
   const register = (nodeId, check, more = {}) =>
-    proposer.order(nodeId, 'register', {
+    proposer.act(nodeId, 'register', {
       profile: profileOf(nodeId, { service: 'web', httpUrl: null, probeUrl: null }),
       checked: {
         source: 'api',
@@ -54,10 +54,10 @@ function registrations(proposer, name) {
   };
   register(`${name}-checked`, ttl, { source: 'consul', consul });
   register(`${name}-maintained`, ttl);
-  for (const isOn of [true, false, true]) proposer.order(`${name}-maintained`, 'maintain', { isOn });
+  for (const isOn of [true, false, true]) proposer.act(`${name}-maintained`, 'maintain', { isOn });
   // Deregistered, so that a coordinator that starts on this store calls nobody.
   register(`${name}-deregistered`, { name: 'http', url: 'https://web.example/health', headers: { host: 'web' } });
-  proposer.order(`${name}-deregistered`, 'deregister');
+  proposer.act(`${name}-deregistered`, 'deregister');
   register(`${name}-healthy`, ttl);
 }
 

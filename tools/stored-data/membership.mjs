@@ -56,7 +56,7 @@ export class Proposer {
     return this.agree(this.about(nodeId, kind, more));
   }
 
-  order(nodeId, kind, more = {}) {
+  act(nodeId, kind, more = {}) {
     return this.agree({ kind, nodeId, ...this.commonFields(`${kind} by ada: "new" kernel\n<b>&</b>`), ...more });
   }
 
@@ -91,7 +91,7 @@ export function liveThrough(proposer, name) {
   comeAndGo(proposer, name);
   standings(proposer, name);
   failures(proposer, name);
-  orders(proposer, name);
+  operatorActions(proposer, name);
   brakes(proposer, name);
   together(proposer, name);
 }
@@ -145,18 +145,18 @@ function failures(proposer, name) {
   proposer.judge(`${name}-healthy`, 'suspect', { ...SILENT, term: proposer.term - 1 });
 }
 
-function orders(proposer, name) {
+function operatorActions(proposer, name) {
   for (const kind of ['cordon', 'drain']) {
     proposer.healthy(`${name}-${kind}ed`);
-    proposer.order(`${name}-${kind}ed`, kind);
-    proposer.order(`${name}-${kind}ed`, kind);
+    proposer.act(`${name}-${kind}ed`, kind);
+    proposer.act(`${name}-${kind}ed`, kind);
   }
   proposer.healthy(`${name}-back`);
-  proposer.order(`${name}-back`, 'cordon');
-  proposer.order(`${name}-back`, 'drain', { incarnation: proposer.nodes.get(`${name}-back`).incarnation });
-  proposer.order(`${name}-back`, 'uncordon');
+  proposer.act(`${name}-back`, 'cordon');
+  proposer.act(`${name}-back`, 'drain', { incarnation: proposer.nodes.get(`${name}-back`).incarnation });
+  proposer.act(`${name}-back`, 'uncordon');
   proposer.healthy(`${name}-harmful`);
-  proposer.order(`${name}-harmful`, 'evict');
+  proposer.act(`${name}-harmful`, 'evict');
   proposer.join(`${name}-harmful`);
 }
 

@@ -36,8 +36,8 @@ describeInBrowser('the pages that explain', { count: 120, scene: 'failures' }, (
     await heading(page, 'catalog-2 is held back.');
     await page.getByRole('button', { name: 'Undo' }).press('Enter');
     await heading(page, 'catalog-2 is healthy.');
-    await until('both orders came', () => standIn.orders.length === 2);
-    expect(standIn.orders).toMatchObject([
+    await until('both orders came', () => standIn.actions.length === 2);
+    expect(standIn.actions).toMatchObject([
       { path: '/cluster/members/catalog-2/drain', body: { reason: 'new kernel' } },
       { path: '/cluster/members/catalog-2/uncordon' },
     ]);

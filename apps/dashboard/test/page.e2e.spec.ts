@@ -180,8 +180,8 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
     await page.getByLabel('Reason').fill('new kernel');
     await page.keyboard.press('Enter');
     await page.getByRole('button', { name: 'Undo' }).click();
-    await until('both orders came', () => standIn.orders.length === 2);
-    expect(standIn.orders).toMatchObject([
+    await until('both orders came', () => standIn.actions.length === 2);
+    expect(standIn.actions).toMatchObject([
       { path: '/cluster/members/catalog-2/drain', body: { reason: 'new kernel' } },
       { path: '/cluster/members/catalog-2/uncordon' },
     ]);

@@ -67,7 +67,7 @@ test('an order after the end of the session asks for a sign-in in place, and a v
   await signIn(page, 'bob');
   await heading(page, 'billing-1 is healthy.');
   expect(await page.getByRole('button', { name: 'Drain' }).count()).toBe(0);
-  expect(standIn.orders).toEqual([]);
+  expect(standIn.actions).toEqual([]);
 });
 
 test('markup in names stays text, and times are those of the reader', async () => {
@@ -137,8 +137,8 @@ test('by keys alone: sign in, find the member that is down, read why, cordon it,
   await keyboard.press('Enter');
   await page.getByRole('button', { name: 'Undo' }).focus();
   await keyboard.press('Enter');
-  await until('both orders came', () => standIn.orders.length === 2);
-  expect(standIn.orders[0]).toMatchObject({ body: { reason: 'disk is loud', by: 'ada' } });
+  await until('both orders came', () => standIn.actions.length === 2);
+  expect(standIn.actions[0]).toMatchObject({ body: { reason: 'disk is loud', by: 'ada' } });
   await page.getByRole('button', { name: 'ada' }).focus();
   await keyboard.press('Enter');
   await keyboard.press('Tab');

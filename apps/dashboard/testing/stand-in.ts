@@ -23,7 +23,7 @@ export class StandIn {
   /** Members whose score changes in each second. Share, 0..1. */
   liveliness = 0.1;
   /** Orders that came, as they came. */
-  readonly orders: { readonly path: string; readonly body: unknown }[] = [];
+  readonly actions: { readonly path: string; readonly body: unknown }[] = [];
   private readonly timer: NodeJS.Timeout;
 
   readonly fleet: Fleet;
@@ -151,7 +151,7 @@ export class StandIn {
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
     const body = JSON.parse(Buffer.concat(chunks).toString() || '{}') as { by?: string; reason?: string } | null;
-    this.orders.push({ path: request.url ?? '', body });
+    this.actions.push({ path: request.url ?? '', body });
     const done = { drain: 'drained', cordon: 'cordoned', uncordon: 'uncordoned', evict: 'evicted' }[word] ?? word;
     const why = `${done} by ${body?.by || 'operator'}${body?.reason ? `: ${body.reason}` : ''}`;
     const changedAtUnixMs = Date.now();

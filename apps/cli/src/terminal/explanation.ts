@@ -56,7 +56,7 @@ export function explain(why: Why, options: ExplainOptions): string[] {
   const reader: Reader = {
     nowUnixMs,
     clock: formatClock,
-    order: (order, nodeId) => `\`${options.command(`${order} ${nodeId}`)}\``,
+    order: (action, nodeId) => `\`${options.command(`${action} ${nodeId}`)}\``,
   };
   return [
     `${bold(why.nodeId)}  ${paintMember(colours, why)}${marks}${why.isUnknown ? '' : `  ${since}`}`,

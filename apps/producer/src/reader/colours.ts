@@ -3,6 +3,8 @@
  * quadratic time on text that is full of them.
  */
 // oxlint-disable-next-line no-control-regex -- they are what is looked for
-const ORDERS = /\u001B(?:\[[0-?]{0,64}[ -/]{0,8}[@-~]|\][^\u0007\u001B]{0,2048}(?:\u0007|\u001B\\)|[@-Z\\^_])/g;
+const ESCAPE_SEQUENCES =
+  /\u001B(?:\[[0-?]{0,64}[ -/]{0,8}[@-~]|\][^\u0007\u001B]{0,2048}(?:\u0007|\u001B\\)|[@-Z\\^_])/g;
 
-export const withoutColours = (text: string): string => (text.includes('\u001B') ? text.replaceAll(ORDERS, '') : text);
+export const withoutColours = (text: string): string =>
+  text.includes('\u001B') ? text.replaceAll(ESCAPE_SEQUENCES, '') : text;

@@ -13,7 +13,7 @@ export interface CrowdMember {
   readonly tags?: Readonly<Record<string, string>>;
 }
 
-export type CrowdOrder =
+export type CrowdCommand =
   | { readonly kind: 'join'; readonly members: readonly CrowdMember[]; readonly coordinators: readonly string[] }
   | { readonly kind: 'leave' | 'fail' | 'recover'; readonly nodeId: string };
 
@@ -31,11 +31,11 @@ function join(member: CrowdMember, coordinators: readonly string[]): void {
   void agent.start();
 }
 
-process.on('message', (order: CrowdOrder) => {
-  if (order.kind === 'join') for (const member of order.members) join(member, order.coordinators);
-  else if (order.kind === 'leave') void agents.get(order.nodeId)?.leave();
-  else if (order.kind === 'fail') failing.add(order.nodeId);
-  else failing.delete(order.nodeId);
+process.on('message', (command: CrowdCommand) => {
+  if (command.kind === 'join') for (const member of command.members) join(member, command.coordinators);
+  else if (command.kind === 'leave') void agents.get(command.nodeId)?.leave();
+  else if (command.kind === 'fail') failing.add(command.nodeId);
+  else failing.delete(command.nodeId);
 });
 // Exit with the parent.
 process.on('disconnect', () => process.exit(0));

@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import { Agent } from '@muster/agent';
 import { createMessageBus } from '@muster/messaging';
-import { type Join, orderSchema, type Word } from './member-orders.js';
+import { type Join, commandSchema, type Word } from './member-messages.js';
 
 const say = (word: Word): void => void process.send?.(word);
 const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
@@ -26,8 +26,8 @@ function zeros(bytes: number): Readable {
   });
 }
 
-async function join(order: Join): Promise<void> {
-  const { nodeId, service, address, busUrl, coordinators, intervalMs, zone } = order;
+async function join(command: Join): Promise<void> {
+  const { nodeId, service, address, busUrl, coordinators, intervalMs, zone } = command;
   let incarnation = 0;
   const server = createServer((request, response) => {
     if (request.method === 'POST') {
@@ -59,9 +59,9 @@ async function join(order: Join): Promise<void> {
 }
 
 process.on('message', (message) => {
-  const order = orderSchema.parse(message);
-  if (order.kind === 'join') void join(order);
-  else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, order.forMs);
+  const command = commandSchema.parse(message);
+  if (command.kind === 'join') void join(command);
+  else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, command.forMs);
 });
 // Exit with the parent.
 process.on('disconnect', () => process.exit(0));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type ClusterStatus, type MemberStatus, type Notification, notificationSchema } from '@muster/contracts';
 import { Inbox, launch } from '@muster/testing';
 import { CoordinatorGroup, type CoordinatorGroupOptions } from './coordinator-group.js';
-import type { CrowdMember, CrowdOrder } from './crowd.js';
+import type { CrowdMember, CrowdCommand } from './crowd.js';
 import { ROOT, until } from './service.js';
 
 const CROWD_PROGRAM = join(ROOT, 'libs', 'test-support', 'test-cluster', 'dist', 'crowd.js');
@@ -16,7 +16,7 @@ export type Notified = Notification['data']['problems'][number] & { readonly atU
 export interface Crowd {
   readonly child: ChildProcess;
   readonly members: readonly CrowdMember[];
-  send(order: CrowdOrder): void;
+  send(command: CrowdCommand): void;
 }
 
 export class NotifyingCluster {
@@ -61,7 +61,7 @@ export class NotifyingCluster {
   /** Starts the members in one process, and waits until they are HEALTHY. */
   async gather(members: readonly CrowdMember[], coordinators = this.group.urls): Promise<Crowd> {
     const child = launch(process.execPath, [CROWD_PROGRAM], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
-    const crowd = { child, members, send: (order: CrowdOrder) => void child.send(order) };
+    const crowd = { child, members, send: (command: CrowdCommand) => void child.send(command) };
     this.crowds.push(crowd);
     await once(child, 'message', { signal: AbortSignal.timeout(WAIT_MS) });
     crowd.send({ kind: 'join', members, coordinators });

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort, launch } from '@muster/testing';
-import { type Join, type Order, type Word, wordSchema } from './member-orders.js';
+import { type Join, type MemberCommand, type Word, wordSchema } from './member-messages.js';
 import { HUB_ADDRESS, Link } from './own-network.js';
 import { programOf, ROOT, scratchFolder, Service, until } from './service.js';
 import { Verdicts } from './verdicts.js';
@@ -111,8 +111,8 @@ export class Member {
     this.send({ kind: 'block', forMs });
   }
 
-  private send(order: Order): void {
-    this.child.send(order);
+  private send(command: MemberCommand): void {
+    this.child.send(command);
   }
 }
 

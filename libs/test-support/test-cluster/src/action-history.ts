@@ -12,8 +12,8 @@ import {
   READ_HEADERS,
 } from '@muster/contracts';
 import type { Operation } from '@muster/testing';
-import { OrderLedger } from './order-ledger.js';
-import { OrderLog } from './order-log.js';
+import { ActionLedger } from './action-ledger.js';
+import { ActionLog } from './action-log.js';
 import { until } from './service.js';
 
 /** Refusals after which an order has certainly not been carried out. */
@@ -21,7 +21,7 @@ const NOTHING_DONE = new Set(['NO_QUORUM', 'NO_LEADER', 'NOT_LEADER', 'MEMBER_UN
 const FOLLOW_EVERY_MS = 500;
 const READ_MS_MAX = 30_000;
 
-export interface OrderHistoryOptions {
+export interface ActionHistoryOptions {
   /** Coordinator URLs, evaluated before each request. */
   readonly urls: () => readonly string[];
   /** Members to be cordoned and uncordoned. */
@@ -47,16 +47,16 @@ export class OrderHistory {
   private answered: Operation[] = [];
   /** When orders were carried out, and how long each took. Milliseconds. */
   readonly done: { readonly atMs: number; readonly tookMs: number }[] = [];
-  private readonly ledger = new OrderLedger();
-  private readonly log: OrderLog;
+  private readonly ledger = new ActionLedger();
+  private readonly log: ActionLog;
   private readonly asking = new Set<Promise<void>>();
   private held: PromiseWithResolvers<void> | null = null;
   private marks = 0;
   private readonly stopping = new AbortController();
   private readonly running: Promise<unknown>;
 
-  constructor(private readonly options: OrderHistoryOptions) {
-    this.log = new OrderLog(this.ledger, options.onEvent ?? (() => undefined));
+  constructor(private readonly options: ActionHistoryOptions) {
+    this.log = new ActionLog(this.ledger, options.onEvent ?? (() => undefined));
     const clients = Array.from({ length: options.clients }, (_, at) => this.work(`client-${at + 1}`, at));
     this.running = Promise.all([...clients, this.follow()]);
   }

@@ -1,7 +1,7 @@
 /** IPC messages to and from the member program. */
 import { z } from 'zod';
 
-export const orderSchema = z.discriminatedUnion('kind', [
+export const commandSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('join'),
     nodeId: z.string(),
@@ -15,11 +15,11 @@ export const orderSchema = z.discriminatedUnion('kind', [
   /** Freezes the main loop, as synchronous work does. */
   z.object({ kind: z.literal('block'), forMs: z.number() }),
 ]);
-export type Order = z.infer<typeof orderSchema>;
+export type MemberCommand = z.infer<typeof commandSchema>;
 /** Messages from the member. */
 export const wordSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('here') }),
   z.object({ kind: z.literal('drain'), isDraining: z.boolean(), reason: z.string() }),
 ]);
 export type Word = z.infer<typeof wordSchema>;
-export type Join = Extract<Order, { kind: 'join' }>;
+export type Join = Extract<MemberCommand, { kind: 'join' }>;

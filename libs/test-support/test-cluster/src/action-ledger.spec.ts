@@ -1,10 +1,10 @@
 /** Lost and duplicated orders show only when replies are compared with the log. */
 import type { Operation } from '@muster/testing';
-import { OrderLedger } from './order-ledger.js';
+import { ActionLedger } from './action-ledger.js';
 
 const asked: Operation = { client: 'a', key: 'x', kind: 'write', value: 'true', startMs: 1, endMs: null, index: null };
 
-test.each<{ name: string; given: (ledger: OrderLedger) => void; says: string[] }>([
+test.each<{ name: string; given: (ledger: ActionLedger) => void; says: string[] }>([
   {
     name: 'an order that was acknowledged and is in the log',
     given: (ledger) => (ledger.acknowledged('a-1', 5), ledger.note('a-1', 5)),
@@ -52,14 +52,14 @@ test.each<{ name: string; given: (ledger: OrderLedger) => void; says: string[] }
     says: ['changes up to 90 are no longer kept, and they were read up to 40 only: read more often'],
   },
 ])('$name: $says', ({ given, says }) => {
-  const ledger = new OrderLedger();
+  const ledger = new ActionLedger();
   given(ledger);
   expect(ledger.settle(10).contradictions).toEqual(says);
   expect(ledger.settle(20)).toEqual({ found: [], contradictions: [] });
 });
 
 test('an order that is carried out again after everything was settled is seen', () => {
-  const ledger = new OrderLedger();
+  const ledger = new ActionLedger();
   ledger.acknowledged('a-1', 5);
   ledger.note('a-1', 5);
   ledger.settle(10);
@@ -70,7 +70,7 @@ test('an order that is carried out again after everything was settled is seen', 
 });
 
 test('an order whose answer was lost counts as done once the log shows it, however much later', () => {
-  const ledger = new OrderLedger();
+  const ledger = new ActionLedger();
   ledger.unanswered('a-1', asked);
   expect(ledger.settle(10).found).toEqual([]);
   ledger.note('a-1', 7);

@@ -1,7 +1,7 @@
 /** Follows the log of changes at any coordinator, and reports its orders to the ledger. */
 import { type ClusterEvent, clusterEventSchema, isMemberEvent } from '@muster/contracts';
 import { z } from 'zod';
-import type { OrderLedger } from './order-ledger.js';
+import type { ActionLedger } from './action-ledger.js';
 
 const eventPageSchema = z.object({
   events: z.array(clusterEventSchema),
@@ -11,13 +11,13 @@ const eventPageSchema = z.object({
 const ASK_MS_MAX = 1000;
 const PAGE_MAX = 1000;
 
-export class OrderLog {
+export class ActionLog {
   private readUpTo = 0;
   private reading: Promise<void> = Promise.resolve();
 
   /** `onEvent` gets every change, once and in order. */
   constructor(
-    private readonly ledger: OrderLedger,
+    private readonly ledger: ActionLedger,
     private readonly onEvent: (event: ClusterEvent) => void,
   ) {}
 

@@ -7,7 +7,7 @@ import type { Operation } from '@muster/testing';
 /** How many unanswered orders, and how many refused ones, are tracked. The oldest are dropped first. */
 const WATCHED_MAX = 20_000;
 
-export class OrderLedger {
+export class ActionLedger {
   /** Log index by mark. */
   private readonly carriedOut = new Map<string, number>();
   /** Index in the reply, by mark; null if the reply said that nothing changed. */
