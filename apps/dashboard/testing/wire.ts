@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 export class Wire {
   private readonly sockets = new Set<Socket>();
   private isCut = false;
-  private heard = '';
+  private received = '';
   private cutAt: string | null = null;
 
   private constructor(
@@ -26,8 +26,8 @@ export class Wire {
 
   /** How often the gateway sent `event` since the last call. */
   count(event: string): number {
-    const { length } = this.heard.split(`event: ${event}\n`);
-    this.heard = '';
+    const { length } = this.received.split(`event: ${event}\n`);
+    this.received = '';
     return length - 1;
   }
 
@@ -55,7 +55,7 @@ export class Wire {
   private join(browser: Socket, gateway: Socket): void {
     browser.pipe(gateway);
     gateway.on('data', (chunk: Buffer) => {
-      this.heard += chunk.toString('latin1');
+      this.received += chunk.toString('latin1');
       const at = this.cutAt === null ? -1 : chunk.indexOf(this.cutAt);
       if (at < 0) return void browser.write(chunk);
       this.cutAt = null;

@@ -72,12 +72,12 @@ test('brakes and marks are shown, passed on to readers, and heeded by routing', 
   );
   const running = await all.gateway([fake.url]);
   await until('ready', isReady(running));
-  const heard: WatchMessage[] = [];
-  const ended = follow(running, heard);
-  await until('a snapshot', () => heard.length > 0);
+  const received: WatchMessage[] = [];
+  const ended = follow(running, received);
+  await until('a snapshot', () => received.length > 0);
   expect(await (await ask(running, '/api/logs')).text()).toBe('bad');
   fake.emit({ kind: 'brakes', index: 11, term: 1, brakes: [brake] });
-  await until('readers hear of it', () => heard.some((message) => message.kind === 'brakes'));
+  await until('readers hear of it', () => received.some((message) => message.kind === 'brakes'));
   expect(clusterStatusSchema.parse(await (await ask(running, '/cluster/status')).json())).toMatchObject({
     brakes: [brake],
     membership: { 'consumer-1': { marks: ['cordoned'] } },

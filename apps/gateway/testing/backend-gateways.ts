@@ -42,16 +42,16 @@ export async function backendGateway(
 
 export class BeatingMember {
   /** Gateways that hear it. */
-  heardBy: readonly BackendView[];
+  receivers: readonly BackendView[];
   private seq = 0;
   private readonly timer: NodeJS.Timeout;
 
   constructor(
     readonly nodeId: string,
-    heardBy: readonly BackendView[],
+    receivers: readonly BackendView[],
     private readonly incarnation = 1,
   ) {
-    this.heardBy = heardBy;
+    this.receivers = receivers;
     this.timer = setInterval(() => this.beat('running'), BEAT_MS);
   }
 
@@ -67,7 +67,7 @@ export class BeatingMember {
 
   private beat(state: Beat['state']): void {
     const beat = { ...beatOf(this.nodeId), incarnation: this.incarnation, seq: ++this.seq, state };
-    for (const view of this.heardBy) view.beat(beat);
+    for (const view of this.receivers) view.beat(beat);
   }
 }
 

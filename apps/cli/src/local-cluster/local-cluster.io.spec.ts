@@ -92,15 +92,15 @@ describe('a local cluster', () => {
   });
 
   test('one that is stopped by name ends by itself while the others go on, and runs again when it is started', async () => {
-    const heard: string[] = [];
+    const received: string[] = [];
     const cluster = launch([spec('a', GOOD), spec('b', GOOD)], {
-      onEnded: (row) => heard.push(`${row.name} ended`),
-      onStopped: (row, isGraceful) => heard.push(`${row.name} stopped ${isGraceful}`),
+      onEnded: (row) => received.push(`${row.name} ended`),
+      onStopped: (row, isGraceful) => received.push(`${row.name} stopped ${isGraceful}`),
     });
     await cluster.start();
     const [a, b] = cluster.rows();
     expect(await cluster.stopOne('a')).toEqual({ kind: 'stopped', pid: a?.pid });
-    expect(heard).toEqual(['a stopped true']);
+    expect(received).toEqual(['a stopped true']);
     expect(cluster.rows()).toMatchObject([
       { name: 'a', pid: null, state: 'exited' },
       { name: 'b', pid: b?.pid, state: 'running' },

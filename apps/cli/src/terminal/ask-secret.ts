@@ -30,14 +30,14 @@ function typed(question: string, input: ReadStream, output: SecretDoors['output'
   input.setRawMode(true).setEncoding('utf8').resume();
   return new Promise((resolve) => {
     let line: SecretLine = { text: '', end: null };
-    const hear = (piece: string): void => {
+    const onInput = (piece: string): void => {
       line = typedInto(line.text, piece);
       if (line.end === null) return;
-      input.off('data', hear).setRawMode(false).pause();
+      input.off('data', onInput).setRawMode(false).pause();
       output.write('\n');
       resolve(line.end === 'done' ? line.text : null);
     };
-    input.on('data', hear);
+    input.on('data', onInput);
   });
 }
 

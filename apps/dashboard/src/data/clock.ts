@@ -9,7 +9,7 @@ let timer: ReturnType<typeof setInterval> | undefined;
 export const nowUnixMs = (): number => Date.now() + skewMs;
 
 /** Estimates the clock skew from a response's `Date` header, which is accurate to a second. */
-export function heardDate(date: string | null): void {
+export function recordServerDate(date: string | null): void {
   const difference = date === null ? 0 : Date.parse(date) - Date.now();
   skewMs = Math.abs(difference) < SKEW_MS_MIN || Number.isNaN(difference) ? 0 : difference;
 }

@@ -1,7 +1,7 @@
 /** HTTP requests to the gateway that served the page. */
 import type { ErrorBody } from '@muster/contracts';
 import { atGateway } from '../paths.js';
-import { heardDate } from './clock.js';
+import { recordServerDate } from './clock.js';
 
 /** `statusCode` 0 with an empty code means no usable response. `message` is for display. */
 export interface Fault {
@@ -41,7 +41,7 @@ async function askOnce<T>(path: string, init: Init): Promise<Answer<T>> {
       signal: limit.signal,
       headers: { accept: 'application/json', ...init.headers },
     });
-    heardDate(response.headers.get('date'));
+    recordServerDate(response.headers.get('date'));
     const text = await response.text();
     if (response.ok) return { kind: 'ok', value: (text === '' ? null : JSON.parse(text)) as T };
     return { kind: 'fault', ...refusalIn(text, response.status) };

@@ -29,7 +29,7 @@ class ClusterStore {
   /** Like `members`, with current scores. */
   scored: readonly Member[] = [];
   /** When the last message from the gateway arrived, by this tab's clock. */
-  private heardMs = 0;
+  private receivedMs = 0;
   private readonly listeners = new Map<string, Set<Listener>>();
   private readonly due = new Set<string>();
   private isScheduled = false;
@@ -54,18 +54,18 @@ class ClusterStore {
 
   /** Age of the displayed data. Milliseconds. */
   ageMs(): number {
-    return this.view.standing.ageMs + performance.now() - this.heardMs;
+    return this.view.standing.ageMs + performance.now() - this.receivedMs;
   }
 
-  private take(heard: ToTab): void {
-    if (heard.kind === 'link') {
-      this.link = heard.link;
+  private take(received: ToTab): void {
+    if (received.kind === 'link') {
+      this.link = received.link;
       this.note('link');
-      if (heard.link.state === 'signed-out') this.forget();
+      if (received.link.state === 'signed-out') this.forget();
       return;
     }
-    const { message, quietMs } = heard;
-    this.heardMs = performance.now() - quietMs;
+    const { message, quietMs } = received;
+    this.receivedMs = performance.now() - quietMs;
     const { nodeIds, isStateChange } = this.view.take(message);
     if (message.kind === 'member' || message.kind === 'brakes')
       this.changes = [{ ...message, atUnixMs: Date.now() }, ...this.changes].slice(0, CHANGES_MAX);

@@ -22,7 +22,7 @@ export interface StreamListener {
 export class GatewayStream {
   private source: EventSource | null = null;
   private link: Link = { state: 'opening' };
-  private heardMs = performance.now();
+  private receivedMs = performance.now();
   private failures = 0;
   private retry: ReturnType<typeof setTimeout> | undefined;
   private watchdog: ReturnType<typeof setInterval> | undefined;
@@ -35,7 +35,7 @@ export class GatewayStream {
 
   open(): void {
     if (this.isOpen) return;
-    this.heardMs = performance.now();
+    this.receivedMs = performance.now();
     this.watchdog = setInterval(() => this.watch(), 1000);
     this.connect();
   }
@@ -64,7 +64,7 @@ export class GatewayStream {
     this.source = source;
     for (const kind of KINDS)
       source.addEventListener(kind, ({ data }: MessageEvent<string>) => {
-        this.heardMs = performance.now();
+        this.receivedMs = performance.now();
         this.failures = 0;
         // Report the link first, so that the page leaves the signed-out state before it shows data.
         this.reportLink({ state: 'open' });
@@ -95,19 +95,19 @@ export class GatewayStream {
   }
 
   private watch(): void {
-    const silentMs = performance.now() - this.heardMs;
+    const silentMs = performance.now() - this.receivedMs;
     const isHopeful = this.link.state === 'open' || this.link.state === 'opening';
     if (silentMs > LOST_AFTER_MS && isHopeful) this.lose(null);
     // A silently dropped connection would appear open forever.
     if (silentMs > SILENCE_MS_MAX && this.source?.readyState === EventSource.OPEN) {
-      this.heardMs = performance.now();
+      this.receivedMs = performance.now();
       this.connect();
     }
   }
 
   private lose(why: string | null): void {
     const sinceUnixMs =
-      this.link.state === 'lost' ? this.link.sinceUnixMs : Date.now() - (performance.now() - this.heardMs);
+      this.link.state === 'lost' ? this.link.sinceUnixMs : Date.now() - (performance.now() - this.receivedMs);
     this.reportLink({ state: 'lost', sinceUnixMs, why });
   }
 

@@ -10,12 +10,12 @@ export class Hub {
   private readonly tabs = new Set<Tab>();
   private view = new View();
   private link: Link = { state: 'opening' };
-  private heardMs = 0;
+  private receivedMs = 0;
   private readonly stream = new GatewayStream({
     onMessage: (message) => {
       const brief = inBrief(message, (nodeId) => this.view.members.get(nodeId)?.healthScore);
       this.view.take(brief);
-      this.heardMs = performance.now();
+      this.receivedMs = performance.now();
       this.broadcast({ kind: 'message', message: brief, quietMs: 0 });
     },
     onLink: (link) => {
@@ -31,7 +31,7 @@ export class Hub {
       tab({
         kind: 'message',
         message: { kind: 'snapshot', status: this.view.status() },
-        quietMs: performance.now() - this.heardMs,
+        quietMs: performance.now() - this.receivedMs,
       });
     tab({ kind: 'link', link: this.link });
     this.tabs.add(tab);

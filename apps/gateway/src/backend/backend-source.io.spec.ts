@@ -51,10 +51,10 @@ describe('three gateways that share a backend', () => {
   let cluster = '';
   let gateways: readonly [BackendGateway, BackendGateway, BackendGateway];
   const members: BeatingMember[] = [];
-  const member = (nodeId: string, ...heardBy: readonly BackendGateway[]): BeatingMember => {
+  const member = (nodeId: string, ...receivers: readonly BackendGateway[]): BeatingMember => {
     const made = new BeatingMember(
       nodeId,
-      heardBy.map(({ view }) => view),
+      receivers.map(({ view }) => view),
     );
     members.push(made);
     return made;

@@ -50,8 +50,8 @@ test('A4: the view is live: what a coordinator tells is known at once, in pieces
   expect(view.readiness()).toMatchObject({ ok: false });
   await view.start();
   await until('the snapshot', knows(view, 'a'));
-  const heard: number[] = [];
-  view.subscribe((members) => heard.push(members.length));
+  const received: number[] = [];
+  view.subscribe((members) => received.push(members.length));
   const text = `event: member\ndata: ${JSON.stringify({ kind: 'member', index: 11, term: 1, from: null, member: memberOf('b', { reason: 'grün' }) })}\n\n`;
   const bytes = Buffer.from(text);
   // The cuts lie within a line and within a letter of two bytes.
@@ -59,7 +59,7 @@ test('A4: the view is live: what a coordinator tells is known at once, in pieces
   for (const [index, cut] of cuts.slice(1).entries()) fake.emitRaw(bytes.subarray(cuts[index], cut));
   await until('the change', knows(view, 'b'));
   expect(view.member('b')?.reason).toBe('grün');
-  expect(heard).toEqual([1, 2]);
+  expect(received).toEqual([1, 2]);
   expect(view.readiness()).toEqual({ ok: true, detail: `following ${fake.url}` });
 });
 

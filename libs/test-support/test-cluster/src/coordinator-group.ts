@@ -177,12 +177,12 @@ export class CoordinatorGroup {
   /** Waits for a leader in the highest known term that a majority follows. */
   leader(timeoutMs: number, among: readonly Seat[] = this.seats): Promise<Seat> {
     return until(`a leader among ${among.map(({ nodeId }) => nodeId).join(', ')}`, timeoutMs, async () => {
-      const heard = await Promise.all(
+      const received = await Promise.all(
         among.map(async (seat) => ({ seat, status: await seat.raft().catch(() => null) })),
       );
-      const term = Math.max(0, ...heard.map(({ status }) => status?.term ?? 0));
-      const led = heard.find(({ status }) => status?.state === 'leader' && status.term === term && status.hasQuorum);
-      const followers = heard.filter(({ status }) => status?.term === term && status.leaderId === led?.seat.nodeId);
+      const term = Math.max(0, ...received.map(({ status }) => status?.term ?? 0));
+      const led = received.find(({ status }) => status?.state === 'leader' && status.term === term && status.hasQuorum);
+      const followers = received.filter(({ status }) => status?.term === term && status.leaderId === led?.seat.nodeId);
       return followers.length > this.seats.length / 2 ? led?.seat : undefined;
     });
   }

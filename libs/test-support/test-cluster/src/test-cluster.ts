@@ -43,14 +43,14 @@ export interface MemberOptions {
 }
 
 export class Member {
-  private readonly heard: Word[] = [];
+  private readonly received: Word[] = [];
 
   private constructor(
     readonly nodeId: string,
     private readonly child: ChildProcess,
     private readonly link: Link | null,
   ) {
-    child.on('message', (word) => this.heard.push(wordSchema.parse(word)));
+    child.on('message', (word) => this.received.push(wordSchema.parse(word)));
   }
 
   static async start(
@@ -80,7 +80,7 @@ export class Member {
 
   /** The last drain notice that its agent received, or null. */
   get drain(): Extract<Word, { kind: 'drain' }> | null {
-    return this.heard.findLast((word) => word.kind === 'drain') ?? null;
+    return this.received.findLast((word) => word.kind === 'drain') ?? null;
   }
 
   kill(): void {

@@ -40,7 +40,7 @@ export class IpcProcess extends TestProcess {
     });
     this.name = name;
     this.onSaid = onSaid;
-    this.child.on('message', (message: object) => this.hear(message));
+    this.child.on('message', (message: object) => this.receive(message));
     this.child.on('error', (error) => this.fail(error));
     this.child.on('exit', () => this.fail(new Error(`${name} ended`)));
   }
@@ -62,7 +62,7 @@ export class IpcProcess extends TestProcess {
     });
   }
 
-  private hear(message: object): void {
+  private receive(message: object): void {
     if (!('id' in message)) return this.onSaid(message);
     const reply = message as Reply;
     if (!('error' in reply)) this.settle(reply.id)?.done(reply.value);
