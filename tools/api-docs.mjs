@@ -96,10 +96,10 @@ function faultsOf(service, { paths }) {
 const written = (document) => `${JSON.stringify({ ...document, info: { ...document.info, version: '' } }, null, 2)}\n`;
 
 // Wait for all even if one fails, so that each stops its process.
-const asked = await Promise.allSettled(SERVICES.map(async (service) => [service, await documentOf(service)]));
-const failure = asked.find(({ status }) => status === 'rejected');
+const results = await Promise.allSettled(SERVICES.map(async (service) => [service, await documentOf(service)]));
+const failure = results.find(({ status }) => status === 'rejected');
 if (failure !== undefined) throw failure.reason;
-const documents = asked.map(({ value }) => value);
+const documents = results.map(({ value }) => value);
 const faults = documents.flatMap(([service, document]) => faultsOf(service, document));
 if (process.argv.includes('--check')) {
   for (const [service, document] of documents) {

@@ -106,8 +106,8 @@ class Comparison {
     for (const [label, part] of Object.entries(now.parts)) {
       const isOfNewType = !Object.keys(before.parts).some((known) => known[0] === label[0]) && types !== 'same';
       if (label in before.parts || isOfNewType) continue;
-      const isAskedFor = sideOf(label, role) !== 'gives' && !part.optional;
-      if (isAskedFor) this.lose(at + label, 'is new and has to be given');
+      const isRequiredInput = sideOf(label, role) !== 'gives' && !part.optional;
+      if (isRequiredInput) this.lose(at + label, 'is new and has to be given');
       else if (role === 'both' && before.closed) this.lose(at + label, 'is new, and readers of before refuse it');
       else this.add(at + label);
     }

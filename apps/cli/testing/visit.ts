@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import type { CliContext } from '../src/context.js';
 import { type Ran, runMuster } from './run-muster.js';
 
-export interface Asked {
+export interface ReceivedRequest {
   readonly method: string;
   readonly path: string;
   readonly body: unknown;
@@ -39,7 +39,7 @@ export class Visit {
   }
 
   /** Answers requests in JSON, or with the text given, until the test is over. Returns the URL. */
-  async serve(answer: (asked: Asked) => readonly [code: number, body: object | string]): Promise<string> {
+  async serve(answer: (received: ReceivedRequest) => readonly [code: number, body: object | string]): Promise<string> {
     const server = createServer((request, response) => {
       void json(request).then((body) => {
         const [code, answered] = answer({ method: request.method ?? '', path: request.url ?? '', body });

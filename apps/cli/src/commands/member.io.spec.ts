@@ -1,13 +1,13 @@
 /** The commands about one member, as they are typed: orders, and why it is what it is. */
-import { type Asked, Visit } from '../../testing/visit.js';
+import { type ReceivedRequest, Visit } from '../../testing/visit.js';
 import { EXIT } from '../exit-codes.js';
 
 const visit = new Visit();
 const muster = (...args: string[]) => visit.muster(args);
 
 /** A coordinator that answers the same to everything, and remembers what it was asked. */
-async function coordinator(answer: object, code = 200): Promise<{ url: string; asked: Asked[] }> {
-  const asked: Asked[] = [];
+async function coordinator(answer: object, code = 200): Promise<{ url: string; asked: ReceivedRequest[] }> {
+  const asked: ReceivedRequest[] = [];
   const url = await visit.serve((it) => {
     asked.push(it);
     return [code, answer];

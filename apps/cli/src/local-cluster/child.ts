@@ -15,7 +15,7 @@ export interface Exit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   /** True when `stop` asked for it. */
-  readonly isAsked: boolean;
+  readonly isStopRequested: boolean;
 }
 
 export interface ChildSurroundings {
@@ -118,8 +118,8 @@ export class Child {
 
   private async untilEnd(child: ChildProcess): Promise<Exit> {
     const exit = await new Promise<Exit>((resolve) => {
-      child.once('error', () => resolve({ code: null, signal: null, isAsked: this.isStopping }));
-      child.once('exit', (code, signal) => resolve({ code, signal, isAsked: this.isStopping }));
+      child.once('error', () => resolve({ code: null, signal: null, isStopRequested: this.isStopping }));
+      child.once('exit', (code, signal) => resolve({ code, signal, isStopRequested: this.isStopping }));
     });
     child.stdin?.destroy();
     this.process = null;

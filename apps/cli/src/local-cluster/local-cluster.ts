@@ -170,7 +170,7 @@ export class LocalCluster {
       env,
       logFile: this.logFileOf(spec.name),
       onExit: (child, exit) => {
-        if (!exit.isAsked && !this.isStopping && !this.starting.has(child))
+        if (!exit.isStopRequested && !this.isStopping && !this.starting.has(child))
           listener.onEnded(child.row(), exit, child.lastLines());
         listener.onChange();
       },

@@ -58,7 +58,7 @@ export class LogReader {
 
   async events({ limit, cursor, ...filter }: EventFilter & Page): Promise<ListOf<ClusterEvent>> {
     const read: Work<EventRow[]> = (manager) => {
-      const query = eventsAsked(manager.getRepository(ClusterEventEntity).createQueryBuilder('event'), filter);
+      const query = requestedEvents(manager.getRepository(ClusterEventEntity).createQueryBuilder('event'), filter);
       if (cursor !== undefined)
         query.andWhere('(event.time, event.eventId) < (:cursorTime, :cursorId)', {
           cursorTime: new Date(cursor.timeUnixMs),
@@ -113,7 +113,7 @@ function pageOf<Row extends Omit<EventRow, 'event'>, Item>(
   };
 }
 
-function eventsAsked(
+function requestedEvents(
   query: SelectQueryBuilder<ClusterEventEntity>,
   { from, to, nodeId, service, zone, status, source, before }: EventFilter,
 ): SelectQueryBuilder<ClusterEventEntity> {

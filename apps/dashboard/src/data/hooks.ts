@@ -54,10 +54,10 @@ export function useAnswer<T>(path: string | null, everyMs = 0): Answer<T> {
   const [isAsking, setIsAsking] = useState(path !== null);
   useEffect(() => {
     if (path === null) return undefined;
-    const asked = new AbortController();
+    const controller = new AbortController();
     setIsAsking(true);
-    void ask<T>(path, { signal: asked.signal }).then((answer) => {
-      if (asked.signal.aborted) return;
+    void ask<T>(path, { signal: controller.signal }).then((answer) => {
+      if (controller.signal.aborted) return;
       setIsAsking(false);
       setFound((before) =>
         answer.kind === 'ok'
@@ -65,7 +65,7 @@ export function useAnswer<T>(path: string | null, everyMs = 0): Answer<T> {
           : { ...(before.path === path ? before : {}), path, fault: answer },
       );
     });
-    return () => asked.abort();
+    return () => controller.abort();
   }, [path, turn]);
   const again = useCallback(() => setTurn((before) => before + 1), []);
   useEffect(() => {

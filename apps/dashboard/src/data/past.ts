@@ -45,12 +45,12 @@ export function usePast(filter: PastFilter, limit: number, turn: number): Past {
   const [read, setRead] = useState(NOTHING);
   const [fault, setFault] = useState<Fault | null>(null);
   const [isAsking, setIsAsking] = useState(true);
-  const asked = useRef<AbortController | null>(null);
+  const controller = useRef<AbortController | null>(null);
   const get = useCallback(
     async (before: number | null): Promise<void> => {
-      asked.current?.abort();
+      controller.current?.abort();
       const own = new AbortController();
-      asked.current = own;
+      controller.current = own;
       setIsAsking(true);
       const answer = await ask<EventsAnswer>(pathOf(filter, limit, before), { signal: own.signal });
       if (own.signal.aborted) return;
@@ -69,7 +69,7 @@ export function usePast(filter: PastFilter, limit: number, turn: number): Past {
   );
   useEffect(() => {
     void get(null);
-    return () => asked.current?.abort();
+    return () => controller.current?.abort();
   }, [get, turn]);
   const { nextBefore, events, missing } = read;
   const more = useCallback(() => void (nextBefore === null ? undefined : get(nextBefore)), [get, nextBefore]);

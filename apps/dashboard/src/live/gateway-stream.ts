@@ -82,15 +82,15 @@ export class GatewayStream {
     this.failures += 1;
     clearTimeout(this.retry);
     this.retry = setTimeout(() => this.connect(), pauseMs);
-    const asked = new AbortController();
+    const controller = new AbortController();
     try {
-      const answer = await fetch(PATH, { signal: asked.signal });
+      const answer = await fetch(PATH, { signal: controller.signal });
       if (answer.status === 401) this.reportLink({ state: 'signed-out' });
       else if (!answer.ok) this.lose(((await answer.json()) as { message?: string }).message ?? null);
     } catch {
       this.lose(null);
     } finally {
-      asked.abort();
+      controller.abort();
     }
   }
 

@@ -16,12 +16,12 @@ function hasRecords(path: string): Promise<boolean> {
   const known = answers.get(path);
   if (known !== undefined) return known;
   // For a reader who may not look, the page of the logs says so.
-  const asked = ask<{ items: unknown[] }>(path).then((answer) =>
+  const reply = ask<{ items: unknown[] }>(path).then((answer) =>
     answer.kind === 'ok' ? answer.value.items.length > 0 : [401, 403].includes(answer.statusCode),
   );
-  answers.set(path, asked);
+  answers.set(path, reply);
   setTimeout(() => answers.delete(path), KEPT_MS);
-  return asked;
+  return reply;
 }
 
 /** Bounded in time, so that a name without records costs no search of everything. Whole hours let links share a request. */

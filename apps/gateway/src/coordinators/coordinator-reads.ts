@@ -142,7 +142,7 @@ export class CoordinatorReads implements ConsistentReads {
   private async tryOne(
     base: string,
     path: string,
-    asked: Pick<Dispatcher.RequestOptions, 'method' | 'body' | 'headersTimeout'> & {
+    requestOptions: Pick<Dispatcher.RequestOptions, 'method' | 'body' | 'headersTimeout'> & {
       readonly headers: Readonly<Record<string, string>>;
     },
   ): Promise<Dispatcher.ResponseData | Error> {
@@ -151,8 +151,8 @@ export class CoordinatorReads implements ConsistentReads {
       const answer = await this.agent.request({
         origin,
         path: pathname.replace(/\/$/, '') + path,
-        ...asked,
-        headers: { accept: 'application/json', ...asked.headers },
+        ...requestOptions,
+        headers: { accept: 'application/json', ...requestOptions.headers },
       });
       // A discarded body may still emit an error, which no longer matters.
       answer.body.on('error', () => {});

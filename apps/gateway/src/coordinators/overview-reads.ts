@@ -57,7 +57,7 @@ export class OverviewReads implements ConsistentReads {
     const answer = this.answerOf(path);
     if (answer === null) return reads.ask(path, authorization);
     try {
-      const body = await answer(async (asked) => bodyOf(await reads.ask(asked, authorization)));
+      const body = await answer(async (requestPath) => bodyOf(await reads.ask(requestPath, authorization)));
       return { statusCode: 200, headers: {}, body };
     } catch (error) {
       if (error instanceof Refused) return error.answer;

@@ -6,7 +6,7 @@
 import type { MemberStatusView } from '@muster/contracts';
 import { buildConnector, Client } from 'undici';
 import { MemberPool } from './member-pool.js';
-import { bearingContinue } from './unasked-continue.js';
+import { toleratingContinue } from './unrequested-continue.js';
 
 export interface PoolLimits {
   readonly connectTimeoutMs: number;
@@ -47,7 +47,7 @@ export class Pools {
     const options = {
       pipelining: 1,
       maxHeaderSize: RESPONSE_HEADERS_MAX,
-      connect: bearingContinue(this.connect ?? buildConnector({ timeout: connectTimeoutMs })),
+      connect: toleratingContinue(this.connect ?? buildConnector({ timeout: connectTimeoutMs })),
       headersTimeout: headersTimeoutMs,
       bodyTimeout: bodyTimeoutMs,
       keepAliveTimeout: KEEP_ALIVE_MS,

@@ -207,8 +207,8 @@ export class Proxy {
     const { service } = route;
     try {
       // Await only if the caller needs a lookup, so that most requests continue synchronously.
-      const asked = route.allow === 'anyone' ? undefined : this.options.callers.caller(request);
-      const caller = asked instanceof Promise ? await asked : asked;
+      const callerLookup = route.allow === 'anyone' ? undefined : this.options.callers.caller(request);
+      const caller = callerLookup instanceof Promise ? await callerLookup : callerLookup;
       const refusal = this.whyRefused(route, request, caller) ?? (upgrade === null ? null : this.whyNoUpgrade());
       const location = refusal?.statusCode === 401 ? signInFor(request) : null;
       if (location !== null) return void response.writeHead(303, { location, 'cache-control': 'no-store' }).end();

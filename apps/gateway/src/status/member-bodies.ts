@@ -45,8 +45,8 @@ export class MemberBodies {
     return bodyOf(part === status ? this.wholeStatus : new JsonBlocks(byName), list, accepted);
   }
 
-  async members(status: ClusterStatus, isAsked: MemberTest, accepted: string | undefined): Promise<Body> {
-    const { members } = membersAnswer(status, isAsked);
+  async members(status: ClusterStatus, isRequested: MemberTest, accepted: string | undefined): Promise<Body> {
+    const { members } = membersAnswer(status, isRequested);
     if (members.length < LONG_FROM) return { body: { members } };
     const isWhole = members.length === Object.keys(status.membership).length;
     const list = { opening: '{"members":[', items: members, closing: ']}' };

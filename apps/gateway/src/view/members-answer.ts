@@ -4,9 +4,9 @@ import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
 /** Sorted by node id. */
 export const membersAnswer = (
   { membership }: Pick<ClusterStatus, 'membership'>,
-  isAsked: (member: MemberStatusView) => boolean,
+  isRequested: (member: MemberStatusView) => boolean,
 ): { readonly members: readonly MemberStatusView[] } => ({
   members: Object.values(membership)
-    .filter(isAsked)
+    .filter(isRequested)
     .toSorted((one, other) => (one.nodeId < other.nodeId ? -1 : 1)),
 });

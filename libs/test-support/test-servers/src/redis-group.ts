@@ -146,8 +146,8 @@ export class RedisGroup {
 
   private async ask(port: number, ...words: readonly string[]): Promise<string> {
     const options = { env: { ...this.env }, timeout: WITHIN_MS };
-    const asked = run('redis-cli', ['-h', '127.0.0.1', '-p', String(port), ...words], options);
+    const reply = run('redis-cli', ['-h', '127.0.0.1', '-p', String(port), ...words], options);
     // Nobody listens yet.
-    return (await asked.catch(() => ({ stdout: '' }))).stdout.trim();
+    return (await reply.catch(() => ({ stdout: '' }))).stdout.trim();
   }
 }

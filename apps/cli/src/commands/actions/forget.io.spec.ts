@@ -1,5 +1,5 @@
 /** `muster forget`, as it is typed. */
-import { type Asked, Visit } from '../../../testing/visit.js';
+import { type ReceivedRequest, Visit } from '../../../testing/visit.js';
 import { EXIT } from '../../exit-codes.js';
 
 const visit = new Visit();
@@ -9,7 +9,7 @@ const ALIVE = 'it is HEALTHY: drain and stop it first, or evict it';
 
 /** A coordinator whose members have had their status for the given hours. It refuses to forget live members. */
 async function cluster(members: Readonly<Record<string, readonly [status: string, hours: number]>>) {
-  const actions: Asked[] = [];
+  const actions: ReceivedRequest[] = [];
   const member = (nodeId: string): object => {
     const [status, hours] = members[nodeId] ?? ['', 0];
     const service = nodeId.replace(/-.*/, '');

@@ -152,13 +152,13 @@ async function runUnder(
   graceMs: number,
   options: Omit<ProgramOptions, 'reachesWorkers' | 'isGuarded'>,
 ): Promise<Ended> {
-  const asked = new Set<StopSignal>();
+  const stopSignals = new Set<StopSignal>();
   // A signal that comes while the program starts is passed on once it runs.
   const whenStarted = (pass: (program: WrappedProgram) => Promise<void>): void =>
     void starting.then(pass, () => undefined);
   for (const name of STOP_SIGNALS)
     process.on(name, () => {
-      asked.add(name);
+      stopSignals.add(name);
       whenStarted((started) => started.passStop(name));
     });
   for (const name of OTHER_SIGNALS) process.on(name, () => whenStarted((started) => started.pass(name)));
@@ -167,12 +167,12 @@ async function runUnder(
   if (signal.aborted) program.abort(graceMs);
   else signal.addEventListener('abort', () => program.abort(graceMs));
   const code = await program.firstEnded;
-  const isAsked = (): boolean => asked.size > 0 || signal.aborted;
-  if (code !== 0 && !isAsked()) program.stop('SIGTERM');
+  const isStopRequested = (): boolean => stopSignals.size > 0 || signal.aborted;
+  if (code !== 0 && !isStopRequested()) program.stop('SIGTERM');
   const notice = setTimeout(() => {
-    if (!isAsked()) options.say(`${options.command[0]} has ended; the lease is held for ${program.names}`);
+    if (!isStopRequested()) options.say(`${options.command[0]} has ended; the lease is held for ${program.names}`);
   }, QUIET_MS);
   await program.ended;
   clearTimeout(notice);
-  return { code: signal.aborted ? EXIT.noLease : code, wasStopped: isAsked() };
+  return { code: signal.aborted ? EXIT.noLease : code, wasStopped: isStopRequested() };
 }

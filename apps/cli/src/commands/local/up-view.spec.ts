@@ -41,7 +41,7 @@ function shown(home: string): string {
   };
   const view = new UpView(context, { home, specs: [spec], gatewayUrl: 'http://127.0.0.1:8080' });
   view.allStarted([row]);
-  view.ended(row, { code: null, signal: 'SIGKILL', isAsked: false }, []);
+  view.ended(row, { code: null, signal: 'SIGKILL', isStopRequested: false }, []);
   view.bye();
   return lines.join('');
 }

@@ -20,7 +20,7 @@ import { isGroups } from './groups.js';
 
 const ANSWER_MS_MAX = 2_000;
 /** Maximum number of members to query. In a larger cluster, this sample is enough. */
-const ASKED_MAX = 100;
+const QUERIED_MAX = 100;
 const OWN_SERVICES = ['coordinator', 'gateway', 'producer', 'consumer'];
 const TOPIC_WIDTH = 'coordinators'.length;
 
@@ -38,7 +38,7 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
     readRaft(urls, token).catch(() => null),
     status.hasQuorum ? groupsOf(urls.toReversed(), token) : null,
     readProblems(urls.toReversed(), token, ANSWER_MS_MAX).catch(() => null),
-    Promise.all(ownFirst.slice(0, ASKED_MAX).map((member) => reportOf(context, member, token))),
+    Promise.all(ownFirst.slice(0, QUERIED_MAX).map((member) => reportOf(context, member, token))),
   ]);
   const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
   const processes = local !== null && local.urls[0] === urls[0] ? local.processes : [];
@@ -94,10 +94,10 @@ async function readinessOf(
   const none = { failing: null, aheadMs: null, lag: null };
   // A checked member is asked only what its registration names.
   if (member.httpUrl === null || member.checked !== undefined) return none;
-  const askedUnixMs = context.nowUnixMs();
+  const requestedUnixMs = context.nowUnixMs();
   try {
     const answer = await getText(`${member.httpUrl}/health/ready`, ANSWER_MS_MAX);
-    const hereUnixMs = (askedUnixMs + context.nowUnixMs()) / 2;
+    const hereUnixMs = (requestedUnixMs + context.nowUnixMs()) / 2;
     return {
       failing: failingIn(answer),
       // The `Date` header is rounded down to a second, so add half a second.

@@ -25,8 +25,8 @@ export async function runGroups(
   const { terminal } = context;
   const { group } = options;
   const path = `/cluster/groups${group === undefined ? '' : `?group=${encodeURIComponent(group)}`}`;
-  const ask = (asked: string): Promise<unknown> =>
-    askFirst(urlsFor(context, options), (url, token) => getJson(`${url}${asked}`, ANSWER_MS_MAX, { token }), {
+  const ask = (requestPath: string): Promise<unknown> =>
+    askFirst(urlsFor(context, options), (url, token) => getJson(`${url}${requestPath}`, ANSWER_MS_MAX, { token }), {
       token: tokenFor(context, options),
     });
   const answer = await ask(path).catch(async (error: unknown) => {

@@ -23,11 +23,11 @@ export async function runPreloaded(
   const env = preloadEnvironment(context, flags, preloadOption());
   leaveProcessOne();
   const say = (line: string): void => context.terminal.complain(`muster run: ${line}`);
-  let isAsked = false;
+  let isStopRequested = false;
   // The handlers come first: a signal between the start of the program and them would end this process alone.
   for (const signal of STOP_SIGNALS)
     process.on(signal, () => {
-      isAsked = true;
+      isStopRequested = true;
       starting.then((started) => started.passStop(signal)).catch(() => undefined);
     });
   for (const signal of OTHER_SIGNALS)
@@ -45,7 +45,7 @@ export async function runPreloaded(
   const program = await starting;
   if (preloads.canAsk) setTimeout(() => void explainAbsence(program, say), STARTING_MS).unref();
   const code = await program.firstEnded;
-  if (code !== 0 && !isAsked) program.stop('SIGTERM');
+  if (code !== 0 && !isStopRequested) program.stop('SIGTERM');
   await program.ended;
   return code;
 }

@@ -80,7 +80,7 @@ async function wrap(
       .then((wasMember) => wasMember && pause(plan.leaveDelayMs, null, { ref: false }));
     await program.passStop(signal, state.leaving);
   }
-  const isAsked = (): boolean => state.leaving !== undefined;
+  const isStopRequested = (): boolean => state.leaving !== undefined;
   const fail = async (code?: number): Promise<number> => {
     const wasMember = await member.crash(ending(code));
     program.stop('SIGTERM');
@@ -90,13 +90,13 @@ async function wrap(
   };
   void member.join();
   const code = await program.firstEnded;
-  if (code !== 0 && !isAsked()) return fail(code);
+  if (code !== 0 && !isStopRequested()) return fail(code);
   // Either a server has ended and left a helper behind, or a launcher has left the server.
-  if (program.isRunning && !isAsked() && (await member.hasStoppedListening())) await stop('SIGTERM');
-  const wasLaunched = program.isRunning && !isAsked();
+  if (program.isRunning && !isStopRequested() && (await member.hasStoppedListening())) await stop('SIGTERM');
+  const wasLaunched = program.isRunning && !isStopRequested();
   if (wasLaunched) say(`${command[0]} has ended; the program goes on as ${program.names}`);
   await program.ended;
-  if (wasLaunched && isServer && !isAsked()) {
+  if (wasLaunched && isServer && !isStopRequested()) {
     say(`what ${command[0]} had started has ended unasked, with an unknown exit code: that counts as a failure`);
     return fail();
   }

@@ -145,7 +145,8 @@ function withoutMode(params: URLSearchParams): readonly Encryption[] {
   const ssl = params.get('ssl') ?? '';
   if (ssl === 'no-verify') return [UNPROVED];
   if (ssl === '0' || ssl === 'false') return ['off'];
-  const isAsked = ssl !== '' || ['sslrootcert', 'sslcert', 'sslkey', 'sslnegotiation'].some((name) => params.has(name));
+  const isRequested =
+    ssl !== '' || ['sslrootcert', 'sslcert', 'sslkey', 'sslnegotiation'].some((name) => params.has(name));
   // Like psql, use TLS if the server requires it.
-  return isAsked ? [{ proof: 'name' }] : ['environment', UNPROVED];
+  return isRequested ? [{ proof: 'name' }] : ['environment', UNPROVED];
 }

@@ -23,7 +23,7 @@ export async function pageAfter(
   let fromUnixMs = startUnixMs;
   let endUnixMs: number | null = null;
   let oldestUnixMs = startUnixMs;
-  for (let asked = 0; asked < REQUESTS_MAX; asked += 1) {
+  for (let requests = 0; requests < REQUESTS_MAX; requests += 1) {
     const isNarrowest = endUnixMs === fromUnixMs + 1;
     const range: Query = endUnixMs === null ? {} : { to: iso(endUnixMs) };
     const page = await get({ from: iso(fromUnixMs), ...range }, isNarrowest ? API_PAGE_MAX : limit);

@@ -23,7 +23,7 @@ export interface Loaded extends Records {
 class Search {
   state: Loaded = { ...NO_RECORDS, fault: null, asking: 'yes' };
   private listener: (() => void) | null = null;
-  private asked = new AbortController();
+  private controller = new AbortController();
 
   constructor(
     private readonly filter: string,
@@ -32,7 +32,7 @@ class Search {
 
   readonly subscribe = (listener: () => void): (() => void) => {
     this.listener = listener;
-    return () => this.asked.abort();
+    return () => this.controller.abort();
   };
 
   /** Begins anew. Rows of the tail that arrive meanwhile are kept. */
@@ -74,7 +74,7 @@ class Search {
 
   /** Null after a fault, and if a later request has replaced this one. */
   private async get(query: Query, limit = PAGE): Promise<LogPage | null> {
-    const { signal } = this.asked;
+    const { signal } = this.controller;
     const all = new URLSearchParams([
       ...new URLSearchParams(this.filter),
       ...Object.entries(query),
@@ -88,9 +88,9 @@ class Search {
   }
 
   private run(work: () => Promise<void>): void {
-    this.asked.abort();
-    this.asked = new AbortController();
-    const { signal } = this.asked;
+    this.controller.abort();
+    this.controller = new AbortController();
+    const { signal } = this.controller;
     this.set({ asking: 'yes', fault: null });
     const timer = setTimeout(() => signal.aborted || this.set({ asking: 'slow' }), SLOW_MS);
     void work().finally(() => {

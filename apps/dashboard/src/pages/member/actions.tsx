@@ -14,7 +14,7 @@ import styles from './actions.module.css';
 export function useActions(member: Member): { readonly buttons: ReactNode; readonly below: ReactNode } {
   const session = useSession();
   const hasQuorum = useHasQuorum();
-  const [asked, setAsked] = useState<ActionTexts | null>(null);
+  const [pending, setPending] = useState<ActionTexts | null>(null);
   const [done, setDone] = useState<ActionTexts | null>(null);
   const [fault, setFault] = useState<Fault | null>(null);
   const [isBusy, setIsBusy] = useState(false);
@@ -29,14 +29,14 @@ export function useActions(member: Member): { readonly buttons: ReactNode; reado
     setIsBusy(false);
     setFault(answer.kind === 'fault' ? answer : null);
     if (answer.kind === 'fault') return;
-    setAsked(null);
+    setPending(null);
     setDone(ACTIONS[word]);
   }
   const choose = (words: ActionTexts): void => {
     setDone(null);
     setFault(null);
     if (words.action === 'uncordon') void carryOut('uncordon', '');
-    else setAsked(words);
+    else setPending(words);
   };
 
   const buttons = actionsFor(member).map((words) => (
@@ -44,7 +44,7 @@ export function useActions(member: Member): { readonly buttons: ReactNode; reado
       key={words.action}
       kind={words.action === 'evict' ? 'danger' : 'usual'}
       disabled={!hasQuorum || isBusy}
-      aria-expanded={words.action === 'uncordon' ? undefined : asked === words}
+      aria-expanded={words.action === 'uncordon' ? undefined : pending === words}
       onClick={({ currentTarget }) => {
         opener.current = currentTarget;
         choose(words);
@@ -58,17 +58,17 @@ export function useActions(member: Member): { readonly buttons: ReactNode; reado
       {hasQuorum ? null : (
         <p className={styles.off}>The cluster cannot agree on changes now, so no order can be given.</p>
       )}
-      {asked === null ? null : (
+      {pending === null ? null : (
         <Form
-          key={asked.action}
-          words={asked}
+          key={pending.action}
+          words={pending}
           nodeId={nodeId}
           isBusy={isBusy}
           onCancel={() => {
-            setAsked(null);
+            setPending(null);
             opener.current?.focus();
           }}
-          onGive={(reason) => void carryOut(asked.action, reason)}
+          onGive={(reason) => void carryOut(pending.action, reason)}
         />
       )}
       <Outcome of={done} nodeId={nodeId} isBusy={isBusy} onUndo={(word) => void carryOut(word, '')} />

@@ -28,7 +28,7 @@ const FOR_MANY = [ACTIONS.drain, ACTIONS.cordon, ACTIONS.uncordon];
 export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
   const members = useMembers().filter(({ nodeId }) => nodeIds.has(nodeId));
   const hasQuorum = useHasQuorum();
-  const [asked, setAsked] = useState<ActionTexts | null>(null);
+  const [pending, setPending] = useState<ActionTexts | null>(null);
   const [done, setDone] = useState<Done | null>(null);
   const [isBusy, setIsBusy] = useState(false);
   if (members.length === 0) return null;
@@ -36,7 +36,7 @@ export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
     setIsBusy(true);
     const answers = await Promise.all(to.map((nodeId) => sendAction(nodeId, word, reason)));
     setIsBusy(false);
-    setAsked(null);
+    setPending(null);
     setDone({
       words: ACTIONS[word],
       nodeIds: to.filter((_, at) => answers[at]?.kind === 'ok'),
@@ -47,12 +47,12 @@ export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
   const choose = (words: ActionTexts): void => {
     setDone(null);
     if (words.action === 'uncordon') void give('uncordon', names, '');
-    else setAsked(words);
+    else setPending(words);
   };
   return (
     <section className={styles.picked} aria-label="Picked members">
       <b>{formatCount(members.length, 'member')} picked</b>
-      {asked === null ? (
+      {pending === null ? (
         FOR_MANY.map((words) => (
           <Button key={words.action} disabled={!hasQuorum || isBusy} onClick={() => choose(words)}>
             {words.button}
@@ -60,11 +60,11 @@ export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
         ))
       ) : (
         <Reason
-          key={asked.action}
-          button={`${asked.button} ${names.length === 1 ? names[0] : 'them'}`}
+          key={pending.action}
+          button={`${pending.button} ${names.length === 1 ? names[0] : 'them'}`}
           isBusy={isBusy}
-          onGive={(reason) => void give(asked.action, names, reason)}
-          onCancel={() => setAsked(null)}
+          onGive={(reason) => void give(pending.action, names, reason)}
+          onCancel={() => setPending(null)}
         />
       )}
       <Button kind="plain" onClick={onClear}>

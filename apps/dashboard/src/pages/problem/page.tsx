@@ -68,25 +68,25 @@ export function ProblemPage(): ReactNode {
       key={`${problem.key} ${problem.openedAtUnixMs}`}
       problem={problem}
       all={value}
-      askedKey={key}
+      requestedKey={key}
       onChange={again}
     >
       {faultLine}
-      <Related problem={problem} all={value} askedKey={key} />
+      <Related problem={problem} all={value} requestedKey={key} />
     </Found>
   );
 }
 
 interface FoundProps {
   /** The key in the address: that of the problem, or of one of those affected. */
-  readonly askedKey: string;
+  readonly requestedKey: string;
   readonly problem: Problem;
   readonly all: ClusterProblems;
   readonly onChange: () => void;
   readonly children: ReactNode;
 }
 
-function Found({ problem, all, askedKey, onChange, children }: FoundProps): ReactNode {
+function Found({ problem, all, requestedKey, onChange, children }: FoundProps): ReactNode {
   const { key, advice, closedAtUnixMs, partOf, service, group, kafka } = problem;
   const isOpen = closedAtUnixMs === undefined;
   const isDependency = key.startsWith('dependency/');
@@ -114,7 +114,7 @@ function Found({ problem, all, askedKey, onChange, children }: FoundProps): Reac
             />
           </Section>
         </div>
-        <Path problem={problem} open={all.problems} askedKey={askedKey} />
+        <Path problem={problem} open={all.problems} requestedKey={requestedKey} />
         <Timeline problem={problem} />
         {isDependency ? <Callers targetKey={key} /> : <Members problem={problem} />}
         {service === undefined || isDependency ? null : <ServiceTrends name={service} />}
@@ -125,15 +125,17 @@ function Found({ problem, all, askedKey, onChange, children }: FoundProps): Reac
 }
 
 /** Says why the address led here, and what else is open for its key: "over" must not read as an all-clear. */
-function Related({ problem, all, askedKey }: Omit<FoundProps, 'children' | 'onChange'>): ReactNode {
+function Related({ problem, all, requestedKey }: Omit<FoundProps, 'children' | 'onChange'>): ReactNode {
   const isOpen = problem.closedAtUnixMs === undefined;
-  const others = all.problems.filter((one) => one !== problem && (one.key === askedKey || affectedIn(one, askedKey)));
-  if (problem.key === askedKey && others.length === 0) return null;
+  const others = all.problems.filter(
+    (one) => one !== problem && (one.key === requestedKey || affectedIn(one, requestedKey)),
+  );
+  if (problem.key === requestedKey && others.length === 0) return null;
   return (
     <div className={styles.places}>
-      {problem.key === askedKey ? null : (
+      {problem.key === requestedKey ? null : (
         <p>
-          <b>{affectedIn(problem, askedKey)?.name}</b> {isOpen ? 'is' : 'was'} affected by this problem.
+          <b>{affectedIn(problem, requestedKey)?.name}</b> {isOpen ? 'is' : 'was'} affected by this problem.
         </p>
       )}
       {others.map(({ key, title }) => (
@@ -163,7 +165,7 @@ const Standing = ({ problem, isMuted }: { readonly problem: Problem; readonly is
   </p>
 );
 
-function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'askedKey'>): ReactNode {
+function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'requestedKey'>): ReactNode {
   const { key, openedAtUnixMs, closedAtUnixMs, partOf, returns } = problem;
   const receivers = all.receivers?.filter(({ name }) => name !== 'alive');
   return (

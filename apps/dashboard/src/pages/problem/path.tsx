@@ -25,10 +25,10 @@ interface PathProps {
   readonly problem: Problem;
   readonly open: readonly Problem[];
   /** The key in the address. If it is among those affected, it is marked and never folded away. */
-  readonly askedKey: string;
+  readonly requestedKey: string;
 }
 
-export function Path({ problem, open, askedKey }: PathProps): ReactNode {
+export function Path({ problem, open, requestedKey }: PathProps): ReactNode {
   const members = useMembers();
   const services = useMemo(() => withProblems(servicesOf(members), open), [members, open]);
   const [root, tree] = [rootOf(problem), affectedTree(problem)];
@@ -43,7 +43,7 @@ export function Path({ problem, open, askedKey }: PathProps): ReactNode {
           <p className={`${styles.box} ${measure}`}>
             <small>{root.label}</small> {root.isKnown ? <b>{root.name}</b> : root.name}
           </p>
-          <Branches of={tree} services={isOpen ? services : []} askedKey={askedKey} />
+          <Branches of={tree} services={isOpen ? services : []} requestedKey={requestedKey} />
         </div>
       </div>
     </Section>
@@ -58,12 +58,12 @@ function iconOf({ key, severity }: Branch, services: readonly ShownService[]): R
   return <Shape state={shape} label={word} />;
 }
 
-interface BranchesProps extends Pick<PathProps, 'askedKey'> {
+interface BranchesProps extends Pick<PathProps, 'requestedKey'> {
   readonly of: readonly Branch[];
   readonly services: readonly ShownService[];
 }
 
-function Branches({ of, services, askedKey }: BranchesProps): ReactNode {
+function Branches({ of, services, requestedKey }: BranchesProps): ReactNode {
   const [isWhole, setIsWhole] = useState(false);
   if (of.length === 0) return null;
   const rank = (branch: Branch): number => Number(allOf(branch).some(({ severity }) => severity === 'critical'));
@@ -71,7 +71,7 @@ function Branches({ of, services, askedKey }: BranchesProps): ReactNode {
   const folded =
     of.length <= SIBLINGS_MAX + 1
       ? []
-      : sorted.slice(SIBLINGS_MAX).filter((one) => allOf(one).every(({ key }) => key !== askedKey));
+      : sorted.slice(SIBLINGS_MAX).filter((one) => allOf(one).every(({ key }) => key !== requestedKey));
   return (
     <ul>
       {sorted
@@ -82,13 +82,17 @@ function Branches({ of, services, askedKey }: BranchesProps): ReactNode {
           return (
             <li key={key}>
               <span className={styles.arrow}>{evidence}</span>
-              <Link href={link(key.slice(key.indexOf('/') + 1))} className={styles.box} aria-current={key === askedKey}>
+              <Link
+                href={link(key.slice(key.indexOf('/') + 1))}
+                className={styles.box}
+                aria-current={key === requestedKey}
+              >
                 <b>
                   {iconOf(branch, services)} {affectedName(branch)}
                 </b>{' '}
                 {effect} <small>{detail}</small>
               </Link>
-              <Branches of={children} services={services} askedKey={askedKey} />
+              <Branches of={children} services={services} requestedKey={requestedKey} />
             </li>
           );
         })}

@@ -17,7 +17,7 @@ const END_OF_HEAD = '\r\n\r\n';
 const HEAD_BYTES_MAX = 16_384;
 
 /** Wraps `connect` so that its sockets skip `100 Continue`, and keep an answer that comes during an upload. */
-export function bearingContinue(connect: buildConnector.connector): buildConnector.connector {
+export function toleratingContinue(connect: buildConnector.connector): buildConnector.connector {
   return (to, callback) =>
     connect(to, (...[error, socket]) => {
       if (error !== null) return callback(error, null);

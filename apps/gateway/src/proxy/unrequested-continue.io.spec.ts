@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { buildConnector, Pool } from 'undici';
-import { bearingContinue } from './unasked-continue.js';
+import { toleratingContinue } from './unrequested-continue.js';
 
 const CONTINUE = 'HTTP/1.1 100 Continue\r\n\r\n';
 const answer = (body: string): string => `HTTP/1.1 200 OK\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
@@ -25,7 +25,7 @@ async function bodiesFrom(pieces: readonly string[], requests: number): Promise<
   const { port } = server.address() as AddressInfo;
   const pool = new Pool(`http://127.0.0.1:${port}`, {
     connections: 1,
-    connect: bearingContinue(buildConnector({ timeout: 5000 })),
+    connect: toleratingContinue(buildConnector({ timeout: 5000 })),
   });
   try {
     const bodies: string[] = [];
