@@ -58,7 +58,7 @@ class Unusable extends Error {}
 function projects() {
   const all = workspaceFolders(root).filter((folder) => existsSync(join(root, folder, LIST)));
   const wanted = options.project ?? [];
-  const unknown = wanted.filter((word) => !all.some((folder) => basename(folder) === word));
+  const unknown = wanted.filter((arg) => !all.some((folder) => basename(folder) === arg));
   if (unknown.length > 0)
     throw new Unusable(
       `no project with a ${LIST} is called ${unknown.join(' or ')}; there are: ${all.map((folder) => basename(folder)).join(', ')}`,

@@ -65,13 +65,13 @@ async function runLong(run, specs, { title, remember }) {
 }
 
 async function main() {
-  const { values, positionals: words } = parseArgs({ options: OPTIONS, allowPositionals: true });
+  const { values, positionals: args } = parseArgs({ options: OPTIONS, allowPositionals: true });
   const { long: isLong, title } = values;
   const unknown = values.tier?.find((tier) => !Object.hasOwn(TARGETS, tier));
   if (unknown !== undefined) throw new Error(`--tier is unit, io or e2e, not '${unknown}'`);
-  const chosen = selectSpecs(projects(), words, isLong ? ['long'] : (values.tier ?? Object.keys(TARGETS)));
+  const chosen = selectSpecs(projects(), args, isLong ? ['long'] : (values.tier ?? Object.keys(TARGETS)));
   const specs = values.rest ? chosen.filter(({ file }) => !hasPassed(root, file)) : chosen;
-  const isWhole = words.length === 0 && values.tier === undefined && title === undefined;
+  const isWhole = args.length === 0 && values.tier === undefined && title === undefined;
   const tree = committedTree(root);
   const run = new Run('test', { isSeedFixed: isCi });
   /** A pass counts for a release only with all servers, and if the checkout has not changed meanwhile. */

@@ -26,7 +26,7 @@ const COMMAND_MS_MAX = 120_000;
 
 /** One line for each program that is needed and does not answer. */
 export function missingPrograms({ withImage }) {
-  const fails = (program, word) => spawnSync(program, [word], { timeout: COMMAND_MS_MAX }).status !== 0;
+  const fails = (program, arg) => spawnSync(program, [arg], { timeout: COMMAND_MS_MAX }).status !== 0;
   return [
     ...(fails('helm', 'version') ? ['the chart needs `helm` on the PATH'] : []),
     ...(withImage && fails('docker', 'info') ? ['the image needs a running Docker: `docker info` fails'] : []),

@@ -136,14 +136,14 @@ class Comparison {
   types(before, now, role, at) {
     const gone = before.filter((type) => !covers(now, type));
     const come = now.filter((type) => !covers(before, type));
-    const words = (types) => types.join(' | ');
+    const formatUnion = (types) => types.join(' | ');
     if (gone.length === 0 && come.length === 0) return 'same';
     if (!isBreak(before, gone, come, role)) {
-      if (come.length > 0) this.add(at, `may be ${words(come)} as well`);
+      if (come.length > 0) this.add(at, `may be ${formatUnion(come)} as well`);
     } else if (before.every((type) => now.includes(type)))
-      this.lose(at, `may be ${words(come)} now, which readers of before do not know`);
-    else if (now.every((type) => before.includes(type))) this.lose(at, `is ${words(gone)} no longer`);
-    else this.lose(at, `was ${words(before)}, is ${words(now)}`);
+      this.lose(at, `may be ${formatUnion(come)} now, which readers of before do not know`);
+    else if (now.every((type) => before.includes(type))) this.lose(at, `is ${formatUnion(gone)} no longer`);
+    else this.lose(at, `was ${formatUnion(before)}, is ${formatUnion(now)}`);
     return gone.length === 0 ? 'wider' : 'other';
   }
 
@@ -200,8 +200,8 @@ function isBreak(before, gone, come, role) {
   if (role === 'both') return true;
   if (role === 'takes') return gone.length > 0;
   // A new literal in a union of literals is harmless: old readers ignore it.
-  const isHarmless = (type) => isWord(type) && before.some(isWord);
-  return gone.some(isWord) || !come.every(isHarmless);
+  const isHarmless = (type) => isLiteral(type) && before.some(isLiteral);
+  return gone.some(isLiteral) || !come.every(isHarmless);
 }
 
 function find(surface, ref) {
@@ -230,7 +230,7 @@ const isType = (section, name, { parts }) =>
   !Object.keys(parts).some((label) => label.startsWith(' new') || label.startsWith(' static'));
 
 /** Whether the type is a string or number literal. */
-const isWord = (type) => /^'|^-?\d/.test(type);
+const isLiteral = (type) => /^'|^-?\d/.test(type);
 
 /** Whether `type` is assignable to one of `types`. */
 function covers(types, type) {

@@ -26,8 +26,8 @@ export function shapeOfSchema(schema, nameOf = () => null) {
   const read = (inner) => shapeOfSchema(inner, nameOf);
   const several = alternativesOf(schema);
   if (several !== undefined) return { ...oneOf(several.map(read)), ...facts };
-  const words = schema.enum ?? ('const' in schema ? [schema.const] : null);
-  if (words !== null) return { ...oneOf(words.map(literal)), ...facts };
+  const literals = schema.enum ?? ('const' in schema ? [schema.const] : null);
+  if (literals !== null) return { ...oneOf(literals.map(literal)), ...facts };
   const types = [schema.type ?? 'unknown'].flat();
   return { ...shape([...types, ...(schema.nullable ? ['null'] : [])].sort(byText), partsOf(schema, read)), ...facts };
 }

@@ -39,9 +39,9 @@ export function oneOf(all) {
 function namesOf(objects) {
   const fields = Object.keys(objects[0].parts).filter((label) => label.startsWith('.'));
   for (const field of fields) {
-    const words = objects.map(({ parts }) => beginningOf(parts[field]?.type ?? []));
-    if (!words.includes('') && new Set(words).size === words.length)
-      return words.map((word) => `{${field.slice(1)}=${word}}`);
+    const literals = objects.map(({ parts }) => beginningOf(parts[field]?.type ?? []));
+    if (!literals.includes('') && new Set(literals).size === literals.length)
+      return literals.map((literal) => `{${field.slice(1)}=${literal}}`);
   }
   return objects.map((_, index) => ` or ${index + 1}`);
 }
@@ -50,7 +50,7 @@ function beginningOf(types) {
   if (types.length === 0 || !types.every((type) => type.startsWith("'"))) return '';
   const [first, ...others] = types.map((type) => type.slice(1, -1));
   let length = first.length;
-  while (!others.every((word) => word.startsWith(first.slice(0, length)))) length -= 1;
+  while (!others.every((literal) => literal.startsWith(first.slice(0, length)))) length -= 1;
   return first.slice(0, length);
 }
 

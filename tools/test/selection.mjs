@@ -9,19 +9,19 @@ import { root } from './specs.mjs';
  * @param {string[]} tiers
  * @returns {import('./specs.mjs').Spec[]}
  */
-export function selectSpecs(projects, words, tiers) {
+export function selectSpecs(projects, args, tiers) {
   const isWanted = ({ tier }) => tiers.includes(tier);
   const all = projects.flatMap(({ specs }) => specs);
-  const chosen = words.flatMap((word) => {
-    const project = projects.find(({ name }) => name === word || name === `@muster/${word}`);
-    const path = relative(root, resolve(process.env.INIT_CWD ?? '.', word));
+  const chosen = args.flatMap((arg) => {
+    const project = projects.find(({ name }) => name === arg || name === `@muster/${arg}`);
+    const path = relative(root, resolve(process.env.INIT_CWD ?? '.', arg));
     const named = project?.specs ?? all.filter(({ file }) => file === path || file.startsWith(`${path}/`));
     if (named.some(isWanted)) return named;
-    if (named.length > 0) throw new Error(`${word} has no tests of the tier ${tiers.join(' or ')}: ${hintFor(named)}`);
+    if (named.length > 0) throw new Error(`${arg} has no tests of the tier ${tiers.join(' or ')}: ${hintFor(named)}`);
     const known = projects.filter(({ specs }) => specs.some(isWanted)).map(({ name }) => name.replace('@muster/', ''));
-    throw new Error(`${word} is no project and no path with tests; the projects are: ${known.join(', ')}`);
+    throw new Error(`${arg} is no project and no path with tests; the projects are: ${known.join(', ')}`);
   });
-  return (words.length === 0 ? all : [...new Set(chosen)]).filter(isWanted);
+  return (args.length === 0 ? all : [...new Set(chosen)]).filter(isWanted);
 }
 
 const hintFor = (specs) =>

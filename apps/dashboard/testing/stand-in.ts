@@ -116,11 +116,11 @@ export class StandIn {
       response.end(JSON.stringify(known));
       return;
     }
-    const [, nodeId = '', word = ''] = /^\/cluster\/members\/([^/]+)\/(\w+)$/.exec(pathname) ?? [];
+    const [, nodeId = '', action = ''] = /^\/cluster\/members\/([^/]+)\/(\w+)$/.exec(pathname) ?? [];
     const member = this.fleet.members.get(decodeURIComponent(nodeId));
-    if (request.method === 'POST' && member !== undefined) return this.obey(member, word, request, response);
+    if (request.method === 'POST' && member !== undefined) return this.obey(member, action, request, response);
     response.writeHead(404, { 'content-type': 'application/json' });
-    const code = word === 'why' ? 'MEMBER_UNKNOWN' : 'NOT_FOUND';
+    const code = action === 'why' ? 'MEMBER_UNKNOWN' : 'NOT_FOUND';
     response.end(JSON.stringify({ statusCode: 404, code, message: 'a stand-in knows only members' }));
   }
 
@@ -144,7 +144,7 @@ export class StandIn {
 
   private async obey(
     member: MemberStatusView,
-    word: string,
+    action: string,
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> {
@@ -152,14 +152,15 @@ export class StandIn {
     for await (const chunk of request) chunks.push(chunk as Buffer);
     const body = JSON.parse(Buffer.concat(chunks).toString() || '{}') as { by?: string; reason?: string } | null;
     this.actions.push({ path: request.url ?? '', body });
-    const done = { drain: 'drained', cordon: 'cordoned', uncordon: 'uncordoned', evict: 'evicted' }[word] ?? word;
+    const done = { drain: 'drained', cordon: 'cordoned', uncordon: 'uncordoned', evict: 'evicted' }[action] ?? action;
     const why = `${done} by ${body?.by || 'operator'}${body?.reason ? `: ${body.reason}` : ''}`;
     const changedAtUnixMs = Date.now();
-    if (word === 'evict') this.change(member.nodeId, { status: 'DOWN', healthScore: 0, reason: why, changedAtUnixMs });
+    if (action === 'evict')
+      this.change(member.nodeId, { status: 'DOWN', healthScore: 0, reason: why, changedAtUnixMs });
     else
       this.change(
         member.nodeId,
-        { marks: word === 'drain' ? ['draining'] : word === 'cordon' ? ['cordoned'] : [] },
+        { marks: action === 'drain' ? ['draining'] : action === 'cordon' ? ['cordoned'] : [] },
         why,
       );
     response.writeHead(200, { 'content-type': 'application/json' });

@@ -9,7 +9,7 @@ import { tokenAt } from './token-rule.js';
 /** Bounds the wait for a frozen coordinator. Milliseconds. */
 const ANSWER_MS_MAX = 3_000;
 
-export interface CoordinatorWord {
+export interface CoordinatorReply {
   readonly url: string;
   /** Null if the address gave no Raft status. */
   readonly status: RaftStatus | null;
@@ -19,7 +19,7 @@ export interface CoordinatorWord {
 
 export interface RaftView {
   /** Coordinators that answered, by node id. */
-  readonly answers: readonly (CoordinatorWord & { readonly status: RaftStatus })[];
+  readonly answers: readonly (CoordinatorReply & { readonly status: RaftStatus })[];
   /** The leader of the latest known term; null if no coordinator claims to lead. */
   readonly leader: RaftStatus | null;
   /** The most current status: the leader's, else the one with the highest term and commit index. */
@@ -33,7 +33,7 @@ export interface RaftView {
  * separate group.
  */
 export async function readRaft(urls: readonly string[], token?: Token): Promise<RaftView> {
-  const first = await Promise.all(urls.map((url) => wordOf(url, token)));
+  const first = await Promise.all(urls.map((url) => replyOf(url, token)));
   const answering = first.filter(({ status, why }) => status !== null || why === NO_COORDINATOR).map(({ url }) => url);
   const behind = (await Promise.all(answering.map((url) => coordinatorsBehind(url, token)))).flat();
   // Raft peers know the secret, so they may receive the token. Addresses in the membership are untrusted.
@@ -41,34 +41,35 @@ export async function readRaft(urls: readonly string[], token?: Token): Promise<
   const others = new Set(
     [...behind, ...peers].map((url) => url.replace(/\/+$/, '')).filter((url) => !urls.includes(url)),
   );
-  const ask = (url: string): Promise<CoordinatorWord> => wordOf(url, tokenAt(url, [...urls, ...peers], token));
-  const words = [...first, ...(await Promise.all([...others].map(ask)))];
-  const answers = [...new Map(words.filter(hasAnswered).map((word) => [word.status.nodeId, word])).values()].toSorted(
-    (a, b) => (a.status.nodeId < b.status.nodeId ? -1 : 1),
-  );
+  const ask = (url: string): Promise<CoordinatorReply> => replyOf(url, tokenAt(url, [...urls, ...peers], token));
+  const replies = [...first, ...(await Promise.all([...others].map(ask)))];
+  const answers = [
+    ...new Map(replies.filter(hasAnswered).map((reply) => [reply.status.nodeId, reply])).values(),
+  ].toSorted((a, b) => (a.status.nodeId < b.status.nodeId ? -1 : 1));
   const newest = answers
     .map(({ status }) => status)
     .toSorted((a, b) => b.term - a.term || b.commitIndex - a.commitIndex);
   const leader = newest.find(({ state }) => state === 'leader') ?? null;
   const best = leader ?? newest[0];
-  if (best === undefined) throw noStatus(words);
+  if (best === undefined) throw noStatus(replies);
   const members = best.peers
     .toSorted((a, b) => (a.nodeId < b.nodeId ? -1 : 1))
     .map((peer) => ({ peer, status: answers.find(({ status }) => status.nodeId === peer.nodeId)?.status ?? null }));
   return { answers, leader, best, members };
 }
 
-function noStatus(words: readonly CoordinatorWord[]): CliError {
-  const reasons = words.map(({ url, why }) => `${url}: ${why}`);
-  if (words.some(({ why }) => /^answered 40[13]$/.test(why))) return clusterRefuses(reasons);
+function noStatus(replies: readonly CoordinatorReply[]): CliError {
+  const reasons = replies.map(({ url, why }) => `${url}: ${why}`);
+  if (replies.some(({ why }) => /^answered 40[13]$/.test(why))) return clusterRefuses(reasons);
   const advice = 'Start a cluster with `npm start`, or say where a coordinator is: --url http://HOST:8081';
   return noCluster('no coordinator answers.', reasons, advice);
 }
 
 const NO_COORDINATOR = 'it is not a coordinator';
-const hasAnswered = (word: CoordinatorWord): word is CoordinatorWord & { status: RaftStatus } => word.status !== null;
+const hasAnswered = (reply: CoordinatorReply): reply is CoordinatorReply & { status: RaftStatus } =>
+  reply.status !== null;
 
-async function wordOf(url: string, token: Token): Promise<CoordinatorWord> {
+async function replyOf(url: string, token: Token): Promise<CoordinatorReply> {
   try {
     const { status, body } = await getJson(`${url}/raft/status`, ANSWER_MS_MAX, { token });
     if (status === 200 && looksLikeStatus(body)) return { url, status: body, why: '' };

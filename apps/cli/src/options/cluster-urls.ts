@@ -35,16 +35,16 @@ export function urlsFor(context: CliContext, options: ClusterOptions): readonly 
 
 /** Drops a `dns+` prefix: any one of the name's addresses can answer for the cluster. */
 function urlsIn({ env }: CliContext, variable: string): readonly string[] {
-  const words = (variableOf(env, variable) ?? '').split(/[\s,"']+/).filter((word) => word !== '');
-  return words.map((word) => usableUrl(word.replace(/^dns\+/, ''), variable));
+  const args = (variableOf(env, variable) ?? '').split(/[\s,"']+/).filter((arg) => arg !== '');
+  return args.map((arg) => usableUrl(arg.replace(/^dns\+/, ''), variable));
 }
 
 /** Rewrites each `muster …` in a text to the local command name, with the options that select this cluster. */
 export const forSameCluster = (text: string, command: string, options: Partial<ClusterOptions>): string =>
   asCalledHere(
-    text.replaceAll(/`muster ([^`]+)`/g, (_, words: string) => {
+    text.replaceAll(/`muster ([^`]+)`/g, (_, args: string) => {
       const { url, data } = options;
-      return `\`${sameCluster(command, words, { ...(url === undefined ? {} : { url }), data })}\``;
+      return `\`${sameCluster(command, args, { ...(url === undefined ? {} : { url }), data })}\``;
     }),
     command,
   );
@@ -52,14 +52,14 @@ export const forSameCluster = (text: string, command: string, options: Partial<C
 /** Builds a command for a hint, with the options that select this cluster. */
 export function sameCluster(
   command: string,
-  words: string,
+  args: string,
   { url = [], data }: { readonly url?: readonly string[]; readonly data: string | undefined },
 ): string {
   const where = [
     ...(url.length > 0 ? ['--url', ...url.map(withoutSecrets)] : []),
     ...(data === undefined ? [] : ['--data', data]),
   ];
-  return [command, words, ...where.map(quoted)].join(' ');
+  return [command, args, ...where.map(quoted)].join(' ');
 }
 
 export function usableUrl(text: string, source: string): string {

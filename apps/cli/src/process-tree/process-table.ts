@@ -74,11 +74,11 @@ export const executableOf = (one: ProcessInfo): string =>
 
 /** What a shell runs: its arguments, and the start of its script. */
 export function scriptOf(shell: ProcessInfo, cwd: string): string {
-  const words = argumentsOf(shell).slice(1);
-  const file = words.find((word) => !word.startsWith('-')) ?? '';
+  const args = argumentsOf(shell).slice(1);
+  const file = args.find((arg) => !arg.startsWith('-')) ?? '';
   // The script may have changed its folder. dash keeps it open as 10, and bash as 255.
   const paths = [`/proc/${shell.pid}/fd/10`, `/proc/${shell.pid}/fd/255`, resolve(cwd, file)];
-  return [...words, ...paths.map((path) => orElse('', () => startOf(path)))].join('\n');
+  return [...args, ...paths.map((path) => orElse('', () => startOf(path)))].join('\n');
 }
 
 function startOf(path: string): string {

@@ -38,7 +38,7 @@ const [TRAP, WAIT] = [commandNamed('trap'), commandNamed('wait')];
 export function kindOf(executable: string, args: readonly string[], script: () => string): ProcessKind {
   if (!SHELL.test(executable) && NEST_START.test(args.slice(0, 3).join(' '))) return 'package-manager';
   if (!SHELL.test(executable))
-    return args.slice(0, 2).some((word) => PACKAGE_MANAGER.test(word)) ? 'package-manager' : 'program';
+    return args.slice(0, 2).some((arg) => PACKAGE_MANAGER.test(arg)) ? 'package-manager' : 'program';
   const commands = script().replace(COMMENT, '');
   return TRAP.test(commands) && WAIT.test(commands) ? 'supervisor' : 'shell';
 }

@@ -94,12 +94,12 @@ function ofMembers({ membership, hasQuorum }: ClusterStatus, nowUnixMs: number):
   if (sick.length === 0)
     return ok('members', `${HEALTHY.length} HEALTHY${JOINING.length === 0 ? '' : `, ${JOINING.length} JOINING`}`);
   return sick.map((member) => {
-    const words = [
+    const phrases = [
       member.isUnknown ? 'not known' : member.status,
       ...member.marks,
       ...(member.failing === undefined ? [] : ['failing']),
     ];
-    const text = `${member.nodeId} is ${words.join(', ')}: ${briefly(member, nowUnixMs)}`;
+    const text = `${member.nodeId} is ${phrases.join(', ')}: ${briefly(member, nowUnixMs)}`;
     return wrong('members', text, hasQuorum ? `\`muster why ${member.nodeId}\`` : null);
   });
 }

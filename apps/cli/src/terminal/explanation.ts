@@ -30,7 +30,7 @@ export interface ExplainOptions {
   readonly columns: number | null;
   readonly nowUnixMs: number;
   /** Builds the full command line for this cluster from words such as `drain a`. */
-  readonly command: (words: string) => string;
+  readonly command: (args: string) => string;
   /** Leases of the cluster. Those that the member holds are shown. */
   readonly leases?: readonly LeaseView[];
 }

@@ -70,7 +70,7 @@ export function historyLines(screen: Screen, history: MemberHistory | ServiceHis
     ...table(
       colours,
       ['CHANGE', 'NODE', 'STATE', 'REASON'],
-      changes.map((one) => [formatMoment(one.atUnixMs), one.nodeId, stateWord(colours, one), happened(one)]),
+      changes.map((one) => [formatMoment(one.atUnixMs), one.nodeId, stateLabel(colours, one), happened(one)]),
     ),
     ...rest(changes, history.changeCount),
   ];
@@ -80,7 +80,7 @@ export function membersAtLines({ colours }: Screen, answer: MembersAt): string[]
   const rows = answer.members.map(({ nodeId, service, change }) =>
     change === null
       ? [nodeId, service, 'unknown']
-      : [nodeId, service, stateWord(colours, change), formatMoment(change.atUnixMs), happened(change)],
+      : [nodeId, service, stateLabel(colours, change), formatMoment(change.atUnixMs), happened(change)],
   );
   return [
     colours.bold(membersAtSentence(answer)),
@@ -134,7 +134,7 @@ function strip({ red, dim }: Colours, steps: readonly Durations[]): string {
   return steps.map((step) => marks[shownCondition(step)]).join('');
 }
 
-function stateWord({ red, yellow }: Colours, { to, marks, failing }: MemberChange): string {
+function stateLabel({ red, yellow }: Colours, { to, marks, failing }: MemberChange): string {
   if (failing !== undefined && to !== 'SUSPECT') return (failing.isTotal ? red : yellow)('failing');
   const state = stateOf({ status: to, marks });
   if (state === 'down') return red(state);

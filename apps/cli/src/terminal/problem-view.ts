@@ -32,10 +32,12 @@ export function problemLines(screen: Screen, problem: Problem, mutes: readonly M
         ...mutes.filter((one) => one.key === key).map(formatMute),
       ]
     : [key, severity, `opened ${formatMoment(openedAtUnixMs)}`];
-  const [word, paint] = isOpen ? [severity, severity === 'critical' ? red : yellow] : [plain(formatEnd(problem)), bold];
+  const [label, paint] = isOpen
+    ? [severity, severity === 'critical' ? red : yellow]
+    : [plain(formatEnd(problem)), bold];
   const [root, tree] = [rootOf(problem), affectedTree(problem)];
   return [
-    ...hanging(screen, `${word}: ${title}`, '').map((line, at) => (at === 0 ? line.replace(word, paint) : line)),
+    ...hanging(screen, `${label}: ${title}`, '').map((line, at) => (at === 0 ? line.replace(label, paint) : line)),
     ...indented(earlier === undefined ? '' : `Before that: ${earlier}.`),
     ...indented(reason),
     // The title names a known cause already, so it is repeated only as the root of a tree.

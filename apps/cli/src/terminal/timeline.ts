@@ -70,7 +70,7 @@ export function paintServiceState({ bold, green, red, yellow }: Colours, state: 
 /** Splits a reason from the marks appended to it. */
 const REASON_AND_MARKS = /^([^]*?)((?: · (?:cordoned|damped|draining|failing))*)$/;
 
-function inWords({ from, to, reason }: Extract<MembershipChange, { kind: 'status' }>): string {
+function formatTransition({ from, to, reason }: Extract<MembershipChange, { kind: 'status' }>): string {
   if (to === 'REMOVED') return reason;
   const [, own = reason, marks = ''] = REASON_AND_MARKS.exec(reason) ?? [];
   return `${happened({ from, to, reason: own })}${marks}`;
@@ -92,7 +92,7 @@ export class Timeline {
           change.atUnixMs,
           change.nodeId,
           `${from} ${colours.dim('→')} ${paintStatus(colours, change.to)}`,
-          inWords(change),
+          formatTransition(change),
         );
         break;
       }

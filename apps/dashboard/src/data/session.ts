@@ -53,8 +53,8 @@ export async function signOut(): Promise<Answer<null>> {
 }
 
 /** Sends an operator order as the signed-in user. */
-export const sendAction = (nodeId: string, word: OperatorAction, reason: string): Promise<Answer<OperatorResult>> =>
-  give(`/cluster/members/${encodeURIComponent(nodeId)}/${word}`, { reason });
+export const sendAction = (nodeId: string, action: OperatorAction, reason: string): Promise<Answer<OperatorResult>> =>
+  give(`/cluster/members/${encodeURIComponent(nodeId)}/${action}`, { reason });
 
 /** `forMs` 0 ends the mute. */
 export const mute = (key: string, forMs: number, reason: string): Promise<Answer<MuteResult>> =>

@@ -10,16 +10,16 @@ export function follow(tab: Tab): () => void {
 function followTogether(tab: Tab): () => void {
   const worker = new SharedWorker(new URL('./shared.worker.ts', import.meta.url), { type: 'module', name: 'muster' });
   const { port } = worker;
-  let again = (): void => say('again');
+  let again = (): void => send('again');
   // An older gateway may lack the file of the worker, while they are updated one after the other.
   worker.addEventListener('error', () => (again = followAlone(tab)), { once: true });
-  const say = (word: ToWorker): void => port.postMessage(word);
+  const send = (message: ToWorker): void => port.postMessage(message);
   port.addEventListener('message', ({ data }: MessageEvent<ToTab>) => tab(data));
   port.start();
-  say('hello');
-  addEventListener('pagehide', () => say('bye'));
+  send('hello');
+  addEventListener('pagehide', () => send('bye'));
   // A page restored from the back/forward cache has missed messages and must rejoin.
-  addEventListener('pageshow', ({ persisted }) => persisted && say('hello'));
+  addEventListener('pageshow', ({ persisted }) => persisted && send('hello'));
   return () => again();
 }
 

@@ -127,8 +127,8 @@ function summaryOf({ kind, format }: Plot, values: Values, timeOf: (at: number) 
   if (known.length === 0) return 'no readings';
   const [lowest, highest] = [Math.min(...known), Math.max(...known)];
   if (format(lowest) === format(highest)) return '';
-  const [word, worst] = kind === 'score' ? ['lowest', lowest] : ['highest', highest];
-  return `${word} ${format(worst)} at ${formatClock(timeOf(values.lastIndexOf(worst)))}`;
+  const [label, worst] = kind === 'score' ? ['lowest', lowest] : ['highest', highest];
+  return `${label} ${format(worst)} at ${formatClock(timeOf(values.lastIndexOf(worst)))}`;
 }
 
 function readingOf({ values, format, detail, kind }: Plot, step: number): string {

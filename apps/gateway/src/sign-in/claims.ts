@@ -17,9 +17,9 @@ export function personOf(claims: Claims, { groupsClaim, operators, viewers }: Ro
   const [sub, email, chosen] = [textOf(claims['sub']), verifiedAddress(claims), textOf(claims['preferred_username'])];
   // Keycloak writes groups as paths: `/team`.
   const groups = groupsIn(claims, groupsClaim).flatMap((group) => [group, group.replace(/^\//, '')]);
-  const words = new Set([...groups, `sub:${sub}`]);
+  const identities = new Set([...groups, `sub:${sub}`]);
   const isIn = (list: readonly string[]): boolean =>
-    list.some((one) => words.has(one) || (email !== undefined && folded(one) === folded(email)));
+    list.some((one) => identities.has(one) || (email !== undefined && folded(one) === folded(email)));
   const role = isIn(operators) ? 'operator' : viewers.includes('*') || isIn(viewers) ? 'viewer' : null;
   if (role === null || sub === undefined) return null;
   // Operator actions are attributed to this name, so a self-chosen username always gets the subject appended.

@@ -163,12 +163,12 @@ function messageOf(error: unknown): string {
       : error instanceof client.ResponseBodyError || error instanceof client.AuthorizationResponseError
         ? error
         : undefined;
-  const words =
+  const details =
     said?.error === undefined
       ? [error.message, error.cause instanceof Error ? error.cause.message : undefined]
       : [said.error, said.error_description];
-  return words
-    .filter((word) => word !== undefined)
+  return details
+    .filter((detail) => detail !== undefined)
     .join(': ')
     .slice(0, REASON_CHARACTERS_MAX);
 }

@@ -60,7 +60,7 @@ export const accounts = z.strictObject({
   }),
 });
 
-const words = z.array(z.string().min(1).max(256)).max(1000).default([]);
+const names = z.array(z.string().min(1).max(256)).max(1000).default([]);
 
 export const oidc = z.strictObject({
   issuer: z
@@ -83,11 +83,11 @@ export const oidc = z.strictObject({
     .min(1)
     .default('groups')
     .meta({ doc: 'Claim that lists the groups of a person, or a path to it, such as `realm_access.roles`.' }),
-  operators: words.meta({
+  operators: names.meta({
     doc: 'Who gets the role operator: groups, e-mail addresses that the provider has verified, or `sub:` and a subject.',
     range: 'at most 1000',
   }),
-  viewers: words.meta({
+  viewers: names.meta({
     doc: 'Who gets the role viewer, in the same form; `*` for every user of the provider. All others are refused.',
     range: 'at most 1000',
   }),

@@ -17,9 +17,9 @@ export const commandSchema = z.discriminatedUnion('kind', [
 ]);
 export type MemberCommand = z.infer<typeof commandSchema>;
 /** Messages from the member. */
-export const wordSchema = z.discriminatedUnion('kind', [
+export const reportSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('here') }),
   z.object({ kind: z.literal('drain'), isDraining: z.boolean(), reason: z.string() }),
 ]);
-export type Word = z.infer<typeof wordSchema>;
+export type MemberReport = z.infer<typeof reportSchema>;
 export type Join = Extract<MemberCommand, { kind: 'join' }>;

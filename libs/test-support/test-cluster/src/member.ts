@@ -8,9 +8,9 @@ import type { AddressInfo } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import { Agent } from '@muster/agent';
 import { createMessageBus } from '@muster/messaging';
-import { type Join, commandSchema, type Word } from './member-messages.js';
+import { type Join, commandSchema, type MemberReport } from './member-messages.js';
 
-const say = (word: Word): void => void process.send?.(word);
+const say = (report: MemberReport): void => void process.send?.(report);
 const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
 /** A body of that size, as `?bytes=N` asks for. */

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort, launch } from '@muster/testing';
-import { type Join, type MemberCommand, type Word, wordSchema } from './member-messages.js';
+import { type Join, type MemberCommand, type MemberReport, reportSchema } from './member-messages.js';
 import { HUB_ADDRESS, Link } from './own-network.js';
 import { programOf, ROOT, scratchFolder, Service, until } from './service.js';
 import { Verdicts } from './verdicts.js';
@@ -43,14 +43,14 @@ export interface MemberOptions {
 }
 
 export class Member {
-  private readonly received: Word[] = [];
+  private readonly received: MemberReport[] = [];
 
   private constructor(
     readonly nodeId: string,
     private readonly child: ChildProcess,
     private readonly link: Link | null,
   ) {
-    child.on('message', (word) => this.received.push(wordSchema.parse(word)));
+    child.on('message', (report) => this.received.push(reportSchema.parse(report)));
   }
 
   static async start(
@@ -79,8 +79,8 @@ export class Member {
   }
 
   /** The last drain notice that its agent received, or null. */
-  get drain(): Extract<Word, { kind: 'drain' }> | null {
-    return this.received.findLast((word) => word.kind === 'drain') ?? null;
+  get drain(): Extract<MemberReport, { kind: 'drain' }> | null {
+    return this.received.findLast((report) => report.kind === 'drain') ?? null;
   }
 
   kill(): void {

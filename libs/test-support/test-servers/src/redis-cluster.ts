@@ -119,8 +119,8 @@ export class RedisCluster {
   }
 
   /** Empty while nobody listens. */
-  private ask(port: number, ...words: readonly string[]): Promise<string> {
-    return this.cli('-h', '127.0.0.1', '-p', String(port), ...words).catch(() => '');
+  private ask(port: number, ...args: readonly string[]): Promise<string> {
+    return this.cli('-h', '127.0.0.1', '-p', String(port), ...args).catch(() => '');
   }
 
   private async cli(...args: readonly string[]): Promise<string> {

@@ -144,9 +144,9 @@ export class RedisGroup {
       throw new Error(`Redis at ${port} does not answer: ${this.processes.at(-1)?.report()}`);
   }
 
-  private async ask(port: number, ...words: readonly string[]): Promise<string> {
+  private async ask(port: number, ...args: readonly string[]): Promise<string> {
     const options = { env: { ...this.env }, timeout: WITHIN_MS };
-    const reply = run('redis-cli', ['-h', '127.0.0.1', '-p', String(port), ...words], options);
+    const reply = run('redis-cli', ['-h', '127.0.0.1', '-p', String(port), ...args], options);
     // Nobody listens yet.
     return (await reply.catch(() => ({ stdout: '' }))).stdout.trim();
   }

@@ -84,7 +84,7 @@ async function askRedis(url: string, withinMs: number): Promise<string> {
       : [['AUTH', ...(username === '' ? [] : [decodeURIComponent(username)]), decodeURIComponent(password)]];
   const questions = [...login, ['PING'], ['INFO', 'server']];
   const request = questions
-    .map((words) => `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`)
+    .map((args) => `*${args.length}\r\n${args.map((arg) => `$${Buffer.byteLength(arg)}\r\n${arg}\r\n`).join('')}`)
     .join('');
   const info = await converse(
     { hostname, port: Number(port === '' ? 6379 : port), isTls: protocol === 'rediss:', withinMs },

@@ -146,8 +146,8 @@ export async function runDown(context: CliContext, options: LocalOptions): Promi
   return EXIT.ok;
 }
 
-const hint = ({ terminal }: CliContext, { data }: Pick<LocalOptions, 'data'>, words: string): string =>
-  sameCluster(terminal.command, words, { data });
+const hint = ({ terminal }: CliContext, { data }: Pick<LocalOptions, 'data'>, args: string): string =>
+  sameCluster(terminal.command, args, { data });
 
 /** Allows for three shutdown stages, each with the services' own deadline. */
 const STOP_MS_MAX = 40_000;

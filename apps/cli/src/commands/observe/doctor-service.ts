@@ -42,8 +42,8 @@ async function nodeProcesses(): Promise<NodeProcess[]> {
 /** The environment of other processes holds their secrets, so it is not read. */
 function nameOf(one: ProcessInfo): string | undefined {
   const cwd = folderOf(one);
-  const words = argumentsOf(one);
-  const script = words.find((word, at) => at > 0 && !word.startsWith('-') && !WITH_VALUE.test(words[at - 1] ?? ''));
+  const args = argumentsOf(one);
+  const script = args.find((arg, at) => at > 0 && !arg.startsWith('-') && !WITH_VALUE.test(args[at - 1] ?? ''));
   // npm replaces its arguments by a title.
   return cwd === null || !script ? undefined : preloads.serviceOf({ script, cwd, env: {} });
 }

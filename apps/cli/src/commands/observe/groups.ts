@@ -103,11 +103,11 @@ function progressOf(
   { colours }: Terminal,
   { state, lagRecords, lagSeconds }: ConsumerGroup | GroupPartition,
 ): string[] {
-  const word = plain(state).replace('-', ' ');
+  const label = plain(state).replace('-', ' ');
   const isBad = state === 'stuck' || state === 'overtaken';
   const isOdd = state === 'falling-behind' || state === 'going-back' || state === 'unowned';
   return [
-    isBad ? colours.red(word) : isOdd ? colours.yellow(word) : word,
+    isBad ? colours.red(label) : isOdd ? colours.yellow(label) : label,
     lagRecords === null ? '-' : formatNumber(lagRecords),
     lagSeconds === null ? '-' : formatSeconds(lagSeconds * 1000),
   ];

@@ -21,7 +21,7 @@ export interface PeerOptions {
   readonly json: boolean;
 }
 
-type Word =
+type WorkerMessage =
   | { readonly kind: 'ready'; readonly url: string }
   | { readonly kind: 'failed'; readonly isUsage: boolean; readonly reason: string }
   | { readonly kind: 'said'; readonly what: string; readonly sentence: string };
@@ -57,12 +57,19 @@ export async function runPeer(context: CliContext, options: PeerOptions): Promis
   const ended = new Promise<void>((resolve, reject) => {
     worker.once('exit', () => resolve());
     worker.once('error', reject);
-    worker.on('message', (word: Word) => {
-      if (word.kind === 'ready') return writePeer(folder, name, word.url);
-      if (word.kind === 'failed') return reject(refusal(word, options));
+    worker.on('message', (message: WorkerMessage) => {
+      if (message.kind === 'ready') return writePeer(folder, name, message.url);
+      if (message.kind === 'failed') return reject(refusal(message, options));
       const unixMs = context.nowUnixMs();
-      const facts = { time: new Date(unixMs).toISOString(), nodeId: name, event: word.what, message: word.sentence };
-      terminal.print(json ? JSON.stringify(facts) : `${terminal.colours.dim(formatClock(unixMs))}  ${word.sentence}`);
+      const facts = {
+        time: new Date(unixMs).toISOString(),
+        nodeId: name,
+        event: message.what,
+        message: message.sentence,
+      };
+      terminal.print(
+        json ? JSON.stringify(facts) : `${terminal.colours.dim(formatClock(unixMs))}  ${message.sentence}`,
+      );
     });
   });
   const leave = (): void => worker.postMessage('leave');
@@ -81,7 +88,10 @@ function startWorker(workerData: object): Worker {
   return new Worker(program, { workerData, execArgv: ['--enable-source-maps'] });
 }
 
-function refusal({ isUsage, reason }: Extract<Word, { kind: 'failed' }>, { host, port }: PeerOptions): CliError {
+function refusal(
+  { isUsage, reason }: Extract<WorkerMessage, { kind: 'failed' }>,
+  { host, port }: PeerOptions,
+): CliError {
   if (isUsage) return new CliError(EXIT.usage, reason);
   return new CliError(EXIT.failed, `cannot listen on ${host}, port ${port}: ${reason}; give another --port`);
 }

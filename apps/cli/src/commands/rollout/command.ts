@@ -39,8 +39,8 @@ export async function runRollout(context: CliContext, options: RolloutCommandOpt
   const obstacle = plan.steps.map(({ process }) => place.whyNot?.(process)).find((why) => typeof why === 'string');
   if (obstacle !== undefined) throw new CliError(EXIT.failed, `nothing was restarted: ${obstacle}`);
   const how = options.recreate ? ' --recreate' : options.compose ? ' --compose' : '';
-  const command = (words: string): string =>
-    sameCluster(terminal.command, words.startsWith('rollout ') ? `${words}${how}` : words, options);
+  const command = (args: string): string =>
+    sameCluster(terminal.command, args.startsWith('rollout ') ? `${args}${how}` : args, options);
   const view = new RolloutView(context, plan, processes, command);
   if (options.dryRun) {
     if (options.json) terminal.print(JSON.stringify(planForPrograms(plan), null, 2));

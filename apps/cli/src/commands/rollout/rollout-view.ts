@@ -17,7 +17,7 @@ export class RolloutView implements Listener {
     private readonly plan: Plan,
     private readonly all: readonly Process[],
     /** Builds a command for a hint, with the options that select this cluster. */
-    private readonly command: (words: string) => string,
+    private readonly command: (args: string) => string,
   ) {
     this.width = Math.max(0, ...plan.steps.map(({ process }) => process.name.length));
   }

@@ -49,7 +49,7 @@ export async function runWhy(
   else
     for (const line of explain(answer, {
       colours: terminal.colours,
-      command: (words) => sameCluster(terminal.command, words, options),
+      command: (args) => sameCluster(terminal.command, args, options),
       columns: terminal.columns,
       nowUnixMs: context.nowUnixMs(),
       leases: await leasesAt(answeredBy.url, answeredBy.proof),

@@ -54,7 +54,7 @@ export function ConsumersPage(): ReactNode {
 
 function Row({ one, namesKafka }: { readonly one: ConsumerGroup; readonly namesKafka: boolean }): ReactNode {
   const { kafka, group, state, members } = one;
-  const [shape, word] = STANDINGS[state] ?? STANDINGS.unknown;
+  const [shape, label] = STANDINGS[state] ?? STANDINGS.unknown;
   return (
     <tr>
       <th scope="row">
@@ -62,7 +62,7 @@ function Row({ one, namesKafka }: { readonly one: ConsumerGroup; readonly namesK
         <Link href={groupLink(group, kafka)}>{namesKafka && kafka !== null ? `${group} (${kafka})` : group}</Link>
       </th>
       <td className={styles.state}>
-        {word}
+        {label}
         {[...new Set(reasonsOf(one))].map((reason) => (
           <small key={reason}>{reason}</small>
         ))}

@@ -43,7 +43,7 @@ const Group = ({ coordinators }: Pick<CoordinatorsView, 'coordinators'>): ReactN
     </thead>
     <tbody>
       {coordinators.map((one) => {
-        const { shape, word, hint } = standingOf(one);
+        const { shape, label, hint } = standingOf(one);
         return (
           <tr key={one.nodeId}>
             <th scope="row">
@@ -51,7 +51,7 @@ const Group = ({ coordinators }: Pick<CoordinatorsView, 'coordinators'>): ReactN
               {one.nodeId}
             </th>
             <td>
-              {word}
+              {label}
               {hint === '' ? null : <small>{hint}</small>}
             </td>
             <td className={styles.number} data-name="Behind">

@@ -53,9 +53,9 @@ test.each<[string, CoordinatorsView, string]>([
 test('each state has a word, and trouble a remedy', () => {
   expect(standingOf(gone)).toEqual({
     shape: 'down',
-    word: 'no answer',
+    label: 'no answer',
     hint: 'Silent for 2.2 s. Start it again, or look at the network to it.',
   });
-  expect(standingOf(one('c', { behind: 5000 })).word).toBe('catches up');
-  expect(standingOf(one('c', { voter: false })).word).toBe('follows without a vote');
+  expect(standingOf(one('c', { behind: 5000 })).label).toBe('catches up');
+  expect(standingOf(one('c', { voter: false })).label).toBe('follows without a vote');
 });

@@ -45,7 +45,7 @@ const BEHIND_MAX = 100;
 
 export interface Standing {
   readonly shape: State;
-  readonly word: string;
+  readonly label: string;
   /** What to do; empty when nothing. */
   readonly hint: string;
 }
@@ -53,29 +53,29 @@ export interface Standing {
 export function standingOf({ state, behind, silentMs, voter }: CoordinatorView): Standing {
   switch (state) {
     case 'leader':
-      return { shape: 'healthy', word: 'leads', hint: '' };
+      return { shape: 'healthy', label: 'leads', hint: '' };
     case 'follower':
       if (behind !== null && behind > BEHIND_MAX)
-        return { shape: 'degraded', word: 'catches up', hint: 'Its disk or its network may be slow.' };
-      return { shape: 'healthy', word: voter ? 'follows' : 'follows without a vote', hint: '' };
+        return { shape: 'degraded', label: 'catches up', hint: 'Its disk or its network may be slow.' };
+      return { shape: 'healthy', label: voter ? 'follows' : 'follows without a vote', hint: '' };
     case 'candidate':
-      return { shape: 'suspected', word: 'wants to lead', hint: 'It does not hear enough of the others.' };
+      return { shape: 'suspected', label: 'wants to lead', hint: 'It does not hear enough of the others.' };
     case 'forming':
     case 'joining':
-      return { shape: 'joining', word: 'joins the group', hint: '' };
+      return { shape: 'joining', label: 'joins the group', hint: '' };
     case 'removed':
-      return { shape: 'left', word: 'was removed', hint: 'It has no part in the group any more: stop it.' };
+      return { shape: 'left', label: 'was removed', hint: 'It has no part in the group any more: stop it.' };
     case 'unknown':
       return {
         shape: 'joining',
-        word: 'not known',
+        label: 'not known',
         hint: 'Only the leader hears all coordinators, and it was not reached.',
       };
     case 'silent':
     case 'shutdown':
       return {
         shape: 'down',
-        word: 'no answer',
+        label: 'no answer',
         hint: `${silentMs === null ? '' : `Silent for ${formatDuration(silentMs)}. `}Start it again, or look at the network to it.`,
       };
   }

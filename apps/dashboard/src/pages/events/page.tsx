@@ -20,7 +20,7 @@ import { countNew, filterIn, servicesIn, STATES } from './query.js';
 const PAGE = 100;
 /** Names shown in a collapsed row about several members. */
 const NAMES_MAX = 4;
-const STATE_WORDS = STATES.map(([word]) => word);
+const STATE_NAMES = STATES.map(([word]) => word);
 
 export function EventsPage(): ReactNode {
   const [params] = useSearchParams();
@@ -89,7 +89,7 @@ function Filters(): ReactNode {
   const nodeId = params.get('nodeId') ?? '';
   return (
     <form className={styles.filters} aria-label="Filter" onSubmit={(event) => event.preventDefault()}>
-      <Choice name="status" all="All states" values={STATE_WORDS} />
+      <Choice name="status" all="All states" values={STATE_NAMES} />
       <ServiceAndZone />
       {nodeId === '' ? null : (
         <Button

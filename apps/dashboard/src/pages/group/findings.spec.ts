@@ -1,5 +1,5 @@
 import type { ConsumerGroup, GroupPartition } from '@muster/contracts';
-import { groupIn, partitionsOf, standstillsOf, wordsOf } from './findings.js';
+import { groupIn, partitionsOf, standstillsOf, headingOf } from './findings.js';
 
 const GROUP: ConsumerGroup = {
   kafka: 'main',
@@ -78,9 +78,9 @@ test('a group is never taken from another Kafka than the one asked for', () => {
 });
 
 test('the headline gives state, reason and lag', () => {
-  expect(wordsOf(stuck(`${HOLDS}; offset 7 has failed 6 times`)).rest).toBe('A record fails again and again.');
+  expect(headingOf(stuck(`${HOLDS}; offset 7 has failed 6 times`)).rest).toBe('A record fails again and again.');
   expect(
-    wordsOf({ ...GROUP, state: 'unknown', detail: 'the group is rebalancing', lagRecords: 1200, lagSeconds: 4 }),
+    headingOf({ ...GROUP, state: 'unknown', detail: 'the group is rebalancing', lagRecords: 1200, lagSeconds: 4 }),
   ).toEqual({
     headline: 'The state of group billing is not known.',
     rest: '',

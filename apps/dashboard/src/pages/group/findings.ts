@@ -62,7 +62,7 @@ export function partitionsOf(group: ConsumerGroup): GroupPartition[] {
 export const groupIn = (groups: readonly ConsumerGroup[], kafka: string | null): ConsumerGroup | undefined =>
   groups.find((one) => one.kafka === kafka) ?? groups.find((one) => kafka === null || one.kafka === null);
 
-export function wordsOf(one: ConsumerGroup): { headline: string; rest: string; lead: string } {
+export function headingOf(one: ConsumerGroup): { headline: string; rest: string; lead: string } {
   const { group, state, detail, lagRecords, lagSeconds } = one;
   const standstills = standstillsOf(one);
   const name = plain(group);

@@ -15,7 +15,7 @@ import { GroupTrends } from '../../parts/trends.js';
 import { LagCells, LagHeads } from '../consumers/lag.js';
 import table from '../consumers/page.module.css';
 import { STANDINGS } from '../consumers/texts.js';
-import { groupIn, partitionsOf, type Standstill, standstillsOf, wordsOf } from './findings.js';
+import { groupIn, partitionsOf, type Standstill, standstillsOf, headingOf } from './findings.js';
 import styles from './page.module.css';
 
 const EVERY_MS = 3000;
@@ -32,7 +32,7 @@ export function GroupPage(): ReactNode {
   const title = `Group ${plain(name)}`;
   const absent = { headline: value === undefined ? title : `No consumer group ${plain(name)} is known.` };
   return (
-    <Page title={title} {...(group === undefined ? absent : wordsOf(group))}>
+    <Page title={title} {...(group === undefined ? absent : headingOf(group))}>
       <FaultLine fault={fault} what="The group could not be read" />
       <div className={styles.body}>
         {value && kafkaProblems(value).map((problem) => <p key={problem}>{problem}.</p>)}
@@ -136,7 +136,7 @@ function Partitions({ group }: { readonly group: ConsumerGroup }): ReactNode {
 
 function Row(one: GroupPartition): ReactNode {
   const { topic, partition, state, detail, offset, owner } = one;
-  const [shape, word] = STANDINGS[state] ?? STANDINGS.unknown;
+  const [shape, label] = STANDINGS[state] ?? STANDINGS.unknown;
   return (
     <tr>
       <th scope="row">
@@ -144,7 +144,7 @@ function Row(one: GroupPartition): ReactNode {
         {topic} · {partition}
       </th>
       <td className={table.state}>
-        {word}
+        {label}
         <small>{plain(detail)}</small>
       </td>
       <LagCells {...one} />

@@ -37,7 +37,7 @@ function PeriodPage({ params }: { readonly params: URLSearchParams }): ReactNode
   return (
     <Page
       title={title}
-      {...(value === undefined ? waiting : wordsOf(value, isFitted))}
+      {...(value === undefined ? waiting : headingOf(value, isFitted))}
       below={<Controls period={value} isFitted={isFitted} />}
     >
       <FaultLine fault={fault} what="The history could not be read" />
@@ -65,7 +65,7 @@ function usePeriod(
   return { value, fault, isFitted };
 }
 
-function wordsOf(answer: Answer, isFitted: boolean): { headline: string; lead: string } {
+function headingOf(answer: Answer, isFitted: boolean): { headline: string; lead: string } {
   return {
     headline: 'services' in answer ? servicesSentence(answer) : availabilitySentence(answer),
     lead: `From ${formatDate(answer.fromUnixMs)} to ${formatDate(answer.toUnixMs)}.${isFitted ? ' The last 24 hours hold nothing earlier.' : ''}`,

@@ -7,7 +7,7 @@ import { formatDayAndMinute } from '../../parts/time.js';
 import { historyHref, iso } from './address.js';
 import styles from './strip.module.css';
 
-const WORDS: readonly (readonly [Condition, string])[] = [
+const LABELS: readonly (readonly [Condition, string])[] = [
   ['up', 'up'],
   ['down', 'down'],
   ['off', 'not in service'],
@@ -40,9 +40,9 @@ export function Strip({ of, period }: { readonly of: Availability; readonly peri
 }
 
 function tipOf(step: Durations, unixMs: number): string {
-  const parts = WORDS.flatMap(([condition, word]) => {
+  const parts = LABELS.flatMap(([condition, label]) => {
     const ms = step[`${condition}Ms`];
-    return ms === 0 ? [] : [`${formatDuration(ms)} ${word}`];
+    return ms === 0 ? [] : [`${formatDuration(ms)} ${label}`];
   });
   return `From ${formatDayAndMinute(unixMs)}: ${parts.join(', ')}`;
 }
@@ -55,10 +55,10 @@ export const Axis = ({ fromUnixMs, toUnixMs }: Period): ReactNode => (
 
 export const Legend = (): ReactNode => (
   <p className={styles.legend}>
-    {WORDS.map(([condition, word]) => (
+    {LABELS.map(([condition, label]) => (
       <span key={condition}>
         <i className={styles[condition]} />
-        {condition === 'down' ? 'some downtime' : word}
+        {condition === 'down' ? 'some downtime' : label}
       </span>
     ))}
     <span>Click a bar to zoom in.</span>

@@ -23,34 +23,34 @@ export function useActions(member: Member): { readonly buttons: ReactNode; reado
   if (session?.role !== 'operator') return { buttons: undefined, below: null };
   const { nodeId } = member;
 
-  async function carryOut(word: OperatorAction, reason: string): Promise<void> {
+  async function carryOut(action: OperatorAction, reason: string): Promise<void> {
     setIsBusy(true);
-    const answer = await give(nodeId, word, reason);
+    const answer = await give(nodeId, action, reason);
     setIsBusy(false);
     setFault(answer.kind === 'fault' ? answer : null);
     if (answer.kind === 'fault') return;
     setPending(null);
-    setDone(ACTIONS[word]);
+    setDone(ACTIONS[action]);
   }
-  const choose = (words: ActionTexts): void => {
+  const choose = (texts: ActionTexts): void => {
     setDone(null);
     setFault(null);
-    if (words.action === 'uncordon') void carryOut('uncordon', '');
-    else setPending(words);
+    if (texts.action === 'uncordon') void carryOut('uncordon', '');
+    else setPending(texts);
   };
 
-  const buttons = actionsFor(member).map((words) => (
+  const buttons = actionsFor(member).map((texts) => (
     <Button
-      key={words.action}
-      kind={words.action === 'evict' ? 'danger' : 'usual'}
+      key={texts.action}
+      kind={texts.action === 'evict' ? 'danger' : 'usual'}
       disabled={!hasQuorum || isBusy}
-      aria-expanded={words.action === 'uncordon' ? undefined : pending === words}
+      aria-expanded={texts.action === 'uncordon' ? undefined : pending === texts}
       onClick={({ currentTarget }) => {
         opener.current = currentTarget;
-        choose(words);
+        choose(texts);
       }}
     >
-      {words.button}
+      {texts.button}
     </Button>
   ));
   const below = (
@@ -61,7 +61,7 @@ export function useActions(member: Member): { readonly buttons: ReactNode; reado
       {pending === null ? null : (
         <Form
           key={pending.action}
-          words={pending}
+          texts={pending}
           nodeId={nodeId}
           isBusy={isBusy}
           onCancel={() => {
@@ -71,7 +71,7 @@ export function useActions(member: Member): { readonly buttons: ReactNode; reado
           onGive={(reason) => void carryOut(pending.action, reason)}
         />
       )}
-      <Outcome of={done} nodeId={nodeId} isBusy={isBusy} onUndo={(word) => void carryOut(word, '')} />
+      <Outcome of={done} nodeId={nodeId} isBusy={isBusy} onUndo={(action) => void carryOut(action, '')} />
       <FaultLine fault={fault} what="Nothing was done" />
     </div>
   );
@@ -83,7 +83,7 @@ interface OutcomeProps {
   readonly of: ActionTexts | null;
   readonly nodeId: string;
   readonly isBusy: boolean;
-  readonly onUndo: (word: OperatorAction) => void;
+  readonly onUndo: (action: OperatorAction) => void;
 }
 
 /** Takes the focus, so that keyboard users continue at the result. */
@@ -106,7 +106,7 @@ function Outcome({ of: done, nodeId, isBusy, onUndo }: OutcomeProps): ReactNode 
 }
 
 interface FormProps {
-  readonly words: ActionTexts;
+  readonly texts: ActionTexts;
   readonly nodeId: string;
   readonly isBusy: boolean;
   readonly onCancel: () => void;
@@ -114,10 +114,10 @@ interface FormProps {
 }
 
 /** The confirmation form. Eviction cannot be undone, so it requires typing the node id. */
-function Form({ words, nodeId, isBusy, onCancel, onGive }: FormProps): ReactNode {
+function Form({ texts, nodeId, isBusy, onCancel, onGive }: FormProps): ReactNode {
   const [reason, setReason] = useState('');
   const [typed, setTyped] = useState('');
-  const isFinal = words.action === 'evict';
+  const isFinal = texts.action === 'evict';
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (!isFinal || typed.trim() === nodeId) onGive(reason.trim());
@@ -125,15 +125,15 @@ function Form({ words, nodeId, isBusy, onCancel, onGive }: FormProps): ReactNode
   return (
     <form
       className={styles.form}
-      aria-label={`${words.button} ${nodeId}`}
+      aria-label={`${texts.button} ${nodeId}`}
       onSubmit={submit}
       onKeyDown={(event) => event.key === 'Escape' && onCancel()}
     >
       <p className={styles.means}>
         <b>
-          {words.button} {nodeId}?
+          {texts.button} {nodeId}?
         </b>{' '}
-        {words.means}
+        {texts.means}
       </p>
       <div className={styles.fields}>
         <Field
@@ -158,7 +158,7 @@ function Form({ words, nodeId, isBusy, onCancel, onGive }: FormProps): ReactNode
           kind={isFinal ? 'danger' : 'main'}
           disabled={isBusy || (isFinal && typed.trim() !== nodeId)}
         >
-          {words.button}
+          {texts.button}
         </Button>
         <Button onClick={onCancel}>Cancel</Button>
       </div>

@@ -1,6 +1,6 @@
 import { type Evidence, MEMBER_STATUSES } from '@muster/contracts';
 import { curveOf } from './curve.js';
-import { inWords } from './in-words.js';
+import { withStateLabels } from './state-labels.js';
 import { actionsFor } from './actions-of.js';
 import { gateSentence, termRows } from './terms.js';
 
@@ -101,7 +101,7 @@ test('states are told in the words of the page, and names that look like them st
       'It becomes SUSPECT after 2.7 s without a heartbeat, and DOWN at once if its process ends.',
       'or sooner when its service has 15 HEALTHY members again (now 14).',
       'An operator drained it: DOWN for repair.',
-    ].map(inWords),
+    ].map(withStateLabels),
   ).toEqual([
     'It becomes suspected after 2.7 s without a heartbeat, and down at once if its process ends.',
     'or sooner when its service has 15 healthy members again (now 14).',

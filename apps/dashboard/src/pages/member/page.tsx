@@ -14,7 +14,7 @@ import { TrendSection, useTrends } from '../../parts/trends.js';
 import { Details } from './details.js';
 import { History } from './history.js';
 import { Known } from './known.js';
-import { inWords } from './in-words.js';
+import { withStateLabels } from './state-labels.js';
 import { leadOf } from './lead.js';
 import { useActions } from './actions.js';
 import styles from './page.module.css';
@@ -128,7 +128,7 @@ const takes = (count: number): string => (count === 1 ? 'takes' : 'take');
 
 function Advice({ why }: { readonly why: Why }): ReactNode {
   const changes = useEachSecond((now) =>
-    whatWouldChange(why, { nowUnixMs: now, clock: formatClock }).map(inWords).join('\n'),
+    whatWouldChange(why, { nowUnixMs: now, clock: formatClock }).map(withStateLabels).join('\n'),
   );
   const todo = whatToDo(why, { nowUnixMs: nowUnixMs(), clock: formatClock });
   return (

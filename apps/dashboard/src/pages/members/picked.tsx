@@ -16,7 +16,7 @@ interface PickedProps {
 }
 
 interface Done {
-  readonly words: ActionTexts;
+  readonly texts: ActionTexts;
   readonly nodeIds: readonly string[];
   /** The error of the first failed request. */
   readonly fault: Fault | null;
@@ -32,30 +32,30 @@ export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
   const [done, setDone] = useState<Done | null>(null);
   const [isBusy, setIsBusy] = useState(false);
   if (members.length === 0) return null;
-  const give = async (word: OperatorAction, to: readonly string[], reason: string): Promise<void> => {
+  const give = async (action: OperatorAction, to: readonly string[], reason: string): Promise<void> => {
     setIsBusy(true);
-    const answers = await Promise.all(to.map((nodeId) => sendAction(nodeId, word, reason)));
+    const answers = await Promise.all(to.map((nodeId) => sendAction(nodeId, action, reason)));
     setIsBusy(false);
     setPending(null);
     setDone({
-      words: ACTIONS[word],
+      texts: ACTIONS[action],
       nodeIds: to.filter((_, at) => answers[at]?.kind === 'ok'),
       fault: answers.find((answer) => answer.kind === 'fault') ?? null,
     });
   };
   const names = members.map(({ nodeId }) => nodeId);
-  const choose = (words: ActionTexts): void => {
+  const choose = (texts: ActionTexts): void => {
     setDone(null);
-    if (words.action === 'uncordon') void give('uncordon', names, '');
-    else setPending(words);
+    if (texts.action === 'uncordon') void give('uncordon', names, '');
+    else setPending(texts);
   };
   return (
     <section className={styles.picked} aria-label="Picked members">
       <b>{formatCount(members.length, 'member')} picked</b>
       {pending === null ? (
-        FOR_MANY.map((words) => (
-          <Button key={words.action} disabled={!hasQuorum || isBusy} onClick={() => choose(words)}>
-            {words.button}
+        FOR_MANY.map((texts) => (
+          <Button key={texts.action} disabled={!hasQuorum || isBusy} onClick={() => choose(texts)}>
+            {texts.button}
           </Button>
         ))
       ) : (
@@ -121,10 +121,10 @@ interface OutcomeProps {
   readonly onUndo: (undo: OperatorAction) => void;
 }
 
-function Outcome({ done: { words, nodeIds, fault }, isBusy, onUndo }: OutcomeProps): ReactNode {
-  const { undo } = words;
+function Outcome({ done: { texts, nodeIds, fault }, isBusy, onUndo }: OutcomeProps): ReactNode {
+  const { undo } = texts;
   const whom = nodeIds.length === 1 ? nodeIds[0] : formatCount(nodeIds.length, 'member');
-  const what = nodeIds.length === 1 ? words.done : words.done.replace(/^is /, 'are ').replace(/^gets /, 'get ');
+  const what = nodeIds.length === 1 ? texts.done : texts.done.replace(/^is /, 'are ').replace(/^gets /, 'get ');
   return (
     <>
       <span role="status" className={styles.note}>

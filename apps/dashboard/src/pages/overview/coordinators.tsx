@@ -21,12 +21,12 @@ export const Coordinators = memo(function Coordinators({ of: value }: Coordinato
     <Section title="Coordinators" more={<Link href="/coordinators">More</Link>}>
       <ul className={styles.rows}>
         {value.coordinators.map((one) => {
-          const { shape, word } = standingOf(one);
+          const { shape, label } = standingOf(one);
           return (
             <li key={one.nodeId}>
               <Shape state={shape} />
               <span className={styles.name}>{one.nodeId}</span>
-              <span>{word}</span>
+              <span>{label}</span>
             </li>
           );
         })}

@@ -32,12 +32,12 @@ export const LastHour = memo(function LastHour(): ReactNode {
           const minute = fromUnixMs + at * stepMs;
           const ofThem = down[at] ?? 0;
           const kind = count === null ? styles.unknown : count === 0 ? '' : ofThem > 0 ? styles.down : styles.bad;
-          const words =
+          const label =
             count === null
               ? 'unknown'
               : `${formatCount(count, 'member')} not well${ofThem > 0 ? `, ${ofThem} down` : ''}`;
           return (
-            <span key={minute} title={`${formatMinute(minute)}: ${words}`}>
+            <span key={minute} title={`${formatMinute(minute)}: ${label}`}>
               <i className={kind} style={{ height: heightOf(count ?? 0) }} />
             </span>
           );

@@ -105,7 +105,7 @@ function useHeadline(
     useLink(),
     useNow(),
   ];
-  const words = headlineOf({
+  const texts = headlineOf({
     problems,
     members,
     brakes,
@@ -118,5 +118,5 @@ function useHeadline(
     nowUnixMs,
   });
   const bad = members.filter(({ status }) => status === 'DOWN' || status === 'SUSPECT').length;
-  return { title: bad === 0 ? '' : `(${bad}) Overview`, ...words };
+  return { title: bad === 0 ? '' : `(${bad}) Overview`, ...texts };
 }

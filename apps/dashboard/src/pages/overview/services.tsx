@@ -28,7 +28,7 @@ export const Services = memo(function Services({ problems, folded, isUnfolded, o
       .filter(({ name }) => folded.includes(name) === isFolded)
       .map((service) => {
         const { name, reason, servingCount, expectedCount } = service;
-        const [shape, word] = standingOf(service);
+        const [shape, label] = standingOf(service);
         const isWell = shape === 'healthy' && servingCount === expectedCount;
         return (
           <li key={name}>
@@ -36,7 +36,7 @@ export const Services = memo(function Services({ problems, folded, isUnfolded, o
               <Shape state={shape} />
               <b>{name}</b>
               <span className={styles.why}>
-                {capital(word)}
+                {capital(label)}
                 {isWell ? '' : `: ${reason}`}
               </span>
               <span className={styles.count}>

@@ -30,7 +30,7 @@ import styles from './page.module.css';
 import { Path } from './path.js';
 import { logsOf, placesOf, placesOfKey, type Place } from './places.js';
 import { CopyMarkdown, Timeline } from './post-mortem.js';
-import { wordsOf } from './words.js';
+import { headingOf } from './heading.js';
 
 export function ProblemPage(): ReactNode {
   const [params] = useSearchParams();
@@ -94,7 +94,7 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
   const [hasFirst, hasSecond] = [useHasLogs(first), useHasLogs(second)];
   const isMuted = all.mutes.some((one) => one.key === key);
   return (
-    <Page {...wordsOf(problem)} below={isOpen ? <Standing problem={problem} isMuted={isMuted} /> : undefined}>
+    <Page {...headingOf(problem)} below={isOpen ? <Standing problem={problem} isMuted={isMuted} /> : undefined}>
       <Columns aside={<Aside problem={problem} all={all} onChange={onChange} />}>
         {children}
         <div className={styles.pair}>

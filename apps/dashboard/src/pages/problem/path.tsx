@@ -54,8 +54,8 @@ export function Path({ problem, open, requestedKey }: PathProps): ReactNode {
 function iconOf({ key, severity }: Branch, services: readonly ShownService[]): ReactNode {
   const service = services.find(({ name }) => key === `service/${name}`);
   if (service === undefined) return severity && <Shape state={shapeOf({ severity })} label={severity} />;
-  const [shape, word] = standingOf(service);
-  return <Shape state={shape} label={word} />;
+  const [shape, label] = standingOf(service);
+  return <Shape state={shape} label={label} />;
 }
 
 interface BranchesProps extends Pick<PathProps, 'requestedKey'> {

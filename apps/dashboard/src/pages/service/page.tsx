@@ -98,14 +98,14 @@ function Members({ name, members }: Named & { readonly members: readonly Member[
       <ul className={rows.rows}>
         {shown.map((member) => {
           const state = stateOf(member);
-          const word = stateWord(member);
+          const label = stateWord(member);
           return (
             <li key={member.nodeId}>
               <Link href={memberLink(member.nodeId)} className={state === 'healthy' ? rows.well : undefined}>
-                <Shape state={state} label={word} />
+                <Shape state={state} label={label} />
                 <b>{member.nodeId}</b>
                 <span className={rows.why}>
-                  {state === 'healthy' ? 'Healthy' : `${asSentence(word)} ${briefly(member, nowUnixMs)}`}
+                  {state === 'healthy' ? 'Healthy' : `${asSentence(label)} ${briefly(member, nowUnixMs)}`}
                 </span>
                 <span className={rows.count}>{member.zone === 'default' ? '' : member.zone}</span>
               </Link>

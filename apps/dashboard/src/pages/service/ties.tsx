@@ -19,7 +19,7 @@ const EVIDENCE: Readonly<Record<string, string>> = {
 export const formatCall = ({ requestCount, evidence }: ServiceCall): string =>
   [
     ...(requestCount === 0 ? [] : [formatCount(requestCount, 'request')]),
-    ...evidence.map((word) => EVIDENCE[word] ?? word),
+    ...evidence.map((label) => EVIDENCE[label] ?? label),
   ].join(', ');
 
 export const CallRow = ({ name, call }: { readonly name: string | null; readonly call: ServiceCall }): ReactNode => (
@@ -31,12 +31,12 @@ export const CallRow = ({ name, call }: { readonly name: string | null; readonly
 
 export function ReadRow({ read }: { readonly read: ServiceRead }): ReactNode {
   const { topics, group, kafka, state, lagRecords } = read;
-  const [shape, word] = STANDINGS[state];
+  const [shape, label] = STANDINGS[state];
   return (
     <li>
       <Link href={groupLink(group, kafka)}>{topics.length === 0 ? `Group ${group}` : topics.join(', ')}</Link>
       <small>
-        <Shape state={shape} /> {word}
+        <Shape state={shape} /> {label}
         {lagRecords ? `, lag ${formatCount(lagRecords, 'record')}` : ''}
         {topics.length === 0 ? ', topics not known' : `, in group ${group}`}
       </small>

@@ -53,8 +53,8 @@ export function graphOf(
   const isShown = (name: string): boolean => !hidden.includes(name);
   const addService = (name: string): void => {
     const service = services.find((one) => one.name === name);
-    const [shape, word] = standingOf(service);
-    const note = service?.expectedCount ? `${word}, ${service.servingCount} of ${service.expectedCount}` : word;
+    const [shape, label] = standingOf(service);
+    const note = service?.expectedCount ? `${label}, ${service.servingCount} of ${service.expectedCount}` : label;
     boxes.set(name, { kind: 'service', name, href: serviceLink(name), shape, note });
   };
   const addCall = (from: string | null, to: string, kind: Line['kind']): void => {
@@ -113,12 +113,12 @@ export function dependencyBox(dependency: CallTarget): Box {
 }
 
 function topicBox(topic: string | null, { group, kafka, state }: ServiceRead): Box {
-  const [shape, word] = STANDINGS[state];
+  const [shape, label] = STANDINGS[state];
   return {
     kind: 'topic',
     name: topic ?? group,
     href: groupLink(group, kafka),
     shape,
-    note: topic === null ? `group, ${word}` : word,
+    note: topic === null ? `group, ${label}` : label,
   };
 }

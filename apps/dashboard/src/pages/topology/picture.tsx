@@ -63,12 +63,12 @@ export function Picture({ graph, layout }: { readonly graph: Graph; readonly lay
         ))}
       </svg>
       <figcaption>
-        {LEGEND.filter(([kind]) => graph.lines.some((line) => line.kind === kind)).map(([kind, words]) => (
+        {LEGEND.filter(([kind]) => graph.lines.some((line) => line.kind === kind)).map(([kind, label]) => (
           <span key={kind}>
             <svg width="28" height="8" aria-hidden="true">
               <path d="M0 4H28" className={styles[kind]} />
             </svg>{' '}
-            {words}
+            {label}
           </span>
         ))}
         {apartCount === 0 ? null : <span>Only in the list: {formatCount(apartCount, 'service')} without a line.</span>}

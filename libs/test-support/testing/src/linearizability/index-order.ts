@@ -4,7 +4,7 @@
  * If A ended before B began, B's index is at least A's, and greater if B is a write. No two writes share an index.
  * Values are checked in `register-check.ts`.
  */
-import { type Answered, inWords, isAnswered, type Operation, type Violation } from './operation.js';
+import { type Answered, formatOperation, isAnswered, type Operation, type Violation } from './operation.js';
 
 type Indexed = Answered & { readonly index: number };
 
@@ -58,7 +58,7 @@ function violation(reason: string, operations: readonly Operation[]): Violation 
   return {
     kind: 'violation',
     key: operations.at(-1)?.key ?? '',
-    reason: `${reason}: ${operations.map(inWords).join('; ')}`,
+    reason: `${reason}: ${operations.map(formatOperation).join('; ')}`,
     operations,
   };
 }

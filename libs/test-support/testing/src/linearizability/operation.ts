@@ -32,7 +32,7 @@ export function isAnswered(operation: Operation): operation is Answered {
   return operation.endMs !== null;
 }
 
-export function inWords({ client, key, kind, value, startMs, endMs, index }: Operation): string {
+export function formatOperation({ client, key, kind, value, startMs, endMs, index }: Operation): string {
   const when = `${startMs.toFixed(1)}..${endMs === null ? '?' : endMs.toFixed(1)} ms`;
   return `${client} ${kind === 'write' ? `wrote ${String(value)} to ${key}` : `read ${String(value)} from ${key}`} (${when}${index === null ? '' : `, index ${index}`})`;
 }

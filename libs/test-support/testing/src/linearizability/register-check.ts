@@ -7,7 +7,7 @@
  * index, and may have seen later ones. When no operation is open, only the possible values remain, so a history can be
  * checked in pieces.
  */
-import { inWords, isAnswered, type Operation, type Violation } from './operation.js';
+import { formatOperation, isAnswered, type Operation, type Violation } from './operation.js';
 import { type Way, Ways } from './ways.js';
 
 /** More states mean too many concurrent writes to search. */
@@ -147,7 +147,7 @@ class Piece {
         other.startMs <= (culprit.endMs ?? Infinity) &&
         (other.endMs ?? Infinity) >= culprit.startMs,
     );
-    const reason = `${inWords(culprit)} fits nowhere: before its answer the register could hold ${[...values].join(' or ')}`;
+    const reason = `${formatOperation(culprit)} fits nowhere: before its answer the register could hold ${[...values].join(' or ')}`;
     return { kind: 'violation', key: culprit.key, reason, operations: [...around, culprit] };
   }
 }

@@ -1,8 +1,8 @@
 import type { Problem } from '@muster/contracts';
-import { type Words, wordsOf } from './words.js';
+import { type HeadingTexts, headingOf } from './heading.js';
 
-const words = (given: Partial<Problem>): Words =>
-  wordsOf({ title: 'shop-2 hangs', reason: 'It does not respond.', openedAtUnixMs: 0, ...given } as Problem);
+const words = (given: Partial<Problem>): HeadingTexts =>
+  headingOf({ title: 'shop-2 hangs', reason: 'It does not respond.', openedAtUnixMs: 0, ...given } as Problem);
 
 test('an open problem is the headline', () => {
   expect(words({})).toMatchObject({ headline: 'shop-2 hangs.', lead: 'It does not respond.' });

@@ -4,7 +4,7 @@ import { stateOf } from '@muster/explain';
 const NAMED = /\b(It becomes|It is|and|\d+) (HEALTHY|SUSPECT|DOWN|LEFT)\b/g;
 
 /** Turns `It becomes DOWN` into `It becomes down`. Matches only fixed phrases, to leave users' text unchanged. */
-export const inWords = (sentence: string): string =>
+export const withStateLabels = (sentence: string): string =>
   sentence.replace(NAMED, (_, before: string, status: Parameters<typeof stateOf>[0]['status']) =>
     status === 'LEFT' ? `${before} gone` : `${before} ${stateOf({ status, marks: [] })}`,
   );

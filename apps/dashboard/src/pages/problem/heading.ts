@@ -2,10 +2,10 @@
 import type { Problem } from '@muster/contracts';
 import { formatSeconds } from '@muster/explain';
 
-export type Words = Readonly<Record<'title' | 'headline' | 'rest' | 'lead', string>>;
+export type HeadingTexts = Readonly<Record<'title' | 'headline' | 'rest' | 'lead', string>>;
 
 /** Titles are in the present tense, so that of a closed problem is only quoted. */
-export function wordsOf({ title, earlier, reason, openedAtUnixMs, closedAtUnixMs, partOf }: Problem): Words {
+export function headingOf({ title, earlier, reason, openedAtUnixMs, closedAtUnixMs, partOf }: Problem): HeadingTexts {
   if (closedAtUnixMs === undefined) {
     const before = earlier === undefined ? '' : `Before that: ${earlier}. `;
     return { title, headline: `${title}.`, rest: '', lead: before + reason };
