@@ -89,7 +89,7 @@ const SILENT = { cause: 'silence', silenceMs: 2500 };
 /** Plays the history on nodes prefixed with `name`. It ends with every status and mark, and two active brakes. */
 export function liveThrough(proposer, name) {
   comeAndGo(proposer, name);
-  standings(proposer, name);
+  statuses(proposer, name);
   failures(proposer, name);
   operatorActions(proposer, name);
   brakes(proposer, name);
@@ -110,7 +110,7 @@ function comeAndGo(proposer, name) {
   proposer.judge(`${name}-left`, 'left');
 }
 
-function standings(proposer, name) {
+function statuses(proposer, name) {
   proposer.join(`${name}-joining`);
   proposer.healthy(`${name}-healthy`);
   proposer.judge(`${name}-healthy`, 'grade', { to: 'DEGRADED' });

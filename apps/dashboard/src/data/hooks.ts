@@ -25,7 +25,7 @@ export function useMember(nodeId: string): Member | undefined {
 /** False until the first snapshot arrives. */
 export const useIsKnown = (): boolean => useSyncExternalStore(onState, () => store.view.isKnown);
 
-export const useHasQuorum = (): boolean => useSyncExternalStore(onState, () => store.view.standing.hasQuorum);
+export const useHasQuorum = (): boolean => useSyncExternalStore(onState, () => store.view.quorum.hasQuorum);
 export const useClusterName = (): string => useSyncExternalStore(onState, () => store.view.cluster);
 /** True where whoever reaches a coordinator can change members. */
 export const useIsExposed = (): boolean => useSyncExternalStore(onState, () => store.view.isExposed);

@@ -3,7 +3,7 @@
  * because in large clusters an update per frame would leave no time for scrolling. In a hidden tab, only state changes
  * trigger a notification.
  */
-import type { BriefMessage, Member, Standing } from '../live/brief-message.js';
+import type { BriefMessage, Member, QuorumStatus } from '../live/brief-message.js';
 import { follow } from '../live/follow.js';
 import type { Link, ToTab } from '../live/link.js';
 import { View } from '../live/view.js';
@@ -54,7 +54,7 @@ class ClusterStore {
 
   /** Age of the displayed data. Milliseconds. */
   ageMs(): number {
-    return this.view.standing.ageMs + performance.now() - this.receivedMs;
+    return this.view.quorum.ageMs + performance.now() - this.receivedMs;
   }
 
   private take(received: ToTab): void {
@@ -121,4 +121,4 @@ export const byName = (a: Pick<Member, 'nodeId'>, b: Pick<Member, 'nodeId'>): nu
 export const store = new ClusterStore();
 document.addEventListener('visibilitychange', () => document.hidden || store.notify());
 
-export type { Member, Standing };
+export type { Member, QuorumStatus };

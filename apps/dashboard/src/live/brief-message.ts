@@ -5,4 +5,4 @@ import type { BriefMember, BriefMessage as Message, BriefStatus } from '@muster/
 export type Member = BriefMember;
 export type { BriefStatus };
 export type BriefMessage = Message;
-export type Standing = Pick<BriefStatus, 'hasQuorum' | 'leaderId' | 'index' | 'term' | 'ageMs'>;
+export type QuorumStatus = Pick<BriefStatus, 'hasQuorum' | 'leaderId' | 'index' | 'term' | 'ageMs'>;

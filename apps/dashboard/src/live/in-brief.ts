@@ -22,11 +22,11 @@ export function inBrief(
       return { ...message, member: short(message.member) };
     case 'pulse': {
       if (!('pulses' in message)) return message;
-      const { pulses, ageMs = 0, ...standing } = message;
+      const { pulses, ageMs = 0, ...quorum } = message;
       const scores = pulses
         .map(({ nodeId, healthScore }) => [nodeId, Math.round(healthScore)] as [string, number])
         .filter(([nodeId, score]) => scoreOf(nodeId) !== score);
-      return { ...standing, ageMs, scores };
+      return { ...quorum, ageMs, scores };
     }
     case 'brakes':
     case 'removed':

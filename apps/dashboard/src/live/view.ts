@@ -1,6 +1,6 @@
 /** The cluster state built from the stream. Members are immutable, so they can be compared by identity. */
 import type { Brake } from '@muster/contracts';
-import type { BriefMessage, BriefStatus, Member, Standing } from './brief-message.js';
+import type { BriefMessage, BriefStatus, Member, QuorumStatus } from './brief-message.js';
 
 /** What a message changed. */
 export interface Touched {
@@ -10,11 +10,11 @@ export interface Touched {
   readonly isStateChange: boolean;
 }
 
-const NOTHING_YET: Standing = { hasQuorum: false, leaderId: null, index: 0, term: 0, ageMs: 0 };
+const NOTHING_YET: QuorumStatus = { hasQuorum: false, leaderId: null, index: 0, term: 0, ageMs: 0 };
 
 export class View {
   readonly members = new Map<string, Member>();
-  standing = NOTHING_YET;
+  quorum = NOTHING_YET;
   brakes: readonly Brake[] = [];
   cluster = '';
   isExposed = false;
@@ -30,7 +30,7 @@ export class View {
       case 'member': {
         const { member, index, term } = message;
         this.members.set(member.nodeId, member);
-        this.standing = { ...this.standing, index, term };
+        this.quorum = { ...this.quorum, index, term };
         return { nodeIds: [member.nodeId], isStateChange: true };
       }
       case 'brakes':
@@ -45,12 +45,12 @@ export class View {
   }
 
   status(): BriefStatus {
-    const { members, standing, brakes, cluster, isExposed } = this;
+    const { members, quorum, brakes, cluster, isExposed } = this;
     return {
       cluster,
       totalNodes: members.size,
       healthyNodes: 0,
-      ...standing,
+      ...quorum,
       brakes: [...brakes],
       isExposed,
       source: this.source,
@@ -63,7 +63,7 @@ export class View {
     this.members.clear();
     for (const member of Object.values(membership)) this.members.set(member.nodeId, member);
     const { hasQuorum, leaderId, index, term, ageMs } = status;
-    this.standing = { hasQuorum, leaderId, index, term, ageMs };
+    this.quorum = { hasQuorum, leaderId, index, term, ageMs };
     this.brakes = brakes;
     this.cluster = cluster;
     this.isExposed = isExposed;
@@ -82,8 +82,8 @@ export class View {
     term,
     ageMs,
   }: BriefMessage & { kind: 'pulse' }): Touched {
-    const before = this.standing;
-    this.standing = { hasQuorum, leaderId, index, term, ageMs };
+    const before = this.quorum;
+    this.quorum = { hasQuorum, leaderId, index, term, ageMs };
     const touched: string[] = [];
     for (const [nodeId, healthScore] of scores) {
       const member = this.members.get(nodeId);

@@ -10,7 +10,7 @@ import { Page } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { LagCells, LagHeads } from './lag.js';
 import styles from './page.module.css';
-import { headlineOf, leadOf, STANDINGS } from './texts.js';
+import { headlineOf, leadOf, GROUP_STATUSES } from './texts.js';
 
 const EVERY_MS = 3000;
 const ROWS_MAX = 200;
@@ -54,7 +54,7 @@ export function ConsumersPage(): ReactNode {
 
 function Row({ one, namesKafka }: { readonly one: ConsumerGroup; readonly namesKafka: boolean }): ReactNode {
   const { kafka, group, state, members } = one;
-  const [shape, label] = STANDINGS[state] ?? STANDINGS.unknown;
+  const [shape, label] = GROUP_STATUSES[state] ?? GROUP_STATUSES.unknown;
   return (
     <tr>
       <th scope="row">

@@ -3,7 +3,7 @@ import type { ConsumerGroups, ConsumptionState } from '@muster/contracts';
 import { kafkaProblems, formatCount, type State } from '@muster/explain';
 
 /** Worst first. */
-export const STANDINGS: Readonly<Record<ConsumptionState, readonly [State, string]>> = {
+export const GROUP_STATUSES: Readonly<Record<ConsumptionState, readonly [State, string]>> = {
   stuck: ['down', 'stuck'],
   overtaken: ['degraded', 'overtaken by retention'],
   'falling-behind': ['degraded', 'falling behind'],
@@ -21,7 +21,8 @@ const NOTABLE_STATES = ['stuck', 'overtaken', 'falling-behind', 'unowned'] as co
 export function headlineOf({ groups }: ConsumerGroups): string {
   for (const state of NOTABLE_STATES) {
     const { length } = groups.filter((group) => group.state === state);
-    if (length > 0) return `${formatCount(length, 'consumer group is', 'consumer groups are')} ${STANDINGS[state][1]}.`;
+    if (length > 0)
+      return `${formatCount(length, 'consumer group is', 'consumer groups are')} ${GROUP_STATUSES[state][1]}.`;
   }
   if (groups.length === 0) return 'No consumer group is known.';
   const isSure = groups.every(({ state }) => state !== 'unknown');

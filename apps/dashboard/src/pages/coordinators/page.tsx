@@ -7,7 +7,7 @@ import { FaultLine } from '../../parts/fault.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import styles from './page.module.css';
-import { answerOf, standingOf } from './texts.js';
+import { answerOf, coordinatorStatusOf } from './texts.js';
 
 const EVERY_MS = 2000;
 
@@ -43,7 +43,7 @@ const Group = ({ coordinators }: Pick<CoordinatorsView, 'coordinators'>): ReactN
     </thead>
     <tbody>
       {coordinators.map((one) => {
-        const { shape, label, hint } = standingOf(one);
+        const { shape, label, hint } = coordinatorStatusOf(one);
         return (
           <tr key={one.nodeId}>
             <th scope="row">

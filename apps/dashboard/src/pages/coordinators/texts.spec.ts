@@ -1,5 +1,5 @@
 import type { CoordinatorsView, CoordinatorView } from '@muster/contracts';
-import { answerOf, standingOf } from './texts.js';
+import { answerOf, coordinatorStatusOf } from './texts.js';
 
 const one = (name: string, more: Partial<CoordinatorView> = {}): CoordinatorView => ({
   nodeId: name,
@@ -51,11 +51,11 @@ test.each<[string, CoordinatorsView, string]>([
 ])('the page answers when %s', (_, view, text) => expect(Object.values(answerOf(view)).join(' ')).toBe(text));
 
 test('each state has a word, and trouble a remedy', () => {
-  expect(standingOf(gone)).toEqual({
+  expect(coordinatorStatusOf(gone)).toEqual({
     shape: 'down',
     label: 'no answer',
     hint: 'Silent for 2.2 s. Start it again, or look at the network to it.',
   });
-  expect(standingOf(one('c', { behind: 5000 })).label).toBe('catches up');
-  expect(standingOf(one('c', { voter: false })).label).toBe('follows without a vote');
+  expect(coordinatorStatusOf(one('c', { behind: 5000 })).label).toBe('catches up');
+  expect(coordinatorStatusOf(one('c', { voter: false })).label).toBe('follows without a vote');
 });

@@ -43,14 +43,14 @@ export function answerOf({ leaderId, hasQuorum, mayFail, coordinators }: Coordin
 /** A follower that lags by more entries than this is shown as catching up. */
 const BEHIND_MAX = 100;
 
-export interface Standing {
+export interface CoordinatorStatus {
   readonly shape: State;
   readonly label: string;
   /** What to do; empty when nothing. */
   readonly hint: string;
 }
 
-export function standingOf({ state, behind, silentMs, voter }: CoordinatorView): Standing {
+export function coordinatorStatusOf({ state, behind, silentMs, voter }: CoordinatorView): CoordinatorStatus {
   switch (state) {
     case 'leader':
       return { shape: 'healthy', label: 'leads', hint: '' };

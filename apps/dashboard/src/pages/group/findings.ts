@@ -1,7 +1,7 @@
 /** What the page of a consumer group says, and the order of its partitions. Pure. */
 import type { ConsumerGroup, GroupPartition } from '@muster/contracts';
 import { asSentence, plain, formatCount, formatSeconds } from '@muster/explain';
-import { STANDINGS } from '../consumers/texts.js';
+import { GROUP_STATUSES } from '../consumers/texts.js';
 
 /** A consumer that stands still. Each part that its reason does not name is undefined. */
 export interface Standstill {
@@ -38,7 +38,7 @@ export function standstillsOf({ reasons = [], partitions = [] }: ConsumerGroup):
 const isAt = (one: GroupPartition, topic?: string, partition?: string): boolean =>
   one.topic === topic && String(one.partition) === partition;
 
-const ORDER = Object.keys(STANDINGS);
+const ORDER = Object.keys(GROUP_STATUSES);
 
 /** Worst first. A member knows of its standstill before the brokers show it, so its report counts. */
 export function partitionsOf(group: ConsumerGroup): GroupPartition[] {
@@ -75,7 +75,7 @@ export function headingOf(one: ConsumerGroup): { headline: string; rest: string;
     headline:
       state === 'unknown'
         ? `The state of group ${name} is not known.`
-        : `Group ${name} is ${(STANDINGS[state] ?? STANDINGS.unknown)[1]}.`,
+        : `Group ${name} is ${(GROUP_STATUSES[state] ?? GROUP_STATUSES.unknown)[1]}.`,
     rest: standstills.some(({ reason }) => /has failed \d+ times/.test(reason))
       ? 'A record fails again and again.'
       : '',

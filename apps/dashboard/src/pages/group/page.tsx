@@ -14,7 +14,7 @@ import { Shape } from '../../parts/shape.js';
 import { GroupTrends } from '../../parts/trends.js';
 import { LagCells, LagHeads } from '../consumers/lag.js';
 import table from '../consumers/page.module.css';
-import { STANDINGS } from '../consumers/texts.js';
+import { GROUP_STATUSES } from '../consumers/texts.js';
 import { groupIn, partitionsOf, type Standstill, standstillsOf, headingOf } from './findings.js';
 import styles from './page.module.css';
 
@@ -136,7 +136,7 @@ function Partitions({ group }: { readonly group: ConsumerGroup }): ReactNode {
 
 function Row(one: GroupPartition): ReactNode {
   const { topic, partition, state, detail, offset, owner } = one;
-  const [shape, label] = STANDINGS[state] ?? STANDINGS.unknown;
+  const [shape, label] = GROUP_STATUSES[state] ?? GROUP_STATUSES.unknown;
   return (
     <tr>
       <th scope="row">

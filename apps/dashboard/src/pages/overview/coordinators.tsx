@@ -5,7 +5,7 @@ import { Link } from 'wouter';
 import { useIsExposed } from '../../data/hooks.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
-import { standingOf } from '../coordinators/texts.js';
+import { coordinatorStatusOf } from '../coordinators/texts.js';
 import styles from './coordinators.module.css';
 
 interface CoordinatorsProps {
@@ -21,7 +21,7 @@ export const Coordinators = memo(function Coordinators({ of: value }: Coordinato
     <Section title="Coordinators" more={<Link href="/coordinators">More</Link>}>
       <ul className={styles.rows}>
         {value.coordinators.map((one) => {
-          const { shape, label } = standingOf(one);
+          const { shape, label } = coordinatorStatusOf(one);
           return (
             <li key={one.nodeId}>
               <Shape state={shape} />

@@ -9,7 +9,7 @@ import { store } from '../../data/store.js';
 import { Counts } from '../../parts/counts.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { ClosedProblems } from '../../parts/problems.js';
-import { foldedOf } from '../service/standing.js';
+import { foldedOf } from '../service/status.js';
 import { Coordinators } from './coordinators.js';
 import { FirstSteps } from './first-steps.js';
 import { hasNoService, headlineOf } from './headline.js';

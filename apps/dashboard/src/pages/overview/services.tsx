@@ -8,7 +8,7 @@ import { useHasQuorum, useMembers } from '../../data/hooks.js';
 import { serviceLink } from '../../data/links.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
-import { standingOf } from '../service/standing.js';
+import { serviceStatusOf } from '../service/status.js';
 import styles from './services.module.css';
 
 interface ServicesProps {
@@ -28,7 +28,7 @@ export const Services = memo(function Services({ problems, folded, isUnfolded, o
       .filter(({ name }) => folded.includes(name) === isFolded)
       .map((service) => {
         const { name, reason, servingCount, expectedCount } = service;
-        const [shape, label] = standingOf(service);
+        const [shape, label] = serviceStatusOf(service);
         const isWell = shape === 'healthy' && servingCount === expectedCount;
         return (
           <li key={name}>

@@ -94,7 +94,7 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
   const [hasFirst, hasSecond] = [useHasLogs(first), useHasLogs(second)];
   const isMuted = all.mutes.some((one) => one.key === key);
   return (
-    <Page {...headingOf(problem)} below={isOpen ? <Standing problem={problem} isMuted={isMuted} /> : undefined}>
+    <Page {...headingOf(problem)} below={isOpen ? <StatusLine problem={problem} isMuted={isMuted} /> : undefined}>
       <Columns aside={<Aside problem={problem} all={all} onChange={onChange} />}>
         {children}
         <div className={styles.pair}>
@@ -154,8 +154,8 @@ const largerOf = (
 ): Problem | undefined =>
   closed.findLast(({ key, closedAtUnixMs = 0 }) => key === partOf && closedAtUnixMs >= mergedAtUnixMs);
 
-const Standing = ({ problem, isMuted }: { readonly problem: Problem; readonly isMuted: boolean }): ReactNode => (
-  <p className={styles.standing}>
+const StatusLine = ({ problem, isMuted }: { readonly problem: Problem; readonly isMuted: boolean }): ReactNode => (
+  <p className={styles.status}>
     <Shape state={shapeOf(problem)} />
     <span>
       <b>{problem.severity === 'critical' ? 'Critical' : 'Warning'}</b>, open for{' '}

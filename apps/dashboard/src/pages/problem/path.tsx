@@ -10,7 +10,7 @@ import { shapeOf } from '../../data/problems.js';
 import { Button } from '../../parts/button.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
-import { standingOf } from '../service/standing.js';
+import { serviceStatusOf } from '../service/status.js';
 import styles from './path.module.css';
 
 /** Longer paths run downwards on every screen. */
@@ -54,7 +54,7 @@ export function Path({ problem, open, requestedKey }: PathProps): ReactNode {
 function iconOf({ key, severity }: Branch, services: readonly ShownService[]): ReactNode {
   const service = services.find(({ name }) => key === `service/${name}`);
   if (service === undefined) return severity && <Shape state={shapeOf({ severity })} label={severity} />;
-  const [shape, label] = standingOf(service);
+  const [shape, label] = serviceStatusOf(service);
   return <Shape state={shape} label={label} />;
 }
 

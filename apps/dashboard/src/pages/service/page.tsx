@@ -29,7 +29,7 @@ import { ServiceTrends } from '../../parts/trends.js';
 import rows from '../overview/services.module.css';
 import { calledByRows, callsRows } from './observed.js';
 import styles from './page.module.css';
-import { standingOf } from './standing.js';
+import { serviceStatusOf } from './status.js';
 import { CallRow, CallsNote, ReadRow, ReadsNote, TOPOLOGY } from './ties.js';
 
 /** Members beyond these are listed only if they are not healthy, and at most `UNWELL_MAX` of those. */
@@ -54,7 +54,7 @@ export function ServicePage({ name }: Named): ReactNode {
   return (
     <Page
       title={name}
-      headline={`${name} ${service === undefined ? 'has' : 'is'} ${standingOf(service)[1]}.`}
+      headline={`${name} ${service === undefined ? 'has' : 'is'} ${serviceStatusOf(service)[1]}.`}
       rest={service?.faultyCount ? `${service.servingCount} of ${service.expectedCount} serving.` : ''}
       lead={hasQuorum ? lead : `${lead} This is the last known state: the cluster cannot confirm it now.`}
       below={

@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { groupLink, serviceLink } from '../../data/links.js';
 import { Shape } from '../../parts/shape.js';
-import { STANDINGS } from '../consumers/texts.js';
+import { GROUP_STATUSES } from '../consumers/texts.js';
 import styles from './page.module.css';
 
 export const TOPOLOGY = ['/cluster/topology', 10_000] as const;
@@ -31,7 +31,7 @@ export const CallRow = ({ name, call }: { readonly name: string | null; readonly
 
 export function ReadRow({ read }: { readonly read: ServiceRead }): ReactNode {
   const { topics, group, kafka, state, lagRecords } = read;
-  const [shape, label] = STANDINGS[state];
+  const [shape, label] = GROUP_STATUSES[state];
   return (
     <li>
       <Link href={groupLink(group, kafka)}>{topics.length === 0 ? `Group ${group}` : topics.join(', ')}</Link>

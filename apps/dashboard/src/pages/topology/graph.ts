@@ -2,8 +2,8 @@
 import type { CallerFigures, CallTarget, Problem, ServiceRead, Topology } from '@muster/contracts';
 import { affectedIn, type ShownService, type State } from '@muster/explain';
 import { groupLink, serviceLink, targetLink } from '../../data/links.js';
-import { STANDINGS } from '../consumers/texts.js';
-import { isOwn, standingOf } from '../service/standing.js';
+import { GROUP_STATUSES } from '../consumers/texts.js';
+import { isOwn, serviceStatusOf } from '../service/status.js';
 import type { Edge } from './layout.js';
 
 export interface Box {
@@ -53,7 +53,7 @@ export function graphOf(
   const isShown = (name: string): boolean => !hidden.includes(name);
   const addService = (name: string): void => {
     const service = services.find((one) => one.name === name);
-    const [shape, label] = standingOf(service);
+    const [shape, label] = serviceStatusOf(service);
     const note = service?.expectedCount ? `${label}, ${service.servingCount} of ${service.expectedCount}` : label;
     boxes.set(name, { kind: 'service', name, href: serviceLink(name), shape, note });
   };
@@ -113,7 +113,7 @@ export function dependencyBox(dependency: CallTarget): Box {
 }
 
 function topicBox(topic: string | null, { group, kafka, state }: ServiceRead): Box {
-  const [shape, label] = STANDINGS[state];
+  const [shape, label] = GROUP_STATUSES[state];
   return {
     kind: 'topic',
     name: topic ?? group,

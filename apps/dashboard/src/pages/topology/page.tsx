@@ -11,7 +11,7 @@ import { Page, Section } from '../../parts/page.js';
 import { useMedia } from '../../parts/use-media.js';
 import { calledByRows, callerRows, callsRows } from '../service/observed.js';
 import ties from '../service/page.module.css';
-import { foldedOf } from '../service/standing.js';
+import { foldedOf } from '../service/status.js';
 import { CallRow, CallsNote, ReadRow, ReadsNote, TOPOLOGY } from '../service/ties.js';
 import { type Box, dependencyBox, graphOf } from './graph.js';
 import { layoutOf } from './layout.js';

@@ -7,7 +7,7 @@ import type { Member } from '../../live/brief-message.js';
 export const isOwn = (service: string): boolean => ['coordinator', 'gateway', 'producer', 'consumer'].includes(service);
 
 /** Undefined stands for a service that is named somewhere, and has no member. */
-export function standingOf(service: ShownService | undefined): readonly [shape: State, label: string] {
+export function serviceStatusOf(service: ShownService | undefined): readonly [shape: State, label: string] {
   if (service === undefined) return ['left', 'no members'];
   if (isStopped(service)) return ['left', 'stopped'];
   if (service.trouble !== undefined)
