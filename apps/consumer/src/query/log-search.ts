@@ -94,12 +94,12 @@ async function countIn(run: Run, source: Source, search: Search): Promise<number
 }
 
 /** How many blocks to read next, after `read` of them. */
-type Pace = (read: number) => number;
+type BatchSize = (read: number) => number;
 
 /** `search` is asked before each step, because its time range shrinks while a page fills. */
-async function* sourcesOf(run: Run, search: () => Search, pace: Pace): AsyncGenerator<Source> {
+async function* sourcesOf(run: Run, search: () => Search, batchSize: BatchSize): AsyncGenerator<Source> {
   yield RECENT.name;
-  yield* blocksOf(run, search, pace);
+  yield* blocksOf(run, search, batchSize);
   yield UNCONVERTED.name;
 }
 
@@ -107,7 +107,7 @@ async function* sourcesOf(run: Run, search: () => Search, pace: Pace): AsyncGene
  * Blocks are looked through by time for as long as that finds some. Only then are all blocks with the terms listed,
  * which would be most blocks for a common word.
  */
-async function* blocksOf(run: Run, search: () => Search, pace: Pace): AsyncGenerator<Source> {
+async function* blocksOf(run: Run, search: () => Search, batchSize: BatchSize): AsyncGenerator<Source> {
   const isInRange = ({ newest }: FoundBlock): boolean => newest.getTime() >= (search().from?.getTime() ?? -Infinity);
   let [list, limit, read] = [blocksByTime, LISTED.first, 0];
   for (let last: FoundBlock | undefined; ; limit = Math.min(4 * limit, LISTED.most)) {
@@ -115,7 +115,7 @@ async function* blocksOf(run: Run, search: () => Search, pace: Pace): AsyncGener
     const wanted = listed.filter(({ is_wanted }) => is_wanted);
     if (wanted.length < limit * RARE_SHARE) list = blocksByTerms;
     while (wanted[0] !== undefined && isInRange(wanted[0])) {
-      const blocks = wanted.splice(0, pace(read)).filter(isInRange);
+      const blocks = wanted.splice(0, batchSize(read)).filter(isInRange);
       read += blocks.length;
       yield blocks;
     }

@@ -149,7 +149,7 @@ export class LogUpkeep implements LogIntake {
 
   private async delete(deletion: Deletion, cutoff: string, counter: 'expired' | 'evicted'): Promise<number> {
     let [total, from] = [0, '-infinity'];
-    await this.paced(async () => {
+    await this.runWithPauses(async () => {
       const { records, until } = await deleteBatch(this.parts.database, deletion, cutoff, from);
       total += records;
       this.metrics[counter].inc(records);
@@ -160,7 +160,7 @@ export class LogUpkeep implements LogIntake {
   }
 
   private reindex(untilMs: number): Promise<void> {
-    return this.paced(async () => {
+    return this.runWithPauses(async () => {
       const records = performance.now() < untilMs ? await reindex(this.parts.database) : 0;
       this.unreclaimed += records;
       return records > 0;
@@ -169,11 +169,11 @@ export class LogUpkeep implements LogIntake {
 
   private convert(untilMs: number): Promise<void> {
     const isDue = !this.isConverted && !this.isConversionHeld;
-    return this.paced(async () => isDue && performance.now() < untilMs && (await this.conversion.step()));
+    return this.runWithPauses(async () => isDue && performance.now() < untilMs && (await this.conversion.step()));
   }
 
   /** Repeats `step` while it returns true. */
-  private async paced(step: () => Promise<boolean>): Promise<void> {
+  private async runWithPauses(step: () => Promise<boolean>): Promise<void> {
     while (!this.stopping.signal.aborted) {
       const startMs = performance.now();
       if (!(await step())) return;

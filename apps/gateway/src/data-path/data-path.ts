@@ -14,7 +14,7 @@ import { ReachabilityWatch } from '../reachability/reachability-watch.js';
 import { ProxyThreads } from '../threads/proxy-threads.js';
 import { strongestFindings } from '../threads/totals.js';
 import { MEMBERSHIP_SOURCE, type MembershipSource } from '../view/membership-source.js';
-import { paced } from '../view/paced.js';
+import { throttled } from '../view/throttled.js';
 
 @Injectable()
 export class DataPath implements OnModuleInit, BeforeApplicationShutdown, OnApplicationShutdown {
@@ -46,7 +46,7 @@ export class DataPath implements OnModuleInit, BeforeApplicationShutdown, OnAppl
     const { proxy, threads, reachability, agent } = this;
     const { view } = this.source;
     view.subscribe(
-      paced((members, brakes) => {
+      throttled((members, brakes) => {
         proxy.update(members, brakes);
         reachability.update(members);
       }),

@@ -16,7 +16,7 @@ import type { RoutesView } from '../proxy/routes-view.js';
 import type { RouteSource } from '../routes/route-source.js';
 import type { People } from '../sign-in/people.js';
 import type { MembershipView } from '../view/membership-view.js';
-import { paced } from '../view/paced.js';
+import { throttled } from '../view/throttled.js';
 import { Calls } from './calls.js';
 import type { MainThread, ProxyThread, ThreadSetup, ThreadFindings } from './protocol.js';
 import { includeInMetric, memberTotals } from './totals.js';
@@ -141,7 +141,7 @@ export class ProxyThreads implements FrontThreads {
     routes.subscribe((table) => this.notifyAll('setRoutes', table.routes));
     view.listen(({ kind }) => kind === 'pulse' && this.notifyAll('setViewAge', view.ageMs()));
     view.subscribe(
-      paced((all, brakes) => {
+      throttled((all, brakes) => {
         // Routing needs no readings besides the score, and they are most of what would be copied.
         const members = all.map((member) => ({ ...member, healthTerms: [], vitals: null }));
         this.notifyAll('setView', { members, brakes });

@@ -7,7 +7,7 @@ import type { ViewListener } from './membership-view.js';
 /** The pause is 50 ms at 10,000 members. Below 200 members there is none. */
 const MEMBERS_PER_PAUSE_MS = 200;
 
-export function paced(listener: ViewListener): ViewListener {
+export function throttled(listener: ViewListener): ViewListener {
   let isPausing = false;
   let due: Parameters<ViewListener> | null = null;
   const flush = (): void => {
