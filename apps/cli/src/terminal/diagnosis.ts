@@ -154,7 +154,7 @@ const isLocal = (url: string): boolean => isLoopback(URL.parse(url)?.hostname ??
 
 /** This machine may be outside the network of the members, so only a refusal among open ports is a fault. */
 function ofPorts(reports: readonly SelfReport[]): Finding[] {
-  const trials = reports.flatMap(({ member: { nodeId }, ports }) => ports.map((trial) => ({ nodeId, ...trial })));
+  const probes = reports.flatMap(({ member: { nodeId }, ports }) => ports.map((probe) => ({ nodeId, ...probe })));
   // Seen from the container of a coordinator, the loopback address of a member is another machine's.
   const isSpread = reports.some(
     ({ member }) => member.service === 'coordinator' && member.httpUrl !== null && !isLocal(member.httpUrl),
@@ -163,14 +163,14 @@ function ofPorts(reports: readonly SelfReport[]): Finding[] {
     open = [],
     refused = [],
     unreached = [],
-  } = Object.groupBy(trials, ({ result, url }) =>
+  } = Object.groupBy(probes, ({ result, url }) =>
     result === 'refused' && isSpread && isLocal(url) ? 'unreached' : result,
   );
   const failsCheck = (nodeId: string): boolean =>
     reports.some(({ member }) => member.nodeId === nodeId && member.vitals?.checks.some(({ ok: isOk }) => !isOk));
-  if (trials.length === 0) return [];
+  if (probes.length === 0) return [];
   if (open.length === 0) return unknown('ports', 'none can be reached from here: run this where the members run');
-  if (open.length === trials.length) return ok('ports', `all ${open.length} that members announce are open`);
+  if (open.length === probes.length) return ok('ports', `all ${open.length} that members announce are open`);
   return [
     ...refused.map(({ nodeId, url }) =>
       wrong(

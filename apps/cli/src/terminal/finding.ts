@@ -1,6 +1,6 @@
 /** What `muster doctor` collects, and what it concludes. */
 import type { MemberStatusView } from '@muster/contracts';
-import type { PortTrial } from '../cluster-client/port-trial.js';
+import type { PortProbe } from '../cluster-client/port-probe.js';
 
 export interface Finding {
   readonly topic: string;
@@ -22,5 +22,5 @@ export interface SelfReport {
   readonly lag: number | null;
   /** Its answer to `GET /metrics`, if it is one of Muster's own services. */
   readonly metrics: string;
-  readonly ports: readonly PortTrial[];
+  readonly ports: readonly PortProbe[];
 }

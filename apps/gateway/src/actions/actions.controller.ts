@@ -75,7 +75,7 @@ export class ActionsController {
   @Post('notifications/test')
   @Allow('operator', SMALL_BODY_BYTES)
   @ApiTrial()
-  trial(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+  testNotification(@Req() request: Request, @Res() reply: Reply): Promise<void> {
     return this.forward(request, reply);
   }
 

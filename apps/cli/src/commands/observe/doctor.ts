@@ -2,7 +2,7 @@
 import type { ConsumerGroups, MemberStatusView } from '@muster/contracts';
 import { askFirst, readStatus } from '../../cluster-client/cluster-client.js';
 import { getJson, getText, type TextAnswer, type Token } from '../../cluster-client/http-json.js';
-import { tryPort } from '../../cluster-client/port-trial.js';
+import { tryPort } from '../../cluster-client/port-probe.js';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import { readRaft } from '../../cluster-client/raft-client.js';
 import { readTokenAt } from '../../cluster-client/token-rule.js';

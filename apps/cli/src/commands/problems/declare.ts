@@ -68,6 +68,6 @@ export function declareProblems(program: Command, context: CliContext, done: (co
       .command('test')
       .description('let the leader send a trial message to every receiver, and show the answers'),
   ).action(async (flags: ClusterFlags) =>
-    done(await (await import('./trial.js')).runTrial(context, clusterOptionsOf(flags))),
+    done(await (await import('./test-notification.js')).runTestNotification(context, clusterOptionsOf(flags))),
   );
 }

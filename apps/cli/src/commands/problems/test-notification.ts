@@ -8,7 +8,7 @@ import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { padRight } from '../../terminal/layout.js';
 
-export async function runTrial(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
+export async function runTestNotification(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
   const { terminal } = context;
   const { green, red } = terminal.colours;
   const answer = await postAction(

@@ -2,12 +2,12 @@
 import { once } from 'node:events';
 import { Socket } from 'node:net';
 
-export interface PortTrial {
+export interface PortProbe {
   readonly url: string;
   readonly result: 'open' | 'refused' | 'unreached';
 }
 
-export async function tryPort(url: string, timeoutMs: number): Promise<PortTrial> {
+export async function tryPort(url: string, timeoutMs: number): Promise<PortProbe> {
   const socket = new Socket();
   try {
     const { hostname, port, protocol } = new URL(url);
