@@ -59,7 +59,7 @@ function readArguments() {
   throw new Error('say which release: npm run release -- patch|minor|major|VERSION [--dry-run]');
 }
 
-function poll(wanted) {
+function inspectCheckout(wanted) {
   const released = readdirSync(join(root, RELEASES)).flatMap(
     (name) => /^surface-(\d+\.\d+\.\d+)\.json$/.exec(name)?.[1] ?? [],
   );
@@ -168,7 +168,7 @@ To publish it, push the tag. That starts .github/workflows/release.yml.
 
 async function main() {
   const { wanted, isDryRun } = readArguments();
-  const facts = poll(wanted);
+  const facts = inspectCheckout(wanted);
   const version = wantedVersion(facts.last, wanted);
   say(version === null ? 'No release' : `Muster ${version}, after ${facts.last}`);
   const reasons = refusals(facts);

@@ -17,8 +17,8 @@ const identitiesOf = (state: ClusterState): ProcessIdentity[] =>
 export const leftovers = (state: ClusterState): ProcessIdentity[] => identitiesOf(state).filter(isSameProcess);
 
 /** Resolves when all are gone, with the number that had to be killed. */
-export async function untilGone(state: ClusterState, patienceMs = TIMEOUT_MS): Promise<number> {
-  const deadlineMs = performance.now() + patienceMs;
+export async function untilGone(state: ClusterState, timeoutMs = TIMEOUT_MS): Promise<number> {
+  const deadlineMs = performance.now() + timeoutMs;
   while (leftovers(state).length > 0 && performance.now() < deadlineMs) await pause(POLL_EVERY_MS);
   return leftovers(state).filter(killExactly).length;
 }

@@ -174,7 +174,7 @@ interface ProbeRow {
 }
 
 /** Each prober's latest result, and how often it repeated. `probes` is sorted newest first. */
-function looksOf(probes: Evidence['probes']): ProbeRow[] {
+function probeRowsOf(probes: Evidence['probes']): ProbeRow[] {
   return [...Map.groupBy(probes, ({ by }) => by).values()].flatMap((own) => {
     const [newest] = own;
     if (newest === undefined) return [];
@@ -184,10 +184,10 @@ function looksOf(probes: Evidence['probes']): ProbeRow[] {
 }
 
 function probeLines(probes: Evidence['probes']): string[] {
-  const polls = looksOf(probes);
-  const nameWidth = Math.max(...polls.map(({ by }) => by.length));
-  const resultWidth = Math.max(...polls.map(({ result }) => result.length));
-  return polls.map(({ by, result, ageMs, mainLagMs, count }) => {
+  const probeRows = probeRowsOf(probes);
+  const nameWidth = Math.max(...probeRows.map(({ by }) => by.length));
+  const resultWidth = Math.max(...probeRows.map(({ result }) => result.length));
+  return probeRows.map(({ by, result, ageMs, mainLagMs, count }) => {
     const often = count > 1 ? `, ${count} times in a row` : '';
     return `${padRight(by, nameWidth)}  ${padRight(result, resultWidth)}  ${formatDuration(ageMs)} ago${often}${mainLagMs > 0 ? `, event loop blocked for ${formatDuration(mainLagMs)}` : ''}`;
   });
@@ -200,7 +200,7 @@ function verdictFact(
   nowUnixMs: number,
 ): Fact {
   const seenBy = observers.length === 0 ? '' : `, seen by ${observers.join(', ')}`;
-  const probes = looksOf(evidence.probes)
+  const probes = probeRowsOf(evidence.probes)
     .map(({ by, result }) => `${by} ${result}`)
     .join(', ');
   return [

@@ -45,7 +45,7 @@ const SERVER_FIRST_MS = 5000;
 const STOP_OPENING_MS_MAX = 500;
 const STOP_OPEN_MS_MAX = 5000;
 
-const LOOKER = 'look';
+const POLLER = 'look';
 /** A test write, used when no failed writer is retrying any more. */
 const WRITE = `INSERT INTO bus_position (consumer_group, topic, topic_partition, epoch) VALUES ('', '', 0, 0)
   ON CONFLICT (consumer_group, topic, topic_partition) DO UPDATE SET updated_at = now()`;
@@ -135,7 +135,7 @@ export class Database {
         { statusCode: 503 },
       );
     try {
-      if (writer !== undefined && writer !== LOOKER) opened.checkRoom();
+      if (writer !== undefined && writer !== POLLER) opened.checkRoom();
       return await this.unlessGivenUp(
         opened.run(work, withinMs ?? this.settings.statementTimeoutMs + SERVER_FIRST_MS, transaction),
       );
@@ -216,7 +216,7 @@ export class Database {
         this.firstTry.resolve();
       } else {
         await this.pause(POLL_EVERY_MS);
-        if (!signal.aborted) await this.lookAt();
+        if (!signal.aborted) await this.checkHealth();
       }
     }
   }
@@ -242,7 +242,7 @@ export class Database {
       this.layout = this.opened.layout;
       this.openedAtMs = performance.now();
       this.damage = null;
-      await this.lookAt();
+      await this.checkHealth();
       if (this.opened !== null) this.onOpened();
     } catch (error) {
       this.failures++;
@@ -251,15 +251,15 @@ export class Database {
   }
 
   /** The outcome is in `state`. Never rejects. */
-  private async lookAt(): Promise<void> {
+  private async checkHealth(): Promise<void> {
     try {
       const withinMs = SHORT_MS_MAX;
       if (this.failedWrites.areForgotten(performance.now())) {
-        await this.use((manager) => manager.query(WRITE), { withinMs, writer: LOOKER });
+        await this.use((manager) => manager.query(WRITE), { withinMs, writer: POLLER });
         this.failedWrites.clear();
       }
-      await this.use(this.poll, { withinMs, writer: LOOKER });
-      this.failedWrites.succeeded(LOOKER);
+      await this.use(this.poll, { withinMs, writer: POLLER });
+      this.failedWrites.succeeded(POLLER);
       this.settle();
     } catch {
       // `use` has recorded the failure.

@@ -33,7 +33,7 @@ export function strategyOf({
   positions,
   holdings,
 }: SubscriptionParts): MessageBusStrategy {
-  const subscribe = agent.watchBus(bus, { patienceMs: patienceMsOf(config) });
+  const subscribe = agent.watchBus(bus, { patienceMs: stuckTimeoutMsOf(config) });
   const isMisnamed = (): boolean => holdings !== null && holdings.conflict !== null;
   const strategy: MessageBusStrategy = new MessageBusStrategy(bus, {
     group: busGroupOf(config),
@@ -65,4 +65,4 @@ export function strategyOf({
 }
 
 /** A batch counts as stuck only if it outlasts the statement timeouts, which end any wait for the database. */
-const patienceMsOf = ({ database }: ConsumerConfig): number => Math.max(60_000, 3 * database.statementTimeoutMs);
+const stuckTimeoutMsOf = ({ database }: ConsumerConfig): number => Math.max(60_000, 3 * database.statementTimeoutMs);

@@ -22,8 +22,8 @@ export class Catalogue {
   private members: readonly MemberStatusView[] = [];
   private brakes: readonly Brake[] = [];
   private kept: Listing | null = null;
-  private vouchedFor: Freshness | null = null;
-  private vouchedAtMs = Number.NEGATIVE_INFINITY;
+  private cachedFreshness: Freshness | null = null;
+  private cachedAtMs = Number.NEGATIVE_INFINITY;
   private readonly changes = new Changes();
   private readonly listeners = new Set<() => void>();
 
@@ -53,11 +53,11 @@ export class Catalogue {
   /** Throws like `listing`. */
   freshness(): Freshness {
     const nowMs = performance.now();
-    if (this.vouchedFor === null || nowMs - this.vouchedAtMs >= FRESHNESS_MS) {
-      this.vouchedFor = knownStatus(this.view);
-      this.vouchedAtMs = nowMs;
+    if (this.cachedFreshness === null || nowMs - this.cachedAtMs >= FRESHNESS_MS) {
+      this.cachedFreshness = knownStatus(this.view);
+      this.cachedAtMs = nowMs;
     }
-    return this.vouchedFor;
+    return this.cachedFreshness;
   }
 
   /** Called when the view changed. */

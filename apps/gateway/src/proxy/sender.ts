@@ -207,7 +207,7 @@ export class Sender {
     };
     const release = this.waiting.enlist(nodeId, (doubt) => leave(doubt, 'damped'));
     if (this.lookout === null) this.polledMs = performance.now();
-    this.lookout ??= setInterval(() => this.lookForStalled(), POLL_MS).unref();
+    this.lookout ??= setInterval(() => this.checkForStalls(), POLL_MS).unref();
     if (tier === 'routable') return release;
     const { doubtTimeoutMs } = this.options.limits;
     const timeout = setTimeout(
@@ -224,7 +224,7 @@ export class Sender {
    * One timer serves all pending attempts, since most finish before it fires. If it fires late, this process was
    * stalled and may have unread responses, so silence is ignored for a while.
    */
-  private lookForStalled(): void {
+  private checkForStalls(): void {
     const nowMs = performance.now();
     if (nowMs - this.polledMs > LATE_MS) this.doubtsItselfUntilMs = nowMs + this.options.limits.doubtTimeoutMs;
     this.polledMs = nowMs;

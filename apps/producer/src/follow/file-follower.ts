@@ -128,7 +128,7 @@ export class FileFollower {
     }
     this.quietSinceMs ??= nowMs;
     const quietMs = nowMs - this.quietSinceMs;
-    if (!maker.isHolding()) return this.lookForRotation(this.followed, quietMs);
+    if (!maker.isHolding()) return this.checkRotation(this.followed, quietMs);
     if (quietMs < Math.min(this.options.pollMs, HOLD_MS_MAX)) return false;
     await this.publish(this.followed, maker.flush());
     return true;
@@ -214,7 +214,7 @@ export class FileFollower {
     this.followed = { file, maker: this.makerOf(next), state: next };
   }
 
-  private async lookForRotation(followed: Followed, quietMs: number): Promise<boolean> {
+  private async checkRotation(followed: Followed, quietMs: number): Promise<boolean> {
     const { path, rotatedQuietMs } = this.options;
     const { file, state } = followed;
     const current = await factsOf(path);
@@ -224,7 +224,7 @@ export class FileFollower {
     }
     // A copy has no writers, so it needs no quiet period.
     if (quietMs < rotatedQuietMs && state.origin === undefined) return false;
-    const next = await fileAfter(path, { ...state, ...(await file.poll()) });
+    const next = await fileAfter(path, { ...state, ...(await file.refresh()) });
     if (next === null) return false;
     await this.publishRest(followed);
     await this.close();
@@ -241,7 +241,7 @@ export class FileFollower {
 
   /** Polls the file size while waiting for the bus, so that bytes lost to truncation can be reported. */
   private async deliver(file: OpenFile, records: readonly LogRecord[]): Promise<void> {
-    const polling = setInterval(() => void file.poll().catch(() => undefined), this.options.pollMs);
+    const polling = setInterval(() => void file.refresh().catch(() => undefined), this.options.pollMs);
     try {
       await this.options.publish(records, this.stopping.signal);
     } finally {
@@ -254,7 +254,7 @@ export class FileFollower {
     if (last === undefined) return;
     const records = pieces.flatMap(({ record }) => record ?? []);
     if (records.length > 0) await this.deliver(followed.file, records);
-    await followed.file.poll();
+    await followed.file.refresh();
     const { head, modifiedUnixNs } = followed.file.place();
     followed.state = {
       ...followed.state,

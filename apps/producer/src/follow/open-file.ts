@@ -72,7 +72,7 @@ export class OpenFile {
    * in between would pass the check and be read from its middle.
    */
   async read(): Promise<readonly Line[] | 'quiet' | 'changed'> {
-    const { modifiedUnixNs } = await this.poll();
+    const { modifiedUnixNs } = await this.refresh();
     const offset = this.splitter.offset();
     const tail = anchorAt(this.seen, offset);
     const { bytesRead } = await this.handle.read(this.buffer, 0, tail.length + CHUNK_BYTES, offset - tail.length);
@@ -130,7 +130,7 @@ export class OpenFile {
     return this.largestSize;
   }
 
-  async poll(): Promise<{ readonly modifiedUnixNs: bigint }> {
+  async refresh(): Promise<{ readonly modifiedUnixNs: bigint }> {
     const { size, mtimeNs } = await this.handle.stat({ bigint: true });
     this.size = Number(size);
     this.largestSize = Math.max(this.largestSize, this.size);

@@ -93,7 +93,7 @@ export class UpView {
     this.isLost = false;
   }
 
-  lostSight(why: string): void {
+  streamLost(why: string): void {
     if (this.rows === null || this.isStopping) return;
     this.isLost = true;
     this.note('', this.colours.yellow('not watching'), `no coordinator answers: ${why}`);

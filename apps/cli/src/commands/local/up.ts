@@ -174,7 +174,7 @@ async function runCluster(context: CliContext, running: Running): Promise<ExitCo
     {
       onMessage: (message) => view.watchMessage(message),
       onConnected: () => view.watching(),
-      onLost: (_url, why) => view.lostSight(why),
+      onLost: (_url, why) => view.streamLost(why),
     },
     stop,
     running.secret,
