@@ -8,7 +8,7 @@ import { sameCluster } from '../../options/cluster-urls.js';
 import { printable } from '../../terminal/printable.js';
 import { busSettingsFor } from './bus-settings.js';
 import { type Letter, type Source, sourceOf, whyNoRetry, withValue } from './letter.js';
-import { LetterBox } from './letter-box.js';
+import { DeadLetterQueue } from './dead-letter-queue.js';
 import { letterJson, letterLines, listLines, type Summary } from './letter-view.js';
 
 interface Options {
@@ -92,10 +92,14 @@ export async function runRetry(context: CliContext, ids: readonly string[], opti
   return counts.skipped === 0 ? EXIT.ok : EXIT.failed;
 }
 
-async function withBox<T>(context: CliContext, { data }: Options, use: (box: LetterBox) => Promise<T>): Promise<T> {
-  let box: LetterBox | undefined;
+async function withBox<T>(
+  context: CliContext,
+  { data }: Options,
+  use: (box: DeadLetterQueue) => Promise<T>,
+): Promise<T> {
+  let box: DeadLetterQueue | undefined;
   try {
-    box = new LetterBox(busSettingsFor(context, data));
+    box = new DeadLetterQueue(busSettingsFor(context, data));
     return await use(box);
   } catch (cause) {
     throw cause instanceof CliError ? cause : new CliError(EXIT.failed, messageOf(cause), { cause });
@@ -108,7 +112,7 @@ const matching = (letters: readonly Letter[], { reason = '' }: Options): Letter[
   letters.filter((letter) => letter.reason.toLowerCase().includes(reason.toLowerCase()));
 
 /** Returns the letters with these ids; throws if any is missing. */
-async function lettersCalled(box: LetterBox, ids: readonly string[]): Promise<Letter[]> {
+async function lettersCalled(box: DeadLetterQueue, ids: readonly string[]): Promise<Letter[]> {
   const missing = new Set(ids);
   const found: Letter[] = [];
   await box.read(ids.map(sourceOf), (letters) => void found.push(...letters.filter(({ id }) => missing.delete(id))));

@@ -11,7 +11,7 @@ import { StderrTail } from '../../process-tree/stderr-tail.js';
 import { type ProgramOptions, WrappedProgram } from '../../process-tree/wrapped-program.js';
 import { endingOf } from './ending.js';
 import { planOf, type RunFlags, type RunPlan } from './plan.js';
-import { StandIn } from './stand-in.js';
+import { ProgramMember } from './program-member.js';
 
 /** A container takes its address with it. Until then probes are refused, which proves the crash. Milliseconds. */
 const LINGER_MS = 500;
@@ -41,7 +41,7 @@ function requireValid({ agent }: RunPlan): void {
 }
 
 async function watch(plan: RunPlan, say: (line: string) => void, stopRequested: AbortSignal): Promise<number> {
-  const member = new StandIn(plan, false, say);
+  const member = new ProgramMember(plan, false, say);
   const stopped = new Promise((resolve) => stopRequested.addEventListener('abort', resolve));
   void member.join();
   await stopped;
@@ -72,7 +72,7 @@ async function wrap(
     isGuarded: false,
   });
   const program = await starting.finally(() => tail?.release());
-  const member = new StandIn(plan, program.pid, say);
+  const member = new ProgramMember(plan, program.pid, say);
   async function stop(signal: StopSignal): Promise<void> {
     await starting;
     state.leaving ??= member

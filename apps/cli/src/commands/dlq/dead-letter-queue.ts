@@ -17,7 +17,7 @@ const POLL_EVERY_MS = 25;
 /** Joining a group takes several requests. */
 const IDLE_TIMEOUTS_MAX = 2;
 
-export class LetterBox {
+export class DeadLetterQueue {
   private readonly bus: MessageBus;
   /** Captured from the log, because the bus retries forever and reports failures only there. */
   private lastError = 'no answer';

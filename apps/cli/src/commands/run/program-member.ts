@@ -16,7 +16,7 @@ const MARGIN_MS = 500;
 
 const isGood = ({ result }: CheckOutcome): boolean => result === 'passing' || result === 'warning';
 
-export class StandIn {
+export class ProgramMember {
   private agent: Agent | null = null;
   private isOver = false;
 
