@@ -1,10 +1,10 @@
 /** What one attempt to pass a request to a member needs, and how it can end. */
 import type { Duplex } from 'node:stream';
 import type { MemberPool } from './member-pool.js';
-import type { Passage } from './passage.js';
+import type { RequestContext } from './request-context.js';
 
 export interface AttemptInput {
-  readonly passage: Passage;
+  readonly context: RequestContext;
   readonly pool: MemberPool;
   readonly streamAfterMs: number;
   readonly queueTimeoutMs: number;

@@ -17,7 +17,7 @@ import { atEndOfTurn } from './end-of-turn.js';
 import { requestHeaders, responseHeaders } from './headers.js';
 import { memberPath, rewritePaths } from './member-paths.js';
 import type { Connection, Lease } from './member-pool.js';
-import type { Passage } from './passage.js';
+import type { RequestContext } from './request-context.js';
 import { hasBody, RequestBody } from './request-body.js';
 import { endSpan, startSpan, tracedHeaders } from './trace-attempt.js';
 
@@ -40,7 +40,7 @@ export function attempt(input: AttemptInput): Attempt {
 }
 
 function dispatch(connection: Connection, input: AttemptInput, handler: StreamingHandler, span: Span | null): void {
-  const { request, route, path, caller, upgrade, bodyUse } = input.passage;
+  const { request, route, path, caller, upgrade, bodyUse } = input.context;
   const { headersTimeoutMs, bodyTimeoutMs } = route;
   const socket = request.socket as Partial<TLSSocket>;
   try {
@@ -48,13 +48,13 @@ function dispatch(connection: Connection, input: AttemptInput, handler: Streamin
       {
         path: memberPath(input.httpUrl, route, path),
         method: request.method as Dispatcher.HttpMethod,
-        headers: requestHeaders(tracedHeaders(input.passage, span), {
+        headers: requestHeaders(tracedHeaders(input.context, span), {
           address: unmappedIp(request.socket.remoteAddress) ?? 'unknown',
           isTls: socket.encrypted === true,
           httpVersion: request.httpVersion,
           prefix: cutOff(route),
           caller,
-          authorization: input.passage.passAt?.(input.httpUrl),
+          authorization: input.context.passAt?.(input.httpUrl),
           keepsHost: route.keepHost === true,
         }),
         body: bodyUse.whole ?? (hasBody(request) && upgrade === null ? new RequestBody(request, bodyUse) : null),
@@ -71,7 +71,7 @@ function dispatch(connection: Connection, input: AttemptInput, handler: Streamin
 }
 
 /** The prefix that is stripped from the path. The member needs it for links to itself. */
-const cutOff = ({ prefix, target }: Passage['route']): string =>
+const cutOff = ({ prefix, target }: RequestContext['route']): string =>
   target === '/' ? prefix : prefix.endsWith(target) ? prefix.slice(0, -target.length) : '';
 
 class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
@@ -95,7 +95,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     private readonly input: AttemptInput,
     private readonly span: Span | null,
   ) {
-    const { response } = input.passage;
+    const { response } = input.context;
     this.isClientGone = response.destroyed;
     response.on('close', this.onClientClose);
     this.lease = input.pool.lease((connection) => {
@@ -109,7 +109,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
 
   /** A long poll, a download or a slow request. While streams have no room, it goes on counting as a request. */
   private readonly onLasting = (): void => {
-    if (this.wasSent && this.input.passage.becomeStream()) this.input.pool.uncount(this.lease);
+    if (this.wasSent && this.input.context.becomeStream()) this.input.pool.uncount(this.lease);
     else this.timer?.refresh();
   };
 
@@ -161,34 +161,34 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   ): void {
     // 103 and its like are hints; the answer is still to come.
     if (statusCode < 200) return;
-    const { passage, member, httpUrl, onHead } = this.input;
+    const { context, member, httpUrl, onHead } = this.input;
     if (!onHead(statusCode)) {
       const fault = `it answered ${statusCode}`;
       this.finish({ kind: 'dropped', statusCode, fault });
       return controller.abort(new Error(fault));
     }
     const isEventStream = EVENT_STREAM.test(headers['content-type'] ?? '');
-    if (isEventStream && !passage.becomeStream()) {
+    if (isEventStream && !context.becomeStream()) {
       this.finish({ kind: 'no-room', of: 'streams' });
       return controller.abort(new Error('too many streams'));
     }
     this.statusCode = statusCode;
     const raw = rawHeadersOf(controller);
     const setsCookie = headers['set-cookie'] !== undefined;
-    const forwarded = responseHeaders(setsCookie ? withoutOwnCookies(raw, passage.sessionCookie) : raw, member);
+    const forwarded = responseHeaders(setsCookie ? withoutOwnCookies(raw, context.sessionCookie) : raw, member);
     if (headers['location'] !== undefined || setsCookie)
       rewritePaths(forwarded, {
-        ...passage,
+        ...context,
         httpUrl,
-        host: passage.request.headers.host,
-        cutOff: cutOff(passage.route),
+        host: context.request.headers.host,
+        cutOff: cutOff(context.route),
       });
-    passage.response.writeHead(statusCode, phraseOf(statusMessage), forwarded);
+    context.response.writeHead(statusCode, phraseOf(statusMessage), forwarded);
     this.bodyBytes = Number(headers['content-length']);
     if (!isEventStream) return;
     queueMicrotask(() => this.input.pool.uncount(this.lease));
     // Node holds the head back until the body begins, and the first event may be far off.
-    passage.response.flushHeaders();
+    context.response.flushHeaders();
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
@@ -197,25 +197,25 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
       this.wholeBody = chunk.toString('latin1');
       return;
     }
-    if (this.input.passage.response.write(chunk)) return;
+    if (this.input.context.response.write(chunk)) return;
     controller.pause();
     // Listen only when needed: most responses fit in the buffer.
-    if (!this.isDrainAwaited) this.input.passage.response.on('drain', this.onDrain);
+    if (!this.isDrainAwaited) this.input.context.response.on('drain', this.onDrain);
     this.isDrainAwaited = true;
   }
 
   onResponseEnd(_controller: Dispatcher.DispatchController, trailers: IncomingHttpHeaders): void {
     this.isComplete = true;
-    if (Number.isNaN(this.bodyBytes)) this.input.passage.response.addTrailers(trailers);
+    if (Number.isNaN(this.bodyBytes)) this.input.context.response.addTrailers(trailers);
     atEndOfTurn(() => {
-      this.input.passage.response.end(this.wholeBody, 'latin1');
+      this.input.context.response.end(this.wholeBody, 'latin1');
       this.finish({ kind: 'answered', statusCode: this.statusCode ?? 0, isWhole: true });
     });
   }
 
   onResponseError(_controller: Dispatcher.DispatchController | null, error: Error): void {
     if (this.isComplete) return;
-    const { request, response, bodyUse } = this.input.passage;
+    const { request, response, bodyUse } = this.input.context;
     if (this.isClientGone || request.socket.destroyed) return this.finish({ kind: 'client-gone' });
     if (this.statusCode !== null) response.destroy();
     if (bodyUse.isTooLarge) return this.finish({ kind: 'body-too-large' });
@@ -233,7 +233,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   private finish(result: AttemptResult): void {
     if (this.isSettled) return;
     this.isSettled = true;
-    const { response } = this.input.passage;
+    const { response } = this.input.context;
     response.off('close', this.onClientClose);
     if (this.isDrainAwaited) response.off('drain', this.onDrain);
     if (this.span !== null) endSpan(this.span, result);
@@ -245,7 +245,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   }
 
   private readonly onClientClose = (): void => {
-    if (this.input.passage.response.writableFinished) return;
+    if (this.input.context.response.writableFinished) return;
     this.isClientGone = true;
     // A request that still waits for a connection cannot be aborted yet, but frees its place.
     if (this.controller === null) this.finish({ kind: 'client-gone' });

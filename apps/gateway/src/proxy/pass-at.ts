@@ -3,14 +3,14 @@ import { passFor } from '@muster/config';
 import type { Caller } from '../access/caller.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import type { Route } from '../routes/route.js';
-import type { Passage } from './passage.js';
+import type { RequestContext } from './request-context.js';
 
 /** Null unless the caller has the role itself: the gateway never lends more than that. */
 export function passAt(
   { service }: Route,
   caller: Caller | undefined,
   ownToken?: () => string | undefined,
-): Passage['passAt'] {
+): RequestContext['passAt'] {
   const role = service === 'consumer' ? 'viewer' : service === 'producer' ? 'writer' : null;
   if (role === null || whyNotAllowed(role, caller) !== null) return null;
   const token = ownToken?.();

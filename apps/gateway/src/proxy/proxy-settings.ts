@@ -5,7 +5,7 @@ import { ClientTls } from '@muster/net';
 import { isLoopback, ownNamesOf } from '@muster/service-host';
 import type { GatewayConfig } from '../config.js';
 import { connectorFor } from '../connector.js';
-import { sessionCookieOf } from '../sign-in/proofs.js';
+import { sessionCookieOf } from '../sign-in/credential-reader.js';
 import type { ProxyOptions } from './proxy.js';
 
 /** Includes the main thread. Each needs at least one connection to a member. */

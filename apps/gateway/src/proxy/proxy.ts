@@ -21,7 +21,7 @@ import { FairLimit } from './fair-limit.js';
 import { upgradeHead } from './headers.js';
 import { Occupancy, type SharedCounts } from './occupancy.js';
 import { passAt } from './pass-at.js';
-import type { Passage } from './passage.js';
+import type { RequestContext } from './request-context.js';
 import { ProxyMetrics } from './proxy-metrics.js';
 import {
   bodyTooLarge,
@@ -120,7 +120,7 @@ export class Proxy {
   currentReport(): RoutesView {
     const { table } = this.options.routes;
     for (const { service } of table.routes) this.sender.know(service);
-    return routesView(table.routes, this.sender.currentReport(performance.now()), this.sender.experiences.all());
+    return routesView(table.routes, this.sender.currentReport(performance.now()), this.sender.outcomes.all());
   }
 
   /** The members that this thread's routers hold to be failing or slow. */
@@ -219,7 +219,7 @@ export class Proxy {
       }
       place = this.requests;
       this.calls.count(service, caller?.token?.name, ownAddressOf(request), startedMs);
-      const passage: Passage = {
+      const context: RequestContext = {
         route,
         path,
         request,
@@ -246,9 +246,9 @@ export class Proxy {
         },
       };
       // Any answer may turn out to be a stream. `Tunnels` checks upgraded connections.
-      if (passage.isStillAllowed !== null && upgrade === null) whileAllowed(response, passage.isStillAllowed);
+      if (context.isStillAllowed !== null && upgrade === null) whileAllowed(response, context.isStillAllowed);
       if (!request.complete) liftRequestTimeout(response);
-      const outcome = this.conclude(passage, await this.sender.send(passage), upgrade);
+      const outcome = this.conclude(context, await this.sender.send(context), upgrade);
       this.metrics.count(service, outcome);
     } catch (error) {
       // The caller lookup is unavailable.
@@ -295,8 +295,8 @@ export class Proxy {
   }
 
   /** Sends the client any response that is still due. Returns the outcome for the metrics. */
-  private conclude(passage: Passage, sent: Sent, upgrade: Upgrade | null): string {
-    const { response, route, triedCount, bodyUse } = passage;
+  private conclude(context: RequestContext, sent: Sent, upgrade: Upgrade | null): string {
+    const { response, route, triedCount, bodyUse } = context;
     switch (sent.kind) {
       case 'answered':
         return sent.isWhole ? `${Math.floor(sent.statusCode / 100)}xx` : 'broken';
@@ -306,7 +306,7 @@ export class Proxy {
         refuse(response, noRoom(route.service, sent.of));
         return 'refused';
       case 'body-too-large':
-        refuseRest(passage.request, response, bodyTooLarge(bodyUse.bytesMax));
+        refuseRest(context.request, response, bodyTooLarge(bodyUse.bytesMax));
         return '4xx';
       case 'upgraded': {
         if (upgrade === null) throw new Error('an upgrade that nobody asked for');
@@ -316,14 +316,14 @@ export class Proxy {
         client.once('close', () => this.sender.lasting(sent.member, -1));
         response.detachSocket(client);
         client.write(
-          upgradeHead(withoutOwnCookies(sent.rawHeaders, passage.sessionCookie), { nodeId, tier: sent.tier }, protocol),
+          upgradeHead(withoutOwnCookies(sent.rawHeaders, context.sessionCookie), { nodeId, tier: sent.tier }, protocol),
           'latin1',
         );
         const member = sent.stream as Socket;
         if (head.length > 0) member.write(head);
         this.tunnels.join(
           { client, member, nodeId, incarnation, isWebSocket: /^websocket$/i.test(protocol) },
-          passage.isStillAllowed,
+          context.isStillAllowed,
         );
         return '1xx';
       }

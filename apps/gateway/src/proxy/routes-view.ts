@@ -1,7 +1,7 @@
 /** The response of `GET /cluster/routes`: the routes, and this gateway's statistics for their members. Pure. */
 import type { Standing, TagRule } from '@muster/routing';
 import { type Route, TAGGED_PREFIX } from '../routes/route.js';
-import type { Experience } from './experiences.js';
+import type { OutcomeCounts } from './member-outcomes.js';
 import type { ServiceReport } from './service-routers.js';
 
 export interface RouteView extends TagRule {
@@ -16,7 +16,7 @@ export interface RouteView extends TagRule {
   readonly from: 'built-in' | 'file' | 'tag';
 }
 
-export interface MemberView extends Omit<Standing, 'tier' | 'isStalled' | 'isOnTrial'>, Omit<Experience, 'service'> {
+export interface MemberView extends Omit<Standing, 'tier' | 'isStalled' | 'isOnTrial'>, Omit<OutcomeCounts, 'service'> {
   readonly service: string;
   /** `routable` gets requests. Any other value says why the member is avoided. */
   readonly tier: string;
@@ -41,9 +41,9 @@ const NOTHING_YET = {
 export function routesView(
   routes: readonly Route[],
   services: readonly ServiceReport[],
-  experiences: readonly Experience[],
+  outcomes: readonly OutcomeCounts[],
 ): RoutesView {
-  const lived = new Map(experiences.map((one) => [one.nodeId, one]));
+  const countsByNode = new Map(outcomes.map((one) => [one.nodeId, one]));
   return {
     routes: [
       ...routes.map((route): RouteView => ({
@@ -69,10 +69,10 @@ export function routesView(
     ],
     members: services.flatMap(({ service, standings }) =>
       standings.map(({ isStalled, isOnTrial, tier, weight, latencyMs, ...standing }): MemberView => {
-        const experience = lived.get(standing.nodeId);
+        const counts = countsByNode.get(standing.nodeId);
         return {
           ...NOTHING_YET,
-          ...(experience?.incarnation === standing.incarnation ? experience : {}),
+          ...(counts?.incarnation === standing.incarnation ? counts : {}),
           ...standing,
           service,
           tier: isStalled ? 'stalled' : isOnTrial && tier === 'routable' ? 'trial' : (tier ?? 'left'),

@@ -21,8 +21,8 @@ import {
 import type { buildConnector } from 'undici';
 import type { AttemptResult } from './attempt-types.js';
 import { type Attempt, attempt } from './attempt.js';
-import { Experiences } from './experiences.js';
-import type { Passage } from './passage.js';
+import { MemberOutcomes } from './member-outcomes.js';
+import type { RequestContext } from './request-context.js';
 import { type PoolLimits, Pools } from './pools.js';
 import type { ProxyMetrics } from './proxy-metrics.js';
 import { type OnReachability, reachabilityOf } from './reachability.js';
@@ -68,7 +68,7 @@ const KEPT_BODY_BYTES_MAX = 65_536;
 const random: Random = { nextInt: (bound) => Math.floor(Math.random() * bound) };
 
 export class Sender {
-  readonly experiences = new Experiences();
+  readonly outcomes = new MemberOutcomes();
   private readonly pools: Pools;
   private readonly routers: ServiceRouters;
   private readonly waiting = new PendingAttempts();
@@ -89,7 +89,7 @@ export class Sender {
     this.routers.update(members, braked);
     const memberOf = (nodeId: string): Reachable | null => this.routers.member(nodeId);
     this.pools.keepOnly(memberOf);
-    this.experiences.keepOnly(memberOf);
+    this.outcomes.keepOnly(memberOf);
     this.waiting.update(members, braked);
   }
 
@@ -129,17 +129,17 @@ export class Sender {
     this.routers.of(service).router.lasting({ nodeId, incarnation }, change);
   }
 
-  async send(passage: Passage): Promise<Sent> {
-    const { request, route, bodyUse } = passage;
+  async send(context: RequestContext): Promise<Sent> {
+    const { request, route, bodyUse } = context;
     const { service } = route;
-    if (isBodyKept(passage)) {
+    if (isBodyKept(context)) {
       const whole = await buffer(new RequestBody(request, bodyUse)).catch(() => null);
       if (whole === null) return { kind: 'client-gone' };
       Object.assign(bodyUse, { whole, isUsed: false });
     }
     const { router, isSticky } = this.routers.of(service);
-    const affinity = (route.sticky ?? isSticky) ? affinityOf(passage) : null;
-    const tries = this.triesOf(passage, affinity);
+    const affinity = (route.sticky ?? isSticky) ? affinityOf(context) : null;
+    const tries = this.triesOf(context, affinity);
     const { streamAfterMs, queueTimeoutMs } = this.options.limits;
     let last: Sent & { kind: 'unanswered' } = { kind: 'unanswered', fault: '', isTimeout: false, wasSent: false };
     for (let chosen = tries.next(this.moment()); chosen !== null; chosen = tries.next(this.moment())) {
@@ -147,7 +147,7 @@ export class Sender {
       const member = this.routers.member(nodeId);
       if (member === null) break;
       if (tier !== 'routable') this.metrics().lastResort.inc({ service, tier });
-      passage.triedCount = tries.count;
+      context.triedCount = tries.count;
       const [startedMs, caller] = [performance.now(), affinity?.key];
       const onHead = (status: number): boolean => {
         const nowMs = performance.now();
@@ -156,7 +156,7 @@ export class Sender {
       };
       router.started(nodeId, startedMs);
       const running = attempt({
-        passage,
+        context,
         pool: this.pools.of(member),
         streamAfterMs,
         queueTimeoutMs,
@@ -164,7 +164,7 @@ export class Sender {
         member: chosen,
         onHead,
       });
-      const release = this.watch(passage, running, chosen, tries);
+      const release = this.watch(context, running, chosen, tries);
       const result = await running.result;
       release();
       const [nowMs, status] = [performance.now(), 'statusCode' in result ? result.statusCode : undefined];
@@ -187,7 +187,7 @@ export class Sender {
   }
 
   private note(member: Reachable, result: AttemptResult): void {
-    const kind = this.experiences.note(member, result, Date.now());
+    const kind = this.outcomes.note(member, result, Date.now());
     if (kind !== null) this.metrics().faults.inc({ service: member.service, kind });
     const way = reachabilityOf(result);
     if (way !== null) this.options.onReachability?.({ nodeId: member.nodeId, incarnation: member.incarnation }, way);
@@ -197,7 +197,7 @@ export class Sender {
    * Cancels the attempt if its member becomes doubtful and the request is better tried elsewhere. Returns a function
    * that stops watching.
    */
-  private watch({ bodyUse }: Passage, running: Attempt, { nodeId, tier }: Chosen, tries: Tries): () => void {
+  private watch({ bodyUse }: RequestContext, running: Attempt, { nodeId, tier }: Chosen, tries: Tries): () => void {
     const leave = (doubt: { readonly isFault: boolean; readonly fault: string }, worst: Tier): void => {
       const { isWaiting, wasSent } = running;
       const isMerelySlow =
@@ -239,7 +239,7 @@ export class Sender {
     this.lookout = null;
   }
 
-  private triesOf({ request, route, upgrade }: Passage, affinity: Affinity | null): Tries {
+  private triesOf({ request, route, upgrade }: RequestContext, affinity: Affinity | null): Tries {
     const { service } = route;
     const { router, budget, closed } = this.routers.of(service);
     const selection = this.routers.selectionOf(route);
@@ -268,12 +268,12 @@ export class Sender {
 }
 
 /** By address, because the clients of Socket.IO send no cookies by default. A proxy in front names the address. */
-function affinityOf({ request: { headers, socket } }: Passage): Affinity {
+function affinityOf({ request: { headers, socket } }: RequestContext): Affinity {
   const [first = ''] = String(headers['x-forwarded-for'] ?? unmappedIp(socket.remoteAddress)).split(',', 1);
   return { key: first.trim().slice(0, 64) };
 }
 
-function isBodyKept({ route, request, upgrade }: Passage): boolean {
+function isBodyKept({ route, request, upgrade }: RequestContext): boolean {
   if (route.retries === false || upgrade !== null || (route.retryOn === undefined && route.idempotent !== true))
     return false;
   const bytes = Number(request.headers['content-length']);

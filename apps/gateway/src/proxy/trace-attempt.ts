@@ -2,12 +2,12 @@
 import type { Span } from '@muster/base';
 import { spanOf } from '@muster/telemetry';
 import type { AttemptInput, AttemptResult } from './attempt-types.js';
-import type { Passage } from './passage.js';
+import type { RequestContext } from './request-context.js';
 
 const TRACE_HEADER = /^trace(?:parent|state)$/i;
 
 /** Null if the request is not sampled. */
-export function startSpan({ passage: { request, route }, member }: AttemptInput): Span | null {
+export function startSpan({ context: { request, route }, member }: AttemptInput): Span | null {
   const parent = spanOf(request);
   if (parent === undefined) return null;
   parent.rename(`${request.method} ${route.prefix}`);
@@ -15,7 +15,7 @@ export function startSpan({ passage: { request, route }, member }: AttemptInput)
 }
 
 /** The raw headers to forward. Those of a request that is not sampled stay as they are. */
-export function tracedHeaders({ request, rawHeaders }: Passage, span: Span | null): readonly string[] {
+export function tracedHeaders({ request, rawHeaders }: RequestContext, span: Span | null): readonly string[] {
   if (span === null) return rawHeaders;
   const hasTrace = request.headers['traceparent'] !== undefined || request.headers['tracestate'] !== undefined;
   const headers = hasTrace

@@ -1,5 +1,5 @@
 /** What the claims of a provider say about a person: name, groups and role. Pure. */
-import type { Person } from './proofs.js';
+import type { Person } from './credential-reader.js';
 
 export type Claims = Readonly<Record<string, unknown>>;
 

@@ -15,7 +15,7 @@ import {
 } from '@muster/sessions';
 import { StoreError } from '@muster/shared-store';
 import type { Caller, Callers } from '../access/caller.js';
-import { type Person, Proofs } from './proofs.js';
+import { type Person, CredentialReader } from './credential-reader.js';
 
 export interface PeopleOptions {
   readonly sessions: Sessions;
@@ -27,7 +27,7 @@ export interface PeopleOptions {
 /** A stand-in response for lookups that must not set cookies. */
 const NO_ANSWER: CookieResponse = { headersSent: true, appendHeader: () => NO_ANSWER as never };
 
-export class People extends Proofs implements Callers {
+export class People extends CredentialReader implements Callers {
   constructor(private readonly options: PeopleOptions) {
     super(options.cookie, (key) => options.accounts.byKey(key));
   }

@@ -8,12 +8,12 @@ import { AppError } from '@muster/service-host';
 import * as client from 'openid-client';
 import type { z } from 'zod';
 import { areComplete, type Claims, factsOf, merged, personOf } from './claims.js';
-import type { Person } from './proofs.js';
+import type { Person } from './credential-reader.js';
 import type { oidc } from './settings.js';
 
 export type ProviderSettings = z.output<typeof oidc>;
 
-export interface Journey {
+export interface PendingSignIn {
   readonly verifier: string;
   readonly state: string;
   readonly nonce: string;
@@ -38,8 +38,8 @@ export class Provider {
   }
 
   /** The provider URL and the state for the callback. `here`: the gateway's URL as the browser sees it. */
-  async begin(here: string, next: string): Promise<{ readonly url: string; readonly journey: Journey }> {
-    const journey = {
+  async begin(here: string, next: string): Promise<{ readonly url: string; readonly pending: PendingSignIn }> {
+    const pending = {
       verifier: client.randomPKCECodeVerifier(),
       state: client.randomState(),
       nonce: client.randomNonce(),
@@ -48,16 +48,16 @@ export class Provider {
     const url = client.buildAuthorizationUrl(await this.configuration(), {
       redirect_uri: this.redirectUrl(here),
       scope: this.settings.scope,
-      code_challenge: await client.calculatePKCECodeChallenge(journey.verifier),
+      code_challenge: await client.calculatePKCECodeChallenge(pending.verifier),
       code_challenge_method: 'S256',
-      state: journey.state,
-      nonce: journey.nonce,
+      state: pending.state,
+      nonce: pending.nonce,
     });
-    return { url: url.href, journey };
+    return { url: url.href, pending };
   }
 
   /** The user who signed in; null if they have no role here. `query` begins with `?`. */
-  async end(here: string, query: string, { verifier, state, nonce }: Journey): Promise<Person | null> {
+  async end(here: string, query: string, { verifier, state, nonce }: PendingSignIn): Promise<Person | null> {
     const configuration = await this.configuration();
     const tokens = await client
       .authorizationCodeGrant(configuration, new URL(this.redirectUrl(here) + query), {

@@ -5,7 +5,7 @@ import { ApiNoContentResponse, ApiOkResponse, ApiOperation, ApiSeeOtherResponse,
 import { z } from 'zod';
 import { prefixOf } from '../page/path-prefix.js';
 import { fieldOf, isForm, page, redirect, type Reply, type Request, sendLoginPage } from './browsers.js';
-import { dropJourney, journeyIn, keepJourney } from './journey-cookies.js';
+import { dropPending, pendingIn, keepPending } from './pending-cookies.js';
 import { safeNext } from './next-target.js';
 import { signedInPage } from './pages.js';
 import { SignInFilter } from './sign-in.filter.js';
@@ -121,8 +121,8 @@ export class SignInController {
   @ApiSeeOtherResponse({ description: 'the page of the provider' })
   @ApiRefusals(NO_PROVIDER)
   async leave(@Req() { raw, query }: Request, @Res() reply: Reply): Promise<Reply> {
-    const { url, journey } = await this.signInHere.beginAtProvider(raw, safeNext(fieldOf(query, 'next')));
-    reply.raw.appendHeader('set-cookie', keepJourney(raw, journey));
+    const { url, pending } = await this.signInHere.beginAtProvider(raw, safeNext(fieldOf(query, 'next')));
+    reply.raw.appendHeader('set-cookie', keepPending(raw, pending));
     return reply.redirect(url, 303);
   }
 
@@ -132,10 +132,10 @@ export class SignInController {
   @ApiSeeOtherResponse({ description: 'signed in' })
   @ApiRefusals({ ...NO_PROVIDER, ...REFUSED })
   async comeBack(@Req() { raw, query }: Request, @Res() reply: Reply): Promise<Reply> {
-    const journey = journeyIn(raw, fieldOf(query, 'state') ?? '');
-    if (journey !== null) reply.raw.appendHeader('set-cookie', dropJourney(raw, journey.state));
-    await this.signInHere.endAtProvider(raw, this.signInHere.session(raw, reply.raw), journey);
-    const next = safeNext(journey?.next);
+    const pending = pendingIn(raw, fieldOf(query, 'state') ?? '');
+    if (pending !== null) reply.raw.appendHeader('set-cookie', dropPending(raw, pending.state));
+    await this.signInHere.endAtProvider(raw, this.signInHere.session(raw, reply.raw), pending);
+    const next = safeNext(pending?.next);
     return redirect(reply, next);
   }
 }

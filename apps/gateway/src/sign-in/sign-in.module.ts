@@ -15,7 +15,7 @@ import type { GatewayConfig } from '../config.js';
 import { leadBrowsersToSignIn, takeForms } from './browsers.js';
 import { Credentials } from './credentials.js';
 import { People } from './people.js';
-import { sessionCookieOf } from './proofs.js';
+import { sessionCookieOf } from './credential-reader.js';
 import type { Provider } from './provider.js';
 import { SignIn } from './sign-in.js';
 import { SignInController } from './sign-in.controller.js';

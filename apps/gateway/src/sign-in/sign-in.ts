@@ -9,8 +9,8 @@ import type { Callers } from '../access/caller.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import { prefixOf } from '../page/path-prefix.js';
 import { type People, storeIsAway } from './people.js';
-import type { Person } from './proofs.js';
-import type { Journey, Provider } from './provider.js';
+import type { Person } from './credential-reader.js';
+import type { PendingSignIn, Provider } from './provider.js';
 
 export interface SignInOptions {
   readonly people: People;
@@ -89,17 +89,17 @@ export class SignIn {
     }
   }
 
-  async beginAtProvider(request: IncomingMessage, next: string): Promise<{ url: string; journey: Journey }> {
+  async beginAtProvider(request: IncomingMessage, next: string): Promise<{ url: string; pending: PendingSignIn }> {
     return this.providerOf().begin(hereOf(request), next);
   }
 
-  async endAtProvider(request: IncomingMessage, session: RequestSession, journey: Journey | null): Promise<void> {
+  async endAtProvider(request: IncomingMessage, session: RequestSession, pending: PendingSignIn | null): Promise<void> {
     const { url = '' } = request;
-    if (journey === null)
+    if (pending === null)
       throw new AppError('SIGN_IN_REFUSED', 'that sign-in was not begun in this browser, or long ago: begin again', {
         statusCode: 401,
       });
-    const person = await this.providerOf().end(hereOf(request), url.slice(url.indexOf('?')), journey);
+    const person = await this.providerOf().end(hereOf(request), url.slice(url.indexOf('?')), pending);
     if (person === null) {
       this.outcomes.inc({ outcome: 'wrong' });
       throw new AppError(

@@ -9,7 +9,7 @@ import { anyOf, type Callers } from '../access/caller.js';
 import { gatewayAccess } from '../access/gateway-access.js';
 import { TokenCallers } from '../access/token-callers.js';
 import type { GatewayConfig } from '../config.js';
-import { Proofs, sessionCookieOf } from '../sign-in/proofs.js';
+import { CredentialReader, sessionCookieOf } from '../sign-in/credential-reader.js';
 import { usersFileOf, UsersSource } from '../sign-in/users-source.js';
 import type { MainThread } from './protocol.js';
 
@@ -19,10 +19,10 @@ const UNLOGGED: Logger = { debug: () => {}, info: () => {}, warn: () => {}, erro
 export function threadCallers(config: GatewayConfig, signedIn: MainThread['signedIn']): Callers {
   const tokens = new TokenCallers({ access: gatewayAccess(config, UNLOGGED), isLocal: isLoopback(config.http.host) });
   const users = new UsersSource(usersFileOf(config), UNLOGGED);
-  const proofs = new Proofs(sessionCookieOf(config), (key) => ownerOfKey(users.users, key));
+  const credentialReader = new CredentialReader(sessionCookieOf(config), (key) => ownerOfKey(users.users, key));
   const people: Callers = {
     caller: ({ headers, socket }, options) => {
-      const program = proofs.program(headers);
+      const program = credentialReader.program(headers);
       if (program !== null) return { name: program.name, roles: [program.role] };
       if (headers.cookie === undefined) return undefined;
       // A new key that only the main thread knows must not count yet: this thread would forward it to the member.
@@ -32,7 +32,7 @@ export function threadCallers(config: GatewayConfig, signedIn: MainThread['signe
       };
       return signedIn({ request, options });
     },
-    withoutProof: (rawHeaders) => proofs.withoutProof(rawHeaders),
+    withoutProof: (rawHeaders) => credentialReader.withoutProof(rawHeaders),
   };
   return anyOf([tokens, people]);
 }

@@ -5,7 +5,7 @@ import type { MemberStatusView } from '@muster/contracts';
 import { isFailureStatus } from '@muster/routing';
 import type { AttemptResult } from './attempt-types.js';
 
-export interface Experience {
+export interface OutcomeCounts {
   readonly nodeId: string;
   readonly incarnation: number;
   readonly service: string;
@@ -28,8 +28,8 @@ export interface Experience {
 export type Fault = 'unreachable' | 'broken' | 'silent' | 'errors';
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-export class Experiences {
-  private readonly byNode = new Map<string, Mutable<Experience>>();
+export class MemberOutcomes {
+  private readonly byNode = new Map<string, Mutable<OutcomeCounts>>();
 
   /** Records the result and returns the member's fault, if any. */
   note(
@@ -39,25 +39,25 @@ export class Experiences {
   ): Fault | null {
     const kind = kindOf(result);
     if (kind === null) return null;
-    const experience = this.of(member);
-    experience[kind] += 1;
-    if (kind === 'errors') experience.answered += 1;
+    const counts = this.of(member);
+    counts[kind] += 1;
+    if (kind === 'errors') counts.answered += 1;
     if (kind === 'answered') {
-      experience.failuresInARow = 0;
+      counts.failuresInARow = 0;
       return null;
     }
-    experience.failuresInARow += 1;
+    counts.failuresInARow += 1;
     const text =
       'fault' in result
         ? result.fault
         : kind === 'errors' && 'statusCode' in result
           ? `it answered ${result.statusCode}`
           : 'it broke off within its answer';
-    experience.lastFault = { text: text.slice(0, 512), atUnixMs: nowUnixMs };
+    counts.lastFault = { text: text.slice(0, 512), atUnixMs: nowUnixMs };
     return kind;
   }
 
-  all(): readonly Experience[] {
+  all(): readonly OutcomeCounts[] {
     return [...this.byNode.values()];
   }
 
@@ -71,11 +71,11 @@ export class Experiences {
     nodeId,
     incarnation,
     service,
-  }: Pick<MemberStatusView, 'nodeId' | 'incarnation' | 'service'>): Mutable<Experience> {
+  }: Pick<MemberStatusView, 'nodeId' | 'incarnation' | 'service'>): Mutable<OutcomeCounts> {
     const known = this.byNode.get(nodeId);
     if (known?.incarnation === incarnation) return known;
     const counts = { answered: 0, errors: 0, unreachable: 0, broken: 0, silent: 0, failuresInARow: 0 };
-    const first: Mutable<Experience> = { nodeId, incarnation, service, ...counts, lastFault: null };
+    const first: Mutable<OutcomeCounts> = { nodeId, incarnation, service, ...counts, lastFault: null };
     this.byNode.set(nodeId, first);
     return first;
   }

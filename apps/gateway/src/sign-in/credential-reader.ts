@@ -14,7 +14,7 @@ const PROVING = /^(?:cookie|authorization|x-consul-token)$/i;
 
 export const sessionCookieOf = ({ cluster }: Pick<GatewayConfig, 'cluster'>): string => `${cluster.name}-session`;
 
-export class Proofs {
+export class CredentialReader {
   constructor(
     private readonly cookie: string,
     private readonly ownerOf: (key: string) => User | undefined,

@@ -4,7 +4,7 @@ import type { Caller } from '../access/caller.js';
 import type { Route } from '../routes/route.js';
 import type { BodyUse } from './request-body.js';
 
-export interface Passage {
+export interface RequestContext {
   readonly route: Route;
   /** As the member gets it. */
   readonly path: string;

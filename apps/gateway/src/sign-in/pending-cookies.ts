@@ -2,11 +2,11 @@
 import type { IncomingMessage } from 'node:http';
 import { cameOverHttps, readCookie, setCookie } from '@muster/sessions';
 import { JOURNEY } from '../access/own-cookies.js';
-import type { Journey } from './provider.js';
+import type { PendingSignIn } from './provider.js';
 
 const NAME = `${JOURNEY}-`;
 /** Time to sign in at a provider. Seconds. */
-const JOURNEY_S = 900;
+const PENDING_S = 900;
 /** Abandoned sign-ins must not make the headers of a browser too large for a proxy, which often takes 8 KB. */
 const KEPT_CHARACTERS_MAX = 4000;
 const KEPT = new RegExp(`(?:^|;\\s*)(?:__Host-)?${NAME}([\\w-]+)=([^;]*)`, 'g');
@@ -16,9 +16,9 @@ const cookie = (request: IncomingMessage, id: string, value: string, ageS: numbe
   `${setCookie(NAME + id, value, cameOverHttps(request))}; Max-Age=${ageS}`;
 
 /** Values of `Set-Cookie` that keep the journey, and drop the oldest ones where there are too many. */
-export function keepJourney(request: IncomingMessage, journey: Journey): string[] {
-  const value = Buffer.from(JSON.stringify(journey)).toString('base64url');
-  const cookies = [cookie(request, idOf(journey.state), value, JOURNEY_S)];
+export function keepPending(request: IncomingMessage, pending: PendingSignIn): string[] {
+  const value = Buffer.from(JSON.stringify(pending)).toString('base64url');
+  const cookies = [cookie(request, idOf(pending.state), value, PENDING_S)];
   let characters = value.length;
   // Browsers send the oldest cookie first.
   for (const [pair, id = ''] of [...(request.headers.cookie ?? '').matchAll(KEPT)].toReversed())
@@ -26,10 +26,10 @@ export function keepJourney(request: IncomingMessage, journey: Journey): string[
   return cookies;
 }
 
-export const dropJourney = (request: IncomingMessage, state: string): string => cookie(request, idOf(state), '', 0);
+export const dropPending = (request: IncomingMessage, state: string): string => cookie(request, idOf(state), '', 0);
 
 /** Null if this browser did not begin a sign-in with that state. */
-export function journeyIn(request: IncomingMessage, state: string): Journey | null {
+export function pendingIn(request: IncomingMessage, state: string): PendingSignIn | null {
   const value = readCookie(request.headers.cookie, NAME + idOf(state), cameOverHttps(request));
   if (value === undefined) return null;
   try {
