@@ -13,7 +13,7 @@ import { LogsLink } from '../../parts/logs-link.js';
 import { Page } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { Moment, formatAge, formatClock } from '../../parts/time.js';
-import { type Happening, happeningsOf } from '../overview/happenings.js';
+import { type EventRow, eventRowsOf } from '../overview/event-rows.js';
 import styles from './page.module.css';
 import { countNew, filterIn, servicesIn, STATES } from './query.js';
 
@@ -28,7 +28,7 @@ export function EventsPage(): ReactNode {
   const filter = useMemo(() => filterIn(new URLSearchParams(asText)), [asText]);
   const [turn, setTurn] = useState(0);
   const { events, fault, isAsking, hasMore, missing, more } = usePast(filter, PAGE, turn);
-  const rows = useMemo(() => happeningsOf([], events, hasMore), [events, hasMore]);
+  const rows = useMemo(() => eventRowsOf([], events, hasMore), [events, hasMore]);
   const services = useMemo(() => servicesIn(events), [events]);
   const fresh = countNew(useLiveChanges(), filter, rows[0]?.index ?? Number.MAX_SAFE_INTEGER);
   const isDone = !isAsking && fault === null;
@@ -73,7 +73,7 @@ function Headline({
   isEmpty,
   isFiltered,
 }: {
-  readonly newest: Happening | undefined;
+  readonly newest: EventRow | undefined;
   readonly isEmpty: boolean;
   readonly isFiltered: boolean;
 }): ReactNode {
@@ -108,13 +108,7 @@ function Filters(): ReactNode {
   );
 }
 
-function Row({
-  row,
-  services,
-}: {
-  readonly row: Happening;
-  readonly services: ReadonlyMap<string, string>;
-}): ReactNode {
+function Row({ row, services }: { readonly row: EventRow; readonly services: ReadonlyMap<string, string> }): ReactNode {
   const { atUnixMs, state, name, nodeId, nodeIds, text } = row;
   const logsOf = (id: string | null): ReactNode => (
     <LogsLink

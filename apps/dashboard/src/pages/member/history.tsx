@@ -1,7 +1,7 @@
 /** What happened to one member, newest first. */
 import { type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
-import { happeningsOf } from '../overview/happenings.js';
+import { eventRowsOf } from '../overview/event-rows.js';
 import { usePast } from '../../data/past.js';
 import type { Member } from '../../live/brief-message.js';
 import { LogsLink } from '../../parts/logs-link.js';
@@ -17,7 +17,7 @@ export function History({ member }: { readonly member: Member }): ReactNode {
   const filter = useMemo(() => ({ nodeId }), [nodeId]);
   // Passing `index` reloads the events whenever this member changes.
   const { events } = usePast(filter, ROWS, index);
-  const rows = useMemo(() => happeningsOf([], events, false).slice(0, ROWS), [events]);
+  const rows = useMemo(() => eventRowsOf([], events, false).slice(0, ROWS), [events]);
   if (rows.length === 0) return null;
   return (
     <Section

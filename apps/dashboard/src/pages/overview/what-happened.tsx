@@ -6,7 +6,7 @@ import { usePast } from '../../data/past.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { Moment } from '../../parts/time.js';
-import { happeningsOf } from './happenings.js';
+import { eventRowsOf } from './event-rows.js';
 import styles from './what-happened.module.css';
 
 const ROWS = 6;
@@ -17,7 +17,7 @@ const ALL = {};
 export const WhatHappened = memo(function WhatHappened(): ReactNode {
   const live = useLiveChanges();
   const { events, hasMore } = usePast(ALL, PAST, 0);
-  const rows = useMemo(() => happeningsOf(live, events, hasMore).slice(0, ROWS), [live, events, hasMore]);
+  const rows = useMemo(() => eventRowsOf(live, events, hasMore).slice(0, ROWS), [live, events, hasMore]);
   if (rows.length === 0) return null;
   return (
     <Section title="What happened" more={<Link href="/events">All events</Link>}>

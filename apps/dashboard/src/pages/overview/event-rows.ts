@@ -13,7 +13,7 @@ import {
 import type { Member } from '../../live/brief-message.js';
 import type { LiveChange } from '../../data/store.js';
 
-export interface Happening {
+export interface EventRow {
   readonly key: string;
   readonly index: number;
   readonly atUnixMs: number;
@@ -39,12 +39,8 @@ interface Change {
  * Merges live and past changes without duplicates. Inputs and result are newest first. `hasMore` means that older
  * events exist, so the last row may be missing members.
  */
-export function happeningsOf(
-  live: readonly LiveChange[],
-  past: readonly ClusterEvent[],
-  hasMore: boolean,
-): Happening[] {
-  const brakes: Happening[] = [];
+export function eventRowsOf(live: readonly LiveChange[], past: readonly ClusterEvent[], hasMore: boolean): EventRow[] {
+  const brakes: EventRow[] = [];
   const changes: Change[] = [];
   for (const event of past) {
     const atUnixMs = Date.parse(event.time);
@@ -130,7 +126,7 @@ const factsOf = ({ from, member, update }: Change): Parameters<typeof happened>[
 });
 const textOf = (change: Change): string => happened(factsOf(change));
 
-function rowOf(changes: readonly [Change, ...Change[]], isCut: boolean): Happening {
+function rowOf(changes: readonly [Change, ...Change[]], isCut: boolean): EventRow {
   const [first] = changes;
   const { index, atUnixMs, member } = first;
   const nodeIds = [...new Set(changes.map((one) => one.member.nodeId))];

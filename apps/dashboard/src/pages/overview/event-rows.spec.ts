@@ -1,6 +1,6 @@
 import type { LiveChange } from '../../data/store.js';
 import { someMembers } from '../../../testing/some-members.js';
-import { happeningsOf } from './happenings.js';
+import { eventRowsOf } from './event-rows.js';
 
 const change = (at: number, nodeId: string, facts: object): LiveChange => {
   const [member] = someMembers(1, { nodeId, ...facts });
@@ -15,7 +15,7 @@ test('the same failure of several members is one row, and other changes have the
     change(11, 'a-2', crash),
     change(1, 'a-1', crash),
   ];
-  expect(happeningsOf(live, [], false).map(({ name, state, text }) => `${name} ${state}: ${text}`)).toEqual([
+  expect(eventRowsOf(live, [], false).map(({ name, state, text }) => `${name} ${state}: ${text}`)).toEqual([
     'a-4 suspected: no heartbeat for 2.5 s',
     '2 members of a down: their processes have ended',
     'a-1 down: its process has ended',
@@ -28,8 +28,8 @@ test('where older events are left out, the last row says that there may be more 
     time: new Date(at).toISOString(),
     data: { from: 'JOINING', member: { ...someMembers(1, { nodeId: `a-${at}` })[0], index: at } },
   });
-  const past = [3, 2, 1].map(event) as unknown as Parameters<typeof happeningsOf>[1];
-  const names = (hasMore: boolean): string[] => happeningsOf([], past, hasMore).map(({ name }) => name);
+  const past = [3, 2, 1].map(event) as unknown as Parameters<typeof eventRowsOf>[1];
+  const names = (hasMore: boolean): string[] => eventRowsOf([], past, hasMore).map(({ name }) => name);
   expect([names(true), names(false)]).toEqual([['3+ members of a'], ['3 members of a']]);
 });
 
@@ -37,6 +37,6 @@ test('the mark failing and the status that follows from it are one row', () => {
   const failing = { cause: 'check', detail: 'it fails the check db', isOut: true, isTotal: true, sinceUnixMs: 0 };
   const degraded = change(2, 'a-1', { status: 'DEGRADED', reason: 'health score 42: the check "db" fails', failing });
   const marked = { ...change(1, 'a-1', { status: 'HEALTHY', failing }), update: failing.detail, atUnixMs: 1990 };
-  expect(happeningsOf([degraded, marked], [], false).map(({ state }) => state)).toEqual(['degraded']);
-  expect(happeningsOf([marked], [], false).map(({ text }) => text)).toEqual(['it fails the check db']);
+  expect(eventRowsOf([degraded, marked], [], false).map(({ state }) => state)).toEqual(['degraded']);
+  expect(eventRowsOf([marked], [], false).map(({ text }) => text)).toEqual(['it fails the check db']);
 });
