@@ -32,7 +32,7 @@ const target =
   });
 
 /** The parts of a panel that follow from its type. */
-function probeResults({
+function appearanceOf({
   type,
   unit,
   min,
@@ -115,7 +115,7 @@ function layOut(rows) {
         datasource: DATASOURCE,
         gridPos,
         targets: panel.targets.map(target(type)),
-        ...probeResults(panel),
+        ...appearanceOf(panel),
         ...(transformations ? { transformations } : {}),
       });
       x += panel.width;

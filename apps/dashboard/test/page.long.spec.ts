@@ -8,7 +8,7 @@ import { launch, open, seriousFindings } from '../testing/browser.ts';
 import { CRASHED, fleetOf, type Scene, SCENES } from '../testing/fleet.ts';
 import { runGateway, type RunningGateway } from '../testing/gateway.ts';
 import { closedTo, PASSWORD } from '../testing/people.ts';
-import { seeAs, OBSERVATIONS, standingOut } from '../testing/pixels.ts';
+import { seeAs, VISION_DEFICIENCIES, foregroundOf } from '../testing/pixels.ts';
 import { StandIn } from '../testing/stand-in.ts';
 import { Wire } from '../testing/wire.ts';
 
@@ -286,16 +286,16 @@ test('every filter is in the address, and survives a reload and the way back', a
   await isKept();
 });
 
-test.each(OBSERVATIONS)('each state has a shape that tells it from all others, with %s', async (observation) => {
+test.each(VISION_DEFICIENCIES)('each state has a shape that tells it from all others, with %s', async (deficiency) => {
   const { gateway } = await cluster(120, 'failures');
   const { page } = await open(browser, gateway.url, { deviceScaleFactor: 3 });
   await page.locator('main header').getByText('2 members are down.').waitFor();
-  await seeAs(page, observation);
+  await seeAs(page, deficiency);
   const shapes = new Map<string, readonly boolean[]>();
   for (const state of ['down', 'suspected', 'degraded', 'joining', 'held back', 'healthy'])
     shapes.set(
       state,
-      await standingOut(page.getByRole('button', { name: new RegExp(`^\\d+ ${state}$`) }).locator('i')),
+      await foregroundOf(page.getByRole('button', { name: new RegExp(`^\\d+ ${state}$`) }).locator('i')),
     );
   const alike = [...shapes].flatMap(([state, own]) =>
     [...shapes]

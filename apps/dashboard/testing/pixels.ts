@@ -1,16 +1,16 @@
 /** Checks what users with colour blindness can distinguish. */
 import type { Locator, Page } from 'playwright-core';
 
-export const OBSERVATIONS = ['achromatopsia', 'deuteranopia'] as const;
+export const VISION_DEFICIENCIES = ['achromatopsia', 'deuteranopia'] as const;
 
 /** Emulates a vision deficiency on the page, including in screenshots. */
-export async function seeAs(page: Page, type: (typeof OBSERVATIONS)[number]): Promise<void> {
+export async function seeAs(page: Page, type: (typeof VISION_DEFICIENCIES)[number]): Promise<void> {
   const session = await page.context().newCDPSession(page);
   await session.send('Emulation.setEmulatedVisionDeficiency', { type });
 }
 
 /** Which pixels of an element stand out from the ground, which its corner shows. */
-export async function standingOut(element: Locator): Promise<readonly boolean[]> {
+export async function foregroundOf(element: Locator): Promise<readonly boolean[]> {
   const png = (await element.screenshot()).toString('base64');
   const helper = await element.page().context().newPage();
   const pixels = await helper.evaluate(async (data) => {

@@ -1,10 +1,10 @@
 /** Keeps each sign-in that is under way at a provider in a cookie of its own, so that several tabs can sign in at once. */
 import type { IncomingMessage } from 'node:http';
 import { cameOverHttps, readCookie, setCookie } from '@muster/sessions';
-import { JOURNEY } from '../access/own-cookies.js';
+import { PENDING_COOKIE_PREFIX } from '../access/own-cookies.js';
 import type { PendingSignIn } from './provider.js';
 
-const NAME = `${JOURNEY}-`;
+const NAME = `${PENDING_COOKIE_PREFIX}-`;
 /** Time to sign in at a provider. Seconds. */
 const PENDING_S = 900;
 /** Abandoned sign-ins must not make the headers of a browser too large for a proxy, which often takes 8 KB. */
