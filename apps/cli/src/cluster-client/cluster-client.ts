@@ -138,7 +138,7 @@ function looksLikeStatus(body: unknown): body is ClusterStatus {
 }
 
 const errorOf = (body: unknown): string => (messageIn(body) === '' ? '' : ` (${messageIn(body)})`);
-/** A coordinator advises a parameter of its API, which is no option of a command. */
+/** Matches a coordinator's advice to use an API parameter, for which commands have no option. */
 const API_ADVICE = /\s*Take consistency=stale [^.]*$/;
 const messageIn = (body: unknown): string => textIn(body, 'message').replace(API_ADVICE, '');
 const codeOf = (body: unknown): string => textIn(body, 'code');

@@ -10,7 +10,7 @@ import type { Token } from './http-json.js';
 export const tokenAt = (url: string, named: readonly string[], token: Token): Token =>
   named.some((one) => hostOf(one) === hostOf(url)) ? token : null;
 
-/** For reading at a producer or consumer: hosts that the user did not name get a pass. */
+/** For reads at a producer or consumer. A host that the user did not name gets a viewer's pass, not the token. */
 export const readTokenAt = (url: string, named: readonly string[], token: Token): Token =>
   typeof token === 'string' ? (tokenAt(url, named, token) ?? passFor(token, 'viewer', url)) : null;
 

@@ -4,7 +4,7 @@ import { ClusterView, Follower, positionOf } from '@muster/cluster-watch';
 import type { WatchMessage } from '@muster/contracts';
 import { tlsInUse, type Token } from './http-json.js';
 
-/** A person waits for the cluster to return. Milliseconds. */
+/** Maximum backoff. Short, because a person is waiting for the cluster to return. Milliseconds. */
 const PAUSE_MS_MAX = 2000;
 
 export interface WatchListener {

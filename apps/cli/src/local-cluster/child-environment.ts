@@ -11,7 +11,7 @@ export const NODE_ARGS = [
   // With so little to collect, waking helper threads costs more than they save.
   '--no-parallel-scavenge',
 ];
-/** The gateway serves outside requests, which a small young generation makes dearer. */
+/** The gateway serves outside requests, which a small young generation would slow down. */
 export const GATEWAY_NODE_ARGS = ['--max-semi-space-size=8'];
 export const MEMORY_SETTINGS = {
   MALLOC_ARENA_MAX: '2',

@@ -14,7 +14,7 @@ import type { ProcessRow } from './state-file.js';
 export interface Exit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
-  /** True when `stop` asked for it. */
+  /** True if the exit was requested through `stop`. */
   readonly isStopRequested: boolean;
 }
 
@@ -23,7 +23,7 @@ export interface ChildSurroundings {
   /** Arguments for Node before the program's. */
   readonly nodeArgs: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** With null, it writes to our own output. */
+  /** If null, the child writes to the output of this process. */
   readonly logFile: string | null;
   /** Called each time the process exits. */
   readonly onExit: (child: Child, exit: Exit) => void;

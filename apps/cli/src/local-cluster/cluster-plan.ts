@@ -46,7 +46,7 @@ const GATEWAY_PORT = 8080;
 const GATEWAY_PORT_STEP = 10;
 const COORDINATOR_PORT = 8081;
 const RAFT_PORT = 7081;
-/** No other port but those of bare members ends in 6. */
+/** Avoids collisions: of all other ports, only those of bare members can end in 6. */
 const RAFT_PORT_MOVED = 7086;
 const COORDINATOR_PORT_STEP = 100;
 const PRODUCER_PORT = 8082;

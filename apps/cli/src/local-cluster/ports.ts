@@ -7,7 +7,7 @@ const ASK_MS_MAX = 500;
 
 export interface TakenPort {
   readonly port: number;
-  /** The process of ours that wanted it. */
+  /** The process of this cluster that needs the port. */
   readonly wantedBy: string;
   /** The member of another cluster that answers there, if one does. */
   readonly heldByNodeId: string | null;

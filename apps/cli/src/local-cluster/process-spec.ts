@@ -23,6 +23,6 @@ export interface ProcessSpec {
   readonly readiness: Readiness;
   /** Names of the processes that must be ready before this one starts. */
   readonly startsAfter: readonly string[];
-  /** Higher stops first, those of one stage together. */
+  /** Processes with a higher stage stop first. Those of one stage stop together. */
   readonly stopStage: number;
 }

@@ -1,6 +1,6 @@
 /**
- * Tells a signal to our whole process group, such as Ctrl-C, from one to this process alone. Node does not say who sent
- * a signal, so a shell in the same group reports those that it gets.
+ * Distinguishes a signal to our whole process group, such as Ctrl-C, from one to this process alone. Node does not say
+ * who sent a signal, so a shell in the same group reports those that it gets.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';

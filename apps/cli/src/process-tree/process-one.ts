@@ -1,4 +1,4 @@
-/** Process 1 inherits all orphans, and Node cannot reap them. So a shell takes its place, and starts it again. */
+/** PID 1 inherits all orphans, and Node cannot reap them. So a shell becomes PID 1, and runs Node as its child. */
 import { existsSync } from 'node:fs';
 import { OTHER_SIGNALS, SHELL, shellNames, STOP_SIGNALS } from './signals.js';
 

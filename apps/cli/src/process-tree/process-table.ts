@@ -9,10 +9,10 @@ export interface ProcessInfo {
   readonly parent: number;
   readonly group: number;
   readonly session: number;
-  /** Greater for a later process. It tells apart two that had the same id. */
+  /** The start time, greater for a later process. It distinguishes two processes that had the same pid. */
   readonly started: number;
   readonly name: string;
-  /** One bit for each signal that it ignores. */
+  /** One bit for each signal that the process ignores. */
   readonly ignored: number;
 }
 

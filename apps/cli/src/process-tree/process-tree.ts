@@ -33,7 +33,7 @@ export class ProcessTree {
   isSealed = false;
   /** The process group of this process. */
   ownGroup = NaN;
-  /** Once it is empty, its number may go to another session. */
+  /** The program's session. Once that is empty, the system may reuse its number for another session. */
   private session: number | null;
 
   constructor(private readonly options: TreeOptions) {
@@ -111,7 +111,7 @@ function withoutParent(some: readonly ProcessInfo[]): ProcessInfo[] {
   return some.filter(({ parent }) => !pids.has(parent));
 }
 
-/** The first process, on a system that lists none. */
+/** Stands in for the first process on a system where processes cannot be listed. */
 const unlisted = (pid: number): ProcessInfo => ({
   pid,
   parent: 0,

@@ -41,7 +41,7 @@ interface Helpers {
   readonly guard: Guard | null;
 }
 
-/** Without a timeout: how long a program that was told to stop may outlast its first process. */
+/** Without a timeout: how long the rest of a program may outlast its first process after a stop signal. */
 const OUTLAST_MS_MAX = 30_000;
 /** How often known processes are checked, and how often all processes are read. */
 const POLL_MS = 50;
@@ -56,7 +56,7 @@ export class WrappedProgram {
   readonly ended: Promise<void>;
   private readonly end = Promise.withResolvers<void>();
   private readonly tree: ProcessTree;
-  /** The last stop signal, and who has had it. */
+  /** The last stop signal, and the processes that have received it. */
   private stopping: { readonly signal: StopSignal; readonly reached: Set<number> } | null = null;
   private deadline: { readonly atMs: number; readonly note: string | null } = { atMs: Infinity, note: null };
   private isFirstRunning = true;
@@ -112,7 +112,7 @@ export class WrappedProgram {
       for (const helper of [groupSignals, guard]) helper?.close();
       const { code, message } = error as NodeJS.ErrnoException;
       const why = code === 'ENOENT' ? 'there is no such program' : code === 'EACCES' ? 'it is not executable' : message;
-      // The codes of a shell.
+      // The exit codes that a shell gives when it cannot find or run a command.
       throw new CliError((code === 'ENOENT' ? 127 : 126) as ExitCode, `${file} cannot be run: ${why}`);
     }
   }
@@ -211,7 +211,7 @@ export class WrappedProgram {
     this.arm();
   }
 
-  /** A process that ends leaves its children to us. */
+  /** Signals the children of processes that have exited, since no parent is left to stop them. */
   private stopOrphans(signal: StopSignal, reached: ReadonlySet<number>): void {
     const { tree, options, isFirstRunning } = this;
     if (!isFirstRunning && options.stopTimeoutMs === undefined)
@@ -225,7 +225,10 @@ export class WrappedProgram {
     if (signal === 'SIGINT' && !isFirstRunning && tree.members.every(isIgnoredBy)) this.stop('SIGTERM');
   }
 
-  /** While the first process runs undisturbed, only a guard that cannot name a whole session needs scans. */
+  /**
+   * Schedules the next poll. While the first process runs and no stop is requested, only the guard needs polls, and
+   * only if the program has no session of its own.
+   */
   private arm(): void {
     clearTimeout(this.timer);
     const { guard, hasOwnSession } = this.helpers;
@@ -259,6 +262,6 @@ function send(id: number, signal: NodeJS.Signals): void {
   try {
     process.kill(id, signal);
   } catch {
-    // It has ended, or belongs to another user. Then it is waited for all the same.
+    // The process has ended, or belongs to another user. In the latter case we still wait for it.
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Colours that can be told from escape sequences in outside text. Ours carry a random seal from the moment they are
- * applied until the line is written.
+ * Distinguishes our colour codes from escape sequences in untrusted text. Ours carry a random marker, the seal, from
+ * the moment they are applied until the line is written.
  */
 import pc from 'picocolors';
 import { printableBut } from './printable.js';
@@ -18,7 +18,7 @@ const ESCAPE = '\u001B';
 export function createPalette(isColoured: boolean): Palette {
   const plain = pc.createColors(isColoured);
   if (!isColoured) return { colours: plain, clean: printableBut };
-  // As further parameters of the sequence, so that layouts still take it for a colour.
+  // The seal is written as extra parameters of the sequence, so that layout code still sees a colour code.
   const seal = `;${crypto.getRandomValues(new Uint8Array(6)).join(';')}m`;
   const sealed = new RegExp(`(${ESCAPE}\\[\\d+)${seal}`);
   const sealing = (paint: Colours['red']): Colours['red'] => {

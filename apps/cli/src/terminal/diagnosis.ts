@@ -32,7 +32,7 @@ export function diagnose(
     ...ofReleases(reports),
     ...ofMembers(status, nowUnixMs),
     ...ofServices(reports),
-    // Only for a member that is known to run does a closed port mean a wrong address.
+    // A closed port indicates a wrong address only if the member is known to be running.
     ...ofPorts(reports.filter(({ member }) => status.hasQuorum && isServing(member))),
     ...ofClocks(reports),
     ...ofDisks(reports),
@@ -152,7 +152,7 @@ function ofReleases(reports: readonly SelfReport[]): Finding[] {
 
 const isLocal = (url: string): boolean => isLoopback(URL.parse(url)?.hostname ?? '');
 
-/** This machine may be outside the network of the members, so only a refusal among open ports is a fault. */
+/** This machine may be outside the members' network, so a refused port is a fault only if other ports are open. */
 function ofPorts(reports: readonly SelfReport[]): Finding[] {
   const probes = reports.flatMap(({ member: { nodeId }, ports }) => ports.map((probe) => ({ nodeId, ...probe })));
   // Seen from the container of a coordinator, the loopback address of a member is another machine's.

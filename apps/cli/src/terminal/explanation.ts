@@ -29,7 +29,7 @@ export interface ExplainOptions {
   /** Maximum line width in characters; null for no limit. */
   readonly columns: number | null;
   readonly nowUnixMs: number;
-  /** Builds the full command line for this cluster from words such as `drain a`. */
+  /** Builds the full command line for this cluster from arguments such as `drain a`. */
   readonly command: (args: string) => string;
   /** Leases of the cluster. Those that the member holds are shown. */
   readonly leases?: readonly LeaseView[];

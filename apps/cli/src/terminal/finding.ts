@@ -14,7 +14,7 @@ export interface Finding {
 /** What a member says of itself. */
 export interface SelfReport {
   readonly member: MemberStatusView;
-  /** Checks that fail, in words; null when it does not answer here. */
+  /** Descriptions of the failing checks; null if the member does not answer this machine. */
   readonly failing: readonly string[] | null;
   /** How far its clock is ahead of ours. Milliseconds; null when it did not say. */
   readonly aheadMs: number | null;

@@ -11,7 +11,7 @@ const finding = (state: Finding['state'], text: string, remedy: string | null = 
   remedy,
 });
 
-/** Null where nobody answers about groups. */
+/** `answer` is null if the groups could not be read. */
 export function ofGroups(answer: ConsumerGroups | null, living: readonly MemberStatusView[]): Finding[] {
   const { kafkas = [], groups = [] } = answer ?? {};
   const stuck = groups.filter(({ state }) => state === 'stuck').map(({ group }) => group);

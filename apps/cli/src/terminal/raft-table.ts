@@ -53,7 +53,7 @@ function whyAway(status: RaftStatus | null): string | null {
   return isAway ? `takes no part (${detail === '' ? state : detail})` : null;
 }
 
-/** Who is in which group, in words. */
+/** Describes which coordinators are in which group. */
 function groupsOf(answers: RaftView['answers']): string[] {
   const groups = new Map<string, string[]>();
   for (const { status } of answers)

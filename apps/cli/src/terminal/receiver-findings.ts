@@ -5,7 +5,7 @@ import type { Finding } from './finding.js';
 
 const topic = 'notify';
 
-/** Null where nobody answers about problems. */
+/** `answer` is null if the problems could not be read. */
 export function ofReceivers(answer: ClusterProblems | null): Finding[] {
   const receivers = answer?.receivers ?? [];
   const failing = receivers.filter(({ fault }) => fault !== '');

@@ -13,12 +13,12 @@ export interface NodeProcess {
 
 export interface ServiceFacts {
   readonly service: string;
-  /** All members, or why the cluster could not be asked. */
+  /** All members, or why the cluster could not be queried. */
   readonly members:
     | readonly Pick<MemberStatusView, 'nodeId' | 'service' | 'status' | 'reason' | 'changedAtUnixMs'>[]
     | string;
   readonly problems: readonly Pick<Problem, 'service' | 'title' | 'reason' | 'advice'>[];
-  /** Null where processes cannot be asked. */
+  /** Null on systems where processes cannot be queried. */
   readonly processes: readonly NodeProcess[] | null;
 }
 

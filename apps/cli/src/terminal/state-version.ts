@@ -3,7 +3,7 @@ import type { RaftView } from '../cluster-client/raft-client.js';
 
 export interface StateVersions {
   readonly stateVersion: number;
-  /** Newest that any of the coordinators reads. */
+  /** The newest version that any of the coordinators reads. */
   readonly newest: number;
   /** Descriptions of the members that do not support the newest version or do not answer. */
   readonly waitsFor: readonly string[];

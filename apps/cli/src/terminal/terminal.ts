@@ -55,7 +55,7 @@ export function asCalledHere(text: string, command: string): string {
 }
 
 const ERASE_LINE = '\r\u001b[K';
-/** In an address that a message repeats. The word `password` is from an example. */
+/** Matches a password in a URL that a message quotes. The literal `password` is a placeholder, and does not match. */
 const PASSWORD_IN_URL = /(:\/\/[^\s/:@]*:)(?!password@)\S*@/g;
 const COLUMNS_MIN = 60;
 

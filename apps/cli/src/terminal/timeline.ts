@@ -39,7 +39,7 @@ const NODE_WIDTH_MIN = 13;
 const TRANSITION_WIDTH = 'DEGRADED → SUSPECT'.length;
 const REASON_WIDTH_MIN = 24;
 
-/** The agreed status, unless the coordinator cannot vouch for it. */
+/** The agreed status, or "not known" if the coordinator cannot judge the member at present. */
 export const paintMember = (
   colours: Colours,
   { status, isUnknown }: { readonly status: Shown; readonly isUnknown?: boolean | undefined },

@@ -44,13 +44,13 @@ export function declareLeases(program: Command, context: CliContext, done: (code
     .option('--with-daemons', 'hold the lease also for daemons that the command leaves behind')
     .addOption(stopTimeoutOption());
   withConnectionOptions(lease)
-    // So that a forgotten -- is named as that.
+    // Lets the error message name a forgotten `--` instead of an unknown option.
     .allowUnknownOption()
     .addHelpText('after', EXAMPLES)
     .action(async (name: string, command: string[], _: unknown, called: Command) => {
       requireAfterDashes(called, command);
       const { runLease } = await import('./lease.js');
-      // The code is the program's, and need not be one of ours.
+      // This is the wrapped program's exit code, which need not be one of `EXIT`.
       done((await runLease(context, called.optsWithGlobals<LeaseFlags>(), name, command)) as ExitCode);
     });
   withClusterOptions(

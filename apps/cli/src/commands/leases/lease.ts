@@ -1,4 +1,7 @@
-/** `muster lease`: runs a command while this process holds a lease. It is no member, so no crash frees the lease early. */
+/**
+ * `muster lease`: runs a command while this process holds a lease. The process is not a member, so its crash does not
+ * free the lease early.
+ */
 import { hostname } from 'node:os';
 import { CoordinatorList, defaultNodeId } from '@muster/agent';
 import { messageOf } from '@muster/base';
@@ -34,7 +37,7 @@ export interface LeaseFlags extends ConnectionFlags {
 
 interface Ended {
   readonly code: number;
-  /** It was told to end, so its code says nothing about the job. */
+  /** The program was stopped, so its exit code says nothing about the job. */
   readonly wasStopped: boolean;
 }
 

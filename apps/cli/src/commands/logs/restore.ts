@@ -67,7 +67,7 @@ export async function runRestore(context: CliContext, options: RestoreOptions): 
   return targets.some(({ logs, events }) => logs.rejected + events.rejected > 0) ? EXIT.failed : EXIT.ok;
 }
 
-/** The question comes first, so that the current state is fresh when it is merged. */
+/** Asks for confirmation first, so that the current state is fresh when it is merged. */
 async function restoreState(
   context: CliContext,
   options: RestoreOptions,

@@ -13,7 +13,7 @@ import type { LogApi } from './log-api.js';
 
 export type TailUpdate =
   | { readonly kind: 'log'; readonly record: StoredLog }
-  /** `fault` is null while records can arrive. The first news is always of this kind. */
+  /** `fault` is null while records can arrive. The first update is always of this kind. */
   | { readonly kind: 'state'; readonly fault: string | null };
 
 /** Three missed pulses. */

@@ -92,7 +92,7 @@ async function readinessOf(
   token: Token,
 ): Promise<Pick<SelfReport, 'failing' | 'aheadMs' | 'lag'>> {
   const none = { failing: null, aheadMs: null, lag: null };
-  // A checked member is asked only what its registration names.
+  // A checked member gets no requests but the checks in its registration.
   if (member.httpUrl === null || member.checked !== undefined) return none;
   const requestedUnixMs = context.nowUnixMs();
   try {

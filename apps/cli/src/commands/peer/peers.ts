@@ -170,7 +170,7 @@ async function firstAnswer(urls: readonly string[]): Promise<PeerStatus | null> 
       const { status, body } = await getJson(`${url}/status`, ANSWER_MS_MAX);
       if (status === 200) return body as PeerStatus;
     } catch {
-      // Frozen, or about to end: another one may answer.
+      // This peer is frozen or about to exit. Another one may answer.
     }
   }
   return null;

@@ -1,4 +1,4 @@
-/** The key that a person means by what they typed. Pure. */
+/** Resolves what the user typed to the key of a problem. Pure. */
 import { type ClusterProblems, problemKeyFault } from '@muster/contracts';
 import { plain, formatNames } from '@muster/explain';
 import { CliError, EXIT } from '../../exit-codes.js';
@@ -29,7 +29,10 @@ function keysNamed(given: string, { problems }: ClusterProblems): string[] {
   return [...new Set((own.length > 0 ? own : affected).map(({ key }) => key))];
 }
 
-/** A bare name is that of an open problem, of one of its members or of those affected; else an address or a service. */
+/**
+ * A bare name is looked up among open problems, their members and those affected. Failing that, it is taken for an
+ * address or a service.
+ */
 function keyOf(given: string, answer: ClusterProblems): string {
   if (KINDS.some((kind) => given.startsWith(`${kind}/`)) && nameIn(given) !== '') return given;
   const keys = keysNamed(given, answer);

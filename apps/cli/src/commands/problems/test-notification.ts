@@ -1,4 +1,4 @@
-/** `muster notify test`: the leader sends a trial message to every receiver. */
+/** `muster notify test`: the leader sends a test notification to every receiver. */
 import type { TrialResult } from '@muster/contracts';
 import { plain, formatShort } from '@muster/explain';
 import { postAction } from '../../cluster-client/post-action.js';

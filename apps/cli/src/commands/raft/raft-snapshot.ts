@@ -64,7 +64,7 @@ export async function fetchSnapshot(
       },
       { token: tokenFor(context, options), proof: credential },
     );
-  // A state with secrets of checks takes the secret of the cluster, which is sent only when it is needed.
+  // Saving a state that holds secrets of checks requires the cluster secret. It is sent only after a refusal.
   const saved = await askWith(proof).catch((error: unknown) => {
     const secret = isRefused ? secretFor(context, { secretFile: undefined, ...options }) : null;
     if (secret === null || secret === proof) throw error;

@@ -9,7 +9,7 @@ export interface Process {
 
 export interface Step {
   readonly process: Process;
-  /** The others cannot do its work meanwhile. */
+  /** No other process can do its work while it restarts. */
   readonly isAlone: boolean;
 }
 

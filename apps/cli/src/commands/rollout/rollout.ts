@@ -42,7 +42,7 @@ export interface Place {
   isBalanced(service: string): boolean;
 }
 
-/** What is asked of the cluster. */
+/** The requests that a rollout makes to the cluster. */
 export interface Cluster {
   poll(): Promise<Observation>;
   /** The status of the coordinator that claims to lead; null if none does. */
@@ -54,11 +54,11 @@ export interface Cluster {
 }
 
 export interface TimeLimits {
-  /** For a process to be HEALTHY again. Milliseconds. */
+  /** Time for a process to become HEALTHY again. Milliseconds. */
   readonly returnMs: number;
-  /** For requests and WebSockets to end. Milliseconds. */
+  /** Time for requests and WebSockets to end. Milliseconds. */
   readonly finishMs: number;
-  /** For load balancers to notice that a process left or returned. Milliseconds. */
+  /** Time for load balancers to notice that a process left or returned. Milliseconds. */
   readonly balancerMs: number;
 }
 
@@ -81,10 +81,10 @@ export interface RolloutOptions {
 
 export interface Outcome {
   readonly done: readonly Process[];
-  /** Where it stopped, and why; null when all are done. */
+  /** Where the rollout stopped, and why; null if it finished. */
   readonly halt: {
     readonly process: Process;
-    /** Of the process as it runs now; null if it is no member. */
+    /** The current node id of the process; null if it is not a member. */
     readonly nodeId: string | null;
     readonly why: string;
     readonly isRestarted: boolean;

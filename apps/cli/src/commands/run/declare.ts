@@ -72,7 +72,7 @@ export function declareRun(program: Command, context: CliContext, done: (code: E
         flags.service === undefined || flags.preload === true
           ? await (await import('./run-preloaded.js')).runPreloaded(context, flags, command)
           : await (await import('./run.js')).runProgram(context, flags as RunFlags, command);
-      // The code is the program's, and need not be one of ours.
+      // This is the wrapped program's exit code, which need not be one of `EXIT`.
       done(code as ExitCode);
     });
 }

@@ -31,7 +31,7 @@ export interface RunFlags extends ConnectionFlags {
 
 export interface RunPlan {
   readonly agent: AgentOptions;
-  /** Null: it takes no requests. */
+  /** Null if the program takes no requests. */
   readonly address: string | null;
   readonly checks: readonly (CheckTarget & { readonly name: string })[];
   readonly checkIntervalMs: number;

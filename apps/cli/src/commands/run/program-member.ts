@@ -9,9 +9,9 @@ import type { RunPlan } from './plan.js';
 const STARTING_MS = 30_000;
 /** Longest time between two checks of a program that is starting. Milliseconds. */
 const STARTING_CHECK_MS = 250;
-/** Refusals in a row, at every check, by which a program beside us has ended. */
+/** A program that we did not start counts as ended once each check was refused this many times in a row. */
 const REFUSALS_MIN = 2;
-/** The time limit of the agent, beyond that of the check, which gives the better reason. Milliseconds. */
+/** The agent's timeout exceeds the check's by this much, because the check gives the better reason. Milliseconds. */
 const MARGIN_MS = 500;
 
 const isGood = ({ result }: CheckOutcome): boolean => result === 'passing' || result === 'warning';
@@ -20,7 +20,7 @@ export class ProgramMember {
   private agent: Agent | null = null;
   private isOver = false;
 
-  /** `pid`: of the program; false if it is not ours. Then only its port tells that it has ended. */
+  /** `pid` is the program's, or false if we did not start it. Then only its port shows that it has ended. */
   constructor(
     private readonly plan: RunPlan,
     private readonly pid: number | false,
@@ -43,14 +43,14 @@ export class ProgramMember {
     }
   }
 
-  /** True if it has joined, and all its checks are refused now. */
+  /** True if the member has joined, and the connections of all its checks are now refused. */
   async hasStoppedListening(): Promise<boolean> {
     if (this.agent === null || this.plan.checks.length === 0) return false;
     const outcomes = await Promise.all(this.plan.checks.map((check) => runCheck(check)));
     return outcomes.every(({ result }) => result === 'refused');
   }
 
-  /** True if it was a member. From now on it gets no new requests. */
+  /** Stops new requests to the program. True if it had joined. */
   async announceLeaving(): Promise<boolean> {
     this.isOver = true;
     await this.agent?.announceLeaving();

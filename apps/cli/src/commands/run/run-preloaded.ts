@@ -1,4 +1,4 @@
-/** `muster run` for Node programs: they get the preload and are members themselves, so this process is none. */
+/** `muster run` for Node programs: they get the preload and join by themselves, so this process is not a member. */
 import { preloads } from '@muster/agent';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
@@ -8,7 +8,7 @@ import { WrappedProgram } from '../../process-tree/wrapped-program.js';
 import { preloadOption } from './preload-option.js';
 import { preloadEnvironment, type PreloadFlags } from './preload-plan.js';
 
-/** If nothing has tried to join by then, the user is told. */
+/** If no process has tried to join by then, a hint is printed. */
 const STARTING_MS = 30_000;
 const ANSWER_MS_MAX = 1000;
 
@@ -24,7 +24,7 @@ export async function runPreloaded(
   leaveProcessOne();
   const say = (line: string): void => context.terminal.complain(`muster run: ${line}`);
   let isStopRequested = false;
-  // The handlers come first: a signal between the start of the program and them would end this process alone.
+  // Install the handlers before the program starts. A signal in between would end only this process.
   for (const signal of STOP_SIGNALS)
     process.on(signal, () => {
       isStopRequested = true;

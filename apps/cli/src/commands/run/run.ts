@@ -13,7 +13,10 @@ import { endingOf } from './ending.js';
 import { planOf, type RunFlags, type RunPlan } from './plan.js';
 import { ProgramMember } from './program-member.js';
 
-/** A container takes its address with it. Until then probes are refused, which proves the crash. Milliseconds. */
+/**
+ * How long to stay after a crash, so that probes are refused, which proves it. Once a container ends, its address is
+ * gone and refuses nothing. Milliseconds.
+ */
 const LINGER_MS = 500;
 
 /** Resolves with the exit code. */
@@ -56,7 +59,7 @@ async function wrap(
   const { say, command } = options;
   const isServer = plan.checks.length > 0;
   const state: { leaving?: Promise<unknown> } = {};
-  // The handlers come first: a signal between the start of the program and them would end this process alone.
+  // Install the handlers before the program starts. A signal in between would end only this process.
   for (const signal of STOP_SIGNALS) process.on(signal, () => void stop(signal).catch(() => undefined));
   for (const signal of OTHER_SIGNALS)
     process.on(signal, () => void starting.then((started) => started.pass(signal)).catch(() => undefined));

@@ -102,7 +102,7 @@ async function supervise(
   );
   const late = setTimeout(() => {
     const fault = `not ready after ${START_MS_MAX / 1000} s`;
-    // One of several has to stay for the others to find it.
+    // A server with peers keeps running, so that they can still find it.
     if (settings.isAlone) end(fault);
     else context.terminal.complain(`muster: ${fault}; ${coordinator.httpUrl}/health/ready says what is missing`);
   }, START_MS_MAX);

@@ -18,13 +18,13 @@ export interface ServerFlags {
 
 export interface ServerSettings {
   readonly config: z.output<typeof schema>;
-  /** What the parts inherit. */
+  /** The environment that the coordinator and the gateway inherit. */
   readonly env: CliContext['env'];
   readonly number: number;
   /** Absolute. */
   readonly home: string;
   readonly host: string;
-  /** Of the gateway. The coordinator has the next one. */
+  /** The gateway's port. The coordinator has the next one. */
   readonly port: number;
   /** Brokers for `groups.kafka`; null leaves that setting as it is. */
   readonly kafka: string | null;

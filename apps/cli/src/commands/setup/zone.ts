@@ -21,7 +21,7 @@ const NODE_NAME = /^[a-z0-9][a-z0-9.-]*$/;
 const nodeSchema = z.object({ metadata: z.object({ labels: z.record(z.string(), z.string()).default({}) }) });
 
 export async function runZone(context: CliContext, flags: ZoneFlags): Promise<ExitCode> {
-  // Where Kubernetes copies the label to the pod, nobody has to be asked.
+  // If Kubernetes copies the label to the pod, no request to its API is needed.
   const zone = variableOf(context.env, 'MUSTER_NODE_ZONE') ?? (await zoneOfNode(context, flags));
   try {
     if (flags.out !== undefined) writeFileSync(resolve(context.cwd, flags.out), zone);
