@@ -8,7 +8,8 @@ const HYPHEN = 0x2d;
 
 export function textArray(texts: readonly string[]): Buffer {
   const joined = texts.join('');
-  // One call encodes them all, if each character is one byte. It is copied from the end of the buffer into place.
+  // If every character is one byte, one call encodes all texts at the end of the buffer. Each is then copied into
+  // place.
   const isPlain = Buffer.byteLength(joined) === joined.length && !joined.includes('\0');
   const { bytes, view } = arrayOf(OID.text, texts.length, joined.length * (isPlain ? 1 : 3));
   let [at, from] = [HEAD_BYTES, bytes.length - joined.length];

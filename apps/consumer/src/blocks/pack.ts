@@ -20,7 +20,7 @@ export const UNCONVERTED: RowTable = { name: 'log_unconverted', storedAt: 'least
 
 export interface Round {
   readonly table: RowTable;
-  /** With less than this, nothing is packed. */
+  /** Nothing is packed while fewer bytes than this wait. */
   readonly bytesMin: number;
   readonly bytesMax: number;
   /** `until` of the round before. It skips the index entries of rows that are gone. */

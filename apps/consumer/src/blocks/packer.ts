@@ -18,7 +18,7 @@ const CHECK_SHARE = 1 / 16;
 const SMALL_BATCH_BYTES = 64 * 1024;
 
 export class Packer {
-  /** Admitted since the last round began. */
+  /** Bytes admitted since the last round began. */
   private admittedBytes = 0;
   /** True while rounds follow each other without a pause. */
   private isBehind = false;

@@ -66,7 +66,7 @@ export async function claimFormat(query: Query, own = OWN): Promise<void> {
   );
 }
 
-/** Records `KEPT_TABLE`, or takes it back. The format of a later release stays. */
+/** Records the format `KEPT_TABLE`, or reverts it. The format of a later release is left unchanged. */
 export async function noteKeptTable(query: Query, isKept: boolean): Promise<void> {
   const [from, to] = isKept ? [OWN, KEPT_TABLE] : [KEPT_TABLE, OWN];
   await query('UPDATE consumer_format SET format = $1, readable_from = $2 WHERE format = $3', [

@@ -33,7 +33,7 @@ const lastBefore = (time: string, name: string): string => `LEFT JOIN LATERAL (
     SELECT ${PLACE} ${OF_LIFE} AND time < ${time} ORDER BY incarnation DESC, log_index DESC, log_ordinal DESC LIMIT 1
   ) AS ${name} ON true`;
 
-/** Without such a change, a place before all others. */
+/** SQL for the log position of the joined change `name`. If the join found none, a position before all others. */
 const placeOf = (name: string): string => `(${PLACE.replaceAll(/\w+/g, `COALESCE(${name}.$&, -1)`)})`;
 
 /**
@@ -49,6 +49,6 @@ export const changesOf = (kind: keyof typeof LIVES): string => `
     UNION ALL (SELECT * ${OF_LIFE} AND (${PLACE}) > ${placeOf('at_end')} ORDER BY ${PLACE} LIMIT 1)
   ) AS c`;
 
-/** Writers name them, because users may have added columns in between. */
+/** Writers list the columns by name, because users may have added columns in between. */
 export const CHANGE_COLUMNS = `node_id, source, incarnation, log_index, log_ordinal, time, service, zone, from_status,
   to_status, marks, reason, is_snapshot, failing`;

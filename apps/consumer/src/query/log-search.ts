@@ -33,7 +33,7 @@ export interface LogRow {
   readonly producer_id: string;
   readonly message: string;
   readonly attributes: LogRecord['attributes'];
-  /** What it counts towards `PAGE_BYTES_MAX`. */
+  /** The size that counts towards `PAGE_BYTES_MAX`. */
   readonly bytes: number;
 }
 
@@ -96,7 +96,7 @@ async function countIn(run: Run, source: Source, search: Search): Promise<number
 /** How many blocks to read next, after `read` of them. */
 type BatchSize = (read: number) => number;
 
-/** `search` is asked before each step, because its time range shrinks while a page fills. */
+/** `search` is called before each step, because its time range shrinks while a page fills. */
 async function* sourcesOf(run: Run, search: () => Search, batchSize: BatchSize): AsyncGenerator<Source> {
   yield RECENT.name;
   yield* blocksOf(run, search, batchSize);

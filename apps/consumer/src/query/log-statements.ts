@@ -54,8 +54,8 @@ export const recordCount = (source: Source, search: Search): Statement =>
   statement((bind) => `SELECT count(*) FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}`);
 
 /**
- * Those of the next `limit` blocks in the time range that may match, and the last one in any case. For a limit that it
- * cannot see, the planner follows the index even if it expects few blocks.
+ * Of the next `limit` blocks in the time range, selects those that may match, and always the last one. The limit is
+ * hidden from the planner, so that it follows the index even if it expects few blocks.
  */
 export const blocksByTime = (search: Search, after: FoundBlock | undefined, limit: number): Statement =>
   statement((bind) => {

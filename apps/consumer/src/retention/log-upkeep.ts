@@ -29,7 +29,7 @@ import { StorageMetrics } from './storage-metrics.js';
 
 export interface LogUpkeepParts {
   readonly database: Database;
-  /** The settings of these names. */
+  /** The retention settings, under their names in the configuration. */
   readonly limits: { readonly logsKeepHours?: number | undefined; readonly logsKeepMegabytes: number };
   readonly registry: Registry;
   readonly logger: Logger;

@@ -7,7 +7,7 @@ export type QueryParameters = Readonly<Record<string, string | readonly string[]
 export interface PeerRequest {
   readonly signal: AbortSignal;
   readonly query?: QueryParameters;
-  /** For a coordinator. Other consumers get a pass instead. */
+  /** Sent only to coordinators. Other consumers get a pass instead. */
   readonly token?: string | undefined;
 }
 

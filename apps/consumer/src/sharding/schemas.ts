@@ -1,4 +1,4 @@
-/** Schemas of what consumers of different databases tell each other and their operators. */
+/** Schemas of what consumers of different databases report to each other and to operators. */
 import { logCountSchema, storedLogsSchema } from '@muster/contracts';
 import { z } from 'zod';
 

@@ -30,11 +30,11 @@ interface Gathered<T> extends Missing {
 }
 type Read<T> = (ask: PartQuery<Peer>, signal: AbortSignal) => Promise<T>;
 
-/** After this time another holder is asked too. A count reads much more than a page. Milliseconds. */
+/** After this time a second holder is queried too. A count reads much more than a page. Milliseconds. */
 const LATE_AFTER_MS = { page: 200, count: 1000 };
 /** The wait for a consumer that has already failed to report. Milliseconds. */
 const LAST_RESORT_MS_MAX = 5000;
-/** Pages that are gathered at once. Each holds an answer of every database that it asked. */
+/** Maximum number of pages gathered at once. Each holds an answer from every queried database. */
 const PAGES_MAX = 4;
 
 export class SpreadQuery {

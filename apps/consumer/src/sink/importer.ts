@@ -33,7 +33,7 @@ const ABANDONED = Raw((updatedAt) => `${updatedAt} < now() - interval '1 day'`);
 export class Importer {
   constructor(private readonly parts: ImporterParts) {}
 
-  /** Comes before the events, because it may lengthen their retention. */
+  /** Call before importing events, because the saved history may lengthen their retention. */
   history(saved: object): Promise<void> {
     return restoreHistory(this.parts.database, saved);
   }

@@ -5,7 +5,7 @@ import type { Layout } from '../database/layout/layout.js';
 export type DecodedRow =
   | { readonly kind: 'row'; readonly row: Readonly<Record<string, unknown>> }
   | { readonly kind: 'poison'; readonly reason: string }
-  /** Other databases hold its part. */
+  /** The record belongs to a part that other databases hold. */
   | { readonly kind: 'skipped' };
 
 export interface SinkTable {
@@ -22,7 +22,7 @@ export interface Insert {
    * read `moved` (empty when the position could not be moved, so that nothing is stored then), $2 topic and $3 partition.
    */
   readonly sql: string;
-  /** From $8 on. */
+  /** The values of the SQL parameters from $8 on. */
   readonly parameters: readonly unknown[];
   /** See `FREQUENT`. */
   readonly isFrequent?: boolean;

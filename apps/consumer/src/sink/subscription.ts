@@ -39,7 +39,7 @@ export function strategyOf({
     group: busGroupOf(config),
     from: 'earliest',
     positions: async (assigned) => {
-      // The first reading checks the name. The second learns of all parts that were gained before the new epoch.
+      // Holdings are read twice: first to check the database's name, then to see all parts gained before the new epoch.
       await holdings?.read().catch((error: unknown) => {
         // Leaves the group, or the consumers that rightly have this name would never get these partitions.
         if (isMisnamed()) strategy.restart();

@@ -29,7 +29,7 @@ export async function settleLayout(query: Query, isNew: boolean): Promise<Layout
   return obstacles.length > 0 ? { kind: 'table', obstacles } : BLOCKS;
 }
 
-/** Changes nothing if it returns obstacles: a view that does not work on a view, or what was built meanwhile. */
+/** Changes nothing if it returns obstacles: a user's view that needs a real table, or objects created meanwhile. */
 async function replaceTable(query: Query): Promise<string[]> {
   await query('SAVEPOINT layout');
   await query(lockBriefly('log_record'));

@@ -41,7 +41,9 @@ const ON_TABLE = `${builtOn(`v.relkind = 'v' AND pg_has_role(v.relowner, 'USAGE'
 
 const SELECTS = { log_record: ON_TABLE, log_unconverted: builtOn(`v.oid = 'log_record'::regclass`) };
 
-/** Names the obstacles on the table of format 1, which has the second name once the view has taken its place. */
+/**
+ * Names the obstacles on the table of format 1. `table` is its current name, which changes when the view replaces it.
+ */
 export const obstaclesOn = (query: Query, table: keyof typeof SELECTS): Promise<string[]> =>
   namesOf(query, `WITH t AS (SELECT * FROM pg_class WHERE oid = '${table}'::regclass) ${SELECTS[table]}`);
 

@@ -1,4 +1,4 @@
-/** Compares the layout with what users have built, and words the warnings. Changes nothing. */
+/** Compares the layout with what users have built, and produces warnings. Changes nothing. */
 import type { Query } from '../format.js';
 import { BLOCKS, hasView, type Layout } from './layout.js';
 import { obstaclesOn, obstaclesToPacking, readersOfView } from './obstacles.js';

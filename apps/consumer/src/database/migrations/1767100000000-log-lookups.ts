@@ -8,7 +8,7 @@ import type { MigrationInterface, QueryRunner } from 'typeorm';
 import { SHARED_TERMS } from '../../terms/field-terms.js';
 import { lockBriefly } from '../layout/lock.js';
 
-/** A list of pending entries would be read by every look-up of an id. */
+/** `fastupdate` is off, because every lookup of an id would have to read GIN's list of pending entries. */
 const INDEXES = `
   ALTER TABLE log_block ADD COLUMN id_terms int[], ALTER id_terms SET STATISTICS 0;
   CREATE INDEX log_block_ids ON log_block USING gin (id_terms) WITH (fastupdate = off) WHERE id_terms IS NOT NULL;

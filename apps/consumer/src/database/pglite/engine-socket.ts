@@ -115,7 +115,7 @@ export class EngineSocket extends Duplex {
   }
 }
 
-/** Tells a stream's callback how the work ended. */
+/** Reports the outcome of `work` to a stream's callback. */
 async function settle(work: Promise<void>, done: (error?: Error | null) => void): Promise<void> {
   let fault: Error | null = null;
   try {
