@@ -9,7 +9,7 @@ export async function seeAs(page: Page, type: (typeof VISION_DEFICIENCIES)[numbe
   await session.send('Emulation.setEmulatedVisionDeficiency', { type });
 }
 
-/** Which pixels of an element stand out from the ground, which its corner shows. */
+/** Which pixels of an element differ from the background, whose colour is taken from its corner. */
 export async function foregroundOf(element: Locator): Promise<readonly boolean[]> {
   const png = (await element.screenshot()).toString('base64');
   const helper = await element.page().context().newPage();

@@ -22,7 +22,7 @@ export class StandIn {
   private index = 5000;
   /** Members whose score changes in each second. Share, 0..1. */
   liveliness = 0.1;
-  /** Orders that came, as they came. */
+  /** The operator actions received, unchanged. */
   readonly actions: { readonly path: string; readonly body: unknown }[] = [];
   private readonly timer: NodeJS.Timeout;
 

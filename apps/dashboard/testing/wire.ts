@@ -1,4 +1,4 @@
-/** A way to a gateway that can be cut: open connections break off, and new ones are refused until it is mended. */
+/** A proxy to a gateway that can be cut: open connections break, and new ones are refused until `mend` is called. */
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
 export class Wire {

@@ -9,7 +9,7 @@ import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build, minify, transformWithOxc } from 'vite';
 import { BASE, projectFolder, viteOptions } from './vite-options.mjs';
 
-/** Of all files together, gzipped. Bytes. */
+/** Limit for all files together, gzipped. Bytes. */
 const BUDGET_BYTES = 150 * 1024;
 const COMPRESSIBLE = /\.(?:js|css|html|svg)$/;
 

@@ -16,7 +16,7 @@ export const useMembers = (): readonly Member[] => useSyncExternalStore(onState,
 /** Like `useMembers`, but also updates with the scores, about once a second. */
 export const useScoredMembers = (): readonly Member[] => useSyncExternalStore(onScores, () => store.scored);
 
-/** Undefined: nobody has that name, or nothing is known yet; `useIsKnown` tells which. */
+/** Undefined if no member has that name, or if no snapshot has arrived yet; see `useIsKnown`. */
 export function useMember(nodeId: string): Member | undefined {
   const subscribe = useCallback((listener: () => void) => store.listen(`member/${nodeId}`, listener), [nodeId]);
   return useSyncExternalStore(subscribe, () => store.view.members.get(nodeId));

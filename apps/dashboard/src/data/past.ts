@@ -3,7 +3,7 @@ import type { ClusterEvent, PastEvents } from '@muster/contracts';
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { ask, type Fault } from './requests.js';
 
-/** Empty or missing: all. */
+/** An empty or missing field matches all events. */
 export interface PastFilter {
   readonly nodeId?: string;
   readonly service?: string;
@@ -16,7 +16,7 @@ export interface Past {
   readonly events: readonly ClusterEvent[];
   readonly fault: Fault | null;
   readonly isAsking: boolean;
-  /** There are older ones. */
+  /** True if older events exist. */
   readonly hasMore: boolean;
   /** Why the list ends although more happened; empty when it does not. */
   readonly missing: string;

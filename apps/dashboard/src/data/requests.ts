@@ -17,7 +17,7 @@ type Init = Omit<RequestInit, 'headers'> & { readonly headers?: Readonly<Record<
 /** A gateway that stands still never answers, and never closes the connection. */
 const ANSWER_MS_MAX = 30_000;
 
-/** After a read was shed. None is shorter than the gateway's `Retry-After`. */
+/** Pauses before retrying a read that was refused under overload. None is shorter than the gateway's `Retry-After`. */
 const OVERLOADED_PAUSES_MS = [1000, 2000];
 
 export async function ask<T>(path: string, init: Init = {}): Promise<Answer<T>> {

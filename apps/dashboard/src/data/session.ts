@@ -52,7 +52,7 @@ export async function signOut(): Promise<Answer<null>> {
   return answer;
 }
 
-/** Sends an operator order as the signed-in user. */
+/** Sends an operator action as the signed-in user. */
 export const sendAction = (nodeId: string, action: OperatorAction, reason: string): Promise<Answer<OperatorResult>> =>
   give(`/cluster/members/${encodeURIComponent(nodeId)}/${action}`, { reason });
 

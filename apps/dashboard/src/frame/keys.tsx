@@ -67,7 +67,7 @@ function KeyList({ onClose }: { readonly onClose: () => void }): ReactNode {
     try {
       localStorage.setItem(KEY, isOff ? 'on' : 'off');
     } catch {
-      // Without storage they stay on.
+      // Without storage, shortcuts stay on.
     }
     setIsOff(areOff());
   };

@@ -13,5 +13,5 @@ export type ToTab =
   | { readonly kind: 'message'; readonly message: import('./brief-message.js').BriefMessage; readonly quietMs: number }
   | { readonly kind: 'link'; readonly link: Link };
 
-/** What a tab says to the worker. */
+/** What a tab sends to the shared worker. */
 export type ToWorker = 'hello' | 'again' | 'bye';

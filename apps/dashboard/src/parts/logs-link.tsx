@@ -15,7 +15,7 @@ const answers = new Map<string, Promise<boolean>>();
 function hasRecords(path: string): Promise<boolean> {
   const known = answers.get(path);
   if (known !== undefined) return known;
-  // For a reader who may not look, the page of the logs says so.
+  // A user without permission still gets the link: the logs page explains the refusal.
   const reply = ask<{ items: unknown[] }>(path).then((answer) =>
     answer.kind === 'ok' ? answer.value.items.length > 0 : [401, 403].includes(answer.statusCode),
   );

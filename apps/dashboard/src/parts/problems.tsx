@@ -16,7 +16,7 @@ import { Ago, formatDayAndMinute } from './time.js';
 const ROWS_MAX = 6;
 const CLOSED_ROWS_MAX = 3;
 
-/** Those that concern one service. */
+/** The problems that concern one service. */
 export function Problems({
   service,
   answer,

@@ -30,7 +30,7 @@ const formatPercent = (share: number): string => `${Number((share * 100).toPreci
 const COMPACT = new Intl.NumberFormat('en-US', { notation: 'compact' });
 const formatLatency = (ms: number): string => (ms < 10 ? `${Number(ms.toFixed(1))} ms` : formatShort(ms));
 
-/** The plots that have readings. Errors that members report are left out while there are none and requests tell. */
+/** The plots that have readings. The members' own error rate is left out while it is zero and request counts exist. */
 export function plotsOf(trends: Trends, of: 'member' | 'service' | 'group'): Plot[] {
   const { score, errorRate, requests, failedRequests, latencyMs, groups } = trends;
   const plots: Plot[] = [];

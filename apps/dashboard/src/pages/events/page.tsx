@@ -114,7 +114,7 @@ function Row({ row, services }: { readonly row: EventRow; readonly services: Rea
     <LogsLink
       className={styles.logs}
       to={{ nodeId: id ?? undefined, service: services.get(id ?? ''), aroundUnixMs: atUnixMs }}
-      // One request for each service, not for each member: the page of the logs leads on from one to the other.
+      // Check for records once per service, not per member. The logs page links from a member to its service.
       needs={{
         service: services.get(id ?? ''),
         nodeId: id === null || services.has(id) ? undefined : id,

@@ -31,7 +31,7 @@ export function standstillsOf({ reasons = [], partitions = [] }: ConsumerGroup):
       stillMs: count === undefined ? undefined : Number(count) * (unit === 's' ? 1000 : 60_000),
     };
   });
-  // An error says most about the cause.
+  // Entries with an error come first, because they say most about the cause.
   return all.toSorted((a, b) => Number(a.error === undefined) - Number(b.error === undefined));
 }
 

@@ -19,7 +19,7 @@ import { groupIn, partitionsOf, type Standstill, standstillsOf, headingOf } from
 import styles from './page.module.css';
 
 const EVERY_MS = 3000;
-/** Partitions shown until all are asked for. */
+/** Number of partitions shown until the user expands the list. */
 const ROWS_FIRST = 50;
 
 export function GroupPage(): ReactNode {

@@ -15,7 +15,7 @@ const TEXT_LENGTH_MAX = 200;
 
 interface FiltersProps {
   readonly aroundUnixMs: number | null;
-  /** Records may come from services that are no members. */
+  /** The loaded records. Their services are offered too, because they need not be members. */
   readonly rows: readonly StoredLog[];
 }
 

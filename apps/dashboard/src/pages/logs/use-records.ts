@@ -119,11 +119,11 @@ export interface Found extends Loaded {
 }
 
 export function useRecords(filter: string, aroundUnixMs: number | null, isLive: boolean): Found {
-  // A sign-in asks again, and a sign-out forgets the records.
+  // A sign-in repeats the search, and a sign-out clears the records.
   const isSignedOut = useLink().state === 'signed-out';
   const search = useMemo(() => new Search(filter, aroundUnixMs), [filter, aroundUnixMs, isSignedOut]);
   const state = useSyncExternalStore(search.subscribe, () => search.state);
-  // A consumer serves few tails, so a hidden tab gives its own up.
+  // A consumer serves only a few tails at once, so a hidden tab closes its tail.
   const isVisible = useSyncExternalStore(onVisibility, () => !document.hidden);
   const [trouble, setTrouble] = useState('');
   const [followed, setFollowed] = useState<Search | null>(null);

@@ -59,7 +59,7 @@ export function actionsFor({
   readonly marks: readonly MemberMark[];
 }): ActionTexts[] {
   const { drain, cordon, uncordon, evict, forget } = ACTIONS;
-  // Draining ends with the process; a cordon is for the next one as well.
+  // Draining ends with the process, but a cordon also applies after a restart.
   if (status === 'DOWN' || status === 'LEFT') return marks.includes('cordoned') ? [uncordon, forget] : [forget];
   if (marks.includes('draining') || marks.includes('cordoned')) return [uncordon, evict];
   return status === 'LEAVING' ? [cordon, evict] : [drain, cordon, evict];

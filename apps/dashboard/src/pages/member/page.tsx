@@ -106,7 +106,7 @@ function useWhy(path: string): ReturnType<typeof useAnswer<Why>> {
   const isAlone = leading.fault?.statusCode === 503;
   const any = useAnswer<Why>(isAlone ? `${path}/why` : null, isAlone ? EVERY_MS : 0);
   const answer = isAlone ? any : leading;
-  // Nobody measures the silence of a member that has left. Its evidence says 0, as if it had just been heard.
+  // Silence is not measured for a member that has left. Its evidence says 0, as if a heartbeat had just arrived.
   return answer.value?.status === 'LEFT' ? { ...answer, value: { ...answer.value, now: null } } : answer;
 }
 

@@ -62,7 +62,7 @@ export const Where = ({
                   ] as const,
                 ]),
             ...(checked === undefined ? [] : [['Registered by', SOURCES[checked.source] ?? checked.source] as const]),
-            // One byte stands for a host that is not known.
+            // A memory size of one byte is the placeholder for an unknown host.
             ...(memoryBytes === 1 ? [] : [['Host', host] as const]),
           ]}
         />

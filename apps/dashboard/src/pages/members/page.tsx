@@ -1,4 +1,4 @@
-/** The list of members, with filters and sorting. Several can be selected for one order. */
+/** The list of members, with filters and sorting. Several can be selected for one operator action. */
 import { isServing, formatCount, formatNumber } from '@muster/explain';
 import { type ReactNode, useCallback, useMemo, useState } from 'react';
 import { useSearchParams } from 'wouter';

@@ -1,4 +1,4 @@
-/** Sends one order, with one reason, to all selected members, and offers an undo. */
+/** Sends one operator action, with one reason, for all selected members, and offers an undo. */
 import type { OperatorAction } from '@muster/contracts';
 import { formatCount } from '@muster/explain';
 import { type FormEvent, type ReactNode, useState } from 'react';

@@ -119,7 +119,7 @@ function leadingProblem({ problems = [], brakes }: Situation, hasOutage: boolean
     );
   if (worst === undefined) return undefined;
   if (!isCritical(worst)) return hasOutage || brakes.length > 0 ? undefined : worst;
-  // The words for a brake name the same cause, and add why nobody is declared down.
+  // The headline for a brake names the same cause, and adds why no member is declared down.
   return brakes.length > 0 && !hasOutage && ['zone', 'silence'].includes(worst.kind) ? undefined : worst;
 }
 
@@ -133,7 +133,7 @@ function ofProblem(problem: Problem, present: readonly Member[], { problems = []
     cause?.kind === 'unknown' && 'The cause is unknown.',
     silent.length > 0 && `Nobody answers for ${formatNames(silent)}.`,
     incident,
-    // Members may all take requests and fail them.
+    // Omit the share if all members take requests: they may still be failing them.
     !present.every(isServing) && shareOf(present),
     problems.length > 1 && `${formatCount(problems.length - 1, 'other problem is', 'other problems are')} open.`,
   ];

@@ -1,4 +1,4 @@
-/** The top of the overview: problems, then the members that are unwell and no part of one, such as suspects. */
+/** The top of the overview: problems, then unhealthy members that no problem covers, such as suspects. */
 import type { Brake, ClusterProblems, CoordinatorsView, Problem } from '@muster/contracts';
 import { brakeSentences, type ListedMember, formatCount, incidentRows, type IncidentRow } from '@muster/explain';
 import { memo, type ReactNode } from 'react';

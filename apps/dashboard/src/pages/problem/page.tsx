@@ -147,7 +147,7 @@ function Related({ problem, all, requestedKey }: Omit<FoundProps, 'children' | '
   );
 }
 
-/** Its key may have had later problems: this is the first that ended after the merge. */
+/** The closed problem into which this one was merged. Keys recur, so it is the first that closed after the merge. */
 const largerOf = (
   { partOf, closedAtUnixMs: mergedAtUnixMs = 0 }: Problem,
   { closed }: ClusterProblems,

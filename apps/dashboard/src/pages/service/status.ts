@@ -1,4 +1,4 @@
-/** How a service is shown: its shape and word, and whether it is one of Muster's own. Pure. */
+/** How a service is shown: its shape and label, and whether it is one of Muster's own. Pure. */
 import type { Problem } from '@muster/contracts';
 import { concerns, type ShownService, type State, stateOf } from '@muster/explain';
 import { isStopped } from '@muster/membership';

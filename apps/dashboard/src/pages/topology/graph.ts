@@ -1,4 +1,4 @@
-/** The boxes and lines of the topology, with their words. Pure. */
+/** The boxes and lines of the topology, with their labels. Pure. */
 import type { CallerFigures, CallTarget, Problem, ServiceRead, Topology } from '@muster/contracts';
 import { affectedIn, type ShownService, type State } from '@muster/explain';
 import { groupLink, serviceLink, targetLink } from '../../data/links.js';

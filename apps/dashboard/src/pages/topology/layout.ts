@@ -24,12 +24,12 @@ const GAP_PX = 22;
 const PORT_PX = 14;
 
 interface Slot {
-  /** Null for the passage of an edge. */
+  /** Null for a slot that only lets an edge pass through the column. */
   readonly id: string | null;
   readonly column: number;
   readonly before: Slot[];
   readonly after: Slot[];
-  /** Of its middle. */
+  /** The vertical position of the slot's centre. */
   y: number;
 }
 
