@@ -57,7 +57,7 @@ interface Read {
   readonly responses: Record<200, { content: object }>;
 }
 
-/** The reads below `/cluster` are described for coordinators too, which do a little more. */
+/** The descriptions of reads below `/cluster` are shared with coordinators. Removes what only coordinators support. */
 function narrowReads({ paths }: ApiDocument): void {
   const readAt = (path: string): Read => (paths[`/cluster/${path}`] as { get: Read }).get;
   const ignores = (read: Read, ignored: string): void => {

@@ -1,4 +1,4 @@
-/** Tells who calls the gateway's own routes, by any kind of credential. */
+/** Identifies the callers of the gateway's own routes, by any kind of credential. */
 import {
   type Access,
   type Admission,
@@ -37,7 +37,7 @@ export function gatewayGate({ access, callers, openness, hasSignIn, takesLanes }
     admit: (entry) => {
       const { allow, path, request } = entry;
       const role = roleFor(allow, openness);
-      // Nobody could prove to be a viewer at a gateway without any credentials.
+      // Viewer routes stay open if the gateway has neither tokens nor sign-in, since nobody could authenticate.
       if (role === null || (allow === 'viewer' && access.isOpen && !hasSignIn())) return null;
       takeConsulToken(path, request);
       if (role === 'agent') return { refusal: access.why(role, request.headers.authorization) };

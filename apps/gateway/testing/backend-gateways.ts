@@ -41,7 +41,7 @@ export async function backendGateway(
 }
 
 export class BeatingMember {
-  /** Gateways that hear it. */
+  /** The gateways that receive this member's heartbeats. */
   receivers: readonly BackendView[];
   private seq = 0;
   private readonly timer: NodeJS.Timeout;

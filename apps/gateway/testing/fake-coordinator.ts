@@ -29,7 +29,7 @@ export class FakeCoordinator {
   isMute = false;
   /** Watchers get their snapshot and are hung up on. */
   hangsUp = false;
-  /** Paths and queries that were asked for, beside the stream. */
+  /** Requested paths with their queries, except those of the stream. */
   readonly asked: string[] = [];
   /** Handles requests other than the stream; null leaves them unanswered. */
   answer: ((url: string, response: ServerResponse) => void) | null = (_, response) => response.writeHead(404).end();

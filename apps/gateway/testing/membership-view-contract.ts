@@ -8,7 +8,7 @@ export interface ViewFixture {
   readonly view: MembershipView;
   /** Brings the member into service. */
   join(nodeId: string): Promise<void>;
-  /** An operator orders it. */
+  /** Sets the mark by an operator action. */
   mark(nodeId: string, mark: Exclude<MemberMark, 'damped'>): Promise<void>;
   /** The member falls silent for good. */
   fail(nodeId: string): Promise<void>;
@@ -18,7 +18,7 @@ export interface ViewFixture {
   close(): Promise<void>;
 }
 
-/** A source that decides admits members, declares them DOWN and takes orders. Gossip alone only reports. */
+/** A source that decides admits members, declares them DOWN and accepts operator actions. Gossip only reports. */
 const PROMISES = {
   decides: { present: 'HEALTHY', lost: 'DOWN', marks: ['cordoned', 'draining'], hasQuorum: true },
   reports: { present: 'JOINING', lost: 'SUSPECT', marks: ['draining'], hasQuorum: false },

@@ -9,9 +9,9 @@ import { FakeCoordinator } from './fake-coordinator.js';
 import { memberOf, statusOf } from './members.js';
 
 export interface Gateways {
-  /** A data folder that is removed with them. */
+  /** A data folder, removed by `close`. */
   readonly folder: string;
-  /** Closed with them, the last one first. */
+  /** Cleanups that `close` runs in reverse order. */
   readonly open: (() => Promise<void>)[];
   coordinator(...members: Parameters<typeof memberOf>[]): Promise<FakeCoordinator>;
   gateway(coordinators: readonly string[], env?: Readonly<Record<string, string>>): Promise<RunningService>;

@@ -20,7 +20,7 @@ export function forwardedFilter(proxies: readonly string[]): (request: IncomingM
     if (names.length === 0 || isProxy(peer, list)) return;
     request.rawHeaders = rawHeaders.filter((_, at) => !FORWARDED.test(rawHeaders[at - (at % 2)] ?? ''));
     for (const name of names) delete headers[name];
-    // It still shows that the request was relayed, so that an unlisted proxy's clients never count as local.
+    // Keep the request marked as relayed, so that the clients of an unlisted proxy never count as local.
     headers['x-forwarded-for'] = peer;
   };
 }

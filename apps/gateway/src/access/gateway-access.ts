@@ -18,7 +18,10 @@ export function gatewayAccess(config: Pick<GatewayConfig, 'access' | 'cluster'>,
   }
 }
 
-/** Closed producers and consumers accept what a gateway passes on only if its own token has the role. */
+/**
+ * Reports roles that the gateway's own token lacks. Producers and consumers that require a token accept a forwarded
+ * request only if that token has the role.
+ */
 export function reportOwnToken(
   settings: GatewayConfig['access'],
   access: Access,

@@ -1,6 +1,6 @@
 /** Keeps members from setting or deleting the cookies of a sign-in. Pure. */
 
-/** The cookies of a sign-in at a provider begin with this. */
+/** Name prefix of the cookies that hold a pending sign-in at an OpenID Connect provider. */
 export const PENDING_COOKIE_PREFIX = 'muster-journey';
 
 /** `pair` is a cookie as `Cookie` or `Set-Cookie` has it. `session` is the name of the session cookie. */

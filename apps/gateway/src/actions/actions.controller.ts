@@ -1,4 +1,4 @@
-/** Operator actions, mutes and trial messages at the gateway: forwarded on behalf of the signed-in user. */
+/** Operator actions, mutes and test notifications at the gateway: forwarded on behalf of the signed-in user. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ApiMute, ApiAction, ApiTrial, holderOf } from '@muster/cluster-api';
 import { Allow, AppError, SMALL_BODY_BYTES } from '@muster/service-host';
@@ -91,7 +91,8 @@ export class ActionsController {
     const { authorization } = request.headers;
     const caller = await callers.caller(request);
     if (caller?.token !== undefined && caller.roles.includes('operator')) {
-      // Coordinators may have no tokens, or there may be none, so the claim is marked here too.
+      // Tie the name in `by` to the caller's token here too: coordinators may have no tokens, or there may be no
+      // coordinators.
       const { by: claimed = '' } = (body ?? {}) as { readonly by?: unknown };
       const marked = typeof claimed === 'string' ? withBy(body, holderOf(caller.token.name, claimed)) : body;
       return { headers: authorization === undefined ? {} : { authorization }, body: marked };
@@ -99,7 +100,7 @@ export class ActionsController {
     const session = signIn.session(request, response);
     const program = people.program(request.headers);
     const person = program ?? (await people.signedIn(session));
-    // On the machine of a gateway without tokens, everybody is an operator but who has signed in as somebody else.
+    // At a gateway without tokens, every local caller is an operator. A signed-in user has only their own role.
     const refusal = whyNotAllowed('operator', person === null ? caller : { name: person.name, roles: [person.role] });
     if (refusal !== null) throw new AppError(refusal.code, refusal.message, { statusCode: refusal.statusCode });
     if (person === null) return { headers: authorization === undefined ? {} : { authorization }, body };

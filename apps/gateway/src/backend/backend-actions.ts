@@ -6,7 +6,7 @@ import { AppError } from '@muster/service-host';
 import { TERM } from '@muster/sightings';
 import { withBackend } from './backend-error.js';
 
-/** `path`: `/cluster/members/NODE/ORDER`. Throws an `AppError` when it is not carried out. */
+/** `path`: `/cluster/members/NODE/ACTION`. Throws an `AppError` if the action is not carried out. */
 export async function carryOut(view: BackendView, path: string, body: unknown): Promise<OperatorResult> {
   const [, , , nodeId = '', name] = path.split(/[/?]/).map((part) => decodeURIComponent(part));
   const action = OPERATOR_ACTIONS.find((known) => known === name);

@@ -75,7 +75,7 @@ export class BackendReads implements ConsistentReads {
     return why === undefined ? known : this.why(member);
   }
 
-  /** There is less evidence than coordinators have: beats, silence and what was ordered. */
+  /** Gateways have less evidence than coordinators: only heartbeats, silence and operator actions. */
   private why(nodeId: string): Why {
     const { view } = this.options;
     const record = view.members.member(nodeId)?.record;

@@ -25,7 +25,7 @@ export interface CoordinatorAnswer {
   readonly body: Readable;
 }
 
-/** Longer than a coordinator looks for its leader. Milliseconds. */
+/** Longer than a coordinator waits to find its leader. Milliseconds. */
 const ACTION_MS_MAX = 10_000;
 /** Longest wait for a connection, and for the head of an answer. Milliseconds. */
 const CONNECT_MS_MAX = 1000;

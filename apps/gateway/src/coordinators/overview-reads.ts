@@ -114,7 +114,7 @@ export class OverviewReads implements ConsistentReads {
     }
   }
 
-  /** People look for problems most when no coordinator answers, so the view stands in for them. */
+  /** Falls back to the view when no coordinator answers, because that is when people most need the problems. */
   private async problems(path: string, authorization: string | undefined): Promise<ConsistentAnswer> {
     const { reads, view, nodeId } = this.options;
     const status = view.status();

@@ -23,7 +23,7 @@ const refusalSchema = z.object({ code: z.string().optional(), message: z.string(
 export class StoredEvents {
   private readonly agent: Agent;
 
-  /** `token` gives the gateway's own token, if its readers have had to prove who they are. */
+  /** `token` returns the gateway's own token, if the gateway requires its readers to authenticate. */
   constructor(
     tls: ClientTls,
     private readonly token: () => string | undefined = () => undefined,

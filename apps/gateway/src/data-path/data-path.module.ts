@@ -1,4 +1,4 @@
-/** The reverse proxy: its routes, its threads, and what it tells the cluster about the members that it calls. */
+/** The reverse proxy: its routes, its threads, and its reports to the cluster about the members that it calls. */
 import { SERVICE_CONFIG, SERVICE_ENV, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Module } from '@nestjs/common';
 import { CALLERS, type Callers } from '../access/caller.js';

@@ -1,8 +1,8 @@
 /**
- * A UDP port that replies from the address that was asked, because resolvers drop a reply from any other.
+ * A UDP port that replies from the address that was queried, because resolvers drop a reply from any other.
  *
- * Node does not tell a wildcard socket where a datagram was sent. So each address of the machine gets its own socket, and
- * a datagram that still reaches the wildcard socket starts a search for new addresses.
+ * Node does not tell a wildcard socket where a datagram was sent. So each address of the machine gets its own socket,
+ * and a datagram that still reaches the wildcard socket starts a search for new addresses.
  */
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
@@ -75,7 +75,10 @@ class UdpPort {
     return socket.on('error', () => count('dropped'));
   }
 
-  /** If one address of this family is new, that one was asked. Otherwise the resolver's next try finds its socket. */
+  /**
+   * If exactly one address of this IP family is new, the query went to it. Otherwise the resolver's retry reaches the
+   * right socket.
+   */
   private async newSocket(wildcard: string): Promise<Socket | undefined> {
     if (performance.now() >= this.searchAtMs) {
       this.searchAtMs = Number.POSITIVE_INFINITY;

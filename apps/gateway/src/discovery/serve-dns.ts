@@ -27,7 +27,7 @@ export async function serveDns(listening: Listening, parts: DnsParts): Promise<v
     listening.count(reply?.rcode.toLowerCase() ?? 'dropped');
     return reply?.bytes ?? null;
   };
-  // TCP comes first: it finds a second gateway on the port, which shared UDP sockets would not.
+  // Bind TCP first: it fails if another gateway has the port, whereas the shared UDP sockets would not.
   const host = await listenTcp(listening, (socket) => {
     const chunks = socket.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
     pipeline(repliesTo(chunks, answer), socket).catch(() => socket.destroy());

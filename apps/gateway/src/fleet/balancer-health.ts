@@ -17,7 +17,7 @@ export interface BalancerHealth {
   readonly body: {
     readonly status: 'healthy' | 'unhealthy';
     readonly node_id: string;
-    /** Why it should get no requests. */
+    /** Why the gateway should get no requests. */
     readonly reason?: string;
     /** A backend outage, which does not stop routing. */
     readonly backend?: BackendFault;

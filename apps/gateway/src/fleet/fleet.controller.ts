@@ -109,7 +109,7 @@ export class FleetController {
   )
   @ApiOkResponse({ description: 'what was found', standardSchema: fleetHealthSchema })
   async healthCheck(@Query('fresh') fresh: string | undefined): Promise<HealthCheckAnswer> {
-    // The first release checked anew each time.
+    // Check afresh by default, as the first release always did.
     if (fresh === undefined || fresh === '' || fresh === 'true') return this.checks.run();
     if (fresh === 'false') return this.checks.newest();
     throw new AppError(

@@ -5,7 +5,7 @@ import { hostOf, secondsOf } from './cluster-status.js';
 
 /** A node whose last beat is younger is healthy. Milliseconds. */
 const HEALTHY_MS = 15_000;
-/** One whose last beat is older than this is offline; between the two it is degraded. Milliseconds. */
+/** A node whose last heartbeat is older is offline. Between the two limits it is degraded. Milliseconds. */
 const OFFLINE_MS = 30_000;
 
 export interface SyncFinding {

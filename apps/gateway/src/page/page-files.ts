@@ -6,7 +6,7 @@ import type { Encoding } from './choose-encoding.js';
 
 export interface PageFile {
   readonly type: string;
-  /** Of the uncompressed bytes. */
+  /** Digest of the uncompressed bytes. */
   readonly digest: string;
   readonly plain: Buffer;
   readonly compressed: Readonly<Partial<Record<Encoding, Buffer>>>;

@@ -19,7 +19,7 @@ export class PageModule implements OnModuleInit {
     private readonly files: PageFiles,
   ) {}
 
-  /** `/` is a route of every service, so a hook takes it. */
+  /** Every service already has a route for `/`, so a hook intercepts the request. */
   onModuleInit(): void {
     this.http.httpAdapter.getInstance().addHook('onRequest', async ({ url, method, headers }, reply) => {
       if (url !== '/' || (method !== 'GET' && method !== 'HEAD')) return undefined;

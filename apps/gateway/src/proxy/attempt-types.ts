@@ -30,7 +30,7 @@ export type AttemptResult =
       readonly kind: 'failed';
       readonly wasSent: boolean;
       readonly isTimeout: boolean;
-      /** Of the error, such as `ECONNREFUSED`; empty when it has none. */
+      /** The error's code, such as `ECONNREFUSED`; empty if it has none. */
       readonly code: string;
       readonly fault: string;
     }

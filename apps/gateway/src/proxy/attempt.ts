@@ -88,7 +88,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   /** A short body that arrived in one piece, as Latin-1 text. */
   private wholeBody = '';
   private readonly lease: Lease;
-  /** The deadline in the queue, then the moment at which the request becomes a stream. */
+  /** First limits the wait in the queue. Later fires when the request has run long enough to count as a stream. */
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -107,7 +107,9 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     this.timer ??= setTimeout(() => this.finish({ kind: 'no-room', of: 'connections' }), input.queueTimeoutMs);
   }
 
-  /** A long poll, a download or a slow request. While streams have no room, it goes on counting as a request. */
+  /**
+   * Counts a long poll, download or slow request as a stream. While the stream limit is reached, it stays a request.
+   */
   private readonly onLasting = (): void => {
     if (this.wasSent && this.input.context.becomeStream()) this.input.pool.uncount(this.lease);
     else this.timer?.refresh();
@@ -238,7 +240,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     if (this.isDrainAwaited) response.off('drain', this.onDrain);
     if (this.span !== null) endSpan(this.span, result);
     clearTimeout(this.timer);
-    // Only a complete answer finishes outside the callbacks of its connection.
+    // An incomplete attempt may finish inside a callback of its connection, so its release is deferred.
     if (this.isComplete) this.input.pool.release(this.lease, true);
     else queueMicrotask(() => this.input.pool.release(this.lease, false));
     this.settled.resolve(result);

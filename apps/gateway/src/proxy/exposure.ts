@@ -1,4 +1,4 @@
-/** Which members open their service below `/svc` by a tag of their own. Pure. */
+/** Which members expose their service below `/svc` by a tag of their own. Pure. */
 import type { MemberStatusView } from '@muster/contracts';
 import { OWN_SERVICES } from '../routes/route.js';
 

@@ -1,11 +1,11 @@
 /** A limit on requests or on streams, of which no single service can take all. */
 import type { Occupancy } from './occupancy.js';
 
-/** This share of the places is kept for services that hold few. */
+/** Share of the slots that is reserved for services that hold few of them. */
 const RESERVED_SHARE = 0.1;
 
 export class FairLimit {
-  /** Taken in this thread. */
+  /** Slots in use in this thread. */
   count = 0;
   private readonly byService = new Map<string, number>();
   private readonly reserved: number;

@@ -11,7 +11,7 @@ export interface OutcomeCounts {
   readonly service: string;
   /** Complete responses, with any status. */
   readonly answered: number;
-  /** Those of them with a status of 500 or more. */
+  /** Complete responses with a status of 500 or more. */
   readonly errors: number;
   /** No connection could be made. */
   readonly unreachable: number;
@@ -61,7 +61,7 @@ export class MemberOutcomes {
     return [...this.byNode.values()];
   }
 
-  /** Forgets boots that are gone. */
+  /** Forgets incarnations that are gone. */
   keepOnly(memberOf: (nodeId: string) => MemberStatusView | null): void {
     for (const [nodeId, { incarnation }] of this.byNode)
       if (memberOf(nodeId)?.incarnation !== incarnation) this.byNode.delete(nodeId);

@@ -12,7 +12,7 @@ export function memberPath(httpUrl: string, { target }: Route, path: string): st
 interface Exchange {
   readonly route: Route;
   readonly httpUrl: string;
-  /** Of the request, below the route's target. */
+  /** The request's path, below the route's target. */
   readonly path: string;
   /** The client's `Host`. */
   readonly host: string | undefined;
@@ -38,7 +38,7 @@ function location(value: string, exchange: Exchange): string {
   return rewritten === null || /^\/[/\\]/.test(rewritten) ? value : rewritten + rest;
 }
 
-/** Given the client's `Host`, nginx names that host with its own port. */
+/** Whether `origin` is the member's. If nginx gets the client's `Host`, it redirects to that host with its own port. */
 function isOwn(origin: string, { httpUrl, host, route }: Exchange): boolean {
   const [url, own] = [URL.parse(origin, httpUrl), new URL(httpUrl)];
   if (url?.port !== own.port || url.protocol !== own.protocol) return false;

@@ -33,7 +33,7 @@ export class MemberPool {
     return lease;
   }
 
-  /** Gives the request's place to the next one. */
+  /** Frees the request's slot for the next request in the queue. */
   uncount(lease: Lease): void {
     if (!lease.isCounted) return;
     lease.isCounted = false;

@@ -10,7 +10,7 @@ export class Occupancy {
     return Atomics.load(this.cell, 0);
   }
 
-  /** Takes a place. False if `countMax` are taken. */
+  /** Takes a slot. False if `countMax` slots are in use. */
   enter(countMax = Number.POSITIVE_INFINITY): boolean {
     if (Atomics.add(this.cell, 0, 1) < countMax) return true;
     this.leave();

@@ -1,11 +1,11 @@
-/** The gateway vouches for its callers at producers and consumers, which know neither sessions nor API keys. */
+/** The gateway issues passes for its callers to producers and consumers, which know neither sessions nor API keys. */
 import { passFor } from '@muster/config';
 import type { Caller } from '../access/caller.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import type { Route } from '../routes/route.js';
 import type { RequestContext } from './request-context.js';
 
-/** Null unless the caller has the role itself: the gateway never lends more than that. */
+/** Null unless the caller has the required role: a pass never grants more than the caller has. */
 export function passAt(
   { service }: Route,
   caller: Caller | undefined,

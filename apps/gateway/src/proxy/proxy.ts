@@ -64,10 +64,10 @@ interface Upgrade {
   readonly head: Buffer;
 }
 
-/** Without it a client that breaks off while nothing is being sent would be an uncaught error. */
+/** An error listener. Without one, a client that disconnects while nothing is sent would cause an uncaught error. */
 const ignore = (): void => {};
 
-/** A browser sends no credentials with a preflight. Any program can imitate one, so it may carry nothing. */
+/** Browsers send a CORS preflight without credentials. Any program can fake one, so it may have no body or upgrade. */
 const isListedPreflight = ({ origins }: Route, request: IncomingMessage): boolean =>
   request.method === 'OPTIONS' &&
   request.headers['access-control-request-method'] !== undefined &&
@@ -123,12 +123,12 @@ export class Proxy {
     return routesView(table.routes, this.sender.currentReport(performance.now()), this.sender.outcomes.all());
   }
 
-  /** The members that this thread's routers hold to be failing or slow. */
+  /** The members that this thread's routers consider failing or slow. */
   findings(): readonly Finding[] {
     return this.sender.findings();
   }
 
-  /** True when the request is ours; the answer comes later. */
+  /** True if the proxy handles the request. The response is sent later. */
   handle(request: IncomingMessage, response: ServerResponse): boolean {
     return this.take(request, response, null);
   }

@@ -6,7 +6,7 @@ import type { BodyUse } from './request-body.js';
 
 export interface RequestContext {
   readonly route: Route;
-  /** As the member gets it. */
+  /** The path as it is sent to the member. */
   readonly path: string;
   readonly request: IncomingMessage;
   /** Headers to forward, still including the hop-by-hop ones. */
@@ -23,8 +23,8 @@ export interface RequestContext {
   readonly isStillAllowed: (() => Promise<boolean>) | null;
   /** The protocol that the connection is to speak instead of HTTP, such as `websocket`. */
   readonly upgrade: string | null;
-  /** Moves the request to the limit of streams. False if that has no room. */
+  /** Counts the request against the stream limit from now on. False if that limit is reached. */
   readonly becomeStream: () => boolean;
-  /** Members that were tried. Count. */
+  /** Number of members tried so far. */
   triedCount: number;
 }

@@ -12,7 +12,7 @@ export interface RouteView extends TagRule {
   /** Null: all. */
   readonly methods: readonly string[] | null;
   readonly allow: string;
-  /** Where it was written. */
+  /** Where the route is defined. */
   readonly from: 'built-in' | 'file' | 'tag';
 }
 
@@ -24,7 +24,7 @@ export interface MemberView extends Omit<Standing, 'tier' | 'isStalled' | 'isOnT
 
 export interface RoutesView {
   readonly routes: readonly RouteView[];
-  /** Of the services that routes name. */
+  /** The members of the services that the routes name. */
   readonly members: readonly MemberView[];
 }
 

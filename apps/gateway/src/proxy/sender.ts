@@ -51,7 +51,7 @@ export interface SenderOptions {
   readonly logger: Logger;
 }
 
-/** What became of a request. `upgraded` and `body-too-large` leave it to the caller to tell the client. */
+/** The outcome of a request. For `upgraded` and `body-too-large`, the caller must still respond to the client. */
 export type Sent =
   | Extract<AttemptResult, { kind: 'answered' | 'client-gone' | 'no-room' | 'body-too-large' }>
   | (Extract<AttemptResult, { kind: 'upgraded' }> & { readonly member: Reachable; readonly tier: Tier })
@@ -93,7 +93,7 @@ export class Sender {
     this.waiting.update(members, braked);
   }
 
-  /** Whether members of the service open it by a tag. */
+  /** Whether members expose the service by a tag. */
   isOpen(service: string): boolean {
     return this.routers.isOpen(service);
   }
@@ -267,7 +267,10 @@ export class Sender {
   }
 }
 
-/** By address, because the clients of Socket.IO send no cookies by default. A proxy in front names the address. */
+/**
+ * Sticky routing goes by client address, because Socket.IO clients send no cookies by default. Behind a proxy, the
+ * forwarded address is used.
+ */
 function affinityOf({ request: { headers, socket } }: RequestContext): Affinity {
   const [first = ''] = String(headers['x-forwarded-for'] ?? unmappedIp(socket.remoteAddress)).split(',', 1);
   return { key: first.trim().slice(0, 64) };

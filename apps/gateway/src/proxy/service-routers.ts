@@ -19,7 +19,7 @@ export interface ServiceRoute {
 
 export interface ServiceReport {
   readonly service: string;
-  /** A member opens it by a tag. */
+  /** A member exposes the service by a tag. */
   readonly isOpen: boolean;
   readonly standings: readonly Standing[];
 }
@@ -68,14 +68,14 @@ export class ServiceRouters {
     return selection;
   }
 
-  /** Whether a member opens the service by a tag. */
+  /** Whether a member exposes the service by a tag. */
   isOpen(service: string): boolean {
     const known = this.routes.get(service);
     if (known !== undefined) return known.openCount > 0;
     return this.byService.get(service)?.some((member) => isOpenedByTag(member, this.isLocal)) ?? false;
   }
 
-  /** Why no tag opens the service. */
+  /** Why no tag exposes the service. */
   whyClosed(service: string): 'no-member' | 'no-tag' | 'no-tag-or-token' {
     if (!this.byService.has(service)) return 'no-member';
     return this.isLocal ? 'no-tag' : 'no-tag-or-token';

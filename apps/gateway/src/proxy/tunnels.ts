@@ -15,9 +15,9 @@ import { closeFrame } from './web-socket-close.js';
 export interface TunnelLimits {
   /** Maximum number of open tunnels. */
   readonly upgradesMax: number;
-  /** Without a byte in either direction. Milliseconds. */
+  /** How long a tunnel may carry no byte in either direction. Milliseconds. */
   readonly upgradeIdleMs: number;
-  /** How long they may go on once the gateway shuts down. Milliseconds. */
+  /** How long tunnels may stay open once the gateway shuts down. Milliseconds. */
   readonly upgradeDrainMs: number;
 }
 

@@ -23,7 +23,10 @@ export class UnservedTally {
     this.services = null;
   }
 
-  /** `isRouted`: an operator wrote the route. Any other name is the caller's, and counts only if it was a service. */
+  /**
+   * `isRouted`: an operator configured the route. Otherwise the client chose the name, which counts only if such a
+   * service is or was known.
+   */
   refused(service: string, isRouted: boolean, nowMs: number): void {
     const [isServed, before] = [this.isServed(service), this.streaks.get(service)];
     if (isServed === true || (isServed === undefined && !isRouted && before === undefined)) return;

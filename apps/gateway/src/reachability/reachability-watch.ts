@@ -28,7 +28,7 @@ export interface ReachabilityWatchOptions {
 
 export class ReachabilityWatch {
   private readonly kept = new Map<string, Kept>();
-  /** Members that were tried within the last few seconds because of the view. */
+  /** Members that were probed in the last few seconds because the view says that others cannot reach them. */
   private readonly checking = new Set<string>();
   private urls = new Map<string, { readonly incarnation: number; readonly httpUrl: string }>();
   private timer: NodeJS.Timeout | undefined;

@@ -52,7 +52,7 @@ export class ForwardingRegistrar implements Registrar {
     }
   }
 
-  /** Without tokens, an agent has to reach the coordinators. A gateway is open to many more callers than they are. */
+  /** Without tokens, only network access protects the coordinators, and many more callers can reach a gateway. */
   private async admit({ raw }: ClusterRequest): Promise<void> {
     if (backendPlace(this.config) !== null)
       throw refusal(

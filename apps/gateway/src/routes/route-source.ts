@@ -7,7 +7,7 @@ import { RouteTable } from './route-table.js';
 import { readRoutes } from './routes-file.js';
 
 export interface RouteSourceOptions {
-  /** Undefined: the built-in ones alone. */
+  /** The routes file. If undefined, only the built-in routes apply. */
   readonly path: string | undefined;
   readonly builtIn?: readonly Route[];
   readonly metrics: Registry;

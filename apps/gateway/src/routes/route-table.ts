@@ -9,7 +9,7 @@ import { DEFAULT_ROUTES, OWN_PATHS, OWN_SERVICES, type Route, TAGGED_PREFIX } fr
 
 export type RouteMatch =
   | { readonly kind: 'route'; readonly route: Route; readonly path: string }
-  /** The path is ours, the method is not. */
+  /** A route matches the path, but does not allow the method. */
   | { readonly kind: 'method-not-allowed'; readonly allowed: readonly string[] }
   /** A member could interpret the path differently. `reason` says how, and gives the remedy. */
   | { readonly kind: 'ambiguous-path'; readonly reason: string }

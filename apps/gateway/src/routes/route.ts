@@ -78,7 +78,7 @@ export const DEFAULT_ROUTES = builtInRoutes({ openReads: true });
 /** Prefix of the services that are exposed by tag: `/svc/NAME/…`. */
 export const TAGGED_PREFIX = '/svc';
 
-/** Services of Muster itself: no tag opens them. */
+/** Muster's own services, which no tag can expose. */
 export { OWN_SERVICES } from '@muster/service-host';
 
 /** Paths that the gateway answers itself, with everything below them: no route takes them. */

@@ -30,7 +30,7 @@ export function personOf(claims: Claims, { groupsClaim, operators, viewers }: Ro
 export const areComplete = (claims: Claims, groupsClaim: string): boolean =>
   claimAt(claims, groupsClaim) !== undefined && verifiedAddress(claims) !== undefined;
 
-/** The ID token wins. An address and the word that it is verified always come from the same source. */
+/** The ID token takes precedence. An e-mail address and its verified flag always come from the same source. */
 export function merged(idToken: Claims, userInfo: Claims): Claims {
   const source = verifiedAddress(idToken) === undefined && userInfo['email'] !== undefined ? userInfo : idToken;
   const entries = [

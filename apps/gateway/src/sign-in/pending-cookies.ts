@@ -15,7 +15,7 @@ const idOf = (state: string): string => state.replaceAll(/[^\w-]/g, '').slice(0,
 const cookie = (request: IncomingMessage, id: string, value: string, ageS: number): string =>
   `${setCookie(NAME + id, value, cameOverHttps(request))}; Max-Age=${ageS}`;
 
-/** Values of `Set-Cookie` that keep the journey, and drop the oldest ones where there are too many. */
+/** `Set-Cookie` values that store the pending sign-in, and drop the oldest ones if there are too many. */
 export function keepPending(request: IncomingMessage, pending: PendingSignIn): string[] {
   const value = Buffer.from(JSON.stringify(pending)).toString('base64url');
   const cookies = [cookie(request, idOf(pending.state), value, PENDING_S)];

@@ -154,7 +154,7 @@ const bySecret =
 
 const REASON_CHARACTERS_MAX = 300;
 
-/** The provider's own words where it gave any. The library's messages only name the kind of failure. */
+/** The provider's error text, if it sent any. The library's messages only name the kind of failure. */
 function messageOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const said =

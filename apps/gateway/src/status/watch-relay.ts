@@ -1,8 +1,8 @@
 /**
  * `/cluster/watch` at the gateway: relays one coordinator stream to many readers.
  *
- * Each reader begins with a snapshot. While no coordinator is heard, the gateway sends its own pulse each second, with
- * its view of the quorum. A slow reader is dropped, and gets a snapshot when it reconnects.
+ * Each reader begins with a snapshot. While nothing arrives from a coordinator, the gateway sends its own pulse each
+ * second, with its view of the quorum. A slow reader is dropped, and gets a snapshot when it reconnects.
  */
 import { type ClusterRequest, frame, type WatchQuery, WatchServer } from '@muster/cluster-api';
 import type { ClusterStatus, WatchMessage } from '@muster/contracts';

@@ -1,4 +1,4 @@
-/** What the main thread and a proxy thread ask of each other. */
+/** The calls between the main thread and a proxy thread. */
 import type { Socket } from 'node:net';
 import type { Brake, CallReport, Logger, MemberStatusView } from '@muster/contracts';
 import type { Finding } from '@muster/routing';

@@ -58,7 +58,7 @@ export class ProxyThreads implements FrontThreads {
   }
 
   take(socket: Socket): boolean {
-    // The turn after the last worker's is the main thread's.
+    // Round robin: the index after the last worker stands for the main thread.
     const thread = this.threads[this.turn];
     this.turn = (this.turn + 1) % (this.threads.length + 1);
     if (thread === undefined || !this.isDealing) return false;

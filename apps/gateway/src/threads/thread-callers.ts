@@ -25,7 +25,8 @@ export function threadCallers(config: GatewayConfig, signedIn: MainThread['signe
       const program = credentialReader.program(headers);
       if (program !== null) return { name: program.name, roles: [program.role] };
       if (headers.cookie === undefined) return undefined;
-      // A new key that only the main thread knows must not count yet: this thread would forward it to the member.
+      // Omit `Authorization`. The main thread may accept a new API key that this thread does not know yet, and would
+      // therefore forward to the member.
       const request = {
         headers: { ...headers, authorization: undefined },
         socket: { encrypted: 'encrypted' in socket },

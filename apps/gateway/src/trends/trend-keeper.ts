@@ -23,7 +23,7 @@ export interface TrendKeeperOptions {
 type Source = 'counts' | 'groups';
 
 const COUNTS_EVERY_MS = 2000;
-/** Groups are asked for after a pulse, so only while there is somebody to answer. This makes it every fifth. */
+/** Groups are read after a pulse, so only while a source answers. With this pause, that is every fifth pulse. */
 const GROUPS_PAUSE_MS = 4500;
 const READING_MS_MAX = 5000;
 

@@ -1,8 +1,8 @@
 /**
  * What gossip adds to the last agreed view while no coordinator can decide. Pure.
  *
- * Gossip gives no verdicts. A member that it lost is SUSPECT, never DOWN, and still gets requests when nobody else can
- * take them. A boot that the coordinators ended stays ended, and what operators ordered stays in force.
+ * Gossip gives no verdicts. A member that it lost is SUSPECT, never DOWN, and still gets requests when no other member
+ * can take them. An incarnation that the coordinators ended stays ended, and operator actions stay in force.
  */
 import { isLive, type MemberStatusView, memberStatusViewSchema } from '@muster/contracts';
 import type { Rumour } from '@muster/gossip-node';

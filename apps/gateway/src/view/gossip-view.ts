@@ -1,8 +1,8 @@
 /**
- * The agreed view, continued by gossip while no coordinator with a quorum is heard.
+ * The agreed view, continued by gossip while nothing arrives from a coordinator with a quorum.
  *
- * With a quorum gossip adds nothing new. What it adds has no index in the log, so listeners get it as
- * snapshots, and it is never saved.
+ * With a quorum gossip adds nothing new. What it adds has no index in the log, so listeners get it as snapshots, and it
+ * is never saved.
  */
 import { type ClusterStatus, isLive, type Logger, type MemberStatusView, type WatchMessage } from '@muster/contracts';
 import type { Rumour } from '@muster/gossip-node';
@@ -10,19 +10,19 @@ import { Gauge, type Registry } from 'prom-client';
 import { withGossip } from './gossip-overlay.js';
 import type { MembershipView, ViewListener } from './membership-view.js';
 
-/** Time between two looks at gossip while it counts. */
+/** How often gossip is polled while it updates the view. */
 const POLL_MS = 250;
 /** Time for a live member to refute a false report of its end, before that is shown. */
 const OBJECTION_MS = 1000;
-/** Coordinators that return show the dead as healthy until they have probed them. Longest wait for that. */
+/** Returning coordinators show dead members as healthy until they have probed them. Maximum wait for those probes. */
 const HANDOVER_MS = 15_000;
 
 export interface GossipViewOptions {
   readonly agreed: MembershipView;
-  /** About all members but this gateway. */
+  /** What gossip reports about each member, except this gateway. */
   readonly rumours: () => readonly Rumour[];
   readonly cluster: string;
-  /** Time without a quorum after which gossip counts. Milliseconds. */
+  /** Time without a quorum after which gossip updates the view. Milliseconds. */
   readonly quorumDoubtMs: number;
   readonly metrics: Registry;
   readonly logger: Logger;
@@ -32,10 +32,10 @@ type Changes = ReadonlyMap<string, MemberStatusView>;
 
 export class GossipView implements MembershipView {
   private readonly agreed: MembershipView;
-  /** Members that differ from the agreed view; null while gossip does not count. */
+  /** Members that differ from the agreed view; null while gossip is not applied. */
   private changes: Changes | null = null;
   private latest: Parameters<ViewListener> = [[], []];
-  /** When a quorum was last heard, and when one was last found missing. */
+  /** When a quorum was last seen, and when one was last found missing. */
   private quorumAtMs = 0;
   private outageAtMs = 0;
   private timer: NodeJS.Timeout | undefined;
@@ -152,7 +152,9 @@ export class GossipView implements MembershipView {
     return kept.length === 0 ? null : new Map(kept);
   }
 
-  /** Gossip changed the member, and since then the coordinators have neither heard it nor decided about it. */
+  /**
+   * Gossip changed the member, and the coordinators have since had neither a heartbeat from it nor a decision on it.
+   */
   private isUndecided(nodeId: string): boolean {
     const [shown, agreed] = [this.changes?.get(nodeId), this.agreed.member(nodeId)];
     if (shown === undefined) return false;
@@ -162,7 +164,8 @@ export class GossipView implements MembershipView {
 
   private rumoured(nowMs: number): Changes | null {
     const rumours = this.options.rumours();
-    // A gateway that reaches nobody by gossip may be the one at fault: it learns nothing more, and doubts its losses.
+    // A gateway that reaches nobody by gossip may itself be cut off. It gets no more updates, and distrusts the
+    // failures that it sees.
     const isAlone = !rumours.some(({ is }) => is === 'alive');
     if (isAlone && this.changes === null) return null;
     const changes = new Map<string, MemberStatusView>();

@@ -41,7 +41,7 @@ export function problemsFrom(status: ClusterStatus, seenBy: string | null): Clus
   return problemsOfView({ status, groups, nowUnixMs: Date.now(), seenBy });
 }
 
-/** What gateways without coordinators answer; null for other questions. `path` with its query. */
+/** Answers the queries that gateways without coordinators support; null for others. `path` includes the query. */
 export function overviewWithoutCoordinators(path: string, status: ClusterStatus, kept: () => Kept): object | null {
   switch (path.replace(/\?.*$/s, '')) {
     case '/cluster/events': {

@@ -21,7 +21,7 @@ import {
 
 /** Wait for another process that writes. Milliseconds. */
 const BUSY_MS = 500;
-/** The beginning of a view that names its format. */
+/** Enough leading characters of a saved view to include its format number. */
 const FORMAT_CHARACTERS = 32;
 
 export class SqliteViewCache implements ViewCache {
@@ -51,7 +51,7 @@ export class SqliteViewCache implements ViewCache {
   }
 
   async close(): Promise<void> {
-    // Its caller reports a failure.
+    // The caller of `save` reports a failure.
     await this.saving?.catch(() => undefined);
     this.database?.close();
     this.database = null;
@@ -98,8 +98,8 @@ function openDatabase(file: string): DatabaseSync {
   mkdirSync(dirname(file), { recursive: true });
   const database = new DatabaseSync(file, { timeout: BUSY_MS });
   try {
-    // The view is remade in a second: losing the last write in a power cut costs nothing. A damaged file would cost every
-    // later one, so the log is synced before it is copied.
+    // The view is rebuilt in a second, so losing the last write in a power cut costs nothing. A damaged file would fail
+    // every later write, so the write-ahead log is synced before each checkpoint.
     database.exec(
       'pragma journal_mode = wal; pragma synchronous = normal; create table if not exists view (cluster text primary key, as_of_unix_ms integer not null, body text not null)',
     );

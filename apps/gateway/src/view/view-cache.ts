@@ -5,7 +5,7 @@ import { byName, JsonBlocks } from './json-blocks.js';
 
 const savedViewSchema = z.object({
   v: z.literal(1),
-  /** Wall time for which `status` stands. Milliseconds since 1970. */
+  /** Wall time at which `status` was current. Milliseconds since 1970. */
   asOfUnixMs: z.int().min(0),
   status: clusterStatusSchema,
 });

@@ -11,11 +11,11 @@ export interface WatcherOptions {
   readonly token?: (() => string | undefined) | undefined;
   readonly tls?: ClientTls | undefined;
   readonly silenceMs: number;
-  /** What is shown now; null while nothing is. */
+  /** The gateway's current view; null while it has none. */
   readonly shown: () => ClusterStatus | null;
-  /** Members that are shown now. Count. */
+  /** Number of members in the current view. */
   readonly shownMembers: () => number;
-  /** Log index of what is shown now; null while nothing is. */
+  /** Log index of the current view; null while there is none. */
   readonly shownIndex: () => number | null;
   readonly logger: Logger;
   readonly onMessage: (message: WatchMessage) => void;
@@ -81,7 +81,7 @@ export class Watcher {
   }
 
   private connection(address: string, isAfterFailure: boolean): Connection<WatchMessage, ClusterView> {
-    // After a failure, whatever its cause, a whole snapshot is the safe way.
+    // After any failure, request a full snapshot instead of a partial one, to be safe.
     let known = this.isShownWhole && !isAfterFailure ? this.options.shown() : null;
     const checked = (message: ReadMessage): WatchMessage | null => {
       if (message.kind === 'unreadable') return this.skipUnreadable(address, message.reason);

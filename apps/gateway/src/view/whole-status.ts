@@ -2,10 +2,10 @@
 import { eventIdOf } from '@muster/cluster-api';
 import type { ClusterStatus, WatchMessage } from '@muster/contracts';
 
-/** The value of `?known=`. It leaves out the last entry, because a stream can break between the changes of one. */
+/** The value of `?known=`. It omits the last log entry, because a stream can break between two changes of an entry. */
 export const knownIn = ({ index, clusterId }: ClusterStatus): string => eventIdOf(Math.max(0, index - 1), clusterId);
 
-/** Null if the two do not fit together. */
+/** Null if the partial snapshot does not fit the known status. */
 export function wholeStatus(
   { status, partial }: Extract<WatchMessage, { kind: 'snapshot' }>,
   known: ClusterStatus | null,
