@@ -11,7 +11,7 @@ const statsSchema = z.object({
   produced: z.int(),
   acknowledged: z.int(),
   failed: z.int(),
-  /** Rate that was asked for. Records per second. */
+  /** The configured rate. Records per second. */
   ratePerSecond: z.number(),
   /** The followed file; null when there is none. */
   file: z.object({ path: z.string(), offset: z.int(), lagBytes: z.int(), fault: z.string().nullable() }).nullable(),

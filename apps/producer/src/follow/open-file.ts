@@ -15,7 +15,7 @@ const HEAD_BYTES = 128;
 /** Bytes as they were read. The file may have changed since. */
 export interface Seen {
   readonly bytes: Buffer;
-  /** Offset of the first one. */
+  /** File offset of the first byte. */
   readonly start: number;
 }
 
@@ -120,7 +120,7 @@ export class OpenFile {
     return { offset, head, anchor: anchorAt(this.seen, offset), modifiedUnixNs };
   }
 
-  /** The size at the latest `poll`. */
+  /** The size at the latest `refresh`. */
   sizeBytes(): number {
     return this.size;
   }

@@ -49,7 +49,7 @@ function itemsOfArray(bytes: Buffer, from: number): Items {
         return rejected(`the array has more than ${ITEMS_MAX} records: send at most ${ITEMS_MAX} per request`);
     if (skipBlanks(bytes, next.value) < bytes.length) throw new SyntaxError('text follows the array');
   } catch (error) {
-    // A record that is not closed takes the end of the array with it.
+    // An unclosed record swallows the end of the array, so the last record may explain the error.
     const last = spans.at(-1);
     const parsed = last === undefined ? null : parseJsonBytes(bytes.subarray(...last));
     return unreadable(

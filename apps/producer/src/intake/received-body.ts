@@ -36,7 +36,7 @@ export const LINE_TYPES = [
 
 export const PROTOBUF_TYPE = 'application/x-protobuf';
 
-/** What a compressed body is first assumed to expand by. One that expands more waits for room for the largest. */
+/** The assumed compression ratio. A body that expands more waits until there is memory for the largest allowed body. */
 const RATIO_USUAL = 16;
 /** A body that is not in UTF-8 is converted as a whole, to up to three times its size. Bytes. */
 const CONVERTED_BYTES_MAX = 8 * 1024 * 1024;

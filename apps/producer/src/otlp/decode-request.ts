@@ -31,7 +31,7 @@ const [VARINT, FIXED_64, DELIMITED] = [0, 1, 2];
 
 const bytesAs = (encoding: BufferEncoding): Scalar => ({
   wireType: DELIMITED,
-  // One that is cut here is refused for its size.
+  // A value that is truncated here is refused later for its size.
   read: (reader) => (reader.bytes() as Buffer).toString(encoding, 0, RECORD_BYTES_MAX),
 });
 const digits = ({ low, high }: { readonly low: number; readonly high: number }): string =>

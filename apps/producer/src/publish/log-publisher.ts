@@ -50,7 +50,9 @@ export class LogPublisher {
     return this.publishSlices(records.length, oneSlice(records), origin);
   }
 
-  /** The same for `count` records that come in slices. A slice is made when the bus has the one before it. */
+  /**
+   * Like `publish`, for `count` records in slices. Each slice is made after the bus has acknowledged the previous one.
+   */
   async publishSlices(count: number, slices: Slices, origin: Origin): Promise<void> {
     this.counts.produced += count;
     this.metrics.produced.inc({ origin }, count);

@@ -24,7 +24,7 @@ export interface PostedRequest {
 const SLICE_BYTES = 2 * 1024 * 1024;
 /** A body up to this size is read without a pause. Bytes. */
 export const SMALL_BODY_BYTES = 64 * 1024;
-/** What a thousand of the shortest records take. Bytes. */
+/** The memory that a thousand of the shortest records take. Bytes. */
 const KEPT_BYTES_MIN = 256 * 1024;
 /** Longest stretch of work before the event loop gets a turn. Milliseconds. */
 const TURN_MS = 20;

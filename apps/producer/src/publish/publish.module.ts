@@ -1,4 +1,4 @@
-/** The one way of records onto the bus. */
+/** The only path by which records reach the bus. */
 import { Agent } from '@muster/agent';
 import { type MessageBus } from '@muster/contracts';
 import { MESSAGE_BUS } from '@muster/messaging';

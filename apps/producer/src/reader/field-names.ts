@@ -13,7 +13,7 @@ export type Role = 'time' | 'level' | 'message' | 'service';
 
 export interface FieldName {
   readonly role: Role;
-  /** Smaller ones go first. */
+  /** Lower ranks take precedence. */
   readonly rank: number;
 }
 

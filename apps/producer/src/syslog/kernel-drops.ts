@@ -1,7 +1,7 @@
-/** UDP packets that Linux dropped because the socket's buffer was full. Other systems do not tell. */
+/** UDP packets that Linux dropped because the socket's buffer was full. Other systems do not report them. */
 import { readFile } from 'node:fs/promises';
 
-/** Of the sockets at this port since they were opened; 0 where it is not known. */
+/** Packets dropped by the sockets on this port since they were opened; 0 if unknown. */
 export async function kernelDrops(type: 'udp4' | 'udp6', port: number): Promise<number> {
   const table = await readFile(type === 'udp4' ? '/proc/net/udp' : '/proc/net/udp6', 'latin1').catch(() => '');
   const ending = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;

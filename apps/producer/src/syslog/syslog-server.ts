@@ -132,10 +132,10 @@ export class SyslogServer implements OnModuleInit, OnModuleDestroy {
     this.connections.set(socket, this.read(socket));
   }
 
-  /** Below the limit, silent connections stay: a sender loses the message with which it finds one closed. */
+  /** Silent connections are closed only at the limit, because a sender loses its first message on a closed one. */
   private closeSilent(): boolean {
     for (const [socket, activeMs] of this.activeMs) {
-      // While the queue is full, nobody is read.
+      // A socket with unread data is not silent: no socket is read while the queue is full.
       if (performance.now() - activeMs < SILENT_MS_MAX || socket.readableLength > 0) continue;
       this.drop('silent', socket.remoteAddress);
       this.activeMs.delete(socket);
@@ -149,7 +149,7 @@ export class SyslogServer implements OnModuleInit, OnModuleDestroy {
     const { remoteAddress = '' } = socket;
     let count = 0;
     for await (const frame of this.framesOf(socket)) {
-      // Nothing between two ends of a message is framing, such as a line feed and a NUL.
+      // An empty frame is not a message. It comes from two terminators in a row, such as a line feed and a NUL.
       const record = frame.bytes.length === 0 ? null : this.recordOf(frame, remoteAddress);
       if (record !== null) await this.queue.put(record);
       if (++count % TURN_MESSAGES === 0) await nextTurn();
