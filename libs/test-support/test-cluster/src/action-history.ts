@@ -1,5 +1,5 @@
 /**
- * Clients that continuously send orders to coordinators, read the results, and record the replies.
+ * Clients that continuously send operator actions to coordinators, read the results, and record the replies.
  *
  * Each member is a register: cordoned or not. Requests also go to coordinators that are paused or cut off.
  */
@@ -16,7 +16,7 @@ import { ActionLedger } from './action-ledger.js';
 import { ActionLog } from './action-log.js';
 import { until } from './service.js';
 
-/** Refusals after which an order has certainly not been carried out. */
+/** Refusals after which an action has certainly not been carried out. */
 const NOTHING_DONE = new Set(['NO_QUORUM', 'NO_LEADER', 'NOT_LEADER', 'MEMBER_UNKNOWN']);
 const FOLLOW_EVERY_MS = 500;
 const READ_MS_MAX = 30_000;
@@ -27,7 +27,7 @@ export interface ActionHistoryOptions {
   /** Members to be cordoned and uncordoned. */
   readonly keys: readonly string[];
   readonly clients: number;
-  /** Between two operations of a client. Milliseconds. */
+  /** Pause between two operations of a client. Milliseconds. */
   readonly paceMs: number;
   /** Must be longer than any fault, because late replies are the ones that may be stale. */
   readonly timeoutMs: number;
@@ -38,14 +38,14 @@ export interface ActionHistoryOptions {
 /** A part of the history with no request in flight at its start or end. */
 export interface HistoryPiece {
   readonly operations: readonly Operation[];
-  /** Orders whose reply contradicts the log. */
+  /** Actions whose reply contradicts the log. */
   readonly contradictions: readonly string[];
 }
 
 export class OrderHistory {
   /** What was answered since the last cut. */
   private answered: Operation[] = [];
-  /** When orders were carried out, and how long each took. Milliseconds. */
+  /** When actions were carried out, and how long each took. Milliseconds. */
   readonly done: { readonly atMs: number; readonly tookMs: number }[] = [];
   private readonly ledger = new ActionLedger();
   private readonly log: ActionLog;
@@ -61,14 +61,14 @@ export class OrderHistory {
     this.running = Promise.all([...clients, this.follow()]);
   }
 
-  /** Log index of the last order since the last cut; 0 if there is none. */
+  /** Log index of the last action since the last cut; 0 if there is none. */
   get index(): number {
     return this.answered.findLast(({ kind }) => kind === 'write')?.index ?? 0;
   }
 
   /**
-   * Pauses the clients, waits for open requests, and resolves with the history since the last cut. An order whose reply
-   * was lost counts as answered now if it is in the log. Otherwise it has had no effect so far.
+   * Pauses the clients, waits for open requests, and resolves with the history since the last cut. An action whose
+   * reply was lost counts as answered now if it is in the log. Otherwise it has had no effect so far.
    */
   async cut(leaderUrl: () => Promise<string>): Promise<HistoryPiece> {
     this.held = Promise.withResolvers();

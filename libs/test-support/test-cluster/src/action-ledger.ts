@@ -1,10 +1,10 @@
 /**
- * Compares the replies to orders with the log, which is authoritative. Each order has a unique mark, which appears in
- * the change that it causes. An order that changed nothing need not be in the log.
+ * Compares the replies to operator actions with the log, which is authoritative. Each action has a unique mark, which
+ * appears in the change that it causes. An action that changed nothing need not be in the log.
  */
 import type { Operation } from '@muster/testing';
 
-/** How many unanswered orders, and how many refused ones, are tracked. The oldest are dropped first. */
+/** How many unanswered actions, and how many refused ones, are tracked. The oldest are dropped first. */
 const WATCHED_MAX = 20_000;
 
 export class ActionLedger {
@@ -16,7 +16,7 @@ export class ActionLedger {
   private readonly denied = new Set<string>();
   private readonly contradictions: string[] = [];
 
-  /** Records an order found in the log. */
+  /** Records an action found in the log. */
   note(mark: string, index: number): void {
     const before = this.carriedOut.get(mark);
     if (before === undefined) this.carriedOut.set(mark, index);
@@ -52,7 +52,7 @@ export class ActionLedger {
   }
 
   /**
-   * Call when no request is open and the log has been read past all replies. `found` holds the unanswered orders that
+   * Call when no request is open and the log has been read past all replies. `found` holds the unanswered actions that
    * are in the log, with `nowMs` as their end.
    */
   settle(nowMs: number): { readonly found: readonly Operation[]; readonly contradictions: readonly string[] } {

@@ -1,4 +1,4 @@
-/** Follows the log of changes at any coordinator, and reports its orders to the ledger. */
+/** Follows the log of changes at any coordinator, and reports its operator actions to the ledger. */
 import { type ClusterEvent, clusterEventSchema, isMemberEvent } from '@muster/contracts';
 import { z } from 'zod';
 import type { ActionLedger } from './action-ledger.js';

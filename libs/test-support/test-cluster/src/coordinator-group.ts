@@ -20,7 +20,7 @@ export interface CoordinatorGroupOptions {
   readonly isApart: boolean;
   /** Overrides default settings. */
   readonly env?: Readonly<Record<string, string>>;
-  /** The same for one coordinator. */
+  /** Overrides settings for one coordinator. */
   readonly envOf?: (nodeId: string) => Readonly<Record<string, string>>;
   /** The folder of the build that all start from. Default: this one. */
   readonly build?: string;
@@ -31,7 +31,7 @@ export interface CoordinatorGroupOptions {
 /** One coordinator, across restarts of its process. */
 export class Seat {
   private service: Service | null = null;
-  /** Of its present process; null if it shares our network. */
+  /** The network link of the current process; null if it shares our network. */
   link: Link | null = null;
   url = '';
   /** Chosen anew at each start; 0 lets the system choose. */

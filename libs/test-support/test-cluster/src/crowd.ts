@@ -1,6 +1,6 @@
 /**
  * Many members in one process, `node crowd.js`: real agents, which die or freeze together like the members of a zone.
- * Each has a critical check that an order over IPC makes fail.
+ * Each has a critical check that an IPC command can make fail.
  */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,5 +1,5 @@
 /**
- * A minimal member program, `node member.js`. It joins or blocks its main loop on orders over IPC.
+ * A minimal member program, `node member.js`. IPC commands make it join or block its main loop.
  *
  * It is small, so that dozens can run at once and fifty trials take minutes.
  */

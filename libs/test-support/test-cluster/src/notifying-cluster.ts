@@ -1,4 +1,4 @@
-/** Three coordinators whose webhook is kept, and the incidents that they have to report. */
+/** Three coordinators whose webhook messages are recorded, and the incidents that they have to report. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -69,7 +69,7 @@ export class NotifyingCluster {
     return crowd;
   }
 
-  /** As the leader has it. */
+  /** The cluster status according to the leader. */
   async status(): Promise<ClusterStatus> {
     const { url } = await this.group.leader(WAIT_MS);
     return (await (await fetch(`${url}/cluster/status`)).json()) as ClusterStatus;

@@ -38,7 +38,7 @@ export class RedisCluster {
     }
   }
 
-  /** Of the nodes that run. */
+  /** The ports of the running nodes. */
   get ports(): number[] {
     return [...this.processes.keys()];
   }

@@ -43,7 +43,7 @@ export class ForwardProxy {
     return proxy;
   }
 
-  /** With the log-in. */
+  /** The proxy's URL, including its credentials. */
   get url(): string {
     return `http://me:${encodeURIComponent(this.password)}@${LOOPBACK}:${(this.server.address() as AddressInfo).port}`;
   }

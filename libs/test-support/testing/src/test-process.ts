@@ -119,7 +119,7 @@ export function programIn(
   return [...folders, ...path].map((folder) => join(folder, name)).find((file) => existsSync(file)) ?? null;
 }
 
-/** Nothing for a program that is missing, so that `spawn` reports that. */
+/** The command prefix that kills a child with its parent. Empty for a missing program, so that `spawn` reports it. */
 function tiedToParent(command: string, env: NodeJS.ProcessEnv): string[] {
   const isThere = existsSync(command) || programIn(command, env) !== null;
   const setpriv = process.platform === 'linux' && isThere ? programIn('setpriv', env) : null;

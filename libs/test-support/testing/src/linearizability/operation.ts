@@ -6,7 +6,7 @@ export interface Operation {
   readonly kind: 'write' | 'read';
   /** Written, or read; null for a register as it was in the beginning. */
   readonly value: string | null;
-  /** When it was asked, by a monotonic clock that all clients share. */
+  /** When the request was sent, by a monotonic clock that all clients share. */
   readonly startMs: number;
   /**
    * Null without a reply: such a write may take effect at any later time, or never. Omit writes that certainly failed.

@@ -10,7 +10,7 @@ export interface Way {
   readonly value: string | null;
   /** Writes that are not answered yet and have taken effect: positions, sorted. */
   readonly writes: readonly number[];
-  /** The same of reads. */
+  /** Like `writes`, for reads. */
   readonly reads: readonly number[];
   /** Writes whose answer was lost and that have taken effect: how many, by value. */
   readonly used: ReadonlyMap<string | null, number>;

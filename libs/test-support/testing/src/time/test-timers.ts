@@ -99,7 +99,7 @@ export class TestTimers extends VirtualTimers {
   readonly eventually: typeof eventually = (claim, poll, holds, limitMs) =>
     eventually(claim, poll, holds, limitMs, () => this.step());
 
-  /** Moves time on by at least so much, with regard to `hold`. */
+  /** Advances time by at least `ms`, but not while work passed to `hold` is running. */
   async pass(ms: number): Promise<void> {
     for (const endMs = this.nowMs() + ms; this.nowMs() < endMs;) await this.step();
   }

@@ -6,7 +6,7 @@
  * again allocates nothing.
  */
 
-/** An event. It must not be planned again before it has run. */
+/** An event. It must not be scheduled again before it has run. */
 export abstract class Happening {
   /** The next event of the same millisecond; set by the clock. */
   next: Happening | null = null;
@@ -84,8 +84,8 @@ export class VirtualClock {
   }
 
   /**
-   * Like `runUntil`, but runs all promise callbacks after each happening that called `expectPromises`. If that was the
-   * last one of its millisecond, it then awaits `beforeNext`.
+   * Like `runUntil`, but runs all promise callbacks after each event that called `expectPromises`. If that was the last
+   * one of its millisecond, it then awaits `beforeNext`.
    */
   async settleUntil(untilMs: number, beforeNext?: () => Promise<void>): Promise<void> {
     // A `nextTick` requested from a microtask runs only after the microtask queue has drained.
@@ -97,7 +97,7 @@ export class VirtualClock {
     }
   }
 
-  /** The current happening may settle promises: their callbacks must run before the next happening. */
+  /** The current event may settle promises: their callbacks must run before the next event. */
   expectPromises(): void {
     this.hasPromises = true;
   }
@@ -109,7 +109,7 @@ export class VirtualClock {
     for (;;) {
       if (this.laterAtMs - this.now < WHEEL_MS) this.takeLater();
       const slot = this.now & SLOT;
-      // A happening may plan more for the same millisecond: the list grows while it is walked.
+      // An event may plan more for the same millisecond: the list grows while it is walked.
       for (let first = heads[slot] ?? null; first !== null; first = heads[slot] ?? null) {
         this.take(slot, first);
         if (this.hasPromises) return false;
