@@ -19,7 +19,7 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const FURTHER_ENTRIES = new Set(['@muster/gossip-node/protocol']);
 /** The only folder whose production code may import the Kafka client. */
 const KAFKA_DOOR = join('libs', 'adapters', 'messaging', 'src', 'kafka');
-/** Sends heartbeats with the user's own copy, by its public API. */
+/** This file sends heartbeats with the user's own copy of the Kafka client, through its public API. */
 const AGENT_DOOR = join('libs', 'sdk', 'agent', 'src', 'kafka-producer.ts');
 
 const folders = new FolderImports();

@@ -6,7 +6,7 @@ const root = resolve(import.meta.dirname, '..');
 const LINK = /\]\((?![a-z]+:)([^)#\s]*)(?:#([^)\s]+))?\)/g;
 
 const proseOf = (file) => readFileSync(file, 'utf8').replaceAll(/^ *```[^]*?^ *```/gm, '');
-/** As GitHub makes them. */
+/** The anchor that GitHub gives a heading. */
 const anchorOf = (heading) =>
   heading
     .toLowerCase()

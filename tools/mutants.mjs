@@ -54,7 +54,7 @@ const children = new Set();
 
 class Unusable extends Error {}
 
-/** The projects that have a list, or those that were asked for. */
+/** The projects that have a `mutants.json`, or those named on the command line. */
 function projects() {
   const all = workspaceFolders(root).filter((folder) => existsSync(join(root, folder, LIST)));
   const wanted = options.project ?? [];

@@ -1,7 +1,7 @@
-/** Subjects that have one home. Product code anywhere else must not match their pattern. */
+/** Subjects that are implemented in one place, their home. Product code elsewhere must not match their pattern. */
 
 const NET = 'libs/ground/net/';
-/** It runs in a browser. */
+/** The web page, which runs in a browser. */
 const PAGE = 'apps/dashboard/';
 
 const HOMES = [
@@ -56,7 +56,7 @@ export const straysIn = (where, text) =>
 /** Test code that may call `spawn`: the launcher, and what is about processes that outlive their parent. */
 const SPAWNERS = /(test-process|own-network|launchers\.io\.spec|local-cluster\.io\.spec)\.ts$/;
 
-/** The same for test code. */
+/** Like `straysIn`, for test code. */
 export const straysInTest = (where, text) =>
   /import \{[^}]*\bspawn\b[^}]*\} from 'node:child_process'/.test(text) && !SPAWNERS.test(where)
     ? ['start a process with TestProcess or launch of @muster/testing']

@@ -63,7 +63,7 @@ export function adaptations(root, entries) {
         text += `\nmodule.exports = require(${JSON.stringify(join(root, KAFKA_PARTS))}).REPLACEMENTS['${part}'](module.exports);\n`;
       }
       if (name.includes('node_modules/')) return { code: text, map: { mappings: '' } };
-      // Only words within lines change: lines stay where they are.
+      // Edits stay within their lines, so line numbers in source maps remain valid.
       return text === code ? null : { code: text, map: null };
     },
     buildEnd() {

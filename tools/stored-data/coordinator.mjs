@@ -182,7 +182,7 @@ function lastTerm(log, proposer) {
   liveThrough(proposer, 'b');
   if (log.release.versionMax > 1) raised(log, proposer, 'b', 'c');
   proposer.agree({ kind: 'published', term: 3, upToIndex: log.index - 20 });
-  // The last one can go on alone, so that a test can start it.
+  // Leave one voter that can continue alone, so that a test can start it.
   log.change({ voters: voters(1) });
   log.directory({ kind: 'sole', nodeId: 'coordinator-1' });
 }

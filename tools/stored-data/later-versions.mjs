@@ -13,7 +13,7 @@ const CHECK = {
   isPassing: false,
 };
 
-/** Plays them on names prefixed with `name`. `log` is where `proposer` appends. */
+/** Appends these commands for names prefixed with `name`. `log` is where `proposer` appends. */
 export function liveOn(log, proposer, name) {
   marks(proposer, name);
   registrations(proposer, name);
@@ -115,7 +115,7 @@ function leases(log, proposer, name) {
     incarnation: proposer.nodes.get(nodeId)?.incarnation ?? null,
     ...more,
   });
-  /** Returns what a step of the leader names. */
+  /** Returns the token and the renewal, by which the leader's later steps refer to the lease. */
   const acquire = (lease, nodeId, use = 'job') => {
     const more = { requestId: `request for ${lease}`, use, ttlMs: HOUR_MS, afterCrashMs: use === 'lead' ? 0 : null };
     const renewal = agree([step('acquire', lease, nodeId, more)]);

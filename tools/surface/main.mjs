@@ -74,7 +74,10 @@ async function keep(version, folder) {
   console.log(`docs/releases/surface-${version}.json is written`);
 }
 
-/** Prints the exceptions, and keeps those of commits: the next release is compared with them and with this one. */
+/**
+ * Prints the exceptions. Keeps those that the guarded commits still need, because the next release is compared with
+ * those commits as well as with this release.
+ */
 async function endExceptions(version, text) {
   if (existsSync(fileOf(version)) && readFileSync(fileOf(version), 'utf8') !== text)
     throw new Error(`${version} is released, with another surface than this folder has: ${fileOf(version)} stays`);

@@ -25,7 +25,7 @@ export async function readSurface(folder) {
 
 /** tools/error-docs.mjs ensures that the page lists every code. */
 function errorsOf(folder) {
-  // The second is its place in the releases.
+  // Past releases have the page at the second path.
   const places = [join(folder, 'docs', 'reference', 'errors.md'), join(folder, 'docs', 'errors.md')];
   const page = readFileSync(places.find(existsSync), 'utf8');
   const rows = [...page.matchAll(/^\| `([A-Z][A-Z0-9_]+)` \| ([^|]*) \|/gm)];

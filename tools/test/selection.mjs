@@ -1,11 +1,11 @@
-/** Which specs the words after `npm test --` name. */
+/** Selects specs by the arguments after `npm test --`. */
 import { relative, resolve } from 'node:path';
 import { root } from './specs.mjs';
 
 /**
- * A word is a project (`agent`), or the path of a spec or a folder. No word means all.
+ * An argument is a project (`agent`), or the path of a spec or a folder. No argument means all.
  * @param {import('./specs.mjs').Project[]} projects
- * @param {string[]} words
+ * @param {string[]} args
  * @param {string[]} tiers
  * @returns {import('./specs.mjs').Spec[]}
  */
