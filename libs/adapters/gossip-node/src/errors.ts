@@ -22,7 +22,7 @@ export class ErrorCounter {
   readonly counts = Object.fromEntries(Object.keys(ERROR_TEXTS).map((kind) => [kind, 0])) as Record<ErrorKind, number>;
   private readonly throttle = new LogThrottle();
 
-  constructor(private readonly tell: (kind: ErrorKind, from: string, reason: string) => void) {}
+  constructor(private readonly report: (kind: ErrorKind, from: string, reason: string) => void) {}
 
   /** Counts the reports of the core that are errors. */
   note(report: Report): void {
@@ -59,6 +59,6 @@ export class ErrorCounter {
     this.counts[kind] += 1;
     // Throttle our few targets by address. Senders are unbounded, so throttle the rest by kind.
     const about = kind === 'unreachable' ? from : kind;
-    if (this.throttle.admit(about, performance.now()) !== null) this.tell(kind, from, reason);
+    if (this.throttle.admit(about, performance.now()) !== null) this.report(kind, from, reason);
   }
 }

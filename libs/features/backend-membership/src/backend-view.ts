@@ -388,14 +388,14 @@ export class BackendView {
   private wasRead(): void {
     const isFirst = !this.isKnown;
     this.soundMs = performance.now();
-    if (isFirst) this.tell();
+    if (isFirst) this.emitState();
   }
 
   private changed(changes: readonly Change[] | null): void {
     this.judge.changed();
     for (const change of changes ?? []) noteChange(this.options.logger, change, false);
     this.noteAgreed(changes);
-    this.tell();
+    this.emitState();
     const status = this.status();
     const messages: WatchMessage[] =
       changes !== null ? this.shown.messages(changes) : status === null ? [] : [{ kind: 'snapshot', status }];
@@ -419,7 +419,7 @@ export class BackendView {
   private pulse(nowMs: number): void {
     if (!this.isKnown || nowMs - this.pulsedMs < PULSE_MS) return;
     this.pulsedMs = nowMs;
-    this.tell();
+    this.emitState();
     const message: WatchMessage = {
       kind: 'pulse',
       hasQuorum: this.hasQuorum,
@@ -432,7 +432,7 @@ export class BackendView {
     for (const listener of this.messageListeners) listener(message);
   }
 
-  private tell(): void {
+  private emitState(): void {
     const members = this.shown.all();
     const brakes = this.members.brakes();
     for (const listener of this.listeners) listener(members, brakes);

@@ -81,9 +81,9 @@ export class MemberViews {
     const { nodeId, incarnation, changedAtUnixMs } = record;
     const nowMs = performance.now();
     const heard = this.observations.receivedOf(nodeId);
-    const told = this.observations.reportedOf(nodeId);
+    const reported = this.observations.reportedOf(nodeId);
     const ours = heard?.beat.incarnation === incarnation ? heard : undefined;
-    const theirs = told?.incarnation === incarnation ? told : undefined;
+    const theirs = reported?.incarnation === incarnation ? reported : undefined;
     const next = this.next(record, nowMs);
     if (ours !== undefined && (theirs === undefined || theirs.seq <= ours.beat.seq)) {
       const suspicion = (nowMs - ours.atMs) / this.observations.limits.suspectAfterMs;

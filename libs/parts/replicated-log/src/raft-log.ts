@@ -49,7 +49,7 @@ export class RaftLog<C, O> implements ReplicatedLog<C, O> {
   /** The latest term as leader in which all entries of earlier terms were applied. */
   private readyTerm = 0;
   private askedTerm = 0;
-  private told: LeaderState = { isLeader: false, term: 0 };
+  private announced: LeaderState = { isLeader: false, term: 0 };
   private readonly queue: QueuedProposal<C, O>[] = [];
   private readonly underway = new Set<Promise<void>>();
   private readonly listeners = new Set<(leaderState: LeaderState) => void>();
@@ -211,8 +211,8 @@ export class RaftLog<C, O> implements ReplicatedLog<C, O> {
 
   private emitLeaderState(): void {
     const leaderState = this.leaderState();
-    if (leaderState.isLeader === this.told.isLeader && leaderState.term === this.told.term) return;
-    this.told = leaderState;
+    if (leaderState.isLeader === this.announced.isLeader && leaderState.term === this.announced.term) return;
+    this.announced = leaderState;
     for (const listener of this.listeners) listener(leaderState);
   }
 }

@@ -13,7 +13,7 @@ export interface TextLogger {
 
 const LINE_LENGTH_MAX = 2000;
 /** Fields appended to text messages; the others are only for structured logs. */
-const TOLD_FACTS: ReadonlySet<string> = new Set(['reason', 'err', 'error', 'coordinator', 'host']);
+const PRINTED_FACTS: ReadonlySet<string> = new Set(['reason', 'err', 'error', 'coordinator', 'host']);
 
 const silent: Logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
@@ -45,9 +45,9 @@ function stderrLogger(nodeId: () => string, writeLine: (line: string) => void): 
     (facts: object, message: string): void => {
       // Messages that differ only in numbers, such as durations, are throttled together.
       const text = message.replaceAll(/\d+/g, '0');
-      const untold = throttle.admit(text, monoMs())?.suppressed;
-      if (untold === undefined) return;
-      const often = untold === 0 ? '' : ` (and ${untold} times since the last such message)`;
+      const suppressed = throttle.admit(text, monoMs())?.suppressed;
+      if (suppressed === undefined) return;
+      const often = suppressed === 0 ? '' : ` (and ${suppressed} times since the last such message)`;
       writeLine(`muster agent ${nodeId()}: ${level}: ${inWords(facts, message)}${often}`);
     };
   return { debug: () => {}, info: () => {}, warn: say('warning'), error: say('error') };
@@ -55,10 +55,10 @@ function stderrLogger(nodeId: () => string, writeLine: (line: string) => void): 
 
 /** The message on one line, followed by the causes and addresses that it does not already contain. */
 export function inWords(facts: object, message: string): string {
-  const untold = Object.entries(facts).flatMap(([name, value]: [string, unknown]) => {
+  const suppressed = Object.entries(facts).flatMap(([name, value]: [string, unknown]) => {
     const text = messageOf(value);
-    return !TOLD_FACTS.has(name) || text === '' || message.includes(text) ? [] : [text];
+    return !PRINTED_FACTS.has(name) || text === '' || message.includes(text) ? [] : [text];
   });
-  const line = untold.length === 0 ? message : `${message} (${untold.join(', ')})`;
+  const line = suppressed.length === 0 ? message : `${message} (${suppressed.join(', ')})`;
   return line.replaceAll(/\s+/g, ' ').slice(0, LINE_LENGTH_MAX);
 }

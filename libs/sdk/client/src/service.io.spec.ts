@@ -1,13 +1,13 @@
 import { Readable } from 'node:stream';
 import { failureOf, until } from '@muster/testing';
 import { clientOf, closeAll, clusterOf } from '../testing/cluster.js';
-import { memberAt } from '../testing/fake-teller.js';
+import { memberAt } from '../testing/fake-watch-server.js';
 
 afterEach(closeAll);
 
 test('a path is answered by an instance, which the answer names', async () => {
-  const { teller, instances } = await clusterOf(1);
-  const answer = await clientOf(teller.url)
+  const { watchServer, instances } = await clusterOf(1);
+  const answer = await clientOf(watchServer.url)
     .service('billing')
     .fetch('/invoices/7?full=1', { method: 'PUT', body: 'paid' });
   expect([answer.status, await answer.text(), answer.headers.get('x-muster-node')]).toEqual([
@@ -20,8 +20,8 @@ test('a path is answered by an instance, which the answer names', async () => {
 });
 
 test.each(['cutting', 'half'] as const)('a GET whose instance is %s is answered by another one', async (behaviour) => {
-  const { teller, instances } = await clusterOf(2);
-  const billing = clientOf(teller.url).service('billing');
+  const { watchServer, instances } = await clusterOf(2);
+  const billing = clientOf(watchServer.url).service('billing');
   for (const instance of instances) {
     instance.behaviour = behaviour;
     // Few enough for the retry budget, should all of them meet this one first.
@@ -32,18 +32,18 @@ test.each(['cutting', 'half'] as const)('a GET whose instance is %s is answered 
 });
 
 test('a POST that an instance may have acted on is not repeated, and the error says so', async () => {
-  const { teller, instances } = await clusterOf(2);
+  const { watchServer, instances } = await clusterOf(2);
   for (const instance of instances) instance.behaviour = 'cutting';
-  const billing = clientOf(teller.url).service('billing');
+  const billing = clientOf(watchServer.url).service('billing');
   const failure = await failureOf(billing.fetch('/pay', { method: 'POST', body: 'x' }));
   expect(failure).toMatchObject({ code: 'MEMBER_FAILED', message: expect.stringContaining('It may have acted on') });
   expect(instances.flatMap(({ seen }) => seen)).toEqual(['POST /pay x']);
 });
 
 test('a POST to an instance that is gone goes to another one, also with a body that can be had once', async () => {
-  const { teller, instances } = await clusterOf(2);
+  const { watchServer, instances } = await clusterOf(2);
   await instances[0]?.close();
-  const billing = clientOf(teller.url).service('billing');
+  const billing = clientOf(watchServer.url).service('billing');
   for (let count = 0; count < 6; count += 1) {
     const answer = await billing.fetch('/pay', { method: 'POST', body: Readable.from(['a', 'b']) });
     expect(await answer.text()).toBe('billing-2');
@@ -52,23 +52,26 @@ test('a POST to an instance that is gone goes to another one, also with a body t
 });
 
 test('an instance that takes requests and answers none is left once the cluster suspects it', async () => {
-  const { teller, instances } = await clusterOf(2);
-  const billing = clientOf(teller.url).service('billing');
+  const { watchServer, instances } = await clusterOf(2);
+  const billing = clientOf(watchServer.url).service('billing');
   await billing.pick();
   const [frozen, well] = instances;
   if (frozen !== undefined) frozen.behaviour = 'silent';
   const calls = Array.from({ length: 12 }, async () => (await billing.fetch('/')).text());
   await until('all are under way', () => instances.flatMap(({ seen }) => seen).length === 12);
-  teller.set([memberAt(frozen?.url ?? '', { status: 'SUSPECT' }), memberAt(well?.url ?? '', { nodeId: 'billing-2' })]);
+  watchServer.set([
+    memberAt(frozen?.url ?? '', { status: 'SUSPECT' }),
+    memberAt(well?.url ?? '', { nodeId: 'billing-2' }),
+  ]);
   const answers = await Promise.all(calls);
   expect(new Set(answers)).toEqual(new Set(['billing-2']));
   expect([frozen?.seen.length !== 0, well?.seen.length]).toEqual([true, 12]);
 });
 
 test('a call that is too late, or that its caller gives up, ends then', async () => {
-  const { teller, instances } = await clusterOf(1);
+  const { watchServer, instances } = await clusterOf(1);
   for (const instance of instances) instance.behaviour = 'silent';
-  const billing = clientOf(teller.url).service('billing');
+  const billing = clientOf(watchServer.url).service('billing');
   expect(await failureOf(billing.fetch('/', { timeoutMs: 100 }))).toMatchObject({ code: 'MEMBER_TIMEOUT' });
   const stop = new AbortController();
   const call = failureOf(billing.fetch('/', { signal: stop.signal }));
@@ -78,10 +81,10 @@ test('a call that is too late, or that its caller gives up, ends then', async ()
 });
 
 test('a long answer comes as a stream, which ends with its signal', async () => {
-  const { teller, instances } = await clusterOf(1);
+  const { watchServer, instances } = await clusterOf(1);
   for (const instance of instances) instance.behaviour = 'endless';
   const stop = new AbortController();
-  const answer = await clientOf(teller.url).service('billing').fetch('/', { signal: stop.signal });
+  const answer = await clientOf(watchServer.url).service('billing').fetch('/', { signal: stop.signal });
   const reader = answer.body?.getReader();
   expect((await reader?.read())?.value?.length).toBeGreaterThan(0);
   stop.abort(new Error('read enough'));
@@ -92,9 +95,9 @@ test('a long answer comes as a stream, which ends with its signal', async () => 
 });
 
 test('an endpoint that is slow everywhere is not asked twice', async () => {
-  const { teller, instances } = await clusterOf(2);
+  const { watchServer, instances } = await clusterOf(2);
   for (const instance of instances) instance.behaviour = 'slow';
-  const billing = clientOf(teller.url).service('billing');
+  const billing = clientOf(watchServer.url).service('billing');
   await Promise.all(Array.from({ length: 8 }, () => billing.fetch('/report')));
   expect(instances.flatMap(({ seen }) => seen)).toHaveLength(8);
 });
@@ -105,8 +108,8 @@ test.each([
   ['/invoices/../../admin', 'has a part that leads up'],
   ['/invoices/%2e%2e/admin', 'has a part that leads up'],
 ])('%s is refused, because it leads elsewhere', async (target, message) => {
-  const { teller } = await clusterOf(0);
-  expect((await failureOf(clientOf(teller.url).service('billing').fetch(target))).message).toContain(message);
+  const { watchServer } = await clusterOf(0);
+  expect((await failureOf(clientOf(watchServer.url).service('billing').fetch(target))).message).toContain(message);
 });
 
 test.each([
@@ -114,29 +117,29 @@ test.each([
   [{ headers: { 'x-name': 'Zoë ☕' } }, 'a header cannot be sent'],
   [{ timeoutMs: -1 }, 'timeoutMs is -1'],
 ])('%j is refused with what to write', async (init, message) => {
-  const { teller } = await clusterOf(0);
-  expect((await failureOf(clientOf(teller.url).service('billing').fetch('/', init))).message).toContain(message);
+  const { watchServer } = await clusterOf(0);
+  expect((await failureOf(clientOf(watchServer.url).service('billing').fetch('/', init))).message).toContain(message);
 });
 
 test('a service without instances is waited for once, then calls fail at once with those there are', async () => {
-  const { teller } = await clusterOf(1);
-  const muster = clientOf(teller.url, { waitMs: 300 });
+  const { watchServer } = await clusterOf(1);
+  const muster = clientOf(watchServer.url, { waitMs: 300 });
   const failure = await failureOf(muster.service('biling').fetch('/'));
   expect(failure).toMatchObject({ code: 'NO_MEMBER', message: 'no instance of biling is known; there are: billing' });
   const call = muster.service('orders').pick();
-  teller.set([memberAt('http://127.0.0.1:9', { nodeId: 'orders-1', service: 'orders' })]);
+  watchServer.set([memberAt('http://127.0.0.1:9', { nodeId: 'orders-1', service: 'orders' })]);
   expect((await call).nodeId).toBe('orders-1');
 });
 
 test('who watches is told the instances that get requests, whenever they change', async () => {
-  const { teller } = await clusterOf(2);
-  const muster = clientOf(teller.url);
+  const { watchServer } = await clusterOf(2);
+  const muster = clientOf(watchServer.url);
   const told: string[] = [];
   const stop = muster
     .service('billing')
     .watch((instances) => told.push(instances.map(({ nodeId }) => nodeId).join(' ')));
   await until('the first list', () => told.length > 0);
-  teller.set([
+  watchServer.set([
     memberAt('http://127.0.0.1:9', { status: 'DOWN' }),
     memberAt('http://127.0.0.1:9', { nodeId: 'billing-2' }),
   ]);
@@ -146,15 +149,15 @@ test('who watches is told the instances that get requests, whenever they change'
   const seen: string[] = [];
   for await (const instances of muster.service('billing').watch()) {
     seen.push(instances.map(({ nodeId }) => nodeId).join(' '));
-    if (seen.length === 1) teller.set([memberAt('http://127.0.0.1:9', { nodeId: 'billing-3' })]);
+    if (seen.length === 1) watchServer.set([memberAt('http://127.0.0.1:9', { nodeId: 'billing-3' })]);
     if (seen.at(-1) === 'billing-3') muster.close();
   }
   expect(seen[0]).toBe('billing-2');
 });
 
 test('a client that is closed says so', async () => {
-  const { teller } = await clusterOf(1);
-  const muster = clientOf(teller.url);
+  const { watchServer } = await clusterOf(1);
+  const muster = clientOf(watchServer.url);
   const billing = muster.service('billing');
   const waiting = failureOf(muster.service('nobody').pick());
   await billing.pick();
@@ -166,8 +169,8 @@ test('a client that is closed says so', async () => {
 test.each(['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'])(
   'the body of a %s arrives as with plain fetch',
   async (method) => {
-    const { teller, instances } = await clusterOf(1);
-    const billing = clientOf(teller.url).service('billing');
+    const { watchServer, instances } = await clusterOf(1);
+    const billing = clientOf(watchServer.url).service('billing');
     const bodies = [
       () => 'zoë',
       () => '',
@@ -186,16 +189,16 @@ test.each(['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'])(
 );
 
 test('a call can turn retries off', async () => {
-  const { teller, instances } = await clusterOf(2);
+  const { watchServer, instances } = await clusterOf(2);
   for (const instance of instances) instance.behaviour = 'cutting';
-  await failureOf(clientOf(teller.url).service('billing').fetch('/', { retries: false }));
+  await failureOf(clientOf(watchServer.url).service('billing').fetch('/', { retries: false }));
   expect(instances.flatMap(({ seen }) => seen)).toHaveLength(1);
 });
 
 test('the path of httpUrl is kept, and never doubled', async () => {
-  const { teller, instances } = await clusterOf(1);
-  teller.set([memberAt(`${instances[0]?.url}/api/`)]);
-  const billing = clientOf(teller.url).service('billing');
+  const { watchServer, instances } = await clusterOf(1);
+  watchServer.set([memberAt(`${instances[0]?.url}/api/`)]);
+  const billing = clientOf(watchServer.url).service('billing');
   for (const path of ['/items', '/api/items', '/apiary']) await billing.fetch(path);
   expect(instances[0]?.seen).toEqual(['GET /api/items', 'GET /api/items', 'GET /api/apiary']);
 });

@@ -96,16 +96,16 @@ export class Service {
   watch(listener: InstancesListener): () => void;
   watch(): AsyncGenerator<readonly Instance[], void, undefined>;
   watch(listener?: InstancesListener): (() => void) | AsyncGenerator<readonly Instance[], void, undefined> {
-    return listener === undefined ? this.changes() : this.tell(listener);
+    return listener === undefined ? this.changes() : this.subscribe(listener);
   }
 
-  private tell(listener: InstancesListener, onClose?: () => void): () => void {
-    let told: string | null = null;
+  private subscribe(listener: InstancesListener, onClose?: () => void): () => void {
+    let lastEmitted: string | null = null;
     const poll = (): void => {
       const instances = this.parts.caller.usable(this.parts.callee);
       const facts = JSON.stringify(instances, FACTS);
-      if (facts === told || (told === null && instances.length === 0)) return;
-      told = facts;
+      if (facts === lastEmitted || (lastEmitted === null && instances.length === 0)) return;
+      lastEmitted = facts;
       listener(instances);
     };
     const stop = this.parts.changes.listen(poll, onClose);
@@ -117,7 +117,7 @@ export class Service {
     let latest: readonly Instance[] | null = null;
     let isClosed = false;
     let wake = (): void => {};
-    const stop = this.tell(
+    const stop = this.subscribe(
       (instances) => {
         latest = instances;
         wake();

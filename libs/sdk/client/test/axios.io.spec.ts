@@ -6,9 +6,9 @@ import { clientOf, closeAll, clusterOf } from '../testing/cluster.js';
 afterEach(closeAll);
 
 test('axios asks an instance, and another one when that fails', async () => {
-  const { teller, instances } = await clusterOf(2);
+  const { watchServer, instances } = await clusterOf(2);
   if (instances[0] !== undefined) instances[0].behaviour = 'cutting';
-  const billing = axios.create(clientOf(teller.url).service('billing').axios);
+  const billing = axios.create(clientOf(watchServer.url).service('billing').axios);
   const answers = await Promise.all(
     Array.from({ length: 8 }, () => billing.get('/invoices/7', { params: { full: 1 } })),
   );
@@ -18,8 +18,8 @@ test('axios asks an instance, and another one when that fails', async () => {
 });
 
 test('axios posts objects and streams, and tells faults as its own', async () => {
-  const { teller, instances } = await clusterOf(1);
-  const billing = axios.create(clientOf(teller.url).service('billing').axios);
+  const { watchServer, instances } = await clusterOf(1);
+  const billing = axios.create(clientOf(watchServer.url).service('billing').axios);
   await billing.post('pay', { amount: 7 });
   await billing.post('pay', Readable.from(['a', 'b']));
   expect(instances[0]?.seen).toEqual(['POST /pay {"amount":7}', 'POST /pay ab']);
@@ -31,9 +31,12 @@ test('axios posts objects and streams, and tells faults as its own', async () =>
 });
 
 test('axios hands retryOn on in its fetchOptions', async () => {
-  const { teller, instances } = await clusterOf(2);
+  const { watchServer, instances } = await clusterOf(2);
   if (instances[0] !== undefined) instances[0].behaviour = 'failing';
-  const billing = axios.create({ ...clientOf(teller.url).service('billing').axios, fetchOptions: { retryOn: [500] } });
+  const billing = axios.create({
+    ...clientOf(watchServer.url).service('billing').axios,
+    fetchOptions: { retryOn: [500] },
+  });
   const answers = await Promise.all(Array.from({ length: 8 }, () => billing.get('/')));
   expect(new Set(answers.map(({ data }) => data))).toEqual(new Set(['billing-2']));
   expect(instances[0]?.seen).not.toEqual([]);

@@ -12,7 +12,7 @@ import {
 } from '@nestjs/microservices';
 import { firstValueFrom, lastValueFrom, of, toArray } from 'rxjs';
 import { clientOf, closeAll, later } from '../testing/cluster.js';
-import { FakeTeller, memberAt } from '../testing/fake-teller.js';
+import { FakeWatchServer, memberAt } from '../testing/fake-watch-server.js';
 
 afterEach(closeAll);
 
@@ -54,13 +54,13 @@ async function serviceOn(port: number): Promise<{ service: INestMicroservice; se
 async function billing() {
   const ports = [await freePort(), await freePort()];
   const services = await Promise.all(ports.map(serviceOn));
-  const teller = await FakeTeller.start(
+  const watchServer = await FakeWatchServer.start(
     ports.map((port, index) =>
       memberAt('http://127.0.0.1:1', { nodeId: `billing-${index}`, tags: { tcp: `${port}` } }),
     ),
   );
-  later(() => teller.close());
-  const client = clientOf(teller.url)
+  later(() => watchServer.close());
+  const client = clientOf(watchServer.url)
     .service('billing')
     .nestClient(ClientTCP, { port: ({ tags }) => Number(tags['tcp']) });
   later(() => client.close());
@@ -92,12 +92,12 @@ test('a message to an instance that is gone goes to another one; one that it may
 test('a microservice without HTTP is reached at the address that it announces', async () => {
   const port = await freePort();
   await serviceOn(port);
-  const teller = await FakeTeller.start([
+  const watchServer = await FakeWatchServer.start([
     memberAt('http://127.0.0.1:1', { httpUrl: null, tags: { 'rpc-url': `tcp://127.0.0.1:${port}` } }),
   ]);
-  later(() => teller.close());
-  const client = clientOf(teller.url).service('billing').nestClient(ClientTCP, {});
+  later(() => watchServer.close());
+  const client = clientOf(watchServer.url).service('billing').nestClient(ClientTCP, {});
   later(() => client.close());
   expect(await firstValueFrom(client.send('invoice.get', 7))).toEqual({ id: 7, port });
-  await expect(clientOf(teller.url).service('billing').fetch('/')).rejects.toMatchObject({ code: 'NO_MEMBER' });
+  await expect(clientOf(watchServer.url).service('billing').fetch('/')).rejects.toMatchObject({ code: 'NO_MEMBER' });
 });

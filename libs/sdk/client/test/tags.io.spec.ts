@@ -2,7 +2,7 @@
 import * as grpc from '@grpc/grpc-js';
 import { until } from '@muster/testing';
 import { clientOf, closeAll, clusterOf, later } from '../testing/cluster.js';
-import { FakeTeller, memberAt } from '../testing/fake-teller.js';
+import { FakeWatchServer, memberAt } from '../testing/fake-watch-server.js';
 
 afterEach(closeAll);
 
@@ -10,9 +10,12 @@ const versioned = (urls: readonly string[]) =>
   urls.map((url, at) => memberAt(url, { nodeId: `billing-${at + 1}`, tags: { version: at === 0 ? '1' : '2' } }));
 
 async function billing() {
-  const { teller, instances } = await clusterOf(3);
-  teller.set(versioned(instances.map(({ url }) => url)));
-  return { muster: clientOf(teller.url, { waitMs: 2000 }), counts: () => instances.map(({ seen }) => seen.length) };
+  const { watchServer, instances } = await clusterOf(3);
+  watchServer.set(versioned(instances.map(({ url }) => url)));
+  return {
+    muster: clientOf(watchServer.url, { waitMs: 2000 }),
+    counts: () => instances.map(({ seen }) => seen.length),
+  };
 }
 
 test('only instances with the tags are called', async () => {
@@ -82,9 +85,9 @@ describe('gRPC', () => {
 
   test('a channel takes turns among the instances, and follows the view', async () => {
     const members = versioned(await Promise.all(['one', 'two', 'three'].map(serve)));
-    const teller = await FakeTeller.start(members);
-    later(() => teller.close());
-    clientOf(teller.url, { waitMs: 2000 }).resolveGrpc(grpc);
+    const watchServer = await FakeWatchServer.start(members);
+    later(() => watchServer.close());
+    clientOf(watchServer.url, { waitMs: 2000 }).resolveGrpc(grpc);
     const [any, second] = [caller('muster:///billing'), caller('muster:///billing?version=2')];
     const answering = (call: typeof any, wanted: string) =>
       until(
@@ -95,10 +98,10 @@ describe('gRPC', () => {
 
     await answering(any, 'one,three,two');
     await answering(second, 'three,two');
-    teller.set(members.slice(0, 1));
+    watchServer.set(members.slice(0, 1));
     await answering(any, 'one');
     await until('the refusal', async () => (await second())?.includes('no instance of billing with version=2'));
-    teller.set(members);
+    watchServer.set(members);
     await answering(second, 'three,two');
     expect(await caller('muster:///shipping')()).toContain('shipping');
   }, 60_000);

@@ -11,10 +11,10 @@ afterEach(closeAll);
 const undici7 = createRequire(new URL('../../../../package.json', import.meta.url))('undici') as typeof undici8;
 
 async function billingThrough(undici: typeof undici8, count: number) {
-  const { teller, instances } = await clusterOf(count);
+  const { watchServer, instances } = await clusterOf(count);
   const agent = new undici.Agent();
   later(() => agent.close());
-  const muster = clientOf(teller.url);
+  const muster = clientOf(watchServer.url);
   return { instances, dispatcher: agent.compose(muster.interceptor('billing')) };
 }
 

@@ -2,7 +2,7 @@
 import type { BriefMember } from '@muster/contracts';
 import type { ClientOptions } from '../src/options.js';
 import { connect, type Muster } from '../src/muster.js';
-import { FakeTeller, memberAt } from './fake-teller.js';
+import { FakeWatchServer, memberAt } from './fake-watch-server.js';
 import { Instance } from './instances.js';
 
 const closing: (() => unknown)[] = [];
@@ -18,15 +18,15 @@ export const later = (close: () => unknown): void => void closing.push(close);
 export async function clusterOf(
   count: number,
   facts: Partial<BriefMember> = {},
-): Promise<{ teller: FakeTeller; instances: readonly Instance[] }> {
+): Promise<{ watchServer: FakeWatchServer; instances: readonly Instance[] }> {
   const names = Array.from({ length: count }, (_, index) => `billing-${index + 1}`);
   const instances = await Promise.all(names.map((name) => Instance.start(name)));
-  const teller = await FakeTeller.start(
+  const watchServer = await FakeWatchServer.start(
     instances.map(({ url }, index) => memberAt(url, { nodeId: names[index] ?? '', ...facts })),
   );
-  later(() => teller.close());
+  later(() => watchServer.close());
   for (const instance of instances) later(() => instance.close());
-  return { teller, instances };
+  return { watchServer, instances };
 }
 
 export function clientOf(url: string, options: ClientOptions = {}): Muster {

@@ -79,7 +79,7 @@ export class MemberGossip {
   private readonly folder: AddressFolder | null;
   private readonly faults = new LogThrottle(LOG_AGAIN_MS);
   private timer: NodeJS.Timeout | undefined;
-  private told: Card | null = null;
+  private announced: Card | null = null;
   private ticks = 0;
   private nextSearchTick = 0;
   private isSearching = false;
@@ -140,7 +140,8 @@ export class MemberGossip {
       this.ticks += 1;
       this.opened?.useKeys(this.options.keys());
       const isRestamped = this.ticks % RESTAMP_TICKS === 0 && this.isFirstByName();
-      if (isRestamped || JSON.stringify(card) !== JSON.stringify(this.told)) this.opened?.setTags(this.tell(card));
+      if (isRestamped || JSON.stringify(card) !== JSON.stringify(this.announced))
+        this.opened?.setTags(this.announce(card));
       if (this.ticks >= this.nextSearchTick && !this.isSearching) void this.search(card);
     } catch (error) {
       this.fault('cannot describe this member', error);
@@ -151,10 +152,10 @@ export class MemberGossip {
     return this.rumours().every(({ nodeId, is }) => is !== 'alive' || nodeId > this.options.nodeId);
   }
 
-  private tell(card: Card): Card['tags'] {
+  private announce(card: Card): Card['tags'] {
     const { tags, isWhole } = tagsOf(card, Date.now());
     if (!isWhole) this.fault('leaves out the tags of this member', 'its description may take 512 bytes in all');
-    this.told = card;
+    this.announced = card;
     return tags;
   }
 
@@ -204,7 +205,7 @@ export class MemberGossip {
       port,
       advertiseHost: advertiseHost === undefined ? null : await ipOf(advertiseHost),
       advertisePort: advertisePort ?? null,
-      tags: this.tell(card),
+      tags: this.announce(card),
       keys: keys(),
       ...(fanout === undefined ? {} : { fanout }),
       ...(packetBytesMax === undefined ? {} : { packetBytesMax: packetBytesMax - ENVELOPE_BYTES }),
@@ -230,7 +231,7 @@ export class MemberGossip {
     if (report.kind !== 'member' || report.is === 'suspected' || report.is === 'back') return;
     const member = this.opened?.member(report.name) ?? null;
     const card = member === null ? null : cardOf(member.tags);
-    if (member === null || card === null || card.cluster !== this.told?.cluster) {
+    if (member === null || card === null || card.cluster !== this.announced?.cluster) {
       this.known.delete(report.name);
       return;
     }

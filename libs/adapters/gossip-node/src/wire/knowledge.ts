@@ -7,12 +7,12 @@ import { Packer, type PackableMap, Unpacker, type Value, WireError } from './msg
 
 const CONDITIONS: readonly Condition[] = ['alive', 'suspect', 'dead', 'left'];
 
-export function encodeKnowledge(told: Knowledge): Buffer {
-  const userState = Buffer.concat([Buffer.of(SERF.knowledge), Packer.pack(serfState(told))]);
+export function encodeKnowledge(knowledge: Knowledge): Buffer {
+  const userState = Buffer.concat([Buffer.of(SERF.knowledge), Packer.pack(serfState(knowledge))]);
   return Buffer.concat([
     Buffer.of(TYPE.exchange),
-    Packer.pack({ Nodes: told.nodes.length, UserStateLen: userState.length, Join: told.isJoin }),
-    ...told.nodes.map((node) => Packer.pack(nodeState(node))),
+    Packer.pack({ Nodes: knowledge.nodes.length, UserStateLen: userState.length, Join: knowledge.isJoin }),
+    ...knowledge.nodes.map((node) => Packer.pack(nodeState(node))),
     userState,
   ]);
 }

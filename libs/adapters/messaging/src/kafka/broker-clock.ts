@@ -15,7 +15,7 @@ export class BrokerClock {
   constructor(private readonly logger: Logger) {}
 
   /** Takes a record's local send and acknowledgement times, and its broker timestamp. Milliseconds since 1970. */
-  told(sentUnixMs: number, acknowledgedUnixMs: number, brokerUnixMs: number): void {
+  sample(sentUnixMs: number, acknowledgedUnixMs: number, brokerUnixMs: number): void {
     const [least, most] = [sentUnixMs - brokerUnixMs, acknowledgedUnixMs - brokerUnixMs];
     // The skew lies between these bounds; take the value closest to zero.
     this.aheadMs = least > 0 ? least : Math.min(0, most);

@@ -254,7 +254,7 @@ export class KafkaPublisher {
       messages: this.#messagesOf(topic, batch),
     });
     const brokerUnixMs = Number(stored?.logAppendTime ?? -1);
-    if (brokerUnixMs >= 0) this.clock.told(sentUnixMs, Date.now(), brokerUnixMs);
+    if (brokerUnixMs >= 0) this.clock.sample(sentUnixMs, Date.now(), brokerUnixMs);
   }
 
   #messagesOf(topic: string, batch: readonly Entry[]): Message[] {

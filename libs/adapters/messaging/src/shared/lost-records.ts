@@ -7,7 +7,7 @@ import type { BusMetrics } from './bus-metrics.js';
 
 export class LostRecords {
   /** The offset up to which losses were reported, by partition, so that a reassignment does not repeat them. */
-  private readonly told = new Map<string, bigint>();
+  private readonly reported = new Map<string, bigint>();
 
   constructor(
     private readonly options: Pick<SubscribeOptions, 'group' | 'from'>,
@@ -22,9 +22,9 @@ export class LostRecords {
   /** The group stood at `position`, and reads on at `next`, because everything before `low` is gone. */
   note(at: TopicPartition, { position, low, next }: { position: bigint; low: bigint; next: bigint }): void {
     const key = partitionKey(at);
-    const from = this.told.get(key) ?? position;
+    const from = this.reported.get(key) ?? position;
     if (!this.areCounted || low <= position || next <= from) return;
-    this.told.set(key, next);
+    this.reported.set(key, next);
     const lost = Number(next - (from > position ? from : position));
     const { group } = this.options;
     this.metrics.lost(at.topic, group, lost);

@@ -29,7 +29,7 @@ test('a disk that is nearly full is no place for a leader; one of which nothing 
 test('leadership does not go round: one handover a minute', () => {
   const disk = watch();
   disk.freeBytes = 0;
-  disk.told(5000);
+  disk.handoverBegan(5000);
   expect(disk.problem(64_999)).toBeNull();
   expect(disk.problem(65_000)).not.toBeNull();
 });

@@ -21,7 +21,7 @@ export interface DiskLimits {
 
 export class DiskWatch {
   private readonly slowAtMs: number[] = [];
-  private toldAtMs = -Infinity;
+  private handoverAtMs = -Infinity;
   freeBytes: number | null = null;
 
   constructor(private readonly limits: DiskLimits) {}
@@ -40,7 +40,7 @@ export class DiskWatch {
 
   /** Why the leader should hand over now; null if it should not. */
   problem(nowMs: number): string | null {
-    if (nowMs - this.toldAtMs < PAUSE_MS) return null;
+    if (nowMs - this.handoverAtMs < PAUSE_MS) return null;
     const { slowMs, lowWaterBytes } = this.limits;
     if (this.freeBytes !== null && this.freeBytes < lowWaterBytes)
       return `only ${this.freeBytes} bytes are free on its disk, less than ${lowWaterBytes}`;
@@ -51,8 +51,8 @@ export class DiskWatch {
   }
 
   /** A handover has begun. */
-  told(nowMs: number): void {
-    this.toldAtMs = nowMs;
+  handoverBegan(nowMs: number): void {
+    this.handoverAtMs = nowMs;
     this.slowAtMs.length = 0;
   }
 }

@@ -14,8 +14,8 @@ function batcher(): { readonly it: MessageBatcher; readonly posts: string[][] } 
 
 test('outside of a turn it speaks at once', () => {
   const { it, posts } = batcher();
-  it.tell(denied);
-  it.tell(appended);
+  it.emit(denied);
+  it.emit(appended);
   expect(posts).toEqual([['denied'], ['appended']]);
 });
 
@@ -24,8 +24,8 @@ test.each([apply, readable])(
   (result) => {
     const { it, posts } = batcher();
     it.turnBegins();
-    it.tell(appended);
-    it.tell(result);
+    it.emit(appended);
+    it.emit(result);
     expect(posts).toEqual([]);
     it.writeBegins();
     expect(posts).toEqual([['appended', result.kind]]);
@@ -35,10 +35,10 @@ test.each([apply, readable])(
 test('a refusal waits for the end of the turn, and all of a turn is one message', () => {
   const { it, posts } = batcher();
   it.turnBegins();
-  it.tell(denied);
+  it.emit(denied);
   it.writeBegins();
   expect(posts).toEqual([]);
-  it.tell(appended);
+  it.emit(appended);
   it.turnEnds();
   expect(posts).toEqual([['denied', 'appended']]);
 });
@@ -46,12 +46,12 @@ test('a refusal waits for the end of the turn, and all of a turn is one message'
 test('where a proposal stands wakes nobody: it goes along with what comes next', () => {
   const { it, posts } = batcher();
   it.turnBegins();
-  it.tell(appended);
+  it.emit(appended);
   it.writeBegins();
   it.turnEnds();
   expect(posts).toEqual([]);
   it.turnBegins();
-  it.tell(apply);
+  it.emit(apply);
   it.turnEnds();
   expect(posts).toEqual([['appended', 'apply']]);
 });

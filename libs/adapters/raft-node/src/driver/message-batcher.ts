@@ -13,7 +13,7 @@ export class MessageBatcher {
   constructor(private readonly post: (messages: readonly FromLoop[]) => void) {}
 
   /** Outside a turn, the message is sent at once. */
-  tell(message: FromLoop): void {
+  emit(message: FromLoop): void {
     this.waiting.push(message);
     if (!this.isInTurn) this.speak();
   }

@@ -73,7 +73,7 @@ export class RaftLoop {
       stage: (index, part, bytes) => store.stage(index, part, bytes),
       finish: (index, data) => this.compact(index, data),
       sweep: () => store.sweep(),
-      saved: (id) => this.tell({ kind: 'compacted', id }),
+      saved: (id) => this.emit({ kind: 'compacted', id }),
     });
     this.peers = setup.peers;
     const restored = store.restore();
@@ -85,7 +85,7 @@ export class RaftLoop {
     // Restored entries are delivered at once. Counting them could keep a member from ever starting again.
     this.unappliedMax = setup.unappliedMax + restored.entries.length;
     if (restored.snapshot !== null && restored.snapshot.index > 0)
-      this.tell({ kind: 'restore', index: restored.snapshot.index, data: restored.snapshot.data });
+      this.emit({ kind: 'restore', index: restored.snapshot.index, data: restored.snapshot.data });
     this.clock = new TickClock(tickMs, Math.max(2, Math.floor(electionTicks / 5)), performance.now());
     this.transport = this.makeTransport();
   }
@@ -122,7 +122,7 @@ export class RaftLoop {
         // The silence of peers is counted in ticks.
         this.tick();
         this.due();
-        return this.tell({ kind: 'status', id: message.id, status: this.status() });
+        return this.emit({ kind: 'status', id: message.id, status: this.status() });
       case 'compact':
         if (this.saving.save(message)) this.saveOn();
         return;
@@ -143,7 +143,7 @@ export class RaftLoop {
   private async begin(): Promise<void> {
     this.address = await this.transport.listen();
     this.transport.setPeers(addressesOf(this.peers));
-    this.tell({
+    this.emit({
       kind: 'started',
       address: this.address,
       storeId: this.store.identity.storeId,
@@ -172,8 +172,8 @@ export class RaftLoop {
         this.raft.peerGone(peer);
         this.due();
       },
-      onAddress: (peer, address) => this.tell({ kind: 'address', nodeId: peer, address }),
-      onWarning: (text) => this.tell({ kind: 'warning', text }),
+      onAddress: (peer, address) => this.emit({ kind: 'address', nodeId: peer, address }),
+      onWarning: (text) => this.emit({ kind: 'warning', text }),
     });
   }
 
@@ -222,7 +222,7 @@ export class RaftLoop {
     this.proposeAll();
     for (let ready = this.raft.ready(); ready !== null; ready = this.raft.ready()) this.perform(ready);
     this.handOverIfDiskIsBad();
-    this.tellRole();
+    this.emitRole();
     const nowMs = systemTimers.nowMs();
     // The slack keeps a pulse from waiting for the next heartbeat when this one came a little early.
     if (nowMs - this.pulsedAtMs >= 0.8 * PULSE_MS) this.pulse();
@@ -255,7 +255,7 @@ export class RaftLoop {
       this.given = ready.snapshot.index;
       // The snapshot replaces the main thread's backlog.
       this.applied = this.given;
-      this.tell({ kind: 'restore', index: ready.snapshot.index, data: ready.snapshot.data });
+      this.emit({ kind: 'restore', index: ready.snapshot.index, data: ready.snapshot.data });
       this.sweep();
     }
     this.raft.advance(ready);
@@ -264,7 +264,7 @@ export class RaftLoop {
   private handOn({ committed, reads }: Ready): void {
     if (committed.length > 0) {
       this.given = committed.at(-1)?.index ?? this.given;
-      this.tell({
+      this.emit({
         kind: 'apply',
         entries: committed.map((entry) => ({
           index: entry.index,
@@ -275,7 +275,7 @@ export class RaftLoop {
       if (this.given - this.applied > this.unappliedMax)
         throw new Error(`the main thread has not applied ${this.given - this.applied} entries: it stands still`);
     }
-    for (const { requestId, index } of reads) this.tell({ kind: 'readable', id: requestId, index });
+    for (const { requestId, index } of reads) this.emit({ kind: 'readable', id: requestId, index });
   }
 
   private write(ready: Ready): void {
@@ -307,9 +307,9 @@ export class RaftLoop {
     if (problem === null) return;
     const successor = successorOf(this.raft.status(), 3 * this.setup.heartbeatTicks);
     if (successor === null || this.raft.transferLeadership(successor).kind !== 'transferring') return;
-    this.disk.told(nowMs);
+    this.disk.handoverBegan(nowMs);
     this.counts.diskHandovers += 1;
-    this.tell({ kind: 'warning', text: `leadership goes to '${successor}': ${problem}` });
+    this.emit({ kind: 'warning', text: `leadership goes to '${successor}': ${problem}` });
     this.due();
   }
 
@@ -342,14 +342,14 @@ export class RaftLoop {
   private answer(ids: readonly number[], proposed: ReturnType<Raft['propose']>): void {
     switch (proposed.kind) {
       case 'appended':
-        return this.tell({ kind: 'appended', ids, index: proposed.index - ids.length + 1, term: proposed.term });
+        return this.emit({ kind: 'appended', ids, index: proposed.index - ids.length + 1, term: proposed.term });
       case 'transferring':
-        for (const id of ids) this.tell({ kind: 'transferring', id });
+        for (const id of ids) this.emit({ kind: 'transferring', id });
         return;
       case 'not-leader':
       case 'busy':
       case 'refused':
-        for (const id of ids) this.tell({ kind: 'denied', id, why: proposed });
+        for (const id of ids) this.emit({ kind: 'denied', id, why: proposed });
     }
   }
 
@@ -370,11 +370,11 @@ export class RaftLoop {
     setImmediate(() => this.attempt(() => this.saving.step() && this.saveOn()));
   }
 
-  private tell(message: FromLoop): void {
-    this.batcher.tell(message);
+  private emit(message: FromLoop): void {
+    this.batcher.emit(message);
   }
 
-  private tellRole(): void {
+  private emitRole(): void {
     const { role, term, leaderId } = this.raft.status();
     const last = this.lastRole;
     if (last !== null && role === last.role && term === last.term && leaderId === last.leaderId) return;
@@ -390,7 +390,7 @@ export class RaftLoop {
     if (last?.role === 'leader' && (role !== 'leader' || term !== last.term)) counts.stepDowns += 1;
     this.lastRole = { role, term, leaderId };
     this.pulse();
-    this.tell({ kind: 'role', role: this.lastRole });
+    this.emit({ kind: 'role', role: this.lastRole });
   }
 
   private pulse(): void {
@@ -409,7 +409,7 @@ export class RaftLoop {
       nowMs,
     });
     this.contactAtMs = pulse.contactAtMs;
-    this.tell({ kind: 'pulse', pulse });
+    this.emit({ kind: 'pulse', pulse });
   }
 
   private status(): Extract<FromLoop, { readonly kind: 'status' }>['status'] {
@@ -432,7 +432,7 @@ export class RaftLoop {
       work();
     } catch (error) {
       this.end();
-      this.tell({ kind: 'failed', text: messageOf(error) });
+      this.emit({ kind: 'failed', text: messageOf(error) });
     }
   }
 

@@ -100,7 +100,7 @@ export class RaftNode {
   /** Request ids of proposals, by log index. */
   private readonly atIndex = new Map<number, number>();
   private readonly toApply = new ReadsToApply();
-  private toldApplied = 0;
+  private reportedApplied = 0;
   private nextId = firstRequestId();
   private appliedIndex = 0;
   private readonly pace: SnapshotPace;
@@ -368,8 +368,8 @@ export class RaftNode {
 
   private reached(): void {
     const { unappliedMax } = this.setup;
-    if (this.appliedIndex - this.toldApplied >= unappliedMax * APPLIED_SHARE) {
-      this.toldApplied = this.appliedIndex;
+    if (this.appliedIndex - this.reportedApplied >= unappliedMax * APPLIED_SHARE) {
+      this.reportedApplied = this.appliedIndex;
       this.post({ kind: 'applied', index: this.appliedIndex });
     }
     for (const { index, ids } of this.toApply.reached(this.appliedIndex))

@@ -77,7 +77,7 @@ export class Forming {
         this.state = 'forming';
         this.refusals = 0;
         this.savePromise(step.promise);
-        this.tell(`${step.detail}${unanswered(found)}`);
+        this.report(`${step.detail}${unanswered(found)}`);
         return null;
       case 'found':
         this.store.found(step.clusterId, foundingState(step.members));
@@ -117,11 +117,11 @@ export class Forming {
       break;
     }
     this.refusals = refusals;
-    this.tell(`the group ${clusterId} has not admitted this coordinator yet: ${reasons.at(-1) ?? 'nobody answered'}`);
+    this.report(`the group ${clusterId} has not admitted this coordinator yet: ${reasons.at(-1) ?? 'nobody answered'}`);
     return null;
   }
 
-  private tell(detail: string): void {
+  private report(detail: string): void {
     if (detail === this.detail) return;
     this.detail = detail;
     this.logger.info({ state: this.state }, detail);
@@ -141,6 +141,6 @@ function whereToAsk(via: readonly RaftIntroduction[]): string[] {
 }
 
 function unanswered({ problems }: Found): string {
-  const told = [...problems].slice(0, 4).map(([address, problem]) => `${address}: ${problem}`);
-  return told.length === 0 ? '' : ` (${told.join('; ')})`;
+  const shown = [...problems].slice(0, 4).map(([address, problem]) => `${address}: ${problem}`);
+  return shown.length === 0 ? '' : ` (${shown.join('; ')})`;
 }

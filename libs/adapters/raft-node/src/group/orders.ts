@@ -136,8 +136,8 @@ export class Orders {
   private async refuseOlder({ nodeId, httpUrl }: RaftJoin): Promise<void> {
     const version = stateVersionOf(this.member.directory);
     if (version === 1) return;
-    const told = await this.introductions.of(httpUrl).catch(() => null);
-    const versionMax = told === null ? version : (told.stateVersionMax ?? 1);
+    const introduction = await this.introductions.of(httpUrl).catch(() => null);
+    const versionMax = introduction === null ? version : (introduction.stateVersionMax ?? 1);
     if (versionMax >= version) return;
     const reason = unsupportedVersion(nodeId, versionMax, version);
     this.refusals.note(reason, this.member.platform.timers.nowMs());

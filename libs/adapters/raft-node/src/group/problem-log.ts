@@ -11,8 +11,8 @@ export const LINES_MAX = 10;
 
 export class ProblemLog {
   /** When each text was logged, oldest first. */
-  private readonly toldAtMs = new Map<string, number>();
-  private untold = 0;
+  private readonly loggedAtMs = new Map<string, number>();
+  private suppressed = 0;
 
   constructor(
     private readonly logger: Pick<Logger, 'warn'>,
@@ -20,13 +20,13 @@ export class ProblemLog {
   ) {}
 
   note(problem: string, nowMs: number): void {
-    for (const [text, atMs] of this.toldAtMs) if (nowMs - atMs >= QUIET_MS) this.toldAtMs.delete(text);
-    if (this.toldAtMs.has(problem) || this.toldAtMs.size >= LINES_MAX) {
-      this.untold += 1;
+    for (const [text, atMs] of this.loggedAtMs) if (nowMs - atMs >= QUIET_MS) this.loggedAtMs.delete(text);
+    if (this.loggedAtMs.has(problem) || this.loggedAtMs.size >= LINES_MAX) {
+      this.suppressed += 1;
       return;
     }
-    this.toldAtMs.set(problem, nowMs);
-    this.logger.warn({ problem, untold: this.untold }, this.what);
-    this.untold = 0;
+    this.loggedAtMs.set(problem, nowMs);
+    this.logger.warn({ problem, untold: this.suppressed }, this.what);
+    this.suppressed = 0;
   }
 }

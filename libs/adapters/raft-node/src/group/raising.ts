@@ -72,9 +72,10 @@ export class Raising {
     const url = this.member.httpUrlOf(peer);
     const silent = (problem: string): Reader => ({ nodeId, versionMax: null, problem: `${url}: ${problem}` });
     try {
-      const told = await this.introductions.of(url, signal);
-      if (told.storeId !== storeId) return silent(`'${told.nodeId}' answers with the store ${told.storeId}`);
-      return { nodeId, versionMax: told.stateVersionMax ?? 1, problem: '' };
+      const introduction = await this.introductions.of(url, signal);
+      if (introduction.storeId !== storeId)
+        return silent(`'${introduction.nodeId}' answers with the store ${introduction.storeId}`);
+      return { nodeId, versionMax: introduction.stateVersionMax ?? 1, problem: '' };
     } catch (error) {
       return silent(textOf(error));
     }

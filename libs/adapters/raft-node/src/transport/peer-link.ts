@@ -212,7 +212,7 @@ export class PeerLink {
     const speaksPlain = !wasOpen && !this.triesPlain && this.tls()?.allowPlain === true && speaksNoTls(fault);
     this.triesPlain = speaksPlain;
     if (speaksPlain) return this.again(0);
-    this.tell(fault);
+    this.reportFault(fault);
     // Redial at once after a working connection: a refusal quickly reveals that the peer has ended.
     const nowMs = performance.now();
     const hasWorked = wasOpen && nowMs - this.openedAtMs >= WORKED_MS;
@@ -227,7 +227,7 @@ export class PeerLink {
     if (!this.isStopped) this.retry = setTimeout(() => this.connect(), delayMs);
   }
 
-  private tell(fault: NodeJS.ErrnoException | null): void {
+  private reportFault(fault: NodeJS.ErrnoException | null): void {
     const text = fault === null ? 'it closed the connection' : problemOf(fault);
     if (text === this.lastProblem) return;
     this.lastProblem = text;

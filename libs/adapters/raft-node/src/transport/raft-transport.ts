@@ -153,14 +153,14 @@ export class RaftTransport {
     const { onWarning } = this.options;
     const onGone = (): void => {
       this.refusing.add(peer);
-      this.tellGone(peer);
+      this.reportGone(peer);
     };
     const tls = (): TlsOptions | null => this.tls;
     return new PeerLink(peer, address, this.own, tls, { onGone, onState: () => this.refusing.delete(peer), onWarning });
   }
 
   /** A peer that is still connected to us is not gone: we only have a wrong address. */
-  private tellGone(peer: PeerId): void {
+  private reportGone(peer: PeerId): void {
     if (this.refusing.has(peer) && ![...this.incoming.values()].some((caller) => caller.nodeId === peer))
       this.options.onGone(peer);
   }
@@ -187,7 +187,7 @@ export class RaftTransport {
     socket.on('close', () => {
       const peer = this.incoming.get(socket)?.nodeId;
       this.incoming.delete(socket);
-      if (peer !== undefined) this.tellGone(peer);
+      if (peer !== undefined) this.reportGone(peer);
     });
     // The caller notices the failure too, and reconnects.
     socket.on('error', () => socket.destroy());

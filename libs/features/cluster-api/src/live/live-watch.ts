@@ -50,10 +50,10 @@ export class LiveWatch {
       return;
     }
     this.snapshots = {};
-    for (const told of this.history.take(message)) {
-      const brief = this.view.take(told, performance.now());
-      if (brief !== null) this.tell('brief', brief);
-      this.tell('full', told);
+    for (const update of this.history.take(message)) {
+      const brief = this.view.take(update, performance.now());
+      if (brief !== null) this.broadcast('brief', brief);
+      this.broadcast('full', update);
     }
   }
 
@@ -86,7 +86,7 @@ export class LiveWatch {
     if (past !== undefined) this.history.recall(past.forgottenIndex, past.changes);
   }
 
-  private tell(detail: WatchDetail, message: BriefMessage | WatchMessage): void {
+  private broadcast(detail: WatchDetail, message: BriefMessage | WatchMessage): void {
     const readers = this.readers[detail];
     if (readers.size === 0) return;
     const text = this.frameOf(message);
@@ -115,8 +115,8 @@ export class LiveWatch {
   }
 
   private missedFrames(detail: WatchDetail, missed: readonly Change[]): string {
-    const told = detail === 'full' ? missed : missed.map((message) => BriefView.inShort(message));
-    return told.map((message) => this.frameOf(message)).join('');
+    const update = detail === 'full' ? missed : missed.map((message) => BriefView.inShort(message));
+    return update.map((message) => this.frameOf(message)).join('');
   }
 
   /** Only snapshots and pulses carry an event id, because they never fall between the changes of one log entry. */

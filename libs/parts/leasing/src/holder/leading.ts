@@ -126,15 +126,15 @@ export class Leading implements Leadership {
   private async loop(): Promise<void> {
     const { signal } = this.stopping;
     const { logger } = this.channel.options;
-    let told = '';
+    let lastLogged = '';
     while (!signal.aborted) {
       try {
         if (await this.serve(await this.acquire(signal, this.candidate))) continue;
       } catch (error) {
         if (error instanceof LeaseError && error.code === 'LEASE_STOPPED') return;
-        if (messageOf(error) !== told)
+        if (messageOf(error) !== lastLogged)
           logger.error({}, `the lease ${quoted(this.name)} is refused, and asked for again: ${messageOf(error)}`);
-        told = messageOf(error);
+        lastLogged = messageOf(error);
       }
       await this.channel.options.timers.sleep(AGAIN_MS, signal);
     }

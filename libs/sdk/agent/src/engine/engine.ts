@@ -45,7 +45,7 @@ const MAIN_GRACE_MS = 150;
 /** A main-loop stall of this length is reported immediately. Milliseconds. */
 const STALLED_MS = 700;
 /** A timer delay of this length is logged: most likely the whole process was paused. Milliseconds. */
-const PAUSE_TOLD_MS = 1000;
+const PAUSE_LOGGED_MS = 1000;
 /** Longest time that the first beat waits for the incarnation that the cluster knows. Milliseconds. */
 const WELCOME_MS_MAX = 1000;
 /** How long a `leaving` or `left` beat waits for an answer. Milliseconds. */
@@ -293,7 +293,7 @@ export class Engine {
     this.pollIn(this.duty.isProbing ? POLL_MS : untilTickMs(restMs, nowMs));
     this.lanes.poll(nowMs, lateMs);
     if (!this.setup.watchesMain) return;
-    if (lateMs >= PAUSE_TOLD_MS)
+    if (lateMs >= PAUSE_LOGGED_MS)
       this.warnRarely(
         'pause',
         { pausedMs: Math.round(lateMs) },
@@ -432,12 +432,12 @@ export class Engine {
 
   /** Logs pauses and stalls at most once a minute each. */
   private warnRarely(kind: 'pause' | 'stall', facts: object, nowMs: number, message: string): void {
-    const untold = this.warnings.admit(kind, nowMs)?.suppressed;
-    if (untold !== undefined)
+    const suppressed = this.warnings.admit(kind, nowMs)?.suppressed;
+    if (suppressed !== undefined)
       this.log(
         'warn',
-        { ...facts, untold },
-        untold === 0 ? message : `${message} (and ${untold} times since the last such message)`,
+        { ...facts, untold: suppressed },
+        suppressed === 0 ? message : `${message} (and ${suppressed} times since the last such message)`,
       );
   }
 

@@ -15,7 +15,7 @@ export interface LaneNoteOptions {
 
 export class LaneNote {
   private before: LaneInUse | 'unknown' = 'unknown';
-  private told: LaneInUse | 'unknown' = 'unknown';
+  private reported: LaneInUse | 'unknown' = 'unknown';
   private hasBus = false;
   private notedMonoMs = Number.NEGATIVE_INFINITY;
   private readonly warnings = new LogThrottle<LaneInUse>();
@@ -33,12 +33,12 @@ export class LaneNote {
   }
 
   private emit(lane: LaneInUse, reason: string, nowMonoMs: number): void {
-    if (lane === this.told) return;
+    if (lane === this.reported) return;
     const isWarning = lane === 'none' || (lane === 'direct' && this.hasBus);
     if (isWarning && this.warnings.admit(lane, nowMonoMs) === null) return;
-    const facts = { lane, before: this.told, reason };
+    const facts = { lane, before: this.reported, reason };
     const { log } = this.options;
-    this.told = lane;
+    this.reported = lane;
     switch (lane) {
       case 'bus':
         log(

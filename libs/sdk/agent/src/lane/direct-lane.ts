@@ -27,7 +27,7 @@ export interface LaneListener {
   /** The coordinator accepted the lane or, if `isAgain`, reports its known incarnation again. */
   welcomed(lane: DirectLane, welcome: Welcome, isAgain: boolean): void;
   heard(lane: DirectLane, seq: number, result: BeatResult): void;
-  told(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' | 'outlier' }>): void;
+  instructed(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' | 'outlier' }>): void;
   unread(): void;
   /** The address, token or certificate is wrong. Called once until the next welcome. */
   refused(lane: DirectLane, reason: string): void;
@@ -63,7 +63,7 @@ export class DirectLane {
   /** `retry` includes a part of the spread. */
   private isSpreading = false;
   private isResting = true;
-  private isRefusalTold = false;
+  private isRefusalReported = false;
   private latestFault = 'it was not opened yet';
 
   constructor(private readonly options: DirectLaneOptions) {}
@@ -183,7 +183,7 @@ export class DirectLane {
       case 'probe':
       case 'drain':
       case 'outlier':
-        return listener.told(this, message);
+        return listener.instructed(this, message);
     }
   }
 
@@ -196,14 +196,14 @@ export class DirectLane {
       this.heardMs = this.openedMs;
       this.coordinatorId = welcome.coordinatorId;
       this.hasTried = true;
-      this.isRefusalTold = false;
+      this.isRefusalReported = false;
     }
     this.options.listener.welcomed(this, welcome, isAgain);
   }
 
   private refused(reason: string): void {
-    if (!this.isRefusalTold) this.options.listener.refused(this, reason);
-    this.isRefusalTold = true;
+    if (!this.isRefusalReported) this.options.listener.refused(this, reason);
+    this.isRefusalReported = true;
   }
 
   private ended(reason: string): void {

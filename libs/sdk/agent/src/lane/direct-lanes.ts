@@ -181,7 +181,7 @@ export class DirectLanes implements LaneListener {
     this.sendWaiting();
   }
 
-  told(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' | 'outlier' }>): void {
+  instructed(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' | 'outlier' }>): void {
     if (message.kind === 'probe') return this.options.onProbe(message, (answer) => lane.say(answer));
     if (message.kind === 'outlier') return this.options.onOutlier(message);
     const index = message.index ?? 0;

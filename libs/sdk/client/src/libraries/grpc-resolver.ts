@@ -56,7 +56,7 @@ export function registerGrpcResolver(grpc: Grpc, parts: ResolverParts): void {
 class Resolver {
   private stop: (() => void) | null = null;
   /** The addresses that gRPC has; null if it waits for an answer. */
-  private told: string | null = null;
+  private lastEmitted: string | null = null;
 
   constructor(
     private readonly parts: ResolverParts,
@@ -66,7 +66,7 @@ class Resolver {
 
   /** gRPC asks at the first call, after each lost connection, and after an idle time. The answer must come later. */
   updateResolution(): void {
-    this.told = null;
+    this.lastEmitted = null;
     try {
       this.stop ??= this.parts.changes.listen(() => this.poll(false));
     } catch (error) {
@@ -86,8 +86,13 @@ class Resolver {
   private poll(isDue: boolean): void {
     const instances = this.parts.caller.usable(this.callee);
     const addresses = instances.map(addressOf).toSorted().join(' ');
-    if (this.stop === null || addresses === this.told || (addresses === '' && this.told === null && !isDue)) return;
-    this.told = addresses;
+    if (
+      this.stop === null ||
+      addresses === this.lastEmitted ||
+      (addresses === '' && this.lastEmitted === null && !isDue)
+    )
+      return;
+    this.lastEmitted = addresses;
     this.emit(instances.length > 0 ? instances : this.parts.caller.noMember(this.callee));
   }
 }

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { failureOf, freePort, until } from '@muster/testing';
 import { clientOf, closeAll, clusterOf, later } from '../../testing/cluster.js';
-import { FakeTeller, memberAt } from '../../testing/fake-teller.js';
+import { FakeWatchServer, memberAt } from '../../testing/fake-watch-server.js';
 
 afterEach(closeAll);
 
@@ -14,30 +14,37 @@ function log(): { readonly lines: string[]; log: (line: string) => void; warn: (
 }
 
 test('any address will do that is alive; others are learnt from it and take over', async () => {
-  const { teller } = await clusterOf(1);
-  const second = await FakeTeller.start([memberAt('http://127.0.0.1:9', { nodeId: 'billing-9' })]);
+  const { watchServer } = await clusterOf(1);
+  const second = await FakeWatchServer.start([memberAt('http://127.0.0.1:9', { nodeId: 'billing-9' })]);
   second.index = 99;
   later(() => second.close());
-  teller.set([memberAt(second.url, { nodeId: 'coordinator-2', service: 'coordinator' })]);
-  const muster = clientOf(teller.url, { url: [await nobodyAt(), teller.url] });
+  watchServer.set([memberAt(second.url, { nodeId: 'coordinator-2', service: 'coordinator' })]);
+  const muster = clientOf(watchServer.url, { url: [await nobodyAt(), watchServer.url] });
   muster.service('billing');
-  await until('the first', () => muster.status().source === `${teller.url}/`);
-  await teller.close();
+  await until('the first', () => muster.status().source === `${watchServer.url}/`);
+  await watchServer.close();
   expect((await muster.service('billing').pick()).nodeId).toBe('billing-9');
   expect(muster.status()).toMatchObject({ source: `${second.url}/`, hasQuorum: true, fault: null });
 });
 
 test('with the whole cluster gone calls go on with what was known last, and it is told once', async () => {
-  const { teller } = await clusterOf(2);
+  const { watchServer } = await clusterOf(2);
   const logger = log();
-  const muster = clientOf(teller.url, { logger });
+  const muster = clientOf(watchServer.url, { logger });
   const billing = muster.service('billing');
   await billing.fetch('/');
-  await teller.close();
+  await watchServer.close();
   await until('the loss', () => logger.lines.length > 0);
   expect((await billing.fetch('/')).status).toBe(200);
-  expect(muster.status()).toMatchObject({ source: null, hasQuorum: false, fault: expect.stringContaining(teller.url) });
-  const again = await FakeTeller.start([memberAt('http://127.0.0.1:9', { nodeId: 'billing-3' })], teller.port);
+  expect(muster.status()).toMatchObject({
+    source: null,
+    hasQuorum: false,
+    fault: expect.stringContaining(watchServer.url),
+  });
+  const again = await FakeWatchServer.start(
+    [memberAt('http://127.0.0.1:9', { nodeId: 'billing-3' })],
+    watchServer.port,
+  );
   later(() => again.close());
   await until('the cluster again', () => muster.status().source !== null);
   expect(logger.lines).toEqual([
@@ -47,19 +54,19 @@ test('with the whole cluster gone calls go on with what was known last, and it i
 });
 
 test('a gateway without coordinators is warned of once, however often it is asked again', async () => {
-  const { teller } = await clusterOf(1);
-  teller.hasQuorum = false;
+  const { watchServer } = await clusterOf(1);
+  watchServer.hasQuorum = false;
   const logger = log();
-  const muster = clientOf(teller.url, { logger });
+  const muster = clientOf(watchServer.url, { logger });
   muster.service('billing');
   await until('it is followed again', () => logger.lines.length > 0 && muster.status().source !== null);
   expect(logger.lines).toEqual([expect.stringMatching(/^warning: /)]);
-  teller.hasQuorum = true;
+  watchServer.hasQuorum = true;
   await until('the quorum is back', () => logger.lines.includes('the cluster is reachable again'));
 });
 
 test('one that lost its quorum is left for one that has it', async () => {
-  const [alone, sound] = [await FakeTeller.start(), await FakeTeller.start()];
+  const [alone, sound] = [await FakeWatchServer.start(), await FakeWatchServer.start()];
   later(() => alone.close());
   later(() => sound.close());
   alone.hasQuorum = false;
@@ -69,18 +76,18 @@ test('one that lost its quorum is left for one that has it', async () => {
 });
 
 test('the token goes to the hosts that were named, and to no other', async () => {
-  const { teller } = await clusterOf(1);
-  const other = await FakeTeller.start();
+  const { watchServer } = await clusterOf(1);
+  const other = await FakeWatchServer.start();
   later(() => other.close());
   other.index = 99;
   const elsewhere = other.url.replace('127.0.0.1', 'localhost');
-  teller.set([memberAt(elsewhere, { nodeId: 'gateway-2', service: 'gateway' })]);
-  const muster = clientOf(teller.url, { token: 'secret' });
+  watchServer.set([memberAt(elsewhere, { nodeId: 'gateway-2', service: 'gateway' })]);
+  const muster = clientOf(watchServer.url, { token: 'secret' });
   muster.service('billing');
   await until('the first', () => muster.status().source !== null);
-  await teller.close();
+  await watchServer.close();
   await until('the other', () => other.asked.length > 0);
-  expect(teller.asked[0]?.headers.authorization).toBe('Bearer secret');
+  expect(watchServer.asked[0]?.headers.authorization).toBe('Bearer secret');
   expect(other.asked[0]?.headers.authorization).toBeUndefined();
 });
 
@@ -97,9 +104,9 @@ describe('an address that does not tell who is there is named, with what to chan
     [401, 'old', 'it does not know our token (401): bring one with the role viewer'],
     [403, 'weak', 'the role viewer is missing (403)'],
   ])('%i, with the token %s', async (status, token, message) => {
-    const { teller } = await clusterOf(0);
-    teller.refusal = { status, body: JSON.stringify({ message: 'the role viewer is missing' }) };
-    expect(await faultAt(teller.url, token)).toContain(`${teller.url}: ${message}`);
+    const { watchServer } = await clusterOf(0);
+    watchServer.refusal = { status, body: JSON.stringify({ message: 'the role viewer is missing' }) };
+    expect(await faultAt(watchServer.url, token)).toContain(`${watchServer.url}: ${message}`);
   });
 
   test('nobody there', async () => {

@@ -1,5 +1,5 @@
 import { type BriefMessage, briefMessageSchema } from '@muster/contracts';
-import { memberAt } from '../../testing/fake-teller.js';
+import { memberAt } from '../../testing/fake-watch-server.js';
 import { readUpdate } from './read-update.js';
 
 const at = { index: 7, term: 1 };

@@ -23,7 +23,7 @@ const POLL_MS = 50;
 /** The protocol's config source for a topic-level setting. */
 const SET_FOR_THE_TOPIC = 1;
 /** Topics already reported, per link. */
-const told = new WeakMap<KafkaLink, Set<string>>();
+const warned = new WeakMap<KafkaLink, Set<string>>();
 
 /** Resolves with the topics as they are. */
 export async function ensureKafkaTopics(link: KafkaLink, topics: readonly TopicSpec[]): Promise<ExistingTopic[]> {
@@ -41,7 +41,7 @@ export async function ensureKafkaTopics(link: KafkaLink, topics: readonly TopicS
     const as = listed.has(topic.name) ? await complete(link, topic, found) : found;
     const fault = whyUnusable(topic, as, brokers);
     if (fault !== null) throw new BusError('BUS_TOPIC_SHAPE', false, fault);
-    tell(link, topic, as, brokers);
+    warnOnce(link, topic, as, brokers);
   }
   return [...existing.values()];
 }
@@ -146,9 +146,9 @@ async function complete(link: KafkaLink, topic: TopicSpec, found: ExistingTopic)
   return { ...found, settings };
 }
 
-function tell(link: KafkaLink, topic: TopicSpec, as: ExistingTopic, brokers: BrokerFacts): void {
-  const known = told.get(link) ?? new Set();
-  told.set(link, known);
+function warnOnce(link: KafkaLink, topic: TopicSpec, as: ExistingTopic, brokers: BrokerFacts): void {
+  const known = warned.get(link) ?? new Set();
+  warned.set(link, known);
   if (known.has(topic.name)) return;
   known.add(topic.name);
   for (const remark of remarksOn(topic, as, brokers))

@@ -28,7 +28,7 @@ export function memberAt(httpUrl: string | null, facts: Partial<BriefMember> = {
   };
 }
 
-export class FakeTeller {
+export class FakeWatchServer {
   readonly asked: { readonly url: string; readonly headers: IncomingHttpHeaders }[] = [];
   hasQuorum = true;
   index = 10;
@@ -39,15 +39,15 @@ export class FakeTeller {
   private server: TestServer | null = null;
   private pulses: ReturnType<typeof setInterval> | undefined;
 
-  static async start(members: readonly BriefMember[] = [], port?: number): Promise<FakeTeller> {
-    const teller = new FakeTeller();
-    teller.members = members;
-    teller.server = await TestServer.start(({ url = '', headers }, response) => {
-      teller.asked.push({ url, headers });
-      teller.answer(response);
+  static async start(members: readonly BriefMember[] = [], port?: number): Promise<FakeWatchServer> {
+    const watchServer = new FakeWatchServer();
+    watchServer.members = members;
+    watchServer.server = await TestServer.start(({ url = '', headers }, response) => {
+      watchServer.asked.push({ url, headers });
+      watchServer.answer(response);
     }, port);
-    teller.pulses = setInterval(() => teller.pulse(), PULSE_MS);
-    return teller;
+    watchServer.pulses = setInterval(() => watchServer.pulse(), PULSE_MS);
+    return watchServer;
   }
 
   get url(): string {
