@@ -243,11 +243,11 @@ export class BackendView {
         knownIncarnation: null,
         reason: `gateways without coordinators keep ${MEMBERS_MAX} members`,
       };
-    const isNews = this.observations.beat(beat, performance.now(), Date.now());
-    if (!isNews) this.olderBeat(beat);
+    const isNew = this.observations.beat(beat, performance.now(), Date.now());
+    if (!isNew) this.olderBeat(beat);
     // Judge at once, so that a leave counts before the process exits and a new node joins without delay.
-    if (isNews && (beat.state !== 'running' || known === null)) setImmediate(() => this.tick());
-    return { nodeId: beat.nodeId, outcome: isNews ? 'accepted' : 'stale', knownIncarnation: known };
+    if (isNew && (beat.state !== 'running' || known === null)) setImmediate(() => this.tick());
+    return { nodeId: beat.nodeId, outcome: isNew ? 'accepted' : 'stale', knownIncarnation: known };
   }
 
   /** Rejects when the backend is unavailable. */

@@ -241,7 +241,7 @@ export class Lanes implements LaneListener {
     });
   }
 
-  private leave(lane: Lane, isNews: boolean): void {
+  private leave(lane: Lane, shouldNotify: boolean): void {
     const { identity } = lane;
     if (identity === null) return;
     const ofNode = this.byNode.get(identity.nodeId);
@@ -249,7 +249,7 @@ export class Lanes implements LaneListener {
     if (ofNode?.get(identity.incarnation) !== lane) return;
     ofNode.delete(identity.incarnation);
     if (ofNode.size === 0) this.byNode.delete(identity.nodeId);
-    if (isNews) this.options.changed(identity.nodeId, identity.incarnation, 'closed');
+    if (shouldNotify) this.options.changed(identity.nodeId, identity.incarnation, 'closed');
   }
 
   private take(lane: Lane, beat: Beat): BeatResult {

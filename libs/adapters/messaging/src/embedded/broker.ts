@@ -339,12 +339,15 @@ export class Broker {
   #sendWatermarks(): void {
     if (this.#moved.size === 0) return;
     for (const group of this.#groups.values()) {
-      const news = new Map<Seat, { topic: string; partition: number; high: number }[]>();
+      const notices = new Map<Seat, { topic: string; partition: number; high: number }[]>();
       for (const [seat, at] of group.holders()) {
         if (this.#moved.has(at) && !this.#isWaiting(seat, at))
-          news.set(seat, [...(news.get(seat) ?? []), { topic: at.topic, partition: at.partition, high: at.high }]);
+          notices.set(seat, [
+            ...(notices.get(seat) ?? []),
+            { topic: at.topic, partition: at.partition, high: at.high },
+          ]);
       }
-      for (const [seat, highs] of news)
+      for (const [seat, highs] of notices)
         (seat as Member).connection.notify(NOTICE.watermarks, { subscription: (seat as Member).subscription, highs });
     }
     this.#moved.clear();

@@ -71,12 +71,12 @@ export class LiveHistory {
     this.isByGossip = status.source === 'gossip';
     const goesOn = this.hasBegun && isAgreed && isSame && status.index >= this.latestIndex;
     this.clusterId = status.clusterId ?? (goesOn ? this.clusterId : undefined);
-    const news = goesOn ? this.changesTo(status) : [];
+    const updates = goesOn ? this.changesTo(status) : [];
     this.hasBegun = true;
     this.latestIndex = status.index;
     if (goesOn) {
-      for (const change of news) this.remember(change);
-      return [...news, pulseOf(status)];
+      for (const change of updates) this.remember(change);
+      return [...updates, pulseOf(status)];
     }
     this.changes = [];
     this.forgottenIndex = status.index;
