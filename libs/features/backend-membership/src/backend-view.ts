@@ -251,8 +251,8 @@ export class BackendView {
   }
 
   /** Rejects when the backend is unavailable. */
-  async order(order: Pick<OperatorCommand, 'kind' | 'nodeId' | 'reason' | 'incarnation'>): Promise<SingleOutcome> {
-    const [outcome] = await this.agreed.propose(() => [{ ...order, term: TERM, atUnixMs: Date.now() }]);
+  async order(action: Pick<OperatorCommand, 'kind' | 'nodeId' | 'reason' | 'incarnation'>): Promise<SingleOutcome> {
+    const [outcome] = await this.agreed.propose(() => [{ ...action, term: TERM, atUnixMs: Date.now() }]);
     this.wasRead();
     if (outcome === undefined) throw new Error('one order has one outcome');
     return outcome;

@@ -116,7 +116,7 @@ export class RaftLoop {
       case 'change':
       case 'transfer':
         this.tick();
-        this.order(message);
+        this.changeOrTransfer(message);
         return this.due();
       case 'status':
         // The silence of peers is counted in ticks.
@@ -332,7 +332,7 @@ export class RaftLoop {
     }
   }
 
-  private order(message: Extract<ToLoop, { readonly kind: 'change' | 'transfer' }>): void {
+  private changeOrTransfer(message: Extract<ToLoop, { readonly kind: 'change' | 'transfer' }>): void {
     this.answer(
       [message.id],
       message.kind === 'change' ? this.raft.changeConfig(message.change) : this.raft.transferLeadership(message.to),

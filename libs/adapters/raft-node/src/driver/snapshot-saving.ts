@@ -4,7 +4,7 @@
  */
 import { partAt, partsOf } from '../store/snapshot-parts.js';
 
-export interface SaveOrder {
+export interface SaveRequest {
   readonly id: number;
   readonly index: number;
   readonly data: Uint8Array;
@@ -21,7 +21,7 @@ export interface SavingPorts {
 }
 
 interface Job {
-  readonly order: SaveOrder;
+  readonly request: SaveRequest;
   /** The requests to answer when it is saved, including those of snapshots that it superseded. */
   readonly ids: readonly number[];
 }
@@ -36,10 +36,10 @@ export class SnapshotSaving {
   constructor(private readonly ports: SavingPorts) {}
 
   /** True if the caller must start calling `step`; false if that is already under way. */
-  save(order: SaveOrder): boolean {
+  save(request: SaveRequest): boolean {
     const isIdle = this.job === null && !this.isSweeping;
-    if (this.job === null) this.begin({ order, ids: [order.id] });
-    else this.next = { order, ids: [...(this.next?.ids ?? []), order.id] };
+    if (this.job === null) this.begin({ request, ids: [request.id] });
+    else this.next = { request, ids: [...(this.next?.ids ?? []), request.id] };
     return isIdle;
   }
 
@@ -57,7 +57,7 @@ export class SnapshotSaving {
       this.isSweeping &&= this.ports.sweep();
       return this.isSweeping;
     }
-    const { index, data } = job.order;
+    const { index, data } = job.request;
     if (this.part < partsOf(data)) {
       this.part += 1;
       this.ports.stage(index, this.part, partAt(data, this.part));

@@ -34,7 +34,7 @@ import { applicationEntry } from './envelope.js';
 import { Forming, NO_FORMATION, promiseIn } from './forming.js';
 import { JoinNonces, nonceRefusal } from './join-nonces.js';
 import { Member, noCounters } from './member.js';
-import { Orders } from './orders.js';
+import { OperatorActions } from './operator-actions.js';
 import { type GroupStore, type HeldPort, type PeerClient, type Platform, SYSTEM_PLATFORM } from './platform.js';
 import { LargeCommands } from './propose-in-parts.js';
 import { Raising } from './raising.js';
@@ -95,7 +95,7 @@ export class RaftGroup {
   private readonly joinNonces = new JoinNonces();
   private readonly large = new LargeCommands();
   private member: Member | null = null;
-  private orders: Orders | null = null;
+  private actions: OperatorActions | null = null;
   private raising: Raising | null = null;
   private forming: Forming | null = null;
   private work: Promise<void> = Promise.resolve();
@@ -262,14 +262,14 @@ export class RaftGroup {
    * if the nonce is not valid.
    */
   async join(request: RaftJoin, nonce: string): Promise<RaftJoinAnswer> {
-    const orders = this.leading();
+    const actions = this.leading();
     const redemption = this.joinNonces.redeem(nonce, this.platform.timers.nowMs());
     if (redemption !== 'accepted')
       throw new RaftUnavailable(
         'busy',
         `the join request of '${request.nodeId}' is refused: ${nonceRefusal(redemption)}`,
       );
-    return orders.join(request);
+    return actions.join(request);
   }
 
   async addPeer(peer: RaftJoin): Promise<void> {
@@ -373,7 +373,7 @@ export class RaftGroup {
     );
     this.member = member;
     if (this.credentials !== credentials) member.node.renew(this.credentials);
-    this.orders = new Orders(this.self, member, contactTimeouts(this.options), this.introductions, logger);
+    this.actions = new OperatorActions(this.self, member, contactTimeouts(this.options), this.introductions, logger);
     this.raising = new Raising(member, this.introductions, this.stateVersionMax, logger);
     void this.raising.begin(firstVersion, this.ending.signal);
   }
@@ -388,9 +388,9 @@ export class RaftGroup {
     throw new RaftUnavailable('not-leader', detail);
   }
 
-  private leading(): Orders {
+  private leading(): OperatorActions {
     const { node } = this.present();
-    if (node.role.role === 'leader' && this.orders !== null) return this.orders;
+    if (node.role.role === 'leader' && this.actions !== null) return this.actions;
     const { leaderId } = node.role;
     throw new RaftUnavailable('not-leader', leaderId === null ? 'no leader is known' : `'${leaderId}' leads`, leaderId);
   }

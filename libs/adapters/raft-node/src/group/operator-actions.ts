@@ -25,7 +25,7 @@ const DONE_MS_MAX = 15_000;
 const POLL_MS = 50;
 const LEADER_MS_MAX = 5000;
 
-export class Orders {
+export class OperatorActions {
   private readonly refusals: ProblemLog;
 
   constructor(
