@@ -122,7 +122,7 @@ export class BackendView {
       heartbeatIntervalMs,
       nodeTimeoutMs,
       logger,
-      onRead: () => this.hearOthers(),
+      onRead: () => this.mergeOtherGateways(),
     });
   }
 
@@ -261,10 +261,10 @@ export class BackendView {
   /** Age of the last beat of a DOWN member that still sends beats; otherwise null. Milliseconds. */
   beatsOnMs(nodeId: string): number | null {
     const record = this.members.member(nodeId)?.record;
-    const heard = this.observations.receivedOf(nodeId);
-    if (record?.status !== 'DOWN' || heard?.beat.incarnation !== record.incarnation) return null;
-    const silentMs = performance.now() - heard.atMs;
-    const isOn = heard.atUnixMs > record.changedAtUnixMs && silentMs < this.observations.limits.suspectAfterMs;
+    const received = this.observations.receivedOf(nodeId);
+    if (record?.status !== 'DOWN' || received?.beat.incarnation !== record.incarnation) return null;
+    const silentMs = performance.now() - received.atMs;
+    const isOn = received.atUnixMs > record.changedAtUnixMs && silentMs < this.observations.limits.suspectAfterMs;
     return isOn ? silentMs : null;
   }
 
@@ -336,7 +336,7 @@ export class BackendView {
     };
   }
 
-  private hearOthers(): void {
+  private mergeOtherGateways(): void {
     this.allCheckTokens = this.registry.nodes().every(({ facts }) => facts.checksTokens);
     const sightings = this.registry
       .nodes()

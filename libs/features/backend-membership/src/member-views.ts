@@ -80,9 +80,9 @@ export class MemberViews {
   private reading(record: Pick<MemberRecord, 'nodeId' | 'incarnation' | 'changedAtUnixMs' | 'status'>): Reading {
     const { nodeId, incarnation, changedAtUnixMs } = record;
     const nowMs = performance.now();
-    const heard = this.observations.receivedOf(nodeId);
+    const received = this.observations.receivedOf(nodeId);
     const reported = this.observations.reportedOf(nodeId);
-    const ours = heard?.beat.incarnation === incarnation ? heard : undefined;
+    const ours = received?.beat.incarnation === incarnation ? received : undefined;
     const theirs = reported?.incarnation === incarnation ? reported : undefined;
     const next = this.next(record, nowMs);
     if (ours !== undefined && (theirs === undefined || theirs.seq <= ours.beat.seq)) {

@@ -431,7 +431,7 @@ export class Agent {
       case 'outlier':
         return this.source.instrumentation.readiness?.follow(message);
       case 'said':
-        return this.lastBeats.answered(message.seq, message.wasHeard);
+        return this.lastBeats.answered(message.seq, message.wasAccepted);
       case 'log':
         this.shared.add('logsTaken');
         return this.logger[message.level](message.facts, message.message);
@@ -478,15 +478,15 @@ export class Agent {
     await this.leases.stoppedLeading(LEADING_LIMIT_MS);
     if (this.state !== 'leaving') return;
     this.state = 'left';
-    const wasHeard = await this.lastBeats.send(this.lastBeat('left'));
-    if (wasHeard) this.logger.info({ incarnation: this.currentIncarnation }, 'left the cluster');
+    const wasAccepted = await this.lastBeats.send(this.lastBeat('left'));
+    if (wasAccepted) this.logger.info({ incarnation: this.currentIncarnation }, 'left the cluster');
     else
       this.logger.warn(
         { incarnation: this.currentIncarnation },
         'could not announce its departure: the cluster will report this node as failed',
       );
     // Work may go on after the leave, so its leases are still renewed.
-    if (!wasHeard) this.leases.doubt('the cluster has not heard of the leave, and may take it for a crash');
+    if (!wasAccepted) this.leases.doubt('the cluster has not heard of the leave, and may take it for a crash');
     this.close();
   }
 

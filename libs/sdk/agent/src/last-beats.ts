@@ -8,7 +8,7 @@ import type { EngineHost } from './engine/engine-host.js';
 const ANSWER_MS_MAX = 1500;
 
 export class LastBeats {
-  private readonly waiting = new Map<number, (wasHeard: boolean) => void>();
+  private readonly waiting = new Map<number, (wasAccepted: boolean) => void>();
 
   /** `sendByBus` resolves with null on success. */
   constructor(
@@ -24,12 +24,12 @@ export class LastBeats {
     const { promise, resolve } = deferred<boolean>();
     this.waiting.set(beat.seq, resolve);
     this.engine.post({ kind: 'say', beat });
-    const [busFault, wasHeard] = await Promise.all([
+    const [busFault, wasAccepted] = await Promise.all([
       withinMs(this.sendByBus(beat), ANSWER_MS_MAX, { timers }),
       withinMs(promise, ANSWER_MS_MAX, { timers }),
     ]);
     this.waiting.delete(beat.seq);
-    return busFault === null || wasHeard === true;
+    return busFault === null || wasAccepted === true;
   }
 
   /** By direct lanes alone, because the bus needs the event loop. */
@@ -37,8 +37,8 @@ export class LastBeats {
     this.engine.sayAndWait(this.stamped(unstamped));
   }
 
-  answered(seq: number, wasHeard: boolean): void {
-    this.waiting.get(seq)?.(wasHeard);
+  answered(seq: number, wasAccepted: boolean): void {
+    this.waiting.get(seq)?.(wasAccepted);
   }
 
   private stamped(beat: Beat): Beat {

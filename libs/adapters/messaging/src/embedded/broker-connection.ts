@@ -13,7 +13,7 @@ import { ANSWER, FRAME_BYTES_MAX } from './protocol.js';
 
 export class BrokerConnection {
   /** Monotonic time of the last bytes. Milliseconds. */
-  lastHeardMs = performance.now();
+  lastSeenMs = performance.now();
   clientId = 'unnamed';
   readonly #reader = new FrameReader(FRAME_BYTES_MAX);
   /** Requests that were read but must wait until the client has read its answers. */
@@ -80,7 +80,7 @@ export class BrokerConnection {
   }
 
   #onData(chunk: Buffer): void {
-    this.lastHeardMs = performance.now();
+    this.lastSeenMs = performance.now();
     this.#guarded(() => {
       for (const frame of this.#reader.push(chunk)) {
         if (++this.#waiting > this.settings.requestsMax)

@@ -105,8 +105,8 @@ function startClock(settings: BrokerSettings, broker: Broker, connections: Reado
     lastTickMs = nowMs;
     for (const connection of connections) {
       // The broker's own pause does not count as a client's silence.
-      if (wasPaused) connection.lastHeardMs = nowMs;
-      else if (nowMs - connection.lastHeardMs > settings.sessionTimeoutMs) connection.destroy();
+      if (wasPaused) connection.lastSeenMs = nowMs;
+      else if (nowMs - connection.lastSeenMs > settings.sessionTimeoutMs) connection.destroy();
     }
     guarded(() => broker.tick());
   }, TICK_MS);

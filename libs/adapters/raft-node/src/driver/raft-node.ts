@@ -137,7 +137,7 @@ export class RaftNode {
       } else if (message.kind === 'failed' && !isStarted) {
         onStarted(new Error(message.text));
       } else {
-        this.hear(message);
+        this.receive(message);
       }
     });
   }
@@ -302,7 +302,7 @@ export class RaftNode {
     if (this.stopped === null) this.thread.post(message);
   }
 
-  private hear(message: Exclude<FromLoop, { readonly kind: 'started' | 'pulse' }>): void {
+  private receive(message: Exclude<FromLoop, { readonly kind: 'started' | 'pulse' }>): void {
     switch (message.kind) {
       case 'apply':
         return this.attempt(() => this.applyAll(message.entries));

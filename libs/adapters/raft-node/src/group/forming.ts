@@ -25,7 +25,7 @@ const ROUND_MS = 300;
 /** Shorter rounds after a promise: only a few answers are missing before the first election. */
 const PROMISED_ROUND_MS = 100;
 /** A round takes longer only if this process was stalled. */
-const HEARD_MS_MAX = 3000;
+const SEEN_MS_MAX = 3000;
 /** A refusal needs an operator, so retries back off up to this time. */
 const REFUSED_MS_MAX = 5000;
 const PROMISE = 'promise';
@@ -60,7 +60,7 @@ export class Forming {
       const found = await this.introductions.ask(signal);
       if (signal.aborted) break;
       // After a stall the answers are stale: a peer may since have lost its disk, and its promise with it.
-      if (found.tookMs > HEARD_MS_MAX) continue;
+      if (found.tookMs > SEEN_MS_MAX) continue;
       const formed = await this.step(found, signal);
       if (formed !== null) return formed;
       const round = this.state === 'forming' && this.promised !== null ? PROMISED_ROUND_MS : ROUND_MS;

@@ -157,8 +157,8 @@ export class GroupReconciler {
     this.seekAtMs = timers.nowMs() + backOffMs(SEARCH_BACK_OFF, this.searchesInRow++);
     if (known.peerAddresses.introduced(machine.directory, clusterId, found.introductions)) known.changed();
     // If the others have a leader and we do not, we may have been removed.
-    const { config, hasQuorum, leaderId: heard } = node.pulse();
-    const leaderId = hasQuorum ? heard : null;
+    const { config, hasQuorum, leaderId: seenLeaderId } = node.pulse();
+    const leaderId = hasQuorum ? seenLeaderId : null;
     const isAddressCurrent = this.isAddressCurrent();
     if (!hasToAnnounce({ nodeId: self.nodeId, leaderId, config, isAddressCurrent, isLost })) return;
     const leaderUrl = leaderUrlIn(found.introductions, clusterId, self.storeId);

@@ -19,7 +19,7 @@ test('one that is answered, was asked nothing, or only gave answers is kept', ()
   answerDeadline.sent({ kind: 'vote-reply' }, 60_000);
   expect(answerDeadline.isOver(120_000)).toBe(false);
   answerDeadline.sent(ask, 120_000);
-  answerDeadline.heard(121_000);
+  answerDeadline.received(121_000);
   expect(answerDeadline.isOver(180_000)).toBe(false);
   answerDeadline.sent(ask, 180_000);
   expect([answerDeadline.isOver(181_999), answerDeadline.isOver(182_000)]).toEqual([false, true]);
@@ -40,10 +40,10 @@ test('a slow peer is given time until its answer arrives, and a quick one no mor
   }
   expect(limits).toEqual([2000, 4000, 8000, 16_000, 30_000, 30_000]);
   answerDeadline.sent(ask, 700_000);
-  answerDeadline.heard(707_000);
+  answerDeadline.received(707_000);
   expect(limitFrom(800_000)).toBe(14_000);
   answerDeadline.closed(false);
   expect(limitFrom(900_000)).toBe(14_000);
-  answerDeadline.heard(900_020);
+  answerDeadline.received(900_020);
   expect(limitFrom(1_000_000)).toBe(2000);
 });

@@ -20,7 +20,7 @@ export class AnswerDeadline {
   }
 
   /** Records a message from the peer, on any connection. */
-  heard(nowMs: number): void {
+  received(nowMs: number): void {
     if (this.askedAtMs === null) return;
     this.answerMs = Math.min(ANSWER_MS_MAX, Math.max(ANSWER_MS_MIN, 2 * (nowMs - this.askedAtMs)));
     this.askedAtMs = null;

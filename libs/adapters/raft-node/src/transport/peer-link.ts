@@ -80,8 +80,8 @@ export class PeerLink {
   }
 
   /** Records a message from the peer. */
-  heard(): void {
-    this.answerDeadline.heard(performance.now());
+  received(): void {
+    this.answerDeadline.received(performance.now());
   }
 
   /** The peer announced that it listens elsewhere now. */

@@ -10,7 +10,7 @@ import { RaftTransport, type TransportOptions } from './raft-transport.js';
 interface Member {
   readonly transport: RaftTransport;
   readonly address: string;
-  readonly heard: Message[];
+  readonly received: Message[];
   readonly gone: string[];
   readonly problems: string[];
   readonly moved: string[];
@@ -38,7 +38,7 @@ const heartbeat = (from: string, to: string, round: number): Message => ({
 });
 
 async function member(nodeId: string, more: Partial<TransportOptions> = {}): Promise<Member> {
-  const [heard, gone, problems, moved]: [Message[], string[], string[], string[]] = [[], [], [], []];
+  const [received, gone, problems, moved]: [Message[], string[], string[], string[]] = [[], [], [], []];
   const transport = new RaftTransport({
     identity: { clusterId: 'one', nodeId, storeId: `store of ${nodeId}` },
     secrets: [SECRET],
@@ -47,13 +47,13 @@ async function member(nodeId: string, more: Partial<TransportOptions> = {}): Pro
     port: 0,
     advertise: null,
     admits: () => null,
-    onMessage: (message) => heard.push(message),
+    onMessage: (message) => received.push(message),
     onGone: (peer) => gone.push(peer),
     onAddress: (_, address) => moved.push(address),
     onWarning: (text) => problems.push(text),
     ...more,
   });
-  const made = { transport, address: await transport.listen(), heard, gone, problems, moved };
+  const made = { transport, address: await transport.listen(), received, gone, problems, moved };
   members.push(made);
   return made;
 }
@@ -73,8 +73,8 @@ test('messages arrive in both directions', async () => {
   await connected(a, b);
   a.transport.send([heartbeat('a', 'b', 1)]);
   b.transport.send([heartbeat('b', 'a', 2)]);
-  await until('both heard', () => a.heard.length > 0 && b.heard.length > 0);
-  expect([a.heard, b.heard]).toEqual([[heartbeat('b', 'a', 2)], [heartbeat('a', 'b', 1)]]);
+  await until('both heard', () => a.received.length > 0 && b.received.length > 0);
+  expect([a.received, b.received]).toEqual([[heartbeat('b', 'a', 2)], [heartbeat('a', 'b', 1)]]);
 });
 
 test('over mutual TLS as well', async () => {
@@ -82,7 +82,7 @@ test('over mutual TLS as well', async () => {
   introduce(a, b);
   await connected(a, b);
   a.transport.send([heartbeat('a', 'b', 1)]);
-  await until('b heard', () => b.heard.length > 0);
+  await until('b heard', () => b.received.length > 0);
 });
 
 test.each([
@@ -106,7 +106,7 @@ test('a group moves to TLS one member after the other, and to plain ones is spok
   await connected(a, b);
   a.transport.send([heartbeat('a', 'b', 1)]);
   b.transport.send([heartbeat('b', 'a', 2)]);
-  await until('both heard', () => a.heard.length > 0 && b.heard.length > 0);
+  await until('both heard', () => a.received.length > 0 && b.received.length > 0);
   b.transport.stop();
   const later = await member('b', { tls: tlsOf('b') });
   introduce(a, later);
@@ -136,7 +136,7 @@ test('a certificate is replaced for new connections, and open ones live on', asy
   const stranger = { cert: pem('stranger.pem'), key: pem('stranger.key'), ca: pem('ca.pem') };
   b.transport.renew({ secrets: [SECRET], tls: stranger });
   a.transport.send([heartbeat('a', 'b', 1)]);
-  await until('b heard over the open connection', () => b.heard.length > 0);
+  await until('b heard over the open connection', () => b.received.length > 0);
   const c = await member('c', { tls: tlsOf('a') });
   c.transport.setPeers(new Map([['b', b.address]]));
   await until('a new one meets the new certificate', () => c.problems.length > 0);
@@ -176,8 +176,8 @@ test('who is not admitted any more loses the connections that he has, and is tol
   reason = null;
   await connected(a, b);
   a.transport.send([heartbeat('a', 'b', 8)]);
-  await until('the next message arrives', () => b.heard.length > 0);
-  expect(b.heard).toEqual([heartbeat('a', 'b', 8)]);
+  await until('the next message arrives', () => b.received.length > 0);
+  expect(b.received).toEqual([heartbeat('a', 'b', 8)]);
 });
 
 test('a peer whose process has ended is reported gone, and found when it is back elsewhere', async () => {
@@ -216,7 +216,7 @@ test('nobody speaks for somebody else', async () => {
   await connected(a, b);
   a.transport.send([heartbeat('c', 'b', 1)]);
   await until('it is refused', () => b.problems.some((text) => text.includes("'a' sent a message from 'c'")));
-  expect(b.heard).toEqual([]);
+  expect(b.received).toEqual([]);
 });
 
 test('whoever does not speak Raft is refused and the port stays open for others', async () => {
@@ -255,7 +255,7 @@ test.each([
   // Idle connections cannot evict an authenticated one.
   await crowd('more had to go', 80);
   a.transport.send([heartbeat('a', 'b', 5)]);
-  await until('b heard', () => b.heard.length > 0);
+  await until('b heard', () => b.received.length > 0);
   for (const socket of silent) socket.destroy();
 });
 
@@ -280,7 +280,7 @@ test('a member that calls anew loses the connection that it had', async () => {
   one.transport.setPeers(new Map());
   await until('b hears the second', () => {
     two.transport.send([heartbeat('a', 'b', 3)]);
-    return b.heard.length > 0;
+    return b.received.length > 0;
   });
 });
 
@@ -304,7 +304,7 @@ test.each(['questions', 'answers'])('a connection that went silent is replaced w
   const isAnswered = async (round: number): Promise<void> => {
     await until('b answers', () => {
       a.transport.send([heartbeat('a', 'b', round)]);
-      return a.heard.some((message) => message.kind === 'heartbeat-reply' && message.round === round);
+      return a.received.some((message) => message.kind === 'heartbeat-reply' && message.round === round);
     });
   };
   await isAnswered(1);
@@ -321,6 +321,6 @@ test('a heartbeat overtakes large appends that have not left yet', async () => {
   for (let count = 0; count < 15; count++)
     a.transport.send([{ kind: 'append', from: 'a', to: 'b', term: 1, prevIndex: 1, prevTerm: 1, entries, commit: 1 }]);
   a.transport.send([heartbeat('a', 'b', 9)]);
-  await until('all arrived', () => b.heard.length === 16);
-  expect(b.heard.findIndex(({ kind }) => kind === 'heartbeat')).toBeLessThan(14);
+  await until('all arrived', () => b.received.length === 16);
+  expect(b.received.findIndex(({ kind }) => kind === 'heartbeat')).toBeLessThan(14);
 });

@@ -258,7 +258,7 @@ export class RaftTransport {
     if (message.from !== caller.nodeId || message.to !== this.options.identity.nodeId)
       throw new HandshakeRefused(`'${caller.nodeId}' sent a message from '${message.from}' to '${message.to}'`);
     this.counted.received += 1;
-    this.links.get(caller.nodeId)?.heard();
+    this.links.get(caller.nodeId)?.received();
     this.options.onMessage(message);
   }
 

@@ -61,7 +61,7 @@ const FIRST_WORDS_MAX = 16;
 const LOGS_WAITING_MAX = 32;
 
 interface Word {
-  readonly heard: Deferred<boolean>;
+  readonly acknowledged: Deferred<boolean>;
   /** Resolves when no lane's answer is outstanding. */
   readonly answered: Deferred<void>;
 }
@@ -125,7 +125,7 @@ export class Engine {
       isOnBus: () => this.shared.get('laneInUse') === LANE_CODES.bus,
       onKnown: (known, coordinatorId, isGone) => this.noteKnown(known, coordinatorId, isGone),
       onTried: () => this.noteTried(),
-      onHeard: (beat, result) => this.heard(beat, result),
+      onAck: (beat, result) => this.acknowledged(beat, result),
       onAnswered: (beat) => this.words.get(beat.seq)?.answered.resolve(),
       onRefused: (coordinator, reason) =>
         this.log('warn', { coordinator, reason }, `${coordinator} refuses the direct lane of this node: ${reason}`),
@@ -326,27 +326,27 @@ export class Engine {
     this.state = beat.state;
     const isLast = beat.state === 'left';
     if (isLast) this.fallSilent();
-    const wasHeard = this.lanes.count > 0 && (await this.answerTo(beat, isLast));
-    this.shared.add(wasHeard ? 'sentDirect' : 'failedDirect');
+    const wasAccepted = this.lanes.count > 0 && (await this.answerTo(beat, isLast));
+    this.shared.add(wasAccepted ? 'sentDirect' : 'failedDirect');
     if (isLast) this.lanes.close();
-    this.post({ kind: 'said', seq: beat.seq, wasHeard });
+    this.post({ kind: 'said', seq: beat.seq, wasAccepted });
   }
 
   private async answerTo(beat: Beat, isLast: boolean): Promise<boolean> {
-    const word: Word = { heard: deferred<boolean>(), answered: deferred() };
-    const limit = this.timers.wakeAfter(SAY_MS_MAX, () => word.heard.resolve(false));
+    const word: Word = { acknowledged: deferred<boolean>(), answered: deferred() };
+    const limit = this.timers.wakeAfter(SAY_MS_MAX, () => word.acknowledged.resolve(false));
     this.words.set(beat.seq, word);
     this.lanes.send(beat);
-    const wasHeard = await word.heard.promise;
+    const wasAccepted = await word.acknowledged.promise;
     limit.cancel();
-    if (isLast && wasHeard) await withinMs(word.answered.promise, LAST_WORD_MS_MAX, { timers: this.timers });
+    if (isLast && wasAccepted) await withinMs(word.answered.promise, LAST_WORD_MS_MAX, { timers: this.timers });
     this.words.delete(beat.seq);
-    return wasHeard;
+    return wasAccepted;
   }
 
-  private heard(beat: Beat, result: BeatResult): void {
-    this.words.get(beat.seq)?.heard.resolve(result.outcome !== 'rejected');
-    this.router.heard(beat, result);
+  private acknowledged(beat: Beat, result: BeatResult): void {
+    this.words.get(beat.seq)?.acknowledged.resolve(result.outcome !== 'rejected');
+    this.router.acknowledged(beat, result);
     if (this.shared.get('laneInUse') !== LANE_CODES.direct) return;
     const warning = this.shortList.poll(this.lanes.count, this.lanes.coordinatorCount, this.timers.nowMs());
     if (warning !== null) this.log('warn', {}, warning);

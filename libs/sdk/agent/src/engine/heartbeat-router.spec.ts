@@ -11,10 +11,10 @@ const facts: MainFacts = { httpUrl: 'http://127.0.0.1:1', vitals: { eventLoopDel
 const accepted: BeatResult = { nodeId: 'node-1', outcome: 'accepted', knownIncarnation: 1 };
 const beat = (seq: number, more: Partial<Beat> = {}): Beat => ({ ...sampleBeat, seq, sentMonoMs: monoMs(), ...more });
 
-function routerWith({ isOpen = true, lastHeardMs = monoMs(), intervalMs = 60_000 } = {}) {
+function routerWith({ isOpen = true, lastAckMs = monoMs(), intervalMs = 60_000 } = {}) {
   const [carried, posted, lanes, counts] = [[] as Beat[], [] as FromEngine[], [] as string[], { sent: 0, failed: 0 }];
   const note = new LaneNote({ log: () => {}, onChange: (lane) => void lanes.push(lane) });
-  const direct = { isOpen, fault: 'refused', lastHeardMs, send: (one: Beat) => void carried.push(one) };
+  const direct = { isOpen, fault: 'refused', lastAckMs, send: (one: Beat) => void carried.push(one) };
   const router = new HeartbeatRouter({
     timers: systemTimers,
     lanes: direct,
@@ -49,7 +49,7 @@ test('a beat that the bus did not take goes by the direct lane, with what the ma
     { seq: 1, httpUrl: 'http://127.0.0.1:1', vitals: { errorRate: 0.5, eventLoopDelayMs: 3 } },
   ]);
   expect(lanes).toEqual([]);
-  router.heard(carried[0] as Beat, accepted);
+  router.acknowledged(carried[0] as Beat, accepted);
   expect([lanes, counts]).toEqual([['direct'], { sent: 1, failed: 0 }]);
 });
 
@@ -58,7 +58,7 @@ test('a beat that is not confirmed in time goes by the direct lane, and a bus th
   const late = beat(1);
   router.hand(late, 0);
   await until('it is carried', () => carried.length === 1);
-  router.heard(late, accepted);
+  router.acknowledged(late, accepted);
   router.confirmed(1, null, facts);
   router.confirmed(1, 'BUS_DOWN', facts);
   expect([seqs(carried), lanes]).toEqual([[1], ['direct']]);
@@ -90,10 +90,10 @@ test('an urgent beat takes the direct lane, or the bus while that is closed', ()
 });
 
 test('a direct lane that carried nothing for long carries a beat as well, which changes nothing in what is said of the lanes', () => {
-  const { router, carried, lanes } = routerWith({ lastHeardMs: monoMs() - 5001 });
+  const { router, carried, lanes } = routerWith({ lastAckMs: monoMs() - 5001 });
   router.hand(beat(1), 0);
   router.confirmed(1, null, facts);
-  router.heard(carried[0] as Beat, accepted);
+  router.acknowledged(carried[0] as Beat, accepted);
   expect([seqs(carried), lanes]).toEqual([[1], ['bus']]);
 });
 
@@ -108,23 +108,23 @@ test('a beat that a coordinator rejects was not taken', () => {
   const { router, carried, lanes, counts } = routerWith();
   router.hand(beat(1), 0);
   router.confirmed(1, 'BUS_DOWN', facts);
-  router.heard(carried[0] as Beat, { ...accepted, outcome: 'rejected', reason: 'seq' });
+  router.acknowledged(carried[0] as Beat, { ...accepted, outcome: 'rejected', reason: 'seq' });
   expect([lanes, counts]).toEqual([['none'], { sent: 0, failed: 1 }]);
 });
 
 test('a beat that is answered twice was sent once', () => {
   const { router, carried, counts } = routerWith();
   router.handAtOnce(beat(1));
-  for (let time = 0; time < 2; time++) router.heard(carried[0] as Beat, accepted);
+  for (let time = 0; time < 2; time++) router.acknowledged(carried[0] as Beat, accepted);
   expect(counts.sent).toBe(1);
 });
 
 test('beats that nobody answers are not remembered without end', () => {
   const { router, carried, counts } = routerWith();
   for (let seq = 1; seq <= 17; seq++) router.handAtOnce(beat(seq));
-  router.heard(carried[0] as Beat, accepted);
+  router.acknowledged(carried[0] as Beat, accepted);
   expect(counts.sent).toBe(0);
-  router.heard(carried[16] as Beat, accepted);
+  router.acknowledged(carried[16] as Beat, accepted);
   expect(counts.sent).toBe(1);
 });
 
@@ -134,13 +134,13 @@ test('a late answer to an earlier beat does not change what is said of the lanes
   router.confirmed(1, 'BUS_DOWN', facts);
   router.hand(beat(2, { sentMonoMs: 2000 }), 0);
   router.confirmed(2, null, facts);
-  router.heard(carried[0] as Beat, accepted);
+  router.acknowledged(carried[0] as Beat, accepted);
   expect(lanes).toEqual(['bus']);
 });
 
 test('an urgent beat says nothing of the bus: it was not asked', () => {
   const { router, carried, lanes, counts } = routerWith();
   router.handAtOnce(beat(1));
-  router.heard(carried[0] as Beat, accepted);
+  router.acknowledged(carried[0] as Beat, accepted);
   expect([lanes, counts]).toEqual([[], { sent: 1, failed: 0 }]);
 });

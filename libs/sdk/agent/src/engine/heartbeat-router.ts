@@ -10,7 +10,7 @@ import { LaneNote } from './lane-note.js';
 import { completed, type FromEngine, type MainFacts } from './messages.js';
 
 export interface HeartbeatRouterOptions {
-  readonly lanes: Pick<DirectLanes, 'send' | 'isOpen' | 'fault' | 'lastHeardMs'>;
+  readonly lanes: Pick<DirectLanes, 'send' | 'isOpen' | 'fault' | 'lastAckMs'>;
   readonly post: (message: FromEngine) => void;
   readonly note: LaneNote;
   readonly timers: Timers;
@@ -79,11 +79,11 @@ export class HeartbeatRouter {
     if (reason !== null) return this.carry(beat, reason);
     const { lanes, note } = this.options;
     note.note('bus', '', beat);
-    if (lanes.isOpen && this.options.timers.nowMs() - lanes.lastHeardMs > LANE_CHECK_MS) lanes.send(beat);
+    if (lanes.isOpen && this.options.timers.nowMs() - lanes.lastAckMs > LANE_CHECK_MS) lanes.send(beat);
   }
 
   /** A coordinator answered a beat on the direct lane. */
-  heard(beat: Beat, result: BeatResult): void {
+  acknowledged(beat: Beat, result: BeatResult): void {
     const reason = this.carried.get(beat.seq);
     if (reason === undefined) return;
     this.forgetBefore(beat.seq + 1);

@@ -50,7 +50,7 @@ export type FromEngine =
   | { readonly kind: 'drain'; readonly isDraining: boolean; readonly reason: string }
   | OutlierMessage
   /** The result of a `say`; after the final heartbeat the lanes are closed. */
-  | { readonly kind: 'said'; readonly seq: number; readonly wasHeard: boolean }
+  | { readonly kind: 'said'; readonly seq: number; readonly wasAccepted: boolean }
   | { readonly kind: 'log'; readonly level: LogLevel; readonly facts: object; readonly message: string };
 
 export type ToEngine =

@@ -26,7 +26,7 @@ export type Welcome = Extract<CoordinatorMessage, { kind: 'welcome' }>;
 export interface LaneListener {
   /** The coordinator accepted the lane or, if `isAgain`, reports its known incarnation again. */
   welcomed(lane: DirectLane, welcome: Welcome, isAgain: boolean): void;
-  heard(lane: DirectLane, seq: number, result: BeatResult): void;
+  acknowledged(lane: DirectLane, seq: number, result: BeatResult): void;
   instructed(lane: DirectLane, message: Extract<CoordinatorMessage, { kind: 'probe' | 'drain' | 'outlier' }>): void;
   unread(): void;
   /** The address, token or certificate is wrong. Called once until the next welcome. */
@@ -36,7 +36,7 @@ export interface LaneListener {
 }
 
 /** Limit of unanswered beats. */
-const UNHEARD_MAX = 8;
+const UNACKNOWLEDGED_MAX = 8;
 /** A lane that leaves a beat unanswered this long counts as dead. Milliseconds. */
 const SILENT_MS_MAX = 1500;
 /** Limit of the spread that a coordinator may ask for. Milliseconds. */
@@ -54,9 +54,9 @@ export class DirectLane {
   private connection: LaneConnection | null = null;
   /** Null while it is not open. */
   private openedMs: number | null = null;
-  private heardMs = 0;
+  private ackMs = 0;
   /** Send times by sequence number. */
-  private readonly unheard = new Map<number, number>();
+  private readonly unacknowledged = new Map<number, number>();
   private retry: Timer | undefined;
   /** As the latest answer said. */
   private spreadMs = 0;
@@ -87,8 +87,8 @@ export class DirectLane {
   }
 
   /** When the coordinator last answered. */
-  get lastHeardMs(): number {
-    return this.heardMs;
+  get lastAckMs(): number {
+    return this.ackMs;
   }
 
   /** Starts connecting, also after `rest`. */
@@ -102,11 +102,11 @@ export class DirectLane {
   send(beat: Beat): boolean {
     if (
       !this.isOpen ||
-      this.unheard.size >= UNHEARD_MAX ||
+      this.unacknowledged.size >= UNACKNOWLEDGED_MAX ||
       this.connection?.send({ v: 1, kind: 'beat', beat }) !== true
     )
       return false;
-    this.unheard.set(beat.seq, this.options.timers.nowMs());
+    this.unacknowledged.set(beat.seq, this.options.timers.nowMs());
     return true;
   }
 
@@ -120,13 +120,13 @@ export class DirectLane {
    * silence: timers run before socket reads, so answers may still be unread.
    */
   poll(nowMs: number, lateMs: number): void {
-    const oldestMs = this.unheard.values().next().value;
+    const oldestMs = this.unacknowledged.values().next().value;
     if (oldestMs !== undefined && nowMs - lateMs - oldestMs > SILENT_MS_MAX)
       this.connection?.close(`no answer within ${SILENT_MS_MAX} ms`);
   }
 
   get isAnswerOwed(): boolean {
-    return this.unheard.size > 0;
+    return this.unacknowledged.size > 0;
   }
 
   /** Closes the lane and stops reconnecting until `open`. */
@@ -176,9 +176,9 @@ export class DirectLane {
       case 'welcome':
         return this.welcomed(message);
       case 'heard':
-        this.heardMs = this.options.timers.nowMs();
+        this.ackMs = this.options.timers.nowMs();
         this.spreadMs = Math.min(message.reconnectSpreadMs ?? 0, SPREAD_MS_MAX);
-        if (this.unheard.delete(message.seq)) listener.heard(this, message.seq, message.result);
+        if (this.unacknowledged.delete(message.seq)) listener.acknowledged(this, message.seq, message.result);
         return;
       case 'probe':
       case 'drain':
@@ -193,7 +193,7 @@ export class DirectLane {
     this.coordinatorCount = welcome.coordinatorCount ?? null;
     if (!isAgain) {
       this.openedMs = this.options.timers.nowMs();
-      this.heardMs = this.openedMs;
+      this.ackMs = this.openedMs;
       this.coordinatorId = welcome.coordinatorId;
       this.hasTried = true;
       this.isRefusalReported = false;
@@ -210,7 +210,7 @@ export class DirectLane {
     this.backOff.ended(this.openedMs === null ? 0 : this.options.timers.nowMs() - this.openedMs);
     this.connection = null;
     this.openedMs = null;
-    this.unheard.clear();
+    this.unacknowledged.clear();
     this.latestFault = reason;
     this.hasTried = true;
     if (!this.isResting) this.dial();

@@ -27,7 +27,7 @@ const urlsOf = (of: readonly FakeCoordinator[]) => of.map(({ url }) => `${url}/`
 
 function lanesTo(urls: readonly string[], nodeId = 'node-1', more: Partial<DirectLanesOptions> = {}) {
   const shared = new SharedCounters();
-  const [heard, answered, refused, orders] = [[] as number[], [] as number[], [] as number[], [] as string[]];
+  const [acknowledged, answered, refused, orders] = [[] as number[], [] as number[], [] as number[], [] as string[]];
   const known = new Map<string, number | null>();
   const lanes = new DirectLanes({
     timers: systemTimers,
@@ -38,7 +38,7 @@ function lanesTo(urls: readonly string[], nodeId = 'node-1', more: Partial<Direc
     shared,
     onKnown: (incarnation, coordinatorId) => void known.set(coordinatorId, incarnation),
     onTried: () => {},
-    onHeard: ({ seq }, { outcome }) => void (outcome === 'rejected' ? refused : heard).push(seq),
+    onAck: ({ seq }, { outcome }) => void (outcome === 'rejected' ? refused : acknowledged).push(seq),
     onAnswered: ({ seq }) => void answered.push(seq),
     onProbe: () => {},
     onOutlier: () => undefined,
@@ -48,7 +48,7 @@ function lanesTo(urls: readonly string[], nodeId = 'node-1', more: Partial<Direc
   opened.push(lanes);
   lanes.open();
   const isOpenTo = (count: number) => until(`${count} lanes are open`, () => shared.get('lanesOpen') === count);
-  return { lanes, shared, heard, answered, refused, orders, known, isOpenTo };
+  return { lanes, shared, acknowledged, answered, refused, orders, known, isOpenTo };
 }
 
 const beat = (seq: number): Beat => ({ ...sampleBeat, seq, sentMonoMs: monoMs() });
@@ -56,12 +56,12 @@ const seqs = ({ beats }: FakeCoordinator) => beats.map(({ seq }) => seq);
 
 test('A4: each beat is answered; one that is sent before a lane is open waits for it, and only the newest does', async () => {
   const [fake] = (await coordinators(null)) as [FakeCoordinator];
-  const { lanes, shared, heard } = lanesTo(urlsOf([fake]));
+  const { lanes, shared, acknowledged } = lanesTo(urlsOf([fake]));
   lanes.send(beat(1));
   lanes.send(beat(2));
-  await until('the second is heard', () => heard.includes(2));
+  await until('the second is heard', () => acknowledged.includes(2));
   lanes.send(beat(3));
-  await until('the third is heard', () => heard.includes(3));
+  await until('the third is heard', () => acknowledged.includes(3));
   expect(seqs(fake)).toEqual([2, 3]);
   expect(shared.get('missed')).toBe(1);
   expect(fake.hellos).toEqual([{ nodeId: 'node-1', incarnation: 1 }]);
@@ -70,12 +70,12 @@ test('A4: each beat is answered; one that is sent before a lane is open waits fo
 test('E2: every coordinator has a lane and each beat, is told apart by its name, and a beat is heard once', async () => {
   const three = await coordinators(null, null, null);
   three.forEach((fake, at) => (fake.knownIncarnation = at + 1));
-  const { lanes, shared, heard, answered, known, isOpenTo } = lanesTo(urlsOf(three));
+  const { lanes, shared, acknowledged, answered, known, isOpenTo } = lanesTo(urlsOf(three));
   await isOpenTo(3);
   lanes.send(beat(1));
   await until('all have answered', () => answered.includes(1));
   expect(three.map(seqs)).toEqual([[1], [1], [1]]);
-  expect(heard).toEqual([1]);
+  expect(acknowledged).toEqual([1]);
   expect(shared.get('lanesWanted')).toBe(3);
   expect([...known]).toEqual(expect.arrayContaining(three.map(({ coordinatorId }, at) => [coordinatorId, at + 1])));
 });
@@ -86,12 +86,12 @@ test('E2: coordinators that die one after the other, and come back: whoever is l
     FakeCoordinator,
     FakeCoordinator,
   ];
-  const { lanes, heard, isOpenTo } = lanesTo(urlsOf([first, second, third]));
+  const { lanes, acknowledged, isOpenTo } = lanesTo(urlsOf([first, second, third]));
   let seq = 0;
   const beatsAreHeard = async (): Promise<void> => {
     const now = ++seq;
     lanes.send(beat(now));
-    await until(`beat ${now} is heard`, () => heard.includes(now));
+    await until(`beat ${now} is heard`, () => acknowledged.includes(now));
   };
   await isOpenTo(3);
   await beatsAreHeard();
@@ -118,10 +118,10 @@ test.each(['with-a-page', 'with-another-protocol', 'nothing', 'no-welcome'] as c
   async (answers) => {
     const [first, second] = (await coordinators(null, null)) as Pair;
     first.answers = answers;
-    const { lanes, heard, isOpenTo } = lanesTo(urlsOf([first, second]));
+    const { lanes, acknowledged, isOpenTo } = lanesTo(urlsOf([first, second]));
     await isOpenTo(1);
     lanes.send(beat(1));
-    await until('the other one has the beat', () => heard.includes(1));
+    await until('the other one has the beat', () => acknowledged.includes(1));
     expect([seqs(first), seqs(second)]).toEqual([[], [1]]);
     await until('it was tried, and left after a while', () => lanes.haveAllTried);
     expect(lanes.fault).toContain(first.url);
@@ -131,7 +131,7 @@ test.each(['with-a-page', 'with-another-protocol', 'nothing', 'no-welcome'] as c
 test('the newest beat that only a coordinator had that died is said to the others', async () => {
   const [first, second] = (await coordinators(null, null)) as Pair;
   second.answers = 'with-a-page';
-  const { lanes, heard, isOpenTo } = lanesTo(urlsOf([first, second]));
+  const { lanes, acknowledged, isOpenTo } = lanesTo(urlsOf([first, second]));
   await isOpenTo(1);
   first.answers = 'no-heard';
   lanes.send(beat(1));
@@ -140,18 +140,18 @@ test('the newest beat that only a coordinator had that died is said to the other
   second.answers = 'well';
   await isOpenTo(2);
   await first.close();
-  await until('the other one heard', () => heard.includes(2));
+  await until('the other one heard', () => acknowledged.includes(2));
   expect(seqs(second)).toEqual([2]);
 });
 
 test('a lane that is open and leaves beats without an answer is given up, the others are not', async () => {
   const [first, second] = (await coordinators(null, null)) as Pair;
-  const { lanes, shared, heard, answered, isOpenTo } = lanesTo(urlsOf([first, second]));
+  const { lanes, shared, acknowledged, answered, isOpenTo } = lanesTo(urlsOf([first, second]));
   await isOpenTo(2);
   first.answers = 'no-heard';
   const sentMs = monoMs();
   lanes.send(beat(1));
-  await until('the other one heard', () => heard.includes(1));
+  await until('the other one heard', () => acknowledged.includes(1));
   lanes.poll(sentMs + 1000, 0);
   expect([shared.get('lanesOpen'), answered]).toEqual([2, []]);
   lanes.poll(monoMs() + 1600, 0);
@@ -175,7 +175,7 @@ test('a lane is not given up for answers that came while we stood still, and is 
 
 test('a beat is refused only when all who had it refuse it', async () => {
   const [first, second] = (await coordinators(null, null)) as Pair;
-  const { lanes, heard, refused, answered, isOpenTo } = lanesTo(urlsOf([first, second]));
+  const { lanes, acknowledged, refused, answered, isOpenTo } = lanesTo(urlsOf([first, second]));
   await isOpenTo(2);
   first.outcome = 'rejected';
   lanes.send(beat(1));
@@ -183,7 +183,7 @@ test('a beat is refused only when all who had it refuse it', async () => {
   second.outcome = 'rejected';
   lanes.send(beat(2));
   await until('both answered', () => answered.includes(2));
-  expect([heard, refused]).toEqual([[1], [2]]);
+  expect([acknowledged, refused]).toEqual([[1], [2]]);
 });
 
 test('coordinators that read nothing cost a bounded number of beats in memory', async () => {

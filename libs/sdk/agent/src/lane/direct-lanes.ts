@@ -28,7 +28,7 @@ export interface DirectLanesOptions {
   /** A lane was welcomed or failed. */
   readonly onTried: () => void;
   /** Called once per beat, when the first coordinator accepts it or all have rejected it. */
-  readonly onHeard: (beat: Beat, result: BeatResult) => void;
+  readonly onAck: (beat: Beat, result: BeatResult) => void;
   /** Called when no answer to the beat is outstanding. */
   readonly onAnswered: (beat: Beat) => void;
   /** The address, token or certificate is wrong. Called once per coordinator until its next welcome. */
@@ -50,7 +50,7 @@ interface Underway {
   readonly beat: Beat;
   readonly awaiting: Set<DirectLane>;
   /** A coordinator accepted the beat. */
-  isHeard: boolean;
+  isAccepted: boolean;
   rejection: BeatResult | null;
 }
 
@@ -96,8 +96,8 @@ export class DirectLanes implements LaneListener {
   }
 
   /** Time of the last answer on the open lane that has been silent longest. */
-  get lastHeardMs(): number {
-    return Math.min(...this.openLanes.map(({ lastHeardMs }) => lastHeardMs));
+  get lastAckMs(): number {
+    return Math.min(...this.openLanes.map(({ lastAckMs }) => lastAckMs));
   }
 
   open(): void {
@@ -137,7 +137,8 @@ export class DirectLanes implements LaneListener {
     if (this.lanes.size === 0) return;
     this.hurry();
     const awaiting = new Set([...this.lanes.values()].filter((lane) => lane.send(beat)));
-    if (awaiting.size > 0) return void this.underway.set(beat.seq, { beat, awaiting, isHeard: false, rejection: null });
+    if (awaiting.size > 0)
+      return void this.underway.set(beat.seq, { beat, awaiting, isAccepted: false, rejection: null });
     if (this.waiting !== null) this.options.shared.add('missed');
     this.waiting = beat;
   }
@@ -170,7 +171,7 @@ export class DirectLanes implements LaneListener {
     this.sendWaiting();
   }
 
-  heard(lane: DirectLane, seq: number, result: BeatResult): void {
+  acknowledged(lane: DirectLane, seq: number, result: BeatResult): void {
     if (lane.coordinatorId !== null) this.options.onKnown(result.knownIncarnation, lane.coordinatorId, false);
     const underway = this.underway.get(seq);
     if (underway?.awaiting.delete(lane) === true) {
@@ -239,15 +240,15 @@ export class DirectLanes implements LaneListener {
   }
 
   private took(underway: Underway, result: BeatResult): void {
-    if (underway.isHeard) return;
-    underway.isHeard = true;
-    this.options.onHeard(underway.beat, result);
+    if (underway.isAccepted) return;
+    underway.isAccepted = true;
+    this.options.onAck(underway.beat, result);
   }
 
-  private settle({ beat, awaiting, isHeard, rejection }: Underway): void {
+  private settle({ beat, awaiting, isAccepted, rejection }: Underway): void {
     if (awaiting.size > 0) return;
     this.underway.delete(beat.seq);
-    if (!isHeard && rejection !== null) this.options.onHeard(beat, rejection);
+    if (!isAccepted && rejection !== null) this.options.onAck(beat, rejection);
     this.options.onAnswered(beat);
   }
 
@@ -256,7 +257,7 @@ export class DirectLanes implements LaneListener {
     let newest: Beat | null = null;
     for (const underway of this.underway.values()) {
       if (!underway.awaiting.delete(lane)) continue;
-      if (underway.awaiting.size === 0 && !underway.isHeard && underway.rejection === null) newest = underway.beat;
+      if (underway.awaiting.size === 0 && !underway.isAccepted && underway.rejection === null) newest = underway.beat;
       this.settle(underway);
     }
     this.waiting ??= newest;

@@ -21,7 +21,7 @@ export function readCoordinatorMessage(line: string): CoordinatorMessage | null 
   if (from === null) return null;
   const { kind } = from;
   if (kind === 'welcome') return welcome(from);
-  if (kind === 'heard') return heard(from);
+  if (kind === 'heard') return readAck(from);
   if (kind === 'probe') return probe(from);
   if (kind === 'outlier') return outlier(from);
   return kind === 'drain' ? drain(from) : null;
@@ -43,7 +43,7 @@ function welcome(from: Fields): CoordinatorMessage | null {
   };
 }
 
-function heard({ seq, result, reconnectSpreadMs }: Fields): CoordinatorMessage | null {
+function readAck({ seq, result, reconnectSpreadMs }: Fields): CoordinatorMessage | null {
   if (reconnectSpreadMs !== undefined && !isCount(reconnectSpreadMs, 0)) return null;
   const spread = reconnectSpreadMs === undefined ? {} : { reconnectSpreadMs };
   const read = beatResult(asFields(result));

@@ -73,10 +73,10 @@ export class MessageAttempt implements Running<true> {
     if (this.state !== 'running') return;
     this.wasSent = true;
     const { client, deliver } = this.options;
-    this.forget = deliver(client, (answer) => this.hear(answer));
+    this.forget = deliver(client, (answer) => this.receive(answer));
   }
 
-  private hear(answer: MessageAnswer): void {
+  private receive(answer: MessageAnswer): void {
     if (this.state === 'over') return;
     if (this.state === 'running') {
       if (answer.err instanceof Error && answer.err.message === LOST) return this.failed('the connection was lost');

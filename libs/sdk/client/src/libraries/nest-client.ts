@@ -62,14 +62,14 @@ export function nestClientOf<C extends TcpClientClass>(
     }
 
     override publish(packet: object, onAnswer: OnAnswer): () => void {
-      return send((client, hear) => client.publish(packet, hear), onAnswer);
+      return send((client, callback) => client.publish(packet, callback), onAnswer);
     }
 
     override dispatchEvent(packet: object): Promise<void> {
-      const deliver: Deliver = (client, hear) => {
+      const deliver: Deliver = (client, callback) => {
         client.dispatchEvent(packet).then(
-          () => hear({}),
-          (err: unknown) => hear({ err }),
+          () => callback({}),
+          (err: unknown) => callback({ err }),
         );
         return () => {};
       };
