@@ -53,7 +53,7 @@ const HELLO_MS_MAX = 3000;
 /** Unread bytes at which an agent is disconnected: far more than a few answers and all its pending probes need. */
 const UNREAD_BYTES_MAX = 128 * 1024;
 /** Pending probes per witness. Count. */
-const ASKED_MAX = 64;
+const PENDING_PROBES_MAX = 64;
 /** Time allowed for a witness's answer beyond the probe's own limit. Milliseconds. */
 const ANSWER_SLACK_MS = 250;
 /** A lane is cut after this many undecodable messages. */
@@ -79,9 +79,9 @@ export class Lane {
   toldDraining: boolean | null = null;
   private readonly lines = new LineSplitter(LANE_LINE_BYTES_MAX);
   private readonly rate = new LaneRate();
-  private readonly asked = new Map<number, (answer: HelperAnswer | null) => void>();
+  private readonly pendingProbes = new Map<number, (answer: HelperAnswer | null) => void>();
   private readonly helloTimer: Timer;
-  private askedCount = 0;
+  private probeCount = 0;
   private unreadableCount = 0;
   private cutReason: CutReason | null = null;
   private isOpen = true;
@@ -121,11 +121,11 @@ export class Lane {
 
   /** Asks the agent to probe a member. Null if it cannot be asked or does not answer in time. */
   ask(target: ProbeTarget, timeLimitMs: number): Promise<HelperAnswer | null> {
-    if (!this.isOpen || this.asked.size >= ASKED_MAX) return Promise.resolve(null);
-    const id = this.askedCount++;
+    if (!this.isOpen || this.pendingProbes.size >= PENDING_PROBES_MAX) return Promise.resolve(null);
+    const id = this.probeCount++;
     return new Promise((resolve) => {
       const timer = this.deadline(timeLimitMs + ANSWER_SLACK_MS, () => this.answered(id, null));
-      this.asked.set(id, (answer) => {
+      this.pendingProbes.set(id, (answer) => {
         timer.cancel();
         resolve(answer);
       });
@@ -135,8 +135,8 @@ export class Lane {
 
   /** Late and unrequested answers are dropped. */
   answered(id: number, answer: HelperAnswer | null): void {
-    const resolve = this.asked.get(id);
-    this.asked.delete(id);
+    const resolve = this.pendingProbes.get(id);
+    this.pendingProbes.delete(id);
     resolve?.(answer);
   }
 
@@ -195,7 +195,7 @@ export class Lane {
     this.isOpen = false;
     this.memory.unfinishedBytes -= this.lines.unfinishedBytes;
     this.helloTimer.cancel();
-    for (const id of this.asked.keys()) this.answered(id, null);
+    for (const id of this.pendingProbes.keys()) this.answered(id, null);
     this.listener.closed(this, this.cutReason);
   }
 }

@@ -48,7 +48,7 @@ export class RaftLog<C, O> implements ReplicatedLog<C, O> {
   private role: Role = { role: 'follower', term: 0, leaderId: null };
   /** The latest term as leader in which all entries of earlier terms were applied. */
   private readyTerm = 0;
-  private askedTerm = 0;
+  private requestedTerm = 0;
   private announced: LeaderState = { isLeader: false, term: 0 };
   private readonly queue: QueuedProposal<C, O>[] = [];
   private readonly underway = new Set<Promise<void>>();
@@ -81,8 +81,8 @@ export class RaftLog<C, O> implements ReplicatedLog<C, O> {
 
   roleChanged(role: Role): void {
     this.role = role;
-    if (role.role === 'leader' && this.group !== null && this.askedTerm !== role.term) {
-      this.askedTerm = role.term;
+    if (role.role === 'leader' && this.group !== null && this.requestedTerm !== role.term) {
+      this.requestedTerm = role.term;
       void this.takeOver(this.group, role.term);
     }
     this.emitLeaderState();

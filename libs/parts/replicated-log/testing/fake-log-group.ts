@@ -15,15 +15,15 @@ export const peerOf = (nodeId: string, voter = true): RaftStatus['peers'][number
   rttMs: null,
 });
 
-interface Asked<T> {
+interface PendingRequest<T> {
   readonly done: (value: T) => void;
   readonly failed: (error: Error) => void;
 }
 
 export class FakeLogGroup implements LogGroup {
-  readonly proposed: (Asked<Applied> & { readonly data: Uint8Array })[] = [];
-  readonly reads: Asked<number>[] = [];
-  readonly transfers: Asked<string>[] = [];
+  readonly proposed: (PendingRequest<Applied> & { readonly data: Uint8Array })[] = [];
+  readonly reads: PendingRequest<number>[] = [];
+  readonly transfers: PendingRequest<string>[] = [];
   isStopped = false;
   now: RaftStatus = {
     cluster: 'c',

@@ -18,8 +18,8 @@ export function readJsonBodies(app: NestFastifyApplication, bodyLimit: number): 
   const parse = server.getDefaultJsonParser('error', 'error');
   server.removeContentTypeParser('text/plain');
   app.useBodyParser('application/json', { bodyLimit }, (request, body: Buffer, done: Done) => {
-    const asked = request as Parameters<typeof parse>[0];
-    admit(asked.raw, body).then(() => parse(asked, body.toString('utf8'), done), done);
+    const incoming = request as Parameters<typeof parse>[0];
+    admit(incoming.raw, body).then(() => parse(incoming, body.toString('utf8'), done), done);
   });
 }
 

@@ -29,7 +29,7 @@ export class CoordinatorList {
   private current: readonly string[];
   private readonly timers: Timers;
   private timer: Timer | undefined;
-  private askedMs = 0;
+  private queriedMs = 0;
   private isClosed = false;
   private isReported = false;
 
@@ -58,8 +58,8 @@ export class CoordinatorList {
   }
 
   private async ask(source: () => Promise<readonly string[]>): Promise<void> {
-    this.askedMs = this.timers.nowMs();
-    const answer = await withinMs(asked(source), ANSWER_MS_MAX, { holdsProcess: false, timers: this.timers });
+    this.queriedMs = this.timers.nowMs();
+    const answer = await withinMs(listOrError(source), ANSWER_MS_MAX, { holdsProcess: false, timers: this.timers });
     if (this.isClosed) return;
     if (answer instanceof Error) this.report(answer);
     else if (answer !== undefined) this.take(answer);
@@ -68,7 +68,8 @@ export class CoordinatorList {
 
   private askLater(source: () => Promise<readonly string[]>): void {
     const poll = (): void => {
-      const isDue = this.timers.nowMs() - this.askedMs >= ASK_MS || this.current.length === 0 || this.options.isShort();
+      const isDue =
+        this.timers.nowMs() - this.queriedMs >= ASK_MS || this.current.length === 0 || this.options.isShort();
       if (isDue) void this.ask(source);
       else this.askLater(source);
     };
@@ -101,7 +102,7 @@ export class CoordinatorList {
 }
 
 /** Returns errors instead of rejecting. */
-async function asked(source: () => Promise<readonly string[]>): Promise<readonly string[] | Error> {
+async function listOrError(source: () => Promise<readonly string[]>): Promise<readonly string[] | Error> {
   try {
     return await source();
   } catch (error) {

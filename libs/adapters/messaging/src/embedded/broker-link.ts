@@ -39,7 +39,7 @@ export class BrokerLink {
   #isClosed = false;
   #isCorked = false;
   /** A request with a timeout was sent since the last sweep. It does the job of a ping. */
-  #hasAsked = false;
+  #hasSentRequest = false;
   #ids = 0;
   #failures = 0;
   #reconnect: NodeJS.Timeout | undefined;
@@ -66,7 +66,7 @@ export class BrokerLink {
   /** Sends a request; `isPatient` disables the timeout. Rejects with a `BusError`. */
   request(kind: RequestKind, facts: object, body?: Uint8Array, isPatient = false): Promise<Frame> {
     if (!this.#isGreeted && kind !== REQUEST.hello) return Promise.reject(this.#downError());
-    this.#hasAsked ||= !isPatient;
+    this.#hasSentRequest ||= !isPatient;
     const id = (this.#ids = (this.#ids % 0xfffffff0) + 1);
     return new Promise((resolve, reject) => {
       this.#waiting.set(id, {
@@ -222,7 +222,7 @@ export class BrokerLink {
       );
     }
     if (isOverdue) this.#socket?.destroy();
-    else if (this.#isGreeted && !this.#hasAsked) this.request(REQUEST.ping, {}).catch(() => undefined);
-    this.#hasAsked = false;
+    else if (this.#isGreeted && !this.#hasSentRequest) this.request(REQUEST.ping, {}).catch(() => undefined);
+    this.#hasSentRequest = false;
   }
 }

@@ -204,10 +204,10 @@ export class EmbeddedSubscription implements Subscription {
     const { positions } = this.options;
     if (typeof positions !== 'function') return null;
     for (let failures = 0; ; failures++) {
-      const asked = taken.filter((held) => this.#mayGoOn(held));
-      if (asked.length === 0) return null;
+      const requested = taken.filter((held) => this.#mayGoOn(held));
+      if (requested.length === 0) return null;
       try {
-        return await positions(asked.map(({ topic, partition }) => ({ topic, partition })));
+        return await positions(requested.map(({ topic, partition }) => ({ topic, partition })));
       } catch (error) {
         if (failures === 0)
           this.context.settings.logger.warn(

@@ -57,23 +57,23 @@ export class BrokerProbes {
 
   async #firstToAnswer(): Promise<string> {
     const settled = new Signal();
-    const asked = new Set<string>();
+    const probed = new Set<string>();
     const errors = new Map<string, unknown>();
     const answered = new Set<string>();
     for (;;) {
       const serving = this.#serving();
       const found = serving.find((address) => answered.has(address));
       if (found !== undefined) return found;
-      const untried = [...serving, ...this.roster.candidates()].find((address) => !asked.has(address));
+      const untried = [...serving, ...this.roster.candidates()].find((address) => !probed.has(address));
       if (untried !== undefined) {
-        asked.add(untried);
+        probed.add(untried);
         void this.#ask(untried)
           .then(
             () => answered.add(untried),
             (error: unknown) => errors.set(untried, error),
           )
           .then(() => settled.ring());
-      } else if (answered.size + errors.size === asked.size) {
+      } else if (answered.size + errors.size === probed.size) {
         throw errors.get(serving[0] ?? '') ?? errors.values().next().value ?? new Error('it lists no broker');
       }
       await settled.wait(NEXT_AFTER_MS);

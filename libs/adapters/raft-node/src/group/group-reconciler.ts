@@ -52,7 +52,7 @@ export class GroupReconciler {
   removed: string | null = null;
   readonly counts = { ...NO_RECONCILER_COUNTS };
   private readonly keepingUp: KeepingUp;
-  private askedAtMs = -Infinity;
+  private requestedAtMs = -Infinity;
   private seekAtMs = 0;
   private searchesInRow = 0;
   private lastProblem = '';
@@ -90,8 +90,8 @@ export class GroupReconciler {
   private async serve(): Promise<void> {
     const { node, machine, tickMs, self, timers } = this.options;
     if (node.role.role !== 'leader') return this.keepingUp.forget();
-    if (timers.nowMs() - this.askedAtMs < SETTLED_ROUND_MS && this.isSettled()) return;
-    this.askedAtMs = timers.nowMs();
+    if (timers.nowMs() - this.requestedAtMs < SETTLED_ROUND_MS && this.isSettled()) return;
+    this.requestedAtMs = timers.nowMs();
     const status = await node.status();
     if (status.role !== 'leader') return;
     const ready = this.keepingUp.observe(followersOf(status, tickMs), timers.nowMs());

@@ -54,7 +54,7 @@ export class Introductions {
       problems.set('discovery', textOf(error));
       return [];
     });
-    const askedAtMs = systemTimers.nowMs();
+    const requestedAtMs = systemTimers.nowMs();
     const answers = await Promise.all(
       [...new Set(addresses)].slice(0, ADDRESSES_MAX).map(async (address) => {
         try {
@@ -67,7 +67,7 @@ export class Introductions {
     );
     // One coordinator may be found under several addresses.
     const byStore = new Map(answers.flat().map((introduction) => [introduction.storeId, introduction]));
-    return { introductions: [...byStore.values()], problems, tookMs: systemTimers.nowMs() - askedAtMs };
+    return { introductions: [...byStore.values()], problems, tookMs: systemTimers.nowMs() - requestedAtMs };
   }
 
   /** Fetches a nonce from the leader first, so that the request cannot be replayed. */

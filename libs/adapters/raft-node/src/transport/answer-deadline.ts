@@ -12,27 +12,27 @@ const ANSWER_MS_MAX = 30_000;
 
 export class AnswerDeadline {
   /** When the first message was sent that is still unanswered. */
-  private askedAtMs: number | null = null;
+  private requestedAtMs: number | null = null;
   private answerMs = ANSWER_MS_MIN;
 
   sent({ kind }: Pick<Message, 'kind'>, nowMs: number): void {
-    if (!kind.endsWith('-reply')) this.askedAtMs ??= nowMs;
+    if (!kind.endsWith('-reply')) this.requestedAtMs ??= nowMs;
   }
 
   /** Records a message from the peer, on any connection. */
   received(nowMs: number): void {
-    if (this.askedAtMs === null) return;
-    this.answerMs = Math.min(ANSWER_MS_MAX, Math.max(ANSWER_MS_MIN, 2 * (nowMs - this.askedAtMs)));
-    this.askedAtMs = null;
+    if (this.requestedAtMs === null) return;
+    this.answerMs = Math.min(ANSWER_MS_MAX, Math.max(ANSWER_MS_MIN, 2 * (nowMs - this.requestedAtMs)));
+    this.requestedAtMs = null;
   }
 
   isOver(nowMs: number): boolean {
-    return this.askedAtMs !== null && nowMs - this.askedAtMs >= this.answerMs;
+    return this.requestedAtMs !== null && nowMs - this.requestedAtMs >= this.answerMs;
   }
 
   /** The connection was closed, and its requests are lost. `wasOver`: because of this timeout. */
   closed(wasOver: boolean): void {
-    this.askedAtMs = null;
+    this.requestedAtMs = null;
     if (wasOver) this.answerMs = Math.min(ANSWER_MS_MAX, 2 * this.answerMs);
   }
 }

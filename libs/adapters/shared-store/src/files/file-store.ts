@@ -54,7 +54,7 @@ export class FileStore implements SharedStore {
 
   async get(key: string): Promise<StoredValue | undefined> {
     checkKey(key);
-    const entry = await this.asked(() => readEntry(this.pathOf(key), Date.now()));
+    const entry = await this.guarded(() => readEntry(this.pathOf(key), Date.now()));
     return entry === undefined || entry.value === null ? undefined : timedValue(entry, entry.value);
   }
 
@@ -103,7 +103,7 @@ export class FileStore implements SharedStore {
 
   async list(prefix: string, options: ListOptions = {}): Promise<Page> {
     const limit = checkList(prefix, options);
-    return this.asked(async () => {
+    return this.guarded(async () => {
       const entries: StoredEntry[] = [];
       const after = options.after ?? '';
       let bytes = 0;
@@ -137,7 +137,7 @@ export class FileStore implements SharedStore {
   }
 
   async ping(): Promise<void> {
-    await this.asked(() => readdir(this.folder));
+    await this.guarded(() => readdir(this.folder));
   }
 
   async close(): Promise<void> {
@@ -150,7 +150,7 @@ export class FileStore implements SharedStore {
     key: string,
     work: (path: string, held: Entry | undefined, nowMs: number) => Promise<T>,
   ): Promise<T> {
-    return this.asked(() =>
+    return this.guarded(() =>
       this.lock.during(this.timeoutMs, async () => {
         const path = this.pathOf(key);
         const nowMs = Date.now();
@@ -159,7 +159,7 @@ export class FileStore implements SharedStore {
     );
   }
 
-  private async asked<T>(work: () => Promise<T>): Promise<T> {
+  private async guarded<T>(work: () => Promise<T>): Promise<T> {
     try {
       if (this.isClosed) throw new Error('the store is closed');
       await (this.opening ??= this.open());

@@ -44,7 +44,7 @@ export class RedisStore implements SharedStore {
 
   async versionOf(key: string): Promise<string | undefined> {
     checkKey(key);
-    return (await this.asked((redis) => redis.hget(`${this.root}:entry:${key}`, 'v'))) ?? undefined;
+    return (await this.guarded((redis) => redis.hget(`${this.root}:entry:${key}`, 'v'))) ?? undefined;
   }
 
   async put(key: string, value: string, options: PutOptions = {}): Promise<string | undefined> {
@@ -88,7 +88,7 @@ export class RedisStore implements SharedStore {
 
   async ping(): Promise<void> {
     // With a key, so that in a cluster the node that holds this store answers.
-    await this.asked((redis) => redis.exists(`${this.root}:keys`));
+    await this.guarded((redis) => redis.exists(`${this.root}:keys`));
   }
 
   async close(): Promise<void> {
@@ -97,7 +97,7 @@ export class RedisStore implements SharedStore {
 
   private run(script: Script, key: string, ...values: readonly (string | number | Buffer)[]): Promise<unknown> {
     const args = [3, `${this.root}:entry:${key}`, `${this.root}:keys`, `${this.root}:due`, key, ...values] as const;
-    return this.asked(async (redis) => {
+    return this.guarded(async (redis) => {
       try {
         return await redis.evalsha(script.sha, ...args);
       } catch (error) {
@@ -108,7 +108,7 @@ export class RedisStore implements SharedStore {
     });
   }
 
-  private async asked<T>(work: (redis: RedisClient) => Promise<T>): Promise<T> {
+  private async guarded<T>(work: (redis: RedisClient) => Promise<T>): Promise<T> {
     try {
       return await work(await this.connection.connected());
     } catch (error) {

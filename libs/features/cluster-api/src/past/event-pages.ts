@@ -85,7 +85,7 @@ export function pageOf(
   let lastIndex = before;
   for (const event of kept) {
     const index = indexOf(event);
-    if (index >= before || !isAsked(event, filters)) continue;
+    if (index >= before || !matchesFilters(event, filters)) continue;
     if (events.length >= limit && index !== lastIndex) return { events, nextBefore: lastIndex, missing: null };
     events.push(event);
     lastIndex = index;
@@ -98,7 +98,7 @@ export function pageOf(
 export const indexOf = (event: ClusterEvent): number =>
   isMemberEvent(event) ? event.data.member.index : event.data.index;
 
-function isAsked(event: ClusterEvent, { nodeId, service, zone, status }: PastFilters): boolean {
+function matchesFilters(event: ClusterEvent, { nodeId, service, zone, status }: PastFilters): boolean {
   const has = (values: readonly string[], value: string | null): boolean =>
     values.length === 0 || (value !== null && values.includes(value));
   if (isMemberEvent(event)) {

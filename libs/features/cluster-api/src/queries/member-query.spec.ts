@@ -17,9 +17,9 @@ test.each([
   ['?zone=east&consistency=stale&service=', 'cd'],
   ['?service=nobody', ''],
 ])('/cluster/members%s answers %s', (query, ids) => {
-  const isAsked = memberQuery(`/cluster/members${query}`);
+  const matchesFilters = memberQuery(`/cluster/members${query}`);
   expect(
-    MEMBERS.filter(isAsked)
+    MEMBERS.filter(matchesFilters)
       .map(({ nodeId }) => nodeId)
       .join(''),
   ).toBe(ids);

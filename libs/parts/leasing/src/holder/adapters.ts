@@ -55,9 +55,9 @@ export function lockStoreOf(client: LeaseClient, options: LockStoreOptions = {})
 /** Resolves with the token, or with null. */
 async function acquire(
   { channel, isEnding }: LeaseClient,
-  asked: Omit<Extract<LeaseStep, { kind: 'acquire' }>, 'kind' | 'requestId'>,
+  request: Omit<Extract<LeaseStep, { kind: 'acquire' }>, 'kind' | 'requestId'>,
 ): Promise<number | null> {
-  const step = valid({ kind: 'acquire', requestId: channel.options.newId(), ...asked });
+  const step = valid({ kind: 'acquire', requestId: channel.options.newId(), ...request });
   if (isEnding) return null;
   const { result } = await channel.persist(step);
   if (result.kind === 'refused') throw new LeaseError('LEASE_REFUSED', result.reason);

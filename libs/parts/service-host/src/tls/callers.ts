@@ -5,12 +5,12 @@ import type { TLSSocket } from 'node:tls';
 export type ClientCerts = 'off' | 'ask' | 'require';
 
 /** Null if the caller is accepted, otherwise the reason with advice. */
-export function whyUncertified(socket: Socket | TLSSocket, asked: ClientCerts): string | null {
-  if (asked === 'off' || !('authorized' in socket) || socket.authorized) return null;
+export function whyUncertified(socket: Socket | TLSSocket, policy: ClientCerts): string | null {
+  if (policy === 'off' || !('authorized' in socket) || socket.authorized) return null;
   const certificate = socket.getPeerCertificate();
   if (Object.keys(certificate).length > 0)
     return `your client certificate is refused (${whyBad(String(socket.authorizationError), certificate.valid_to)})`;
-  return asked === 'ask'
+  return policy === 'ask'
     ? null
     : 'this service requires a client certificate, signed by an authority in its tls.caFile (muster: --cert-file and --key-file; services: tls.certFile and tls.keyFile; agents: the option tls)';
 }

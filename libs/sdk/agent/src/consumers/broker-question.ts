@@ -6,7 +6,7 @@ export const ANSWER_MS_MAX = 3000;
 const ASK_EVERY_MS = 2000;
 
 export class BrokerQuestion {
-  private askedAtMs = -Infinity;
+  private requestedAtMs = -Infinity;
   private isAsking = false;
 
   constructor(
@@ -16,11 +16,11 @@ export class BrokerQuestion {
 
   /** One request at a time: clients retry it while brokers are unreachable. */
   ask(): void {
-    const sinceMs = performance.now() - this.askedAtMs;
+    const sinceMs = performance.now() - this.requestedAtMs;
     if (this.isAsking && sinceMs > ANSWER_MS_MAX) this.judge.brokers('away');
     if (this.isAsking || sinceMs < ASK_EVERY_MS) return;
     this.isAsking = true;
-    this.askedAtMs = performance.now();
+    this.requestedAtMs = performance.now();
     void this.request()
       .catch(() => 'away' as const)
       .then((answer) => this.judge.brokers(answer))

@@ -19,7 +19,7 @@ const ANSWER_BYTES_MAX = 64 * 1024;
 
 export class Remedies {
   private readonly notBeforeMs = new WeakMap<Watch, number>();
-  private asked = 0;
+  private requestCount = 0;
 
   constructor(private readonly host: RemedyHost) {}
 
@@ -56,7 +56,7 @@ export class Remedies {
     const { host } = this;
     const urls = host.coordinators();
     if (urls.length === 0) throw new Error('no coordinator is known that could give this member its turn');
-    const target = new URL('cluster/groups/remedy', urls[this.asked++ % urls.length]);
+    const target = new URL('cluster/groups/remedy', urls[this.requestCount++ % urls.length]);
     const { status, text } = await exchange(target, {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...bearer(host.token()) },

@@ -62,7 +62,7 @@ async function send(callee: Callee, request: Intercepted, { caller, timeoutMs }:
 
 function carrierOf(dispatch: Dispatch, options: DispatchOptions): Carrier<Exchange> {
   let isBodyUsed = false;
-  const body = isOnce(options.body) ? whenAsked(options.body, () => (isBodyUsed = true)) : options.body;
+  const body = isOnce(options.body) ? whenRead(options.body, () => (isBodyUsed = true)) : options.body;
   return {
     method: options.method,
     policy: options,
@@ -74,9 +74,9 @@ function carrierOf(dispatch: Dispatch, options: DispatchOptions): Carrier<Exchan
 }
 
 /** Hides a stream until undici reads it, because undici would destroy it if connecting fails. */
-const whenAsked = (body: AsyncIterable<unknown>, onAsked: () => void): AsyncIterable<unknown> => ({
+const whenRead = (body: AsyncIterable<unknown>, onRead: () => void): AsyncIterable<unknown> => ({
   [Symbol.asyncIterator]() {
-    onAsked();
+    onRead();
     return body[Symbol.asyncIterator]();
   },
 });

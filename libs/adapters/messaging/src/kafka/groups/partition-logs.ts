@@ -17,11 +17,11 @@ export class PartitionLogs {
   constructor(private readonly cluster: Cluster) {}
 
   /** `askedNodeId`: a broker that is known to answer. */
-  async read(topics: ReadonlySet<string>, askedNodeId: number): Promise<void> {
+  async read(topics: ReadonlySet<string>, queriedNodeId: number): Promise<void> {
     this.#logs = new Map([...topics].map((topic) => [topic, []]));
     if (topics.size === 0) return;
     if (this.#isStale || [...topics].some((topic) => !this.#leaders.has(topic))) {
-      const { topicMetadata } = await (await brokerOf(this.cluster, askedNodeId)).metadata([...topics]);
+      const { topicMetadata } = await (await brokerOf(this.cluster, queriedNodeId)).metadata([...topics]);
       this.#leaders = new Map(topicMetadata.map((it) => [it.topic, it]));
       this.#isStale = false;
     }

@@ -40,7 +40,7 @@ export interface DescribedGroup<Member = ClassicMember | ConsumerMember> {
 }
 
 const READ = 1 << 3;
-const RIGHTS_NOT_ASKED = -(2 ** 31);
+const RIGHTS_NOT_REQUESTED = -(2 ** 31);
 const TOPIC_ID_BYTES = 16;
 
 /** The same for both questions. */
@@ -100,4 +100,4 @@ function answerIn(bytes: Buffer): CompactReader {
 }
 
 const mayReadIn = (rights: number): boolean | undefined =>
-  rights === RIGHTS_NOT_ASKED ? undefined : (rights & READ) !== 0;
+  rights === RIGHTS_NOT_REQUESTED ? undefined : (rights & READ) !== 0;

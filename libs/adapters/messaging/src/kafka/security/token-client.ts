@@ -18,11 +18,11 @@ export function tokenClient(options: TokenClientOptions): () => Promise<string> 
   let current: { readonly token: Promise<string>; untilMs: number } | null = null;
   return () => {
     if (current !== null && performance.now() < current.untilMs) return current.token;
-    const askedAtMs = performance.now();
-    const next = { token: Promise.resolve(''), untilMs: askedAtMs + ANSWER_WITHIN_MS };
+    const requestedAtMs = performance.now();
+    const next = { token: Promise.resolve(''), untilMs: requestedAtMs + ANSWER_WITHIN_MS };
     next.token = ask(options).then(
       ({ token, lifeS }) => {
-        next.untilMs = askedAtMs + lifeS * 1000 * USED_SHARE;
+        next.untilMs = requestedAtMs + lifeS * 1000 * USED_SHARE;
         return token;
       },
       (error: unknown) => {
