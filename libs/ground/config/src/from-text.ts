@@ -3,7 +3,7 @@ import { unquoted } from './environment.js';
 import type { LeafKind } from './leaf.js';
 
 const NUMBER = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
-const WORDS: Readonly<Record<string, boolean>> = {
+const BOOLEANS: Readonly<Record<string, boolean>> = {
   true: true,
   '1': true,
   yes: true,
@@ -22,7 +22,7 @@ export function fromText(kind: LeafKind, text: string): unknown {
     case 'number':
       return NUMBER.test(text.trim()) ? Number(text) : text;
     case 'boolean':
-      return WORDS[text.trim().toLowerCase()] ?? text;
+      return BOOLEANS[text.trim().toLowerCase()] ?? text;
     case 'list':
       return items(text);
     case 'map':

@@ -19,7 +19,7 @@ export function shown(value: unknown): string {
 
 /** One sentence for all that is wrong with one value. */
 export function ruleOf(issues: readonly Issue[], range: string | undefined): string {
-  const rules = [...new Set(issues.map(wordsOf))].join(', ');
+  const rules = [...new Set(issues.map(issueText))].join(', ');
   return range === undefined || rules.includes(range) ? rules : `${rules} (allowed: ${range})`;
 }
 
@@ -33,7 +33,7 @@ const NAMES: Readonly<Record<string, string>> = {
   object: 'a section',
 };
 
-function wordsOf(issue: Issue): string {
+function issueText(issue: Issue): string {
   const at = issue.path
     .map((step) => (typeof step === 'number' ? `entry ${step + 1} ` : `"${String(step)}" `))
     .join('');
@@ -48,7 +48,7 @@ function wordsOf(issue: Issue): string {
       return `${at}must be ${issue.values.length > 1 ? 'one of ' : ''}${issue.values.map(String).join(', ')}`;
     case 'invalid_key':
     case 'invalid_element':
-      return issue.issues.map(wordsOf).join(', ');
+      return issue.issues.map(issueText).join(', ');
     case 'invalid_format':
     case 'not_multiple_of':
     case 'unrecognized_keys':

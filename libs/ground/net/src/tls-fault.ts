@@ -7,7 +7,7 @@ const NO_TLS = 'it speaks plain HTTP, not HTTPS: write http://, or give it a cer
 const WANTS_CERTIFICATE =
   'it wants to see a certificate of an authority that it knows: set tls.certFile and tls.keyFile (muster: --cert-file and --key-file)';
 
-const WORDS: Readonly<Record<string, string>> = {
+const EXPLANATIONS: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: EXPIRED,
   CERT_NOT_YET_VALID: EXPIRED,
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_AUTHORITY,
@@ -39,7 +39,7 @@ export function tlsFault(error: unknown): string | null {
     return `its certificate is for ${names === '' ? 'no name' : names}, not for the name in the address: call it by one of its names, or have a certificate issued for this one too`;
   }
   if (code === 'EPROTO' && NOT_TLS.test(String(message))) return NO_TLS;
-  const words = typeof code === 'string' ? WORDS[code] : undefined;
-  if (words !== undefined) return words;
+  const explanation = typeof code === 'string' ? EXPLANATIONS[code] : undefined;
+  if (explanation !== undefined) return explanation;
   return typeof cause === 'object' && cause !== null ? tlsFault(cause) : null;
 }

@@ -30,10 +30,10 @@ export function loggerOf(
 
 function textLogger(to: TextLogger): Logger {
   return {
-    debug: (facts, message) => to.debug?.(inWords(facts, message)),
-    info: (facts, message) => to.log(inWords(facts, message)),
-    warn: (facts, message) => to.warn(inWords(facts, message)),
-    error: (facts, message) => to.error(inWords(facts, message)),
+    debug: (facts, message) => to.debug?.(formatLine(facts, message)),
+    info: (facts, message) => to.log(formatLine(facts, message)),
+    warn: (facts, message) => to.warn(formatLine(facts, message)),
+    error: (facts, message) => to.error(formatLine(facts, message)),
   };
 }
 
@@ -48,13 +48,13 @@ function stderrLogger(nodeId: () => string, writeLine: (line: string) => void): 
       const suppressed = throttle.admit(text, monoMs())?.suppressed;
       if (suppressed === undefined) return;
       const often = suppressed === 0 ? '' : ` (and ${suppressed} times since the last such message)`;
-      writeLine(`muster agent ${nodeId()}: ${level}: ${inWords(facts, message)}${often}`);
+      writeLine(`muster agent ${nodeId()}: ${level}: ${formatLine(facts, message)}${often}`);
     };
   return { debug: () => {}, info: () => {}, warn: say('warning'), error: say('error') };
 }
 
 /** The message on one line, followed by the causes and addresses that it does not already contain. */
-export function inWords(facts: object, message: string): string {
+export function formatLine(facts: object, message: string): string {
   const suppressed = Object.entries(facts).flatMap(([name, value]: [string, unknown]) => {
     const text = messageOf(value);
     return !PRINTED_FACTS.has(name) || text === '' || message.includes(text) ? [] : [text];

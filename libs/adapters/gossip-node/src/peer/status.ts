@@ -3,11 +3,11 @@ import type { Report } from '@muster/gossip';
 import type { NodeMember } from '../gossip-node.js';
 import { formatAddress } from '../wire/ip.js';
 
-export type PeerWord = 'up' | 'down' | 'left';
+export type StatusLabel = 'up' | 'down' | 'left';
 
 export interface PeerRow {
   readonly nodeId: string;
-  readonly status: PeerWord;
+  readonly status: StatusLabel;
   readonly address: string;
   /** Null for members that are not Muster peers, such as serf agents. */
   readonly url: string | null;
@@ -33,7 +33,7 @@ export interface PeerStatus {
 /** The tag that marks a member as a peer. Its value is the process id. */
 export const PID_TAG = 'pid';
 
-const WORDS: Readonly<Record<NodeMember['condition'], PeerWord>> = {
+const LABELS: Readonly<Record<NodeMember['condition'], StatusLabel>> = {
   alive: 'up',
   suspect: 'up',
   leaving: 'up',
@@ -52,7 +52,7 @@ export function statusOf(members: readonly NodeMember[], pid: number, now: Clock
   const [self, ...others] = members;
   const inOrder = others.toSorted((one, other) => (one.name < other.name ? -1 : 1));
   const peers = [...(self === undefined ? [] : [self]), ...inOrder].map((member) => rowOf(member, now));
-  const count = (word: PeerWord): number => peers.filter(({ status }) => status === word).length;
+  const count = (word: StatusLabel): number => peers.filter(({ status }) => status === word).length;
   return {
     nodeId: self?.name ?? '',
     status: 'up',
@@ -70,7 +70,7 @@ function rowOf({ name, condition, address, tags, heardMs, rttMs }: NodeMember, n
   const isPeer = Number.isInteger(pid) && pid > 0;
   return {
     nodeId: name,
-    status: WORDS[condition],
+    status: LABELS[condition],
     address: where,
     url: isPeer ? `http://${where}` : null,
     pid: isPeer ? pid : null,

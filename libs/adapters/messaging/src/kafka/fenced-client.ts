@@ -45,7 +45,7 @@ export function fencedClient(
   const kafka = new library.Kafka({
     ...config,
     logLevel: library.logLevel.WARN,
-    logCreator: logsTo(logger, (words) => (refusal = words)),
+    logCreator: logsTo(logger, (text) => (refusal = text)),
     socketFactory: ({ host, port, onConnect }) => {
       const address = `${host}:${port}`;
       if (isRetired) return deadSocket(retired());
@@ -87,12 +87,12 @@ function deadSocket(error: Error): Socket {
 }
 
 /** Logs at debug level: kafkajs also logs errors that it recovers from, and throws those that matter. */
-function logsTo(logger: Logger, onRefusal: (words: string) => void): logCreator {
+function logsTo(logger: Logger, onRefusal: (text: string) => void): logCreator {
   return () =>
     ({ namespace, log }) => {
       const { message, timestamp: _, logger: __, stack: ___, ...facts } = log;
-      const words: unknown = facts['error'];
-      if (typeof words === 'string' && words.startsWith('Not authorized')) onRefusal(words);
+      const text: unknown = facts['error'];
+      if (typeof text === 'string' && text.startsWith('Not authorized')) onRefusal(text);
       logger.debug({ ...facts, namespace }, `kafka client: ${message}`);
     };
 }

@@ -86,7 +86,7 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
 /** The first line of an error message, with advice if there is any. */
 export function withRemedy(message: string): string {
   const [line = ''] = message.replace(/^BUS_[A-Z_]+: /, '').split('\n');
-  const remedy = REMEDIES.find(([words]) => words.test(line))?.[1];
+  const remedy = REMEDIES.find(([pattern]) => pattern.test(line))?.[1];
   return remedy === undefined ? line : `${line}; ${remedy}`;
 }
 

@@ -48,16 +48,16 @@ export function inspectStore(path: string): StoreReport {
 
 export function reportOf(path: string, store: RaftStore): StoreReport {
   try {
-    return { ...inWords(store.restore()), path, ...store.identity, damage: null };
+    return { ...formatReport(store.restore()), path, ...store.identity, damage: null };
   } catch (error) {
     if (!(error instanceof StoreDamaged)) throw error;
-    return { ...inWords(NOTHING), path, ...store.identity, damage: error.message };
+    return { ...formatReport(NOTHING), path, ...store.identity, damage: error.message };
   }
 }
 
 const NOTHING: Restored = { hard: { term: 0, votedFor: null, commit: 0 }, snapshot: null, entries: [] };
 
-function inWords({
+function formatReport({
   hard,
   snapshot,
   entries,

@@ -64,13 +64,13 @@ export function readTokens(text: string): ReadTokens {
   return problems.length === 0 ? { kind: 'tokens', tokens } : { kind: 'unreadable', problems };
 }
 
-function grantOf(words: string): Grant | null {
+function grantOf(text: string): Grant | null {
   const roles: Role[] = [];
   const nodes: string[] = [];
   const services: string[] = [];
   let name: string | undefined;
   let isAnyNode = false;
-  for (const word of words.split(',')) {
+  for (const word of text.split(',')) {
     const [written = '', value, ...rest] = word.split(':');
     const key = written.toLowerCase();
     const role = ROLES.find((one) => one === key);

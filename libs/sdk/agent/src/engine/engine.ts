@@ -54,13 +54,13 @@ const SAY_MS_MAX = 1000;
  * Extra wait for the other coordinators to answer the final beat. One that missed it would suspect a crash.
  * Milliseconds.
  */
-const LAST_WORD_MS_MAX = 250;
+const LAST_ANSWERS_MS_MAX = 250;
 /** Limit of coordinators whose first message may raise the incarnation. */
-const FIRST_WORDS_MAX = 16;
+const FIRST_MESSAGES_MAX = 16;
 /** Limit of log lines queued for the main thread. */
 const LOGS_WAITING_MAX = 32;
 
-interface Word {
+interface PendingBeat {
   readonly acknowledged: Deferred<boolean>;
   /** Resolves when no lane's answer is outstanding. */
   readonly answered: Deferred<void>;
@@ -77,7 +77,7 @@ export class Engine {
   private readonly welcomed = deferred();
   private readonly shortList = new ShortList();
   private readonly sampler = new StallSampler();
-  private readonly words = new Map<number, Word>();
+  private readonly pendingBeats = new Map<number, PendingBeat>();
   /** Coordinators that have reported their known incarnation. Null if a previous engine already asked them. */
   private readonly spoken: Set<string> | null;
   private probeServer: ProbeServer | null = null;
@@ -126,7 +126,7 @@ export class Engine {
       onKnown: (known, coordinatorId, isGone) => this.noteKnown(known, coordinatorId, isGone),
       onTried: () => this.noteTried(),
       onAck: (beat, result) => this.acknowledged(beat, result),
-      onAnswered: (beat) => this.words.get(beat.seq)?.answered.resolve(),
+      onAnswered: (beat) => this.pendingBeats.get(beat.seq)?.answered.resolve(),
       onRefused: (coordinator, reason) =>
         this.log('warn', { coordinator, reason }, `${coordinator} refuses the direct lane of this node: ${reason}`),
       onProbe: (message, answer) => this.probe(message, answer),
@@ -333,19 +333,19 @@ export class Engine {
   }
 
   private async answerTo(beat: Beat, isLast: boolean): Promise<boolean> {
-    const word: Word = { acknowledged: deferred<boolean>(), answered: deferred() };
-    const limit = this.timers.wakeAfter(SAY_MS_MAX, () => word.acknowledged.resolve(false));
-    this.words.set(beat.seq, word);
+    const pending: PendingBeat = { acknowledged: deferred<boolean>(), answered: deferred() };
+    const limit = this.timers.wakeAfter(SAY_MS_MAX, () => pending.acknowledged.resolve(false));
+    this.pendingBeats.set(beat.seq, pending);
     this.lanes.send(beat);
-    const wasAccepted = await word.acknowledged.promise;
+    const wasAccepted = await pending.acknowledged.promise;
     limit.cancel();
-    if (isLast && wasAccepted) await withinMs(word.answered.promise, LAST_WORD_MS_MAX, { timers: this.timers });
-    this.words.delete(beat.seq);
+    if (isLast && wasAccepted) await withinMs(pending.answered.promise, LAST_ANSWERS_MS_MAX, { timers: this.timers });
+    this.pendingBeats.delete(beat.seq);
     return wasAccepted;
   }
 
   private acknowledged(beat: Beat, result: BeatResult): void {
-    this.words.get(beat.seq)?.acknowledged.resolve(result.outcome !== 'rejected');
+    this.pendingBeats.get(beat.seq)?.acknowledged.resolve(result.outcome !== 'rejected');
     this.router.acknowledged(beat, result);
     if (this.shared.get('laneInUse') !== LANE_CODES.direct) return;
     const warning = this.shortList.poll(this.lanes.count, this.lanes.coordinatorCount, this.timers.nowMs());
@@ -361,10 +361,11 @@ export class Engine {
    * report means that another process uses this node id.
    */
   private noteKnown(known: number | null, coordinatorId: string, isGone: boolean): void {
-    const isFirstWord = this.spoken !== null && !this.spoken.has(coordinatorId) && this.spoken.size < FIRST_WORDS_MAX;
-    if (isFirstWord) this.spoken.add(coordinatorId);
+    const isFirstMessage =
+      this.spoken !== null && !this.spoken.has(coordinatorId) && this.spoken.size < FIRST_MESSAGES_MAX;
+    if (isFirstMessage) this.spoken.add(coordinatorId);
     if (isGone && known !== null && known > this.incarnation && this.hasBeaten) return this.outlive(known);
-    if (isFirstWord && !this.isRivalReported) this.settle(known);
+    if (isFirstMessage && !this.isRivalReported) this.settle(known);
     else if (known !== null && known > this.incarnation && !this.isRivalReported) {
       this.isRivalReported = true;
       this.log(

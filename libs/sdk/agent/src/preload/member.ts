@@ -4,7 +4,7 @@ import { bindHostFor } from '@muster/net';
 import { Agent } from '../agent.js';
 import { holdNodeId } from '../held-node-id.js';
 import { fieldsOf, safely, type Undo } from '../hooks/guards.js';
-import { inWords } from '../logger.js';
+import { formatLine } from '../logger.js';
 import { agentOptionsOf } from './agent-options.js';
 import type { Settings } from './settings.js';
 import { observeSignals } from './signals.js';
@@ -76,7 +76,7 @@ export class Member {
       return this.options.onJoined(this.agent.nodeId);
     }
     // The first part says why the bus was not used.
-    const ofLanes = typeof reason === 'string' ? reason.replace(/^[^;]*; /, '') : inWords(facts, message);
+    const ofLanes = typeof reason === 'string' ? reason.replace(/^[^;]*; /, '') : formatLine(facts, message);
     const { lookupFault = 'the address of the cluster does not answer' } = this;
     this.options.onFault(lookupFault ?? ofLanes);
   }

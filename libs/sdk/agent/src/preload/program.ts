@@ -42,7 +42,7 @@ const stemOf = (path: string): string => posix.normalize(path).replace(/(\/index
 
 /** Commands before the last one of a script prepare the start, as a migration does. */
 export function isEntry(path: string, { main, scripts }: Fields): boolean {
-  const words = Object.entries(fieldsOf(scripts))
+  const args = Object.entries(fieldsOf(scripts))
     .filter(([name]) => /^(start|dev|serve)(:|$)/.test(name))
     .flatMap(([, script]) =>
       String(script)
@@ -50,5 +50,5 @@ export function isEntry(path: string, { main, scripts }: Fields): boolean {
         .at(-1)
         ?.split(/[\s"']+/),
     );
-  return [main, 'server.js', ...words].some((word) => typeof word === 'string' && stemOf(word) === stemOf(path));
+  return [main, 'server.js', ...args].some((word) => typeof word === 'string' && stemOf(word) === stemOf(path));
 }
