@@ -21,7 +21,7 @@ import type { AppliedEntry, FromLoop, LoopSetup, NodeStatus, Refusal, ToLoop } f
 import { type RaftThread, type ThreadListener, WorkerThread } from './raft-thread.js';
 import { ReadsToApply } from './reads-to-apply.js';
 import { firstRequestId } from './request-ids.js';
-import { SnapshotPace } from './snapshot-pace.js';
+import { SnapshotPolicy } from './snapshot-policy.js';
 import { takeSnapshot } from './snapshot-taking.js';
 
 export type NodeOptions = Omit<
@@ -103,7 +103,7 @@ export class RaftNode {
   private reportedApplied = 0;
   private nextId = firstRequestId();
   private appliedIndex = 0;
-  private readonly pace: SnapshotPace;
+  private readonly snapshotPolicy: SnapshotPolicy;
   private taking: Promise<TakenSnapshot | null> | null = null;
   private stopped: string | null = null;
   private latestRole: Role = { role: 'follower', term: 0, leaderId: null };
@@ -125,7 +125,7 @@ export class RaftNode {
       onFailed: _f,
       ...setup
     } = options;
-    this.pace = new SnapshotPace({ entries: snapshotEntries, bytes: snapshotBytes });
+    this.snapshotPolicy = new SnapshotPolicy({ entries: snapshotEntries, bytes: snapshotBytes });
     this.timers = platform.timers;
     this.setup = { ...DEFAULTS, ...setup };
     let isStarted = false;
@@ -282,11 +282,11 @@ export class RaftNode {
     try {
       const startedMs = this.timers.nowMs();
       const snapshot = this.machine.snapshot();
-      this.pace.begun();
+      this.snapshotPolicy.begun();
       const beganMs = this.timers.nowMs() - startedMs;
       const taken = await takeSnapshot(snapshot, () => this.stopped !== null, this.timers);
       if (taken === null) return null;
-      this.pace.made(index, taken.data.byteLength, beganMs + taken.heldMs, this.timers.nowMs());
+      this.snapshotPolicy.made(index, taken.data.byteLength, beganMs + taken.heldMs, this.timers.nowMs());
       return { index, data: taken.data };
     } catch (error) {
       this.fail(`the state machine failed: ${messageOf(error)}`);
@@ -346,7 +346,7 @@ export class RaftNode {
     for (const { index, term, data } of entries) {
       const result = data === null ? undefined : this.machine.apply(data, index, term);
       this.appliedIndex = index;
-      this.pace.applied(data?.byteLength ?? 0);
+      this.snapshotPolicy.applied(data?.byteLength ?? 0);
       const id = this.atIndex.get(index);
       if (id === undefined) continue;
       const isOurs = this.requests.get(id)?.term === term;
@@ -354,13 +354,14 @@ export class RaftNode {
       else this.settle(id, new RaftUnavailable('lost', `another entry took its place at ${index}`));
     }
     this.reached();
-    if (this.taking === null && this.pace.isDue(this.appliedIndex, this.timers.nowMs())) this.takeAutomaticSnapshot();
+    if (this.taking === null && this.snapshotPolicy.isDue(this.appliedIndex, this.timers.nowMs()))
+      this.takeAutomaticSnapshot();
   }
 
   private restore(index: number, data: Uint8Array): void {
     this.machine.restore(data, index);
     this.appliedIndex = index;
-    this.pace.received(index, data.byteLength);
+    this.snapshotPolicy.received(index, data.byteLength);
     for (const [at, id] of this.atIndex)
       if (at <= index) this.settle(id, new RaftUnavailable('unknown', `a snapshot took the place of entry ${at}`));
     this.reached();

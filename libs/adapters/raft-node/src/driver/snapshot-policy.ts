@@ -3,20 +3,20 @@
 /** Largest share of the main thread's time that automatic snapshots may take. */
 const SHARE_MAX = 1 / 20;
 
-export interface PaceLimits {
+export interface SnapshotThresholds {
   /** Number of applied entries after which a snapshot is due. */
   readonly entries: number;
   /** The same limit in bytes of entries. If the state is larger, its size is the limit. */
   readonly bytes: number;
 }
 
-export class SnapshotPace {
+export class SnapshotPolicy {
   private atIndex = 0;
   private stateBytes = 0;
   private appliedBytes = 0;
   private notBeforeMs = -Infinity;
 
-  constructor(private readonly limits: PaceLimits) {}
+  constructor(private readonly limits: SnapshotThresholds) {}
 
   applied(bytes: number): void {
     this.appliedBytes += bytes;
