@@ -101,15 +101,15 @@ export class Service {
 
   private subscribe(listener: InstancesListener, onClose?: () => void): () => void {
     let lastEmitted: string | null = null;
-    const poll = (): void => {
+    const emitIfChanged = (): void => {
       const instances = this.parts.caller.usable(this.parts.callee);
       const facts = JSON.stringify(instances, FACTS);
       if (facts === lastEmitted || (lastEmitted === null && instances.length === 0)) return;
       lastEmitted = facts;
       listener(instances);
     };
-    const stop = this.parts.changes.listen(poll, onClose);
-    poll();
+    const stop = this.parts.changes.listen(emitIfChanged, onClose);
+    emitIfChanged();
     return stop;
   }
 

@@ -286,13 +286,13 @@ export class EmbeddedSubscription implements Subscription {
     const records = decodeStored(frame.body);
     const [first] = records;
     if (first === undefined) return;
-    await this.#lookForLoss(held, first.offset);
+    await this.#checkForLoss(held, first.offset);
     while (this.#isPaused && this.#mayGoOn(held)) await this.#changed.wait();
     await this.#slots.use(() => this.#handle(held, records));
   }
 
   /** An offset gap may be normal, or may mean that retention deleted unread records. */
-  async #lookForLoss(held: Held, first: bigint): Promise<void> {
+  async #checkForLoss(held: Held, first: bigint): Promise<void> {
     const position = BigInt(held.position ?? 0);
     if (first <= position || !this.#lost.areCounted) return;
     const { facts } = await this.context.link.request(REQUEST.end, this.#at(held));

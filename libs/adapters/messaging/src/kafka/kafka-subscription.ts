@@ -33,7 +33,7 @@ export interface KafkaSubscriptionContext {
 }
 
 const RESTART: BackOff = { pauseMsMin: 200, pauseMsMax: 5000 };
-const VOUCH_EVERY_MS = 1000;
+const HEARTBEAT_EVERY_MS = 1000;
 const LAG_EVERY_MS = 5000;
 /** A consumer that ran this long resets the restart back-off. Milliseconds. */
 const RECOVERED_AFTER_MS = 30_000;
@@ -189,7 +189,7 @@ export class KafkaSubscription implements Subscription {
     const { messages, highWatermark } = payload.batch;
     const { batchRecordsMax, handlerSilenceMsMax } = this.context.link.settings;
     held.high = BigInt(highWatermark);
-    await this.#lookForLoss(held, BigInt(messages[0]?.offset ?? 0));
+    await this.#checkForLoss(held, BigInt(messages[0]?.offset ?? 0));
     let lastSignMs = performance.now();
     const sign = (): void => {
       lastSignMs = performance.now();
@@ -197,7 +197,7 @@ export class KafkaSubscription implements Subscription {
     // Send heartbeats for a running handler, but only up to a limit: one that hangs loses its partitions.
     const vouching = setInterval(() => {
       if (performance.now() - lastSignMs < handlerSilenceMsMax) run.heartbeat(payload).catch(() => undefined);
-    }, VOUCH_EVERY_MS);
+    }, HEARTBEAT_EVERY_MS);
     try {
       for (let from = 0; from < messages.length && this.#mayBegin(run, held, payload); from += batchRecordsMax) {
         sign();
@@ -210,7 +210,7 @@ export class KafkaSubscription implements Subscription {
   }
 
   /** An offset gap may be normal, or may mean that retention deleted unread records. Never rejects. */
-  async #lookForLoss(held: HeldPartition, first: bigint): Promise<void> {
+  async #checkForLoss(held: HeldPartition, first: bigint): Promise<void> {
     const { position } = held;
     if (position === null || first <= position || !this.#lost.areCounted) return;
     try {

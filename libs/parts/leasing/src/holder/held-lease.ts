@@ -54,8 +54,8 @@ export class HeldLease implements Lease {
   constructor(channel: Channel, terms: Terms, grant: Grant, home: Home) {
     this.name = terms.name;
     this.token = grant.token;
-    this.signal = checking(this.#work.signal, () => this.#poll());
-    this.stopping = checking(this.#stopping.signal, () => this.#poll());
+    this.signal = checking(this.#work.signal, () => this.#checkDeadline());
+    this.stopping = checking(this.#stopping.signal, () => this.#checkDeadline());
     this.#channel = channel;
     this.#terms = terms;
     this.#owner = grant.owner;
@@ -107,7 +107,7 @@ export class HeldLease implements Lease {
     this.#channel.options.logger.warn({ token: this.token }, message);
   }
 
-  #poll(): void {
+  #checkDeadline(): void {
     const nowMs = this.#channel.options.timers.nowMs();
     if (nowMs < stopMsOf(this.#confirmedMs, this.#terms.ttlMs)) return;
     this.#lose(`it was not renewed for ${((nowMs - this.#confirmedMs) / 1000).toFixed(1)} s (${this.#fault})`);
@@ -130,7 +130,7 @@ export class HeldLease implements Lease {
   #plan(): void {
     const { ttlMs } = this.#terms;
     this.#stopTimer?.cancel();
-    this.#stopTimer = this.#at(stopMsOf(this.#confirmedMs, ttlMs), () => this.#poll());
+    this.#stopTimer = this.#at(stopMsOf(this.#confirmedMs, ttlMs), () => this.#checkDeadline());
     const usualMs = renewMsOf(this.#confirmedMs, ttlMs, this.#phaseMs);
     // The advice to give way comes with the answer to a renewal.
     const askMs = this.#candidate?.status().impairment && !this.#stopping.signal.aborted ? IMPAIRED_RENEW_MS : Infinity;
@@ -147,7 +147,7 @@ export class HeldLease implements Lease {
   /** Goes on through any error until the deadline, since an election or a renewed token may end it. */
   async #renew(failures: number): Promise<void> {
     const channel = this.#channel;
-    this.#poll();
+    this.#checkDeadline();
     if (this.#isOver) return;
     const { name, ttlMs } = this.#terms;
     // An attempt that has waited for a silent coordinator needs no pause after it.
@@ -160,7 +160,7 @@ export class HeldLease implements Lease {
       .catch(messageOf);
     if (typeof answered !== 'string') return this.#take(answered);
     this.#fault = answered;
-    this.#poll();
+    this.#checkDeadline();
     // The late answer to an earlier attempt may have come meanwhile, and has planned the next renewal.
     if (!this.#isOver && confirmedMs === this.#confirmedMs)
       this.#renewTimer = this.#at(againMs, () => void this.#renew(failures + 1));
@@ -168,7 +168,7 @@ export class HeldLease implements Lease {
 
   #take({ result, sentMs }: Answered): void {
     // An answer that comes after the deadline revives nothing: somebody may have seen the signal.
-    this.#poll();
+    this.#checkDeadline();
     if (this.#isOver || sentMs < this.#confirmedMs) return;
     if (result.kind !== 'renewed') return this.#lose('reason' in result ? result.reason : result.kind);
     this.#confirmedMs = sentMs;
@@ -192,10 +192,10 @@ export class HeldLease implements Lease {
 }
 
 /** After the event loop stood still, other code may run before the timer. So reading the signal calls `poll` first. */
-function checking(signal: AbortSignal, poll: () => void): AbortSignal {
+function checking(signal: AbortSignal, checkDeadline: () => void): AbortSignal {
   const checked = (name: 'aborted' | 'throwIfAborted'): PropertyDescriptor => ({
     get(): unknown {
-      poll();
+      checkDeadline();
       return Reflect.get(AbortSignal.prototype, name, signal);
     },
   });

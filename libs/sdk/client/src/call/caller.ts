@@ -191,8 +191,8 @@ export class Caller {
     return noMember(callee, this.options.view(), this.options.fault());
   }
 
-  private async tryOne<T>(trial: Trial<T>): Promise<{ result: AttemptResult<T>; status: number }> {
-    const { route, instance, chosen, carrier, limits } = trial;
+  private async tryOne<T>(plan: AttemptPlan<T>): Promise<{ result: AttemptResult<T>; status: number }> {
+    const { route, instance, chosen, carrier, limits } = plan;
     const { nodeId, incarnation } = chosen;
     const { router } = route;
     const startedMs = performance.now();
@@ -205,7 +205,7 @@ export class Caller {
     const attempt = carrier.begin(instance, onHead);
     router.started(nodeId, startedMs);
     limits.hold(attempt);
-    const release = this.watch(trial, attempt);
+    const release = this.watch(plan, attempt);
     const result = await attempt.result;
     release();
     router.finished({ nodeId, incarnation, nowMs: performance.now(), outcome: outcomeOf(result), status });
@@ -213,7 +213,7 @@ export class Caller {
   }
 
   /** Cancels the attempt if its instance becomes suspect and a retry is allowed. The returned function ends this. */
-  private watch<T>({ chosen, tries, carrier }: Trial<T>, attempt: Running<T>): () => void {
+  private watch<T>({ chosen, tries, carrier }: AttemptPlan<T>, attempt: Running<T>): () => void {
     const isMerelySlow = (): boolean =>
       attempt.wasSent &&
       !isLivenessInDoubt(chosen.tier) &&
@@ -225,7 +225,7 @@ export class Caller {
       if (mayLeave('damped', doubt.isFault)) attempt.callOff(doubt);
     });
     if (this.lookout === null) this.polledMs = performance.now();
-    this.lookout ??= setInterval(() => this.lookForStalled(), POLL_MS).unref();
+    this.lookout ??= setInterval(() => this.checkForStalled(), POLL_MS).unref();
     if (chosen.tier === 'routable') return release;
     const timeout = setTimeout(() => {
       if (mayLeave(chosen.tier, true)) attempt.callOff({ isFault: true, fault: `no answer for ${DOUBT_MS} ms` });
@@ -237,7 +237,7 @@ export class Caller {
   }
 
   /** One timer serves all pending requests, since most finish before it fires. It stops when none is pending. */
-  private lookForStalled(): void {
+  private checkForStalled(): void {
     const nowMs = performance.now();
     if (nowMs - this.polledMs > LATE_MS) this.doubtsItselfUntilMs = nowMs + DOUBT_MS;
     this.polledMs = nowMs;
@@ -252,7 +252,7 @@ export class Caller {
   }
 }
 
-interface Trial<T> {
+interface AttemptPlan<T> {
   readonly route: ServiceRoute;
   readonly instance: Instance;
   readonly chosen: Chosen;
