@@ -5,8 +5,6 @@
  * liveness is judged by the receiver's own clock.
  */
 import { z } from 'zod';
-import { readBeat } from './beat-reader.js';
-import { decode, type Decoded, decodeJson, encode, type Format, isValid } from './decoded.js';
 import { FRAMES_LENGTH_MAX } from './exits.js';
 import {
   incarnationSchema,
@@ -156,33 +154,3 @@ export const beatSchema = z.object({
   nearLimits: z.array(nearLimitSchema).max(4).optional(),
 });
 export type Beat = z.infer<typeof beatSchema>;
-
-/** Every beat that the schema allows fits, each character escaped. */
-export const BEAT_FORMAT: Format<Beat> = {
-  name: 'beat',
-  version: 1,
-  schema: beatSchema,
-  read: readBeat,
-  bytesMax: 131_072,
-};
-/** Values in a beat, or in a message on a lane. The largest beat has about 1,100. */
-export const BEAT_VALUES_MAX = 2000;
-
-export const encodeBeat = (beat: Beat): Uint8Array => encode(BEAT_FORMAT, beat);
-export const decodeBeat = (bytes: Uint8Array): Decoded<Beat> => decode(BEAT_FORMAT, bytes, BEAT_VALUES_MAX);
-export const decodeBeatJson = (json: unknown): Decoded<Beat> => decodeJson(BEAT_FORMAT, json, BEAT_VALUES_MAX);
-
-/** Faulty beats of one request that get a reason of their own. Describing a fault costs a hundred times finding it. */
-const REASONS_MAX = 20;
-
-/** The beats of one request, in order. */
-export function decodeBeatsJson(values: readonly unknown[]): Decoded<Beat>[] {
-  let faulty = 0;
-  return values.map((json) => {
-    if (faulty >= REASONS_MAX && readBeat(json) === null && !isValid(BEAT_FORMAT, json, BEAT_VALUES_MAX))
-      return { kind: 'malformed', reason: `beat: not valid; only the first ${REASONS_MAX} such beats are explained` };
-    const decoded = decodeBeatJson(json);
-    if (decoded.kind !== 'ok') faulty++;
-    return decoded;
-  });
-}

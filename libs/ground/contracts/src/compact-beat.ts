@@ -15,7 +15,8 @@
  * Every beat is complete: a reader may begin anywhere in the topic.
  */
 import { hasValidReadings, readBeat, readResults } from './beat-reader.js';
-import { type Beat, BEAT_FORMAT, BEAT_VALUES_MAX, beatSchema, decodeBeat, decodeBeatJson, encodeBeat } from './beat.js';
+import { BEAT_FORMAT, BEAT_VALUES_MAX, decodeBeat, decodeBeatJson, encodeBeat } from './beat-codec.js';
+import { type Beat, beatSchema } from './beat.js';
 import { type Decoded, whyTooManyValues } from './decoded.js';
 
 const MARK = 0xff;

@@ -69,10 +69,9 @@ export {
   urlSchema,
   zoneSchema,
 } from './identity.js';
+export { BEAT_FORMAT, BEAT_VALUES_MAX, decodeBeat, decodeBeatJson, decodeBeatsJson, encodeBeat } from './beat-codec.js';
 export {
   type Beat,
-  BEAT_FORMAT,
-  BEAT_VALUES_MAX,
   beatSchema,
   type Faulted,
   FAULTED_MAX,
@@ -85,10 +84,6 @@ export {
   unreachedSchema,
   type CheckResult,
   checkResultSchema,
-  decodeBeat,
-  decodeBeatJson,
-  decodeBeatsJson,
-  encodeBeat,
   type Vitals,
   vitalsSchema,
 } from './beat.js';
@@ -125,11 +120,8 @@ export {
   memberEventType,
   type MemberEventType,
 } from './cluster-event.js';
+export { decodeLog, encodeLog, LOG_FORMAT, LOG_INPUT_FORMAT } from './log-codec.js';
 export {
-  decodeLog,
-  encodeLog,
-  LOG_FORMAT,
-  LOG_INPUT_FORMAT,
   LOG_LEVELS,
   type LogInput,
   logInputSchema,

@@ -5,7 +5,8 @@
  */
 import { z } from 'zod';
 import { readBeat } from './beat-reader.js';
-import { BEAT_VALUES_MAX, beatSchema } from './beat.js';
+import { BEAT_VALUES_MAX } from './beat-codec.js';
+import { beatSchema } from './beat.js';
 import { beatResultSchema } from './coordinator-api.js';
 import { type Decoded, decodeJson, type Format } from './decoded.js';
 import { incarnationSchema, nodeIdSchema, probeUrlSchema, urlSchema } from './identity.js';

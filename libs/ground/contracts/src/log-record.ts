@@ -1,8 +1,6 @@
 /** A log record, which producers accept or generate and consumers store. Topic `logs.records`, key `source`. */
 import { z } from 'zod';
-import { decode, type Decoded, encode, type Format } from './decoded.js';
 import { serviceSchema } from './identity.js';
-import { readLog } from './log-reader.js';
 
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
 export const logLevelSchema = z.enum(LOG_LEVELS);
@@ -39,20 +37,3 @@ export const logRecordSchema = z.object({
   attributes: z.record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.null()])),
 });
 export type LogRecord = z.infer<typeof logRecordSchema>;
-
-/** Attributes are bounded by the bytes of the whole record alone; `encodeLog` throws `BUS_RECORD_TOO_LARGE`. */
-export const LOG_FORMAT: Format<LogRecord> = {
-  name: 'log record',
-  version: 1,
-  schema: logRecordSchema,
-  read: readLog,
-  bytesMax: 262_144,
-};
-export const LOG_INPUT_FORMAT: Format<LogInput> = {
-  name: 'log input',
-  version: 1,
-  schema: logInputSchema,
-  bytesMax: 262_144,
-};
-export const encodeLog = (record: LogRecord): Uint8Array => encode(LOG_FORMAT, record);
-export const decodeLog = (bytes: Uint8Array): Decoded<LogRecord> => decode(LOG_FORMAT, bytes);
