@@ -69,7 +69,9 @@ export const consumerGroupsSchema = z.object({
 });
 export type ConsumerGroups = z.infer<typeof consumerGroupsSchema>;
 
-export const remedyAskedSchema = z.object({ nodeId: nodeIdSchema, group: z.string().min(1).max(1024) });
+export const remedyRequestSchema = z.object({ nodeId: nodeIdSchema, group: z.string().min(1).max(1024) });
+/** @deprecated Use `remedyRequestSchema`. */
+export const remedyAskedSchema = remedyRequestSchema;
 
 /** The answer to a stuck member that asks whether it may apply its remedy now. */
 export const remedyTurnSchema = z.object({ granted: z.boolean(), waitMs: z.number().min(0) });

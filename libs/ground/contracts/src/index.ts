@@ -278,6 +278,7 @@ export {
   type ConsumptionState,
   type GroupPartition,
   remedyAskedSchema,
+  remedyRequestSchema,
   type RemedyTurn,
   remedyTurnSchema,
 } from './consumer-groups.js';

@@ -190,12 +190,16 @@ export const muteResultSchema = z.object({
 });
 export type MuteResult = z.infer<typeof muteResultSchema>;
 
-export const trialResultSchema = z.object({
-  /** The coordinator that sent the trial. */
+export const testNotificationResultSchema = z.object({
+  /** The coordinator that sent the test notification. */
   sentBy: z.string(),
   receivers: z.array(receiverStatusSchema.extend({ tookMs: z.int().min(0) })),
 });
-export type TrialResult = z.infer<typeof trialResultSchema>;
+export type TestNotificationResult = z.infer<typeof testNotificationResultSchema>;
+/** @deprecated Use `testNotificationResultSchema`. */
+export const trialResultSchema = testNotificationResultSchema;
+/** @deprecated Use `TestNotificationResult`. */
+export type TrialResult = TestNotificationResult;
 
 /** `worsened`: it has become critical, or clearly larger. `reminder`: it is still open. */
 export const problemChangeSchema = z.enum(['opened', 'worsened', 'reminder', 'closed']);

@@ -9,7 +9,7 @@ import {
   operatorResultSchema,
   PARAMETER_SCHEMAS,
   READ_HEADERS,
-  trialResultSchema,
+  testNotificationResultSchema,
 } from '@muster/contracts';
 import { ApiJsonBody, ApiParameters, ApiRefusals } from '@muster/service-host';
 import { applyDecorators } from '@nestjs/common';
@@ -97,6 +97,6 @@ export const ApiTrial = (): MethodDecorator =>
   applyDecorators(
     ApiOperation({ operationId: 'testNotifications', summary: 'The leader sends a trial message to every receiver.' }),
     ApiJsonBody(operatorRequestSchema),
-    ApiOkResponse({ description: 'what each receiver answered', standardSchema: trialResultSchema }),
+    ApiOkResponse({ description: 'what each receiver answered', standardSchema: testNotificationResultSchema }),
     ApiRefusals({ 409: 'The cluster has no coordinators.', 503: 'No leader answers.' }),
   );
