@@ -1,7 +1,7 @@
 /** A gateway's record in the shared backend: its address and the members it receives beats from. */
 import { z } from 'zod';
 
-const sighting = z.tuple([z.string(), z.int(), z.int(), z.number(), z.number()]);
+const observation = z.tuple([z.string(), z.int(), z.int(), z.number(), z.number()]);
 
 const gatewayFactsSchema = z.object({
   url: z.url({ protocol: /^https?$/ }),
@@ -9,7 +9,7 @@ const gatewayFactsSchema = z.object({
   /** Whether it takes heartbeats only with a token. */
   checksTokens: z.boolean().default(false),
   /** Node id, incarnation, last beat, silence in milliseconds, health score. */
-  heard: z.array(sighting).default([]),
+  heard: z.array(observation).default([]),
 });
 export type GatewayFacts = z.output<typeof gatewayFactsSchema>;
 

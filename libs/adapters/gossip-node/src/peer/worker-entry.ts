@@ -6,13 +6,13 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '@muster/base';
 import { startPeer, type PeerOptions } from './peer.js';
 
-export type PeerWord =
+export type PeerMessage =
   | { readonly kind: 'ready'; readonly url: string }
   /** `isUsage`: an option is invalid; else the port is taken, or cannot be used. */
   | { readonly kind: 'failed'; readonly isUsage: boolean; readonly reason: string }
   | { readonly kind: 'said'; readonly what: string; readonly sentence: string };
 
-const say = (word: PeerWord): void => parentPort?.postMessage(word);
+const say = (message: PeerMessage): void => parentPort?.postMessage(message);
 
 try {
   const peer = await startPeer(workerData as PeerOptions, (what, sentence) => say({ kind: 'said', what, sentence }));

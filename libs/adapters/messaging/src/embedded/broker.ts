@@ -8,7 +8,7 @@ import { BusError, type TopicSpec } from '@muster/contracts';
 import type { BrokerConnection } from './broker-connection.js';
 import { Facts } from './broker-facts.js';
 import type { BrokerSettings } from './broker-options.js';
-import { ConsumerGroup, type Seat } from './consumer-group.js';
+import { ConsumerGroup, type ConnectedMember } from './consumer-group.js';
 import { type Frame, FrameError } from './frames.js';
 import { RecentBatches } from './recent-batches.js';
 import { placeOf } from '../shared/partitioner.js';
@@ -17,7 +17,7 @@ import { decodeOutgoing, encodeStored, type SentRecord, type StoredRecord } from
 import { RecordStore, type StoredPartition, type StoredTopic } from './record-store.js';
 import { forget } from './retention.js';
 
-interface Member extends Seat {
+interface Member extends ConnectedMember {
   readonly connection: BrokerConnection;
   readonly subscription: number;
   readonly group: ConsumerGroup;
@@ -339,7 +339,7 @@ export class Broker {
   #sendWatermarks(): void {
     if (this.#moved.size === 0) return;
     for (const group of this.#groups.values()) {
-      const notices = new Map<Seat, { topic: string; partition: number; high: number }[]>();
+      const notices = new Map<ConnectedMember, { topic: string; partition: number; high: number }[]>();
       for (const [seat, at] of group.holders()) {
         if (this.#moved.has(at) && !this.#isWaiting(seat, at))
           notices.set(seat, [
@@ -353,7 +353,7 @@ export class Broker {
     this.#moved.clear();
   }
 
-  #isWaiting(seat: Seat, at: StoredPartition): boolean {
+  #isWaiting(seat: ConnectedMember, at: StoredPartition): boolean {
     return [...(this.#waiting.get(at) ?? [])].some(({ member }) => member === seat);
   }
 

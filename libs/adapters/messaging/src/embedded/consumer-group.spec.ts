@@ -1,4 +1,4 @@
-import { ConsumerGroup, type Seat } from './consumer-group.js';
+import { ConsumerGroup, type ConnectedMember } from './consumer-group.js';
 import type { StoredPartition, StoredTopic } from './record-store.js';
 
 const partitions = [0, 1].map((partition): StoredPartition => ({
@@ -16,7 +16,7 @@ const topics: ReadonlyMap<string, StoredTopic> = new Map([
 const RELEASE_TIMEOUT_MS = 1000;
 
 /** A member that writes down what it was told. */
-function seat(id: number): Seat & { readonly told: string[] } {
+function seat(id: number): ConnectedMember & { readonly told: string[] } {
   const told: string[] = [];
   return {
     id,

@@ -8,14 +8,14 @@ import type { StoredPartition, StoredTopic } from './record-store.js';
 import { type GroupMember, shareOut } from './share-out.js';
 
 /** A group member and its notification callbacks. */
-export interface Seat extends GroupMember {
+export interface ConnectedMember extends GroupMember {
   granted(partitions: readonly StoredPartition[]): void;
   revoke(partition: StoredPartition): void;
   lost(partition: StoredPartition): void;
 }
 
 interface Holding {
-  readonly seat: Seat;
+  readonly seat: ConnectedMember;
   readonly partition: StoredPartition;
   /** Monotonic time of the revocation; null if not revoked. */
   revokedAtMs: number | null;
@@ -24,9 +24,9 @@ interface Holding {
 const keyOf = (at: StoredPartition): string => `${at.topic}/${at.partition}`;
 
 export class ConsumerGroup {
-  readonly #seats = new Map<number, Seat>();
+  readonly #seats = new Map<number, ConnectedMember>();
   readonly #holdings = new Map<string, Holding>();
-  #targets = new Map<string, Seat>();
+  #targets = new Map<string, ConnectedMember>();
 
   constructor(
     readonly name: string,
@@ -38,35 +38,35 @@ export class ConsumerGroup {
   }
 
   /** Adds the member; returns how many partitions it will hold after the rebalance. */
-  join(seat: Seat, nowMs: number): number {
+  join(seat: ConnectedMember, nowMs: number): number {
     this.#seats.set(seat.id, seat);
     this.#rebalance(nowMs);
     return [...this.#targets.values()].filter((target) => target.id === seat.id).length;
   }
 
-  leave(seat: Seat, nowMs: number): void {
+  leave(seat: ConnectedMember, nowMs: number): void {
     if (!this.#seats.delete(seat.id)) return;
     for (const [key, holding] of this.#holdings) if (holding.seat.id === seat.id) this.#holdings.delete(key);
     this.#rebalance(nowMs);
   }
 
-  release(seat: Seat, at: StoredPartition): void {
+  release(seat: ConnectedMember, at: StoredPartition): void {
     if (!this.holds(seat, at)) return;
     this.#holdings.delete(keyOf(at));
     this.#grantFree();
   }
 
-  holds(seat: Seat, at: StoredPartition): boolean {
+  holds(seat: ConnectedMember, at: StoredPartition): boolean {
     return this.#holdings.get(keyOf(at))?.seat.id === seat.id;
   }
 
-  isRevoked(seat: Seat, at: StoredPartition): boolean {
+  isRevoked(seat: ConnectedMember, at: StoredPartition): boolean {
     const holding = this.#holdings.get(keyOf(at));
     return holding === undefined || holding.seat.id !== seat.id || holding.revokedAtMs !== null;
   }
 
   /** Every partition that is held, with its holder. */
-  *holders(): Generator<readonly [Seat, StoredPartition]> {
+  *holders(): Generator<readonly [ConnectedMember, StoredPartition]> {
     for (const { seat, partition } of this.#holdings.values()) yield [seat, partition];
   }
 
@@ -90,11 +90,11 @@ export class ConsumerGroup {
     this.#grantFree();
   }
 
-  #shares(): Map<string, Seat> {
+  #shares(): Map<string, ConnectedMember> {
     const seats = [...this.#seats.values()].toSorted((a, b) => a.id - b.id);
     const current = new Map([...this.#holdings].map(([key, holding]) => [key, holding.seat.id]));
     const loads = new Map<number, number>();
-    const targets = new Map<string, Seat>();
+    const targets = new Map<string, ConnectedMember>();
     for (const topic of new Set(seats.flatMap((seat) => [...seat.topics]))) {
       const keys = (this.topics.get(topic)?.partitions ?? []).map(keyOf);
       for (const [key, id] of shareOut(topic, keys, seats, current, loads)) {
@@ -106,7 +106,7 @@ export class ConsumerGroup {
   }
 
   #grantFree(): void {
-    const grants = new Map<Seat, StoredPartition[]>();
+    const grants = new Map<ConnectedMember, StoredPartition[]>();
     for (const [key, seat] of this.#targets) {
       if (this.#holdings.has(key)) continue;
       const slash = key.lastIndexOf('/');

@@ -195,7 +195,7 @@ export class KafkaSubscription implements Subscription {
       lastSignMs = performance.now();
     };
     // Send heartbeats for a running handler, but only up to a limit: one that hangs loses its partitions.
-    const vouching = setInterval(() => {
+    const heartbeats = setInterval(() => {
       if (performance.now() - lastSignMs < handlerSilenceMsMax) run.heartbeat(payload).catch(() => undefined);
     }, HEARTBEAT_EVERY_MS);
     try {
@@ -205,7 +205,7 @@ export class KafkaSubscription implements Subscription {
         if (!(await this.#handleSlice(run, held, payload, slice, sign))) return;
       }
     } finally {
-      clearInterval(vouching);
+      clearInterval(heartbeats);
     }
   }
 

@@ -37,7 +37,7 @@ import { Member, noCounters } from './member.js';
 import { OperatorActions } from './operator-actions.js';
 import { type GroupStore, type HeldPort, type PeerClient, type Platform, SYSTEM_PLATFORM } from './platform.js';
 import { LargeCommands } from './propose-in-parts.js';
-import { Raising } from './raising.js';
+import { VersionUpgrade } from './version-upgrade.js';
 import { isSigned, signatureOf } from './signature.js';
 
 export interface GroupOptions {
@@ -96,7 +96,7 @@ export class RaftGroup {
   private readonly large = new LargeCommands();
   private member: Member | null = null;
   private actions: OperatorActions | null = null;
-  private raising: Raising | null = null;
+  private versionUpgrade: VersionUpgrade | null = null;
   private forming: Forming | null = null;
   private work: Promise<void> = Promise.resolve();
   private failure: string | null = null;
@@ -192,7 +192,7 @@ export class RaftGroup {
 
   /** The group is new, and still raises its state version by itself. */
   isBeginning(): boolean {
-    return this.raising?.isBeginning ?? true;
+    return this.versionUpgrade?.isBeginning ?? true;
   }
 
   isLeader(): boolean {
@@ -299,7 +299,7 @@ export class RaftGroup {
     this.leading();
     const version = (): number => stateVersionOf(this.present().directory);
     const from = version();
-    await this.raising?.raise(to, this.ending.signal);
+    await this.versionUpgrade?.raise(to, this.ending.signal);
     return { from, stateVersion: version() };
   }
 
@@ -374,8 +374,8 @@ export class RaftGroup {
     this.member = member;
     if (this.credentials !== credentials) member.node.renew(this.credentials);
     this.actions = new OperatorActions(this.self, member, contactTimeouts(this.options), this.introductions, logger);
-    this.raising = new Raising(member, this.introductions, this.stateVersionMax, logger);
-    void this.raising.begin(firstVersion, this.ending.signal);
+    this.versionUpgrade = new VersionUpgrade(member, this.introductions, this.stateVersionMax, logger);
+    void this.versionUpgrade.begin(firstVersion, this.ending.signal);
   }
 
   private get stateVersionMax(): number {

@@ -31,15 +31,15 @@ export function dial(address: string, nodeId: string, tls: TlsOptions | null): S
 
 export interface Arrivals {
   /** A new, unauthenticated connection. */
-  readonly onStranger: (connection: Socket) => void;
+  readonly onConnection: (connection: Socket) => void;
   /** `socket` is ready for I/O. `connection` is its underlying TCP socket. */
   readonly onSocket: (socket: Socket, connection: Socket) => void;
 }
 
-export function listener(tls: TlsOptions | null, { onStranger, onSocket }: Arrivals): Server {
+export function listener(tls: TlsOptions | null, { onConnection, onSocket }: Arrivals): Server {
   if (tls === null) {
     return createTcpServer((socket) => {
-      onStranger(socket);
+      onConnection(socket);
       onSocket(socket, socket);
     });
   }
@@ -57,7 +57,7 @@ export function listener(tls: TlsOptions | null, { onStranger, onSocket }: Arriv
     const caller = callerOf(connection);
     byCaller.set(caller, connection);
     connection.once('close', () => byCaller.delete(caller));
-    onStranger(connection);
+    onConnection(connection);
     if (tls.allowPlain !== true) return takeTls?.call(server, connection);
     firstByteOf(connection, (byte) => {
       if (byte === HANDSHAKE) takeTls?.call(server, connection);

@@ -22,7 +22,7 @@ import {
 } from './handshake.js';
 import { decodeMessage } from './message-codec.js';
 import { PeerLink } from './peer-link.js';
-import { Strangers } from './strangers.js';
+import { PendingHandshakes } from './pending-handshakes.js';
 
 export interface TransportOptions {
   readonly identity: Omit<Identity, 'address'>;
@@ -44,7 +44,7 @@ export interface TransportOptions {
 /** Limit of authenticated incoming connections. */
 const INCOMING_MAX = 64;
 /** Limit of unauthenticated incoming connections. */
-const STRANGERS_MAX = 64;
+const HANDSHAKES_MAX = 64;
 const HANDSHAKE_MS_MAX = 3000;
 
 export class RaftTransport {
@@ -52,7 +52,7 @@ export class RaftTransport {
   /** Authenticated connections. */
   private readonly incoming = new Map<Socket, Identity & { readonly secret: string }>();
   /** Unauthenticated connections. */
-  private readonly strangers = new Strangers<Socket>(STRANGERS_MAX);
+  private readonly handshakes = new PendingHandshakes<Socket>(HANDSHAKES_MAX);
   /** Peers that have called before. */
   private readonly callers = new Set<PeerId>();
   /** Peers whose hosts refuse connections. */
@@ -65,7 +65,7 @@ export class RaftTransport {
   constructor(private readonly options: TransportOptions) {
     this.tls = options.tls;
     this.server = listener(options.tls, {
-      onStranger: (connection) => this.meet(connection),
+      onConnection: (connection) => this.meet(connection),
       onSocket: (socket, connection) => this.accept(socket, connection),
     });
     // A peer with a wrong certificate, or a port scan.
@@ -144,7 +144,7 @@ export class RaftTransport {
   /** Closes the port at once: refused connections tell the peers that this member has stopped. */
   stop(): void {
     for (const link of this.links.values()) link.stop();
-    for (const socket of [...this.incoming.keys(), ...this.strangers.all()]) socket.destroy();
+    for (const socket of [...this.incoming.keys(), ...this.handshakes.all()]) socket.destroy();
     this.server.close();
   }
 
@@ -167,17 +167,17 @@ export class RaftTransport {
 
   /** A new connection has limited time to authenticate, and may be evicted by newer ones. */
   private meet(connection: Socket): void {
-    const crowdedOut = this.strangers.came(connection, unmappedIp(connection.remoteAddress) ?? '');
+    const crowdedOut = this.handshakes.came(connection, unmappedIp(connection.remoteAddress) ?? '');
     if (crowdedOut !== null) {
       this.counted.crowdedOut += 1;
       crowdedOut.destroy();
     }
     const timeout = setTimeout(() => {
-      if (this.strangers.all().includes(connection)) connection.destroy();
+      if (this.handshakes.all().includes(connection)) connection.destroy();
     }, HANDSHAKE_MS_MAX);
     connection.once('close', () => {
       clearTimeout(timeout);
-      this.strangers.left(connection);
+      this.handshakes.left(connection);
     });
   }
 
@@ -206,7 +206,7 @@ export class RaftTransport {
       if (!isCertifiedAs(socket, caller.nodeId))
         throw new HandshakeRefused(`its certificate is not one of '${caller.nodeId}'`);
       reader.trust();
-      this.strangers.left(connection);
+      this.handshakes.left(connection);
       this.know(socket, { ...caller, secret: callee.secret });
       socket.write(frameOf(encodeHandshake({ kind: 'accepted' })));
       this.met(caller);

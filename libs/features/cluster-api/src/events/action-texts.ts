@@ -26,7 +26,7 @@ export const unknownMember = (nodeId: string): AppError =>
   );
 
 /** What is known of the author of an action, beside its body. Empty where nobody needs a credential. */
-export interface Giver {
+export interface ActionAuthor {
   /** The user that a gateway names; overrides the body. */
   readonly person?: string | undefined;
   /** The token that came with the action. */
@@ -51,7 +51,11 @@ export function holderOf(tokenName: string | undefined, claimed: string): string
  * The reason to store with the change. Throws an `AppError` for an invalid body. A JSON body is always required,
  * because any web page can make a browser send a request without one.
  */
-export function actionReason(action: OperatorAction | 'mute', body: unknown, { person, token }: Giver = {}): string {
+export function actionReason(
+  action: OperatorAction | 'mute',
+  body: unknown,
+  { person, token }: ActionAuthor = {},
+): string {
   if (typeof body !== 'object' || body === null)
     throw new AppError(
       'ORDER_INVALID',

@@ -1,6 +1,6 @@
 /** Tells the judge what a consumer of `@confluentinc/kafka-javascript` does. It has no events, so it is polled. */
 import type { TopicPartition } from '@muster/contracts';
-import { ANSWER_MS_MAX, BrokerQuestion } from './broker-question.js';
+import { ANSWER_MS_MAX, BrokerCheck } from './broker-check.js';
 import { placesIn, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
 import type { ConfluentConsumer, ConsumerWatch, WatchableConsumer } from './port.js';
 import type { Watch } from './watch.js';
@@ -25,7 +25,7 @@ export function watchConfluent(consumer: Consumer, watch: Watch): ConsumerWatch 
       "a consumer of @confluentinc/kafka-javascript does not tell its group: add the option { group: 'billing' }",
     );
   if (heldBy(consumer).length > 0) throw new Error('this consumer runs already: watch it before run()');
-  const brokers = new BrokerQuestion(judge, async () => {
+  const brokers = new BrokerCheck(judge, async () => {
     const some = heldBy(consumer).slice(0, 1);
     if (some.length > 0) await consumer.committed(some, ANSWER_MS_MAX);
     return 'answering';

@@ -1,7 +1,7 @@
 /** Tells the judge what a consumer of kafkajs does, through its public events and methods alone. */
 import type { TopicPartition } from '@muster/contracts';
 import { before, type Method, wrap } from '../hooks/guards.js';
-import { BrokerQuestion } from './broker-question.js';
+import { BrokerCheck } from './broker-check.js';
 import { placesIn, placesOf, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
 import type { ConsumerWatch, KafkaJsConsumer, WatchableConsumer } from './port.js';
 import { errorText } from './error-text.js';
@@ -57,13 +57,13 @@ class KafkaJsWatch implements ConsumerWatch {
   private readonly undo: (() => void)[] = [];
   /** Null when the consumer ran before it was watched: then only whole batches are seen. */
   private config: RunConfig | null = null;
-  private readonly brokers: BrokerQuestion;
+  private readonly brokers: BrokerCheck;
 
   constructor(
     private readonly consumer: Consumer,
     private readonly watch: Watch,
   ) {
-    this.brokers = new BrokerQuestion(watch.judge, async () => {
+    this.brokers = new BrokerCheck(watch.judge, async () => {
       const { groupId, state } = await consumer.describeGroup();
       if (watch.judge.group === '') watch.begin(groupId);
       return state.includes('Rebalance') ? 'rebalancing' : 'answering';

@@ -1,7 +1,7 @@
 /** Tells the judge what a consumer of `@platformatic/kafka` does. It has no handler: the reader of its streams is watched. */
 import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
-import { ANSWER_MS_MAX } from './broker-question.js';
+import { ANSWER_MS_MAX } from './broker-check.js';
 import { placesIn } from './kafkajs-handlers.js';
 import type { ConsumerWatch, PlatformaticConsumer, WatchableConsumer } from './port.js';
 import { StreamReading } from './stream-reading.js';

@@ -11,7 +11,7 @@ import { Reach } from '@muster/prober';
 import { type Deferred, deferred } from '../deferred.js';
 import { incarnationAfter, incarnationBeyond } from '../incarnation.js';
 import { DirectLanes } from '../lane/direct-lanes.js';
-import { ProbeDuty } from '../probe/probe-duty.js';
+import { WitnessProber } from '../probe/witness-prober.js';
 import { ProbeServer } from '../probe/probe-server.js';
 import { SharedCounters } from '../shared-counters.js';
 import { HostLimits } from '../vitals/host-limits.js';
@@ -19,7 +19,7 @@ import { TICK_MS } from '../vitals/loop-sample.js';
 import { ProcessVitals } from '../vitals/process-vitals.js';
 import { HeartbeatRouter } from './heartbeat-router.js';
 import { nextBeat, towardsTick } from './beat-schedule.js';
-import { LANE_CODES, LaneNote } from './lane-note.js';
+import { LANE_CODES, LaneChangeLog } from './lane-change-log.js';
 import { mainThreadTimes } from './main-thread-times.js';
 import { MainWatch } from './main-watch.js';
 import {
@@ -31,7 +31,7 @@ import {
   type ToEngine,
   wake,
 } from './messages.js';
-import { ShortList } from './short-list.js';
+import { PartialListCheck } from './partial-list-check.js';
 import { StallSampler } from './stall-sampler.js';
 
 /** Time between checks of the main loop, the lanes and this thread's own delay. Milliseconds. */
@@ -72,10 +72,10 @@ export class Engine {
   private readonly watch = new MainWatch({ markMs: TICK_MS, graceMs: MAIN_GRACE_MS, threadTimes: mainThreadTimes });
   private readonly lanes: DirectLanes;
   private readonly router: HeartbeatRouter;
-  private readonly duty: ProbeDuty;
+  private readonly prober: WitnessProber;
   private readonly warnings = new LogThrottle<'pause' | 'stall'>();
   private readonly welcomed = deferred();
-  private readonly shortList = new ShortList();
+  private readonly partialList = new PartialListCheck();
   private readonly sampler = new StallSampler();
   private readonly pendingBeats = new Map<number, PendingBeat>();
   /** Coordinators that have reported their known incarnation. Null if a previous engine already asked them. */
@@ -108,7 +108,7 @@ export class Engine {
     this.incarnation = setup.incarnation;
     this.hasBeaten = setup.isResumed;
     this.logsPosted = this.shared.get('logsTaken');
-    this.duty = new ProbeDuty(this.shared, () => new Reach([this.facts.httpUrl, this.probeServer?.url ?? null]));
+    this.prober = new WitnessProber(this.shared, () => new Reach([this.facts.httpUrl, this.probeServer?.url ?? null]));
     this.spoken = setup.isResumed && this.isSettled ? null : new Set();
     const tls = new ClientTls(setup.tls, (reason) =>
       this.log('error', { reason }, `the certificates cannot be reloaded: the previous ones stay in use (${reason})`),
@@ -134,7 +134,7 @@ export class Engine {
       // A stalled main loop would get it after it has expired.
       onOutlier: (message) => this.isStalled || post(message),
     });
-    const note = new LaneNote({
+    const note = new LaneChangeLog({
       log: (level, facts, message) => this.log(level, facts, message),
       onChange: (lane) => this.shared.set('laneInUse', LANE_CODES[lane]),
     });
@@ -288,9 +288,9 @@ export class Engine {
   private poll(): void {
     const nowMs = this.timers.nowMs();
     const lateMs = Math.max(0, nowMs - this.pollDueMs);
-    this.duty.noteLate(lateMs);
+    this.prober.noteLate(lateMs);
     const restMs = this.setup.watchesMain || this.lanes.isAnswerOwed ? POLL_MS_AT_REST : POLL_MS_IDLE;
-    this.pollIn(this.duty.isProbing ? POLL_MS : untilTickMs(restMs, nowMs));
+    this.pollIn(this.prober.isProbing ? POLL_MS : untilTickMs(restMs, nowMs));
     this.lanes.poll(nowMs, lateMs);
     if (!this.setup.watchesMain) return;
     if (lateMs >= PAUSE_LOGGED_MS)
@@ -348,7 +348,7 @@ export class Engine {
     this.pendingBeats.get(beat.seq)?.acknowledged.resolve(result.outcome !== 'rejected');
     this.router.acknowledged(beat, result);
     if (this.shared.get('laneInUse') !== LANE_CODES.direct) return;
-    const warning = this.shortList.poll(this.lanes.count, this.lanes.coordinatorCount, this.timers.nowMs());
+    const warning = this.partialList.poll(this.lanes.count, this.lanes.coordinatorCount, this.timers.nowMs());
     if (warning !== null) this.log('warn', {}, warning);
   }
 
@@ -426,7 +426,7 @@ export class Engine {
     answer: (message: AgentMessage) => boolean,
   ): void {
     this.pollSoon();
-    void this.duty.runProbe(target, timeLimitMs).then((finding) => {
+    void this.prober.runProbe(target, timeLimitMs).then((finding) => {
       if (finding !== null && !answer({ v: 1, kind: 'probed', id, ...finding })) this.shared.add('laneMessagesDropped');
     });
   }

@@ -4,7 +4,7 @@ import { until } from '@muster/testing';
 import { sampleBeat } from '../../testing/sample-beat.js';
 import { monoMs } from '../mono-clock.js';
 import { HeartbeatRouter } from './heartbeat-router.js';
-import { LaneNote } from './lane-note.js';
+import { LaneChangeLog } from './lane-change-log.js';
 import type { FromEngine, MainFacts } from './messages.js';
 
 const facts: MainFacts = { httpUrl: 'http://127.0.0.1:1', vitals: { eventLoopDelayMs: 3, errorRate: 0.5, checks: [] } };
@@ -13,7 +13,7 @@ const beat = (seq: number, more: Partial<Beat> = {}): Beat => ({ ...sampleBeat, 
 
 function routerWith({ isOpen = true, lastAckMs = monoMs(), intervalMs = 60_000 } = {}) {
   const [carried, posted, lanes, counts] = [[] as Beat[], [] as FromEngine[], [] as string[], { sent: 0, failed: 0 }];
-  const note = new LaneNote({ log: () => {}, onChange: (lane) => void lanes.push(lane) });
+  const note = new LaneChangeLog({ log: () => {}, onChange: (lane) => void lanes.push(lane) });
   const direct = { isOpen, fault: 'refused', lastAckMs, send: (one: Beat) => void carried.push(one) };
   const router = new HeartbeatRouter({
     timers: systemTimers,

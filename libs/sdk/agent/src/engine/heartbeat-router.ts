@@ -6,13 +6,13 @@
 import type { Timer, Timers } from '@muster/base';
 import type { Beat, BeatResult } from '@muster/contracts';
 import type { DirectLanes } from '../lane/direct-lanes.js';
-import { LaneNote } from './lane-note.js';
+import { LaneChangeLog } from './lane-change-log.js';
 import { completed, type FromEngine, type MainFacts } from './messages.js';
 
 export interface HeartbeatRouterOptions {
   readonly lanes: Pick<DirectLanes, 'send' | 'isOpen' | 'fault' | 'lastAckMs'>;
   readonly post: (message: FromEngine) => void;
-  readonly note: LaneNote;
+  readonly note: LaneChangeLog;
   readonly timers: Timers;
   readonly intervalMs: number;
   readonly onSent: () => void;

@@ -63,7 +63,7 @@ export class DirectLanes implements LaneListener {
   private isOpened = false;
   private isClosed = false;
   /** Log index of the current drain order. */
-  private orderedAtIndex = 0;
+  private drainIndex = 0;
 
   constructor(private readonly options: DirectLanesOptions) {
     this.keepTo(options.coordinators);
@@ -187,8 +187,8 @@ export class DirectLanes implements LaneListener {
     if (message.kind === 'outlier') return this.options.onOutlier(message);
     const index = message.index ?? 0;
     // This coordinator lags behind, or has no state yet.
-    if (index < this.orderedAtIndex) return;
-    this.orderedAtIndex = index;
+    if (index < this.drainIndex) return;
+    this.drainIndex = index;
     this.options.onDrain(message.isDraining, message.reason);
   }
 
@@ -204,7 +204,7 @@ export class DirectLanes implements LaneListener {
     this.emitCounts();
     if (this.isClosed) return;
     // Forget the index when no lane is open: a re-created cluster starts its log anew.
-    if (!this.isOpen) this.orderedAtIndex = 0;
+    if (!this.isOpen) this.drainIndex = 0;
     this.hurry();
     this.keepNewestOf(lane);
     if (!lane.isAtRest) this.wakeTwinsOf(lane);

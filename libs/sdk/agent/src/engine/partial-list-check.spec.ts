@@ -1,4 +1,4 @@
-import { ShortList } from './short-list.js';
+import { PartialListCheck } from './partial-list-check.js';
 
 const WARNING = 'this node knows 1 of 3 coordinators, and is no member while another one leads: list them all';
 
@@ -9,6 +9,6 @@ test.each([
   ['the five lanes that it may have', [5, 5, 5, 5], 7, [null, null, null, null]],
   ['coordinators that do not tell their number', [1, 1, 1, 1], null, [null, null, null, null]],
 ])('%s', (_, lengths, running, told) => {
-  const list = new ShortList();
+  const list = new PartialListCheck();
   expect(lengths.map((listed, at) => list.poll(listed, running, 5000 * at))).toEqual(told);
 });

@@ -7,9 +7,9 @@ import { probe, type ProbeFinding, type Reach } from '@muster/prober';
 import type { SharedCounters } from '../shared-counters.js';
 
 /** Limit of concurrent probes; further requests get no answer. */
-const POLLS_MAX = 16;
+const PROBES_MAX = 16;
 
-export class ProbeDuty {
+export class WitnessProber {
   private readonly running = new Set<{ lateMs: number }>();
 
   constructor(
@@ -29,7 +29,7 @@ export class ProbeDuty {
   ): Promise<(ProbeFinding & { readonly lateMs: number }) | null> {
     const reach = this.reach();
     const { probeUrl, httpUrl } = reach.within(target);
-    if (this.running.size >= POLLS_MAX || (probeUrl === null && httpUrl === null)) {
+    if (this.running.size >= PROBES_MAX || (probeUrl === null && httpUrl === null)) {
       this.shared.add('probesDeclined');
       return null;
     }

@@ -1,10 +1,13 @@
-import { LaneNote } from './lane-note.js';
+import { LaneChangeLog } from './lane-change-log.js';
 
 function noteWith() {
   const lines: string[] = [];
   return {
     lines,
-    note: new LaneNote({ log: (level, _facts, message) => void lines.push(`${level} ${message}`), onChange: () => {} }),
+    note: new LaneChangeLog({
+      log: (level, _facts, message) => void lines.push(`${level} ${message}`),
+      onChange: () => {},
+    }),
   };
 }
 
@@ -25,7 +28,7 @@ test('a node whose first beats went straight to the coordinators does not beat t
 test('a bus that comes and goes is told once a minute; that the lane changed is passed on each time', () => {
   const lines: string[] = [];
   const lanes: string[] = [];
-  const note = new LaneNote({
+  const note = new LaneChangeLog({
     log: (level, _facts, message) => void lines.push(`${level} ${message}`),
     onChange: (lane) => void lanes.push(lane),
   });

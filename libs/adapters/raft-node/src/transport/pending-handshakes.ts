@@ -4,7 +4,7 @@
  * It is the oldest one of the address that has the most. Idle sockets therefore cannot lock out a member, which needs
  * only two round trips to authenticate.
  */
-export class Strangers<S> {
+export class PendingHandshakes<S> {
   /** Addresses by connection, the oldest first. */
   private readonly addresses = new Map<S, string>();
 

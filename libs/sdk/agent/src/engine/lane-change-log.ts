@@ -8,19 +8,19 @@ import type { LogLevel } from './messages.js';
 export const LANE_CODES = { none: 0, bus: 1, direct: 2 } as const;
 export type LaneInUse = keyof typeof LANE_CODES;
 
-export interface LaneNoteOptions {
+export interface LaneChangeLogOptions {
   readonly log: (level: LogLevel, facts: object, message: string) => void;
   readonly onChange: (lane: LaneInUse) => void;
 }
 
-export class LaneNote {
+export class LaneChangeLog {
   private before: LaneInUse | 'unknown' = 'unknown';
   private reported: LaneInUse | 'unknown' = 'unknown';
   private hasBus = false;
   private notedMonoMs = Number.NEGATIVE_INFINITY;
   private readonly warnings = new LogThrottle<LaneInUse>();
 
-  constructor(private readonly options: LaneNoteOptions) {}
+  constructor(private readonly options: LaneChangeLogOptions) {}
 
   /** Records which lane carried `beat`. */
   note(lane: LaneInUse, reason: string, beat: { readonly sentMonoMs: number }): void {

@@ -7,7 +7,7 @@ import { LANES_MAX } from '../lane/lane-choice.js';
 /** Time for a list from DNS to fill. Milliseconds. */
 const GRACE_MS = 10_000;
 
-export class ShortList {
+export class PartialListCheck {
   private sinceMs: number | null = null;
   private isSettled = false;
 

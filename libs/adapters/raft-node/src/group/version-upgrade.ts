@@ -13,7 +13,7 @@ import type { PeerClient } from './platform.js';
 
 const BACK_OFF = { pauseMsMin: 200, pauseMsMax: 5000 };
 
-export class Raising {
+export class VersionUpgrade {
   private firstVersion = 1;
 
   constructor(

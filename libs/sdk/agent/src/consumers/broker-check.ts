@@ -5,7 +5,7 @@ import type { BrokerAnswer, ConsumerJudge } from '@muster/consumption';
 export const ANSWER_MS_MAX = 3000;
 const ASK_EVERY_MS = 2000;
 
-export class BrokerQuestion {
+export class BrokerCheck {
   private requestedAtMs = -Infinity;
   private isAsking = false;
 

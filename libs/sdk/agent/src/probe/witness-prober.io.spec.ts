@@ -1,13 +1,13 @@
 import type { ProbeTarget } from '@muster/contracts';
 import { Reach } from '@muster/prober';
 import { SharedCounters } from '../shared-counters.js';
-import { ProbeDuty } from './probe-duty.js';
+import { WitnessProber } from './witness-prober.js';
 
 /** Nobody is there: what is asked comes back when its time is over. */
 const target = (probeUrl: string): ProbeTarget => ({ nodeId: 'm', incarnation: 1, probeUrl, httpUrl: null });
 const dutyWith = () => {
   const shared = new SharedCounters();
-  return { shared, duty: new ProbeDuty(shared, () => new Reach(['http://127.0.0.1:1'])) };
+  return { shared, duty: new WitnessProber(shared, () => new Reach(['http://127.0.0.1:1'])) };
 };
 
 test('who is asked about an address that is not looked at has no opinion', async () => {
