@@ -28,7 +28,8 @@ export interface AccessOptions {
 type Subject = string | MemberClaim;
 
 const WHERE_FROM: Readonly<Record<Role, string>> = {
-  agent: 'set MUSTER_TOKEN or access.tokenFile at the member, or the option token of its agent',
+  agent:
+    "set the option token of the member's agent; the preload, muster and Muster's own services take it from MUSTER_TOKEN, the services also from access.tokenFile",
   viewer: 'send Authorization: Bearer and a token; muster takes it from MUSTER_TOKEN or --token-file',
   operator: 'send Authorization: Bearer and a token; muster takes it from MUSTER_TOKEN or --token-file',
   writer: 'send Authorization: Bearer and a token',
