@@ -63,7 +63,7 @@ export class ClusterView {
     return true;
   }
 
-  /** Log index that the view stands for; null while nothing is known. */
+  /** The log index that the view reflects; null before the first snapshot. */
   get index(): number | null {
     return this.status?.index ?? null;
   }

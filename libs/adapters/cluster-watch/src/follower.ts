@@ -8,7 +8,7 @@ import { isContent, isPreferred } from '@muster/routing';
 import { type Connection, type Fold, type Position, Source } from './source.js';
 
 const PAUSE_MS_MIN = 200;
-/** A stream that lasted this long was a good one. Milliseconds. */
+/** A stream that lasted this long counts as stable, so its end causes no back-off. Milliseconds. */
 const STEADY_MS = 1000;
 /** Interval of the check for timeouts while a better source is sought. Milliseconds. */
 const POLL_MS = 100;
@@ -24,11 +24,11 @@ const DEFAULTS = {
   silenceMs: 3000,
   /** Longest pause between rounds while no address answers. Milliseconds. */
   pauseMsMax: 5000,
-  /** The same while an address without a quorum is followed. Each try costs a snapshot. Milliseconds. */
+  /** Longest pause between rounds while the followed address has no quorum. Each try costs a snapshot. Milliseconds. */
   searchPauseMsMax: 5000,
   /** True: the follower does not keep the process alive. */
   isBackground: false,
-  /** How this program is given a token. */
+  /** Advice for error messages on how to give this program a token. */
   tokenHint: 'set MUSTER_TOKEN',
 };
 
@@ -92,7 +92,7 @@ export class Follower<Message, F extends Fold<Message>> {
     return this.followed?.address ?? null;
   }
 
-  /** Does what is due. Call it when the addresses have changed, to save the wait for the next look. */
+  /** Runs due timeouts and attempts. Call it when the addresses have changed, to skip the wait for the next poll. */
   poll(): void {
     const nowMs = performance.now();
     this.decide(nowMs);
@@ -158,7 +158,7 @@ export class Follower<Message, F extends Fold<Message>> {
     this.poll();
   }
 
-  /** After a stream that worked another address is tried at once: nothing says that it is in trouble too. */
+  /** After a stable stream ends, another address is tried at once: there is no sign that it fails too. */
   private lost(from: Source<Message, F>, reason: string, nowMs: number): void {
     this.followed = null;
     this.options.onFault(from.address, reason, true);
@@ -184,7 +184,9 @@ export class Follower<Message, F extends Fold<Message>> {
     if (this.followed === null) this.options.onOutage?.();
   }
 
-  /** A sound candidate never times out here. If it lags, `isPreferred` decides how long to wait. */
+  /**
+   * A candidate with a quorum and a leader never times out here. If it lags, `isPreferred` decides how long to wait.
+   */
   private isHopeless(tried: Source<Message, F>, nowMs: number): boolean {
     if (tried.isSound) return false;
     const limitMs = tried.hasSpoken ? UNSOUND_MS_MAX : FIRST_MESSAGE_MS_MAX * 2 ** Math.min(this.failedRounds, 10);

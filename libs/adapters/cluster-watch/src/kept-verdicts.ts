@@ -1,7 +1,7 @@
 /**
- * Bridges the time in which a coordinator that has just started cannot say whether a member has a token. Pure.
+ * Keeps a member's `isAuthenticated` while a coordinator that has just started cannot report it yet. Pure.
  *
- * A verdict is kept only for the very incarnation, service, address and tags for which it was given.
+ * A verdict is kept only for the same incarnation, service, address and tags for which it was given.
  */
 import type { MemberStatusView } from '@muster/contracts';
 
@@ -12,7 +12,7 @@ export class KeptVerdicts {
   /** By node id. */
   private readonly untilMs = new Map<string, number>();
 
-  /** `next`, authenticated if it comes without a verdict and `known` was. */
+  /** Returns `next`. If it has no verdict and `known` was authenticated, that verdict is carried over. */
   carry(known: MemberStatusView | undefined, next: MemberStatusView, nowMs: number): MemberStatusView {
     if (next.isAuthenticated !== undefined || known?.isAuthenticated !== true || !isSameClaim(known, next)) {
       this.settle(next.nodeId);

@@ -18,13 +18,13 @@ export interface Position {
 
 /** How one stream is opened and read. */
 export interface Connection<Message, F extends Fold<Message>> {
-  /** Empty, or with its question mark. */
+  /** The query string, including its question mark; may be empty. */
   readonly query: string;
   readonly token: string | null | undefined;
   readonly tls: TlsConnectOptions | undefined;
   /** Null skips the event. An error ends the stream. */
   readonly read: (data: string) => Message | null | Promise<Message | null>;
-  /** Empty. Takes the messages until the stream is adopted. */
+  /** An empty fold, which collects the messages until the stream is adopted. */
   readonly fold: F;
 }
 

@@ -10,7 +10,7 @@ const EVENT_CHARACTERS_MAX = 32 * 1024 * 1024;
 export interface WatchStreamOptions {
   readonly url: URL;
   readonly token: string | null | undefined;
-  /** How this program is given a token, for the reason of a refusal. */
+  /** Advice for error messages on how to give this program a token. */
   readonly tokenHint: string;
   readonly tls: TlsConnectOptions | undefined;
   /** Longest time without a byte, the answer's head included. Milliseconds, > 0. */
@@ -22,7 +22,7 @@ export interface WatchStreamOptions {
   readonly onEvent: (data: string) => Promise<void> | void;
 }
 
-/** Resolves with the reason for the end. Rejects only if no request can be made of the options. */
+/** Resolves with the reason why the stream ended. Rejects only if the options do not make a valid request. */
 export function readWatchStream(options: WatchStreamOptions): Promise<string> {
   const { url, token, tls, silenceMs, signal } = options;
   return new Promise((resolve) => {
@@ -40,7 +40,7 @@ export function readWatchStream(options: WatchStreamOptions): Promise<string> {
       request.destroy();
       resolve(reason);
     };
-    // Not the option `signal` of the request: Node formats a stack trace for it, which loads a source map.
+    // Avoid the request's `signal` option: Node formats a stack trace for it, which loads a source map.
     const leave = (): void => end('the stream was left');
     signal.addEventListener('abort', leave);
     if (options.isBackground) {

@@ -11,7 +11,7 @@ export interface AgentGossipOptions {
   readonly httpUrl: string;
   readonly zone?: string | undefined;
   readonly tags?: Readonly<Record<string, string>> | undefined;
-  /** The cluster's `gossip.key`. A function is asked every second for a list, whose first key encrypts. */
+  /** The cluster's `gossip.key`. A function is called every second for a list, whose first key encrypts. */
   readonly key: string | (() => readonly string[]);
   /** Other members as `host` or `host:port`. One that answers is enough. */
   readonly join: readonly string[];

@@ -1,4 +1,4 @@
-/** UDP and TCP on one port, as memberlist has it. */
+/** UDP and TCP on one port, as memberlist requires. */
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, isIPv6, type Server, type Socket } from 'node:net';

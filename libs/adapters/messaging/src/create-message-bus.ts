@@ -24,7 +24,7 @@ export function parseBusUrl(url: string): BusAddress {
   throw new RangeError('the bus url is neither embedded:/path/to/bus.sock nor kafka://host:port,host:port');
 }
 
-/** Returns at once and connects behind the scenes; `status()` tells how that goes. */
+/** Returns at once and connects in the background; `status()` reports the state of the connection. */
 export function createMessageBus(url: string, options: MessageBusOptions): MessageBus {
   const address = parseBusUrl(url);
   switch (address.kind) {

@@ -4,7 +4,10 @@ import type { ProbeResult, ProbeTarget } from '@muster/contracts';
 
 export interface ProbeFinding {
   readonly result: ProbeResult;
-  /** How long its main loop has not moved, as its probe port said. Milliseconds; 0 when it moves, or is not known. */
+  /**
+   * How long the member's main loop has been stalled, according to its probe port. Milliseconds; 0 if running or
+   * unknown.
+   */
   readonly mainLagMs: number;
 }
 

@@ -27,7 +27,7 @@ export class Reach {
   private readonly ownHosts: ReadonlySet<string>;
   private readonly isLocal: boolean;
 
-  /** `ownUrls`: where we are reached ourselves. */
+  /** `ownUrls`: the addresses of this process. */
   constructor(ownUrls: readonly (string | null)[]) {
     this.ownHosts = new Set(ownUrls.map(hostOf).filter((host) => host !== ''));
     this.isLocal = [...this.ownHosts].some(isLoopback);
@@ -65,7 +65,7 @@ export class Reach {
     };
   }
 
-  /** A name is judged again when it is resolved. */
+  /** A host name is checked again when it is resolved. */
   allows(url: string | null): boolean {
     const host = hostOf(url);
     if (host === '') return false;

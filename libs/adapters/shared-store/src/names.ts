@@ -1,4 +1,4 @@
-/** Names that are safe as a part of a path and of a Redis key, whatever they are made of. */
+/** Encodes any text as a name that is safe in a path and in a Redis key. */
 import { randomBytes } from 'node:crypto';
 import { refused } from './store-error.js';
 

@@ -35,7 +35,7 @@ export class HealthRegistry {
     this.checks.set(name, check);
   }
 
-  /** Adds a check that counts only for those who name it in `readiness`. */
+  /** Adds an optional check, which counts only when a caller of `readiness` names it. */
   registerOnRequest(name: string, check: () => CheckState): void {
     this.checksOnRequest.set(name, check);
   }
@@ -49,7 +49,7 @@ export class HealthRegistry {
     this.incarnation = incarnation;
   }
 
-  /** An operator wants the service to take no new work, or takes that back. */
+  /** Starts or ends draining, during which the service should get no new work. */
   drain(isDraining: boolean): void {
     this.isDrained = isDraining;
   }
@@ -62,7 +62,7 @@ export class HealthRegistry {
     return this.incarnation;
   }
 
-  /** `also` names checks on request. Other names are ignored, as releases without such a check ignore them. */
+  /** `also` names optional checks. Unknown names are ignored, as they are by releases without that check. */
   readiness(also: readonly string[] = []): Readiness {
     const requested = [...this.checksOnRequest].filter(([name]) => also.includes(name));
     const checks = [...this.checks, ...requested].map(([name, check]) => ({ name, ...read(check) }));

@@ -1,8 +1,8 @@
-/** One log entry for human eyes: time, level, sentence, facts. */
+/** Formats a log entry for people: time, level, message, fields. */
 
 const HIDDEN = new Set(['time', 'level', 'service', 'nodeId', 'msg', 'context', 'err', 'pid', 'hostname']);
 
-/** @param line One JSON line of pino. A line that is none is given back as it is. */
+/** @param line One JSON line of pino. Any other line is returned unchanged. */
 export function prettyLine(line: string): string {
   let entry: Record<string, unknown>;
   try {

@@ -9,7 +9,7 @@ export async function gossipOf(config: GossipConfig, host: GossipHost): Promise<
   return new loaded.ServiceGossip(config, host);
 }
 
-/** The same as a provider of NestJS, which starts and ends it with the application. */
+/** `gossipOf` as a NestJS provider, so that gossip starts and stops with the application. */
 export const gossipProvider = (config: GossipConfig, host: GossipHost) => ({
   provide: 'GOSSIP',
   useFactory: (): Promise<ServiceGossip | null> => gossipOf(config, host),

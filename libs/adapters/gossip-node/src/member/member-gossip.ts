@@ -17,16 +17,16 @@ import { AddressFolder, resolveAll, withoutBrackets } from './seeds.js';
 
 export interface MemberGossipOptions {
   readonly nodeId: string;
-  /** Asked once a second. Null while the member is not ready to be known. */
+  /** Called once a second. Null until the member is ready to be announced. */
   readonly card: () => Card | null;
-  /** Asked once a second. Base64, at least one; the first encrypts. */
+  /** Called once a second. Base64, at least one; the first encrypts. */
   readonly keys: () => readonly string[];
   readonly host: string;
   readonly port: number;
   /** Name or address at which others reach us. Default: `host`, or the first address of this machine. */
   readonly advertiseHost?: string | undefined;
   readonly advertisePort?: number | undefined;
-  /** Hosts may be names. Asked at each search for other members. */
+  /** Hosts may be names. Called at each search for other members. */
   readonly join: () => Promise<readonly Address[]>;
   readonly joinDir?: string | undefined;
   readonly fanout?: number;
@@ -54,7 +54,7 @@ export interface SurveyResult {
   readonly missedBy: readonly string[];
 }
 
-/** Until the port is open. From then on the node's own timer ticks. */
+/** Tick interval until the port is open. After that, the node's own timer drives the ticks. */
 const TICK_MS = 1000;
 /** Searches for other members come after 1, 2, 4, … ticks, up to this. */
 const SEARCH_TICKS_MAX = 16;
@@ -122,7 +122,7 @@ export class MemberGossip {
     return [...this.known.values()];
   }
 
-  /** Asks several members whether they reach that process. Does nothing unless gossip knows that very process. */
+  /** Asks several members whether they reach that process. Does nothing unless gossip knows the same incarnation. */
   survey(nodeId: string, incarnation: number): void {
     if (this.known.get(nodeId)?.incarnation === incarnation) this.opened?.survey(nodeId);
   }

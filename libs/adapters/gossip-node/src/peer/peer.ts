@@ -21,7 +21,7 @@ export interface PeerOptions {
   readonly downMs: number;
 }
 
-/** `what` is for programs: `started`, or the kind of report or error. */
+/** Logs an event. `what` is machine-readable: `started`, or the kind of report or error. */
 export type Say = (what: string, sentence: string) => void;
 
 export interface Peer {

@@ -23,7 +23,7 @@ export class KeyRing {
   /** Not buffers: Node would examine and convert them for every packet. */
   private keys: readonly Key[];
 
-  /** As `serf keygen` prints them, in base64; the first one seals. */
+  /** The keys are in base64, as `serf keygen` prints them. The first one encrypts. */
   constructor(keys: readonly string[]) {
     if (keys.length === 0) throw new RangeError('a key ring needs a key');
     this.keys = keys.map(readKey);

@@ -30,7 +30,7 @@ const NONE = -1;
 export const SERF = { leave: 0, join: 1, knowledge: 2, event: 3, query: 4 } as const;
 
 export const NAME_BYTES_MAX = 256;
-/** Also the most that serf sends. */
+/** Size limit of a member's metadata. Serf has the same limit. */
 export const META_BYTES_MAX = 512;
 /** Size limit of an event's payload. Serf can be configured for up to 9 KiB. */
 export const PAYLOAD_BYTES_MAX = 9 * 1024;

@@ -23,7 +23,7 @@ export class WireError extends Error {
     Error.stackTraceLimit = stackTraceLimit;
   }
 }
-/** It belongs to another cluster: its label or its key is not ours. */
+/** The input belongs to another cluster: its label or its key is not ours. */
 export class ForeignError extends WireError {}
 /** The input ends in the middle of a value. */
 export class EndOfInput extends WireError {}

@@ -37,7 +37,7 @@ export class StreamReader {
     return this.buffer.length;
   }
 
-  /** Null while more must come. Throws `WireError`. */
+  /** Null until the message is complete. Throws `WireError`. */
   take(piece: Buffer): StreamMessage | null {
     this.add(piece);
     const all = this.buffer.subarray(0, this.length);

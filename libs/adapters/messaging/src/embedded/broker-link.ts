@@ -78,7 +78,7 @@ export class BrokerLink {
     });
   }
 
-  /** Resolves once the broker is there; rejects with `BUS_DOWN` when that takes longer than a request may. */
+  /** Resolves once connected to the broker; rejects with `BUS_DOWN` after the request timeout. */
   async untilUp(): Promise<void> {
     const dueMs = performance.now() + this.settings.requestTimeoutMs;
     while (!this.#isGreeted) {

@@ -7,19 +7,19 @@ export interface EmbeddedBrokerOptions {
   /** Where records are kept. A path of a file, or ':memory:'. */
   readonly dataFile: string;
   readonly logger?: Logger;
-  /** How long a client may say nothing before its partitions go to others. Milliseconds, >= 100. Default 10000. */
+  /** How long a client may be silent before its partitions go to others. Milliseconds, >= 100. Default 10000. */
   readonly sessionTimeoutMs?: number;
   /** How long a member may take to finish a batch of a partition that goes to another. Milliseconds. Default 30000. */
   readonly releaseTimeoutMs?: number;
   /** Clients at a time. Count, >= 1. Default 512. */
   readonly connectionsMax?: number;
-  /** Answers a client has not read yet, above which its requests wait. Bytes. Default 16777216. */
+  /** A client's requests wait while its unread answers exceed this size. Bytes. Default 16777216. */
   readonly unreadBytesMax?: number;
   /** Requests of one client that may wait for an answer. Count. Default 200000. */
   readonly requestsMax?: number;
-  /** How often old records are looked for. Milliseconds. Default 10000. */
+  /** Time between retention runs. Milliseconds. Default 10000. */
   readonly housekeepingMs?: number;
-  /** Size of the data above which the oldest records go, read or not. Bytes. Default 2147483648. */
+  /** Size of the data above which the oldest records are deleted, read or not. Bytes. Default 2147483648. */
   readonly dataBytesMax?: number;
   /** How long tombstones stay. Milliseconds. Default one day. */
   readonly tombstoneMs?: number;

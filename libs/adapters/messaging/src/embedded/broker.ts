@@ -2,7 +2,7 @@
  * The server of the embedded bus: answers clients, keeps their records, wakes readers when something arrives.
  *
  * Records that arrive in one turn of the event loop share one transaction; nobody polls. For one machine: there is one
- * broker, and while it is away nobody can publish.
+ * broker, and while it is down nobody can publish.
  */
 import { BusError, type TopicSpec } from '@muster/contracts';
 import type { BrokerConnection } from './broker-connection.js';

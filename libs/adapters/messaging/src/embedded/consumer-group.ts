@@ -70,7 +70,7 @@ export class ConsumerGroup {
     for (const { seat, partition } of this.#holdings.values()) yield [seat, partition];
   }
 
-  /** Takes back what was not released in time. */
+  /** Takes back revoked partitions that were not released in time. */
   expire(nowMs: number, releaseTimeoutMs: number): void {
     for (const [key, holding] of this.#holdings) {
       if (holding.revokedAtMs === null || nowMs - holding.revokedAtMs < releaseTimeoutMs) continue;

@@ -385,7 +385,7 @@ export class EmbeddedSubscription implements Subscription {
     if (this.context.link.isUp())
       await this.context.link.request(REQUEST.leave, { subscription: this.id }).catch(() => undefined);
     this.#dropAll();
-    // A close before the first assignment must not leave anybody waiting.
+    // Closing before the first assignment must still resolve `ready`.
     this.#ready.resolve();
     this.context.onClosed();
   }

@@ -7,7 +7,7 @@
 
 export interface Frame {
   readonly kind: number;
-  /** Pairs an answer with its request; 0 where none is meant. */
+  /** Pairs an answer with its request; 0 in other frames. */
   readonly id: number;
   readonly facts: Readonly<Record<string, unknown>>;
   readonly body: Buffer;
@@ -42,7 +42,7 @@ export class FrameReader {
 
   constructor(private readonly frameBytesMax: number) {}
 
-  /** Frames that are complete now. Throws a `FrameError` on the first one that is not a frame. */
+  /** Yields the frames that are now complete. Throws a `FrameError` at the first malformed one. */
   *push(chunk: Buffer): Generator<Frame> {
     this.#chunks.push(chunk);
     this.#bytes += chunk.length;

@@ -1,4 +1,4 @@
-/** Loads the broker where one is started, and nowhere else: clients run on Node 20, which lacks its database. */
+/** Loads the broker only where one is started: clients run on Node 20, which lacks `node:sqlite`. */
 import type { EmbeddedBrokerOptions } from './broker-options.js';
 import type { EmbeddedBroker } from './start-embedded-broker.js';
 

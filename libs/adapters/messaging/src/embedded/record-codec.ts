@@ -2,8 +2,8 @@
  * Records as bytes inside a frame.
  *
  * Each: `u8 flags | [u32 key] | [u32 value] | [u32 headers as JSON] | [f64 partition]`; a stored record has `u64 offset
- * | u64 timestamp` before it. The partition is sent as any number at all, so that the broker alone says which ones
- * there are.
+ * | u64 timestamp` before it. The partition is sent unchecked, as a double, so that only the broker decides whether it
+ * exists.
  */
 import type { BusRecord, OutgoingRecord } from '@muster/contracts';
 import { FrameError } from './frames.js';

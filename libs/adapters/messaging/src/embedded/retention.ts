@@ -6,7 +6,7 @@ export interface RetentionRules {
   readonly tombstoneMs: number;
   /** Appends to a partition after which it is compacted. Count. */
   readonly compactAfterRecords: number;
-  /** Size of the file above which the oldest records go, read or not. Bytes. */
+  /** Size of the file above which the oldest records are deleted, read or not. Bytes. */
   readonly dataBytesMax: number;
   /** How long the offsets of a group without members are kept. Milliseconds. */
   readonly groupMs: number;

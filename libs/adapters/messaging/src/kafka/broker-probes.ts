@@ -1,4 +1,4 @@
-/** Asks single brokers which brokers there are, each over a connection of its own, and keeps the roster. */
+/** Queries individual brokers for the broker list, each over its own connection, and updates the roster. */
 import { withinMsOrThrow } from '@muster/base';
 import { BusError } from '@muster/contracts';
 import { Signal } from '../shared/signal.js';
@@ -8,13 +8,13 @@ import { type BrokerLister, brokerLister } from './internals/clusters.js';
 
 /** A broker that has not answered after this long is not waited for: the next one is asked too. Milliseconds. */
 const NEXT_AFTER_MS = 500;
-/** Asked while there is trouble: enough to outvote one broker that is cut off from the others. */
+/** Number of brokers queried after a failure: enough to outvote one that is cut off from the others. */
 const WITNESSES = 3;
 
 export interface ProbeParts {
   readonly seeds: readonly string[];
   readonly timeoutMs: number;
-  /** A client that starts at this address only. */
+  /** Creates a client with this address as its only bootstrap broker. */
   open(address: string): Promise<FencedClient>;
   onLost(address: string): void;
 }
@@ -36,7 +36,7 @@ export class BrokerProbes {
 
   /**
    * Resolves as soon as one broker answers at the address that Kafka names for it. Otherwise rejects with the most
-   * telling error. At rest only one connection is kept, however many brokers there are.
+   * informative error. Normally only one connection is kept, however many brokers there are.
    */
   async round(isTroubled: boolean): Promise<void> {
     const witnesses = isTroubled ? this.#serving().slice(0, WITNESSES) : [];

@@ -1,8 +1,8 @@
 /**
- * Which brokers a Kafka has, by the answers of its brokers: whom to ask next, and which ones Kafka has given up. Pure.
+ * Tracks the brokers of a Kafka cluster from their metadata: which to query next, and which are lost. Pure.
  *
- * A broker is lost only on the word of the others. Silence alone proves nothing: the process that asks may be the slow
- * one, and Kafka moves no leader before it has given the broker up.
+ * A broker is lost only when the others no longer list it. Silence alone proves nothing: this process may be the slow
+ * one, and Kafka moves no partition leader before it has dropped the broker.
  */
 
 /** Addresses are `host:port`. */
@@ -25,7 +25,7 @@ export class BrokerRoster {
     return this.#lost;
   }
 
-  /** The most promising first. The configured addresses come last, because they may stand for any broker. */
+  /** Addresses to query, the best first. The configured ones come last, because they may lead to any broker. */
   candidates(): readonly string[] {
     const answering = [...this.#lists.keys()].filter((address) => !this.#lost.has(address));
     return [...new Set([...answering, ...this.#listed, ...this.seeds])];
@@ -41,29 +41,29 @@ export class BrokerRoster {
     if (this.#known.has(address)) this.#lists.set(address, brokers);
     const before = this.#lost;
     const lost = [...this.#known].filter((broker) => this.#isGivenUp(broker));
-    // Brokers that disown each other are split. Any of them may be the right one.
+    // If all brokers count as lost, the cluster is split. Either side may be right, so drop none.
     this.#lost = new Set(lost.length === this.#known.size ? [] : lost);
     if (!this.#lost.has(address)) this.#listed = brokers.filter((broker) => !this.#lost.has(broker));
     return [...this.#lost].filter((broker) => !before.has(broker));
   }
 
-  /** The broker did not answer, or is no longer asked: its last list counts no more. */
+  /** Discards the last list of a broker that did not answer, or is no longer queried. */
   forget(address: string): void {
     this.#lists.delete(address);
   }
 
-  /** No broker answers. Those that were lost may be the first to return. */
+  /** Call when no broker answers. Lost brokers become candidates again, because they may be the first to return. */
   reset(): void {
     this.#lists.clear();
     this.#lost = new Set();
   }
 
-  /** A broker that is cut off from the others goes on listing itself, so its own word does not count. */
+  /** A broker that is cut off from the others goes on listing itself, so its own list does not count. */
   #isGivenUp(broker: string): boolean {
     const others = [...this.#lists].filter(([address]) => address !== broker);
     return others.length > 0 && others.every(([, brokers]) => !brokers.includes(broker));
   }
 }
 
-/** Brokers that are replaced leave their addresses behind. */
+/** Limit of remembered addresses, because those of replaced brokers would accumulate. */
 const KNOWN_MAX = 256;

@@ -22,7 +22,7 @@ export interface RunContext {
   readonly options: SubscribeOptions;
   readonly held: HeldPartitions;
   readonly lost: LostRecords;
-  /** Rings when pauses should end early. */
+  /** Signalled when pauses should end early. */
   readonly changed: Signal;
   isPaused(): boolean;
   isClosing(): boolean;

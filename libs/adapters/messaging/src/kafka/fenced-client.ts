@@ -4,8 +4,8 @@
  * The client library goes on retrying after its caller gave up, and would write old records behind newer ones. After
  * `retire` its sockets are gone and it gets no new ones, so nothing it still tries can leave the process.
  *
- * It is also cut off from brokers that Kafka has given up. A frozen or unreachable broker then looks like a killed one,
- * which the library replaces at once.
+ * It is also cut off from brokers that Kafka no longer lists. A frozen or unreachable broker then looks like a killed
+ * one, which the library replaces at once.
  */
 import { Socket } from 'node:net';
 import type { Logger } from '@muster/contracts';
@@ -68,7 +68,7 @@ export function fencedClient(
     },
     retire: () => {
       isRetired = true;
-      // With an error: the library cleans up after errors only, and would keep its timers after a silent end.
+      // Destroy with an error: kafkajs cleans up only after errors, and would otherwise keep its timers.
       for (const socket of sockets.keys()) socket.destroy(retired());
       onRetired();
     },
@@ -76,7 +76,7 @@ export function fencedClient(
 }
 
 const retired = (): Error => new Error('this client was retired');
-/** By this code the library knows that it should ask for the new leaders and try again. */
+/** This error code makes kafkajs look up the new leaders and retry. */
 const lost = (address: string): Error =>
   Object.assign(new Error(`Kafka no longer lists the broker at ${address}`), { code: 'ECONNREFUSED' });
 

@@ -1,9 +1,9 @@
 /**
- * Tracks whether Kafka is reachable: one small request every few seconds, more often while there is trouble. It is up as
- * long as any broker answers.
+ * Tracks whether Kafka is reachable: one small request every few seconds, more often while there is trouble. It is up
+ * as long as any broker answers.
  *
- * Owns the admin client, and creates separate clients for producers and consumers. Each starts at a broker that answers,
- * and loses its connections to a broker that Kafka has given up.
+ * Owns the admin client, and creates separate clients for producers and consumers. Each starts at a broker that
+ * answers, and loses its connections to a broker that Kafka no longer lists.
  */
 import { type BackOff, jitteredBackOffMs, withinMsOrThrow } from '@muster/base';
 import { BusError, type BusStatus } from '@muster/contracts';
@@ -23,7 +23,7 @@ import { type OpenSocket, seedOf, socketOpener } from './security/sockets.js';
 import type { BrokerFacts } from './topics/wanted-topic.js';
 
 const PROBE_EVERY_MS = 3000;
-/** After a failure or a slow answer, for longer than Kafka needs to give a broker up (9 s by default). */
+/** Faster probing after a failure or a slow answer. Lasts longer than Kafka needs to drop a broker (9 s by default). */
 const TROUBLE = { probeEveryMs: 500, forMs: 15_000 } as const;
 const PROBE_TIMEOUT_MS_MAX = 3000;
 const RETURN: BackOff = { pauseMsMin: 200, pauseMsMax: 2000 };

@@ -69,7 +69,7 @@ export class KafkaPublisher {
   /** Topics that rejected our timestamps; their records are sent without one. */
   readonly #timeless = new Set<string>();
   #spread = 0;
-  /** The producer in use, by topic. As many as the program has topics to write to. */
+  /** The current producer of each topic. Bounded by the number of topics that the program writes to. */
   readonly #generations = new Map<string, Generation>();
 
   constructor(
@@ -208,7 +208,7 @@ export class KafkaPublisher {
     return new BusError('BUS_TIMEOUT', true, `publishing to '${topic}': ${missing} within ${requestTimeoutMs} ms`);
   }
 
-  /** What went wrong, or null. The request may take until its youngest entry is due. */
+  /** Resolves with the error, or null. The request times out at the deadline of its newest entry. */
   async #send(topic: string, batch: readonly Entry[]): Promise<BusError | null> {
     const leftMs = (entry: Entry | undefined): number => (entry?.dueMs ?? 0) - performance.now();
     const late = (): BusError => this.#lateError(topic, 'no acknowledgement');
@@ -315,7 +315,7 @@ export class KafkaPublisher {
 const isTimeRefused = (failure: BusError | null): failure is BusError =>
   failure !== null && rootFault(failure).type === 'INVALID_TIMESTAMP';
 
-/** The first outcome counts: a caller whose time is over has its answer while the request goes on. */
+/** Only the first outcome counts: a caller that timed out is already answered while the request continues. */
 function settle(entry: Entry, failure: BusError | null): void {
   if (entry.isSettled) return;
   entry.isSettled = true;

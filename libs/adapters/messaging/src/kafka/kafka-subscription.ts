@@ -102,7 +102,7 @@ export class KafkaSubscription implements Subscription {
     this.#changed.ring();
     this.context.link.changed.ring();
     await this.#living;
-    // A close before the first assignment must not leave anybody waiting.
+    // Closing before the first assignment must still resolve `ready`.
     this.#ready.resolve();
     this.context.onClosed();
   }

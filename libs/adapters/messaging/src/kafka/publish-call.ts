@@ -1,4 +1,4 @@
-/** One call of `publish`, cut into parts: which parts may still be sent, and what to tell the caller. Pure. */
+/** One call of `publish`, cut into parts: which parts may still be sent, and what to report to the caller. Pure. */
 import { BusError, type OutgoingRecord } from '@muster/contracts';
 import type { Message } from 'kafkajs';
 import { recordBytes } from '../shared/record-size.js';
@@ -59,7 +59,7 @@ export class PublishCall {
   }
 }
 
-/** After any other failure, an earlier attempt of the library may have been stored. */
+/** A refusal stores nothing. After any other failure, an earlier attempt of kafkajs may have been stored. */
 const isRefusal = (failure: BusError): boolean => failure.code === 'BUS_RECORD_TOO_LARGE' || isForbidden(failure);
 
 /** The records by partition, cut where a request would grow too large; order within a partition stays. */

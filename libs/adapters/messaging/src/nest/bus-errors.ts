@@ -1,9 +1,8 @@
 /**
  * Lets the errors of handlers reach the bus: `@UseFilters(BusErrors)` on the controller.
  *
- * Without it Nest replaces every error by "Internal server error" before the transport sees it. Then nobody can tell a
- * database that is away from a record that is broken, and the bus, to lose nothing, calls such a handler again for
- * ever.
+ * Without it Nest replaces every error by "Internal server error" before the transport sees it. The bus then cannot
+ * distinguish an unavailable database from a broken record, so it retries for ever to lose nothing.
  */
 
 /** A filter without `@Catch()` catches everything, so this file need not load Nest. */

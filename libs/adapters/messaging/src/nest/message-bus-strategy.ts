@@ -6,8 +6,8 @@
  *
  * A handler that throws is treated as `SubscribeOptions.onBatch` says, provided its controller has
  * `@UseFilters(BusErrors)`; with single records, those before the failed one are not repeated within the attempt but
- * may come again with the next, so handlers must bear repetition. There is no request and reply. Nest is named here by
- * type only: programs that use the bus alone do not load it.
+ * may come again with the next, so handlers must be idempotent. There is no request and reply. Only types are imported
+ * from Nest: programs that use the bus alone do not load it.
  */
 import { jitteredBackOffMs, messageOf } from '@muster/base';
 import {
@@ -74,7 +74,7 @@ export class MessageBusStrategy implements CustomTransportStrategy {
     return this.#subscription;
   }
 
-  /** Calls back at once: a service must start, and say that it is not ready, while the bus is away. */
+  /** Calls back at once: a service must start, and report that it is not ready, while the bus is down. */
   listen(callback: (error?: unknown) => void): void {
     void this.#begin();
     callback();
@@ -107,7 +107,7 @@ export class MessageBusStrategy implements CustomTransportStrategy {
   }
 
   setTransportId(): void {
-    // Its own symbol is enough to tell it from others.
+    // The transport's own symbol already identifies it.
   }
 
   setOnProcessingStartHook(): void {

@@ -1,5 +1,6 @@
 /**
- * Makes a bus injectable as `MESSAGE_BUS` everywhere in an application, and closes it last. Names Nest by type only.
+ * Makes a bus injectable as `MESSAGE_BUS` everywhere in an application, and closes it last. Imports only types from
+ * Nest.
  */
 import type { MessageBus } from '@muster/contracts';
 import type { DynamicModule, FactoryProvider, ModuleMetadata, OnApplicationShutdown } from '@nestjs/common';

@@ -8,7 +8,7 @@ export const DEAD_LETTER_HEADERS = {
   key: 'dead-letter-key',
   reason: 'dead-letter-reason',
   failedAt: 'dead-letter-failed-at',
-  /** Bytes of a value that was too large to be kept beside its headers; only its headers are kept then. */
+  /** Size of a value that was dropped because it did not fit beside the headers. Bytes. */
   droppedBytes: 'dead-letter-dropped-bytes',
 } as const;
 

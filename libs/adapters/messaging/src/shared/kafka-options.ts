@@ -35,7 +35,7 @@ export type KafkaSasl =
   | {
       readonly mechanism: 'plain' | 'scram-sha-256' | 'scram-sha-512';
       readonly username: string;
-      /** A function is asked at every log-in. */
+      /** A function is called at every log-in. */
       readonly password: string | (() => string);
     }
   | {

@@ -1,6 +1,6 @@
 /**
- * Counts records that the bus deleted before a group had read them, and says so. Only groups that want all records
- * (`from: 'earliest'`) lose any; gaps within what is still there are normal.
+ * Counts and logs records that the bus deleted before a group had read them. Only groups that want all records (`from:
+ * 'earliest'`) lose any; gaps between retained offsets are normal.
  */
 import { type Logger, partitionKey, type SubscribeOptions, type TopicPartition } from '@muster/contracts';
 import type { BusMetrics } from './bus-metrics.js';
@@ -19,7 +19,7 @@ export class LostRecords {
     return this.options.from === 'earliest';
   }
 
-  /** The group stood at `position`, and reads on at `next`, because everything before `low` is gone. */
+  /** The group was at `position` and continues at `next`, because everything before `low` was deleted. */
   note(at: TopicPartition, { position, low, next }: { position: bigint; low: bigint; next: bigint }): void {
     const key = partitionKey(at);
     const from = this.reported.get(key) ?? position;

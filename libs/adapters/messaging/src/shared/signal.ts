@@ -10,7 +10,7 @@ export class Signal {
     for (const wake of this.#waiting) wake();
   }
 
-  /** Resolves at the next ring, or after `timeoutMs` when given. */
+  /** Resolves at the next `ring`, or after `timeoutMs` if given. */
   wait(timeoutMs?: number): Promise<void> {
     return new Promise((resolve) => {
       let timer: NodeJS.Timeout | undefined;

@@ -231,7 +231,7 @@ export class RaftNode {
     this.post({ kind: 'peers', peers });
   }
 
-  /** New connections use these. */
+  /** Replaces the credentials for new connections. */
   renew(credentials: Credentials): void {
     this.post({ kind: 'credentials', credentials });
   }

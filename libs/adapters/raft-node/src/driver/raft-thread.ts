@@ -44,7 +44,7 @@ export class WorkerThread implements RaftThread {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB },
     });
     this.worker.on('message', (messages: readonly FromLoop[]) => {
-      // A pulse from before this post could not be taken afterwards.
+      // Read the board first: once this post is counted, an earlier pulse can no longer be read.
       this.takePulse();
       for (const message of messages) {
         if (message.kind === 'pulse') this.latest = message.pulse;

@@ -11,7 +11,7 @@ export interface Due {
 
 export class TickClock {
   private lastMs: number;
-  /** Ticks that the driver means to sleep through: they are no stall. */
+  /** Ticks that the driver plans to sleep through. They do not count as a stall. */
   private skipped = 0;
 
   constructor(

@@ -71,7 +71,7 @@ export class GroupReconciler {
     await Promise.all([this.repeat(() => this.serve(), signal), this.repeat(() => this.seek(signal), signal)]);
   }
 
-  /** A round is left out while the one before is still running. */
+  /** Skips a round while the previous one is still running. */
   private async repeat(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
     let running = null as Promise<void> | null;

@@ -46,7 +46,7 @@ export interface GroupOptions {
   /** The first is used to authenticate; all are accepted. `renew` changes them. */
   readonly secrets: readonly string[];
   readonly tls: TlsOptions | null;
-  /** For coordinators at `https://`. */
+  /** TLS options for requests to coordinators at `https://`. */
   readonly clientTls?: ClientTls;
   readonly storePath: string;
   readonly host: string;
@@ -79,7 +79,7 @@ export interface GroupOptions {
 
 export interface Introduced {
   readonly body: RaftIntroduction;
-  /** Over the nonce and `JSON.stringify(body)`. */
+  /** The signature covers the nonce and `JSON.stringify(body)`. */
   readonly signature: string;
 }
 

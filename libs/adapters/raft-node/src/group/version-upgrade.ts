@@ -31,7 +31,7 @@ export class VersionUpgrade {
     while (this.version < to) await this.step(this.version + 1, signal);
   }
 
-  /** Raises a new group to the version that all its founders support, without an operator's order. */
+  /** Raises a new group to the version that all its founders support, without an operator action. */
   async begin(version: number, signal: AbortSignal): Promise<void> {
     this.firstVersion = version;
     let attempts = 0;

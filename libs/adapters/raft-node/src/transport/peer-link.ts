@@ -14,7 +14,7 @@ import { encodeMessage } from './message-codec.js';
 import { SendQueue } from './send-queue.js';
 
 export interface LinkEvents {
-  /** Its host refuses connections. */
+  /** Called when the peer's host refuses connections. */
   readonly onGone: () => void;
   readonly onState: (isConnected: boolean) => void;
   /** Called once for each kind of failure. */

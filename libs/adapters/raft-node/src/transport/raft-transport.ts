@@ -36,7 +36,7 @@ export interface TransportOptions {
   readonly admits: Admits;
   readonly onMessage: (message: Message) => void;
   readonly onGone: (peer: PeerId) => void;
-  /** A peer said where it listens. */
+  /** Called when a peer announces its address. */
   readonly onAddress: (peer: PeerId, address: string) => void;
   readonly onWarning: (text: string) => void;
 }

@@ -7,9 +7,9 @@
 import type { Mount } from './mounts.js';
 
 export type Locking =
-  /** One host uses it: its processes may share memory too. */
+  /** Used by one host only, so its processes can also share memory. */
   | { readonly kind: 'local' }
-  /** Several hosts may use it, and lock each other out. */
+  /** May be used by several hosts, and locks work across them. */
   | { readonly kind: 'shared' }
   | { readonly kind: 'none'; readonly reason: string };
 

@@ -2,7 +2,7 @@
 
 export interface Mount {
   readonly type: string;
-  /** Of the mount and of the file system, such as `vers=4.2` or `nolock`. */
+  /** Options of the mount and of the file system, such as `vers=4.2` or `nolock`. */
   readonly options: readonly string[];
   /** Whether it has a block device of its own. */
   readonly isOnDevice: boolean;

@@ -1,4 +1,4 @@
-/** One process at a time in a folder, and in that process one caller. */
+/** An exclusive lock on a folder, across processes and among the callers in one process. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FileLock } from '@muster/sqlite-files';

@@ -71,7 +71,7 @@ export function redisAddress(text: string): RedisAddress {
 
 function withoutSentinels(text: string, url: URL): RedisAddress {
   const { hostname, port, protocol, searchParams } = url;
-  // Node sends no server name (SNI) by itself, and an address is none (RFC 6066, section 3).
+  // Node sends no server name (SNI) by itself, and an IP address is not allowed as one (RFC 6066, section 3).
   const isNamed = protocol === 'rediss:' && hostname !== '' && !hostname.startsWith('[') && isIP(hostname) === 0;
   const nodes = searchParams.get('nodes')?.split(',');
   return {

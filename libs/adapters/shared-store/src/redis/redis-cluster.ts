@@ -1,10 +1,10 @@
-/** The client for a Redis Cluster, and the question whether a server belongs to one. */
+/** Creates the client for a Redis Cluster, and detects whether a server belongs to one. */
 import { isIP } from 'node:net';
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
 import { Cluster, type Redis, type RedisOptions } from 'ioredis';
 import { hostAndPort, type RedisNode } from './redis-address.js';
 
-/** The nodes of the server's cluster; null if it is in none, or does not tell. Empty until slots are assigned. */
+/** The nodes of the server's cluster; null if it is in none, or refuses the query. Empty until slots are assigned. */
 export async function clusterNodesOf(redis: Redis): Promise<RedisNode[] | null> {
   try {
     const ranges = await redis.cluster('SLOTS');
@@ -17,7 +17,7 @@ export async function clusterNodesOf(redis: Redis): Promise<RedisNode[] | null> 
   }
 }
 
-/** `first` lends its address, credentials and time limits. A cluster has only database 0. */
+/** Copies address, credentials and timeouts from `first`. A cluster has only database 0. */
 export function clusterClient(
   first: RedisOptions,
   nodes: readonly RedisNode[],

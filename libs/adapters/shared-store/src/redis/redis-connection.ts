@@ -50,7 +50,7 @@ export class RedisConnection {
       connectTimeout: timeoutMs,
       disconnectTimeout: DISCONNECT_MS_MAX,
       retryStrategy,
-      // After a failover the old primary is a replica: the name leads elsewhere now.
+      // After a failover the old primary is a replica. Reconnect, because the name now leads to the new one.
       reconnectOnError: (error) => error.message.startsWith('READONLY'),
     });
     this.redis.on('error', (error: Error) => this.cluster ?? this.note(error));
@@ -98,7 +98,7 @@ export class RedisConnection {
   private useCluster(nodes: readonly RedisNode[]): void {
     this.mayBeCluster = false;
     this.cluster = clusterClient(this.redis.options, nodes, retryStrategy);
-    // Of "Failed to refresh slots cache" only the cause says what to do.
+    // "Failed to refresh slots cache" is not helpful, so report its cause.
     this.cluster.on('error', (error: Error & { lastNodeError?: Error }) => this.note(error.lastNodeError ?? error));
     this.cluster.on('ready', () => this.note(null));
     this.redis.disconnect();

@@ -1,4 +1,7 @@
-/** The tracing port on the OpenTelemetry SDK. It samples before it makes a span, so that only recorded work pays. */
+/**
+ * The tracing port on the OpenTelemetry SDK. It samples before it makes a span, so that unsampled work pays for no
+ * span.
+ */
 import type { ReceivedHeaders, Span, SpanKind, Tracer } from '@muster/base';
 import * as otel from '@opentelemetry/api';
 import { parseTraceParent, TraceState } from '@opentelemetry/core';
@@ -9,7 +12,7 @@ import type { Sampling } from './trace-settings.js';
 
 export class SdkTracer implements Tracer {
   private readonly ids = new RandomIds();
-  /** No span has this id, so one serves all declined traces. */
+  /** The end of the `traceparent` of unsampled traces. No span has this id, so they can all share it. */
   private readonly declinedEnd = `-${this.ids.spanId()}-00`;
   private readonly byRatio: TraceIdRatioBasedSampler;
   private readonly recording: Recording;

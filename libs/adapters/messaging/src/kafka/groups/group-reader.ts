@@ -1,4 +1,4 @@
-/** Asks the brokers of one Kafka about all consumer groups. Joins no group, and changes nothing but by `remove`. */
+/** Queries the brokers of one Kafka cluster for all consumer groups. Joins no group; only `remove` changes anything. */
 import type { Doubt, GroupReading, KafkaReading, PartitionReading, Removal } from '@muster/consumption';
 import type { Cluster } from 'kafkajs';
 import { busSettings, type MessageBusOptions } from '../../shared/options.js';
@@ -45,7 +45,7 @@ export class GroupReader {
     }
   }
 
-  /** Never rejects: an unresolved doubt returns in the next round. */
+  /** Inspects the logs of the partitions in doubt. Never rejects: unresolved ones come up again in the next round. */
   async resolve(doubts: readonly Doubt[]): Promise<void> {
     for (let at = 0; at < doubts.length && this.#session !== null; at += PEEKS_AT_ONCE) {
       const { logs } = this.#session;

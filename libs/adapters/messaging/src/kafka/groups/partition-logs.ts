@@ -16,7 +16,7 @@ export class PartitionLogs {
 
   constructor(private readonly cluster: Cluster) {}
 
-  /** `askedNodeId`: a broker that is known to answer. */
+  /** `queriedNodeId`: a broker that is known to answer. */
   async read(topics: ReadonlySet<string>, queriedNodeId: number): Promise<void> {
     this.#logs = new Map([...topics].map((topic) => [topic, []]));
     if (topics.size === 0) return;

@@ -1,8 +1,8 @@
 /**
- * Single brokers, as kafkajs has them inside. Its admin client asks about one group or topic at a time, and fails a whole
- * answer for one bad entry; here many are asked about at once, and each entry keeps its error code.
+ * Direct access to the internal broker objects of kafkajs. Its admin client queries one group or topic at a time, and
+ * fails a whole response for one bad entry. Here requests are batched, and each entry keeps its error code.
  *
- * `kafka-groups.io.spec.ts` fails if the inside of kafkajs changes.
+ * `kafka-groups.io.spec.ts` fails if the internals of kafkajs change.
  */
 import type { Cluster } from 'kafkajs';
 import { withRequests } from './clusters.js';

@@ -1,6 +1,6 @@
 /**
- * The connections behind a producer, consumer or admin client of kafkajs 2.2.4, which it calls a cluster. Some habits are
- * corrected, in our own clients only; `kafka-brokers.long.spec.ts` fails if its inside changes.
+ * Patches the connection pool ("cluster") behind a producer, consumer or admin client of kafkajs 2.2.4, in our own
+ * clients only. `kafka-brokers.long.spec.ts` fails if these internals change.
  */
 import type { Cluster, Kafka } from 'kafkajs';
 

@@ -1,6 +1,6 @@
 /**
- * The two questions about the members of groups, which kafkajs lacks: DescribeGroups version 5 (Kafka 2.4), which tells
- * static members, and ConsumerGroupDescribe (Kafka 4.0), for groups of KIP-848.
+ * Two requests about group members that kafkajs lacks: DescribeGroups version 5 (Kafka 2.4), which identifies static
+ * members, and ConsumerGroupDescribe (Kafka 4.0), for groups of KIP-848.
  */
 import type { Buffer } from 'node:buffer';
 import { compactList, CompactReader, compactText, flexibleRequest } from './compact-format.js';
@@ -15,7 +15,7 @@ interface Identity {
   readonly memberId: string;
   readonly clientId: string;
   readonly clientHost: string;
-  /** Absent where the broker is too old to tell. */
+  /** Absent if the broker is too old to report it. */
   readonly isStatic?: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface ClassicMember extends Identity {
 export interface ConsumerMember extends Identity {
   readonly assignment: Assignment;
   readonly target: Assignment;
-  /** It has not yet confirmed that it gave up what the latest assignment takes from it. */
+  /** The member has not yet confirmed releasing the partitions that the latest assignment revoked. */
   readonly isBehind: boolean;
 }
 
@@ -35,7 +35,7 @@ export interface DescribedGroup<Member = ClassicMember | ConsumerMember> {
   readonly groupId: string;
   readonly state: string;
   readonly members: readonly Member[];
-  /** Whether we have the right Read on it; absent unless the request asked for rights. */
+  /** Whether we have the Read permission on the group; absent unless the request asked for permissions. */
   readonly mayRead?: boolean | undefined;
 }
 
@@ -43,7 +43,7 @@ const READ = 1 << 3;
 const RIGHTS_NOT_REQUESTED = -(2 ** 31);
 const TOPIC_ID_BYTES = 16;
 
-/** The same for both questions. */
+/** Both requests have the same body. */
 export const encodeDescribeRequest = (groupIds: readonly string[], withRights: boolean): Buffer =>
   flexibleRequest([...compactList(groupIds.map(compactText)), Number(withRights)]);
 

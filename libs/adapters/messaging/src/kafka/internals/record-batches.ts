@@ -9,7 +9,7 @@ import { Buffer } from 'node:buffer';
 import { messageOf } from '@muster/base';
 import { CodecMissing, unpack } from '../records/codecs.js';
 
-/** What the library gives its reader: bytes, and how far they were read. */
+/** The cursor that kafkajs passes to its decoder: the bytes and the read offset. */
 export interface FetchCursor {
   readonly buffer: Buffer;
   offset: number;
@@ -55,13 +55,13 @@ const ENTRIES_MAX = 250_000;
 const FETCH_MAX = { entries: 50_000, bytes: 8 * 1024 * 1024 };
 const VARINT_SCALE_MAX = 128 ** 9;
 
-/** What the batches of one partition have taken so far. */
+/** How much of `FETCH_MAX` the batches of one partition have used so far. */
 interface Taken {
   entries: number;
   bytes: number;
 }
 
-/** Shared by all records without headers: an object without a prototype is dear to make and to list. */
+/** Shared by all records without headers: an object without a prototype is slow to create and to enumerate. */
 const NO_HEADERS = Object.freeze({});
 
 export function fetchReader(original: FetchReader): FetchReader {
@@ -107,7 +107,7 @@ async function readBatch(bytes: Buffer, taken: Taken): Promise<readonly FetchedR
     return records;
   } catch (error) {
     if (error instanceof CodecMissing) throw error;
-    // The work was done in vain, and may have been much.
+    // A failed decompression may have been expensive, so it counts towards the limit.
     if (codec !== 0) taken.bytes += FETCH_MAX.bytes / 4;
     return [unreadable(bytes, facts, error)];
   }

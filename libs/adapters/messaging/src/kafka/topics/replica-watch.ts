@@ -14,7 +14,7 @@ export class ReplicaWatch {
   readonly #counts = new Map<string, number>();
   readonly #warnings = new LogThrottle(WARN_EVERY_MS);
   #timer: NodeJS.Timeout | undefined;
-  /** The most brokers that were listed at once: one that is down is still there. */
+  /** The highest number of brokers listed at once, because a broker that is down still belongs to the cluster. */
   #brokerCount = 0;
 
   constructor(private readonly link: KafkaLink) {}
