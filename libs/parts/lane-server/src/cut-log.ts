@@ -3,7 +3,7 @@ import { LogThrottle } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import type { CutReason } from './lane.js';
 
-/** Between two lines for the same reason. Milliseconds. */
+/** Minimum time between two log lines for the same reason. Milliseconds. */
 const QUIET_MS = 10_000;
 
 export class CutLog {

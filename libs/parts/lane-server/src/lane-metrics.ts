@@ -61,7 +61,7 @@ export class LaneMetrics {
     if (this.refusedAtMs.size > REFUSED_ADDRESSES_MAX) this.refusedAtMs.delete(oldest);
   }
 
-  /** We ended a lane ourselves. */
+  /** This side closed a lane. */
   laneCut(reason: string): void {
     this.cut.inc({ reason });
   }

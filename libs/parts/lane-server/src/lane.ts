@@ -18,7 +18,7 @@ import {
 import { LineSplitter } from '@muster/net';
 import { LaneRate } from './lane-rate.js';
 
-/** Why we end a lane ourselves. */
+/** Why this side closes a lane. */
 export type CutReason =
   | 'line-too-long'
   | 'not-json'
@@ -67,7 +67,7 @@ const IDLE_MS_MAX = 180_000;
 const UNFINISHED_BYTES_MAX = 16 * 1024 * 1024;
 const ORDINARY_LINE_BYTES = 4096;
 
-/** What the lanes of one server hold together. */
+/** The memory that all lanes of one server use together. */
 export interface LaneMemory {
   unfinishedBytes: number;
 }

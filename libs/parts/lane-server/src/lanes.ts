@@ -34,7 +34,7 @@ export interface LaneCounts {
   laneMessage(kind: string, direction: 'received' | 'sent'): void;
   /** `address` is that of the agent. */
   laneRefused(code: string, address?: string): void;
-  /** We ended a lane ourselves. */
+  /** This side closed a lane. */
   laneCut(reason: CutReason): void;
 }
 

@@ -1,6 +1,6 @@
-/** Over how long agents spread their reconnects, so that a restarted server is not met by all at once. Pure. */
+/** The period over which agents spread their reconnects, so that they do not flood a restarted server. Pure. */
 
-/** This many fit into the accept backlog together. */
+/** This many connections fit into the accept backlog at once. */
 const AT_ONCE_MAX = 500;
 const MS_PER_LANE = 2;
 

@@ -28,13 +28,13 @@ export class AppErrorFilter implements ExceptionFilter {
         { err: error, method: request.method, url: request.url },
         'a request failed with an unexpected error',
       );
-    // A stream that has begun cannot take a status any more: cutting it is the only way to say that it failed.
+    // The status is already sent, so closing the connection is the only way to signal the failure.
     if (reply.raw.headersSent) {
       reply.raw.destroy();
       return;
     }
     if (body.statusCode === 401) reply.header('WWW-Authenticate', 'Bearer');
-    // Kept alive, the connection would go on holding one of the last files.
+    // A kept-alive connection would go on holding one of the last file descriptors.
     if (body.code === 'OPEN_FILES_EXHAUSTED') reply.header('Connection', 'close');
     if (retryAfterS !== null) reply.header('Retry-After', String(retryAfterS));
     reply.status(body.statusCode).send(body);

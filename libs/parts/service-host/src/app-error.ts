@@ -1,7 +1,7 @@
 /** The one error class of the services: a stable code, a sentence, and whether trying again may help. */
 
 export interface AppErrorOptions {
-  /** HTTP status that stands for it. 400..599. */
+  /** The HTTP status for this error. 400..599. */
   readonly statusCode: number;
   /** True when the same request may succeed later. Default: true for 429 and 503. */
   readonly retriable?: boolean;

@@ -70,7 +70,7 @@ const fromStatus = (statusCode: number, message: string): ErrorResponse => ({
   isUnexpected: statusCode === 500,
 });
 
-/** By shape: the class may come from another copy of the module. */
+/** Checks the shape, because the class may come from another copy of the module. */
 const isBusError = (error: unknown): error is Error & { code: BusErrorCode; retriable: boolean } =>
   error instanceof Error &&
   'code' in error &&

@@ -43,7 +43,7 @@ export interface FrontIdentity extends SelfIdentity {
 export interface FrontTls {
   readonly files: TlsFiles;
   readonly clientCerts: ClientCerts;
-  /** Plain HTTP is taken, too. */
+  /** Plain HTTP is accepted too. */
   readonly allowPlain: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Lets Nest write through the logger of the process; what Nest calls a log is a debug entry here. */
+/** Routes Nest's logging to the logger of the process. Nest's level `log` becomes `debug`. */
 import type { Logger } from '@muster/contracts';
 import type { LoggerService } from '@nestjs/common';
 
@@ -10,7 +10,7 @@ export class NestLogger implements LoggerService {
   }
 
   error(message: unknown, ...rest: unknown[]): void {
-    // Nest also throws what stops a start, and `runService` reports that in one line.
+    // Nest also throws the error that stops a start, and `runService` reports that in one line.
     if (rest.at(-1) === 'ExceptionHandler') return this.debug(message, ...rest);
     const facts = message instanceof Error ? { err: message, ...factsOf(rest) } : factsOf(rest);
     this.logger.error(facts, textOf(message));

@@ -1,4 +1,4 @@
-/** Keeps requests that wait from using up the open files, without which a service can neither answer nor connect. */
+/** Keeps waiting requests from using up the file descriptors that a service needs to answer and to connect. */
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { AppError } from './app-error.js';
@@ -8,7 +8,7 @@ export const RESERVED_FILES = 2000;
 
 let ownLimit: number | undefined;
 
-/** Node raises its soft limit to the hard one when it starts. Infinite where the system does not tell. */
+/** Node raises its soft limit to the hard one when it starts. Infinite where the system reports no limit. */
 export function openFilesMax(): number {
   try {
     return (ownLimit ??= Number(
@@ -19,7 +19,7 @@ export function openFilesMax(): number {
   }
 }
 
-/** How many files the connections that last may take together. */
+/** How many file descriptors long-lived connections may use together. */
 export const lastingFilesMax = (filesMax: number): number =>
   Math.max(filesMax - RESERVED_FILES, Math.floor(filesMax / 2));
 

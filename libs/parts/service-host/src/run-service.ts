@@ -9,7 +9,7 @@ import type { HostedConfig } from './service-host.js';
 import { startFailure } from './start-failure.js';
 import { type RunningService, type ServiceDefinition, startService } from './start-service.js';
 
-/** What is used of the process; tests give their own. */
+/** The parts of `process` that are used here; tests replace them. */
 export interface ProcessPort {
   on(event: 'SIGTERM' | 'SIGINT', listener: () => void): void;
   on(event: 'uncaughtException', listener: (error: Error) => void): void;

@@ -54,9 +54,9 @@ export interface ServiceDefinition<C extends HostedConfig> {
   readonly build: (config: C, host: ServiceHost) => Type | DynamicModule | Promise<Type | DynamicModule>;
   /** Adds what modules cannot: microservice strategies, hooks, pipes. Strategies are started after the HTTP routes. */
   readonly configure?: (app: NestFastifyApplication, config: C, host: ServiceHost) => void | Promise<void>;
-  /** Tells who a caller is. A service with a gate starts only if each of its routes states a rule. */
+  /** Identifies callers. A service with a gate starts only if each of its routes states a rule. */
   readonly gate?: (app: NestFastifyApplication, config: C, host: ServiceHost) => Gate;
-  /** What answers in front of Nest. */
+  /** Handlers that get requests before Nest. */
   readonly front?: (app: NestFastifyApplication) => FrontHandlers;
   /** Names the reads that wait behind all other work, and are refused under overload. Default: none. */
   readonly isSheddable?: IsSheddable;

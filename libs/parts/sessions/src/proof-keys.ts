@@ -51,7 +51,7 @@ export class ProofKeys {
     if (this.keys.length === 0) await this.refresh().catch(() => undefined);
   }
 
-  /** The one to sign with; undefined before the store was ever reached. */
+  /** The key to sign with; undefined until the store has been reached. */
   signing(): ProofKey | undefined {
     const nowUnixMs = this.nowUnixMs();
     return this.keys.find(({ sinceUnixMs }) => nowUnixMs - sinceUnixMs >= SETTLED_MS) ?? this.keys.at(-1);

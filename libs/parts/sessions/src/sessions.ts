@@ -104,7 +104,7 @@ export class Sessions {
     await Promise.all([this.ends.start(), this.outageMs > 0 ? this.keys.start() : null]);
   }
 
-  /** The store and the journal stay open: they are the caller's. */
+  /** The store and the journal stay open, because the caller owns them. */
   async close(): Promise<void> {
     this.keys.close();
     await this.ends.close();

@@ -30,7 +30,7 @@ export function runCoordinatorOf(client: LeaseClient): RunCoordinator {
   return {
     async shouldRun(name, ttlMs) {
       const { newId, impairment, timers } = client.channel.options;
-      // Only well within the time to live, after which the tick would be granted a second time.
+      // Delay an impaired instance only well within the time to live, after which the tick would be granted again.
       if (impairment?.() && ttlMs >= 10 * IMPAIRED_TICK_DELAY_MS) await timers.sleep(IMPAIRED_TICK_DELAY_MS);
       const owner = newId();
       return (await acquire(client, { name, owner, use: 'tick', ttlMs, afterCrashMs: null })) !== null;

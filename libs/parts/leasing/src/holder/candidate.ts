@@ -1,4 +1,4 @@
-/** What an instance that leads, or waits to, tells the coordinators of itself. */
+/** The status that an instance reports to the coordinators while it holds a lease or waits for it. */
 import type { CandidateStatus } from '@muster/contracts';
 
 export interface Candidate {

@@ -1,4 +1,4 @@
-/** Carries the steps of one holder to the coordinators. Steps that come together share a request. */
+/** Sends the lease steps of one holder to the coordinators. Simultaneous steps share a request. */
 import { jitteredBackOffMs, messageOf, type Timers } from '@muster/base';
 import {
   LEASE_STEPS_MAX,
@@ -22,7 +22,7 @@ export interface LeaseTransport {
 
 export interface HolderOptions {
   readonly transport: LeaseTransport;
-  /** Asked for each request. */
+  /** Called for each request. */
   readonly holder: () => Pick<LeaseRequest, 'service' | 'nodeId' | 'incarnation'>;
   /** Why this instance should leave its jobs to others; null if it need not. Call `healthChanged` when that changes. */
   readonly impairment?: (() => 'check' | 'drain' | null) | undefined;

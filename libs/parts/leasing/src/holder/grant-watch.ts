@@ -1,4 +1,4 @@
-/** Learns when the grants end that this process waits for, by one open request for all of them. */
+/** Watches for the end of the grants that this process waits for, with one long poll for all of them. */
 import type { Channel } from './channel.js';
 
 /** A coordinator that falls silent delays a waiter by about this. */
@@ -46,7 +46,7 @@ export class GrantWatch {
     const tokens = [...this.waiting.keys()];
     if (tokens.length === 0) return;
     const { service, nodeId } = holder();
-    // After a failure all ask for their leases again, which also finds a new group of coordinators.
+    // After a failure all waiters request their leases again, which also detects a new group of coordinators.
     const { ended } = await transport
       .wait({ service, nodeId, tokens, waitMs: WAIT_MS }, WAIT_MS + ANSWER_MS, signal)
       .catch(() => timers.sleep(this.channel.backOffMs(2), signal).then(() => ({ ended: tokens })));

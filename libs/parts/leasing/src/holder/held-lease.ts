@@ -30,7 +30,7 @@ export class HeldLease implements Lease {
   readonly token: number;
   readonly signal: AbortSignal;
   readonly stopping: AbortSignal;
-  // These are hidden, so that a lease can be logged and its owner is not.
+  // These fields use `#`, so that logging a lease does not reveal its owner id.
   readonly #channel: Channel;
   readonly #terms: Terms;
   readonly #owner: string;
@@ -67,19 +67,19 @@ export class HeldLease implements Lease {
     this.#plan();
   }
 
-  /** A function of its own, so that it can be taken out of the lease. */
+  /** An arrow function, so that it still works when destructured from the lease. */
   readonly release = (): Promise<void> => {
     this.#releasing ??= this.#releaseOnce();
     return this.#releasing;
   };
 
-  /** Releases the lease, and tells the coordinators how the one run under it has ended. */
+  /** Releases the lease, and reports the result of its single run to the coordinators. */
   releaseAfter(run: RunResult): Promise<void> {
     this.#releasing ??= this.#releaseOnce(run);
     return this.#releasing;
   }
 
-  /** Tells the work to finish, and after `graceMs` to stop. The lease is still renewed until it is released. */
+  /** Signals the work to finish, and after `graceMs` to stop. The lease is still renewed until it is released. */
   interrupt(reason: LeaseError, graceMs: number): void {
     if (this.#isOver) return;
     if (graceMs === 0) this.#work.abort(reason);
@@ -88,7 +88,7 @@ export class HeldLease implements Lease {
     this.#stopping.abort(reason);
   }
 
-  /** Tells the work to stop, and renews no more. */
+  /** Signals the work to stop, and ends the renewals. */
   end(reason: LeaseError): void {
     if (this.#isOver) return;
     this.#isOver = true;
@@ -144,7 +144,7 @@ export class HeldLease implements Lease {
     if (!this.#isOver && !this.#isRenewing) this.#plan();
   }
 
-  /** Goes on through any error until the deadline, since an election or a renewed token may end it. */
+  /** Retries after any error until the deadline, because an election or a renewed token may resolve it. */
   async #renew(failures: number): Promise<void> {
     const channel = this.#channel;
     this.#checkDeadline();
@@ -167,7 +167,7 @@ export class HeldLease implements Lease {
   }
 
   #take({ result, sentMs }: Answered): void {
-    // An answer that comes after the deadline revives nothing: somebody may have seen the signal.
+    // An answer after the deadline must not revive the lease: the application may have seen the aborted signal.
     this.#checkDeadline();
     if (this.#isOver || sentMs < this.#confirmedMs) return;
     if (result.kind !== 'renewed') return this.#lose('reason' in result ? result.reason : result.kind);
@@ -191,7 +191,9 @@ export class HeldLease implements Lease {
   }
 }
 
-/** After the event loop stood still, other code may run before the timer. So reading the signal calls `poll` first. */
+/**
+ * After an event-loop stall, other code may run before the timer. So reading the signal calls `checkDeadline` first.
+ */
 function checking(signal: AbortSignal, checkDeadline: () => void): AbortSignal {
   const checked = (name: 'aborted' | 'throwIfAborted'): PropertyDescriptor => ({
     get(): unknown {

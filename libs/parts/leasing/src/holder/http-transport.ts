@@ -1,4 +1,4 @@
-/** Asks coordinators by HTTP. */
+/** Sends lease requests to the coordinators by HTTP. */
 import { randomUUID } from 'node:crypto';
 import { jsonIn, messageOf, type Timers, timersIn, withinMs } from '@muster/base';
 import {
@@ -35,10 +35,10 @@ interface Limits {
 const ANSWER_BYTES_MAX = 1024 * 1024;
 /** Below the time for which coordinators keep an idle connection. A new one costs them more than the renewal on it. */
 const IDLE_MS_MAX = 60_000;
-/** For this long, that explains more than a coordinator that cannot be reached. */
+/** For this long after a "no majority" answer, that is reported instead of less informative connection errors. */
 const NO_MAJORITY_MS = 5000;
 const NO_MAJORITY = 'the coordinators have no majority';
-/** Every coordinator would answer the same. */
+/** Statuses that are not retried, because every coordinator would answer the same. */
 const FINAL_STATUSES: readonly number[] = [400, 401, 403, 409, 413];
 
 class NoMajority extends Error {}
@@ -84,7 +84,7 @@ export class HttpTransport implements LeaseTransport {
       throw this.failure(url, error);
     });
     if (answer !== undefined) {
-      // A coordinator that wakes up then sees that nobody waits for them.
+      // Abort overdue requests, so that a stalled coordinator sees on resuming that nobody waits for them.
       for (const earlier of this.overdue) earlier.abort();
       return answer;
     }

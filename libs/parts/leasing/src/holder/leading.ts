@@ -11,7 +11,7 @@ import { type LeadFunction, type Leadership, type Lease, LeaseError } from './le
 const AGAIN_MS = 5000;
 /** Where `run` is not used, a function that has not thrown for this long counts as a success. */
 const STEADY_MS = 60_000;
-/** An instance that gives way says so if its work has not ended this long after the grace period. */
+/** An instance that hands over logs it if its work has not ended this long after the grace period. */
 const OVERDUE_MS = 10_000;
 
 export class Leading implements Leadership {
@@ -172,7 +172,7 @@ export class Leading implements Leadership {
     }
   }
 
-  /** Work outside the function and `run` follows the signal alone. It gets as long to end as after a loss. */
+  /** Work outside the function and `run` sees only the signal. It gets as much time to end as after a lost lease. */
   private async letUnseenWorkEnd(lease: Lease): Promise<void> {
     if (this.givenUp === lease && lease.signal.aborted && !this.usesRun)
       await this.channel.options.timers.sleep(this.marginMs, this.stopping.signal);

@@ -28,7 +28,7 @@ interface Waiter {
   readonly candidate: Candidate | undefined;
 }
 
-/** A waiter that reaches no coordinator says so after this time. */
+/** A waiter that reaches no coordinator logs a warning after this time. */
 const WARN_AFTER_MS = 5000;
 
 export class LeaseClient {
@@ -47,7 +47,7 @@ export class LeaseClient {
     this.phaseMs = options.timers.nowMs();
   }
 
-  /** It leaves or has stopped, and takes no further lease. */
+  /** This instance is leaving or has stopped, and takes no further lease. */
   get isEnding(): boolean {
     return this.ending !== null;
   }
@@ -135,14 +135,16 @@ export class LeaseClient {
       );
   }
 
-  /** Ends all leases here, without telling the coordinators. */
+  /** Ends all leases here, without notifying the coordinators. */
   stop(why: string): void {
     const reason = new LeaseError('LEASE_STOPPED', why);
     this.endWaits(reason);
     for (const lease of this.held.keys()) lease.end(reason);
   }
 
-  /** The coordinators may take this process for crashed although it runs, and free its leases. */
+  /**
+   * Ends the leases that a crash would free. Call it when the coordinators may wrongly consider this process crashed.
+   */
   doubt(why: string): void {
     for (const [lease, { name, afterCrashMs }] of this.held)
       if (afterCrashMs !== null) lease.end(new LeaseError('LEASE_LOST', `the lease ${quoted(name)} is lost: ${why}`));
@@ -231,7 +233,7 @@ export class LeaseClient {
     return lease;
   }
 
-  /** For a grant that nobody uses. If this fails, it expires. */
+  /** Releases a grant that nobody uses. If that fails, the grant expires. */
   private giveBack({ name, owner }: Acquire): void {
     this.channel.attempt({ kind: 'release', name, owner, keepMs: 0 }).catch(() => undefined);
   }

@@ -1,4 +1,4 @@
-/** What the holders of leases see. */
+/** The public types for holders of leases. */
 
 export interface Lease {
   readonly name: string;
@@ -6,7 +6,7 @@ export interface Lease {
   readonly token: number;
   /**
    * Aborted when the work must stop: by the clock of this process before the lease can expire, and at a release.
-   * Reading `aborted` looks at the clock, so it is right also just after the event loop stood still.
+   * Reading `aborted` checks the clock, so it is correct even just after an event-loop stall.
    */
   readonly signal: AbortSignal;
   /**

@@ -35,7 +35,7 @@ export class StandBy {
     this.woken.abort();
   }
 
-  /** The watch outlasts a pause, so that a report does not cost the open request. */
+  /** The watch outlasts a pause, so that a status report does not restart the long poll. */
   private watch(token: number): void {
     if (this.watchedToken === token) return;
     this.watchedToken = token;

@@ -22,7 +22,7 @@ export function termsOf(name: string, use: LeaseUse, options: LeaseOptions, more
   return { name, use, ttlMs, keepMs, afterCrashMs };
 }
 
-/** A misspelt option would silently give a lease other terms. */
+/** A misspelt option would otherwise be ignored, and the lease would silently get the default. */
 export function requireOptions(options: unknown, names: readonly string[]): void {
   if (typeof options === 'function') throw new TypeError('the options are a function: `lead(name, work)` runs one');
   if (typeof options !== 'object' || options === null)

@@ -37,7 +37,7 @@ interface Queued {
   readonly resolve: (results: readonly LeaseResult[] | null) => void;
 }
 
-/** Steps of holders after which an entry takes no further request. */
+/** An entry with this many steps takes no further request. */
 const ENTRY_STEPS_MAX = 200;
 /** Pause after the leader's own steps were not agreed on. */
 const RETRY_MS = 100;
@@ -110,7 +110,10 @@ export class LeaseKeeper {
     });
   }
 
-  /** One timer, for the queue and for the leader's own steps. Those wait for entries under way, which may hold them. */
+  /**
+   * One timer serves the queue and the leader's own steps. Those steps wait for pending entries, which may contain
+   * them.
+   */
   private arm(): void {
     const { timers, state, log } = this.options;
     if (!this.leads) for (const { resolve } of this.take()) resolve(null);

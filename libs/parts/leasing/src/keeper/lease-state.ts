@@ -1,4 +1,4 @@
-/** One coordinator's copy of the agreed leases: applies entries, and tells listeners. */
+/** One coordinator's copy of the agreed leases: applies entries, and notifies listeners. */
 import type { LeaseResult } from '@muster/contracts';
 import {
   type LeaseChange,
@@ -49,7 +49,7 @@ export class LeaseState {
     this.emit([]);
   }
 
-  /** Undefined while no lease was ever asked for, and no restore has begun a pause. */
+  /** Undefined while no lease was ever requested, and no restore has begun a pause. */
   snapshot(): LeasesSnapshot | undefined {
     const { current } = this;
     return current.saved() === null && current.pause === null ? undefined : current.snapshot();

@@ -1,4 +1,4 @@
-/** Tells waiters when a grant has ended. Any coordinator can, from its own copy of the table. */
+/** Notifies waiters when a grant has ended. Any coordinator can do so, from its own copy of the table. */
 import type { Timers } from '@muster/base';
 import type { LeaseWait } from '@muster/contracts';
 import type { LeaseState } from './lease-state.js';

@@ -47,12 +47,15 @@ export class Access {
 
   constructor(private readonly options: AccessOptions) {}
 
-  /** For a service that keeps the members. A token then acts for a known member only if it is one for its service. */
+  /**
+   * For a service that keeps the members. A token may then act for a known member only if it covers that member's
+   * service.
+   */
   followMembers(serviceOf: (nodeId: string) => string | undefined): void {
     this.serviceOf = serviceOf;
   }
 
-  /** Open connections listen, to check their callers again. */
+  /** Open connections subscribe to this, to check their callers again after the tokens change. */
   onReload(listener: () => void): void {
     this.listeners.push(listener);
   }
@@ -121,7 +124,7 @@ export class Access {
     return refusal === null ? null : errorResponse(refusal).body;
   }
 
-  /** What a request says of a member's service proves nothing: the agreed record decides. */
+  /** The service that a request claims for a member is not trusted: the agreed record decides. */
   private whyNotOwn(grant: Grant, nodeIds: readonly string[]): AppError | null {
     const foreign = nodeIds.find((nodeId) => {
       const service = this.serviceOf(nodeId);

@@ -26,7 +26,7 @@ export interface Entry {
   readonly isRecheck: boolean;
 }
 
-/** How one service tells who a caller is. */
+/** How a service identifies its callers. */
 export interface Gate {
   /** Null if the settings leave this route open to everybody. */
   admit(entry: Entry): Admission | null | Promise<Admission>;
@@ -85,7 +85,7 @@ function logAction(
   const outcome = statusCode === null || statusCode >= 500 ? 'unknown' : statusCode >= 400 ? 'refused' : 'done';
   const facts = {
     ...known,
-    // `nodeId` is the field of the process that writes the log.
+    // Logged as `member`, because `nodeId` names the process that writes the log.
     member: textIn(params, 'nodeId') ?? textIn(body, 'nodeId') ?? textIn(body, 'to'),
     claimedBy: textIn(body, 'by'),
     reason: textIn(body, 'reason'),

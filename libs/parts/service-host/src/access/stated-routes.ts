@@ -11,7 +11,7 @@ export class StatedRoutes {
   );
   private readonly unstated: string[] = [];
 
-  /** To be made before there are routes. */
+  /** Must be created before any route is added. */
   constructor(app: NestFastifyApplication, config: unknown) {
     const server = app.getHttpAdapter().getInstance();
     server.addHook('onRoute', (route) => {

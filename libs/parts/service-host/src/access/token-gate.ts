@@ -109,7 +109,7 @@ function byToken(access: Access, openness: Openness, { allow, request: { headers
   };
 }
 
-/** A gateway sends a pass for such a caller. Anybody can send this header, so it only chooses the words of a refusal. */
+/** A gateway sends a pass for such a caller. Anybody can send this header, so it only chooses the text of a refusal. */
 function isAllowedAtGateway({ headers }: IncomingMessage, role: Role): boolean {
   if (role !== 'viewer' && role !== 'writer') return false;
   const roles = String(headers['x-muster-roles'] ?? '').split(',');

@@ -25,7 +25,7 @@ export interface Grant {
   readonly services?: readonly string[];
   readonly name?: string;
 }
-/** What a heartbeat says that its sender is. */
+/** The identity that a heartbeat claims for its sender. */
 export interface MemberClaim {
   readonly nodeId: string;
   readonly service: string;

@@ -10,9 +10,9 @@ import { AppError } from '../app-error.js';
 export interface ByteBudgetOptions {
   /** Claims up to this size are small. Bytes. */
   readonly smallBytes: number;
-  /** What all small claims may hold together. Bytes. */
+  /** Budget for all small claims together. Bytes. */
   readonly smallBytesMax: number;
-  /** What all other claims may hold together. Bytes. */
+  /** Budget for all other claims together. Bytes. */
   readonly largeBytesMax: number;
   /** Claims that may wait for each share. */
   readonly waitingMax: number;

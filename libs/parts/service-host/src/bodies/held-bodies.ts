@@ -18,13 +18,13 @@ const [KIB, MIB] = [1024, 1024 * 1024];
 const WAITING = { waitingMax: 128, waitMsMax: 5000 };
 const RECEIVED = { smallBytes: 64 * KIB, smallBytesMax: 8 * MIB, largeBytesMax: 16 * MIB, ...WAITING };
 const BUILT = { smallBytes: 256 * KIB, smallBytesMax: 8 * MIB, largeBytesMax: 24 * MIB, ...WAITING };
-/** What parked requests hold together: room for 10,000 of ordinary size, twice. Bytes. */
+/** Budget for all parked requests: twice what 10,000 of ordinary size need. Bytes. */
 const PARKED_BYTES_MAX = 64 * MIB;
-/** What builds more than this gets a turn of the event loop to itself. Bytes. */
+/** A body that parses into more than this gets a turn of the event loop to itself. Bytes. */
 const TURN_BYTES = MIB;
-/** The least that a request counts for, which limits their number. Bytes. */
+/** The minimum charge per request, which limits their number. Bytes. */
 const REQUEST_BYTES_MIN = 2 * KIB;
-/** What V8 takes for an empty object, the largest value for its length. Bytes. */
+/** The size of an empty object in V8, which takes the most memory per byte of JSON. Bytes. */
 const VALUE_BYTES = 64;
 /** While requests wait, a body must arrive at this rate after a grace period, or its connection is closed. */
 const SLOW = { bytesPerMsMin: 256, graceMs: 2000, checkMs: 500 };

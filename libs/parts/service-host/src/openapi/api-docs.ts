@@ -72,7 +72,7 @@ async function createDocument(
 ): Promise<object> {
   const document: ApiDocument = { paths: { ...pathsOfHandlers(app), ...structuredClone(OWN_PATHS) }, components: {} };
   await describe?.(document);
-  // The order in which modules are loaded must not show.
+  // Sort, so that the document does not depend on the order in which modules are loaded.
   document.paths = Object.fromEntries(Object.entries(document.paths).toSorted(([a], [b]) => (a < b ? -1 : 1)));
   const groups = new Set<string>();
   for (const { path, operation } of operationsOf(document)) {

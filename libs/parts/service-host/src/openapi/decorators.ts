@@ -1,4 +1,4 @@
-/** Shorthands for the decorators of `@nestjs/swagger`, for what most handlers have to say. */
+/** Shorthands for the most common uses of the decorators of `@nestjs/swagger`. */
 import { applyDecorators } from '@nestjs/common';
 import {
   ApiBody,

@@ -18,9 +18,9 @@ export interface Read {
 const SLICE_MS = 10;
 const SLICE_READS_MAX = 64;
 const WAIT_MS_MAX = 1000;
-/** A turn adds at most this to the age of reads: a pause of the process is no sign of too many. Milliseconds. */
+/** A turn adds at most this to the age of reads: a pause of the process is not a sign of overload. Milliseconds. */
 const TURN_MS_MAX = 250;
-/** This many reads are no flood, however slow the machine is. They do not expire. */
+/** This many reads never count as overload, however slow the machine is. They do not expire. */
 export const FEW_READS = 32;
 export const FLOW_READS_MAX = 512;
 export const READS_MAX = 4096;

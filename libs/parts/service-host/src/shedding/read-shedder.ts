@@ -20,7 +20,7 @@ const REFUSAL_HEADERS = {
   'Cache-Control': 'no-store',
   'Retry-After': String(RETRY_AFTER_MS / 1000),
 };
-/** Between two log lines. Milliseconds. */
+/** Minimum time between two log lines. Milliseconds. */
 const QUIET_MS = 10_000;
 
 export class ReadShedder {

@@ -13,7 +13,7 @@ export interface Relayed {
   readonly port: MessagePort;
   readonly remoteAddress: string | undefined;
   readonly tls: Pick<TLSSocket, 'encrypted' | 'authorized' | 'authorizationError'> | null;
-  /** Of the client. Only a refusal needs it, to give the reason. */
+  /** The client's certificate. Needed only to explain a refusal. */
   readonly certificate: object;
 }
 export type ToMain = (relayed: Relayed) => void;

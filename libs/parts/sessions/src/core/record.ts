@@ -30,7 +30,7 @@ export function changed(record: SessionRecord, change: Change): SessionRecord {
 
 export const encoded = (record: SessionRecord): string => JSON.stringify({ v: RECORD_FORMAT, ...record });
 
-/** Null for what this release cannot read. */
+/** Null for a record that this release cannot read. */
 export function decoded(text: string): SessionRecord | null {
   let found: unknown;
   try {
