@@ -68,7 +68,7 @@ const TICK_MS = 500;
 const LATE_MS = 2000;
 const PULSE_MS = 1000;
 const PROBE_MS = 500;
-/** Time allowed for other gateways to read a gateway's beat and its sightings. Milliseconds. */
+/** Time allowed for other gateways to read a gateway's beat and its observations. Milliseconds. */
 const HEARSAY_MS = 4000;
 /** Maximum number of tracked nodes. Beats of further ones are rejected. */
 const MEMBERS_MAX = 10_000;
@@ -100,7 +100,7 @@ export class BackendView {
     const { store, nodeId, httpUrl, heartbeatIntervalMs, nodeTimeoutMs, rules, brake, logger } = options;
     const limits = {
       downAfterMs: nodeTimeoutMs,
-      // Sightings by other gateways arrive only with their beats, so allow for that delay.
+      // Observations by other gateways arrive only with their beats, so allow for that delay.
       suspectAfterMs: Math.min(nodeTimeoutMs, Math.max(nodeTimeoutMs / 2, heartbeatIntervalMs + HEARSAY_MS)),
     };
     this.observations = new Observations(limits, performance.now());
@@ -188,7 +188,7 @@ export class BackendView {
     return { ok: true, detail: `members are kept at ${place}` };
   }
 
-  /** As agreed when the backend was last asked. */
+  /** The agreed members as of the last read of the backend. */
   get members(): Membership {
     return this.agreed.membership;
   }
@@ -293,7 +293,7 @@ export class BackendView {
     return this.ageMs() <= this.options.quorumDoubtMs && this.fault === '';
   }
 
-  /** Undefined without tokens. What other gateways heard counts only if all of them check tokens. */
+  /** Undefined without tokens. Beats that other gateways received count only if all of them check tokens. */
   private isAuthenticated(record: MemberRecord): boolean | undefined {
     if (!this.options.checksTokens) return undefined;
     if (this.observations.confirms(record)) return true;
@@ -313,7 +313,7 @@ export class BackendView {
     this.duplicateIds.reported(nodeId, at.ms);
     this.options.logger.warn({ member: nodeId }, `${nodeId}: ${reason}`);
     this.options.onDuplicateId();
-    // While the backend is away there is no event; the log and `why` still tell.
+    // While the backend is down there is no event, but the log and `why` still report the duplicate.
     this.agreed
       .propose(() => [{ kind: 'describe', nodeId, incarnation, seq, profile, reason, term: TERM, atUnixMs: at.unixMs }])
       .catch(() => undefined);
@@ -370,7 +370,7 @@ export class BackendView {
       this.wasRead();
       if (!this.areRulesAgreed) await this.agreed.agreeOnRules(nodeId, Date.now());
       this.areRulesAgreed = true;
-      // Sightings were not exchanged during the outage, so restart the silence timers.
+      // Observations were not exchanged during the outage, so restart the silence timers.
       if (this.fault !== '') this.observations.doubt(performance.now());
       if (this.judge.commands(now()).length > 0) await this.agreed.propose(() => this.judge.commands(now()));
       this.observations.forgetStrangers((id) => this.members.member(id) !== undefined, performance.now());

@@ -13,6 +13,6 @@ const gatewayFactsSchema = z.object({
 });
 export type GatewayFacts = z.output<typeof gatewayFactsSchema>;
 
-/** Null for what this release cannot read. */
+/** Null for a record that this release cannot read. */
 export const readGatewayFacts = (facts: unknown): GatewayFacts | null =>
   gatewayFactsSchema.safeParse(facts).data ?? null;

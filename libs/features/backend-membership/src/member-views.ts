@@ -76,7 +76,7 @@ export class MemberViews {
     return isAuthenticated === undefined ? {} : { isAuthenticated };
   }
 
-  /** Prefers a beat received here, unless another gateway saw a newer one. An unheard member scores 0. */
+  /** Prefers a beat received here, unless another gateway saw a newer one. A member without beats scores 0. */
   private reading(record: Pick<MemberRecord, 'nodeId' | 'incarnation' | 'changedAtUnixMs' | 'status'>): Reading {
     const { nodeId, incarnation, changedAtUnixMs } = record;
     const nowMs = performance.now();
@@ -109,7 +109,7 @@ export class MemberViews {
     };
   }
 
-  /** What a member becomes if nothing changes. */
+  /** The member's next status if nothing changes. */
   private next(
     { nodeId, incarnation, status }: Pick<MemberRecord, 'nodeId' | 'incarnation' | 'status'>,
     nowMs: number,

@@ -37,7 +37,7 @@ interface FirstChange {
   readonly atUnixMs: number;
 }
 
-/** What the first version kept: no penalties, brakes or rules. */
+/** Stored format 1, which had no penalties, brakes or rules. */
 interface First {
   readonly index: number;
   readonly forgottenIndex: number;

@@ -2,7 +2,7 @@
  * Decides which registered nodes are active. Pure: takes the registrations and the reader's monotonic time.
  *
  * The nodes' wall clocks are not used. A node's silence starts when its registration last changed. The backend's age
- * for it is trusted on first sight, and later only within the interval between two reads.
+ * for it is trusted at the first read, and later only within the interval between two reads.
  */
 export interface ReadNode<F> {
   readonly nodeId: string;

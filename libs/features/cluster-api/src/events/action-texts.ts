@@ -25,7 +25,7 @@ export const unknownMember = (nodeId: string): AppError =>
     { statusCode: 404 },
   );
 
-/** What is known of the author of an action, beside its body. Empty where nobody needs a credential. */
+/** The author of an action, as far as known from outside the request body. Empty if no credential is required. */
 export interface ActionAuthor {
   /** The user that a gateway names; overrides the body. */
   readonly person?: string | undefined;
@@ -34,15 +34,15 @@ export interface ActionAuthor {
 }
 
 const UNVERIFIED = ' (unverified)';
-/** With the mark and the longest name of a token, this fits the 128 characters of `by`. */
+/** With `UNVERIFIED` and the longest token name, this fits the 128 characters of `by`. */
 const CLAIM_CHARACTERS_MAX = 48;
 
-/** Names the holder of a token. Its own result passes unchanged, so a gateway and a coordinator may both apply it. */
+/** Names the holder of a token. Idempotent, so a gateway and a coordinator may both apply it. */
 export function holderOf(tokenName: string | undefined, claimed: string): string {
   const token = tokenName === undefined ? '' : `token ${tokenName}`;
   if (claimed === '' || claimed === token) return token;
   const [name = ''] = claimed.split(UNVERIFIED, 1);
-  // A colon would make the mark look like a part of the reason.
+  // A colon would make `UNVERIFIED` look like a part of the reason.
   const claim = name.slice(0, CLAIM_CHARACTERS_MAX).toWellFormed().replaceAll(':', ' ');
   return `${claim}${UNVERIFIED}${token === '' ? '' : ` with ${token}`}`;
 }

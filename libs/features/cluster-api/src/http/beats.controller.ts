@@ -33,7 +33,7 @@ const BEATS_MAX = 1000;
 
 /** The port behind `BeatsController`. */
 export abstract class BeatReceiver {
-  /** `beats` are not decoded yet. The caller may speak for all of them. One result for each, in order. */
+  /** `beats` are not decoded yet. The caller is authorised for all of them. Returns one result for each, in order. */
   abstract receive(beats: readonly unknown[], headers: ClusterRequest['headers']): BeatResult[];
   /** Null for an unknown node. */
   abstract incarnation(nodeId: string): number | null;
@@ -107,7 +107,7 @@ export class BeatsController {
   }
 }
 
-/** Who the beats say they are from. Beats that do not say it are rejected individually later. */
+/** The senders that the beats claim. Beats that name none are rejected individually later. */
 const claimsOf = (beats: readonly unknown[]): (string | MemberClaim)[] =>
   beats.flatMap((beat) => {
     const { nodeId, service } = (beat ?? {}) as { readonly nodeId?: unknown; readonly service?: unknown };

@@ -3,10 +3,10 @@ import { systemTimers, type Timers } from '@muster/base';
 import { fullBeat, type KnownNode } from '@muster/checks';
 import { type Beat, decodeBeatsJson, type Decoded, decodeSmallBeat, isSmallBeat } from '@muster/contracts';
 
-/** Invalid small beats of one request that get a reason of their own. */
+/** Limit of invalid small beats per request that get a detailed reason. */
 const REASONS_MAX = 20;
 
-/** One result for each value, in order. `known` is asked about the senders of small beats. */
+/** One result for each value, in order. `known` looks up the senders of small beats. */
 export function decodeHttpBeats(
   values: readonly unknown[],
   known: (nodeId: string) => KnownNode,

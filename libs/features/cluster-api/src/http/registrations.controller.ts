@@ -18,7 +18,7 @@ export const REGISTRATION_BODY_BYTES = 64 * 1024;
 
 /** The port behind `RegistrationsController`. */
 export abstract class Registrar {
-  /** The caller has the role `agent`. Whether it may speak for that member is still to be checked. */
+  /** The caller has the role `agent`. Whether it may act for that member is still to be checked. */
   abstract perform(action: RegistrationAction, request: ClusterRequest): Promise<RegistrationResult>;
 }
 

@@ -62,7 +62,7 @@ export class EventStream {
       this.isOpenNow = false;
       queueMicrotask(onClose);
     }
-    // A reader that went away is no fault of ours; `close` follows.
+    // A client that disconnects is not an error; `close` follows.
     response.on('error', () => undefined);
     // Node sends the headers of an answer to HEAD only when it ends.
     if ((response.req as IncomingMessage | undefined)?.method === 'HEAD') {

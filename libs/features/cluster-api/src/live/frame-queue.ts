@@ -2,7 +2,7 @@
  * Sends frames to streams in order, and writes a long frame over several turns of the event loop.
  *
  * A snapshot of 10,000 members has 9 MB. When a leader dies, its watchers all ask the other coordinators for one, just
- * when the new leader has to take its first orders.
+ * when the new leader has to handle its first operator actions.
  */
 import { type EventStream, frame, type StreamEvent } from './event-stream.js';
 
@@ -56,7 +56,7 @@ export class FrameQueue {
     const untilMs = performance.now() + forMs;
     const finished = new Map<Receiver, Buffer[]>();
     while (!this.isEmpty) if (!this.step(finished) && performance.now() >= untilMs) break;
-    // As one message, or the changes that waited behind a snapshot would make its reader look too slow.
+    // Send as one message. Otherwise the changes queued behind a snapshot would make its reader look too slow.
     for (const [stream, parts] of finished) stream.send(parts);
     const pausedAtMs = performance.now();
     if (!this.isEmpty) setImmediate(() => this.work(performance.now() - pausedAtMs));

@@ -29,7 +29,7 @@ export function watchQuery({
   return { detail: detail.data, cursor: cursorOf(Array.isArray(id) ? id[0] : id) };
 }
 
-/** Up to where the reader has all changes, from an earlier stream; null if it does not say. */
+/** The position up to which the reader has all changes from an earlier stream; null if not given. */
 export const knownCursor = ({ url }: { readonly url: string }): Cursor | null =>
   cursorOf(new URL(url, 'http://here').searchParams.get('known') ?? undefined, 'known');
 

@@ -1,4 +1,4 @@
-/** The readers of `/cluster/watch` at one coordinator or gateway: their limit, their frames in order, and their end. */
+/** Serves `/cluster/watch` at a coordinator or gateway: limits the streams, sends frames in order, and closes them. */
 import type { ServerResponse } from 'node:http';
 import { AppError } from '@muster/service-host';
 import { EventStream, type StreamLimit } from './event-stream.js';
@@ -14,7 +14,7 @@ export interface WatchServerOptions extends LiveWatchOptions, StreamLimit {
 export class WatchServer {
   /** Serves the readers that name a level of detail. */
   readonly live: LiveWatch;
-  /** The readers that name none. Each begins with a snapshot. */
+  /** The readers that name no level of detail. Each begins with a snapshot. */
   private readonly plain = new Set<EventStream>();
   private readonly queue = new FrameQueue();
   private isEnding = false;
@@ -27,7 +27,9 @@ export class WatchServer {
     return this.plain.size + this.live.count;
   }
 
-  /** Whether `send` has any effect. A snapshot whose readers have left can still be joined, and needs what follows. */
+  /**
+   * Whether `send` has any effect. A queued snapshot counts even without readers, because new ones can still join it.
+   */
   get isWatched(): boolean {
     return this.plain.size > 0 || !this.queue.isEmpty;
   }
@@ -57,12 +59,12 @@ export class WatchServer {
     if (!this.queue.joinSnapshot(stream)) this.queue.add({ kind: 'snapshot', slices: snapshot(), to: [stream] });
   }
 
-  /** For a snapshot that is this reader's alone. It bypasses the queue, because what waits there is older. */
+  /** Adds a reader with a snapshot of its own, which bypasses the queue because the queued frames are older. */
   addWith(response: ServerResponse, snapshotFrame: string): void {
     this.open(response).send(snapshotFrame);
   }
 
-  /** To the readers without a level of detail. A slow one skips a `pulse`, because the next one supersedes it. */
+  /** Sends to the readers without a level of detail. A slow one skips a `pulse`, because the next one supersedes it. */
   send(kind: 'pulse' | 'news', slices: Slices): void {
     this.queue.add({ kind, slices, to: [...this.plain] });
   }

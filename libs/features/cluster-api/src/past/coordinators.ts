@@ -40,7 +40,7 @@ const behindOf = (matchIndex: number | null, { commitIndex }: RaftStatus): numbe
   matchIndex === null ? null : Math.max(0, commitIndex - matchIndex);
 
 function stateOf({ nodeId, voter, silentMs }: RaftPeer, status: RaftStatus): CoordinatorView['state'] {
-  // Only the leader hears all of them; the others hear the leader, and each other while they elect one.
+  // Only the leader has contact with all peers. Followers have contact with each other only during an election.
   if (silentMs === null) return status.state === 'leader' || !status.hasQuorum ? 'silent' : 'unknown';
   if (silentMs >= SILENT_MS && (status.state === 'leader' || !status.hasQuorum || nodeId === status.leaderId))
     return 'silent';
